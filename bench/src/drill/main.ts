@@ -6,17 +6,26 @@ import { drilledPeers } from '../peers/peers.ts'
 import { drillAddress } from './address/address.ts'
 import { helpText, scenarioLines as listed, parseArguments } from './arguments.ts'
 import { drill } from './drill.ts'
+import { DrillError } from './errors.ts'
 import { exitCodes } from './exit-codes.ts'
 import { drillSites } from './sites/sites.ts'
 
 const home = fileURLToPath(new URL('../../../../.tranca', import.meta.url))
+
+type SeparateDrill = (args: readonly string[], home: string, signal: AbortSignal) => Promise<number>
+
+/** The drills with their own arguments. Each returns its exit code. */
+const separateDrills = new Map<string | undefined, SeparateDrill>([
+  ['address', drillAddress],
+  ['sites', drillSites],
+])
 
 /** `npm run drill`: see `helpText`. */
 async function main(args: readonly string[]): Promise<number> {
   const stop = new AbortController()
   const { signal } = stop
   try {
-    const own = args[0] === 'address' ? drillAddress : args[0] === 'sites' ? drillSites : undefined
+    const own = separateDrills.get(args[0])
     if (own !== undefined) {
       for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(name, () => stop.abort())
       return await own(args.slice(1), home, signal)
@@ -44,6 +53,10 @@ async function main(args: readonly string[]): Promise<number> {
     if (signal.aborted) {
       process.stderr.write('interrupted\n')
       return exitCodes.interrupted
+    }
+    if (error instanceof DrillError && error.code === 'CANNOT') {
+      process.stderr.write(`not done: ${error.message}\n`)
+      return exitCodes.cannot
     }
     process.stderr.write(`${told(error, 'npm run drill')}\n`)
     return error instanceof UsageError ? exitCodes.usage : exitCodes.failed

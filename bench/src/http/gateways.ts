@@ -1,6 +1,8 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { closeSync, openSync, writeFileSync } from 'node:fs'
+import { get as getHttp } from 'node:http'
+import { get as getHttps, type RequestOptions } from 'node:https'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
@@ -20,19 +22,40 @@ interface Place {
   readonly log: string
 }
 
-/** Gateways in processes of their own (`tranca gateway`), for clients that speak HTTP. */
+export interface GatewaySettings {
+  /** More variables for each process. */
+  readonly env?: Readonly<Record<string, string>>
+  /** The section `license` of the configuration. */
+  readonly license?: object
+}
+
+/** Gateways in processes of their own (`tranca gateway`), for clients that speak HTTP. They have TLS if the cluster has. */
 export class GatewayProcesses {
   readonly #places: readonly Place[]
   readonly #signal: AbortSignal
+  readonly #env: GatewaySettings['env']
+  readonly #tls: RequestOptions | undefined
   readonly #running = new Map<string, ChildProcess>()
 
-  private constructor(places: readonly Place[], signal: AbortSignal) {
+  private constructor(
+    places: readonly Place[],
+    signal: AbortSignal,
+    env: GatewaySettings['env'],
+    cluster: DevCluster,
+  ) {
+    this.#env = env
+    this.#tls = cluster.network.tls as RequestOptions | undefined
     this.#places = places
     this.#signal = signal
   }
 
-  static async open(cluster: DevCluster, count: number, signal: AbortSignal): Promise<GatewayProcesses> {
-    const { directory, members } = cluster
+  static async open(
+    cluster: DevCluster,
+    count: number,
+    signal: AbortSignal,
+    { env, license }: GatewaySettings = {},
+  ): Promise<GatewayProcesses> {
+    const { directory, members, tls } = cluster
     const ports = await choosePorts('free', count)
     const places = ports.map(({ client }, number): Place => {
       const name = `g${number + 1}`
@@ -46,13 +69,16 @@ export class GatewayProcesses {
         members: known,
         listen: { http },
         // In drills of the network, members have hosts of their own.
-        insecure: known.some(({ client }) => !client.startsWith('127.')),
+        insecure: tls === undefined && known.some(({ client }) => !client.startsWith('127.')),
+        // Mono speaks only TLS 1.2.
+        tls: tls && { ca: tls.ca, ...tls.member(members[0]!.name), allowTls12: true },
+        license,
         log: { level: 'warn' },
       }
       writeFileSync(config, JSON.stringify(text))
-      return { name, url: `http://${http}`, config, log: join(directory, `${name}.log`) }
+      return { name, url: `${tls ? 'https' : 'http'}://${http}`, config, log: join(directory, `${name}.log`) }
     })
-    const gateways = new GatewayProcesses(places, signal)
+    const gateways = new GatewayProcesses(places, signal, env, cluster)
     try {
       await Promise.all(places.map(({ name }) => gateways.start(name)))
       return gateways
@@ -74,11 +100,16 @@ export class GatewayProcesses {
     const { config, log, url } = this.#places.find((place) => place.name === name)!
     const file = openSync(log, 'a')
     const child = spawn(process.execPath, [BIN, 'gateway', '--config', config], {
+      env: { ...process.env, ...this.#env },
       stdio: ['ignore', file, file],
     })
     closeSync(file)
     this.#running.set(name, child)
     await this.#untilReady(name, url)
+  }
+
+  pidOf(name: string): number {
+    return this.#running.get(name)!.pid!
   }
 
   async kill(name: string): Promise<void> {
@@ -92,11 +123,21 @@ export class GatewayProcesses {
     for (const child of this.#running.values()) child.kill('SIGKILL')
   }
 
+  #isHealthy(url: string): Promise<boolean> {
+    const get = this.#tls === undefined ? getHttp : getHttps
+    return new Promise((resolve) => {
+      const options = { ...this.#tls, agent: false }
+      const request = get(`${url}/v1/health`, options, (answer) =>
+        resolve(answer.resume().statusCode === 200),
+      )
+      request.on('error', () => resolve(false))
+    })
+  }
+
   async #untilReady(name: string, url: string): Promise<void> {
     const endMs = performance.now() + START_MS
     while (performance.now() < endMs) {
-      const answer = await fetch(`${url}/v1/health`).catch(() => undefined)
-      if (answer?.ok) return
+      if (await this.#isHealthy(url)) return
       await delay(POLL_MS, undefined, { signal: this.#signal })
     }
     throw new Error(`${name} did not answer within ${START_MS} ms`)

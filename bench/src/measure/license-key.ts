@@ -1,4 +1,4 @@
-import { formatKeyFile, generateKeyPair, type HardlockConsent, signKey } from '@tranca/license-key'
+import { dayOf, formatKeyFile, generateKeyPair, type HardlockConsent, signKey } from '@tranca/license-key'
 import { checkCatalog, checkOrder, emptyRegister, issue } from '@tranca/vendor'
 
 /** The products in the contract of the benchmark. */
@@ -22,6 +22,8 @@ export interface BenchKey {
   readonly keyFile: string
   /** The signed content of the key file. */
   readonly body: Parameters<typeof signKey>[0]
+  /** Signs the emergency key of a day. */
+  readonly emergencyFile: (nowMs: number) => string
 }
 
 /**
@@ -69,5 +71,16 @@ export function issueBenchKey(nowMs: number, hardlock?: HardlockConsent): BenchK
   const license = issued.ok ? issued.licenses[0] : undefined
   if (license === undefined) throw new Error(`no key was issued: ${JSON.stringify(issued)}`)
   const body = hardlock === undefined ? license : { ...license, hardlockId: 'BENCH', hardlock }
-  return { publicKeyPem, keyFile: formatKeyFile(signKey(body, privateKeyPem)), body }
+  const sign = (content: BenchKey['body']): string => formatKeyFile(signKey(content, privateKeyPem))
+  const { serial, installationId } = license
+  const emergency = {
+    format: 1,
+    kind: 'emergency',
+    serial,
+    installationId,
+    utcOffsetMinutes: 0,
+    number: 1,
+  } as const
+  const emergencyFile = (atMs: number): string => sign({ ...emergency, day: dayOf(atMs, 0) })
+  return { publicKeyPem, keyFile: sign(body), body, emergencyFile }
 }

@@ -10,6 +10,10 @@ export async function installPeer(
   { name, needsPackages }: Pick<Peer, 'name' | 'needsPackages'>,
   signal: AbortSignal,
 ): Promise<void> {
-  if (!needsPackages) return
-  await runCommand(['bash', SCRIPT, name], { timeoutMs: limits.installTimeoutMs, signal })
+  if (needsPackages) await installPackages([name], signal)
+}
+
+/** Installs the missing packages of these groups. @throws PeerError that says how else */
+export async function installPackages(groups: readonly string[], signal: AbortSignal): Promise<void> {
+  await runCommand(['bash', SCRIPT, ...groups], { timeoutMs: limits.installTimeoutMs, signal })
 }

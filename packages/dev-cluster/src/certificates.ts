@@ -12,6 +12,8 @@ export interface DevTls {
   /** Certificates with the roles `admin` and `client`. */
   readonly admin: FilePair
   readonly client: FilePair
+  /** The certificate of a member, by its name. A gateway that runs alone uses one, too. */
+  readonly member: (name: string) => FilePair
 }
 
 const AUTHORITY_DAYS = 3_650
@@ -29,7 +31,8 @@ export class DevCertificates {
   private constructor(authority: Authority, files: ReturnType<typeof certificateFiles>) {
     this.#authority = authority
     this.#files = files
-    this.tls = { ca: files.authority.cert, admin: files.client('admin'), client: files.client('app') }
+    const [admin, client] = [files.client('admin'), files.client('app')]
+    this.tls = { ca: files.authority.cert, admin, client, member: files.member }
   }
 
   static async open(directory: string, cluster: string): Promise<DevCertificates> {

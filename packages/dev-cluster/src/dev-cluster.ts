@@ -50,6 +50,8 @@ export interface DevClusterOptions {
   /** With `hosts`: the one address that clients know, and whether members listen at all addresses of theirs. */
   readonly virtualAddress?: NodeSettings['virtualAddress']
   readonly listenAnywhere?: boolean | undefined
+  /** Where a member listens for clients, by its id, if a proxy has its client address. */
+  readonly clientListener?: ((id: number) => string) | undefined
   /** TLS, with certificates made in the directory: see {@link DevCluster.tls}. */
   readonly tls?: boolean | undefined
   readonly logLevel?: 'trace' | 'debug' | 'info' | 'warn' | 'error' | 'silent' | undefined
@@ -290,7 +292,8 @@ export class DevCluster {
     const tls = certificates?.filesOf(planned)
     const hardlockFolder = this.#options.hardlockFolder?.(planned.name)
     const { vendorService, virtualAddress, listenAnywhere } = this.#options
-    const own = { tls, hardlockFolder, vendorService, virtualAddress, listenAnywhere }
+    const clientListener = this.#options.clientListener?.(planned.id)
+    const own = { tls, hardlockFolder, vendorService, virtualAddress, listenAnywhere, clientListener }
     const settings = { timing, checkpoint, storage, logLevel, vendorPublicKey, borrowKey, ...own }
     const config = writeConfig(this.directory, this.#plan, planned, settings)
     const behind = this.#options.hosts?.[planned.id - 1]?.command

@@ -52,6 +52,8 @@ export interface NodeSettings {
   readonly virtualAddress?: { readonly address: string; readonly interface: string } | undefined
   /** Clients and health at all addresses of a host: one of them may move there. */
   readonly listenAnywhere?: boolean | undefined
+  /** Where the member listens for clients, if a proxy has its client address. */
+  readonly clientListener?: string | undefined
 }
 
 const PLAN_FILE = 'cluster.json'
@@ -154,7 +156,11 @@ export function writeConfig(
     id: member.id,
     data: member.name,
     members: founders.map(({ id, name, peer, client }) => ({ id, name, peer, client })),
-    listen: { client: listenAt(member.client), peer: member.peer, admin: listenAt(member.admin) },
+    listen: {
+      client: settings.clientListener ?? listenAt(member.client),
+      peer: member.peer,
+      admin: listenAt(member.admin),
+    },
     ...(settings.tls !== undefined && { tls: settings.tls }),
     ...(settings.tls === undefined && !member.client.startsWith(`${LOOPBACK}:`) && { insecure: true }),
     ...(settings.virtualAddress && { virtualAddress: settings.virtualAddress }),

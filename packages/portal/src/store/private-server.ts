@@ -16,7 +16,14 @@ import { dirname, join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { FieldError } from '@tranca/license-key/shape'
 import { takeProcessLock } from '@tranca/tool'
-import { findPrograms, runProgram, StoreError, type SystemUser, userFor } from './programs.ts'
+import {
+  attachedArguments,
+  findPrograms,
+  runProgram,
+  StoreError,
+  type SystemUser,
+  userFor,
+} from './programs.ts'
 
 /** A PostgreSQL server of the system that works for this service alone, in one folder. */
 export interface PrivateServer {
@@ -156,18 +163,6 @@ function answers(socket: string): Promise<boolean> {
   })
 }
 
-/** Starts PostgreSQL, and stops it when its input ends: so it also ends with a service that is killed. */
-const attached = `
-trap '' HUP INT TERM
-exec 3<&0
-"$@" 3<&- &
-server=$!
-{ read -r _ <&3; kill -INT $server; } &
-wait $server
-code=$?
-kill -KILL $!
-exit $code`
-
 async function launch(
   folder: string,
   { data, programs, who }: Parts,
@@ -184,8 +179,7 @@ async function launch(
     log_checkpoints: 'off',
     log_line_prefix: '',
   }
-  const options = Object.entries(settings).flatMap(([name, value]) => ['-c', `${name}=${value}`])
-  const args = ['-c', attached, 'sh', join(programs, 'postgres'), '-D', data, ...options]
+  const args = attachedArguments(programs, data, settings)
   for (let attempt = 1; ; attempt++) {
     // In a group of processes of its own: Ctrl+C is for the service.
     const child = spawn('/bin/sh', args, {

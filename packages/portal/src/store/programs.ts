@@ -74,3 +74,25 @@ export function runProgram(file: string, args: readonly string[], user: SystemUs
     })
   })
 }
+
+/** Starts PostgreSQL, and stops it when its input ends: so it also ends with a service that is killed. */
+const attached = `
+trap '' HUP INT TERM
+exec 3<&0
+"$@" 3<&- &
+server=$!
+{ read -r _ <&3; kill -INT $server; } &
+wait $server
+code=$?
+kill -KILL $!
+exit $code`
+
+/** The arguments for `/bin/sh` that run a server until the input of the shell ends. */
+export function attachedArguments(
+  programs: string,
+  data: string,
+  settings: Readonly<Record<string, string | number>>,
+): string[] {
+  const options = Object.entries(settings).flatMap(([name, value]) => ['-c', `${name}=${value}`])
+  return ['-c', attached, 'sh', join(programs, 'postgres'), '-D', data, ...options]
+}
