@@ -712,6 +712,7 @@ export const en = {
   'history.site.delegated': 'site {name} may have other units: {value}',
   'history.site.removed': 'site {name} was removed',
   'history.policy.set': 'the information for refused users was changed: version {value}',
+  'history.sequences.held': 'all sequences were held: members from before the restore had served again',
   'history.cluster.restored': 'the cluster was restored from a state at entry {value}',
 
   // --- words in tables ---
@@ -865,6 +866,10 @@ export const en = {
   'say.serviceRemoved': 'The service {name} was removed. Its configuration, data and logs are still there.',
   'say.repaired':
     'Now start this node while the others have a leader: systemctl start tranca. It gets all data from them, and votes again once it has caught up.',
+  'say.restoreClock':
+    'The clock of this machine is earlier than the last entry of the data ({at}). If the clock is wrong, correct it first: new fencing tokens are calculated from it.',
+  'say.restoredKeepOff':
+    "Keep the lost machines switched off until you have run 'tranca node repair' on them: together they could serve again from their old data.",
   'say.restored':
     'Restored as incarnation {incarnation}, from index {index}. {sessions} sessions ended. The previous data is kept in {setAside}.',
   'say.restoredOthers':

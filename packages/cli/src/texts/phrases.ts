@@ -254,6 +254,20 @@ const phrases: readonly (readonly [english: string, portuguese: string])[] = [
   ['{1}: it does not say what its holder is for', '{1}: não diz para que serve'],
   ['{1}: no certificate in it (PEM)', '{1}: não há nenhum certificado nele (PEM)'],
 
+  // --- after a restore ---
+  [
+    'counters held since a restore: {1-}. Compare them with the ERP (tranca sequence list --held)',
+    'contadores retidos desde uma restauração: {1}. Compare-os com o ERP (tranca sequence list --held)',
+  ],
+  [
+    'members from before the restore have served again: stop the ERP and correct the numbers. The cluster holds its sequences once all members are upgraded',
+    'membros de antes da restauração voltaram a atender: pare o ERP e corrija os números. O cluster retém as sequências quando todos os membros forem atualizados',
+  ],
+  [
+    'the clock of this machine shows the year {1-}: correct it before a restore',
+    'o relógio desta máquina mostra o ano {1}: corrija-o antes de restaurar',
+  ],
+
   // --- lines of a table ---
   ['{1}line {2-}: the name is missing', '{1}linha {2}: falta o nome'],
   ['{1}line {2-}: the column "{3}" is missing', '{1}linha {2}: falta a coluna "{3}"'],

@@ -730,6 +730,8 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'history.site.delegated': 'a filial {name} pode ter outras unidades: {value}',
   'history.site.removed': 'a filial {name} foi removida',
   'history.policy.set': 'mudaram as informações para os usuários recusados: versão {value}',
+  'history.sequences.held':
+    'todas as sequências foram retidas: membros de antes da restauração voltaram a atender',
   'history.cluster.restored': 'o cluster foi restaurado a partir de um estado na entrada {value}',
 
   // --- palavras em tabelas ---
@@ -883,6 +885,10 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'say.serviceRemoved': 'O serviço {name} foi removido. A configuração, os dados e os logs continuam lá.',
   'say.repaired':
     'Agora inicie este nó, enquanto os outros têm um líder: systemctl start tranca. Ele recebe deles todos os dados e volta a votar quando se atualiza.',
+  'say.restoreClock':
+    'O relógio desta máquina está antes da última entrada dos dados ({at}). Se ele estiver errado, corrija-o primeiro: os novos tokens de fencing são calculados a partir dele.',
+  'say.restoredKeepOff':
+    "Mantenha as máquinas perdidas desligadas até executar 'tranca node repair' nelas: juntas, elas podem voltar a atender com os dados antigos.",
   'say.restored':
     'Restaurado como encarnação {incarnation}, a partir do índice {index}. {sessions} sessões foram encerradas. Os dados anteriores foram guardados em {setAside}.',
   'say.restoredOthers':
