@@ -437,8 +437,18 @@ OPERATIONS = {
                 ),
             ),
             "seedIfAbsent",
+            "database",
         ),
-        Row("value", "prefix", "period", "expiresInMs", "reissued", "id", "previous"),
+        Row(
+            "value",
+            "prefix",
+            "period",
+            "expiresInMs",
+            "reissued",
+            "id",
+            "previous",
+            ("row", Row("counter", "reservedMs")),
+        ),
     ),
     "sequence.confirm": Operation(
         67,
@@ -449,7 +459,15 @@ OPERATIONS = {
     "sequence.rollback": Operation(
         68,
         "command",
-        Row("owner", "name", ("scope", Row("company", "branch", "period")), "value", "id", "evidence"),
+        Row(
+            "owner",
+            "name",
+            ("scope", Row("company", "branch", "period")),
+            "value",
+            "id",
+            "evidence",
+            "database",
+        ),
         Row("value"),
     ),
     "sequence.ensureAtLeast": Operation(
@@ -609,7 +627,7 @@ OPERATIONS = {
     "sequence.inDoubt": Operation(
         74,
         "read",
-        Row("namespace", "prefix", "after", "limit"),
+        Row("namespace", "prefix", "after", "limit", "database", "reserved"),
         Row(
             (
                 "numbers",
@@ -625,10 +643,14 @@ OPERATIONS = {
                         "client",
                         "owner",
                         "sinceMs",
+                        "database",
+                        ("row", Row("counter", "reservedMs")),
+                        "setAside",
                     ),
                 ),
             ),
             "next",
+            "settledBeforeMs",
         ),
     ),
     "sequence.lookup": Operation(

@@ -196,6 +196,12 @@ function checkSequences(state: State): void {
   }
   assert.equal(counters, state.sequences.counters.size, 'each counter belongs to a sequence')
   checkDoubts(state)
+  for (const { counterKey, value } of state.sequences.suspects.all()) {
+    assert(
+      state.sequences.counters.get(counterKey)?.free.has(value),
+      `the suspect ${value} of ${counterKey} is free`,
+    )
+  }
 }
 
 /** A number in doubt is nobody's, and does not return by itself (O25). */

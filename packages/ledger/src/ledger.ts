@@ -264,6 +264,11 @@ export class Ledger {
     return this.#state.sequences.doubts.oldestMs
   }
 
+  /** How many numbers are in doubt because they stalled their counters. */
+  get numbersSetAside(): number {
+    return this.#state.sequences.doubts.setAside
+  }
+
   /** Why the installed key failed its check of integrity, whatever the validity says; '' if it did not. */
   get restriction(): string {
     return this.#state.licenses.validity.restriction

@@ -11,3 +11,6 @@ export const SCOPE_LEVEL = 3
 
 /** A bundle whose parts would define one sequence in two ways takes nothing. Before, it kept the parts ahead of the refused one. */
 export const BUNDLE_LEVEL = 3
+
+/** A reservation remembers its prefix, and a number that stalls its counter is set aside. */
+export const SET_ASIDE_LEVEL = 4

@@ -28,14 +28,7 @@ export function isOwner(owner: string): boolean {
 export const NAME_EXPECTED = `1 to ${NAME_LENGTH_MAX} characters`
 export const OWNER_EXPECTED = `0 to ${NAME_LENGTH_MAX} characters`
 
-/** ERPs fill their fields up with blanks: `01` and `01  ` are one company. */
-export function withoutBlankEnds(text: string): string {
-  let from = 0
-  let to = text.length
-  while (from < to && text.charCodeAt(from) === 0x20) from += 1
-  while (from < to && text.charCodeAt(to - 1) === 0x20) to -= 1
-  return to - from === text.length ? text : text.slice(from, to)
-}
+export { withoutBlankEnds } from '@tranca/protocol'
 
 /** How much of a list is asked for: names that begin with `prefix`, after `after`. */
 interface Asked {

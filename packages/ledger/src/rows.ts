@@ -23,6 +23,7 @@ export type Prefix =
   | 'k'
   | 'r'
   | 'D'
+  | 'T'
   | 'z'
   | 'y'
   | 'i'

@@ -32,6 +32,7 @@ import {
   reservationTable,
   sequenceTable,
   settlementTable,
+  suspectTable,
 } from './sequence/tables.ts'
 import { answerTable, leaseTable, sessionTable } from './session/tables.ts'
 import type { State } from './state.ts'
@@ -101,6 +102,7 @@ export const tables: { readonly [P in Prefix]: Table<P, unknown> } = {
   k: codeTable,
   r: reservationTable,
   D: doubtTable,
+  T: suspectTable,
   z: settlementTable,
   R: authorizationTable,
   Q: attestedTable,

@@ -1,8 +1,8 @@
 import { PRODUCTS_MAX, REUSE_WINDOW_MS_MAX } from '@tranca/license-key'
 import fc from 'fast-check'
 import t from 'tap'
-import { HISTORY_LEVEL } from '../src/history/history.ts'
 import { Ledger, LedgerError, type RowEntry } from '../src/index.ts'
+import { SET_ASIDE_LEVEL } from '../src/levels.ts'
 import { tables } from '../src/tables.ts'
 import { GAPLESS, lockOperation, seeded } from './kit.ts'
 import { checkout, emergencyBody, keyBody, LicenseWorld, rules, take } from './license-kit.ts'
@@ -12,7 +12,7 @@ const options = { sink: { answer: () => {}, event: () => {} } }
 /** A ledger with rows in every table. */
 function fullWorld(): LicenseWorld {
   const world = new LicenseWorld()
-  world.ledger.applyDuty({ op: 'level.raised', level: HISTORY_LEVEL })
+  world.ledger.applyDuty({ op: 'level.raised', level: SET_ASIDE_LEVEL })
   world.ledger.applyDuty({ op: 'member.set', id: 1, name: 'n1', peer: 'n1:1', client: 'n1:2' })
   const reuse = { windowMs: 60_000, from: 'release' }
   world.ledger.applyDuty({ op: 'leader.planned', id: 1, atMs: 1_800_000_000_000, by: 'ana' })
@@ -49,6 +49,10 @@ function fullWorld(): LicenseWorld {
   a.rollBack('u', 'nf', '000002')
   const scope = { company: '01', branch: '0101' }
   a.do({ op: 'sequence.depart', owner: 'u', name: 'nf', scope, value: '000003', document: 'key' })
+  a.reserve('lost', 'orders', { spec: GAPLESS })
+  a.reserve('lost', 'orders', { database: 7 })
+  a.reserve('u', 'orders', { database: 7 })
+  a.do({ op: 'owner.release', owner: 'lost' })
   const ranges = [
     {
       prefix: 'A',

@@ -58,6 +58,7 @@ export type {
   ResultOf,
   WaitingName,
 } from './contract.ts'
+export { type CounterScope, counterKey, withoutBlankEnds } from './counter-key.ts'
 export { type Duties, type DutyName, duties } from './duties/index.ts'
 export {
   ProtocolError,

@@ -364,6 +364,10 @@ const phrases: readonly (readonly [english: string, portuguese: string])[] = [
     "o relógio de '{1}' está {2} s atrasado em relação ao deste nó: acerte o que estiver errado",
   ],
   [
+    'numbers set aside: {1-}. A program died with them, and nobody could use them since: confirm those that are on a document, roll back the others ({2})',
+    'números postos de lado: {1}. Um programa morreu com eles, e ninguém conseguiu usá-los depois: confirme os que estão em um documento e devolva os outros ({2})',
+  ],
+  [
     'numbers in doubt: {1-}, the oldest for {2-} h: ask whether their documents were accepted ({3})',
     'números em dúvida: {1}, o mais antigo há {2} h: pergunte o que aconteceu com os documentos ({3})',
   ],

@@ -1,4 +1,4 @@
-import type { AdminOperationName, RequestOf } from '@tranca/client'
+import type { AdminOperationName, RequestOf, ResultOf } from '@tranca/client'
 import { operations } from '@tranca/protocol'
 import type { Caller } from '../callers/caller.ts'
 import type { Callers } from '../callers/callers.ts'
@@ -11,6 +11,7 @@ import { commandRoutes, namedCommands } from './commands.ts'
 import { sendEvents } from './events.ts'
 import { fromJson, fromText, toJson } from './fields.ts'
 import { type OperationRoute, operationRoutes } from './reads.ts'
+import { writeReservation } from './reservation.ts'
 import type { Parameters, Router } from './router.ts'
 import { runCommand } from './run-command.ts'
 import { namespaceOf, sessionOf } from './session.ts'
@@ -89,7 +90,13 @@ async function askOperation(
     caller.admin.request(request, { signal: exchange.signal }).catch(inWords(reads?.words)),
     session && renew(exchange, caller, session),
   ])
-  exchange.send(200, toJson(answer))
+  const isDoubts = op === 'sequence.inDoubt'
+  exchange.send(200, toJson(isDoubts ? withReservations(answer as ResultOf<'sequence.inDoubt'>) : answer))
+}
+
+/** Each number in doubt gets the text with which `PUT /v1/reservations/TEXT/confirm` settles it. */
+function withReservations(page: ResultOf<'sequence.inDoubt'>): object {
+  return { ...page, numbers: page.numbers.map((one) => ({ ...one, reservation: writeReservation(one) })) }
 }
 
 /** Bounds what one caller may have in work. */

@@ -25,17 +25,19 @@ export const sequenceDepart: SessionCommand<'sequence.depart', Leaving> = {
     return found as Leaving
   },
 
-  take({ sequences, core }, session, { name, owner, value, document }, { open }) {
+  take({ sequences, core }, session, { owner, value, document }, { open }) {
     if (open instanceof Doubt) {
       if (document !== '' && document !== open.document) {
         open.document = document
         core.rows.mark(open)
       }
+      if (open.binding !== undefined) {
+        open.binding = undefined
+        core.rows.mark(open)
+      }
       return { ok: true, value: { value, id: open.id } }
     }
-    sequences.endReservation(open)
-    sequences.doubts.add(open, document)
-    core.emitReason('sequence.departed', session.namespace, name, session.id, owner, value, document)
+    sequences.doubt(open, { document }, { session, name: owner })
     return { ok: true, value: { value, id: open.order } }
   },
 }

@@ -1,16 +1,15 @@
 import type { Core } from '../core.ts'
-import { nameOf, namespaceOf } from '../names.ts'
 import type { Row, RowKey } from '../rows.ts'
-import type { Counter, Reservation } from './sequence.ts'
+import type { Binding, Counter, Reservation } from './sequence.ts'
 
 /**
- * A number whose document was sent. Nobody holds it: it outlives its owner, its session and every TTL, and
+ * A number that may be on a document: the document was sent, or the holder was lost. Nobody holds it: it outlives its owner, its session and every TTL, and
  * ends when somebody says what became of the document. Row `D/<id>`.
  */
 export class Doubt implements Row {
   readonly counter: Counter
   readonly value: string
-  /** That of the reservation. */
+  /** That of the reservation; a new one if the number was set aside. */
   readonly id: number
   /** Who sent the document. The session may have ended. */
   readonly session: number
@@ -24,6 +23,13 @@ export class Doubt implements Row {
    * becomes free.
    */
   isRestored = false
+  readonly prefix: string | undefined
+  /** The database that knows what became of it. A document that was sent needs other evidence, so it has none. */
+  binding: Binding | undefined
+  /** It stalled its counter: see `Suspect`. */
+  readonly isSetAside: boolean
+  /** Of a suspect number that waits for its database. It stays suspect if it comes back. */
+  readonly failures: number | undefined
   dirtyAt = -1
   stored = false
   gone = false
@@ -38,6 +44,10 @@ export class Doubt implements Row {
     this.document = row.document
     this.sinceMs = row.sinceMs
     this.isRestored = row.isRestored
+    this.prefix = row.prefix
+    this.binding = row.binding
+    this.isSetAside = row.isSetAside ?? false
+    this.failures = row.failures
   }
 
   rowKey(): RowKey<'D'> {
@@ -46,11 +56,38 @@ export class Doubt implements Row {
 
   rowValue() {
     const { counter, value, id, session, client, owner, document, sinceMs, isRestored } = this
-    return { counter: counter.key, value, id, session, client, owner, document, sinceMs, isRestored }
+    const { prefix, binding, isSetAside, failures } = this
+    return {
+      counter: counter.key,
+      value,
+      id,
+      session,
+      client,
+      owner,
+      document,
+      sinceMs,
+      isRestored,
+      ...(prefix !== undefined && { prefix }),
+      ...(binding !== undefined && { binding }),
+      ...(isSetAside && { isSetAside: true as boolean }),
+      ...(failures !== undefined && { failures }),
+    }
   }
 }
 
-type DoubtFields = Omit<ReturnType<Doubt['rowValue']>, 'counter' | 'id'>
+interface DoubtFields
+  extends Pick<Doubt, 'value' | 'session' | 'client' | 'owner' | 'document' | 'sinceMs' | 'isRestored'> {
+  readonly prefix?: string | undefined
+  readonly binding?: Binding | undefined
+  readonly isSetAside?: boolean | undefined
+  readonly failures?: number | undefined
+}
+
+/** Why a reservation goes into doubt. */
+export type DoubtCause =
+  | { readonly document: string }
+  | { readonly binding: Binding; readonly failures: number | undefined }
+  | { readonly isSetAside: true }
 
 /** All numbers in doubt. */
 export class Doubts {
@@ -75,6 +112,13 @@ export class Doubts {
     return oldest
   }
 
+  /** Looks at all of them. */
+  get setAside(): number {
+    let count = 0
+    for (const { isSetAside } of this.#table.values()) if (isSetAside) count += 1
+    return count
+  }
+
   all(): Iterable<Doubt> {
     return this.#table.values()
   }
@@ -84,11 +128,20 @@ export class Doubts {
   }
 
   /** The reservation has ended already. */
-  add({ counter, value, order, owner }: Reservation, document: string): void {
+  add({ counter, value, order, owner, prefix }: Reservation, cause: DoubtCause): void {
     const { session } = owner
     const who = { session: session.id, client: session.client, owner: owner.name }
-    const row = { ...who, value, document, sinceMs: this.#core.wallMs, isRestored: false }
-    const doubt = new Doubt(counter, row, order)
+    const row = {
+      ...who,
+      value,
+      prefix,
+      document: '',
+      sinceMs: this.#core.wallMs,
+      isRestored: false,
+      ...cause,
+    }
+    // The reservation of a number that is set aside has ended, so a repeated rollback of it must not find the doubt.
+    const doubt = new Doubt(counter, row, 'isSetAside' in cause ? this.#core.nextOrder() : order)
     this.link(doubt)
     this.#core.rows.mark(doubt)
   }
@@ -102,15 +155,6 @@ export class Doubts {
     this.#table.delete(keyOf(doubt.counter, doubt.value))
     doubt.counter.inDoubt -= 1
     this.#core.rows.remove(doubt)
-  }
-
-  /** Those of a namespace whose sequence begins with `prefix`, in the order of their ids. */
-  list(namespace: string, prefix: string): Doubt[] {
-    return [...this.#table.values()]
-      .filter(({ counter: { sequence } }) => {
-        return namespaceOf(sequence.key) === namespace && nameOf(sequence.key).startsWith(prefix)
-      })
-      .sort((a, b) => a.id - b.id)
   }
 }
 

@@ -25,23 +25,6 @@ export const sequenceGet: Read<'sequence.get'> = ({ sequences }, { name, scope }
   return { ok: true, value: { ...view, reserved, left: cap(left) } }
 }
 
-/** In the order of their ids, so the oldest reservation comes first. */
-export const sequenceInDoubt: Read<'sequence.inDoubt'> = ({ sequences }, request, namespace) => {
-  const { prefix, after = 0, limit } = request
-  const found = sequences.doubts.list(namespace, prefix).filter(({ id }) => id > after)
-  const shown = found.slice(0, pageSize(limit, sequences.core.limits.listMax))
-  const numbers = shown.map(({ id, counter, value, document, session, client, owner, sinceMs }) => {
-    const { key, spec } = counter.sequence
-    const name = nameOf(key)
-    const { prefix } = spec
-    return { id, name, scope: scopeOf(counter), value, prefix, document, session, client, owner, sinceMs }
-  })
-  return {
-    ok: true,
-    value: withNext({ numbers }, shown.length < found.length ? shown.at(-1)!.id : undefined),
-  }
-}
-
 export const sequenceList: Read<'sequence.list'> = ({ sequences }, request, namespace) => {
   const found = page(sequences.counters.keys(), namespace, request, sequences.core.limits.listMax)
   const views = found.keys.map((key) => {

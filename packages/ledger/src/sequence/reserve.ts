@@ -1,3 +1,4 @@
+import { SET_ASIDE_LEVEL } from '../levels.ts'
 import { WAIT_MS_MAX } from '../limits.ts'
 import { isOwner, OWNER_EXPECTED } from '../names.ts'
 import type { SessionCommand } from '../operation.ts'
@@ -36,6 +37,7 @@ export const sequenceReserve: SessionCommand<'sequence.reserve', Looked> = {
       sequences.checkHeld(name, place) ??
       checkSeed(place, seedIfAbsent) ??
       sequences.checkRoom(place) ??
+      (request.database === undefined ? undefined : checkBindable(state, name, place)) ??
       sequences.checkChain(name, place)
     if (bad !== undefined) return bad
     const authorized = drawAuthorized(state, name, place, seedIfAbsent)
@@ -64,13 +66,28 @@ export const sequenceReserve: SessionCommand<'sequence.reserve', Looked> = {
     const deadlineMs = ttlMs === 0 ? -1 : core.timeMs + ttlMs
     const owner = session.owner(ownerName)
     const reservation = new Reservation(owner, core.nextOrder(), counter, value, deadlineMs)
+    if (core.level >= SET_ASIDE_LEVEL) reservation.prefix = prefix
+    if (reissued) reservation.failures = sequences.suspects.take(counter.key, value)
+    const { database } = request
+    if (database !== undefined) reservation.binding = { database, reservedMs: core.wallMs }
     sequences.addReservation(reservation)
     core.rows.mark(reservation)
     core.emitValue('sequence.issued', session.namespace, name, session.id, ownerName, value)
     const { order: id } = reservation
     const number = { value, prefix, period, ...(ttlMs > 0 && { expiresInMs: ttlMs }), reissued, id }
+    if (database !== undefined) {
+      return { ok: true, value: { ...number, row: { counter: counter.tableKey, reservedMs: core.wallMs } } }
+    }
     return { ok: true, value: counter.sequence.isChained ? { ...number, previous: counter.hash } : number }
   },
+}
+
+/** The table has no place for the hash of a chained document. And each bound reservation may become a doubt. */
+function checkBindable({ sequences, core }: State, name: string, { sequence }: Place): Refusal | undefined {
+  if (sequence?.isChained === true)
+    return invalid('name', name, 'a sequence that is not chained, with `database`')
+  const { doubtsMax: max } = core.limits
+  return sequences.doubts.size + sequences.bound.size >= max ? refuse('doubtsExceeded', { max }) : undefined
 }
 
 /** Undefined: no ranges are authorized, so every number is. */

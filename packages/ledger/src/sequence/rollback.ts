@@ -6,16 +6,17 @@ import { lostReason } from './jump.ts'
 import { findOpen, remember, type Settled } from './settle.ts'
 
 // sequence.rollback: the reserved number was not used; the next reserve takes it. A number in doubt needs evidence of
-// that (O25).
+// that (O25), or the word of the database that it was reserved for.
 
 export const sequenceRollback: SessionCommand<'sequence.rollback', Settled> = {
   look({ sequences }, session, request) {
-    const { name, value, evidence = '' } = request
+    const { name, value, evidence = '', database } = request
     if (typeof evidence !== 'string' || evidence.length > REASON_LENGTH_MAX) {
       return invalid('evidence', evidence, `0 to ${REASON_LENGTH_MAX} characters`)
     }
     const found = findOpen(sequences, session, request, 'rolledBack')
     if (!found.ok || !(found.open instanceof Doubt) || evidence.trim() !== '') return found
+    if (database !== undefined && found.open.binding?.database === database) return found
     return refuse('inDoubt', { name, value, id: found.open.id })
   },
 
@@ -34,6 +35,7 @@ export const sequenceRollback: SessionCommand<'sequence.rollback', Settled> = {
       sequences.recordGap(counter, gap, session, owner)
     } else {
       counter.free.add(value)
+      if (open.failures !== undefined) sequences.suspects.add(counter.key, value, open.failures)
       core.emitReason('sequence.returned', session.namespace, name, session.id, owner, value, 'rolledBack')
     }
     return { ok: true, value: { value } }

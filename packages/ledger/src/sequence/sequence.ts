@@ -1,7 +1,9 @@
+import { counterKey } from '@tranca/protocol'
 import type { GapRecord, SequenceSpec } from '../contract.ts'
 import type { Core } from '../core.ts'
 import { Holding, type Owner } from '../graph.ts'
 import { HashTable } from '../hash-table.ts'
+import { nameOf, namespaceOf } from '../names.ts'
 import type { Row, RowKey } from '../rows.ts'
 import type { Timed } from '../timers.ts'
 import { valueWithAfter } from './digits.ts'
@@ -88,6 +90,7 @@ export class Counter implements Row {
   readonly gaps: Gap[] = []
   /** How many of its numbers are in doubt. */
   inDoubt = 0
+  #tableKey: string | undefined
   dirtyAt = -1
   stored = false
   gone = false
@@ -98,6 +101,16 @@ export class Counter implements Row {
     this.key = `${sequence.key}\0${scopeKey}`
     this.last = last
     this.free = new FreeNumbers(core, this.key, sequence.spec.digits)
+  }
+
+  /** Its key in the application's table of numbers. */
+  get tableKey(): string {
+    if (this.#tableKey === undefined) {
+      const [company = '', branch = '', period = ''] = this.scopeKey.split('\0')
+      const { key } = this.sequence
+      this.#tableKey = counterKey(namespaceOf(key), nameOf(key), { company, branch, period })
+    }
+    return this.#tableKey
   }
 
   rowKey(): RowKey<'c'> {
@@ -115,6 +128,13 @@ export class Counter implements Row {
   }
 }
 
+/** The application's database that records whether a reservation was committed. */
+export interface Binding {
+  readonly database: number
+  /** Wall clock, epoch ms. */
+  readonly reservedMs: number
+}
+
 /** A number held until it is confirmed, rolled back or sent away. Its order is its id. Row `r/<order>`. */
 export class Reservation extends Holding implements Row, Timed {
   readonly timer = 'reservation'
@@ -122,6 +142,11 @@ export class Reservation extends Holding implements Row, Timed {
   readonly value: string
   /** Cluster time; -1 = as long as its owner. */
   readonly deadlineMs: number
+  /** As it was issued; undefined if a version before level 4 issued it. */
+  prefix: string | undefined
+  binding: Binding | undefined
+  /** Only of a suspect number: how many holders after the lost one did not use it. */
+  failures: number | undefined
   heapAt = -1
   dirtyAt = -1
   stored = false
@@ -143,12 +168,16 @@ export class Reservation extends Holding implements Row, Timed {
   }
 
   rowValue() {
+    const { prefix, binding, failures } = this
     return {
       counter: this.counter.key,
       value: this.value,
       session: this.owner.session.id,
       owner: this.owner.name,
       deadlineMs: this.deadlineMs,
+      ...(prefix !== undefined && { prefix }),
+      ...(binding !== undefined && { binding }),
+      ...(failures !== undefined && { failures }),
     }
   }
 }

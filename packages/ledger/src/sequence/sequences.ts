@@ -1,18 +1,19 @@
 import type { GapRecord, Scope, SequenceSpec } from '../contract.ts'
 import type { Core } from '../core.ts'
 import type { Session } from '../graph.ts'
-import { SCOPE_LEVEL } from '../levels.ts'
+import { SCOPE_LEVEL, SET_ASIDE_LEVEL } from '../levels.ts'
 import { REASON_LENGTH_MAX } from '../limits.ts'
 import { isName, nameKey, nameOf, namespaceOf, withoutBlankEnds } from '../names.ts'
 import { invalid, type Refusal, refuse } from '../result.ts'
 import type { Attested } from './attested.ts'
 import { Authorization, type AuthorizedRange, type Unusable } from './authorized.ts'
 import { countBetween, successor } from './digits.ts'
-import { Doubts } from './doubts.ts'
+import { type DoubtCause, Doubts } from './doubts.ts'
 import { isPeriod, periodOf } from './period.ts'
 import { Counter, Gap, type Reservation, Sequence } from './sequence.ts'
 import { Settlements } from './settlements.ts'
 import { checkSameForm, checkSpec } from './spec.ts'
+import { FAILURES_MAX, Suspects } from './suspects.ts'
 
 /** Where an operation counts. `sequence` and `counter` are absent until something is issued. */
 export interface Place {
@@ -44,6 +45,9 @@ export class Sequences {
   /** Authorized ranges, by the key of their counter. */
   readonly authorized = new Map<string, Authorization>()
   readonly doubts: Doubts
+  readonly suspects: Suspects
+  /** The reservations that a database records. */
+  readonly bound = new Set<Reservation>()
   readonly settlements: Settlements
   /** The last scope that was asked for, and its key: most requests are about the same one as the request before. */
   #lastScope = { company: '', branch: '', period: '', key: '\0\0' }
@@ -51,6 +55,7 @@ export class Sequences {
   constructor(core: Core) {
     this.core = core
     this.doubts = new Doubts(core)
+    this.suspects = new Suspects(core)
     this.settlements = new Settlements(core)
   }
 
@@ -228,6 +233,7 @@ export class Sequences {
   addReservation(reservation: Reservation): void {
     const { counter, owner } = reservation
     counter.reserved.set(reservation.value, reservation)
+    if (reservation.binding !== undefined) this.bound.add(reservation)
     owner.addHolding(reservation)
     owner.session.reservationCount += 1
     if (reservation.deadlineMs >= 0) this.core.timers.set(reservation)
@@ -239,15 +245,53 @@ export class Sequences {
     this.core.timers.clear(reservation)
     this.core.rows.remove(reservation)
     counter.reserved.delete(reservation.value)
+    if (reservation.binding !== undefined) this.bound.delete(reservation)
     owner.session.reservationCount -= 1
     owner.removeHolding(reservation)
   }
 
-  /** The number of a reservation becomes free again. */
+  /** The number of a reservation goes into doubt. */
+  doubt(
+    reservation: Reservation,
+    cause: DoubtCause,
+    by: { readonly session: Session; readonly name: string },
+  ): void {
+    const { counter, value } = reservation
+    this.endReservation(reservation)
+    this.doubts.add(reservation, cause)
+    const { namespace, id } = by.session
+    const document = 'document' in cause ? cause.document : ''
+    this.core.emitReason(
+      'sequence.departed',
+      namespace,
+      nameOf(counter.sequence.key),
+      id,
+      by.name,
+      value,
+      document,
+    )
+  }
+
+  /**
+   * A reservation ends without a confirmation. With any reason but `rolledBack`, its holder was lost and may have committed
+   * the number. If a database can tell, the number waits for that answer. Otherwise it becomes free again, as a suspect.
+   */
   giveBack(reservation: Reservation, reason: string): void {
-    const { counter, owner, value } = reservation
+    const { counter, owner, value, binding } = reservation
+    const isLost = reason !== 'rolledBack'
+    if (isLost && binding !== undefined) {
+      this.doubt(reservation, { binding, failures: reservation.failures }, owner)
+      return
+    }
+    const first = isLost && this.core.level >= SET_ASIDE_LEVEL ? 0 : undefined
+    const failures = reservation.failures === undefined ? first : reservation.failures + 1
+    if (failures !== undefined && failures >= FAILURES_MAX) {
+      this.doubt(reservation, { isSetAside: true }, owner)
+      return
+    }
     this.endReservation(reservation)
     counter.free.add(value)
+    if (failures !== undefined) this.suspects.add(counter.key, value, failures)
     this.core.emitReason(
       'sequence.returned',
       owner.session.namespace,
@@ -309,6 +353,7 @@ export class Sequences {
       wallMs: this.core.wallMs,
     })
     counter.gaps.push(entry)
+    this.suspects.forget(counter.key, from, to)
     this.core.rows.mark(entry)
     const value = from === to ? from : `${from}..${to}`
     this.core.emitReason('sequence.gap', session.namespace, name, session.id, owner, value, reason)

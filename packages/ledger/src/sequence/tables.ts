@@ -26,6 +26,7 @@ import { Doubt } from './doubts.ts'
 import { Counter, Gap, Reservation, Sequence } from './sequence.ts'
 import type { Sequences } from './sequences.ts'
 import { checkSpec } from './spec.ts'
+import { Suspect } from './suspects.ts'
 
 /** What is stored besides the definition. */
 const settings = rowOf({ jumpMax: optional(count), mustFile: optional(flag), isChained: optional(flag) })
@@ -189,7 +190,18 @@ export const attestedTable: Table<'Q', TypeOf<typeof attestedShape>> = {
   },
 }
 
-const reservationShape = rowOf({ counter: text, value: text, session: count, owner: text, deadlineMs: ms })
+const binding = optional(record({ database: count, reservedMs: ms }))
+
+const reservationShape = rowOf({
+  counter: text,
+  value: text,
+  session: count,
+  owner: text,
+  deadlineMs: ms,
+  prefix: optional(text),
+  binding,
+  failures: optional(count),
+})
 export type ReservationRow = TypeOf<typeof reservationShape>
 
 export const reservationTable: Table<'r', ReservationRow> = {
@@ -204,6 +216,9 @@ export const reservationTable: Table<'r', ReservationRow> = {
       const owner = ownerOf(value.session, value.owner)
       const reservation = new Reservation(owner, order, counter, value.value, value.deadlineMs)
       reservation.stored = true
+      reservation.prefix = value.prefix
+      reservation.binding = value.binding
+      reservation.failures = value.failures
       link(order, () => sequences.addReservation(reservation))
     }
   },
@@ -220,6 +235,10 @@ const doubtShape = numbered(
     document: text,
     sinceMs: ms,
     isRestored: flag,
+    prefix: optional(text),
+    binding,
+    isSetAside: optional(flag),
+    failures: optional(count),
   }),
 )
 export type DoubtRow = TypeOf<typeof doubtShape>
@@ -232,6 +251,25 @@ export const doubtTable: Table<'D', DoubtRow> = {
       const doubt = new Doubt(counterOf(sequences, value.counter), value, value.id)
       doubt.stored = true
       sequences.doubts.link(doubt)
+    }
+  },
+}
+
+const suspectShape = rowOf({ failures: count })
+
+export const suspectTable: Table<'T', TypeOf<typeof suspectShape>> = {
+  shape: suspectShape,
+  rows: ({ sequences }) => sequences.suspects.all(),
+  restore({ sequences }, rows) {
+    for (const { key, value } of rows) {
+      const at = key.lastIndexOf('\0')
+      const suspect = new Suspect(
+        counterOf(sequences, key.slice(0, at)).key,
+        key.slice(at + 1),
+        value.failures,
+      )
+      suspect.stored = true
+      sequences.suspects.link(suspect)
     }
   },
 }

@@ -21,6 +21,18 @@ export class NumbersInDoubt implements Part {
   }
 
   warnings(): string[] {
+    return [...this.#setAsideWarning(), ...this.#ageWarning()]
+  }
+
+  #setAsideWarning(): string[] {
+    const count = this.#context.ledger().numbersSetAside
+    if (count === 0) return []
+    return [
+      `numbers set aside: ${count}. A program died with them, and nobody could use them since: confirm those that are on a document, roll back the others (tranca sequence list --in-doubt)`,
+    ]
+  }
+
+  #ageWarning(): string[] {
     const ageMs = this.#oldestAgeMs()
     if (ageMs < limits.doubtAgeMs) return []
     const hours = Math.floor(ageMs / 3_600_000)

@@ -23,6 +23,7 @@ import type { ClientStream } from '../relay/relayed-stream.ts'
 import type { Relays } from '../relay/relays.ts'
 import type { ClientProposal, Replica } from '../replica/replica.ts'
 import type { Access, Principal } from '../security/access.ts'
+import { isFiltered } from '../security/rights.ts'
 import { boundKey } from '../security/session-key.ts'
 import { CallWaits } from './call-waits.ts'
 import type { ClientServices } from './client-services.ts'
@@ -315,6 +316,7 @@ export class ClientHub implements ConnectionHost {
           return connection.refuse(id, 'badKey')
         }
         result = replica.ledger.query(request, connection)
+        if (isFiltered(request)) result = this.#allowedDoubts(connection, result)
       } catch (error) {
         this.defect(error, `read ${request.op}`)
         return connection.refuse(id, 'internal')
@@ -323,6 +325,15 @@ export class ClientHub implements ConnectionHost {
       this.#answer(connection, request.op, id, told)
       this.#services.readsServed(1)
     })
+  }
+
+  #allowedDoubts({ principal }: Connection, result: Result): Result {
+    if (!result.ok) return result
+    const page = result.value as ResultOf<'sequence.inDoubt'>
+    const numbers = page.numbers.filter(({ name, value }) => {
+      return this.#access.mayHear(principal!, { kind: 'sequence.departed', name, value })
+    })
+    return { ok: true, value: { ...page, numbers } }
   }
 
   #maySee({ principal }: Connection, { key, session }: RequestOf<'request.get'>): boolean {

@@ -38,7 +38,7 @@ export class Rights {
   /** The first name of the request that this client may not use; for a list, the beginning that it asked for. */
   forbiddenName(who: Who, operation: DecodedRequest['operation']): string | undefined {
     const names = this.#namesOf(who)
-    if (names === undefined) return undefined
+    if (names === undefined || isFiltered(operation)) return undefined
     return reached(operation).find(({ kind, name, isBeginning }) => {
       return names[kind]?.every((each) => !fits(each, name) || (isBeginning && !each.endsWith('*'))) === true
     })?.name
@@ -59,6 +59,11 @@ export class Rights {
   #of({ name }: Who): Right | undefined {
     return this.#entries.find(({ client }) => fits(client, name))
   }
+}
+
+/** A client settles the doubts of its database without knowing their sequences. The answer has only those that it may use. */
+export function isFiltered(operation: { readonly op: string }): boolean {
+  return operation.op === 'sequence.inDoubt' && (operation as { database?: number }).database !== undefined
 }
 
 function fits(pattern: string, name: string): boolean {

@@ -43,6 +43,7 @@ export class NumberHistory {
   readonly operations: Operation[] = []
   readonly #numbering: Numbering
   readonly #out: Out[] = []
+  readonly #asideIds = new Set<number>()
   /** Jumps, by their place among the operations. */
   readonly #raises: { readonly at: number; readonly call: SeenCall; readonly said: Said }[] = []
 
@@ -95,6 +96,9 @@ export class NumberHistory {
         break
       case 'sequence.get':
         if (outcome === 'done') this.#look(call, request, call.result as ResultOf<'sequence.get'>)
+        break
+      case 'sequence.inDoubt':
+        if (outcome === 'done') this.#setAside(call, call.result as ResultOf<'sequence.inDoubt'>)
         break
       case 'owner.release':
         this.#mayReturn(call.callMs, ({ session, user }) => session === call.session && user === call.user)
@@ -158,6 +162,17 @@ export class NumberHistory {
       (out) => out.session === session && out.user === user && out.seq === seq && out.value === value,
     )
     if (at >= 0) this.#out.splice(at, 1)
+  }
+
+  /** A number that the cluster has set aside came back, and is out again under a new id. */
+  #setAside(call: SeenCall, { numbers }: ResultOf<'sequence.inDoubt'>): void {
+    for (const { setAside, id, name, scope, value: text } of numbers) {
+      if (setAside !== true || this.#asideIds.has(id)) continue
+      this.#asideIds.add(id)
+      const [seq = ''] = this.#numbering.keysOf(name, scope)
+      const value = this.#numbering.positionOf(seq, text)
+      if (value !== undefined) this.#add(call, { op: 'seq.reserve', args: { seq }, ret: { value } })
+    }
   }
 
   /** Free numbers that will not be issued again count as confirmed. */

@@ -45,7 +45,11 @@ const contents = {
     value: 'the numbers that can be issued again',
     reason: 'why it was taken back',
   },
-  'sequence.departed': { ...sequence, value: 'the number', reason: 'the key of its document' },
+  'sequence.departed': {
+    ...sequence,
+    value: 'the number',
+    reason: 'the key of its document; empty if the number is in doubt because its holder was lost',
+  },
   'sequence.confirmed': { ...sequence, value: 'the number' },
   'sequence.returned': {
     ...sequence,

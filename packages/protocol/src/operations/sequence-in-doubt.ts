@@ -1,7 +1,8 @@
 import { operation } from '../operation.ts'
 import { struct } from '../schema/containers.ts'
-import { count, name, word } from '../schema/scalars.ts'
+import { boolean, count, name, word } from '../schema/scalars.ts'
 import { optional, told } from '../schema/schema.ts'
+import { databaseId, numberRow } from './database-shapes.ts'
 import {
   documentKey,
   filledScope,
@@ -19,12 +20,18 @@ const doubt = struct({
   name,
   scope: filledScope,
   value,
-  prefix: word,
+  prefix: told(word, 'The prefix with which the number was issued.'),
   document: documentKey,
   session: told(sessionId, 'Session that sent the document. It may have ended.'),
   client: word,
   owner: word,
   sinceMs: wallMs,
+  database: optional(databaseId, 'The database that knows whether the number was committed.'),
+  row: numberRow,
+  setAside: optional(
+    boolean,
+    'The number came back from a lost holder, and three more holders could not use it. A document probably has it.',
+  ),
 })
 
 /** Numbers whose document was sent, and nobody has reported the result. */
@@ -33,9 +40,26 @@ export const sequenceInDoubt = operation({
   name: 'sequence.inDoubt',
   kind: 'read',
   role: 'monitor',
-  doc: 'Numbers in doubt: their documents were sent, and nobody has reported the result yet. In the order of their ids.',
-  fields: { namespace: namespaceAsked, prefix, after: optional(count, "The last page's `next`."), limit },
-  result: { numbers: many(doubt), next: optional(count) },
+  doc: 'Numbers in doubt: their documents were sent or their holders were lost, and nobody has reported the result yet. In the order of their ids.',
+  fields: {
+    namespace: namespaceAsked,
+    prefix,
+    after: optional(count, "The last page's `next`."),
+    limit,
+    database: optional(databaseId, 'Only the numbers that this database can settle.'),
+    reserved: optional(
+      boolean,
+      'With `database`: also its numbers that are still reserved. For a program that knows that their transactions have ended.',
+    ),
+  },
+  result: {
+    numbers: many(doubt),
+    next: optional(count),
+    settledBeforeMs: optional(
+      wallMs,
+      'Only with `database`: each of its reservations with an earlier `reservedMs` is settled.',
+    ),
+  },
   example: { namespace: 'producao' },
   exampleResult: {
     numbers: [

@@ -1,7 +1,8 @@
 import { limits } from '../limits.ts'
 import { operation } from '../operation.ts'
 import { boolean, count, integer, name, word } from '../schema/scalars.ts'
-import { optional, told } from '../schema/schema.ts'
+import { optional, since, told } from '../schema/schema.ts'
+import { databaseId, numberRow } from './database-shapes.ts'
 import { owner, scope, sequenceSpec, value } from './shapes.ts'
 
 /** Reserves a number of a gapless sequence. */
@@ -21,6 +22,13 @@ export const sequenceReserve = operation({
     ),
     spec: optional(sequenceSpec, 'Definition for a sequence that does not exist yet.'),
     seedIfAbsent: optional(value, 'Largest value in use. A new counter starts after it.'),
+    database: since(
+      4,
+      optional(
+        databaseId,
+        'Id of the database whose transaction records the number. If the reservation ends unsettled, the number goes into doubt and does not return by itself. Not for chained sequences.',
+      ),
+    ),
   },
   result: {
     value,
@@ -33,6 +41,7 @@ export const sequenceReserve = operation({
       word,
       'Only of a chained sequence: the hash of the last confirmed document; empty for the first one.',
     ),
+    row: numberRow,
   },
   example: {
     owner: 'u1',

@@ -1,6 +1,7 @@
 import { operation } from '../operation.ts'
 import { name } from '../schema/scalars.ts'
-import { optional } from '../schema/schema.ts'
+import { optional, since } from '../schema/schema.ts'
+import { databaseId } from './database-shapes.ts'
 import { owner, reason, reservationId, settledScope, value } from './shapes.ts'
 
 /** Gives a reserved number back. */
@@ -19,6 +20,13 @@ export const sequenceRollback = operation({
     evidence: optional(
       reason,
       'For a number in doubt: what proves that no document has it, for example the answer of the tax authority.',
+    ),
+    database: since(
+      4,
+      optional(
+        databaseId,
+        'Id of the database that has recorded this reservation as aborted. For a number that was reserved with this `database` and has not departed, that is the evidence.',
+      ),
     ),
   },
   result: { value },

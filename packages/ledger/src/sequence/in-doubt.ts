@@ -1,0 +1,78 @@
+import { nameOf, namespaceOf, pageSize, withNext } from '../names.ts'
+import type { Read } from '../operation.ts'
+import type { Row } from '../rows.ts'
+import type { Doubt } from './doubts.ts'
+import type { Reservation } from './sequence.ts'
+import { type Sequences, scopeOf } from './sequences.ts'
+
+/** In the order of their ids, so the oldest reservation comes first. */
+export const sequenceInDoubt: Read<'sequence.inDoubt'> = ({ sequences }, request, namespace) => {
+  const { prefix, after = 0, limit, database, reserved = false } = request
+  const open = reserved && database !== undefined ? [...sequences.bound].map(asDoubt) : []
+  const found = [...sequences.doubts.all(), ...open]
+    .filter(({ id, counter: { sequence }, binding }) => {
+      if (id <= after || (database !== undefined && binding?.database !== database)) return false
+      return namespaceOf(sequence.key) === namespace && nameOf(sequence.key).startsWith(prefix)
+    })
+    .sort((a, b) => a.id - b.id)
+  const shown = found.slice(0, pageSize(limit, sequences.core.limits.listMax))
+  const numbers = shown.map((doubt) => viewOf(sequences, doubt))
+  const page = withNext({ numbers }, shown.length < found.length ? shown.at(-1)!.id : undefined)
+  if (database === undefined) return { ok: true, value: page }
+  return { ok: true, value: { ...page, settledBeforeMs: settledBeforeMs(sequences, database) } }
+}
+
+type Listed = Omit<Doubt, keyof Row | 'isRestored' | 'failures'>
+
+function asDoubt({ order: id, counter, value, prefix, binding, owner }: Reservation): Listed {
+  const who = { session: owner.session.id, client: owner.session.client, owner: owner.name }
+  return {
+    id,
+    counter,
+    value,
+    prefix,
+    binding,
+    ...who,
+    document: '',
+    sinceMs: binding!.reservedMs,
+    isSetAside: false,
+  }
+}
+
+function viewOf(sequences: Sequences, doubt: Listed) {
+  const { id, counter, value, document, session, client, owner, sinceMs, binding, isSetAside } = doubt
+  return {
+    id,
+    name: nameOf(counter.sequence.key),
+    scope: scopeOf(counter),
+    value,
+    prefix: doubt.prefix ?? presentPrefix(sequences, doubt),
+    document,
+    session,
+    client,
+    owner,
+    sinceMs,
+    ...(binding !== undefined && {
+      database: binding.database,
+      row: { counter: counter.tableKey, reservedMs: binding.reservedMs },
+    }),
+    ...(isSetAside && { setAside: true }),
+  }
+}
+
+/** For a number that was issued before level 4, which did not store the prefix. */
+function presentPrefix({ authorized }: Sequences, { counter, value }: Listed): string {
+  const range = authorized.get(counter.key)?.ranges.find(({ from, to }) => from <= value && value <= to)
+  return range?.prefix || counter.sequence.spec.prefix
+}
+
+/** It looks at all namespaces: they share the table, and any of their clients prunes it. */
+function settledBeforeMs({ bound, doubts, core }: Sequences, database: number): number {
+  let oldestMs = core.wallMs
+  for (const open of [bound, doubts.all()]) {
+    for (const { binding } of open) {
+      if (binding?.database === database) oldestMs = Math.min(oldestMs, binding.reservedMs)
+    }
+  }
+  return oldestMs
+}

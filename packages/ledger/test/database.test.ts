@@ -1,0 +1,199 @@
+import { counterKey } from '@tranca/protocol'
+import t from 'tap'
+import { type Client, GAPLESS, granted, outcome, SCOPE, WALL, World } from './kit.ts'
+
+const DATABASE = 7
+
+function at(level: number, limits = {}) {
+  const world = new World(limits)
+  world.ledger.applyDuty({ op: 'level.raised', level })
+  const [a, b] = [world.open('a'), world.open('b')]
+  a.do({ op: 'sequence.define', name: 'nf', spec: GAPLESS })
+  return { world, a, b }
+}
+
+function doubts(world: World, more = {}) {
+  const read = { op: 'sequence.inDoubt', namespace: 'erp', prefix: '', limit: 100, ...more } as const
+  return granted(world.query(read)) as { numbers: Record<string, unknown>[]; settledBeforeMs?: number }
+}
+
+const settle = (
+  client: Client,
+  verb: 'confirm' | 'rollback' | 'depart',
+  number: Record<string, unknown>,
+  more = {},
+) => {
+  const { value, id } = number
+  const fields = { owner: 'v', name: 'nf', scope: SCOPE, value, id, document: '', ...more }
+  return outcome(client.do({ op: `sequence.${verb}`, ...fields } as never))
+}
+
+const losses: Record<string, (world: World, holder: Client) => unknown> = {
+  'its time ends': (world) => world.pass(1_001),
+  'its owner ends': (_, holder) => holder.do({ op: 'owner.release', owner: 'u' }),
+  'its session closes': (_, holder) => holder.do({ op: 'session.close' }),
+  'its session expires': (world, holder) => world.expire(holder),
+}
+
+for (const [how, lose] of Object.entries(losses)) {
+  t.test(`a number of a database goes into doubt when ${how}`, async (t) => {
+    const { world, a, b } = at(4)
+    const number = granted(a.reserve('u', 'nf', { database: DATABASE, ttlMs: 1_000 }))
+    t.strictSame(number.row, {
+      counter: counterKey('erp', 'nf', { ...SCOPE, period: '' }),
+      reservedMs: WALL,
+    })
+    world.failOver()
+    lose(world, a)
+    world.failOver()
+    t.equal(granted(b.reserve('v', 'nf')).value, '000002')
+    const [doubt] = doubts(world, { database: DATABASE }).numbers
+    t.strictSame([doubt!.id, doubt!.database, doubt!.row], [number.id, DATABASE, number.row])
+    t.strictSame(doubts(world, { database: 8 }).numbers, [])
+    t.equal(settle(b, 'rollback', number), 'inDoubt')
+    t.equal(settle(b, 'rollback', number, { database: 8 }), 'inDoubt', 'another database knows nothing')
+    t.equal(settle(b, 'rollback', number, { database: DATABASE }), 'ok')
+    t.equal(settle(b, 'rollback', number, { database: DATABASE }), 'ok', 'a second client says the same')
+    t.equal(granted(b.reserve('v', 'nf')).value, '000001')
+  })
+
+  t.test(`a number without a database is set aside after three failures when ${how}`, async (t) => {
+    const { world, a, b } = at(4)
+    a.reserve('u', 'nf', { ttlMs: 1_000 })
+    lose(world, a)
+    let last = {}
+    for (let failure = 1; failure <= 3; failure++) {
+      world.failOver()
+      const number = granted(b.reserve('v', 'nf'))
+      t.equal(number.value, '000001')
+      world.failOver()
+      t.equal(settle(b, 'rollback', number), 'ok')
+      last = number
+    }
+    world.failOver()
+    t.equal(settle(b, 'rollback', last), 'ok', 'a repeated rollback gets the same answer')
+    t.equal(granted(b.reserve('v', 'nf')).value, '000002')
+    const [doubt] = doubts(world).numbers
+    t.strictSame([doubt!.value, doubt!.setAside, world.ledger.numbersSetAside], ['000001', true, 1])
+    t.equal(settle(b, 'confirm', doubt!), 'ok')
+    t.equal(world.ledger.numbersSetAside, 0)
+  })
+}
+
+t.test(
+  'a number that only living holders give back is never set aside, and none is before level 4',
+  async (t) => {
+    for (const level of [3, 4]) {
+      const { world, a, b } = at(level)
+      if (level === 3) {
+        a.reserve('u', 'nf')
+        world.expire(a)
+      }
+      for (let failure = 0; failure < 6; failure++) settle(b, 'rollback', granted(b.reserve('v', 'nf')))
+      t.equal(granted(b.reserve('v', 'nf')).value, '000001')
+      const reservation = world.rows().find(([key]) => key.startsWith('r/'))![1] as object
+      t.equal('prefix' in reservation, level === 4, 'members of level 3 write the same rows')
+    }
+  },
+)
+
+t.test('a suspect number that is used or declared leaves nothing behind', async (t) => {
+  const { world, a, b } = at(4)
+  for (let times = 0; times < 4; times++) a.reserve('u', 'nf')
+  world.expire(a)
+  settle(b, 'confirm', granted(b.reserve('v', 'nf')))
+  const gap = {
+    op: 'sequence.gap',
+    owner: 'v',
+    name: 'nf',
+    scope: SCOPE,
+    reason: 'the forms were torn',
+  } as const
+  b.do({ ...gap, from: '000002', to: '000002' })
+  b.do({ ...gap, from: '000003', to: '000004' })
+  t.strictSame(
+    world.rows().filter(([key]) => key.startsWith('T/')),
+    [],
+  )
+})
+
+t.test('a suspect number stays suspect while it waits for a database', async (t) => {
+  const { world, a, b } = at(4)
+  a.reserve('u', 'nf')
+  world.expire(a)
+  const number = granted(b.reserve('v', 'nf', { database: DATABASE, ttlMs: 10 }))
+  world.pass(11)
+  world.failOver()
+  settle(b, 'rollback', number, { database: DATABASE })
+  for (let failure = 0; failure < 3; failure++) settle(b, 'rollback', granted(b.reserve('v', 'nf')))
+  t.equal(world.ledger.numbersSetAside, 1)
+})
+
+t.test('the database cannot give back a number whose document was sent', async (t) => {
+  const { world, a, b } = at(4)
+  const early = granted(a.reserve('u', 'nf', { database: DATABASE }))
+  const late = granted(a.reserve('u', 'nf', { database: DATABASE, ttlMs: 10 }))
+  world.pass(11)
+  for (const number of [early, late]) {
+    t.equal(settle(a, 'depart', number), 'ok')
+    t.equal(settle(b, 'rollback', number, { database: DATABASE }), 'inDoubt')
+  }
+  t.strictSame(doubts(world, { database: DATABASE }).numbers, [])
+})
+
+t.test('a table may be pruned only up to the oldest open reservation', async (t) => {
+  const { world, a } = at(4)
+  const before = () => doubts(world, { database: DATABASE }).settledBeforeMs
+  const number = granted(a.reserve('u', 'nf', { database: DATABASE, ttlMs: 1_000 }))
+  world.pass(500)
+  t.equal(before(), WALL)
+  world.pass(1_000)
+  t.equal(before(), WALL)
+  settle(a, 'confirm', number)
+  t.equal(before(), WALL + 1_500)
+})
+
+t.test('a program may list the numbers of its database that are still reserved', async (t) => {
+  const { world, a } = at(4)
+  a.reserve('u', 'nf', { database: DATABASE })
+  a.reserve('u', 'nf', { database: DATABASE, ttlMs: 10 })
+  a.reserve('u', 'nf', { database: 8 })
+  a.reserve('u', 'nf')
+  world.pass(11)
+  const values = (more: object) => doubts(world, more).numbers.map(({ value }) => value)
+  t.strictSame(values({ database: DATABASE }), ['000002'])
+  t.strictSame(values({ database: DATABASE, reserved: true }), ['000001', '000002'])
+  t.strictSame(values({ reserved: true }), ['000002'])
+})
+
+t.test('chained sequences and too many open numbers are refused', async (t) => {
+  const { a } = at(4, { doubtsMax: 1 })
+  a.do({ op: 'sequence.define', name: 'ft', spec: GAPLESS })
+  a.do({ op: 'sequence.configure', name: 'ft', chained: true })
+  t.equal(outcome(a.reserve('u', 'ft', { database: DATABASE })), 'invalid')
+  t.equal(outcome(a.reserve('u', 'nf', { database: DATABASE })), 'ok')
+  t.equal(outcome(a.reserve('u', 'nf', { database: DATABASE })), 'doubtsExceeded')
+})
+
+t.test('a number in doubt is listed with the prefix that it was issued with', async (t) => {
+  const { world, a } = at(4)
+  const number = granted(a.reserve('u', 'nf'))
+  t.equal(outcome(a.do({ op: 'sequence.define', name: 'nf', spec: { ...GAPLESS, prefix: 'A27-' } })), 'ok')
+  world.failOver()
+  settle(a, 'depart', number)
+  world.failOver()
+  t.equal(doubts(world).numbers[0]!.prefix, 'A')
+})
+
+t.test('the key of a counter never changes, and tells names apart that a database would not', async (t) => {
+  const scope = { company: '01', branch: '0101', period: '2026' }
+  t.equal(counterKey('producao', 'nf', scope), 'nf/01/0101/2026#f8d9a95e99f6c1c5')
+  t.equal(counterKey('producao', 'nf', { ...scope, company: ' 01  ' }), counterKey('producao', 'nf', scope))
+  const names = ['nf', 'NF', "n'f", 'n"f', 'nç', 'nã', `${'x'.repeat(500)}a`, `${'x'.repeat(500)}b`]
+  const keys = [...names.map((name) => counterKey('p', name, scope)), counterKey('q', 'nf', scope)]
+  t.equal(new Set(keys.map((key) => key.toLowerCase())).size, keys.length)
+  t.strictSame(
+    keys.filter((key) => !/^[\w./#-]{1,100}$/.test(key)),
+    [],
+  )
+})
