@@ -15,9 +15,10 @@
  * await user.withLock('SA1000001', async (lock) => save(record, { fence: lock.token }))
  *
  * const orders = user.sequence('SC5.C5_NUM', { company: '01', branch: '0101' })
- * const number = await orders.reserve()
- * await insertOrder(number.text)
- * await number.confirm()
+ * const numbers = await session.numbers({ query: (sql) => pool.query(sql) })
+ * await numbers.transaction((sql) => connection.query(sql), async (draw) => {
+ *   await insertOrder(connection, (await draw(orders)).text)
+ * })
  *
  * const grant = await user.license('fiscal', { user: 'ana', group: 'backoffice' }) // or a refusal that says who has it
  * await grant.release()
@@ -48,6 +49,8 @@ export { type Clock, systemClock, type Timer } from './clock.ts'
 export { connect, openAdmin, openSession, withSession } from './connect.ts'
 export { type Cause, personRoles, type Role, roles, wireLimits } from './contract.ts'
 export { type Cores, countCores } from './cores.ts'
+export type { Draw, DrawnNumber, Numbers, NumbersOptions, Settlement } from './database/numbers.ts'
+export type { Query } from './database/table.ts'
 export { findEmergency } from './emergency/emergency-file.ts'
 export type { Fallback } from './emergency/fallback.ts'
 export { type EmergencyNumber, Journal, markSettled, unsettledJournals } from './emergency/journal.ts'

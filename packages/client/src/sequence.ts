@@ -1,4 +1,4 @@
-import { limits } from '@tranca/protocol'
+import { limits, withoutBlankEnds } from '@tranca/protocol'
 import type { Caller, CallOptions } from './caller.ts'
 import { Ending } from './ending.ts'
 import type { RequestOf, ResultOf } from './operations.ts'
@@ -48,6 +48,8 @@ export class Reservation implements SequenceNumber {
   readonly id: number
   /** Only of a chained sequence: the hash of the document before this one; empty for the first one. */
   readonly previous: string | undefined
+  /** Only if it was reserved for a database: the values for its row there. See `Session.numbers`. */
+  readonly row: ResultOf<'sequence.reserve'>['row']
   readonly #caller: Caller
   readonly #ending = new Ending<void>()
 
@@ -61,6 +63,7 @@ export class Reservation implements SequenceNumber {
     this.expiresInMs = result.expiresInMs
     this.id = result.id
     this.previous = result.previous
+    this.row = result.row
   }
 
   /**
@@ -95,11 +98,14 @@ export class Reservation implements SequenceNumber {
    * The number was not used: the next request gets it.
    *
    * @param options.evidence necessary after {@link depart}: what proves that no valid document has the number
+   * @param options.database the database that has recorded the reservation as aborted
    * @throws RefusedError `inDoubt` without evidence
    */
-  rollback(options: CallOptions & { readonly evidence?: string } = {}): Promise<void> {
-    const { evidence } = options
-    const why = evidence === undefined ? {} : { evidence }
+  rollback(
+    options: CallOptions & { readonly evidence?: string; readonly database?: number } = {},
+  ): Promise<void> {
+    const { evidence, database } = options
+    const why = { ...(evidence !== undefined && { evidence }), ...(database !== undefined && { database }) }
     return this.#end({ op: 'sequence.rollback', ...this.#number(), ...why }, options)
   }
 
@@ -128,8 +134,8 @@ export class NumberInDoubt extends Reservation {
   readonly sinceMs: number
 
   constructor(caller: Caller, sequence: Sequence, found: ResultOf<'sequence.inDoubt'>['numbers'][number]) {
-    const { value, prefix, scope, id } = found
-    super(caller, sequence, { value, prefix, period: scope.period, reissued: false, id })
+    const { value, prefix, scope, id, row } = found
+    super(caller, sequence, { value, prefix, period: scope.period, reissued: false, id, ...(row && { row }) })
     this.document = found.document
     this.client = found.client
     this.sinceMs = found.sinceMs
@@ -188,7 +194,9 @@ export class Sequence {
   }
 
   /** Reserves a number of a gapless sequence, to be confirmed or rolled back. Returned numbers are issued first. */
-  reserve(options: CallOptions & { readonly ttlMs?: number } = {}): Promise<Reservation> {
+  reserve(
+    options: CallOptions & { readonly ttlMs?: number; readonly database?: number } = {},
+  ): Promise<Reservation> {
     return this.#caller.call(
       {
         op: 'sequence.reserve',
@@ -196,6 +204,7 @@ export class Sequence {
         name: this.name,
         scope: this.scope,
         ...(options.ttlMs === undefined ? {} : { ttlMs: options.ttlMs }),
+        ...(options.database === undefined ? {} : { database: options.database }),
         ...this.#absent,
       },
       options,
@@ -224,9 +233,12 @@ export class Sequence {
       )
       for (const number of page.numbers) {
         const { name, scope } = number
-        if (name !== this.name || scope.company !== company || scope.branch !== branch) continue
-        if (period !== undefined && scope.period !== period) continue
-        found.push(new NumberInDoubt(this.#caller, this, number))
+        if (name !== this.name || !isSame(scope.company, company) || !isSame(scope.branch, branch)) continue
+        if (period !== undefined && period !== '' && scope.period !== period) continue
+        // An earlier version kept blanks in the name of a counter, so the number's own scope settles it.
+        found.push(
+          new NumberInDoubt(this.#caller, new Sequence(this.#caller, this.owner, name, scope), number),
+        )
       }
       after = page.next
     } while (after !== undefined)
@@ -323,6 +335,10 @@ export class Sequence {
       options,
     )
   }
+}
+
+function isSame(one: string, other: string): boolean {
+  return withoutBlankEnds(one) === withoutBlankEnds(other)
 }
 
 function numberOf(result: ResultOf<'sequence.next'>): SequenceNumber {

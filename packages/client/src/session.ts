@@ -3,6 +3,7 @@ import { limits, nodeCauses, type ServerEvent } from '@tranca/protocol'
 import { bounded } from './bounded.ts'
 import { callTrouble } from './call-options.ts'
 import type { Caller, CallOptions } from './caller.ts'
+import { Numbers, type NumbersOptions } from './database/numbers.ts'
 import { Deadline } from './deadline.ts'
 import {
   AbortedError,
@@ -194,6 +195,15 @@ export class Session extends EventEmitter<SessionEvents> implements Caller {
   /** A user or thread inside the session. */
   owner(name: string): Owner {
     return new Owner(this, name)
+  }
+
+  /**
+   * Gapless numbers that commit together with the rows of the application's database. Call it once for each database. It
+   * creates the table `tranca_numbers` there, and settles the numbers of lost processes while this session lives.
+   */
+  numbers(options: NumbersOptions): Promise<Numbers> {
+    const { clock, random } = this.#settings
+    return Numbers.open({ caller: this, clock, random }, options)
   }
 
   /**
