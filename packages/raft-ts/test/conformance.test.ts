@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process'
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -8,21 +8,12 @@ import { runScript, scriptsBelow } from './conformance/runner.ts'
 import { parseScript, writeScript } from './conformance/script.ts'
 
 const own = fileURLToPath(new URL('../../testdata', import.meta.url))
-const shared = fileURLToPath(new URL('../../../../../shared/raft-conformance', import.meta.url))
 
 await t.test('our own scripts print what they say', async (t) => {
   const scripts = scriptsBelow(own)
   t.ok(scripts.length > 0)
   for (const path of scripts) t.same(runScript(path), { ok: true }, basename(path))
 })
-
-await t.test(
-  'the shared scripts print what they say',
-  { skip: existsSync(shared) ? false : 'no ../shared/raft-conformance beside the project' },
-  async (t) => {
-    for (const path of scriptsBelow(shared)) t.same(runScript(path), { ok: true }, basename(path))
-  },
-)
 
 await t.test('a difference names its line and both sides', async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'conformance-'))

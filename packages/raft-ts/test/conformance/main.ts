@@ -8,14 +8,16 @@ import { type Outcome, runScript, scriptsBelow } from './runner.ts'
 const sharedScripts = fileURLToPath(new URL('../../../../../../shared/raft-conformance', import.meta.url))
 
 const usage = `npm run conformance -- [--rewrite] [PATH...]
-  PATH       scripts, or folders of them (default: ../shared/raft-conformance beside the project, if it is there)
+  PATH       scripts, or folders of them (default: ../shared/raft-conformance beside the project)
   --rewrite  writes what was printed into the scripts`
 
 function runScripts(given: readonly string[], rewrite: boolean): number {
   if (given.length === 0 && !existsSync(sharedScripts)) {
-    console.log('no scripts: ../shared/raft-conformance is not there, and no folder was given')
-    console.log('0 passed, 0 failed')
-    return 0
+    console.log('FAIL there is no script: ../shared/raft-conformance is missing, and no folder was given.')
+    console.log('These scripts come from another project and are no part of this repository.')
+    console.log("The project's own scripts: npm run conformance -- packages/raft-ts/testdata")
+    console.log('0 passed, 1 failed')
+    return 1
   }
   let passed = 0
   let failed = 0
