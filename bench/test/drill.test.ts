@@ -329,7 +329,7 @@ await t.test('a leader that was stopped finds reads in its sockets when it goes 
   t.strictSame(said, ['pause', 'served', 'ask', 'resume', 'answered', 'healthy', 'served'])
 })
 
-await t.test('an election by chance is no fault of who returns; one each time is', async (t) => {
+await t.test('one election during a return fails the drill, without a second attempt', async (t) => {
   /** @param elections how many there are while it returns, each time */
   const returned = async (elections: readonly number[]): Promise<number> => {
     let term = 1
@@ -352,8 +352,7 @@ await t.test('an election by chance is no fault of who returns; one each time is
     return returns
   }
   t.equal(await returned([0]), 1)
-  t.equal(await returned([2, 1, 0]), 3)
-  await t.rejects(returned([1, 1, 1, 0]), /n1 came back in term 6, and now it is term 7; 3 times/)
+  await t.rejects(returned([1, 0]), /^n1 came back in term 2, and now it is term 3$/)
 })
 
 await t.test('a drill that fails says why, keeps the logs, and ends what it started', async (t) => {

@@ -68,19 +68,19 @@ async function runAll<On>(
   { only, jobs = 4, onReport = () => undefined }: RunOptions,
   begin: (scenario: Scenario<On>) => Promise<Match>,
 ): Promise<Report[]> {
-  const left = all.filter(({ name }) => only?.includes(name) ?? true)
+  const chosen = all.filter(({ name }) => only?.includes(name) ?? true)
   const reports: Report[] = []
-  const work = async () => {
+  const work = async (left: Scenario<On>[]) => {
     for (let scenario = left.shift(); scenario !== undefined; scenario = left.shift()) {
-      let seen = await runOne(command, await begin(scenario))
-      // A client that is wrong is so every time.
-      if (seen.verdict === 'failed' && scenario.isTimed) seen = await runOne(command, await begin(scenario))
-      const report = { scenario, ...seen }
+      const report = { scenario, ...(await runOne(command, await begin(scenario))) }
       reports.push(report)
       onReport(report)
     }
   }
-  await Promise.all(Array.from({ length: jobs }, work))
+  // Timed scenarios mostly wait. They run last, so that the others do not take the processor from them.
+  for (const left of [chosen.filter(({ isTimed }) => !isTimed), chosen.filter(({ isTimed }) => isTimed)]) {
+    await Promise.all(Array.from({ length: jobs }, () => work(left)))
+  }
   return reports
 }
 

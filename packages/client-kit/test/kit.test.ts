@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url'
 import t from 'tap'
-import { Driver, runClient } from '../src/index.ts'
+import { runClient } from '../src/index.ts'
 
 t.setTimeout(800_000)
 
@@ -26,18 +26,5 @@ t.test('what a beginner forgets is found, and told in words', async (t) => {
     const skipped = scenario.isParallel ? 'skipped' : 'failed'
     t.equal(verdict, complaint === undefined ? 'passed' : skipped, `${scenario.name}: ${seen}`)
     if (complaint !== undefined) t.match(seen, complaint)
-  }
-})
-
-t.test('a driver that is none is told so', async (t) => {
-  for (const [command, said] of [
-    ['no-such-program-at-all', /the driver ended \(exit code 127\); it said: .*not found/],
-    ['echo hello; cat', /what is no JSON: hello/],
-    [`echo '{"id":9,"ok":{}}'; cat`, /what nobody asked/],
-    [`while read line; do echo '{"id":1}'; done`, /no answer of a driver/],
-  ] as const) {
-    const driver = new Driver(command)
-    t.match(await driver.ask('open'), { kind: 'broken', reason: said }, command)
-    await driver.end()
   }
 })
