@@ -118,7 +118,6 @@ mkdir -p /proc /sys /tmp /run
 mount -t proc proc /proc
 mount -t sysfs sys /sys
 mount -t devtmpfs dev /dev
-mount -t tmpfs tmp /tmp
 ip link set lo up
 for module in ${MODULES.join(' ')}; do insmod /modules/$module.ko; done
 ${scripts.map((script) => `${process.execPath} ${join(modulesFolder, script)}`).join('\n')}

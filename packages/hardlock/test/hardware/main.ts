@@ -96,7 +96,7 @@ await runTool({
       throw new UsageError(`no depth is called ${unknown}; there are ${Object.keys(depths).join(', ')}`)
     }
     const script = join(home, 'scripts', 'system-packages.sh')
-    const installed = spawnSync(script, ['base', 'hardware'], { stdio: ['ignore', 'ignore', 'inherit'] })
+    const installed = spawnSync(script, ['system', 'hardware'], { stdio: ['ignore', 'ignore', 'inherit'] })
     if (installed.status !== 0) {
       console.log('0 passed, 1 failed')
       return 1
