@@ -17,11 +17,11 @@ const common = {
 }
 
 export async function buildPages() {
-  await Promise.all([
-    buildRoom('monitor', { ticket: 'ticket/main.js' }),
-    buildRoom('portal', {}),
-    buildPlayground(),
-  ])
+  await Promise.all([buildMonitor(), buildRoom('portal', {}), buildPlayground()])
+}
+
+export async function buildMonitor() {
+  await buildRoom('monitor', { ticket: 'ticket/main.js' })
   // Tickets have an address of their own, which is short enough to be typed.
   writePage(join(home, 'packages', 'monitor', 'dist', 'ticket'), 'monitor', 'ticket')
 }

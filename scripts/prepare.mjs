@@ -23,13 +23,18 @@ export function checkNode() {
   process.exit(1)
 }
 
-/** Checks Node, then installs and builds what is missing or out of date. */
-export async function prepare() {
+/**
+ * Checks Node, then installs and builds what is missing or out of date.
+ *
+ * @param only the folder of a package: builds only what its programs need, without tests and without a check of types
+ */
+export async function prepare(only) {
   checkNode()
   // .ci/run has installed and built everything, and runs programs side by side: none may write what another reads.
   if (process.env.TRANCA_PREPARED === '1') return
   if (mustInstall()) await install()
-  await build()
+  if (only === undefined) await build()
+  else await step('Building', process.execPath, [join(home, 'scripts', 'build-programs.mjs'), only], {})
 }
 
 function mustInstall() {
