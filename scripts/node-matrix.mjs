@@ -40,7 +40,7 @@ if (unknown.length > 0) {
     say(`=== Node ${version}`)
     const code = await foreground(await fetchNode(version), [
       join(home, 'scripts', 'test.mjs'),
-      ...(isWhole ? [] : shortForm),
+      ...(isWhole ? ['--lane', 'all', '--this-node'] : shortForm),
     ])
     if (code !== 0) process.exitCode = 1
   }

@@ -1,15 +1,18 @@
 // A version of Node as a program, in .tranca/node: from its makers, nodejs.org, or, where that cannot be reached, from
-// conda-forge by micromamba. Run by itself, this prints the folder: node scripts/node-program.mjs 24.22.3
+// conda-forge by micromamba. Run by itself, this prints the folder: node scripts/node-program.mjs [VERSION]
 //
 //   bin/node, lib/         the program, and the shared libraries that it brings (none in the makers' own)
 //   LICENSE, licenses/     texts: the program's, and one for each library
 //   runtime.json           version, where it comes from, and the libraries
 import { spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
-import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { chmodSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { unpackFromConda } from './node-from-conda.mjs'
 import { home, say } from './prepare.mjs'
+
+/** The version that the packages ship. */
+export const shippedVersion = '24.22.3'
 
 /** SHA-256 of `node-vVERSION-linux-ARCH.tar.gz`, as in https://nodejs.org/dist/vVERSION/SHASUMS256.txt. */
 const archives = {
@@ -50,6 +53,8 @@ export async function fetchNode(version) {
     process.exit(69)
   }
   writeFileSync(join(fresh, 'runtime.json'), `${JSON.stringify(runtime, null, 2)}\n`)
+  // Some tests start the program as another user.
+  chmodSync(fresh, 0o755)
   rmSync(folder, { recursive: true, force: true })
   renameSync(fresh, folder)
   return program
@@ -90,4 +95,5 @@ function known() {
   return `${Object.keys(archives).join(' or ')} for Linux on x64 or arm64`
 }
 
-if (import.meta.filename === process.argv[1]) console.log(join(await fetchNode(process.argv[2]), '../..'))
+if (import.meta.filename === process.argv[1])
+  console.log(join(await fetchNode(process.argv[2] ?? shippedVersion), '../..'))

@@ -1,19 +1,21 @@
 #!/usr/bin/env bash
 # Installs the Debian packages that parts of the project need and that are missing.
 #
-#   scripts/system-packages.sh                   installs them (as root)
-#   scripts/system-packages.sh GROUP...          those of these groups: base, hardware, browser, windows, keepalived, package, ...
+#   scripts/system-packages.sh [GROUP...]          installs those of these groups (as root); default: base
 #   scripts/system-packages.sh --check [GROUP...]  only says what is missing; exit code 1 if something is
 #
 # Running Tranca needs none of them, except for the virtual address: iproute2, iputils-arping, and for IPv6 libndp-tools.
-# base (what is meant without a group): these, and what the tests need: nftables and curl for the virtual address; python3, a
-# JDK with JUnit and Gson, and Mono for the clients; xmllint for the files of the tax authority; swtpm and tpm2-tools for TPMs;
-# libusb for dongles; faketime for clocks that jump; postgresql for the vendor's service (on a system with systemd, Debian starts
-# that server).
-# keepalived: to measure against. hardware: umockdev, qemu and Yubico's program, for npm run test:hardware. browser: Chromium,
-# for npm run test:browser. windows: Wine, and a compiler for the program that Windows starts as a service, for npm run
-# test:windows and for the package for Windows. package: for npm run test:package. etcd, zookeeper, redis: a server to measure against, and what
-# its load program is built with; on a system with systemd, Debian starts these servers when it installs them.
+# `npm test` needs none.
+#
+#   cluster, clients, vendor, system    the lanes of these names: npm run test:cluster, ...
+#   drills                              network namespaces, clocks that jump, and a compiler for disks that fail
+#   base                                these five
+#   erp-table                           the drill of this name
+#   hardware, browser, install, package npm run test:hardware, ...
+#   windows                             npm run test:windows, and the package for Windows
+#   keepalived, etcd, zookeeper, redis  servers to measure against, and what their load programs are built with
+#
+# On a system with systemd, Debian starts a server when it installs it: PostgreSQL (vendor), etcd, Redis.
 set -euo pipefail
 PATH=$PATH:/usr/sbin:/sbin
 
@@ -26,17 +28,46 @@ fi
 
 # command:package or /file:package
 needed=()
+groups=()
 for group in "$@"; do
   case $group in
-    base)
-      needed+=(python3:python3 ip:iproute2 arping:iputils-arping ndptool:libndp-tools nft:nftables curl:curl
-        swtpm:swtpm tpm2:tpm2-tools javac:default-jdk-headless /usr/share/java/gson.jar:libgoogle-gson-java
+    base) groups+=(cluster clients vendor system drills) ;;
+    erp-table) groups+=(clients) ;;
+    *) groups+=("$group") ;;
+  esac
+done
+postgres="$(ls /usr/lib/postgresql/*/bin/initdb 2>/dev/null | tail -1 | grep . || echo /none)":postgresql
+odbc=("$(ls /usr/lib/*/odbc/psqlodbcw.so 2>/dev/null || echo /none)":odbc-postgresql
+  "$(ls /usr/lib/*/libodbc.so.2 2>/dev/null || echo /none)":libodbc2)
+for group in "${groups[@]}"; do
+  case $group in
+    cluster) needed+=(python3:python3 curl:curl jq:jq openssl:openssl) ;;
+    clients)
+      needed+=(python3:python3 javac:default-jdk-headless /usr/share/java/gson.jar:libgoogle-gson-java
         /usr/share/java/junit4.jar:junit4 mcs:mono-mcs mono:mono-runtime
         /usr/lib/cli/Newtonsoft.Json-5.0/Newtonsoft.Json.dll:libnewtonsoft-json5.0-cil
-        /usr/lib/mono/4.5/System.Net.Http.dll:libmono-system-net-http4.0-cil xmllint:libxml2-utils
-        "$(ls /usr/lib/*/libusb-1.0.so.0 2>/dev/null || echo /none)":libusb-1.0-0
-        "$(ls /usr/lib/*/faketime/libfaketimeMT.so.1 2>/dev/null || echo /none)":libfaketime
-        "$(ls /usr/lib/postgresql/*/bin/initdb 2>/dev/null | tail -1 | grep . || echo /none)":postgresql)
+        /usr/lib/mono/4.5/System.Net.Http.dll:libmono-system-net-http4.0-cil
+        "$postgres" /usr/lib/python3/dist-packages/psycopg2/__init__.py:python3-psycopg2
+        /usr/share/java/postgresql.jar:libpostgresql-jdbc-java
+        /usr/lib/mono/4.5/System.Data.dll:libmono-system-data4.0-cil "${odbc[@]}")
+      ;;
+    vendor) needed+=(openssl:openssl "$postgres") ;;
+    system)
+      needed+=(python3:python3 ip:iproute2 arping:iputils-arping ndptool:libndp-tools nft:nftables curl:curl
+        swtpm:swtpm tpm2:tpm2-tools xmllint:libxml2-utils systemd-analyze:systemd
+        "$(ls /usr/lib/*/libusb-1.0.so.0 2>/dev/null || echo /none)":libusb-1.0-0)
+      ;;
+    drills)
+      needed+=(python3:python3 ip:iproute2 arping:iputils-arping ndptool:libndp-tools nft:nftables curl:curl cc:gcc
+        /usr/include/stdio.h:libc6-dev
+        "$(ls /usr/lib/*/faketime/libfaketimeMT.so.1 2>/dev/null || echo /none)":libfaketime)
+      ;;
+    install)
+      needed+=(/usr/share/doc/python3-venv:python3-venv /usr/lib/python3/dist-packages/pip:python3-pip
+        /usr/lib/python3/dist-packages/setuptools:python3-setuptools /usr/lib/python3/dist-packages/wheel:python3-wheel
+        javac:default-jdk-headless mvn:maven
+        /usr/share/maven-repo/org/apache/maven/plugins/maven-install-plugin:libmaven-install-plugin-java
+        /usr/share/java/postgresql.jar:libpostgresql-jdbc-java "$postgres" "${odbc[@]}" strip:binutils)
       ;;
     hardware)
       needed+=(umockdev-run:umockdev /usr/lib/python3/dist-packages/gi/__init__.py:python3-gi
@@ -64,7 +95,7 @@ for group in "$@"; do
       ;;
     redis) needed+=(redis-server:redis-server cc:gcc /usr/include/hiredis/hiredis.h:libhiredis-dev) ;;
     *)
-      echo "system packages: no group is called $group; there are base, hardware, browser, windows, keepalived, package, etcd, zookeeper and redis" >&2
+      echo "system packages: no group is called $group; there are base, hardware, browser, windows, package, cluster, clients, vendor, system, drills, erp-table, install, keepalived, etcd, zookeeper and redis" >&2
       exit 2
       ;;
   esac
@@ -76,7 +107,7 @@ for entry in "${needed[@]}"; do
   case $what in
     /*) [ -e "$what" ] ;;
     *) command -v "$what" >/dev/null 2>&1 ;;
-  esac || missing+=("${entry##*:}")
+  esac || [[ " ${missing[*]:-} " == *" ${entry##*:} "* ]] || missing+=("${entry##*:}")
 done
 
 if [ "${#missing[@]}" -eq 0 ]; then
@@ -95,6 +126,7 @@ if [ "$(id -u)" -ne 0 ]; then
   echo "system packages missing: ${missing[*]}; install them as root: sudo $0 $*" >&2
   exit 1
 fi
+echo "system packages: installing ${missing[*]}" >&2
 export DEBIAN_FRONTEND=noninteractive
 # Several lanes may need packages at the same time, and apt refuses a second one. What apt starts does not keep the lock.
 if command -v flock >/dev/null 2>&1; then
@@ -102,4 +134,4 @@ if command -v flock >/dev/null 2>&1; then
   flock 9
 fi
 apt-get update -qq -o Acquire::Retries=3 9>&-
-apt-get install -y -qq -o Acquire::Retries=3 --no-install-recommends "${missing[@]}" 9>&-
+apt-get install -y -qq -o DPkg::Lock::Timeout=300 -o Acquire::Retries=3 --no-install-recommends "${missing[@]}" 9>&-

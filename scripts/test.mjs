@@ -1,153 +1,156 @@
-// npm test: installs, builds, and runs all tests, or those that are named:
-//
-//   npm test                                        all
-//   npm test -- ledger                              files whose path has the word in it
-//   npm test -- packages/ledger/test/model.test.ts  one file
-//   npm test -- --bail ledger                       begins no further file after one has failed
-//
-// Each file is a program that uses tap, and runs as plain `node FILE`. `tap run` would load its compiler and its record of
-// loaded files into each file and into every process that a file starts: that took more time than many of the tests.
-import { spawn, spawnSync } from 'node:child_process'
-import { existsSync, readdirSync } from 'node:fs'
+// npm test and npm run test:LANE: installs, builds, and runs test files. scripts/lanes.mjs has the lanes.
+import { spawnSync } from 'node:child_process'
+import { existsSync, rmSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
-import { join, relative, resolve, sep } from 'node:path'
-import { home, prepare, say } from './prepare.mjs'
+import { delimiter, dirname, join } from 'node:path'
+import { parseArgs } from 'node:util'
+import { provide } from './conda-packages.mjs'
+import { lanes } from './lanes.mjs'
+import { fetchNode, shippedVersion } from './node-program.mjs'
+import { foreground, home, prepare, say } from './prepare.mjs'
+import { report, runFiles } from './run-test-files.mjs'
+import { matches, mistakesInLanes, testFiles } from './test-files.mjs'
 
-const failuresShown = 20
-const failureLines = 40
-/** How long a test may take, unless it says otherwise; and a file, whatever it says. */
-const testSeconds = 800
-const fileSeconds = 900
-/** Their tests wait for real processes, so they begin first: no core is idle while the last one ends. */
-const slowRooms = ['cli', 'bench', 'client-java', 'node', 'virtual-address', 'simulator']
+const usage = `npm test                      the lane quick
+npm test -- WORD...           files of any lane whose path has one of the words
+npm run test:LANE [-- WORD]   installs what the lane needs, and runs it
+npm run test:all              all lanes
 
-const { bails, wanted } = readArguments(process.argv.slice(2))
-await prepare()
-prepareSystem()
-const files = testFiles().filter(isWanted)
-if (files.length === 0) {
-  say(`no test file matches ${wanted.join(' ')}`)
-  end({ passed: 0, failed: 1, skipped: 0 })
+${Object.entries(lanes)
+  .map(([name, { about }]) => `  ${name.padEnd(8)} ${about}`)
+  .join('\n')}
+
+  --jobs N       files at a time (default: one for each core)
+  --bail         begins no further file after a failure
+  --allow-skips  a skipped test does not fail its file
+  --this-node    all lanes use the Node that runs this command
+  --coverage     reports the lines that the tests ran
+  --list         prints the lane and the name of each file, and runs nothing`
+
+const coverageFolder = join(home, '.tranca', 'coverage')
+const slowestShown = 5
+
+const { options, words } = readArguments()
+const files = chooseFiles()
+if (options.list) {
+  for (const { lane, name } of files) console.log(`${lane} ${name}`)
 } else {
-  end(await runAll(files))
+  await prepare()
+  if (options.coverage) rmSync(coverageFolder, { recursive: true, force: true })
+  const results = await runLanes()
+  const coverageCode = options.coverage ? await reportCoverage() : 0
+  process.exitCode = report(results) || coverageCode
 }
 
-function readArguments(args) {
-  const unknown = args.find((arg) => arg.startsWith('-') && arg !== '--bail')
-  if (unknown !== undefined) {
-    say(`${unknown}: expected --bail, or words of the paths of test files`)
-    process.exit(2)
+function readArguments() {
+  const flags = ['help', 'bail', 'allow-skips', 'this-node', 'coverage', 'list']
+  const known = Object.fromEntries(flags.map((name) => [name, { type: 'boolean' }]))
+  let parsed
+  try {
+    const valued = { lane: { type: 'string' }, jobs: { type: 'string' } }
+    parsed = parseArgs({ options: { ...known, ...valued }, allowPositionals: true })
+  } catch (error) {
+    refuse(`${error.message.split('. ')[0]}\n\n${usage}`)
   }
-  return { bails: args.includes('--bail'), wanted: args.filter((arg) => !arg.startsWith('-')) }
-}
-
-/** Runs the files, as many side by side as there are cores; prints a line for each, and what failed at the end. */
-async function runAll(files) {
-  const sum = { passed: 0, failed: 0, skipped: 0 }
-  const failures = []
-  const waiting = [...files]
-  const work = async () => {
-    while (waiting.length > 0 && !(bails && failures.length > 0)) {
-      const file = waiting.shift()
-      const { code, output, seconds } = await runFile(file)
-      const counts = readCounts(output, code)
-      for (const name of Object.keys(sum)) sum[name] += counts[name]
-      if (counts.failed > 0) failures.push({ file, output })
-      process.stdout.write(`${counts.failed > 0 ? 'not ok' : 'ok'} ${file} ${seconds.toFixed(1)} s\n`)
-    }
+  const { help, lane, jobs } = parsed.values
+  if (help) {
+    console.log(usage)
+    process.exit(0)
   }
-  await Promise.all(Array.from({ length: availableParallelism() }, work))
-  for (const { file, output } of failures.slice(0, failuresShown)) showFailures(file, output)
-  // Once more: of a long log often only the end is seen.
-  if (failures.length > 0) process.stdout.write('\n')
-  for (const { file } of failures) process.stdout.write(`failed: ${file}\n`)
-  return sum
+  if (lane !== undefined && lane !== 'all' && !Object.hasOwn(lanes, lane)) {
+    refuse(`--lane ${lane}: expected ${Object.keys(lanes).join(', ')} or all`)
+  }
+  if (jobs !== undefined && !/^[1-9]\d?$/.test(jobs)) refuse(`--jobs ${jobs}: expected a number from 1 to 99`)
+  return { options: parsed.values, words: parsed.positionals }
 }
 
-/** Ends with the exit code of a test file, and everything that it said. */
-function runFile(file) {
-  return new Promise((resolve) => {
-    const started = performance.now()
-    const child = spawn(process.execPath, ['--enable-source-maps', file], {
-      cwd: home,
-      env: { TAP_TIMEOUT: `${testSeconds}`, ...process.env },
-      stdio: ['ignore', 'pipe', 'pipe'],
-      timeout: fileSeconds * 1_000,
-      killSignal: 'SIGKILL',
-    })
-    let output = ''
-    for (const stream of [child.stdout, child.stderr]) {
-      stream.setEncoding('utf8').on('data', (text) => {
-        output += text
-      })
-    }
-    child.on('close', (code, signal) => {
-      if (signal !== null) output += `\nnot ok - ended by ${signal}\n`
-      resolve({ code, output, seconds: (performance.now() - started) / 1_000 })
-    })
+function refuse(message) {
+  say(message)
+  process.exit(2)
+}
+
+function chooseFiles() {
+  const all = testFiles()
+  const mistakes = mistakesInLanes(all)
+  if (mistakes.length > 0) refuse(mistakes.map((mistake) => `scripts/lanes.mjs: ${mistake}`).join('\n'))
+  const lane = options.lane ?? (words.length > 0 ? 'all' : 'quick')
+  const inLane = all.filter((file) => lane === 'all' || file.lane === lane)
+  const unknown = words.filter((word) => !inLane.some((file) => matches(file, word)))
+  if (unknown.length > 0) {
+    say(`no test file${lane === 'all' ? '' : ` of the lane ${lane}`} matches ${unknown.join(' ')}`)
+    console.log('0 passed, 1 failed')
+    process.exit(1)
+  }
+  if (words.length > 0) return inLane.filter((file) => words.some((word) => matches(file, word)))
+  if (lane !== 'all' || options.list || existsSync(join(home, '..', 'shared'))) return inLane
+  say('The lane outside does not run: its folder ../shared is no part of the repository.')
+  return inLane.filter((file) => file.lane !== 'outside')
+}
+
+async function runLanes() {
+  // Words alone install nothing, so their files run as one group with whatever this machine has.
+  if (options.lane === undefined && words.length > 0) return runGroup(files, {})
+  const results = []
+  for (const [name, lane] of Object.entries(lanes)) {
+    const own = files.filter((file) => file.lane === name)
+    if (own.length === 0 || (options.bail && results.some(({ failed }) => failed > 0))) continue
+    say(`Lane ${name}: ${lane.about}`)
+    results.push(...(await runGroup(own, { jobs: lane.jobs, node: await install(lane) })))
+  }
+  return results
+}
+
+/** Returns the lane's Node. What cannot be installed is reported here, and its tests then fail as skipped. */
+async function install({ debian = [], conda = [], usesShippedNode }) {
+  if (process.platform !== 'linux') return undefined
+  if (debian.length > 0) {
+    say(`It needs Debian packages: scripts/system-packages.sh ${debian.join(' ')}`)
+    spawnSync(join(home, 'scripts', 'system-packages.sh'), debian, { stdio: ['ignore', 'ignore', 'inherit'] })
+  }
+  for (const program of conda) provide(program)
+  if (!usesShippedNode || options['this-node']) return undefined
+  say(`It runs on Node ${shippedVersion}, as the packages do; --this-node uses ${process.versions.node}`)
+  return fetchNode(shippedVersion)
+}
+
+async function runGroup(group, { jobs = availableParallelism(), node = process.execPath }) {
+  const started = performance.now()
+  const results = await runFiles(group, {
+    node,
+    env: {
+      ...process.env,
+      // Scripts that begin with `#!/usr/bin/env node` get the same Node.
+      ...(node !== process.execPath && { PATH: `${dirname(node)}${delimiter}${process.env.PATH}` }),
+      ...(options.coverage && { NODE_V8_COVERAGE: join(coverageFolder, 'raw') }),
+    },
+    jobs: Number(options.jobs ?? jobs),
+    bails: options.bail,
+    // Other systems lack parts of Linux that some tests are about.
+    allowsSkips: options['allow-skips'] || process.platform !== 'linux',
   })
-}
-
-/** The failing assertions of a file with what they say, for a log that nobody can ask again; else its last words. */
-function showFailures(file, output) {
-  const lines = output.trimEnd().split('\n')
-  process.stdout.write(`\n=== ${file}\n`)
-  let shown = 0
-  for (let at = 0; at < lines.length && shown < failuresShown; at++) {
-    const failed = /^( *)not ok /.exec(lines[at])
-    if (!failed) continue
-    const end = lines.indexOf(`${failed[1]}  ...`, at)
-    const block = lines.slice(at, end < 0 ? at + 1 : end)
-    process.stdout.write(`${block.slice(0, failureLines).join('\n')}\n`)
-    shown++
-  }
-  if (shown === 0) process.stdout.write(`${lines.slice(-failureLines).join('\n')}\n`)
-}
-
-/** The compiled tests that have a source: what was built from a file that is gone does not count. */
-function testFiles() {
-  const rank = (room) => (slowRooms.includes(room) ? slowRooms.indexOf(room) : slowRooms.length)
-  const rooms = [...readdirSync(join(home, 'packages')), 'bench'].sort((a, b) => rank(a) - rank(b))
-  const found = []
-  for (const name of rooms) {
-    const room = name === 'bench' ? name : join('packages', name)
-    const folder = join(home, room, 'test')
-    if (!existsSync(folder)) continue
-    for (const entry of readdirSync(folder, { recursive: true }).sort()) {
-      if (entry.endsWith('.test.ts')) found.push(join(room, 'dist', 'test', entry.replace(/\.ts$/, '.js')))
+  if (results.length > slowestShown) {
+    console.log(
+      `${results.length} files in ${((performance.now() - started) / 1_000).toFixed(0)} s; the slowest:`,
+    )
+    for (const { file, seconds } of results
+      .toSorted((a, b) => b.seconds - a.seconds)
+      .slice(0, slowestShown)) {
+      console.log(`  ${file.name} ${seconds.toFixed(1)} s`)
     }
   }
-  return found
+  return results
 }
 
-function isWanted(file) {
-  if (wanted.length === 0) return true
-  const source = file.replace(`${sep}dist${sep}`, sep).replace(/\.js$/, '.ts')
-  return wanted.some((word) => {
-    const path = relative(home, resolve(word))
-    return path === source || path === file || source.includes(word)
-  })
-}
-
-/** tap's last words: assertions that passed and failed; a file that ends otherwise has failed once. */
-function readCounts(output, code) {
-  const last = [...output.matchAll(/^# \{ (total: .*) \}$/gm)].at(-1)?.[1] ?? ''
-  const count = (name) => Number(new RegExp(`\\b${name}: (\\d+)`).exec(last)?.[1] ?? 0)
-  const failed = code !== 0 || last === '' ? Math.max(1, count('fail')) : 0
-  return { passed: count('pass'), failed, skipped: count('skip') }
-}
-
-function end({ passed, failed, skipped }) {
-  if (skipped > 0) process.stdout.write(`${skipped} skipped\n`)
-  process.stdout.write(`${passed} passed, ${failed} failed\n`)
-  process.exitCode = failed === 0 ? 0 : 1
-}
-
-/** Some tests need a program of the system's: Python, a TPM in software. Without it they are skipped, and say so. */
-function prepareSystem() {
-  if (process.platform !== 'linux') return
-  const script = join(home, 'scripts', 'system-packages.sh')
-  if (spawnSync(script, ['--check'], { stdio: 'ignore' }).status === 0) return
-  const { status } = spawnSync(script, { stdio: ['ignore', 'ignore', 'inherit'] })
-  if (status !== 0) say('Tests that need these packages will be skipped.')
+async function reportCoverage() {
+  const code = await foreground(process.execPath, [
+    join(home, 'node_modules', 'c8', 'bin', 'c8.js'),
+    'report',
+    '--merge-async',
+    `--temp-directory=${join(coverageFolder, 'raw')}`,
+    `--reports-dir=${coverageFolder}`,
+    ...['--reporter=text-summary', '--reporter=html'],
+    ...['--include=packages/*/dist/src/**', '--include=bench/dist/src/**'],
+  ])
+  if (code === 0) console.log('Coverage of each file: .tranca/coverage/index.html')
+  return code
 }

@@ -3,22 +3,18 @@ import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import t from 'tap'
-import { takeBaseline } from '../src/baseline.ts'
 import { allMutants } from '../src/catalogs.ts'
-import { ProductCopy } from '../src/copy.ts'
-import { builtFile, hunt } from '../src/hunt.ts'
-import { type Mutant, mutate } from '../src/mutant.ts'
-import { transpile } from '../src/transpile.ts'
+import { builtFile } from '../src/hunt.ts'
+import { mutate } from '../src/mutant.ts'
 
 const root = fileURLToPath(new URL('../../../..', import.meta.url))
 const mutants = await allMutants(root)
 
-await t.test('every bug has one place in the source, and compiles', async (t) => {
+await t.test('every bug has one place in the source', async (t) => {
   for (const mutant of mutants) {
     const source = readFileSync(join(root, mutant.file), 'utf8')
     const text = mutate(mutant, source)
     t.not(text, source, mutant.id)
-    t.ok(transpile(mutant.file, text).length > 0)
     t.ok(existsSync(join(root, builtFile(mutant.file))), `${mutant.file} is built where it is looked for`)
     t.ok(mutant.catchers.length > 0, `${mutant.id} has somebody to catch it`)
   }
@@ -50,41 +46,4 @@ await t.test('a choice for which nobody would look is refused', async (t) => {
   })
   t.equal(status, 2)
   t.match(stderr, /only the simulator looks for these/)
-})
-
-const halfIsMajority = mutants.find(({ id }) => id === 'half-is-majority')!
-
-const copy = await ProductCopy.make(root)
-t.teardown(() => copy.remove())
-const options = {
-  root,
-  greenMs: new Map([['table:raft-ts/quorum', 1000]] as const),
-  seeds: 1,
-  allMeans: false,
-}
-
-await t.test('a bug is caught, and named with who caught it', async (t) => {
-  const report = await hunt(halfIsMajority, copy, options)
-  t.equal(report.error, undefined)
-  t.match(report.kills, [{ catcher: 'table:raft-ts/quorum', by: /./ }])
-})
-
-await t.test('who is red without a bug is told with what it printed', async (t) => {
-  const built = builtFile(halfIsMajority.file)
-  await copy.replace(built, 'throw new Error("broken in the copy")')
-  const catcher = 'table:raft-ts/quorum'
-  const { red, greenMs } = await takeBaseline(copy.root, [catcher], { seeds: 1, jobs: 1 })
-  await copy.restore(built)
-  t.equal(greenMs.size, 0)
-  t.match(red.get(catcher), { by: /./, output: /SyntaxError/ })
-})
-
-await t.test('an edit that changes nothing survives, also after another bug', async (t) => {
-  const harmless: Mutant = { ...halfIsMajority, replace: `${halfIsMajority.find} // the same` }
-  const report = await hunt(harmless, copy, options)
-  t.equal(report.error, undefined)
-  t.strictSame(report.kills, [])
-  t.strictSame(report.missed, ['table:raft-ts/quorum'])
-  const built = builtFile(harmless.file)
-  t.equal(readFileSync(join(copy.root, built), 'utf8'), readFileSync(join(root, built), 'utf8'))
 })

@@ -1,0 +1,143 @@
+// The lanes of the tests, and the files in each one. See docs/testing.md.
+//
+// `ledger/model` is packages/ledger/test/model.test.ts, and `client-java/` is every other test file of that package.
+// To move a file, write its name in another lane. A lane begins with its named files, so name the slowest first.
+// A file without a name here runs in `cluster` if its text matches `startsProcesses`, and else in `quick`.
+
+export const startsProcesses =
+  /'node:child_process'|\b(TestCluster|SecureCluster|startDev|startDevCluster|startTestCluster|runClient)\b/
+
+/**
+ * - `debian`: groups of scripts/system-packages.sh. `conda`: programs of scripts/conda-packages.mjs.
+ * - `usesShippedNode`: its files run on the version of Node that the packages ship.
+ * - `jobs`: files at a time, where their tests measure time. Default: one for each core.
+ */
+export const lanes = {
+  quick: {
+    about: 'every TypeScript package, a few simulator seeds, one real failover; needs only Node',
+    files: [
+      'cli/failover',
+      'raft-ts/conformance',
+      'raft-ts/readme',
+      'tool/lanes',
+      'tool/tool',
+      'mutants/mutants',
+      'dev-cluster/plan',
+    ],
+  },
+  slow: {
+    about: 'long runs of models, properties and the simulator; needs only Node',
+    files: [
+      'simulator/run',
+      'simulator/hardlocks',
+      'simulator/sites',
+      'simulator/address',
+      'simulator/exact-copy',
+      'simulator/refreshes',
+      'ledger/model',
+      'ledger/license-model',
+      'ledger/license-soup',
+      'ledger/restore',
+      'node/fuzz',
+      'node/every-operation',
+      'node/activation',
+      'node/hostile-peers',
+      'mutants/hunt',
+      'storage/sweep',
+      'storage/damage',
+      'storage/backup',
+      'node/floods',
+      'vendor/program',
+      'hardlock/yubikey',
+      'history-checker/brute-force',
+      'history-checker/property',
+    ],
+  },
+  cluster: {
+    about: 'real members, gateways and commands, on sockets and disks',
+    debian: ['cluster'],
+    usesShippedNode: true,
+    files: [
+      'cli/cluster',
+      'cli/security',
+      'cli/members',
+      'node/cluster',
+      'cli/snapshot-streams',
+      'cli/configs',
+      'cli/certificates',
+      'cli/alarm',
+      'cli/renumber',
+      'bench/drill',
+      'bench/morning',
+      'bench/experiments',
+      'bench/measure',
+      'bench/drill-peers',
+      'client/hostile-server',
+      'gateway/gateway',
+      'gateway/gate',
+      'gateway/emergency',
+      'gateway/hostile',
+    ],
+  },
+  clients: {
+    about: 'the clients in all languages, and the client kit',
+    debian: ['clients'],
+    conda: ['dotnet'],
+    usesShippedNode: true,
+    jobs: 1,
+    files: [
+      'client-java/',
+      'client-dotnet/',
+      'client-python/',
+      'client-advpl/',
+      'client/kit',
+      'client-kit/kit',
+    ],
+  },
+  vendor: {
+    about: "the vendor's service, with PostgreSQL",
+    debian: ['vendor'],
+    usesShippedNode: true,
+    files: [
+      'portal/protocol',
+      'portal/store',
+      'portal/desk',
+      'portal/program',
+      'portal/rounds',
+      'portal/nasty',
+      'portal/vendor-client',
+      'portal/tls',
+      'bench/vendor-demo',
+      'bench/erp-setup',
+    ],
+  },
+  system: {
+    about: 'network namespaces, mounts, other users, a TPM, systemd, PowerShell; needs root',
+    debian: ['system'],
+    conda: ['pwsh'],
+    usesShippedNode: true,
+    files: [
+      'node/address',
+      'virtual-address/helper',
+      'cli/service',
+      'cli/other-machine',
+      'cli/repair',
+      'cli/inutnfe',
+      'hardlock/tpm',
+      'storage/small-disk',
+      'distribution/install',
+    ],
+  },
+  outside: {
+    about: 'scripts and histories of other projects; needs the folder ../shared',
+    files: ['history-checker/shared', 'raft-ts/shared'],
+  },
+}
+
+/** Any other skip fails its file. */
+export const expectedSkips = [
+  // `npm run test:windows` runs this test.
+  { file: 'cli/windows-member', reason: /^needs Windows/ },
+  // The test starts a member as another user, and a checkout may lie in a private folder.
+  { file: 'cli/service', reason: /^the user \w+ cannot read this folder/ },
+]
