@@ -10,7 +10,7 @@
 #   cluster, clients, vendor, system    the lanes of these names: npm run test:cluster, ...
 #   drills                              network namespaces, clocks that jump, and a compiler for disks that fail
 #   base                                these five
-#   erp-table                           the drill of this name
+#   erp-table, tryton                   the drills erp-table and erp
 #   hardware, browser, install, package npm run test:hardware, ...
 #   windows                             npm run test:windows, and the package for Windows
 #   keepalived, etcd, zookeeper, redis  servers to measure against, and what their load programs are built with
@@ -69,6 +69,12 @@ for group in "${groups[@]}"; do
         /usr/share/maven-repo/org/apache/maven/plugins/maven-install-plugin:libmaven-install-plugin-java
         /usr/share/java/postgresql.jar:libpostgresql-jdbc-java "$postgres" "${odbc[@]}" strip:binutils)
       ;;
+    tryton)
+      python=/usr/lib/python3/dist-packages
+      needed+=("$postgres" /usr/bin/trytond:tryton-server "$python/trytond/modules/account_invoice:tryton-modules-account-invoice"
+        "$python/proteus:tryton-proteus" "$python/psycopg2:python3-psycopg2" "$python/pip:python3-pip"
+        "$python/setuptools:python3-setuptools" "$python/wheel:python3-wheel" setpriv:util-linux)
+      ;;
     hardware)
       needed+=(umockdev-run:umockdev /usr/lib/python3/dist-packages/gi/__init__.py:python3-gi
         "$(ls /usr/lib/*/girepository-1.0/UMockdev-1.0.typelib 2>/dev/null || echo /none)":gir1.2-umockdev-1.0
@@ -95,7 +101,7 @@ for group in "${groups[@]}"; do
       ;;
     redis) needed+=(redis-server:redis-server cc:gcc /usr/include/hiredis/hiredis.h:libhiredis-dev) ;;
     *)
-      echo "system packages: no group is called $group; there are base, hardware, browser, windows, package, cluster, clients, vendor, system, drills, erp-table, install, keepalived, etcd, zookeeper and redis" >&2
+      echo "system packages: no group is called $group; there are base, hardware, browser, windows, package, cluster, clients, vendor, system, drills, erp-table, tryton, install, keepalived, etcd, zookeeper and redis" >&2
       exit 2
       ;;
   esac
