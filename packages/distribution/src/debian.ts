@@ -19,7 +19,7 @@ export function makeDebianPackage(root: string, target: string, release: Release
     ...process.env,
     LC_ALL: 'C',
   }).trim()
-  const changes = `tranca (${version}) stable; urgency=medium\n\n  * See docs.\n\n -- ${maintainer}  ${date}\n`
+  const changes = `tranca (${version}) stable; urgency=medium\n\n  * See CHANGELOG.md.\n\n -- ${maintainer}  ${date}\n`
   put(join(doc, 'changelog.gz'), gzipSync(changes, { level: 9 }))
   put(join(root, 'usr/share/lintian/overrides/tranca'), readFileSync(join(files, 'lintian-overrides')))
   mkdirSync(join(root, 'etc/tranca'), { recursive: true })

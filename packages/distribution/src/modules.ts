@@ -1,25 +1,26 @@
 import { cpSync, existsSync, readFileSync, realpathSync, rmSync } from 'node:fs'
 import { basename, dirname, join, relative, sep } from 'node:path'
-import { output } from './command.ts'
+import { npm } from './command.ts'
 
 interface Manifest {
   readonly files?: readonly string[]
 }
 
 /**
- * Copies what the command line needs to run: its packages and those of others, without what only developers use. npm says
+ * Copies what a workspace needs to run: its packages and those of others, without what only developers use. npm says
  * which they are.
  *
- * @param machine system and processor, as modules with native programs name them: linux-x64
+ * @param machine system and processor, as modules with native programs name them: linux-x64. Undefined keeps all
+ *   native programs that npm has installed.
  */
-export function copyModules(home: string, target: string, machine: string): void {
-  const listed = output('npm', ['ls', '--omit=dev', '--all', '--parseable', '--workspace', 'tranca'], home)
+export function copyModules(home: string, target: string, machine?: string, workspace = 'tranca'): void {
+  const listed = npm(['ls', '--omit=dev', '--all', '--parseable', '--workspace', workspace], home)
   const folders = listed.split('\n').filter((line) => line.startsWith(join(home, sep)))
   // A package of this repository may have modules that no other uses: they lie under its real folder.
   const links = new Map(folders.map((folder) => [realpathSync(folder), folder]))
   for (const folder of folders) {
     // Native programs in packages of their own, which npm installs for the system that it runs on.
-    if (/-linux-(x64|arm64)/.test(folder) && !machine.startsWith('linux')) continue
+    if (/-linux-(x64|arm64)/.test(folder) && machine?.startsWith('linux') === false) continue
     const owner = [...links].find(([real]) => folder.startsWith(join(real, sep)) && !real.endsWith(home))
     const place = owner === undefined || owner[1] === folder ? folder : folder.replace(owner[0], owner[1])
     const to = join(target, relative(home, place))
@@ -36,7 +37,7 @@ function copyOwn(from: string, to: string): void {
   }
 }
 
-function copyForeign(from: string, to: string, machine: string): void {
+function copyForeign(from: string, to: string, machine: string | undefined): void {
   cpSync(from, to, {
     recursive: true,
     filter: (path) =>
@@ -54,7 +55,8 @@ function isUsed(path: string): boolean {
 }
 
 /** Native programs are kept for this machine only; on Linux, for glibc. */
-function isForMachine(path: string, machine: string): boolean {
+function isForMachine(path: string, machine: string | undefined): boolean {
+  if (machine === undefined) return true
   if (/musl\.node$/.test(path)) return false
   const isPrebuild = basename(dirname(path)) === 'prebuilds'
   return !isPrebuild || basename(path).endsWith(machine)

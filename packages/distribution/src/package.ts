@@ -1,44 +1,64 @@
-import { createHash } from 'node:crypto'
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { cpSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { output } from './command.ts'
 import { makeDebianPackage } from './debian.ts'
-import { makeImage, put } from './image.ts'
+import { makeImage, put, writeDocumentation, writePrograms } from './image.ts'
+import type { Job } from './job.ts'
 import { findRelease, type Release } from './release.ts'
 import { makeWindowsPackage, whyNoWindows } from './windows.ts'
 
-/** Writes the packages, their bill of materials and their sums into `target`, and returns the names. */
-export async function makePackages(home: string, target: string): Promise<string[]> {
-  const release = findRelease(home)
-  mkdirSync(target, { recursive: true })
-  const work = mkdtempSync(join(target, '.work-'))
-  try {
-    const usr = join(work, 'root/usr')
-    await makeImage(usr, release)
-    const names = [makeArchive(work, usr, target, release)]
-    names.push(makeDebianPackage(join(work, 'root'), target, release))
-    const reason = whyNoWindows()
-    if (reason === undefined) names.push(makeWindowsPackage(work, target, release))
-    else console.error(reason)
-    const bom = `tranca-${release.version}.cdx.json`
-    put(join(target, bom), release.sbom)
-    names.push(bom)
-    put(join(target, 'SHA256SUMS'), names.map((name) => `${sha256(join(target, name))}  ${name}\n`).join(''))
-    return [...names, 'SHA256SUMS']
-  } finally {
-    rmSync(work, { recursive: true, force: true })
-  }
+const files = join(import.meta.dirname, '../../files')
+
+/** The .deb, the archives for other Linux systems and for Windows, and their bill of materials. */
+export async function makeServerPackages({ home, target, work }: Job): Promise<string[]> {
+  const release = findRelease(home, { name: 'tranca', workspace: 'tranca' })
+  const usr = join(work, 'root/usr')
+  await makeImage(usr, release)
+  const tree = join(work, archiveName(release))
+  cpSync(usr, tree, { recursive: true, mode: 2, verbatimSymlinks: true })
+  const names = [makeArchive(work, target, release)]
+  names.push(makeDebianPackage(join(work, 'root'), target, release))
+  const reason = whyNoWindows()
+  if (reason === undefined) names.push(makeWindowsPackage(work, target, release))
+  else console.error(reason)
+  const bom = `tranca-${release.version}.cdx.json`
+  put(join(target, bom), release.sbom)
+  return [...names, bom]
 }
 
-/** The same tree for systems without dpkg: unpack it anywhere, and run bin/tranca. */
-function makeArchive(work: string, usr: string, target: string, { arch, epoch, version }: Release): string {
-  const name = `tranca-${version}-linux-${arch}`
-  cpSync(usr, join(work, name), { recursive: true, mode: 2, verbatimSymlinks: true })
-  const same = ['--sort=name', `--mtime=@${epoch}`, '--owner=0', '--group=0', '--numeric-owner']
+/** The archive for the vendor's machine: `tranca-vendor` and `tranca-portal`, with their units. */
+export function makeVendorPackage({ home, target, work }: Job): string[] {
+  const release = findRelease(home, { name: 'tranca-vendor', workspace: '@tranca/portal' })
+  const tree = join(work, archiveName(release))
+  writePrograms(tree, release, {
+    'tranca-vendor': '@tranca/vendor/bin/tranca-vendor.js',
+    'tranca-portal': '@tranca/portal/bin/tranca-portal.js',
+  })
+  cpSync(join(files, 'vendor-systemd'), join(tree, 'lib/systemd/system'), { recursive: true })
+  writeDocumentation(join(tree, 'share/doc/tranca-vendor'), release, ['portal'])
+  return [makeArchive(work, target, release)]
+}
+
+function archiveName({ arch, name, version }: Release): string {
+  return `${name}-${version}-linux-${arch}`
+}
+
+/**
+ * Packs a tree for systems without dpkg. Its commands run wherever it is unpacked. Its units expect it in /usr/local,
+ * where systemd also finds the lists of its users and folders.
+ */
+function makeArchive(work: string, target: string, release: Release): string {
+  const name = archiveName(release)
+  const units = join(work, name, 'lib/systemd/system')
+  for (const unit of readdirSync(units).map((each) => join(units, each))) {
+    put(unit, readFileSync(unit, 'utf8').replaceAll('=/usr/bin/tranca', '=/usr/local/bin/tranca'))
+  }
+  for (const folder of ['sysusers.d', 'tmpfiles.d']) {
+    const list = join(folder, `${release.name}.conf`)
+    put(join(work, name, 'lib', list), readFileSync(join(files, list)))
+  }
+  const owner = ['--owner=0', '--group=0', '--numeric-owner', '--mode=u=rwX,go=rX,g-s']
+  const same = ['--sort=name', `--mtime=@${release.epoch}`, ...owner]
   output('tar', [...same, '-C', work, '-I', 'gzip -6', '-cf', join(target, `${name}.tar.gz`), name])
   return `${name}.tar.gz`
-}
-
-function sha256(file: string): string {
-  return createHash('sha256').update(readFileSync(file)).digest('hex')
 }

@@ -2,12 +2,21 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { output } from './command.ts'
 import { billOfMaterials, type Runtime } from './sbom.ts'
+import { versionOf } from './version.ts'
 
 /** The runtime of the packages. The short form of the tests runs on it, too: npm run node-matrix. */
 const NODE = '24.22.3'
 
+/** The programs of one package with its own Node. */
+export interface Product {
+  /** Names the files of the package, and its folder below `lib`. */
+  readonly name: string
+  /** The workspace whose modules it has. */
+  readonly workspace: string
+}
+
 /** What is packed, and for which machine. */
-export interface Release {
+export interface Release extends Product {
   /** The repository. */
   readonly home: string
   readonly version: string
@@ -21,19 +30,22 @@ export interface Release {
   readonly sbom: string
 }
 
-export function findRelease(home: string): Release {
-  const { version } = JSON.parse(readFileSync(join(home, 'packages/cli/package.json'), 'utf8')) as {
-    version: string
-  }
+export function findRelease(home: string, product: Product): Release {
+  const version = versionOf(home)
   const node = output(process.execPath, [join(home, 'scripts/node-program.mjs'), NODE], home).trim()
   const runtime = JSON.parse(readFileSync(join(node, 'runtime.json'), 'utf8')) as Runtime
-  const epoch = Number(process.env.SOURCE_DATE_EPOCH ?? output('git', ['log', '-1', '--format=%ct'], home))
+  const epoch = epochOf(home)
   return {
+    ...product,
     home,
     version,
     arch: process.arch as Release['arch'],
     node,
     epoch,
-    sbom: billOfMaterials({ home, version, runtime, epoch }),
+    sbom: billOfMaterials({ ...product, home, version, runtime, epoch }),
   }
+}
+
+export function epochOf(home: string): number {
+  return Number(process.env.SOURCE_DATE_EPOCH ?? output('git', ['log', '-1', '--format=%ct'], home))
 }

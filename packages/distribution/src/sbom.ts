@@ -15,18 +15,21 @@ export interface Runtime {
 
 export interface BomOptions {
   readonly home: string
+  /** The name of the product, and the workspace that has its dependencies. */
+  readonly name: string
+  readonly workspace: string
   readonly version: string
   readonly runtime: Runtime
   readonly epoch: number
 }
 
 /** What the packages consist of (CycloneDX), by npm, with the runtime. The same source gives the same text. */
-export function billOfMaterials({ epoch, home, runtime, version }: BomOptions): string {
-  const args = ['sbom', '--omit=dev', '--workspace', 'tranca', '--sbom-format', 'cyclonedx']
+export function billOfMaterials({ epoch, home, name, runtime, version, workspace }: BomOptions): string {
+  const args = ['sbom', '--omit=dev', '--workspace', workspace, '--sbom-format', 'cyclonedx']
   const bom = JSON.parse(output('npm', args, home)) as Bom
   bom.metadata.timestamp = new Date(epoch * 1000).toISOString()
   // npm names it after the folder in which it was built.
-  bom.metadata.component.name = 'tranca'
+  bom.metadata.component.name = name
   bom.metadata.component.version = version
   const node = runtime.version
   bom.components.push({

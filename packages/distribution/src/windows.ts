@@ -43,7 +43,7 @@ export function makeWindowsPackage(
   for (const file of ['install.ps1', 'tranca.cmd'])
     writeFileSync(join(folder, file), forWindows(join(files, file)))
   cpSync(join(home, 'docs'), join(folder, 'docs'), { recursive: true })
-  for (const file of ['README.md', 'README.pt-BR.md', 'SECURITY.md', 'LICENSE'])
+  for (const file of ['README.md', 'README.pt-BR.md', 'CHANGELOG.md', 'SECURITY.md', 'LICENSE'])
     copyFileSync(join(home, file), join(folder, file))
   writeFileSync(join(folder, 'sbom.cdx.json'), sbom)
   writeFileSync(join(target, `${name}.zip`), zip(work, name, epoch))
