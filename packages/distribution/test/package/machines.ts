@@ -1,5 +1,15 @@
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
-import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import {
+  copyFileSync,
+  readlinkSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { output } from '../../src/command.ts'
@@ -19,7 +29,7 @@ const PACKAGES = [
 const START_MS = 60_000
 const HIERARCHIES = ['systemd', 'unified']
 
-/** A system as `debootstrap` makes it. It is made once, and never written to afterwards. */
+/** A system as `debootstrap` makes it. It is made once, and no machine writes to it. */
 export function freshRoot(folder: string): string {
   const root = join(folder, 'debian')
   if (existsSync(root)) return root
@@ -33,6 +43,15 @@ export function freshRoot(folder: string): string {
   writeFileSync(join(ssh, 'config'), 'StrictHostKeyChecking no\nLogLevel ERROR\n')
   renameSync(`${root}.new`, root)
   return root
+}
+
+/** The machines have no internet. So what these `apt-get install` lines would fetch goes into apt's cache before. */
+export function downloadPackages(root: string, lines: readonly string[]): void {
+  const names = lines.flatMap((line) => line.split(' ').slice(2)).filter((word) => !word.startsWith('-'))
+  copyFileSync('/etc/hosts', join(root, 'etc/hosts'))
+  output('chroot', [root, 'apt-get', 'update'])
+  output('chroot', [root, 'apt-get', 'install', '--yes', '--download-only', ...names])
+  writeFileSync(join(root, 'etc/hosts'), '127.0.0.1 localhost\n')
 }
 
 /** Machines n1, n2, ... with systemd, at 10.0.0.1 and so on, in a network that leads nowhere else. */
@@ -77,7 +96,10 @@ export class Machines {
     })
     const pid = await this.#firstProcess(child.pid!)
     this.#machines.set(name, { child, pid })
-    const number = name.replace(/\D/g, '')
+    if (readlinkSync(`/proc/${pid}/ns/net`) === readlinkSync('/proc/self/ns/net')) {
+      throw new Error(`${name} has no network namespace of its own`)
+    }
+    const number = name.replace(/\D/g, '') || '100'
     const ready = `until systemctl is-system-running --wait | grep -qE 'running|degraded'; do sleep 0.2; done
       ip address add 10.0.0.${number}/24 dev host0 && ip link set host0 up`
     const { code, text } = this.run(name, ready)
@@ -91,7 +113,12 @@ export class Machines {
     language = 'C.UTF-8',
   ): { readonly code: number | null; readonly text: string } {
     const { pid } = this.#machines.get(name)!
-    const env = { HOME: '/root', LANG: language, PATH: '/usr/sbin:/usr/bin:/sbin:/bin', TERM: 'dumb' }
+    const env = {
+      HOME: '/root',
+      LANG: language,
+      PATH: '/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin',
+      TERM: 'dumb',
+    }
     const { status, stderr, stdout } = spawnSync(
       'nsenter',
       ['--target', pid, '--all', 'bash', '-c', `cd && { ${command}\n}`],

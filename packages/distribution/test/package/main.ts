@@ -1,6 +1,6 @@
 /**
- * `npm run test:package`: makes the packages, lets Debian's own tools judge them, and follows the page "From one machine to
- * three in an hour" literally, in each language, on machines with systemd that have never seen Tranca.
+ * `npm run test:package`: makes the packages, lets Debian's own tools judge them, and follows the pages "Install" and "From
+ * one machine to three in an hour" literally, in each language, on machines with systemd that have never seen Tranca.
  */
 import { spawnSync } from 'node:child_process'
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -8,12 +8,13 @@ import { tmpdir } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
 import { runTool } from '@tranca/tool'
 import { stringify } from 'yaml'
-import { makePackages } from '../../src/package.ts'
-import { freshRoot, Machines } from './machines.ts'
+import { makeParts } from '../../src/parts.ts'
+import { debianLines, firstHourPages, installPages } from '../install/pages.ts'
+import { downloadPackages, freshRoot, Machines } from './machines.ts'
 import { missingLine, stepsOf } from './transcript.ts'
 
 const home = join(import.meta.dirname, '../../../../..')
-const pages = ['docs/first-hour.md', 'docs/pt-BR/primeira-hora.md']
+const pages = [...installPages, ...firstHourPages]
 const files = join(import.meta.dirname, '../../../files')
 const EXPOSURE_MAX = 2.5
 /** A step may come before the cluster has noticed the one before. */
@@ -21,7 +22,7 @@ const PATIENCE_MS = 30_000
 
 const usage = `npm run test:package -- [--packages FOLDER] [PAGE...]
   Needs root, debootstrap, lintian, promtool and systemd-nspawn: scripts/system-packages.sh package
-  --packages FOLDER   packages that were made before (npm run package)
+  --packages FOLDER   packages that were made before (npm run release -- server vendor)
   PAGE                default: ${pages.join(' ')}`
 
 let failures = 0
@@ -109,7 +110,9 @@ async function follow(
   try {
     const steps = stepsOf(join(home, page))
     const language = page.includes('pt-BR') ? 'pt_BR.UTF-8' : 'C.UTF-8'
-    for (const name of new Set(['n1', 'n2', 'n3', ...steps.map(({ machine }) => machine)])) {
+    const isInstall = installPages.includes(page)
+    const members = isInstall ? [] : ['n1', 'n2', 'n3']
+    for (const name of new Set([...members, ...steps.map(({ machine }) => machine)])) {
       await machines.start(name, packages)
     }
     for (const step of steps) {
@@ -129,10 +132,43 @@ async function follow(
       check(`${step.place.slice(home.length + 1)}: ${step.machine}: ${step.command}`, trouble)
       if (trouble !== undefined) return
     }
-    compareMetrics(machines)
-    leave(machines)
+    if (isInstall) {
+      checkVendorUnits(machines)
+      installDebianPackages(machines)
+    } else {
+      compareMetrics(machines)
+      leave(machines)
+    }
   } finally {
     await machines.remove()
+  }
+}
+
+/** The service answers, reaches the signing agent, and cannot read the private key. */
+function checkVendorUnits(machines: Machines): void {
+  const node = '/usr/local/lib/tranca-vendor/bin/node'
+  const page = `fetch('http://127.0.0.1:8443/portal/main.js').then((answer) => process.exit(answer.ok ? 0 : 1))`
+  const socket = `require('net').connect('/run/tranca-sign/sign.sock', () => process.exit(0))`
+  const { code, text } = machines.run(
+    'vendor',
+    `set -ex
+    trap 'journalctl --no-pager -n 30 -u tranca-sign -u tranca-portal' ERR
+    timeout 120 bash -c 'until : </dev/tcp/127.0.0.1/8443 && [ -S /run/tranca-sign/sign.sock ]; do sleep 0.2; done' 2>&-
+    ${node} -e "${page}"
+    runuser -u tranca-portal -- ${node} -e "${socket}"
+    runuser -u tranca-portal -- test ! -r /etc/tranca-sign/vendor-private.pem
+    for unit in tranca-sign tranca-portal; do test "$(systemctl show --value -p NRestarts $unit)" = 0; done
+    systemctl stop tranca-portal
+    test "$(systemctl show --value -p Result tranca-portal)" = success`,
+  )
+  check("the vendor's units serve the portal, and keep the key from it", code === 0 ? undefined : text)
+}
+
+/** The lines of all pages that install packages of Debian. */
+function installDebianPackages(machines: Machines): void {
+  for (const line of debianLines(home)) {
+    const { code, text } = machines.run('vendor', `yes | DEBIAN_FRONTEND=noninteractive ${line}`)
+    check(line, code === 0 ? undefined : text)
   }
 }
 
@@ -171,15 +207,16 @@ await runTool({
       return 69
     }
     const folder = resolve(packages ?? join(home, '.tranca/packages'))
-    if (packages === undefined) await makePackages(home, folder)
+    if (packages === undefined) await makeParts(home, folder, ['server', 'vendor'])
     const made = readFileSync(join(folder, 'SHA256SUMS'), 'utf8').match(/\S+$/gm)!
     judge(folder, made)
     const work = join(home, '.tranca/machines')
     mkdirSync(work, { recursive: true })
     const root = freshRoot(work)
+    downloadPackages(root, debianLines(home))
     for (const page of names.length > 0 ? names : pages) {
-      const debs = made.filter((name) => name.endsWith('.deb')).map((name) => join(folder, name))
-      await follow(page, mkdtempSync(join(work, 'run-')), debs, root)
+      const copied = made.filter((name) => /\.(deb|tar\.gz)$/.test(name)).map((name) => join(folder, name))
+      await follow(page, mkdtempSync(join(work, 'run-')), copied, root)
     }
     console.log(failures === 0 ? 'all passed' : `${failures} failed`)
     return failures === 0 ? 0 : 1

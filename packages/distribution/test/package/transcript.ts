@@ -33,7 +33,7 @@ export function stepsOf(file: string): Step[] {
  * The first line of the page that the command did not print; undefined: it printed all of them. Numbers, times and the
  * widths of columns differ from run to run, and `...` stands for anything.
  */
-export function missingLine(step: Step, printed: string): string | undefined {
+export function missingLine(step: Pick<Step, 'output'>, printed: string): string | undefined {
   const lines = new Set(printed.split('\n').map(shape))
   return step.output.find((line) => line !== '...' && !lines.has(shape(line)))
 }

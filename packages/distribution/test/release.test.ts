@@ -1,0 +1,36 @@
+import { join } from 'node:path'
+import t from 'tap'
+import { standaloneManifest } from '../src/npm.ts'
+import { checkNewVersion, strayVersions } from '../src/version.ts'
+
+const home = join(import.meta.dirname, '../../../..')
+
+t.test('every package and client declares the version of lerna.json', async (t) => {
+  t.strictSame(strayVersions(home), [])
+})
+
+t.test('a new version is three numbers, and later than the current one', async (t) => {
+  const folder = t.testdir({ 'lerna.json': '{ "version": "0.9.0" }' })
+  t.doesNotThrow(() => checkNewVersion(folder, '0.10.0'))
+  for (const wrong of ['0.9.0', '0.8.1', '1.0', 'v1.0.0', '1.0.0-rc.1', '01.0.0', 'patch', '']) {
+    const message = `--new-version "${wrong}": expected X.Y.Z, later than 0.9.0`
+    t.throws(() => checkNewVersion(folder, wrong), { message })
+  }
+})
+
+t.test('a tarball that installs alone declares what the workspaces inside it need', async (t) => {
+  const main = { name: 'a', version: '1.0.0', dependencies: { b: '1.0.0', yaml: '2.0.0' } }
+  const inside = (dependencies: Record<string, string>) => [
+    { manifest: { name: 'b', version: '1.0.0', dependencies } },
+  ]
+  const { dependencies, optionalDependencies, bundleDependencies } = standaloneManifest(
+    main,
+    inside({ zod: '4.0.0', 'node-hid': '3.0.0' }),
+  ) as Record<string, unknown>
+  t.strictSame(dependencies, { b: '1.0.0', yaml: '2.0.0', zod: '4.0.0' })
+  t.strictSame(optionalDependencies, { 'node-hid': '3.0.0' })
+  t.strictSame(bundleDependencies, ['b'])
+  t.throws(() => standaloneManifest(main, inside({ yaml: '1.0.0' })), {
+    message: 'b: yaml 1.0.0: expected 2.0.0, as elsewhere in a',
+  })
+})
