@@ -47,13 +47,14 @@ t.test('the client reads the golden vectors, and does what its README says', { s
   }
   t.equal(await new Promise((resolve) => child.once('close', resolve)), 0, said)
   t.notMatch(said, /skipped/)
-  for (const page of ['README.md', '../../README.md', '../../README.pt-BR.md']) {
+  for (const page of ['README.md', 'README.pt-BR.md', '../../README.md', '../../README.pt-BR.md']) {
     const code = exampleOf(
       fileURLToPath(new URL(`../../${page}`, import.meta.url)),
       'python',
       cluster.addresses,
     )
-    const run = promisify(execFile)('python3', ['-B', '-c', code], { cwd: `${folder}..`, timeout: 600_000 })
+    const options = { cwd: directory, env: { ...env, PYTHONPATH: `${folder}..` }, timeout: 600_000 }
+    const run = promisify(execFile)('python3', ['-c', code], options)
     t.match((await run).stdout, /^token \d+\n\S+ \d{6}\n$/, page)
   }
 })

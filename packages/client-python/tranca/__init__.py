@@ -9,21 +9,30 @@
 Python 3.9 or newer, standard library only. Any number of threads may use one client.
 """
 
+from ._settler import DrawnNumber
+from ._table import table_statements
 from .client import Client, connect, tls
+from .connector import Connector
 from .cores import count_cores
+from .database import Numbers
 from .errors import Closed, Refused, SessionLost, TrancaError, Unreachable
 from .owner import Grant, Lock, Number, Owner, Permits, spec
+from .sequence import Sequence
 from .watch import Watch
 
 __all__ = [
     "Client",
     "Closed",
+    "Connector",
+    "DrawnNumber",
     "Grant",
     "Lock",
     "Number",
+    "Numbers",
     "Owner",
     "Permits",
     "Refused",
+    "Sequence",
     "SessionLost",
     "TrancaError",
     "Unreachable",
@@ -31,5 +40,6 @@ __all__ = [
     "connect",
     "count_cores",
     "spec",
+    "table_statements",
     "tls",
 ]

@@ -146,6 +146,13 @@ class Session:
             self._abandon(identity, pending)
             raise
 
+    def send(self, operation: str, fields: dict, wait_s: float) -> None:
+        """A command whose caller waits only for a limited time. It goes on after that, and a later refusal is not reported."""
+        pending = Pending(operation, fields)
+        self._add(pending)
+        if pending._done.wait(wait_s):
+            pending.wait()
+
     @property
     def remaining(self):
         """Seconds for which the session is guaranteed if nothing more is heard."""
@@ -157,6 +164,14 @@ class Session:
     @property
     def is_lost(self):
         return isinstance(self._end_error, SessionLost)
+
+    @property
+    def has_ended(self) -> bool:
+        return self._ended.is_set()
+
+    def wait_for_end(self, seconds: float) -> bool:
+        """True: the session is closed or lost."""
+        return self._ended.wait(seconds)
 
     def close(self):
         """A second call waits for the first one."""

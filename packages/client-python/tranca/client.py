@@ -3,11 +3,16 @@
 import os
 import socket
 import ssl
+import threading
 
+from ._dbapi import Connect
 from ._line import DialOptions, host_and_port
 from ._session import Session
+from .database import Numbers
 from .owner import Owner
 from .watch import Watch
+
+DATABASES_MAX = 64
 
 
 def tls(ca=None, cert=None, key=None):
@@ -62,6 +67,8 @@ class Client:
         terms = {"namespace": namespace, "client": client, "installation": installation, "ttlMs": ttl_ms}
         terms.update(lockDelayMs=lock_delay_ms, codesMax=codes_max)
         self._session = Session(addresses, self._dialing, terms, patience_ms / 1000, on_lost)
+        self._numbers: dict[Connect, Numbers] = {}
+        self._numbers_lock = threading.Lock()
 
     def __enter__(self):
         return self
@@ -91,6 +98,19 @@ class Client:
     def owner(self, name):
         """A user or thread: locks, numbers and licenses are taken through it."""
         return Owner(self._session, name)
+
+    def numbers(self, connect: Connect) -> Numbers:
+        """Numbers inside the transactions of the application's database. The same function gives the same object again.
+
+        `connect()` opens a DB-API connection to that database, or takes one from a pool; the client closes it after each use.
+        The first call creates the table `tranca_numbers` if it is missing, and starts a thread that settles the numbers of
+        processes that died."""
+        with self._numbers_lock:
+            if connect not in self._numbers:
+                if len(self._numbers) >= DATABASES_MAX:
+                    raise ValueError(f"connect: more than {DATABASES_MAX} functions, expected the same one for each database")
+                self._numbers[connect] = Numbers(self._session, connect)
+            return self._numbers[connect]
 
     def request(self, operation, **fields):
         """Any command or read of docs/protocol.md, with its fields as they are called there. Gives the result's fields.

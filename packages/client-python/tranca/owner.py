@@ -4,8 +4,10 @@ Whatever can be held is a context manager: it is given back at the end of its bl
 """
 
 from contextlib import contextmanager
+from typing import Any, Optional
 
 from .errors import Closed
+from .sequence import Sequence
 
 WAIT_FOREVER = -1
 
@@ -209,10 +211,22 @@ class Owner:
 
     # -- numbers ---------------------------------------------------------------------------------------------
 
-    def reserve(self, name, company="", branch="", spec=None, seed=None, ttl_ms=None):
+    def sequence(
+        self,
+        name: str,
+        company: str = "",
+        branch: str = "",
+        spec: Optional[dict[str, Any]] = None,
+        seed: Optional[str] = None,
+        period: Optional[str] = None,
+    ) -> Sequence:
+        """Names a counter for `Numbers`, which draws inside a transaction. The arguments are those of `reserve`."""
+        return Sequence(self.name, name, company, branch, period, spec, seed)
+
+    def reserve(self, name, company="", branch="", spec=None, seed=None, ttl_ms=None, period=None):
         """A number of a gapless sequence. `spec` defines the sequence if there is none; `seed` is the largest number in use,
-        after which a new counter starts."""
-        scope = {"company": company, "branch": branch}
+        after which a new counter starts. `period`, such as "2026", is for a document of another period than the current one."""
+        scope = {"company": company, "branch": branch, "period": period}
         fields = {"owner": self.name, "name": name, "scope": scope, "ttlMs": ttl_ms}
         fields.update(spec=spec, seedIfAbsent=seed)
         return Number(self._session, self.name, name, scope, self._session.request("sequence.reserve", fields))
@@ -238,12 +252,12 @@ class Owner:
     def in_doubt(self, name, company="", branch=""):
         """Numbers whose documents were sent, also those of processes that are gone: ask the receiver of each
         `document`, then `confirm()` or `rollback(evidence)`."""
-        found, after = [], None
+        found, after, sequence = [], None, self.sequence(name, company, branch)
         while True:
             page = self._session.request("sequence.inDoubt", {"prefix": name, "limit": 1000, "after": after})
             for one in page["numbers"]:
                 scope = one["scope"]
-                if (one["name"], scope["company"], scope["branch"]) == (name, company, branch):
+                if sequence.includes(one):
                     result = {**one, "period": scope["period"]}
                     found.append(Number(self._session, self.name, name, scope, result))
             after = page.get("next")
