@@ -1,13 +1,16 @@
 import type { Admin, AdminOperationName, RequestOf, ResultOf } from '@tranca/client'
 import { wholeNumber } from './numbers.ts'
 
-const PAGE_SIZE = 500
+const PAGE_SIZE = 1_000
 const DEFAULT_LIMIT = 1_000
 const LIMIT_MAX = 9_999_999
 
 export function rowLimit(text: string | undefined): number {
   return wholeNumber('--limit', text, 1, LIMIT_MAX) ?? DEFAULT_LIMIT
 }
+
+/** A connection that answers reads: one without a session, or a session. */
+export type Reader = Pick<Admin, 'request'>
 
 type PagedName = {
   [N in AdminOperationName]: 'next' extends keyof ResultOf<N> ? N : never
@@ -29,7 +32,7 @@ type RowOf<N extends PagedName, F extends ListOf<N>> = ResultOf<N>[F] extends re
  * @returns `more`: there are rows beyond the limit; `last`: the answer with the last page
  */
 export async function collect<N extends PagedName, F extends ListOf<N>>(
-  admin: Admin,
+  admin: Reader,
   request: Omit<RequestOf<N>, 'after' | 'limit'> & { readonly op: N },
   field: F,
   limit = Number.MAX_SAFE_INTEGER,

@@ -74,7 +74,9 @@ await t.test('units for a site', async (t) => {
     const delegate = ['site', 'delegate', 'curitiba', '--product', '4000']
     await refused(t, [...delegate, '--max', '6'], center.here, /max.*6.*0 to 5/s)
     await refused(t, delegate, center.here, /--max/)
-    await trancaJson([...delegate, '--min', '2', '--max', '4'], center.here)
+    await trancaJson([...delegate, '--min', '2', '--max', '5'], center.here)
+    const changed = await tranca([...delegate, '--max', '4'], center.here)
+    t.match(changed.stderr, 'may have 2 to 4 units', 'the minimum stays if it is not named')
     await refused(t, join1, site.here, /names another center/)
     const [product] = (await trancaJson<{ products: object[] }>(['license', 'list'], center.here)).products
     t.match(product, { used: 0 }, 'units that the site cannot use are free again')

@@ -79,6 +79,10 @@ const contents = {
     value: 'the authorized ranges',
     reason: 'the text in the request',
   },
+  'sequence.configured': {
+    name: 'the sequence',
+    value: 'each setting that changed, before and after: `prefix "A" -> "B", chained false -> true`',
+  },
   'sequence.undone': {
     name: 'the sequence',
     value: 'the value of the jump, and the number before it',

@@ -22,7 +22,14 @@ export { checkWritable, makeFolder } from './output-file.ts'
 export { isAlive, type ProcessLock, startOf, takeProcessLock } from './process-lock.ts'
 export { cpuSecondsOf, isRunnable, machineCpuSeconds, rssBytesOf } from './process-usage.ts'
 export { Random } from './random.ts'
-export { decodeText, readTable, TableError, type TableRow } from './read-table.ts'
+export {
+  decodeText,
+  readTable,
+  readTitledTable,
+  TableError,
+  type TableRow,
+  type TitledTable,
+} from './read-table.ts'
 export { runTool, type Tool } from './run.ts'
 export { type Column, formatTable, printable } from './table.ts'
 export { told } from './told.ts'

@@ -7,6 +7,18 @@ export interface TableRow<Column extends string> {
   readonly cells: Readonly<Record<Column, string>>
 }
 
+/** A table with its line of titles, for a reader that checks what {@link readTable} leaves out. */
+export interface TitledTable<Column extends string> {
+  /** The line of the titles, from 1. */
+  readonly line: number
+  /** All titles in their order: as written, and in lower case without accents. */
+  readonly titles: readonly { readonly text: string; readonly plain: string }[]
+  /** Where each column is, from 0. */
+  readonly places: ReadonlyMap<Column, number>
+  /** `all`: every cell of the line. */
+  readonly rows: readonly (TableRow<Column> & { readonly all: readonly string[] })[]
+}
+
 export class TableError extends Error {
   override readonly name = 'TableError'
 
@@ -41,6 +53,15 @@ export function readTable<Column extends string>(
   titles: Readonly<Record<Column, readonly string[]>>,
   needed: readonly NoInfer<Column>[],
 ): TableRow<Column>[] {
+  return readTitledTable(text, titles, needed).rows.map(({ line, cells }) => ({ line, cells }))
+}
+
+/** @throws TableError */
+export function readTitledTable<Column extends string>(
+  text: string,
+  titles: Readonly<Record<Column, readonly string[]>>,
+  needed: readonly NoInfer<Column>[],
+): TitledTable<Column> {
   const columns = Object.keys(titles) as Column[]
   const parts = text.replace(/^\uFEFF/, '').split(/(\r\n|\n|\r)/)
   const lines = parts.filter((_, at) => at % 2 === 0)
@@ -48,7 +69,7 @@ export function readTable<Column extends string>(
   let best = { at: 0, separator: ',' as Separator, places: new Map<Column, number>() }
   for (const [at, line] of lines.entries()) {
     for (const separator of separators) {
-      const cells = line.split(separator).map(plainTitle)
+      const cells = titlesIn(line, separator).map(plainTitle)
       const places = new Map(
         columns
           .map((column) => [column, cells.findIndex((cell) => titles[column].includes(cell))] as const)
@@ -64,12 +85,26 @@ export function readTable<Column extends string>(
   if (missing !== undefined) throw new TableError('column', at + 1, missing)
   const { rows, openQuote } = parseRows(parts.slice(2 * (at + 1)).join(''), separator)
   if (openQuote !== undefined) throw new TableError('quote', at + 1 + openQuote, '')
-  return rows.map(({ line, cells }) => ({
-    line: at + 1 + line,
-    cells: Object.fromEntries(
-      columns.map((column) => [column, asTyped(cells[places.get(column) ?? -1] ?? '')]),
-    ) as Record<Column, string>,
-  }))
+  return {
+    line: at + 1,
+    titles: titlesIn(lines[at]!, separator).map((title) => ({
+      text: title.trim(),
+      plain: plainTitle(title),
+    })),
+    places,
+    rows: rows.map(({ line, cells }) => ({
+      line: at + 1 + line,
+      all: cells,
+      cells: Object.fromEntries(
+        columns.map((column) => [column, asTyped(cells[places.get(column) ?? -1] ?? '')]),
+      ) as Record<Column, string>,
+    })),
+  }
+}
+
+/** A title in quotes may contain the separator. A line above the titles may have quotes of any kind. */
+function titlesIn(line: string, separator: Separator): string[] {
+  return (line.includes('"') ? parseRows(line, separator).rows[0]?.cells : undefined) ?? line.split(separator)
 }
 
 const separators = [';', ',', '\t'] as const

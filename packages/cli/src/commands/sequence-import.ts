@@ -1,17 +1,16 @@
-import { readFileSync } from 'node:fs'
-import type { SequenceSpec } from '@tranca/client'
-import { decodeText } from '@tranca/tool'
+import type { Session } from '@tranca/client'
 import type { Command } from 'commander'
 import { type Kit, leaf } from '../command-kit.ts'
 import { confirm } from '../confirm.ts'
 import type { Context } from '../context.ts'
-import { usage } from '../errors.ts'
-import { refusedLine } from '../explain.ts'
-import { type NumberingLine, readNumberingTable } from '../numbering-table.ts'
+import { BATCH_SIZE, inBatches } from '../numbering/batches.ts'
+import { groupBy } from '../numbering/lookalikes.ts'
+import type { Planned } from '../numbering/plan.ts'
+import { counterKey } from '../numbering/table.ts'
+import { compare, readNumberingFile, setCounters } from '../numbering/transfer.ts'
 import { wholeNumber } from '../numbers.ts'
 import { collect } from '../pages.ts'
-import { findCounter, placeOf } from './find-counter.ts'
-import { checkPeriod } from './period.ts'
+import { DEFAULT_WIDTH } from './sequence-options.ts'
 import { needReason } from './sequence-set.ts'
 
 interface ImportOptions {
@@ -20,19 +19,6 @@ interface ImportOptions {
   readonly dryRun?: boolean
   readonly width?: string
 }
-
-/** `behind`: the cluster has passed the number already, so the line changes nothing. */
-type Difference = 'new' | 'forward' | 'same' | 'behind'
-
-interface Planned extends NumberingLine {
-  readonly value: string
-  readonly now: string | undefined
-  readonly difference: Difference
-  /** Of a sequence that does not exist yet. */
-  readonly spec: SequenceSpec | undefined
-}
-
-const WIDTH = 9
 
 /** `sequence import`: the numbers of another system, compared first. */
 export function addImport(kit: Kit, sequence: Command): void {
@@ -46,7 +32,7 @@ export function addImport(kit: Kit, sequence: Command): void {
       options: [
         ['--dry-run', 'option.dryRun'],
         ['--yes', 'option.yes'],
-        ['--width <digits>', 'option.width', String(WIDTH)],
+        ['--width <digits>', 'option.width', String(DEFAULT_WIDTH)],
         ['--reason <text>', 'option.reason'],
       ],
       shared: 'namespace',
@@ -62,94 +48,57 @@ export function addImport(kit: Kit, sequence: Command): void {
 }
 
 async function importNumbers(context: Context, options: ImportOptions, file: string): Promise<void> {
-  const { out, owner, timeoutMs: deadlineMs } = context
+  const { out } = context
   const isDry = options.dryRun === true
   const reason = isDry ? '' : needReason(options.reason)
-  const width = wholeNumber('--width', options.width, 1, 20) ?? WIDTH
-  const lines = read(file)
-  const specs = specsOf(lines, width)
-  const plan: Planned[] = []
-  for (const line of lines) plan.push(await compare(context, line, specs.get(line.name)!))
-  if (out.form !== 'json') show(context, plan)
-  const changes = plan.filter(({ difference }) => difference === 'new' || difference === 'forward')
-  if (!isDry && changes.length > 0) {
-    await confirm(context, context.texts.get('say.importQuestion', { count: changes.length }), options.yes)
-    await context.withSession(async (session) => {
-      for (const { line, name, value, spec, ...scope } of changes) {
-        const number = { owner, name, scope: placeOf(scope), value, reason, ...(spec && { spec }) }
-        try {
-          await session.request({ op: 'sequence.set', ...number }, { deadlineMs })
-        } catch (error) {
-          throw refusedLine(error, context.texts, { line, name, value })
-        }
-      }
+  const width = wholeNumber('--width', options.width, 1, 20) ?? DEFAULT_WIDTH
+  const table = readNumberingFile(context, { file, label: file })
+  if (isDry) {
+    const plan = await context.withAdmin((admin) => compare(context, admin, table, width))
+    return out.data({ set: 0, lines: plan }, () => {
+      show(context, plan)
+      out.say('say.importDry', { count: plan.filter(isChange).length })
     })
-    await noteUsed(context, changes)
   }
-  const set = isDry ? 0 : changes.length
-  out.data({ set, lines: plan }, () => {
-    if (isDry) out.say('say.importDry', { count: changes.length })
-    else out.say('say.imported', { set, left: plan.length - set })
+  await context.withSession(async (session) => {
+    const plan = await compare(context, session, table, width)
+    if (out.form !== 'json') show(context, plan)
+    const changes = plan.filter(isChange)
+    const set = changes.length
+    if (set > 0) await confirm(context, context.texts.get('say.importQuestion', { count: set }), options.yes)
+    await setCounters(context, session, changes, reason)
+    await noteUsed(context, session, plan, reason)
+    out.data({ set, lines: plan }, () => out.say('say.imported', { set, left: plan.length - set }))
   })
 }
 
-function read(file: string): NumberingLine[] {
-  try {
-    return readNumberingTable(decodeText(readFileSync(file)))
-  } catch (error) {
-    throw usage(`${file}: ${(error as Error).message}`)
-  }
-}
+const isChange = ({ difference }: Planned) => difference === 'new' || difference === 'forward'
 
-/** How each sequence of the table will be defined if it does not exist: all its companies and branches share one definition. */
-function specsOf(lines: readonly NumberingLine[], width: number): ReadonlyMap<string, SequenceSpec> {
-  const specs = new Map<string, SequenceSpec>()
-  for (const { name } of lines) {
-    if (specs.has(name)) continue
-    const own = lines.filter((line) => line.name === name)
-    const said = own.map((line) => line.width).filter((size) => size !== undefined)
-    const size = Math.max(...(said.length > 0 ? said : [width]), ...own.map(({ last }) => last.length))
-    const digits = own.every(({ last }) => /^\d+$/.test(last)) ? 'decimal' : 'soma1'
-    const start = '1'.padStart(size, '0')
-    // 2026, 2026-11 or 2026-11-21.
-    const reset =
-      (['never', 'year', 'month', 'day'] as const)[own[0]!.period.split('-').filter(Boolean).length] ??
-      'never'
-    specs.set(name, { kind: 'gapless', digits, width: size, prefix: '', start, reset })
-  }
-  return specs
-}
-
-/** The numbers that a counter has skipped are those of the other system: they are in use, and nobody declares them as unused. */
-async function noteUsed(context: Context, changes: readonly Planned[]): Promise<void> {
+/**
+ * The numbers that a counter has skipped are those of the other system: they are in use, and nobody declares them as unused.
+ * An import that was interrupted has left such gaps open. The same command finds them by its reason.
+ */
+async function noteUsed(
+  context: Context,
+  session: Session,
+  plan: readonly Planned[],
+  reason: string,
+): Promise<void> {
   const { namespace, owner, timeoutMs: deadlineMs } = context
-  for (const { name, value, difference, ...line } of changes) {
-    if (difference !== 'forward') continue
-    const { rows } = await context.withAdmin((admin) =>
-      collect(admin, { op: 'sequence.gaps', namespace, name, scope: placeOf(line) }, 'gaps'),
-    )
-    const gaps = rows.filter(({ to, filing }) => to === value && filing === undefined).map(({ id }) => id)
-    if (gaps.length === 0) continue
-    const request = { op: 'sequence.file', owner, name, gaps, state: 'used' } as const
-    await context.withSession((session) => session.request(request, { deadlineMs }))
-  }
-}
-
-async function compare(context: Context, line: NumberingLine, planned: SequenceSpec): Promise<Planned> {
-  const { name, last } = line
-  const found = await findCounter(context, line)
-  const { width: size, digits, reset } = found?.spec ?? planned
-  if (found?.last === undefined) checkPeriod(`line ${line.line}: period`, line.period, reset)
-  if (last.length > size) {
-    throw usage(`line ${line.line}: '${last}' has ${last.length} digits, and '${name}' has ${size}`)
-  }
-  if (digits === 'decimal' && !/^\d+$/.test(last)) {
-    throw usage(`line ${line.line}: '${last}' has letters, and the numbers of '${name}' have none`)
-  }
-  const value = last.padStart(size, '0')
-  const now = found?.last
-  const difference = now === undefined ? 'new' : value > now ? 'forward' : value === now ? 'same' : 'behind'
-  return { ...line, value, now, difference, spec: found === undefined ? planned : undefined }
+  const known = plan.filter(({ difference }) => difference !== 'new')
+  const lines = new Map(known.map((line) => [counterKey(line), line]))
+  await inBatches([...groupBy(known, ({ name }) => name).keys()], async (name) => {
+    const { rows } = await collect(session, { op: 'sequence.gaps', namespace, name }, 'gaps')
+    const ids = rows.flatMap((gap) => {
+      const line = lines.get(counterKey({ name, ...gap.scope }))
+      if (line?.value !== gap.to || gap.filing !== undefined) return []
+      return line.difference === 'forward' || (gap.kind === 'jump' && gap.reason === reason) ? [gap.id] : []
+    })
+    for (let from = 0; from < ids.length; from += BATCH_SIZE) {
+      const gaps = ids.slice(from, from + BATCH_SIZE)
+      await session.request({ op: 'sequence.file', owner, name, gaps, state: 'used' }, { deadlineMs })
+    }
+  })
 }
 
 function show({ out }: Context, plan: readonly Planned[]): void {

@@ -40,7 +40,7 @@ export const definitionOptions: Options = [
   ['--seed <value>', 'option.seed'],
 ]
 
-const DEFAULT_WIDTH = 9
+export const DEFAULT_WIDTH = 9
 
 export function scopeOf(options: ScopeOptions): { company: string; branch: string; period?: string } {
   const { company = '', branch = '', period } = options
@@ -55,18 +55,24 @@ export function definitionOf(
   const { kind, digits, width, numberPrefix, start, reset, seed } = options
   const seedIfAbsent = seed === undefined ? {} : { seedIfAbsent: seed }
   const asked = [kind, digits, width, numberPrefix, start, reset].some((each) => each !== undefined)
-  if (!asked) return seedIfAbsent
-  const size = wholeNumber('--width', width, 1, 20) ?? start?.length ?? DEFAULT_WIDTH
+  return asked ? { spec: specOf(options, fallbackKind), ...seedIfAbsent } : seedIfAbsent
+}
+
+/** @param before the definition in force: what the options do not name stays as it is there */
+export function specOf(
+  { kind, digits, width, numberPrefix, start, reset }: DefinitionOptions,
+  fallbackKind: 'gapless' | 'fast',
+  before?: SequenceSpec,
+): SequenceSpec {
+  const size = wholeNumber('--width', width, 1, 20) ?? before?.width ?? start?.length ?? DEFAULT_WIDTH
   return {
-    spec: {
-      kind: oneOf('--kind', kind ?? fallbackKind, ['gapless', 'fast']),
-      digits: oneOf('--digits', digits ?? 'decimal', ['decimal', 'soma1']),
-      width: size,
-      prefix: numberPrefix ?? '',
-      start: start ?? '1'.padStart(size, '0'),
-      reset: oneOf('--reset', reset ?? 'never', ['never', 'year', 'month', 'day']),
-    },
-    ...seedIfAbsent,
+    ...before,
+    kind: oneOf('--kind', kind ?? before?.kind ?? fallbackKind, ['gapless', 'fast']),
+    digits: oneOf('--digits', digits ?? before?.digits ?? 'decimal', ['decimal', 'soma1']),
+    width: size,
+    prefix: numberPrefix ?? before?.prefix ?? '',
+    start: start ?? (before?.start.replace(/^0+/, '') ?? '1').padStart(size, '0'),
+    reset: oneOf('--reset', reset ?? before?.reset ?? 'never', ['never', 'year', 'month', 'day']),
   }
 }
 

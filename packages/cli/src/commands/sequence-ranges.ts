@@ -121,7 +121,10 @@ export function addRanges(kit: Kit, sequence: Command): void {
   )
 }
 
-/** Adds one range to those that are known. The same numbers once more replace the range: somebody corrects a mistake. */
+/**
+ * Adds one range to those that are known. The same numbers once more correct the range: its prefix and its attachment stay
+ * unless they are named.
+ */
 async function authorize(
   context: Context,
   options: AuthorizeOptions,
@@ -151,7 +154,12 @@ async function authorize(
     if (options.clear === true) return !isAt(one, options.site)
     return !added.some(({ from, to }) => one.from === from && one.to === to)
   })
-  const ranges = [...others, ...added].sort((a, b) => (a.from < b.from ? -1 : 1))
+  const corrected = added.map((range) => {
+    const before = known?.find((one) => one.from === range.from && one.to === range.to)
+    const prefix = options.numberPrefix ?? before?.prefix ?? ''
+    return { ...range, prefix, attachment: options.attachment ?? before?.attachment ?? '' }
+  })
+  const ranges = [...others, ...corrected].sort((a, b) => (a.from < b.from ? -1 : 1))
   const request = { op: 'sequence.authorize', owner, name, scope: scopeOf(options), ranges, reason } as const
   const { count } = await context.withSession((session) =>
     session.request({ ...request, ...(spec && { spec }) }, { deadlineMs }),

@@ -1,13 +1,20 @@
-import { readFileSync } from 'node:fs'
 import type { Session } from '@tranca/client'
-import { decodeText } from '@tranca/tool'
 import type { Context } from '../context.ts'
 import { usage } from '../errors.ts'
-import { refusedLine } from '../explain.ts'
-import { type NumberingLine, readNumberingTable } from '../numbering-table.ts'
-import { findCounter, placeOf } from './find-counter.ts'
-import { checkPeriod } from './period.ts'
-import { type DefinitionOptions, definitionOf, type ScopeOptions, scopeOf } from './sequence-options.ts'
+import {
+  compare,
+  listCounters,
+  type NumberingFile,
+  readNumberingFile,
+  setCounters,
+} from '../numbering/transfer.ts'
+import {
+  DEFAULT_WIDTH,
+  type DefinitionOptions,
+  definitionOf,
+  type ScopeOptions,
+  scopeOf,
+} from './sequence-options.ts'
 import { valueMeant } from './sequence-value.ts'
 
 export type SetOptions = ScopeOptions &
@@ -27,17 +34,41 @@ export async function setSequences(
     return setOne(context, options, { name, value, reason })
   }
   if (value !== undefined) throw usage(`${value}: not together with --file or --accept`)
-  const numbers = options.file === undefined ? [] : readNumbers(options.file)
+  // `--accept --branch 0101` would release all branches.
+  const part = (['company', 'branch', 'period'] as const).find((flag) => options[flag] !== undefined)
+  if (part !== undefined) throw usage(`--${part}: not together with --file or --accept`)
+  const { file } = options
+  const table =
+    file === undefined ? undefined : readNumberingFile(context, { file, label: `--file ${file}` }, COLUMNS)
   const done = await context.withSession(async (session) => {
-    const set = await setAll(context, session, numbers, reason)
-    if (options.accept !== true) return { set }
-    const { owner, timeoutMs: deadlineMs } = context
-    const request = { op: 'sequence.accept', owner, name: name ?? '', reason } as const
-    const { count } = await session.request(request, { deadlineMs })
-    return { set, accepted: count }
+    const set = table === undefined ? 0 : await setAll(context, session, table, reason)
+    return { set, ...(options.accept === true ? await accept(context, session, name ?? '', reason) : {}) }
   })
   const { out } = context
-  out.data(done, () => out.say('say.setMany', { set: done.set, accepted: done.accepted ?? 0 }))
+  out.data(done, () => {
+    const { set, accepted = 0, released = [] } = done
+    if (released.length > 0) {
+      out.say('say.releasedUnchanged')
+      out.table(
+        ['name', 'company', 'branch', 'period', 'last'],
+        released.map((one) => [one.name, one.company, one.branch, one.period, one.last]),
+      )
+    }
+    out.say('say.setMany', { set, accepted })
+  })
+}
+
+/** Releases the counters that are still held: those of one sequence, or without a name all. */
+async function accept(context: Context, session: Session, only: string, reason: string) {
+  const { owner, timeoutMs: deadlineMs } = context
+  const released = (await listCounters(context, session, only))
+    .filter(({ name, heldFrom }) => heldFrom !== undefined && (only === '' || name === only))
+    .map(({ name, company, branch, period, last }) => ({ name, company, branch, period, last }))
+  const { count } = await session.request(
+    { op: 'sequence.accept', owner, name: only, reason },
+    { deadlineMs },
+  )
+  return { accepted: count, released }
 }
 
 interface Numbered {
@@ -66,37 +97,20 @@ async function setOne(
 async function setAll(
   context: Context,
   session: Session,
-  lines: readonly NumberingLine[],
+  table: NumberingFile,
   reason: string,
 ): Promise<number> {
-  const { owner, timeoutMs: deadlineMs } = context
-  for (const each of lines) {
-    const { line, name, last } = each
-    // A spreadsheet may have cut the zeros.
-    const found = await findCounter(context, each)
-    if (found !== undefined && found.last === undefined)
-      checkPeriod(`line ${line}: period`, each.period, found.spec.reset)
-    const value = last.padStart(found?.spec.width ?? 0, '0')
-    const scope = placeOf(each)
-    try {
-      await session.request({ op: 'sequence.set', owner, name, scope, value, reason }, { deadlineMs })
-    } catch (error) {
-      throw refusedLine(error, context.texts, { line, name, value })
-    }
-  }
+  const plan = await compare(context, session, table, DEFAULT_WIDTH)
+  // The cluster will refuse a number that goes back, and an unknown sequence. No line after that one is sent with it.
+  const end = plan.findIndex(({ difference, spec }) => difference === 'behind' || spec !== undefined) + 1
+  const lines = plan.map((line) => ({ ...line, spec: undefined }))
+  await setCounters(context, session, lines.slice(0, end), reason)
+  await setCounters(context, session, lines.slice(end), reason)
   return lines.length
 }
 
-const COLUMNS = ['name', 'company', 'branch', 'period', 'last'] as const
-
 /** As `tranca sequence list --held --export csv` writes it, and as a spreadsheet saves that. */
-function readNumbers(file: string): NumberingLine[] {
-  try {
-    return readNumberingTable(decodeText(readFileSync(file)), COLUMNS)
-  } catch (error) {
-    throw usage(`--file ${file}: ${(error as Error).message}`)
-  }
-}
+const COLUMNS = ['name', 'company', 'branch', 'period', 'last'] as const
 
 export function needReason(reason: string | undefined): string {
   if (reason !== undefined && reason !== '') return reason

@@ -6,6 +6,7 @@ import { formatDuration } from '../durations.ts'
 import { usage } from '../errors.ts'
 import { wholeNumber } from '../numbers.ts'
 import { collect, rowLimit } from '../pages.ts'
+import { addConfigure } from './sequence-configure.ts'
 import { addLookup, listInDoubt } from './sequence-doubt.ts'
 import { addGaps } from './sequence-gaps.ts'
 import { addImport } from './sequence-import.ts'
@@ -118,6 +119,7 @@ export function addSequence(kit: Kit, program: Command): void {
     setSequences,
   )
   addJumps(kit, sequence)
+  addConfigure(kit, sequence)
   addRanges(kit, sequence)
   addImport(kit, sequence)
   addReport(kit, sequence)

@@ -46,7 +46,7 @@ export function addSite(kit: Kit, program: Command): void {
       args: [['<site>', 'argument.site']],
       options: [
         ['--product <number>', 'option.product'],
-        ['--min <count>', 'option.siteMin', '0'],
+        ['--min <count>', 'option.siteMin'],
         ['--max <count>', 'option.siteMax'],
       ],
       shared: 'nodes',
@@ -161,9 +161,12 @@ async function delegate(context: Context, options: DelegateOptions, name: string
   const { out } = context
   const product = productOf('--product', options.product ?? '')
   const { siteUnitsMax } = wireLimits
-  const min = wholeNumber('--min', options.min ?? '0', 0, siteUnitsMax)!
+  const named = wholeNumber('--min', options.min, 0, siteUnitsMax)
   const max = wholeNumber('--max', options.max, 1, siteUnitsMax)
   if (max === undefined) throw usage('--max: missing')
+  // Without --min, the site keeps the units that it always has, as far as the new maximum allows.
+  const share = (await siteNamed(context, name)).products.find((one) => one.product === product)
+  const min = named ?? Math.min(share?.min ?? 0, max)
   const result = await context.withSession((session) =>
     session.request({ op: 'site.delegate', site: name, product, min, max }),
   )

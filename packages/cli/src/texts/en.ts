@@ -89,6 +89,7 @@ export const en = {
   'option.kind': 'kind of a new sequence: gapless or fast',
   'option.digits': 'order of the values: decimal or soma1',
   'option.width': 'digits of each value',
+  'option.utcOffset': 'time zone of periods and ranges; a new sequence has -03:00',
   'option.numberPrefix': 'printed before each value',
   'option.start': 'first value (default: 1)',
   'option.reset': 'restart the counter in each period: never, year, month or day',
@@ -156,7 +157,8 @@ export const en = {
   'option.center': 'addresses of the center: the cluster that lends units',
   'option.siteConfig': "file with the settings that 'site join' has written",
   'option.replaceSite': 'its cluster is gone: the next one that joins takes its place',
-  'option.siteMin': 'units that the site always has, even if nobody uses them',
+  'option.siteMin':
+    'units that the site always has, even if nobody uses them; default: as before, at first 0',
   'option.siteMax': 'units that it gets if its users need them',
   'option.recallProduct': 'only the units of this product (default: all)',
   'option.lease': 'for how long units are lent: 1h to 168h; they are renewed when a third of it is over',
@@ -231,7 +233,7 @@ export const en = {
   'argument.names': 'one or more names, taken in one step',
   'argument.gaps': "ids of gap records, as shown by 'sequence gaps'",
   'argument.numbersFile':
-    'table with the columns name, company, branch, period, last; or the numbering table of the ERP',
+    'table with the columns name, company, branch, period, and last or next; or the numbering table of the ERP',
   'argument.session': "number of the session, as shown by 'session list'",
   'argument.sequence': 'name of the sequence',
   'argument.value': 'the number, without its prefix',
@@ -343,7 +345,7 @@ export const en = {
   'help.sequence.lookup': 'Show the state of one number: who has it, since when, and why',
   'help.sequence.set': 'Move a counter forward; the gap ledger records the skipped numbers',
   'help.sequence.undo': 'Take the last jump of a sequence back, if no number after it was issued',
-  'help.sequence.configure': 'Change the settings of a sequence that only an administrator may change',
+  'help.sequence.configure': 'Change the named settings of a sequence; the others stay',
   'help.sequence.authorize': 'Add a range of numbers that an authority has authorized',
   'help.sequence.ranges': 'Show the authorized ranges, what is left, and when the current one runs out',
   'help.sequence.file': 'Record the answers of the tax authority about declared gaps',
@@ -699,6 +701,7 @@ export const en = {
   'history.sequence.authorized.': "the authorized ranges of the sequence '{name}' were removed: {reason}",
   'history.sequence.authorized':
     "the authorized ranges of the sequence '{name}' were replaced by {value}: {reason}",
+  'history.sequence.configured': "the sequence '{name}' was configured: {value}",
   'history.sequence.undone': "a jump of the sequence '{name}' was taken back ({value}): {reason}",
   'history.holding.taken': "'{name}' was taken away ({value}): {reason}",
   'history.hardlock.struck': 'hardlock {name} was struck',
@@ -887,6 +890,12 @@ export const en = {
   'say.typePassword': 'New password: ',
   'say.typeAgain': 'Again: ',
   'say.needPasswordFile': 'without a terminal, --password-file is needed',
+  'say.columnsUnused': 'These columns are not used: {titles}.',
+  'say.zerosCut':
+    'Line {line}: check the zeros of company and branch {place}. A spreadsheet turns\n0101 into 101, and that is another counter than the one of the ERP.',
+  'say.comparing': 'Comparing {count} lines with the cluster ...',
+  'say.setProgress': 'Set {done} of {count} ...',
+  'say.releasedUnchanged': 'These counters were held, and now continue without a change:',
   'say.setMany': 'Set: {set}. Continued without a change: {accepted}.',
   'say.warning': 'Warning of {node}: {warning}',
   'say.none': 'Nothing to show.',
@@ -1230,8 +1239,12 @@ export const en = {
   'http.overMax': 'A rule of the administrator allows no more units: {rule}. {products}; held by {holders}.',
   'http.reservedForOthers':
     'The remaining units are reserved for others: {rule}. {products}; held by {holders}; {queued} waiting{earliest}.',
+  'cause.unsettled':
+    "'{name}' gives no numbers: an emergency issued '{value}', which could not be settled. Find the largest number in the ERP, then run: tranca sequence set {name} NUMBER --reason TEXT.",
+  'cause.databaseOnly':
+    "'{name}' is bound to the ERP's database for emergencies. It gives numbers only in transactions of that database, and takes no authorized ranges.",
   'cause.fileRefused':
-    'Line {line}, {name} {value}: {reason}. The lines before it were applied. Correct this line and run the same command again.',
+    'Line {line}, {name} {value}: {reason}. Other lines may have been applied. Correct this line and run the same command again.',
   'cause.unknownBackup':
     'The node closed the backup because nobody read it for some time. Start the backup again.',
   'cause.noState': 'The node has no data to save yet. Choose another member.',

@@ -51,6 +51,10 @@ const phrases: readonly (readonly [english: string, portuguese: string])[] = [
 
   // --- what is missing ---
   [
+    'no setting is named; see tranca sequence configure --help',
+    'nenhuma configuração foi indicada; veja tranca sequence configure --help',
+  ],
+  [
     '--from: missing, a backup or directories of stopped nodes',
     '--from: falta um backup ou os diretórios de nós parados',
   ],
@@ -283,12 +287,57 @@ const phrases: readonly (readonly [english: string, portuguese: string])[] = [
     '{1}linhas {2} e {3}: o mesmo contador de {4} duas vezes',
   ],
   [
-    "line {1-}: '{2}' has {3-} digits, and '{4}' has {5-}",
-    "linha {1}: '{2}' tem {3} dígitos, e '{4}' tem {5}",
+    "{1}line {2-}: '{3}' has {4-} digits, and '{5}' has {6-}",
+    "{1}linha {2}: '{3}' tem {4} dígitos, e '{5}' tem {6}",
   ],
   [
-    "line {1-}: '{2}' has letters, and the numbers of '{3}' have none",
-    "linha {1}: '{2}' tem letras, e os números de '{3}' não têm",
+    "{1}line {2-}: '{3}' has letters, and the numbers of '{4}' have none",
+    "{1}linha {2}: '{3}' tem letras, e os números de '{4}' não têm",
+  ],
+  [
+    '{1}line {2-}: this is SXF, which has single numbers and no counters; export SXE',
+    '{1}linha {2}: esta é a SXF, que tem números avulsos e não contadores; exporte a SXE',
+  ],
+  [
+    '{1}line {2-}: "{3}" and "{4}" are both the column {5-}; remove one',
+    '{1}linha {2}: "{3}" e "{4}" são a mesma coluna ({5}); remova uma',
+  ],
+  [
+    '{1}line {2-}: {3} would not be used; rename to {4}, or remove',
+    '{1}linha {2}: {3}: a leitura ignoraria isso; renomeie para {4}, ou remova',
+  ],
+  [
+    '{1}line {2-}: {3-} cells for {4-} titles; look for a separator too many or too few',
+    '{1}linha {2}: {3} células para {4} títulos; procure um separador a mais ou a menos',
+  ],
+  [
+    "{1}line {2-}: '{3}' in the column {4-} stands for a missing value",
+    "{1}linha {2}: '{3}' na coluna {4} indica um valor ausente",
+  ],
+  [
+    "{1}line {2-}: digits '{3}', expected decimal or soma1",
+    "{1}linha {2}: dígitos '{3}', esperava-se decimal ou soma1",
+  ],
+  ["{1}line {2-}: '{3}' cannot be the next number", "{1}linha {2}: '{3}' não pode ser o próximo número"],
+  [
+    "{1}line {2-}: company '{3}', but the key '{4}' names another one",
+    "{1}linha {2}: empresa '{3}', mas a chave '{4}' indica outra",
+  ],
+  [
+    `{1}line {2-}: the column "{3}" is missing, and the cluster has '{4}'`,
+    `{1}linha {2}: falta a coluna "{3}", e o cluster tem '{4}'`,
+  ],
+  [
+    "{1}line {2-}: '{3}' looks like '{4}' with other zeros or case; format the columns as text, and write them as the ERP does",
+    "{1}linha {2}: '{3}' parece '{4}' com outros zeros ou maiúsculas; formate as colunas como texto e escreva-as como no ERP",
+  ],
+  [
+    "{1}line {2-}: '{3}' may be '{4}' or '{5}'; give the full name and the company",
+    "{1}linha {2}: '{3}' pode ser '{4}' ou '{5}'; informe o nome completo e a empresa",
+  ],
+  [
+    "{1}line {2-}: the period is missing, and other lines of '{3}' have one",
+    "{1}linha {2}: falta o período, e outras linhas de '{3}' têm um",
   ],
   ["{1}line {2-}: period '{3}', expected {4*}", "{1}linha {2}: período '{3}', esperava-se {4}"],
   [

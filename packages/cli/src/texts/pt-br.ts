@@ -91,6 +91,7 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'option.kind': 'tipo de uma sequência nova: gapless (sem lacunas) ou fast (rápida)',
   'option.digits': 'ordem dos valores: decimal ou soma1',
   'option.width': 'dígitos de cada valor',
+  'option.utcOffset': 'fuso horário dos períodos e das faixas; uma sequência nova tem -03:00',
   'option.numberPrefix': 'impresso antes de cada valor',
   'option.start': 'primeiro valor (padrão: 1)',
   'option.reset': 'reinicia o contador a cada período: never (nunca), year (ano), month (mês) ou day (dia)',
@@ -160,7 +161,8 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'option.center': 'endereços do centro: o cluster que empresta unidades',
   'option.siteConfig': "arquivo com a configuração gravada por 'site join'",
   'option.replaceSite': 'o cluster dela não existe mais: o próximo que entrar toma o lugar',
-  'option.siteMin': 'unidades que a filial sempre tem, mesmo que ninguém as use',
+  'option.siteMin':
+    'unidades que a filial sempre tem, mesmo que ninguém as use; padrão: como antes, no início 0',
   'option.siteMax': 'unidades que ela recebe se os usuários precisarem',
   'option.recallProduct': 'só as unidades deste produto (padrão: todas)',
   'option.lease':
@@ -237,7 +239,7 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'argument.names': 'um ou mais nomes, obtidos de uma só vez',
   'argument.gaps': "números dos registros de lacunas, como em 'sequence gaps'",
   'argument.numbersFile':
-    'tabela com as colunas nome, empresa, filial, periodo, ultimo; ou a tabela de numeração do ERP',
+    'tabela com as colunas nome, empresa, filial, periodo, e ultimo ou proximo; ou a tabela de numeração do ERP',
   'argument.session': "número da sessão, como em 'session list'",
   'argument.sequence': 'nome da sequência',
   'argument.value': 'o número, sem o prefixo',
@@ -355,7 +357,7 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'help.sequence.lookup': 'Mostra o que aconteceu com um número: com quem está, desde quando e por quê',
   'help.sequence.set': 'Avança um contador; os números pulados vão para o registro de lacunas',
   'help.sequence.undo': 'Desfaz o último salto de uma sequência, se nenhum número depois dele foi emitido',
-  'help.sequence.configure': 'Muda o que só um administrador decide sobre uma sequência',
+  'help.sequence.configure': 'Muda as configurações indicadas de uma sequência; as outras ficam',
   'help.sequence.authorize': 'Acrescenta uma faixa de números autorizada por um órgão',
   'help.sequence.ranges': 'Mostra as faixas autorizadas, quanto resta e quando a atual acaba',
   'help.sequence.file': 'Registra o que a SEFAZ respondeu sobre as lacunas inutilizadas',
@@ -717,6 +719,7 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'history.sequence.authorized.': "as faixas autorizadas da sequência '{name}' foram removidas: {reason}",
   'history.sequence.authorized':
     "as faixas autorizadas da sequência '{name}' foram substituídas por {value}: {reason}",
+  'history.sequence.configured': "a sequência '{name}' foi configurada: {value}",
   'history.sequence.undone': "um salto da sequência '{name}' foi desfeito ({value}): {reason}",
   'history.holding.taken': "'{name}' foi retomado ({value}): {reason}",
   'history.hardlock.struck': 'o hardlock {name} foi baixado',
@@ -905,6 +908,12 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'say.typePassword': 'Senha nova: ',
   'say.typeAgain': 'De novo: ',
   'say.needPasswordFile': 'sem um terminal, é preciso --password-file',
+  'say.columnsUnused': 'Estas colunas não são usadas: {titles}.',
+  'say.zerosCut':
+    'Linha {line}: confira os zeros de empresa e filial {place}. Uma planilha troca\n0101 por 101, e esse é outro contador, não o do ERP.',
+  'say.comparing': 'Comparando {count} linhas com o cluster ...',
+  'say.setProgress': 'Definidos {done} de {count} ...',
+  'say.releasedUnchanged': 'Estes contadores estavam retidos e agora continuam sem alteração:',
   'say.setMany': 'Definidos: {set}. Liberados sem alteração: {accepted}.',
   'say.warning': 'Aviso de {node}: {warning}',
   'say.none': 'Nada a mostrar.',
@@ -1251,8 +1260,12 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'http.overMax': 'Uma regra do administrador não permite mais unidades: {rule}. {products}; com {holders}.',
   'http.reservedForOthers':
     'As unidades restantes estão reservadas para outros: {rule}. {products}; com {holders}; {queued} esperando{earliest}.',
+  'cause.unsettled':
+    "'{name}' não emite números: uma emergência emitiu '{value}', que não pôde ser conciliado. Procure o maior número no ERP e execute: tranca sequence set {name} NÚMERO --reason TEXTO.",
+  'cause.databaseOnly':
+    "'{name}' está vinculada ao banco de dados do ERP para emergências. Ela só emite números em transações desse banco e não aceita faixas autorizadas.",
   'cause.fileRefused':
-    'Linha {line}, {name} {value}: {reason}. As linhas anteriores foram aplicadas. Corrija esta linha e execute o mesmo comando de novo.',
+    'Linha {line}, {name} {value}: {reason}. Outras linhas podem ter sido aplicadas. Corrija esta linha e execute o mesmo comando de novo.',
   'cause.unknownBackup':
     'O nó fechou o backup porque ninguém o leu por algum tempo. Comece o backup de novo.',
   'cause.noState': 'O nó ainda não tem dados para salvar. Escolha outro membro.',

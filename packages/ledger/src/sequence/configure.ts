@@ -1,6 +1,7 @@
 import { nameKey } from '../names.ts'
 import type { SessionCommand } from '../operation.ts'
 import { DONE, type Found, invalid, refuse } from '../result.ts'
+import { recordChanges, settingsOf } from './changes.ts'
 import type { Sequence } from './sequence.ts'
 import { isWhole } from './spec.ts'
 
@@ -21,11 +22,13 @@ export const sequenceConfigure: SessionCommand<'sequence.configure', Looked> = {
     return { ok: true, sequence }
   },
 
-  take({ core }, _session, { jumpMax, mustFile, chained }, { sequence }) {
+  take(state, session, { jumpMax, mustFile, chained }, { sequence }) {
+    const before = settingsOf(state, sequence)
     if (jumpMax !== undefined) sequence.jumpMax = jumpMax
     if (chained !== undefined) sequence.isChained = chained
     if (mustFile !== undefined) sequence.mustFile = mustFile
-    core.rows.mark(sequence)
+    state.core.rows.mark(sequence)
+    recordChanges(state, session, sequence, before)
     return DONE
   },
 }

@@ -1,6 +1,7 @@
 import { isName, nameKey } from '../names.ts'
 import type { SessionCommand } from '../operation.ts'
 import { invalid, READY, refuse } from '../result.ts'
+import { recordChanges, settingsOf } from './changes.ts'
 import { checkSameForm, checkSpec, isSameSpec } from './spec.ts'
 
 // sequence.define: the same again is fine. Once there are numbers, or an authority has authorized some, their form (kind,
@@ -20,7 +21,8 @@ export const sequenceDefine: SessionCommand<'sequence.define'> = {
     return (sequences.isFormFixed(sequence) ? checkSameForm(sequence.spec, spec) : undefined) ?? READY
   },
 
-  take({ sequences }, session, { name, spec }) {
+  take(state, session, { name, spec }) {
+    const { sequences } = state
     const key = nameKey(session.namespace, name)
     const sequence = sequences.table.get(key)
     if (sequence === undefined) {
@@ -28,8 +30,10 @@ export const sequenceDefine: SessionCommand<'sequence.define'> = {
       return { ok: true, value: { created: true } }
     }
     if (!isSameSpec(sequence.spec, spec)) {
+      const before = settingsOf(state, sequence)
       sequence.redefine(spec)
       sequences.core.rows.mark(sequence)
+      recordChanges(state, session, sequence, before)
     }
     return { ok: true, value: { created: false } }
   },

@@ -1,0 +1,16 @@
+import type { ResultOf } from '@tranca/client'
+import type { Reader } from '../pages.ts'
+
+/** The definition and the current period of a sequence; undefined: there is none yet. */
+export async function findSequence(
+  reader: Reader,
+  namespace: string,
+  name: string,
+): Promise<ResultOf<'sequence.get'> | undefined> {
+  try {
+    return await reader.request({ op: 'sequence.get', namespace, name, scope: { company: '', branch: '' } })
+  } catch (error) {
+    if ((error as { code?: string }).code === 'unknownSequence') return undefined
+    throw error
+  }
+}

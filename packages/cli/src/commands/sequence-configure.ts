@@ -1,0 +1,95 @@
+import type { Command } from 'commander'
+import { type Kit, leaf } from '../command-kit.ts'
+import type { Context } from '../context.ts'
+import { usage } from '../errors.ts'
+import { wholeNumber } from '../numbers.ts'
+import { findSequence } from './find-sequence.ts'
+import { type DefinitionOptions, definitionOptions, specOf } from './sequence-options.ts'
+
+interface ConfigureOptions extends DefinitionOptions {
+  readonly jumpMax?: string
+  readonly declareGaps?: string
+  readonly chained?: string
+  readonly utcOffset?: string
+}
+
+const UTC_OFFSET_MINUTES_MAX = 14 * 60
+
+/** `sequence configure`: changes the settings that are named, and no others. */
+export function addConfigure(kit: Kit, sequence: Command): void {
+  leaf(
+    kit,
+    sequence,
+    {
+      name: 'configure',
+      help: 'help.sequence.configure',
+      args: [['<name>', 'argument.sequence']],
+      options: [
+        ['--jump-max <count>', 'option.jumpMax'],
+        ['--declare-gaps <yes|no>', 'option.mustFile'],
+        ['--chained <yes|no>', 'option.chained'],
+        ['--utc-offset <+hh:mm>', 'option.utcOffset'],
+        // No defaults: what is not named stays.
+        ...definitionOptions
+          .filter(([flag]) => !flag.startsWith('--seed'))
+          .map(([flag, text]) => [flag, text] as const),
+      ],
+      shared: 'namespace',
+      examples: [
+        'tranca sequence configure invoices --jump-max 50000',
+        'tranca sequence configure nf --declare-gaps yes',
+        'tranca sequence configure ft --chained yes --kind gapless --width 9',
+        "tranca sequence configure ft --number-prefix 'FT A/' --utc-offset +01:00",
+        'tranca sequence configure invoices --jump-max 1000 -n homologation',
+      ],
+      exits: ['ok', 'refused', 'usage', 'unreachable', 'timeout'],
+    },
+    configure,
+  )
+}
+
+async function configure(context: Context, options: ConfigureOptions, name: string): Promise<void> {
+  const { out, namespace, timeoutMs: deadlineMs } = context
+  const jumpMax = wholeNumber('--jump-max', options.jumpMax, 0, Number.MAX_SAFE_INTEGER)
+  const mustFile = yesOrNo('--declare-gaps', options.declareGaps)
+  const chained = yesOrNo('--chained', options.chained)
+  const settings = {
+    ...(jumpMax !== undefined && { jumpMax }),
+    ...(mustFile !== undefined && { mustFile }),
+    ...(chained !== undefined && { chained }),
+  }
+  const { kind, digits, width, start, reset, numberPrefix: prefix, utcOffset } = options
+  const zone = utcOffset === undefined ? {} : { utcOffsetMinutes: minutesOf(utcOffset) }
+  const hasSettings = Object.keys(settings).length > 0
+  const hasForm = [kind, digits, width, start, reset].some((given) => given !== undefined)
+  const defines = hasForm || prefix !== undefined || utcOffset !== undefined
+  if (!hasSettings && !defines) throw usage('no setting is named; see tranca sequence configure --help')
+  // A wrong option is reported also without a cluster.
+  specOf(options, 'gapless')
+  await context.withSession(async (session) => {
+    const before = defines ? (await findSequence(session, namespace, name))?.spec : undefined
+    // A prefix or a time zone alone creates nothing: the name may have a typing error.
+    const isUnknown = before === undefined && !hasForm && !hasSettings
+    if (defines && !isUnknown) {
+      const spec = { ...specOf(options, 'gapless', before), ...zone }
+      await session.request({ op: 'sequence.define', name, spec }, { deadlineMs })
+    }
+    if (hasSettings || isUnknown)
+      await session.request({ op: 'sequence.configure', name, ...settings }, { deadlineMs })
+  })
+  out.data({ name, ...settings, prefix, ...zone }, () => out.say('say.configured', { name }))
+}
+
+function minutesOf(text: string): number {
+  const [, sign, hours, minutes = '0'] = /^([+-]?)(\d\d?)(?::([0-5]\d))?$/.exec(text) ?? []
+  const total = Number(hours) * 60 + Number(minutes)
+  if (total <= UTC_OFFSET_MINUTES_MAX) return sign === '-' ? 0 - total : total
+  throw usage(`--utc-offset: '${text}', expected -14:00 to +14:00`)
+}
+
+function yesOrNo(flag: string, text: string | undefined): boolean | undefined {
+  if (text === undefined) return undefined
+  const isYes = ['yes', 'sim'].includes(text)
+  if (isYes || ['no', 'não', 'nao'].includes(text)) return isYes
+  throw usage(`${flag}: '${text}', expected yes or no`)
+}

@@ -1,0 +1,88 @@
+import { readTitledTable, type TitledTable } from '@tranca/tool'
+
+// The columns of a table of counters. A table whose titles or cells can be read in two ways is refused.
+
+const NEXT = ['next', 'next number', 'proximo', 'proximo numero', 'xe_numero']
+/** Titles with `xe_` are those of SXE, the ERP's own numbering table. Those with `xf_` are known only to refuse SXF. */
+const titles = {
+  name: ['name', 'sequence', 'nome', 'sequencia', 'serie', 'alias', 'xe_alias', 'xf_alias'],
+  company: ['company', 'empresa'],
+  branch: ['branch', 'filial', 'xe_filial'],
+  period: ['period', 'periodo', 'ano'],
+  last: ['last', 'value', 'ultimo', 'ultimo numero', 'numero', 'valor', ...NEXT, 'xf_numero'],
+  width: ['width', 'tamanho', 'xe_tamanho'],
+  digits: ['digits', 'digitos'],
+} as const
+
+export type Column = keyof typeof titles
+
+/** Words in a title that suggest a part of a counter's scope. Without that column, each line would set another counter. */
+const hints = [
+  ['company', /empresa|company|(^|[^a-z])(cod)?emp($|[^a-z])/],
+  ['branch', /filial|branch|estab|(^|[^a-z])(cod)?fil($|[^a-z])/],
+  ['period', /period|exercicio|(^|[^a-z])(ano|year)($|[^a-z])/],
+] as const
+
+export interface Columns {
+  readonly rows: TitledTable<Column>['rows']
+  readonly present: ReadonlySet<Column>
+  /** Titles of the columns that are not read. */
+  readonly unused: readonly string[]
+  /** The column of numbers has the next number to issue, not the last one in use. */
+  readonly isNext: boolean
+  /** The names are tables of the ERP, and the branches are its keys of counters. */
+  readonly isErp: boolean
+}
+
+/** @throws Error that names the line and the cause */
+export function readColumns(text: string, needed: readonly Column[]): Columns {
+  const table = readTitledTable(text, titles, needed)
+  const { rows, places } = table
+  const unused = table.titles.filter(({ text }, at) => text !== '' && ![...places.values()].includes(at))
+  checkTitles(table, unused)
+  checkCellCounts(table)
+  const titleOf = (column: Column) => table.titles[places.get(column) ?? -1]?.plain ?? ''
+  return {
+    rows,
+    present: new Set(places.keys()),
+    unused: unused.map(({ text }) => text),
+    isNext: NEXT.includes(titleOf('last')),
+    isErp: titleOf('name').endsWith('alias'),
+  }
+}
+
+function checkTitles(table: TitledTable<Column>, unused: TitledTable<Column>['titles']): void {
+  const { line, places } = table
+  if (table.titles.some(({ plain }) => plain.startsWith('xf_'))) {
+    throw new Error(`line ${line}: this is SXF, which has single numbers and no counters; export SXE`)
+  }
+  for (const [column, at] of places) {
+    const second = unused.find(({ plain }) => (titles[column] as readonly string[]).includes(plain))
+    if (second === undefined) continue
+    const first = table.titles[at]!.text
+    throw new Error(`line ${line}: "${first}" and "${second.text}" are both the column ${column}; remove one`)
+  }
+  const suspects = hints.flatMap(([column, hint]) => {
+    const title = places.has(column) ? undefined : unused.find(({ plain }) => hint.test(plain))
+    return title === undefined ? [] : [{ column, title: `"${title.text}"` }]
+  })
+  if (suspects.length === 0) return
+  const found = suspects.map(({ title }) => title).join(', ')
+  const known = suspects.map(({ column }) => column).join(', ')
+  throw new Error(`line ${line}: ${found} would not be used; rename to ${known}, or remove`)
+}
+
+/** A separator too many or too few moves cells into other columns: `4,711` without quotes would be 4. */
+function checkCellCounts({ titles: found, places, rows }: TitledTable<Column>): void {
+  const count = found.findLastIndex(({ text }) => text !== '') + 1
+  const neededCount = Math.max(...places.values()) + 1
+  const numberAt = places.get('last')!
+  for (const { line, all } of rows) {
+    const isSplit =
+      all.length > found.length && /^\d{1,3},\d{3}$/.test(all.slice(numberAt, numberAt + 2).join())
+    if (all.length >= neededCount && !isSplit && all.slice(count).every((cell) => cell === '')) continue
+    throw new Error(
+      `line ${line}: ${all.length} cells for ${count} titles; look for a separator too many or too few`,
+    )
+  }
+}

@@ -1,0 +1,97 @@
+import type { NumberingLine, NumberingTable, Place } from './table.ts'
+
+// A spreadsheet turns branch 0101 into 101. Such a line would make a new counter, and the real one would stay behind.
+
+type Named = Place & { readonly name: string }
+
+/** A text without what spreadsheets and people change: zeros before it, `.0` after it, and its case. */
+export function loose(text: string): string {
+  return text.replace(/^0+(?=.)|[.,]0+$/g, '').toLowerCase()
+}
+
+export function groupBy<T>(
+  items: readonly T[],
+  keyOf: (item: T) => string,
+): ReadonlyMap<string, readonly T[]> {
+  const groups = new Map<string, T[]>()
+  for (const item of items) {
+    const key = keyOf(item)
+    const group = groups.get(key)
+    if (group === undefined) groups.set(key, [item])
+    else group.push(item)
+  }
+  return groups
+}
+
+const exactKey = ({ name, company, branch }: Named) => `${name}\0${company}\0${branch}`
+const looseKey = ({ name, company, branch }: Named) => `${loose(name)}\0${loose(company)}\0${loose(branch)}`
+const shown = ({ name, company, branch }: Named) => `${name} ${company || '-'}/${branch || '-'}`
+const distinct = <T extends Named>(items: readonly T[]) => [
+  ...new Map(items.map((one) => [exactKey(one), one])).values(),
+]
+
+/**
+ * Refuses a line that may mean another counter than the one it names.
+ *
+ * @param counters those of the cluster
+ * @throws Error that names the line and both counters
+ */
+export function checkLookalikes({ lines, present }: NumberingTable, counters: readonly Named[]): void {
+  const existing = new Set(counters.map(exactKey))
+  const listed = new Set(lines.map(exactKey))
+  const known = distinct(counters)
+  const inCluster = groupBy(known, looseKey)
+  const inTable = groupBy(distinct(lines), looseKey)
+  const companyKey = ({ name, company }: Named) => exactKey({ name, company, branch: '' })
+  const companies = new Set(known.map(companyKey))
+  const likeCompany = groupBy(known, (one) => looseKey({ ...one, branch: '' }))
+  const missing = (['company', 'branch'] as const).filter((column) => !present.has(column))
+  const partialKey = (one: Named) =>
+    looseKey({ ...one, ...Object.fromEntries(missing.map((part) => [part, ''])) })
+  const likePartial = groupBy(missing.length === 0 ? [] : known, partialKey)
+  for (const line of lines) {
+    const key = exactKey(line)
+    const others = (inCluster.get(looseKey(line)) ?? []).filter((one) => exactKey(one) !== key)
+    if (existing.has(key)) {
+      // Both counters exist. The line is clear if it has the zeros, or if the other counter has a line too.
+      const meant = others.find((one) => exactKey(one).length > key.length && !listed.has(exactKey(one)))
+      if (meant !== undefined) throw lookalike(line, meant)
+      continue
+    }
+    const sibling = companies.has(companyKey(line)) ? [] : likeCompany.get(looseKey({ ...line, branch: '' }))
+    const meant =
+      others[0] ?? sibling?.[0] ?? inTable.get(looseKey(line))!.find((one) => exactKey(one) !== key)
+    if (meant !== undefined) throw lookalike(line, meant)
+    const scoped = likePartial.get(partialKey(line))?.[0]
+    const column = missing.find((part) => line[part] === '' && scoped?.[part])
+    if (column !== undefined) {
+      throw new Error(
+        `line ${line.line}: the column "${column}" is missing, and the cluster has '${shown(scoped!)}'`,
+      )
+    }
+  }
+}
+
+function lookalike(line: NumberingLine, meant: Named): Error {
+  return new Error(
+    `line ${line.line}: '${shown(line)}' looks like '${shown(meant)}' with other zeros or case; format the columns as text, and write them as the ERP does`,
+  )
+}
+
+/** The first line whose company or branch may have lost zeros, where no counter of its sequence proves that. */
+export function findCutZeros(
+  lines: readonly NumberingLine[],
+  counters: readonly Named[],
+): NumberingLine | undefined {
+  const places = counters.map((one) => ({ ...one, name: '' }))
+  const exact = new Set(places.map(exactKey))
+  const alike = new Set(places.map(looseKey))
+  const keepsZeros = lines.some(({ company, branch }) => /^0\d/.test(company) || /^0\d/.test(branch))
+  return lines.find(({ company, branch }) => {
+    const place = { name: '', company, branch }
+    if (exact.has(exactKey(place))) return false
+    return (
+      alike.has(looseKey(place)) || (!keepsZeros && [company, branch].some((part) => /^[1-9]\d*$/.test(part)))
+    )
+  })
+}

@@ -1,0 +1,133 @@
+import type { SequenceSpec } from '@tranca/client'
+import { checkPeriod } from '../commands/period.ts'
+import { groupBy, loose } from './lookalikes.ts'
+import { checkDistinct, counterKey, type NumberingLine, type NumberingTable, type Place } from './table.ts'
+
+// What each line of a table would do to the counters of a cluster. Nothing here asks the cluster.
+
+export interface Counter extends Place {
+  readonly name: string
+  readonly period: string
+  readonly last: string | undefined
+}
+
+/** A sequence that exists, and its current period. */
+export interface Defined {
+  readonly spec: SequenceSpec
+  readonly period: string
+}
+
+/** `behind`: the cluster has passed the number already. */
+export type Difference = 'new' | 'forward' | 'same' | 'behind'
+
+export interface Planned extends NumberingLine {
+  /** `last`, with the width of the sequence. */
+  readonly value: string
+  readonly now: string | undefined
+  readonly difference: Difference
+  /** Of a sequence that does not exist yet. */
+  readonly spec: SequenceSpec | undefined
+}
+
+/**
+ * The ERP's numbering table names a table, such as `SC5`. The AdvPL library counts in `SC5.C5_NUM`, and begins that counter
+ * after the one named `SC5`. Once it has begun, a line for `SC5` must move the library's counter.
+ */
+export function withLibraryCounters(table: NumberingTable, counters: readonly Counter[]): NumberingTable {
+  if (!table.isErp) return table
+  const existing = new Set(counters.map(counterKey))
+  const ofFields = groupBy(
+    counters.filter(({ name }) => name.includes('.')),
+    ({ name, branch, period }) => `${name.split('.')[0]}\0${loose(branch)}\0${period}`,
+  )
+  const lines = table.lines.flatMap((line) => {
+    const [found, other] = (ofFields.get(`${line.name}\0${loose(line.branch)}\0${line.period}`) ?? []).filter(
+      ({ company }) => line.company === '' || company === '' || loose(company) === loose(line.company),
+    )
+    if (found === undefined) return [line]
+    if (other !== undefined) {
+      const [first, second] = [found, other].map(
+        ({ name, company, branch }) => `${name} ${company}/${branch}`,
+      )
+      throw new Error(
+        `line ${line.line}: '${line.name}' may be '${first}' or '${second}'; give the full name and the company`,
+      )
+    }
+    // A counter with a key of its own has no company.
+    const moved = { ...line, name: found.name, company: found.company && (line.company || found.company) }
+    return existing.has(counterKey(line)) ? [line, moved] : [moved]
+  })
+  return { ...table, lines }
+}
+
+/**
+ * @param width of new sequences whose lines do not show one
+ * @throws Error that names the first line that does not fit its sequence
+ */
+export function planOf(
+  given: readonly NumberingLine[],
+  counters: readonly Counter[],
+  defined: ReadonlyMap<string, Defined>,
+  width: number,
+): Planned[] {
+  const lasts = new Map(counters.map((counter) => [counterKey(counter), counter.last]))
+  const lines = given.map((line) => ({
+    ...line,
+    period: line.period || (defined.get(line.name)?.period ?? ''),
+  }))
+  checkDistinct(lines)
+  const specs = new Map<string, SequenceSpec>()
+  for (const [name, own] of groupBy(lines, (line) => line.name)) {
+    specs.set(name, defined.get(name)?.spec ?? specOf(own, width))
+  }
+  return lines.map((line) => {
+    const spec = specs.get(line.name)!
+    const now = lasts.get(counterKey(line))
+    if (now === undefined) checkPeriod(`line ${line.line}: period`, line.period, spec.reset)
+    checkFit(line, spec)
+    const value = line.last.padStart(spec.width, '0')
+    const difference = now === undefined ? 'new' : value > now ? 'forward' : value === now ? 'same' : 'behind'
+    return { ...line, value, now, difference, spec: defined.has(line.name) ? undefined : spec }
+  })
+}
+
+/** All companies and branches of a new sequence share one definition. */
+function specOf(lines: readonly NumberingLine[], usualWidth: number): SequenceSpec {
+  const most = (of: (line: NumberingLine) => number) =>
+    lines.reduce((max, line) => Math.max(max, of(line)), 0)
+  const width = Math.max(
+    most((line) => line.width ?? 0) || usualWidth,
+    most(({ last }) => last.length),
+  )
+  const word = lines.find(({ last }) => /^[A-Z]+$/.test(last))
+  if (word !== undefined && !lines.some(({ last }) => /[A-Z]/.test(last) && /\d/.test(last))) {
+    throw new Error(`line ${word.line}: '${word.last}' is not a number of a sequence`)
+  }
+  // 2026, 2026-11 or 2026-11-21.
+  const parts = lines[0]!.period.split('-').filter(Boolean).length
+  return {
+    kind: 'gapless',
+    digits: lines.some(({ digits }) => digits === 'soma1') ? 'soma1' : 'decimal',
+    width,
+    prefix: '',
+    start: '1'.padStart(width, '0'),
+    reset: (['never', 'year', 'month', 'day'] as const)[parts] ?? 'never',
+  }
+}
+
+function checkFit(
+  { line, name, last, period }: NumberingLine,
+  { width, digits, reset = 'never' }: SequenceSpec,
+): void {
+  const hasLetters = /[A-Z]/.test(last)
+  if (hasLetters && digits === 'decimal') {
+    throw new Error(`line ${line}: '${last}' has letters, and the numbers of '${name}' have none`)
+  }
+  // A spreadsheet cuts no zeros from a value with letters.
+  if (last.length > width || (hasLetters && last.length < width)) {
+    throw new Error(`line ${line}: '${last}' has ${last.length} digits, and '${name}' has ${width}`)
+  }
+  if (period === '' && reset !== 'never') {
+    throw new Error(`line ${line}: the period is missing, and other lines of '${name}' have one`)
+  }
+}

@@ -1,0 +1,129 @@
+import type { SequenceSpec } from '@tranca/client'
+import type { TableRow } from '@tranca/tool'
+import { type Column, type Columns, readColumns } from './columns.ts'
+
+export interface Place {
+  readonly company: string
+  readonly branch: string
+}
+
+/** One counter, as a table says it. */
+export interface NumberingLine extends Place {
+  readonly line: number
+  readonly name: string
+  readonly period: string
+  /** The largest number in use. A spreadsheet may have cut its zeros. */
+  readonly last: string
+  /** Digits of the numbers, if the table has such a column, or if letters or zeros before the number show them. */
+  readonly width: number | undefined
+  /** If the table has such a column, or if letters show it. */
+  readonly digits: SequenceSpec['digits'] | undefined
+}
+
+export interface NumberingTable extends Pick<Columns, 'present' | 'unused' | 'isErp'> {
+  readonly lines: readonly NumberingLine[]
+}
+
+/** What queries and spreadsheets write where they have no value. */
+const NO_VALUE = /^(\(?null\)?|nulo|nil|none|nan|\\N|#N\/[AD]|#\w+[!?]|#{3,})$/i
+/** `99E001` is a number of the ERP; a spreadsheet writes a sign or a decimal separator. */
+const EXPONENT = /^\d+([.,]\d+E[+-]?|E[+-])\d+$/i
+const QUOTED_MAX = 40
+
+/**
+ * @param needed columns that the table must have
+ * @throws Error that names the line and what was expected
+ */
+export function readNumberingTable(
+  text: string,
+  needed: readonly Column[] = ['name', 'last'],
+): NumberingTable {
+  const columns = readColumns(text, needed)
+  const { rows, present, unused, isErp } = columns
+  const lines = rows.map((row) => lineOf(row, columns))
+  checkDistinct(lines)
+  return { lines, present, unused, isErp }
+}
+
+export function counterKey({
+  name,
+  company,
+  branch,
+  period,
+}: Place & { name: string; period: string }): string {
+  return `${name}\0${company}\0${branch}\0${period}`
+}
+
+export function checkDistinct(lines: readonly NumberingLine[]): void {
+  const seen = new Map<string, number>()
+  for (const one of lines) {
+    const key = counterKey(one)
+    const before = seen.get(key)
+    if (before !== undefined)
+      throw new Error(`lines ${before} and ${one.line}: the same counter of ${one.name} twice`)
+    seen.set(key, one.line)
+  }
+}
+
+function lineOf({ line, cells }: TableRow<Column>, { isNext, isErp }: Columns): NumberingLine {
+  const refuse = (cause: string) => new Error(`line ${line}: ${cause}`)
+  const { last: number, width: size, period } = cells
+  // Some systems write an accent as a character of its own: the name would be another one.
+  const name = cells.name.normalize('NFC')
+  if (name === '') throw refuse('the name is missing')
+  for (const column of ['name', 'company', 'branch', 'period', 'last'] as const) {
+    const cell = cells[column]
+    if (NO_VALUE.test(cell))
+      throw refuse(`${quoted(cell)} in the column ${column} stands for a missing value`)
+    if (EXPONENT.test(cell)) {
+      throw refuse(`${quoted(cell)} has lost its digits; format the column as text and save again`)
+    }
+  }
+  if (!/^[0-9A-Z]{1,20}$/.test(number)) throw refuse(`${quoted(number)} is not a number of a sequence`)
+  if (size !== '' && !/^0*([1-9]|1\d|20)$/.test(size)) throw refuse(`width ${quoted(size)}, expected 1 to 20`)
+  const digits = (['decimal', 'soma1'] as const).find((one) => one === cells.digits.toLowerCase())
+  if (digits === undefined && cells.digits !== '') {
+    throw refuse(`digits ${quoted(cells.digits)}, expected decimal or soma1`)
+  }
+  if (isNext && /^0+$/.test(number)) throw refuse(`${quoted(number)} cannot be the next number`)
+  const hasLetters = /[A-Z]/.test(number)
+  const shown = hasLetters || /^0./.test(number) ? number.length : undefined
+  const place = isErp ? placeOfKey(name, cells) : cells
+  if (cells.company !== '' && cells.company !== place.company) {
+    throw refuse(`company ${quoted(cells.company)}, but the key ${quoted(cells.branch)} names another one`)
+  }
+  return {
+    line,
+    name,
+    company: place.company,
+    branch: place.branch,
+    period,
+    last: isNext ? before(number, hasLetters ? 36 : 10) : number,
+    width: size === '' ? shown : Number(size),
+    digits: digits ?? (hasLetters ? 'soma1' : undefined),
+  }
+}
+
+/**
+ * The ERP's key of a counter is the branch and the file of the table: `0101\DATA\SC5010` is branch 0101 of company 01.
+ * Any other key stays as it is. `TrPlaceOfKey` of the AdvPL library reads keys in the same way.
+ */
+function placeOfKey(alias: string, { company, branch: key }: Place): Place {
+  const file = key.slice(-6)
+  if (file.length < 6 || file.slice(0, 3) !== alias || !file.endsWith('0')) return { company, branch: key }
+  return { company: file.slice(3, 5), branch: key.slice(0, -6).split(/[\\/]/)[0]!.trim() }
+}
+
+/** The value before, with the same length. The value is not zero. */
+function before(value: string, base: 10 | 36): string {
+  const at = value.search(/[^0]0*$/)
+  const digit = (number: number) => number.toString(base).toUpperCase()
+  return (value.slice(0, at) + digit(Number.parseInt(value[at]!, base) - 1)).padEnd(
+    value.length,
+    digit(base - 1),
+  )
+}
+
+function quoted(cell: string): string {
+  return `'${cell.length > QUOTED_MAX ? `${cell.slice(0, QUOTED_MAX)}...` : cell}'`
+}

@@ -1,0 +1,113 @@
+import { readFileSync } from 'node:fs'
+import type { Session } from '@tranca/client'
+import { decodeText, printable } from '@tranca/tool'
+import { findSequence } from '../commands/find-sequence.ts'
+import type { Context } from '../context.ts'
+import { usage } from '../errors.ts'
+import { refusedLine } from '../explain.ts'
+import { collect, type Reader } from '../pages.ts'
+import { inBatches } from './batches.ts'
+import type { Column } from './columns.ts'
+import { checkLookalikes, findCutZeros } from './lookalikes.ts'
+import { type Defined, type Planned, planOf, withLibraryCounters } from './plan.ts'
+import { type NumberingTable, readNumberingTable } from './table.ts'
+
+// The steps that `sequence import` and `sequence set --file` share: read a table, compare it with the cluster, set counters.
+
+/** Lines between two messages about the progress. */
+const PROGRESS_STEP = 5_000
+
+export interface NumberingFile extends NumberingTable {
+  /** How messages name the file. */
+  readonly label: string
+}
+
+export function readNumberingFile(
+  { out }: Context,
+  { file, label }: { readonly file: string; readonly label: string },
+  needed?: readonly Column[],
+): NumberingFile {
+  const table = about(label, () => readNumberingTable(decodeText(readFileSync(file)), needed))
+  if (table.unused.length > 0) out.warn('say.columnsUnused', { titles: printable(table.unused.join(', ')) })
+  return { ...table, label }
+}
+
+/** All counters of the namespace whose names begin with the prefix. */
+export async function listCounters({ namespace }: Context, reader: Reader, prefix = '') {
+  const { rows } = await collect(reader, { op: 'sequence.list', namespace, prefix }, 'sequences')
+  return rows.map(({ name, scope, spec, last, heldFrom }) => ({ name, ...scope, spec, last, heldFrom }))
+}
+
+/**
+ * Checks every line before anything changes.
+ *
+ * @param width of new sequences whose lines do not show one
+ */
+export async function compare(
+  context: Context,
+  reader: Reader,
+  file: NumberingFile,
+  width: number,
+): Promise<Planned[]> {
+  const { out, namespace } = context
+  if (file.lines.length >= PROGRESS_STEP) out.say('say.comparing', { count: file.lines.length })
+  const counters = await listCounters(context, reader)
+  const table = about(file.label, () => withLibraryCounters(file, counters))
+  about(file.label, () => checkLookalikes(table, counters))
+  const defined = new Map<string, Defined>()
+  for (const { name, spec } of counters) if (spec.reset === 'never') defined.set(name, { spec, period: '' })
+  // The list shows neither a sequence without counters nor the current period.
+  const unlisted = new Map(
+    table.lines.filter(({ name }) => !defined.has(name)).map((line) => [line.name, line]),
+  )
+  await inBatches([...unlisted.values()], async ({ line, name, last }) => {
+    const found = await findSequence(reader, namespace, name).catch((error) => {
+      throw refusedLine(error, context.texts, { line, name, value: last })
+    })
+    if (found !== undefined) defined.set(name, { spec: found.spec, period: found.scope.period })
+  })
+  const plan = about(file.label, () => planOf(table.lines, counters, defined, width))
+  const cut = findCutZeros(table.lines, counters)
+  if (cut !== undefined) {
+    out.warn('say.zerosCut', {
+      line: cut.line,
+      place: printable(`${cut.company || '-'}/${cut.branch || '-'}`),
+    })
+  }
+  return plan
+}
+
+/** Sets the counters in the order of the table. A refusal names its line. */
+export async function setCounters(
+  { out, texts, owner, timeoutMs: deadlineMs }: Context,
+  session: Session,
+  lines: readonly Planned[],
+  reason: string,
+): Promise<void> {
+  await inBatches(
+    lines,
+    ({ line, name, company, branch, period, value, spec }) => {
+      const scope = period === '' ? { company, branch } : { company, branch, period }
+      return session
+        .request(
+          { op: 'sequence.set', owner, name, scope, value, reason, ...(spec && { spec }) },
+          { deadlineMs },
+        )
+        .catch((error) => {
+          throw refusedLine(error, texts, { line, name, value })
+        })
+    },
+    (done) => {
+      if (done % PROGRESS_STEP === 0) out.say('say.setProgress', { done, count: lines.length })
+    },
+  )
+}
+
+/** What `work` finds wrong is a fault of the file. */
+function about<T>(label: string, work: () => T): T {
+  try {
+    return work()
+  } catch (error) {
+    throw usage(`${label}: ${printable((error as Error).message)}`)
+  }
+}
