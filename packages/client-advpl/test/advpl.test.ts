@@ -1,16 +1,10 @@
-import { readFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { connect } from '@tranca/client'
 import { runHttpClient } from '@tranca/client-kit'
-import { startDevCluster } from '@tranca/dev-cluster'
-import { openGateway } from '@tranca/gateway'
 import t from 'tap'
 import { ApplicationServer } from './advpl/server.ts'
 import { readProgram } from './advpl/tree.ts'
-
-const room = fileURLToPath(new URL('../../', import.meta.url))
-const source = readFileSync(join(room, 'src', 'tranca.tlpp'), 'latin1')
+import { source, startCluster } from './kit.ts'
 
 /** The others need a short life of the session, or requests that wait in a queue. */
 const scenarios = [
@@ -41,11 +35,7 @@ t.test('the reader refuses what AdvPL does not know', async (t) => {
 })
 
 t.test('the library does its work once each, though answers are lost', async (t) => {
-  const cluster = await startDevCluster({ directory: t.testdir(), members: 1, ports: 'free' })
-  t.teardown(() => cluster.close())
-  await cluster.whenReady()
-  const gateway = await openGateway({ listen: '127.0.0.1:0', cluster: { nodes: cluster.addresses } })
-  t.teardown(() => gateway.close())
+  const { cluster, gateway } = await startCluster(t)
 
   const server = new ApplicationServer(readProgram(source), gateway.url, { isRough: true })
   const [joao, ana] = [server.thread('João'), server.thread('Ana')]
@@ -142,6 +132,32 @@ t.test('the library does its work once each, though answers are lost', async (t)
     t.equal(made.at(-1), 'h3 < 000005')
   })
 
+  t.test('text that has no form in the other encoding gets a reason', async (t) => {
+    // Á in UTF-8, read as Windows-1252.
+    const twice = 'AGUA \u00c3\u0081'
+    const before = server.sent.length
+    for (const call of ['U_TrLockByName', 'U_TrMayIUse']) {
+      t.equal(await joao.run(call, twice), false)
+      t.match(await joao.run('U_TrError'), 'Windows-1252')
+    }
+    const place = new ApplicationServer(readProgram(source), gateway.url)
+    const stranger = place.thread(twice)
+    t.equal(await stranger.run('U_TrLockByName', 'SB2'), false)
+    t.match(await stranger.run('U_TrError'), 'Windows-1252')
+    t.equal(server.sent.length, before, 'nothing was sent')
+    const session = await connect({ addresses: cluster.addresses, namespace: 'erp', client: '\u4e0a\u6d77' })
+    await session.request({
+      op: 'lock.acquire',
+      owner: '\u4e0a\u6d77',
+      locks: [{ name: 'SB2@01/0101' }],
+      waitMs: 0,
+    })
+    t.equal(await joao.run('U_TrLockByName', 'SB2'), false)
+    t.match(await joao.run('U_TrError'), /^Recusado \(held\)/)
+    await session.close()
+    t.equal(await joao.run('U_TrLockByName', 'SB2'), true, 'the thread goes on')
+  })
+
   t.test('licenses', async (t) => {
     t.equal(await joao.run('U_TrLogin', 'João', 5), false)
     t.match(await joao.run('U_TrError'), /\S+ \S+/, 'a sentence for the user')
@@ -160,7 +176,7 @@ t.test('the library does its work once each, though answers are lost', async (t)
   t.test('a thread with the number of one that has gone does not keep its locks', async (t) => {
     const place = new ApplicationServer(readProgram(source), gateway.url, { namespace: 'numbers' })
     t.equal(await place.thread('Ana').run('U_TrLockByName', 'SB1'), true)
-    const rui = place.thread('Rui', 1)
+    const rui = place.thread('Rui', { id: 1 })
     t.equal(await rui.run('U_TrLockByName', 'SB1'), false)
     t.equal(await place.thread('').run('U_TrKeep'), true)
     t.equal(await rui.run('U_TrLockByName', 'SB1'), true)
@@ -220,12 +236,4 @@ t.test('the library does its work once each, though answers are lost', async (t)
       t.equal(verdict, 'passed', `${scenario.name}: ${scenario.expects}; seen: ${seen}`)
     }
   })
-
-  for (const page of ['README.md', 'README.pt-BR.md']) {
-    t.test(`the example of ${page}`, async (t) => {
-      const [, example] = /```advpl\n([\s\S]*?)```/.exec(readFileSync(join(room, page), 'utf8')) ?? []
-      const place = new ApplicationServer(readProgram(`${source}\n${example}`), gateway.url)
-      t.match(await place.thread('Ana').run('U_Pedido', 'SA1/000001'), /^0000\d\d$/)
-    })
-  }
 })

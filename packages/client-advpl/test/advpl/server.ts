@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto'
-import type { Box, Surroundings, Value } from './thread.ts'
+import type { Box, BuiltIn, Surroundings, Value } from './thread.ts'
 import { Thread } from './thread.ts'
 import type { Program } from './tree.ts'
 
@@ -8,7 +8,22 @@ interface ServerOptions {
   /** The answer to every fourth request is lost, and nobody sleeps for long. */
   readonly isRough?: boolean
   readonly token?: string
+  /** Tables that are shared: how many characters of the branch's code they have, and the company that owns their file. */
+  readonly shared?: Readonly<Record<string, { readonly branchSize: number; readonly company?: string }>>
 }
+
+interface ThreadOptions {
+  /** Default: a new one. The system gives the number of a thread that has gone to another one. */
+  readonly id?: number
+  readonly company?: string
+  readonly branch?: string
+  /** More functions of the language, such as those of a database connection. */
+  readonly functions?: Readonly<Record<string, BuiltIn>>
+}
+
+/** The bytes that Windows-1252 lacks, and characters that it cannot have. */
+const noCharacter = /[\x81\x8d\x8f\x90\x9d]/
+const noByte = /[\u0100-\uffff]/
 
 const restMs = 20
 
@@ -26,6 +41,7 @@ export class ApplicationServer {
   readonly #program: Program
   readonly #settings: Readonly<Record<string, string>>
   readonly #isRough: boolean
+  readonly #shared: NonNullable<ServerOptions['shared']>
   /** The last answer that was an error. */
   problem: Readonly<Record<string, unknown>> = {}
   #isLocked = false
@@ -37,18 +53,20 @@ export class ApplicationServer {
     this.#program = program
     this.#settings = { URL: url, NAMESPACE: namespace, TOKEN: token }
     this.#isRough = isRough
+    this.#shared = options.shared ?? {}
   }
 
-  /** @param id default: a new one. The system gives the number of a thread that has gone to another one. */
-  thread(user: string, id = ++this.#count): Thread {
+  thread(user: string, options: ThreadOptions = {}): Thread {
+    const { id = ++this.#count, company = '01', branch = '0101', functions = {} } = options
     this.threads.add(id)
-    return new Thread(this.#program, this.#around(id, user))
+    return new Thread(this.#program, this.#around(user, { id, company, branch, functions }))
   }
 
-  #around(id: number, user: string): Surroundings {
+  #around(user: string, { id, company, branch, functions }: Required<ThreadOptions>): Surroundings {
     return {
-      variables: { cempant: '01', cfilant: '0101', cusername: user },
+      variables: { cempant: company, cfilant: branch, cusername: user },
       functions: {
+        ...functions,
         aadd: (list: Value[], item: Value) => void list.push(item) as unknown as null,
         aclone: (list: Value[]) => structuredClone(list),
         alltrim: (text: string) => text.trim(),
@@ -57,13 +75,18 @@ export class ApplicationServer {
           list.length = size
           return list
         },
+        at: (part: string, text: string) => text.indexOf(part) + 1,
         chr: (code: number) => String.fromCharCode(code),
         computername: () => 'erp-1',
         cvaltochar: (value: Value) => String(value),
-        decodeutf8: (text: string) => Buffer.from(text, 'latin1').toString('utf8'),
+        decodeutf8: (bytes: string) => {
+          const text = Buffer.from(bytes, 'latin1').toString('utf8')
+          return noByte.test(text) ? null : text
+        },
         empty: (value: Value) =>
           value === null || value === 0 || (typeof value === 'string' && value.trim() === ''),
-        encodeutf8: (text: string) => Buffer.from(text, 'utf8').toString('latin1'),
+        encodeutf8: (text: string) =>
+          noCharacter.test(text) ? null : Buffer.from(text, 'utf8').toString('latin1'),
         fwuuidv4: () => randomUUID().replaceAll('-', ''),
         getglbvalue: (name: string) => this.globals.get(name) ?? '',
         getpvprofstring: (_section: string, key: string, usual: string) => this.#settings[key] ?? usual,
@@ -83,6 +106,7 @@ export class ApplicationServer {
         len: (value: string | Value[]) => value.length,
         min: Math.min,
         putglbvalue: (name: string, value: string) => void this.globals.set(name, value) as unknown as null,
+        retsqlname: (alias: string) => `${alias}${this.#shared[alias]?.company ?? company}0`,
         sleep: (ms: number) =>
           new Promise((resolve) => setTimeout(resolve, this.#isRough ? Math.min(ms, restMs) : ms, null)),
         strtokarr: (text: string, sign: string) => text.split(sign).filter((part) => part !== ''),
@@ -91,7 +115,9 @@ export class ApplicationServer {
         tamsx3: () => [6, 0],
         threadid: () => id,
         type: (name: string) => (name === 'cUserName' ? 'C' : 'U'),
+        upper: (text: string) => text.toUpperCase(),
         val: (text: string) => Number.parseFloat(text) || 0,
+        xfilial: (alias: string) => branch.slice(0, this.#shared[alias]?.branchSize).padEnd(branch.length),
       },
     }
   }

@@ -31,7 +31,12 @@ export class Json {
   /** What is wrong with the text, or nothing. */
   fromjson(text: string): string | null {
     try {
-      this.fields = JSON.parse(text)
+      const parsed = JSON.parse(text, (_, fields) =>
+        typeof fields === 'object' && fields !== null && !Array.isArray(fields)
+          ? Object.assign(new Json(), { fields })
+          : fields,
+      )
+      this.fields = parsed.fields
       return null
     } catch (error) {
       return String(error)

@@ -136,6 +136,13 @@ export function readProgram(source: string): Program {
     if (take('loop')) return { kind: 'loop' }
     if (take('exit')) return { kind: 'exit' }
     if (take('if')) return choice()
+    // The ERP's include file turns both commands into calls.
+    for (const word of ['begin', 'end']) {
+      const { line } = peek()
+      if (!take(word)) continue
+      must('transaction')
+      return { kind: 'do', what: { kind: 'call', name: `${word}tran`, given: [], line } }
+    }
     if (take('while')) {
       const when = expression()
       endLine()
