@@ -91,6 +91,7 @@ const contents = {
   'hardlock.struck': { name: 'the serial of the hardlock, which counts no more' },
   'hardlock.accepted': { name: 'the serial of the hardlock, which was struck and counts again' },
   'cluster.restored': { value: 'the log index of the state that was restored' },
+  'sequences.held': {},
 } as const satisfies Readonly<Record<string, HistoryContents>>
 
 export type HistoryKind = keyof typeof contents
