@@ -124,6 +124,34 @@ t.test('a doubt keeps nobody from leading who has all that the other has', async
   t.notOk(histories.isInDoubt, 'it holds again what it had lost')
 })
 
+t.test('an answer that a greeting has overtaken brings no complaint back', async (t) => {
+  const { histories } = historiesOf()
+  const earlier = greeting(ours, 3, { doubts: [3], forks: [1] })
+  histories.met(earlier, nothing, 'as an answer')
+  t.equal(histories.complaints.length, 2, 'it counts while that run has not greeted')
+  histories.met(greeting(ours, 3), nothing)
+  histories.met(earlier, nothing, 'as an answer')
+  t.strictSame(histories.complaints, [])
+})
+
+t.test('the others hear of the end of a doubt, whatever ends it', async (t) => {
+  const shorter = logOf(entriesOf(0, '1a', '1b'))
+  const ends: Record<string, (histories: Histories) => void> = {
+    'it has caught up': (histories) => histories.acknowledged(2, 4),
+    'it was repaired': (histories) => histories.met(greeting(logOf([]), 0, { standing: 'joining' }), more),
+    'its own directory is back': (histories) =>
+      histories.met(greeting(ours, 3, { starts: 8, run: 'x' }), more),
+    'it was removed': (histories) => histories.forget(2),
+  }
+  for (const [name, end] of Object.entries(ends)) {
+    const { histories, greetings } = historiesOf()
+    histories.met(greeting(shorter, 2), more)
+    const before = greetings()
+    end(histories)
+    t.strictSame([histories.doubts, greetings() - before], [[], 1], name)
+  }
+})
+
 t.test('a member that joined in order is not doubted', async (t) => {
   const empty = logOf([])
   const { histories } = historiesOf()

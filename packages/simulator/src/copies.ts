@@ -1,37 +1,24 @@
-import { featureLevel } from '@tranca/protocol'
 import type { Random } from '@tranca/tool'
-import { Panel } from './check/panel.ts'
-import { Cluster } from './cluster/cluster.ts'
-import { unitsInForce } from './workload/vendor.ts'
-import { World } from './world/world.ts'
+import type { Cluster } from './cluster/cluster.ts'
+import { lastingComplaints } from './cluster/health.ts'
+import { type Files, filesOf, rebuild } from './cluster/rebuild.ts'
+import { reach } from './world/reach.ts'
+import type { World } from './world/world.ts'
 
-/** So much time has each step. */
-const stepMs = 60_000
 /** After this time at rest, the ledger has the present start of each member. */
 const recordedMs = 500
-const pace = { latencyMs: [0.05, 0.3] } as const
-
-/** Runs until it is so; false: it was not within the time of a step. */
-async function reach(world: World, isDone: () => boolean): Promise<boolean> {
-  const endMs = world.schedule.nowMs + stepMs
-  let done = false
-  await world.schedule.run(() => {
-    done = isDone()
-    return done || world.violation !== undefined || world.schedule.nowMs > endMs
-  })
-  return done
-}
 
 /**
  * As the manual says, each member is stopped, copied and started again, one after the other. Then the copies alone come
- * back, on other machines, in any order: all serve again, with everything that the last copy has. Answers what is wrong.
+ * back, on other machines, in any order: all serve again, with everything that the last copy has, and all are healthy.
+ * Answers what is wrong.
  */
 export async function bringBackCopies(
   world: World,
   cluster: Cluster,
   random: Random,
 ): Promise<string | undefined> {
-  const copies = new Map<number, ReadonlyMap<string, Buffer>>()
+  const copies = new Map<number, Files>()
   let copied = 0
   for (const member of shuffled(cluster.present, random)) {
     const calmMs = world.schedule.nowMs + recordedMs
@@ -42,8 +29,7 @@ export async function bringBackCopies(
     member.close()
     if (!(await reach(world, () => member.status === 'off')))
       return `${member.name} does not stop for its copy`
-    const { disk } = member.disk
-    copies.set(member.id, new Map([...disk.files()].map(([path, bytes]) => [path, Buffer.from(bytes)])))
+    copies.set(member.id, filesOf(member))
     // What the others commit while this one stops is not in its copy.
     copied = Math.max(copied, replica?.raft.commit ?? 0)
     member.restartMs = 0
@@ -51,21 +37,8 @@ export async function bringBackCopies(
     const isBack = () => allVote(cluster) && cluster.startsOf(member.id) > before
     if (!(await reach(world, isBack))) return `${member.name} does not come back after its copy`
   }
-  const later = new World(random.fork(), { ...world.network.weather, refuseChance: 0 }, undefined)
-  const founders = cluster.present.map(({ address }) => address)
-  // The checkers have not seen the first life of these logs: what they would say of the second is of no use.
-  const panel = new Panel({
-    complain: () => {},
-    note: () => {},
-    contract: unitsInForce,
-  })
-  // The version that ran last: the one before may know less than the copies hold.
-  const settings = { ...cluster.settings, founders, featureLevel }
-  const second = new Cluster(later, panel, settings, pace, { dongles: cluster.dongles })
-  for (const member of second.members) {
-    for (const [path, bytes] of copies.get(member.id)!) member.disk.disk.plant(path, bytes)
-    member.restartMs = random.chance(0.3) ? 0 : random.between(0, 8_000)
-  }
+  const { world: later, cluster: second } = rebuild({ world, cluster }, copies, random)
+  for (const member of second.members) member.restartMs = random.chance(0.3) ? 0 : random.between(0, 8_000)
   second.keepUp()
   const isWell = () => allVote(second) && second.present.filter((member) => member.isServing).length === 1
   if (!(await reach(later, isWell))) {
@@ -74,9 +47,9 @@ export async function bringBackCopies(
     )
     return later.violation?.reason ?? `the copies do not serve: ${states.join(', ')}`
   }
-  return second.leader!.replica!.applied >= copied
-    ? undefined
-    : 'the copies serve with less than the last one had'
+  if (second.leader!.replica!.applied < copied) return 'the copies serve with less than the last one had'
+  const complaints = await lastingComplaints(later, second)
+  return complaints.length === 0 ? undefined : `the copies serve, but are not well: ${complaints.join('; ')}`
 }
 
 function allVote(cluster: Cluster): boolean {

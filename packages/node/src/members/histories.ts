@@ -29,7 +29,7 @@ interface Doubt {
 /**
  * Two histories of one cluster: a majority came back from old copies while the member that knows more was away, and
  * went on from there. Neither side can be joined with the other, so nothing is taken across, both say so, and a
- * person decides (docs/operations.md, "Two histories").
+ * person decides (docs/recovery.md, "Two histories").
  *
  * A fork is proved by the logs themselves, when members greet each other and at the first append. A doubt is less:
  * a member takes part that shows less than is remembered of it, so others may not know what this node knows. Then
@@ -57,6 +57,8 @@ export class Histories {
    * that was doubted. Without this, a member that only answers would be doubted and cleared in an endless exchange of greetings.
    */
   readonly #settled = new Map<NodeId, string>()
+  /** The run of each member that has greeted this node. It greets again whenever its forks or doubts change. */
+  readonly #greeters = new Map<NodeId, string>()
   #askMs = 0
 
   constructor(options: {
@@ -128,11 +130,12 @@ export class Histories {
     const at = forkOf(this.#log, this.#commit(), hello.log)
     if (at !== undefined) this.found(id, at)
     else this.#agree(hello)
-    this.#tell(hello, said === 'by itself')
+    if (said === 'by itself') this.#greeters.set(id, hello.run)
+    if (said === 'by itself' || this.#greeters.get(id) !== hello.run) this.#tell(hello)
     if (hello.standing !== 'member') {
       // It says itself that it has less, and takes what a leader gives it.
       this.#settled.set(id, hello.run)
-      this.#doubts.delete(id)
+      this.#drop(id)
       return
     }
     this.#weigh(hello, known)
@@ -190,9 +193,8 @@ export class Histories {
     const doubt = this.#doubts.get(id)
     if (!doubt?.isActive || match < doubt.lastIndex) return
     this.#settled.set(id, doubt.run)
-    this.#doubts.delete(id)
     this.#logger.info({ member: id }, 'the member holds all its lost entries again')
-    this.#greetAgain()
+    this.#drop(id)
   }
 
   /** A leader is refused because of a doubt: what it holds is asked for, now and then. */
@@ -214,7 +216,8 @@ export class Histories {
 
   /** The member left the cluster. */
   forget(id: NodeId): void {
-    this.#doubts.delete(id)
+    this.#drop(id)
+    this.#greeters.delete(id)
     this.#forkedBy.delete(id)
     this.#accused.delete(id)
     this.#settled.delete(id)
@@ -256,7 +259,7 @@ export class Histories {
       if (hello.takesPart) this.#activate(id, before)
       return
     }
-    this.#doubts.delete(id)
+    this.#drop(id)
     if (known.run === run || this.#settled.get(id) === run || this.#forks.has(id)) return
     // It began to join at that start or later, and was promoted since: in order, whatever it had lost.
     if (hello.joined.at > 0 && hello.joined.at >= known.starts) return
@@ -277,11 +280,17 @@ export class Histories {
     this.#greetAgain()
   }
 
+  /** The others repeat an active doubt in their health until they hear that it has ended. */
+  #drop(id: NodeId): void {
+    const wasActive = this.#doubts.get(id)?.isActive
+    this.#doubts.delete(id)
+    if (wasActive) this.#greetAgain()
+  }
+
   /** What the member says of this one holds until it says otherwise. */
-  #tell({ id, name, forks, doubts }: Hello, isLatest: boolean): void {
-    if (!forks.includes(this.#self)) {
-      if (isLatest) this.#forkedBy.delete(id)
-    } else if (!this.#forkedBy.has(id)) {
+  #tell({ id, name, forks, doubts }: Hello): void {
+    if (!forks.includes(this.#self)) this.#forkedBy.delete(id)
+    else if (!this.#forkedBy.has(id)) {
       this.#forkedBy.add(id)
       this.#logger.error(
         { member: id, name },
@@ -292,7 +301,7 @@ export class Histories {
     const accused = [...doubts, ...forks.filter((one) => one !== this.#self && !this.#forks.has(one))]
     const isNew = accused.length > 0 && !this.#accused.has(id)
     if (accused.length > 0) this.#accused.set(id, accused)
-    else if (isLatest) this.#accused.delete(id)
+    else this.#accused.delete(id)
     if (isNew) {
       this.#logger.error(
         { member: id, name, of: accused },

@@ -118,6 +118,12 @@ export class RaftTraffic {
     }
     if (!histories.isInDoubt) return true
     switch (message.type) {
+      case 'appendResponse': {
+        // A leader gets no append that could end its doubt: it sees what the doubted member has stored.
+        const isOwnLog = replica.leadership.role === 'leader' && message.term === replica.raft.term
+        if (isOwnLog && !message.reject) histories.acknowledged(from, message.index)
+        return true
+      }
       case 'append':
       case 'heartbeat':
         histories.ask()

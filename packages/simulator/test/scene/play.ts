@@ -1,5 +1,6 @@
 import { Random } from '@tranca/tool'
 import type { Host } from '../../src/world/host.ts'
+import { finish, reach } from '../../src/world/reach.ts'
 import { World } from '../../src/world/world.ts'
 import { fairWeather } from './weather.ts'
 
@@ -23,27 +24,13 @@ export class Play {
   }
 
   /** Lets time pass until it is so. False: it was not so in this time, or a rule was broken. */
-  async reach(ms: number, isDone: () => boolean = () => false): Promise<boolean> {
-    const { schedule } = this.world
-    const endMs = schedule.nowMs + ms
-    let done = false
-    await schedule.run(() => {
-      done = isDone()
-      return done || this.world.violation !== undefined || schedule.nowMs > endMs
-    })
-    return done
+  reach(ms: number, isDone: () => boolean = () => false): Promise<boolean> {
+    return reach(this.world, isDone, ms)
   }
 
   /** @throws if the work fails, or is not done in this time */
-  async awaits<T>(what: string, work: Promise<T>, ms = 120_000): Promise<T> {
-    let isOver = false
-    const done = work.finally(() => {
-      isOver = true
-    })
-    done.catch(() => undefined)
-    if (await this.reach(ms, () => isOver)) return done
-    const { reason } = this.world.violation ?? {}
-    throw new Error(reason ?? `${what}: not within ${ms} ms`)
+  awaits<T>(what: string, work: Promise<T>, ms = 120_000): Promise<T> {
+    return finish(this.world, what, work, ms)
   }
 
   /** In time of this machine; never, if its process ends before. */
