@@ -133,7 +133,7 @@ await t.test('all members are lost; the cluster begins anew from its backup', as
 
   const args = ['restore', '--from', backup, '--config', cluster.configOf(1), '--index', index]
   const restored = await trancaJson<Restored>(args, cluster.surroundings)
-  t.match(restored, { incarnation: /^2-/, held: 1, others: ['n2', 'n3'] })
+  t.match(restored, { incarnation: /^\d{9}-/, held: 1, others: ['n2', 'n3'] })
   t.ok(existsSync(restored.setAside), 'what was there is kept')
   cluster.startMember(1)
   await cluster.whenServing()
@@ -193,7 +193,7 @@ await t.test('one directory of three is left', async (t) => {
   const directory = cluster.dataOf(1)
   const { index } = await trancaJson<{ index: number }>(['backup', 'show', directory], cluster.surroundings)
   const restored = await rescue.restore([directory], '--index', String(index))
-  t.match(restored, { code: 0, stderr: /Restored as incarnation 2-\w+, from index \d+\./ })
+  t.match(restored, { code: 0, stderr: /Restored as incarnation \d{9}-\w+, from index \d+\./ })
   t.match(restored.stderr, /Then start n2, n3 with empty directories/)
   for (const id of IDS) cluster.startMember(id)
   await cluster.whenServing()

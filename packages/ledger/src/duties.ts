@@ -32,6 +32,7 @@ import {
   memberSet,
 } from './member/duties.ts'
 import type { Duties, Duty } from './operation.ts'
+import { sequencesHeld } from './recovery/hold.ts'
 import { firstIncarnation } from './recovery/incarnation.ts'
 import { DONE } from './result.ts'
 import { sessionExpire } from './session/expire.ts'
@@ -84,5 +85,6 @@ export const duties: Duties = {
   'site.lent': siteLent,
   'hardlock.verifier': hardlockVerifier,
   'hardlock.proved': hardlockProved,
+  'sequences.held': sequencesHeld,
   'level.raised': levelRaised,
 }

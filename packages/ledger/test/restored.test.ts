@@ -10,6 +10,7 @@ import {
   type Result,
   type RowEntry,
   restored,
+  restoreSecond,
 } from '../src/index.ts'
 import { type Client, FAST, GAPLESS, granted, outcome, refused, SCOPE, seeded, WALL, World } from './kit.ts'
 
@@ -210,6 +211,111 @@ await t.test('a hold outlives restarts, and a second restore', async (t) => {
   const c = second.open('c')
   t.equal(refused(reserve(c, 'nf')).heldFrom, world.ledger.index, 'since the first')
   t.equal(refused(reserve(c, 'new')).heldFrom, first.ledger.index)
+})
+
+const DAY_MS = 86_400_000
+
+/** Restores the world's state with a clock that shows `wallMs`, and takes one value of each kind. */
+function restoredAt(world: World, wallMs: number, here?: World) {
+  const states = (here ? [world, here] : [world]).map(({ ledger }) => {
+    return { incarnation: ledger.incarnation, rows: [...ledger.rows()], wallMs: ledger.wallMs }
+  })
+  const second = restoreSecond(wallMs, states)
+  const incarnation = nextIncarnation(world.ledger.incarnation, 'beef', second)
+  const { rows, index, term } = restoreOf(world, { second, incarnation, wallMs })
+  const next = new World()
+  next.wallMs = wallMs
+  next.goOnWith(plain(rows), { index, term })
+  const client = next.open('erp')
+  client.do(accept(''))
+  const token = Number(granted(client.lock('u', 'SA1')).token)
+  const reservation = Number(granted(reserve(client, 'nf')).id)
+  const values = [Number.parseInt(incarnation, 10), token, client.session, reservation, next.ledger.revision]
+  return { next, token, values }
+}
+
+function isAbove(later: { values: number[] }, earlier: { values: number[] }): boolean {
+  return later.values.every((value, at) => Number.isSafeInteger(value) && value > earlier.values[at]!)
+}
+
+await t.test('each restore begins above all earlier ones, whichever state it takes', async (t) => {
+  const backup = new World()
+  reserve(backup.open('a'), 'nf')
+  const first = restoredAt(backup, Date.UTC(2027, 0, 1))
+  t.strictSame(first.values.slice(0, 3), [220_924_801, 55_231_200_250_001, 2_209_248_010_001])
+  const second = restoredAt(backup, Date.UTC(2027, 0, 1, 0, 1))
+  t.ok(isAbove(second, first), 'the same backup, a minute later')
+  t.equal(second.token - first.token, 15_000_000)
+  const third = restoredAt(second.next, Date.UTC(2027, 0, 1, 0, 2))
+  t.ok(isAbove(third, second), 'a backup of the restored cluster')
+  t.ok(isAbove(restoredAt(backup, Date.UTC(2027, 0, 1, 0, 3)), third), 'the oldest backup again')
+  const fixed = later(later(backup))
+  t.ok(first.token > Number(granted(fixed.open('b').lock('u', 'SA1')).token), 'restores of earlier releases')
+})
+
+await t.test('a wrong clock takes nothing back that the machine knows of', async (t) => {
+  const backup = new World()
+  const ahead = restoredAt(backup, WALL + 3_650 * DAY_MS)
+  const corrected = restoredAt(ahead.next, WALL + DAY_MS)
+  t.ok(corrected.token - ahead.token > 2 ** 40, 'the clock of the restore before was ahead')
+  const [one, two] = [2, 3].map((days) => restoredAt(corrected.next, WALL + days * DAY_MS))
+  t.ok(isAbove(one!, corrected) && isAbove(two!, one!), 'a state that is ahead of the clock, restored twice')
+  t.ok(isAbove(restoredAt(backup, 0, two!.next), two!), 'the directory that is set aside')
+  t.ok(restoredAt(backup, 0).token > 2 ** 40, 'a machine that has never had the time')
+})
+
+await t.test('values stay exact with a restore each month for a century', async (t) => {
+  let last = restoredAt(new World(), WALL + DAY_MS)
+  for (let month = 1; month <= 1_200; month++) {
+    const next = restoredAt(month % 12 === 0 ? new World() : last.next, WALL + month * 30.5 * DAY_MS)
+    if (!isAbove(next, last)) t.fail(`month ${month}: ${next.values} after ${last.values}`)
+    last = next
+  }
+  t.ok(last.token < 1e15, 'AdvPL counts with 15 digits')
+  t.ok(last.values[2]! < 2 ** 47, 'sessions travel in 48 bits')
+  t.equal(compareIncarnations('999999999-aa', last.next.ledger.incarnation), 'newer')
+})
+
+await t.test('sequences are held again when old members have served since the last hold', async (t) => {
+  const next = later(new World())
+  const restoredMs = next.wallMs
+  const hold = (servedMs: number) => next.ledger.applyDuty({ op: 'sequences.held', servedMs })
+  const client = next.open('erp')
+  client.do(accept(''))
+  granted(client.lock('u', 'SA1'))
+  for (let n = 0; n < 3; n++) reserve(client, 'nf')
+  client.confirm('u', 'nf', '000001')
+  client.rollBack('u', 'nf', '000002')
+  hold(restoredMs)
+  t.equal(next.ledger.counts().held, 0, 'they served before the restore')
+  hold(restoredMs + 1)
+  next.failOver()
+  const other = next.open('other')
+  t.strictSame(
+    [outcome(reserve(other, 'nf')), outcome(reserve(other, 'new'))],
+    ['sequenceHeld', 'sequenceHeld'],
+  )
+  t.equal(next.ledger.counts().locks, 1, 'sessions keep their locks')
+  other.do(accept(''))
+  t.equal(granted(reserve(other, 'nf')).value, '000004', 'what was open or came back is not issued again')
+  hold(restoredMs + 1)
+  t.equal(next.ledger.counts().held, 0, 'the same news holds nothing twice')
+  next.ledger.checkInvariants()
+})
+
+await t.test('a hold lets open transactions end, and issues none of their numbers again', async (t) => {
+  const next = later(new World())
+  const client = next.open('erp')
+  client.do(accept(''))
+  const number = { owner: 'u', name: 'nf', scope: SCOPE, database: 7 }
+  const draw = () => granted(client.do({ op: 'sequence.reserve', ...number, spec: GAPLESS })).value
+  t.strictSame([draw(), draw()], ['000001', '000002'])
+  next.ledger.applyDuty({ op: 'sequences.held', servedMs: next.wallMs + 1 })
+  t.equal(outcome(client.confirm('u', 'nf', '000001')), 'ok')
+  t.equal(outcome(client.do({ op: 'sequence.rollback', ...number, value: '000002' })), 'ok')
+  client.do(accept(''))
+  t.equal(draw(), '000003')
+  next.ledger.checkInvariants()
 })
 
 await t.test('the last numbers of a state, for people to compare', async (t) => {

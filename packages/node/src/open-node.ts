@@ -6,6 +6,7 @@ import { NodeError } from './errors.ts'
 import { readBorrowKey } from './licenses/borrow-key.ts'
 import { readVendor } from './licenses/vendor-key.ts'
 import { limits } from './limits.ts'
+import { supersededError } from './members/other-incarnations.ts'
 import { Node } from './node.ts'
 import type { Probe } from './parts/probe.ts'
 import { makeSecurity } from './security/security.ts'
@@ -41,6 +42,11 @@ export async function openNode(config: Config, options: NodeOptions = {}): Promi
     directoryId: randomHex(environment, 8),
     limits: { segmentSize: config.storage.segmentSize, tailBytesMax: config.checkpoint.keepSize },
   })
+  const { supersededBy } = storage.superblock
+  if (supersededBy !== undefined) {
+    await storage.close()
+    throw supersededError(`${config.data}: this node has met incarnation ${supersededBy} of the cluster`)
+  }
   const { term } = storage.log.hardState
   if (term > limits.termMax) {
     await storage.close()

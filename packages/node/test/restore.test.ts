@@ -1,7 +1,8 @@
 import { cpSync, rmSync } from 'node:fs'
 import { rename } from 'node:fs/promises'
 import t, { type Test } from 'tap'
-import { planRestore, restoreNode } from '../src/index.ts'
+import { systemClock } from '../src/environment/clock.ts'
+import { planRestore, repairNode, restoreNode } from '../src/index.ts'
 import { furthestOf } from '../src/recovery/compare.ts'
 import type { Source } from '../src/recovery/source.ts'
 import { gapless, type MemberAddress, TestCluster, until } from './cluster-kit.ts'
@@ -38,6 +39,12 @@ async function reserve(cluster: TestCluster): Promise<string> {
   return number.value
 }
 
+async function setLast(cluster: TestCluster, value: string): Promise<void> {
+  const session = await cluster.session()
+  await session.owner('adm').sequence(name).set(value, 'largest number in the ERP')
+  await session.close()
+}
+
 async function whenVoters(cluster: TestCluster, count: number): Promise<void> {
   await until(`${count} voters`, async () => {
     const { members } = await cluster.status(await cluster.leader())
@@ -50,7 +57,7 @@ await t.test('one directory of three is enough; the others join by themselves', 
   const { plan, report } = await restoreFirst(cluster)
   t.match(plan.chosen.numbers, [{ name, last: '000003' }])
   t.equal(plan.chosen.kind, 'directory')
-  t.match(report, { incarnation: /^2-/, held: 1, others: ['n2', 'n3'] })
+  t.match(report, { incarnation: /^\d{9}-/, held: 1, others: ['n2', 'n3'] })
   for (const id of [2, 3]) rmSync(cluster.dataOf(id), { recursive: true })
 
   await cluster.startNode(1)
@@ -59,9 +66,7 @@ await t.test('one directory of three is enough; the others join by themselves', 
   t.match({ incarnation, held }, { incarnation: report.incarnation, held: 1 })
   t.ok(term > 1_000_000)
   await t.rejects(reserve(cluster), { code: 'sequenceHeld' })
-  const session = await cluster.session()
-  await session.owner('adm').sequence(name).set('000005', 'largest number in the ERP')
-  await session.close()
+  await setLast(cluster, '000005')
   t.equal(await reserve(cluster), '000006')
 
   await cluster.startNode(2)
@@ -80,8 +85,9 @@ await t.test('O28: members of before a restore never count again', async (t) => 
 
   const old = await cluster.startNode(2)
   const error = await old.whenStopped
-  t.match(error, { code: 'SUPERSEDED', message: /incarnation 2-\w+ of the cluster, this node to 1/ })
+  t.match(error, { code: 'SUPERSEDED', message: /incarnation \d{9}-\w+ of the cluster, this node to 1/ })
   cluster.nodes.delete(2)
+  await t.rejects(cluster.startNode(2), { code: 'SUPERSEDED', message: /has met incarnation \d{9}-/ })
   const { members } = await cluster.status(1)
   t.equal(members.find(({ id }) => id === 2)?.role, 'learner', 'it has no vote here')
 
@@ -91,40 +97,69 @@ await t.test('O28: members of before a restore never count again', async (t) => 
   await whenVoters(cluster, 2)
 })
 
-await t.test('O28: two old members that have a majority of before are seen, and take nothing', async (t) => {
-  const cluster = await stopped(t)
-  for (const id of [2, 3]) await cluster.startNode(id)
-  await cluster.leader()
-  await t.rejects(planRestore({ config: cluster.configOf(1), from: [cluster.dataOf(1)] }), {
-    code: 'MEMBER_ALIVE',
-    message: new RegExp(cluster.members[1]!.peer),
-  })
-  // The administrator insists: their addresses are said to be somebody else's.
-  const config = cluster.configOf(1)
-  const ignored = cluster.members.flatMap(({ peer, client }) => [peer, client])
-  const plan = await planRestore({ config, from: [cluster.dataOf(1)], ignored })
-  await restoreNode(plan, { config, by: 'maria' })
-  await cluster.startNode(1)
-  for (const { id, client } of cluster.members) {
-    await until(`member ${id} says that another life of the cluster is there`, async () => {
-      const { health } = await cluster.admin.ask(client, 'health')
-      return !health.ok && health.reasons.some((reason) => /to incarnation [12]-/.test(reason))
+await t.test(
+  'old members that serve stop when they meet the restore, and its sequences are held',
+  async (t) => {
+    const cluster = await stopped(t)
+    await restoreFirst(cluster)
+    await cluster.startNode(1)
+    await setLast(cluster, '000003')
+    await cluster.stopNode(1)
+
+    const old = [await cluster.startNode(2), await cluster.startNode(3)]
+    t.equal(await reserve(cluster), '000004', 'they have never met the restored member')
+    await t.rejects(planRestore({ config: cluster.configOf(1), from: [cluster.dataOf(1)] }), {
+      code: 'MEMBER_ALIVE',
+      message: new RegExp(cluster.members[1]!.peer),
     })
-  }
-  await until('the restored one leads itself', async () => (await cluster.status(1)).role === 'leader')
-  const first = await cluster.status(1)
-  t.same(
-    first.members.map(({ id, alive }) => [id, alive]),
-    [
-      [1, true],
-      [2, false],
-      [3, false],
-    ],
-  )
-  const second = await cluster.status(2)
-  t.notOk(second.members.find(({ id }) => id === 1)?.alive)
-  t.ok(second.term < 1_000_000, "the restored one's term has not come to them")
-})
+    await cluster.startNode(1)
+    for (const node of old) t.match(await node.whenStopped, { code: 'SUPERSEDED' })
+    for (const id of [2, 3]) cluster.nodes.delete(id)
+    await until('the sequence is held', async () => (await cluster.status(1)).held === 1)
+    await t.rejects(reserve(cluster), { code: 'sequenceHeld' })
+    const { health } = await cluster.admin.ask(cluster.addresses[0]!, 'health')
+    t.match(health.warnings.join(), /counters held since a restore: 1\./)
+    await setLast(cluster, '000004')
+    t.equal(await reserve(cluster), '000005')
+
+    await cluster.stopNode(1)
+    for (const id of [2, 3]) await t.rejects(cluster.startNode(id), { code: 'SUPERSEDED' })
+    await cluster.startNode(1)
+    for (const id of [2, 3]) {
+      await repairNode(cluster.configOf(id))
+      await cluster.startNode(id)
+    }
+    await whenVoters(cluster, 3)
+    t.equal(await reserve(cluster), '000006')
+  },
+)
+
+await t.test(
+  'a second restore lies above the first, by the clock or by what the machine knows',
+  async (t) => {
+    const cluster = await stopped(t)
+    const backup = `${cluster.dataOf(1)}-backup`
+    cpSync(cluster.dataOf(1), backup, { recursive: true })
+    const planAt = (id: number, wallMs: number) => {
+      const environment = { clock: { ...systemClock, wallMs: () => wallMs }, random: () => 0 }
+      return planRestore({ config: cluster.configOf(id), from: [backup], environment })
+    }
+    const firstMs = Date.now() + 86_400_000
+    const first = await planAt(1, firstMs)
+    await restoreNode(first, { config: cluster.configOf(1), by: 'maria' })
+    t.equal((await planAt(2, firstMs + 60_000)).second, first.second! + 60, 'on another machine')
+    const wrong = await planAt(1, 0)
+    t.equal(wrong.isClockBehind, true)
+    t.ok(wrong.second! > first.second!, 'above the directory that is set aside')
+
+    await cluster.startNode(1)
+    await (await cluster.startNode(2)).whenStopped
+    cluster.nodes.delete(2)
+    await cluster.stopNode(1)
+    t.ok((await planAt(2, Date.now())).second! > first.second!, 'above the incarnation that has shut it out')
+    await t.rejects(planAt(3, Date.UTC(9999, 0)), { code: 'CONFIG_INVALID', message: /shows the year 9999/ })
+  },
+)
 
 await t.test('of several directories the furthest is taken, whatever its committed index says', async (t) => {
   const cluster = await stopped(t, 1)

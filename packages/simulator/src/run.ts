@@ -15,6 +15,7 @@ import { hardlockFaults } from './faults/hardlocks.ts'
 import { liar } from './faults/liar.ts'
 import { faults, Nemesis } from './faults/nemesis.ts'
 import { silentCut } from './faults/network.ts'
+import { restoreAndFail, restoreFaults } from './faults/restores.ts'
 import { Calls } from './history/calls.ts'
 import { compareRows, lastWord, sequencesOf, settleDoubts } from './rest.ts'
 import { TwoHistories } from './two-histories.ts'
@@ -77,6 +78,7 @@ const donglesShare = 2 ** 47
 const addressShare = 2 ** 48
 const remotesShare = 2 ** 49
 const clientsShare = 2 ** 50
+const restoresShare = 2 ** 39
 /** A run that goes on for so many events turns in a circle. */
 const eventsMax = 2_000_000
 
@@ -225,6 +227,12 @@ export async function runSeed({ seed, trace }: RunOptions): Promise<Verdict> {
     process.off('unhandledRejection', rejected)
   }
   if (!isBroken()) order.judge(calls)
+  const restores = new Random(seed + restoresShare)
+  // A restored member without a dongle would refuse the work.
+  if (!isBroken() && !isTorn && !dongles && cluster.present.length >= 3 && restores.chance(0.3)) {
+    const trouble = await restoreAndFail({ world, cluster }, restores.pick(restoreFaults), restores)
+    if (trouble !== undefined) world.complain('restores', trouble)
+  }
   const chance = new Random(seed + copiesShare)
   // Of two histories one stays out: there is no cluster of which every member comes back.
   if (!isBroken() && !isTorn && size > 1 && chance.chance(0.15)) {

@@ -235,6 +235,11 @@ export class NodeStorage {
     await this.#superblock.update({ forks: forks.map(({ id, index }) => ({ id, index })) })
   }
 
+  /** Keeps what this node has learned about other incarnations of its cluster. */
+  async rememberIncarnations(facts: Pick<SuperblockState, 'supersededBy' | 'oldServedMs'>): Promise<void> {
+    await this.#superblock.update(facts)
+  }
+
   /** From this start on, numbered `at`, the node takes part without a vote. */
   async beginToJoin(joined: Joined): Promise<void> {
     await this.#superblock.update({ rejoining: true, joined, starts: joined.at })

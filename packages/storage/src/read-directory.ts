@@ -16,6 +16,8 @@ export interface DirectoryContents {
   readonly nodeId: string
   /** The node was stopped cleanly. */
   readonly clean: boolean
+  /** The later incarnation of the cluster that the node has met. */
+  readonly supersededBy?: string
   readonly checkpoint: LedgerMeta
   readonly rows: readonly Row[]
   /** All entries after the checkpoint, committed or not. */
@@ -39,7 +41,7 @@ export async function readDirectory(
   const found = await readSuperblock(disk, directory)
   if (found === undefined)
     throw new StorageRefusal('SUPERBLOCK_DAMAGED', 'the superblock is missing', { file })
-  const { clusterId, nodeId, clean, log: evidence, ledger } = found.state
+  const { clusterId, nodeId, clean, supersededBy, log: evidence, ledger } = found.state
   const logPath = `${directory}/${logFolder}`
   const ledgerPath = `${directory}/${ledger.folder}`
   const log = await readLog({ disk, directory: logPath, owner: ownerOf(clusterId, nodeId), evidence })
@@ -56,6 +58,7 @@ export async function readDirectory(
     clusterId,
     nodeId,
     clean,
+    ...(supersededBy !== undefined && { supersededBy }),
     checkpoint,
     rows,
     entries: behind ? [] : tail.slice(checkpoint.index + 1, last + 1),

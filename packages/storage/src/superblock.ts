@@ -40,6 +40,10 @@ export interface SuperblockState {
   readonly checkpoint: number
   /** Members whose logs are another history: they differ from this index on, or earlier. */
   readonly forks: readonly { readonly id: number; readonly index: number }[]
+  /** The later incarnation of the cluster that this node has met: it must not start again with this directory. */
+  readonly supersededBy?: string
+  /** The wall clock at which an earlier incarnation of the cluster served last, as far as this node has heard. */
+  readonly oldServedMs?: number
   /** The node was stopped in order. */
   readonly clean: boolean
 }

@@ -62,6 +62,7 @@ async function run(context: Context, options: Options): Promise<void> {
     const { index, path, wallMs } = plan.newer
     out.warn('say.restoreNewer', { path, index, at: formatMoment(wallMs) })
   }
+  if (plan.isClockBehind) out.warn('say.restoreClock', { at: formatMoment(plan.chosen.wallMs) })
   await agree(context, plan, options.index)
   const by = `${context.owner}@${hostname()}`
   const report = await keepingOwner(config.data, () => restoreNode(plan, { config, by }))
@@ -69,6 +70,7 @@ async function run(context: Context, options: Options): Promise<void> {
     const { incarnation, index, held, sessions, setAside = '-' } = report
     out.say('say.restored', { incarnation, index, sessions, held, setAside })
     if (report.others.length > 0) out.say('say.restoredOthers', { others: report.others.join(', ') })
+    if (report.others.length > 0 && options.asNewCluster === undefined) out.say('say.restoredKeepOff')
     if (held > 0) out.say('say.restoredHeld', { held })
   })
 }

@@ -1,16 +1,16 @@
-// An incarnation is `NUMBER-RANDOM`: how often the cluster was begun or restored, and which of those with that number
-// it is, since one backup may be restored twice.
+// An incarnation is `NUMBER-RANDOM`: the number is 1 for a cluster that begins, and grows with each restore
+// (`restoreSecond`). The random part tells two with the same number apart.
 
-const SHAPE = /^([1-9]\d{0,8})-([0-9a-f]{1,64})$/
+const SHAPE = /^([1-9]\d{0,14})-([0-9a-f]{1,64})$/
 
 /** Of a cluster that begins: the first leader's random number names it. */
 export function firstIncarnation(nonce: string): string {
   return `1-${nonce}`
 }
 
-/** Of a cluster that is restored from a state of `before`. */
-export function nextIncarnation(before: string, nonce: string): string {
-  return `${numberOf(before) + 1}-${nonce}`
+/** Of a cluster that is restored from a state of `before`, in this second. */
+export function nextIncarnation(before: string, nonce: string, second = 0): string {
+  return `${Math.max(numberOf(before) + 1, second)}-${nonce}`
 }
 
 /**
@@ -25,7 +25,7 @@ export function compareIncarnations(own: string, other: string): 'same' | 'older
 }
 
 /** The founding state counts as the first. */
-function numberOf(incarnation: string): number {
+export function numberOf(incarnation: string): number {
   const [, number] = SHAPE.exec(incarnation) ?? []
   return number === undefined ? 1 : Number(number)
 }

@@ -2,19 +2,23 @@ import type { RequestOf } from '@tranca/protocol'
 import { Core, type Sink } from '../core.ts'
 import { checkState } from '../invariants.ts'
 import { defaultLimits } from '../limits.ts'
-import { namespaceOf } from '../names.ts'
 import { restoreRows } from '../restore.ts'
 import type { RowEntry } from '../rows.ts'
-import { lostReason } from '../sequence/jump.ts'
 import { closeSession } from '../session/close.ts'
 import { State } from '../state.ts'
 import { rowsOf } from '../tables.ts'
-import { JUMPS } from './jumps.ts'
+import { holdNumbers } from './hold.ts'
+import { JUMPS, RATES, timedCounters } from './jumps.ts'
 
 /** The facts with which a restored state begins. */
 export interface Restoration {
   /** Another one than the state was of. */
   readonly incarnation: string
+  /**
+   * From `restoreSecond`. Without it the counters jump by a fixed distance, so that two restores of one state give the
+   * same values.
+   */
+  readonly second?: number
   /** Last entry that the state includes, and its term; at least the ledger's own. */
   readonly index: number
   readonly term: number
@@ -62,14 +66,13 @@ export function restored(rows: Iterable<RowEntry>, restoration: Restoration): Re
   const index = restoration.index + 1
   const sessions = [...state.sessions.table.values()]
   core.advance({ index, term: restoration.term, timeMs: core.timeMs, wallMs })
-  jump(state, by)
+  jump(state, restoration)
   core.term = restoration.term + JUMPS.term
   core.incarnation = incarnation
   for (const session of sessions) closeSession(state, session)
   state.waiters.settle()
   state.history.write('cluster.restored', { by, value: String(restoration.index) })
-  core.loss = { index: restoration.index, wallMs, by, accepted: [] }
-  holdNumbers(state, { index: restoration.index, by })
+  holdNumbers(state, { index: restoration.index, wallMs, by })
   state.licenses.delegated.giveUpAll(0, 0)
   if (restoration.isCopy === true) state.activation.end('copied')
   for (const { id } of state.members.list()) state.members.remove(id, wallMs, by)
@@ -86,30 +89,13 @@ export function restored(rows: Iterable<RowEntry>, restoration: Restoration): Re
 
 const nobody: Sink = { answer: () => {}, event: () => {} }
 
-function jump({ core, licenses }: State, by: string): void {
-  core.token += JUMPS.token
-  core.order += JUMPS.order
-  core.revision += JUMPS.revision
-  core.session += JUMPS.session
+function jump({ core, licenses }: State, { second = 0, by }: Restoration): void {
+  for (const counter of timedCounters) {
+    const timed = second * RATES[counter]
+    core[counter] = timed > core[counter] ? timed : core[counter] + JUMPS[counter]
+  }
   core.memberId += JUMPS.memberId
   const { book } = licenses
   const { version, rules, usageDays } = book
   if (version > 0) book.replace(core, { version: version + JUMPS.rulesVersion, rules, usageDays, by })
-}
-
-function holdNumbers({ sequences, core }: State, { index, by }: { index: number; by: string }): void {
-  for (const doubt of sequences.doubts.all()) {
-    doubt.isRestored = true
-    core.rows.mark(doubt)
-  }
-  for (const counter of sequences.counters.values()) {
-    // Held since an earlier restore, it waits for what was lost since then.
-    if (counter.heldFrom === 0) sequences.hold(counter, index)
-    const namespace = namespaceOf(counter.key)
-    for (const [from, to, numbers] of counter.free.takeAll()) {
-      const reason = lostReason(counter.heldFrom, 'reserved or given back before')
-      const gap = { from, to, numbers, kind: 'lost' as const, reason }
-      sequences.recordGap(counter, gap, { id: 0, client: by, namespace }, 'restore')
-    }
-  }
 }

@@ -565,7 +565,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'restored-doubt-issued-again',
     bug: 'a number in doubt of a restored state becomes free, though a lost entry may have issued it again',
-    file: `${src}/recovery/restored.ts`,
+    file: `${src}/recovery/hold.ts`,
     find: 'doubt.isRestored = true',
     replace: 'doubt.isRestored = false',
     catchers: ['table:ledger/restored'],
@@ -573,7 +573,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'restored-numbers-not-held',
     bug: 'a restored cluster goes on counting where the restored state was',
-    file: `${src}/recovery/restored.ts`,
+    file: `${src}/recovery/hold.ts`,
     find: 'if (counter.heldFrom === 0) sequences.hold(counter, index)',
     replace: '',
     catchers: ['table:ledger/restored', 'table:ledger/model'],
@@ -581,15 +581,15 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'restored-new-counters-not-held',
     bug: 'after a restore a sequence that began in what was lost begins again',
-    file: `${src}/recovery/restored.ts`,
-    find: 'core.loss = { index: restoration.index, wallMs, by, accepted: [] }',
+    file: `${src}/recovery/hold.ts`,
+    find: 'core.loss = { index, wallMs, by, accepted: [] }',
     replace: '',
     catchers: ['table:ledger/restored', 'table:ledger/model'],
   },
   {
     id: 'restored-free-numbers-issued',
     bug: 'numbers that had come back before a restore are issued again, though the lost entries may have used them',
-    file: `${src}/recovery/restored.ts`,
+    file: `${src}/recovery/hold.ts`,
     find: 'counter.free.takeAll()',
     replace: '[] as [string, string, bigint][]',
     catchers: ['table:ledger/restored', 'table:ledger/model'],
@@ -606,8 +606,8 @@ export const mutants: readonly Mutant[] = [
     id: 'restored-tokens-do-not-jump',
     bug: 'fencing tokens after a restore repeat those that were lost',
     file: `${src}/recovery/restored.ts`,
-    find: '  core.token += JUMPS.token\n',
-    replace: '',
+    find: 'of timedCounters) {',
+    replace: 'of timedCounters.slice(1)) {',
     catchers: ['table:ledger/restored', 'table:ledger/model'],
   },
   {

@@ -35,10 +35,16 @@ export class FeatureLevels implements Part {
     return id === config.id ? environment.featureLevel : this.#heard.get(id)
   }
 
-  /** What a leader has to write so that the cluster uses what all members can do; undefined: it does already. */
-  due(): RequestOf<'level.raised'> | undefined {
+  /**
+   * What a leader has to write so that the cluster uses what all members can do; undefined: it does already.
+   *
+   * @param optional members that do not count if they have never started in this cluster
+   */
+  due(optional: readonly number[] = []): RequestOf<'level.raised'> | undefined {
     const { ledger, members } = this.#context
-    const levels = members.all().map(({ id }) => this.of(id) ?? 1)
+    const levels = members
+      .all()
+      .flatMap(({ id, starts }) => this.of(id) ?? (starts === 0 && optional.includes(id) ? [] : 1))
     const level = Math.min(...levels)
     return levels.length > 0 && level > ledger().level ? { op: 'level.raised', level } : undefined
   }

@@ -15,6 +15,7 @@ import {
   type WholeWelcome,
 } from '../peers/greeting.ts'
 import type { PeerHub } from '../peers/peer-hub.ts'
+import { SequenceHold } from '../recovery/sequence-hold.ts'
 import { commandOf, promotedStart } from '../replica/changes.ts'
 import { VERSION } from '../version.ts'
 import { type Electorate, storedElectorates, storedPromotion } from './electorate.ts'
@@ -29,7 +30,7 @@ import { OtherIncarnations } from './other-incarnations.ts'
 import { OwnPlace } from './own-place.ts'
 import type { Verdict } from './roll-call.ts'
 import { isPromoted, OwnStanding } from './standing.ts'
-import { storedMarks } from './stored-marks.ts'
+import { storedMarks, storedWallMs } from './stored-marks.ts'
 
 export interface MembershipOptions {
   readonly peers: Pick<PeerHub, 'ask' | 'callAgain' | 'greetAgain' | 'mayAnswer'>
@@ -61,6 +62,7 @@ export class Membership implements Part {
   readonly #memory = new PeerMemory()
   readonly #place: OwnPlace
   readonly #strangers: OtherIncarnations
+  readonly #hold: SequenceHold
   /** The last one that the disk knew when this node started. */
   readonly #storedElectorate: Electorate | undefined
 
@@ -108,8 +110,10 @@ export class Membership implements Part {
       mayVote: () => this.standing.mayVote,
       clock,
       logger,
-      superseded: context.fail,
+      superseded: (error, by) => this.#superseded(error, by),
+      served: (wallMs) => this.#hold.served(wallMs),
     })
+    this.#hold = new SequenceHold(context, { levels: this.levels, greetAgain: () => peers.greetAgain() })
     const { index, confState } = storage.meta
     const isFresh = index === 0
     const electorates = isFresh
@@ -155,6 +159,7 @@ export class Membership implements Part {
     const recorded = isWildcard(peer) ? this.#recorded() : undefined
     const self = config.members.find(({ id }) => id === config.id) ?? recorded
     const running = replica()
+    const oldServedMs = this.#hold.pendingMs
     return {
       version: PEER_VERSION,
       level: environment.featureLevel,
@@ -179,6 +184,11 @@ export class Membership implements Part {
       doubts: this.histories.doubts,
       founders: this.#founders,
       virtualAddress: config.virtualAddress?.address ?? '',
+      wall: {
+        nowMs: Math.floor(environment.clock.wallMs()),
+        writtenMs: Math.floor(storedWallMs(storage.log) || ledger().wallMs),
+      },
+      ...(oldServedMs !== undefined && { oldServedMs }),
       electorate: running
         ? { index: running.applied, voters: running.confState.voters }
         : this.#storedElectorate,
@@ -187,7 +197,7 @@ export class Membership implements Part {
 
   /** Another member has greeted this one: what is remembered of it, and how its log stands to this one's. */
   greeted(hello: Hello): Accepted {
-    this.levels.heard(hello)
+    this.#heard(hello)
     this.histories.met(hello, this.#memory.of(hello.id))
     this.duties.onHello(hello)
     // It belongs to a cluster by now: an empty node asks again whether it founded it as well.
@@ -200,7 +210,7 @@ export class Membership implements Part {
   /** Another member has accepted this one's greeting. */
   accepted(welcome: WholeWelcome): void {
     const { self, memory } = welcome
-    this.levels.heard(self)
+    this.#heard(self)
     this.#place.accepted(self.id, memory)
     this.histories.met(self, this.#memory.of(self.id), 'as an answer')
     this.histories.answered(welcome)
@@ -257,6 +267,7 @@ export class Membership implements Part {
 
   tick(): void {
     this.duties.tick()
+    this.#hold.propose()
   }
 
   /**
@@ -272,6 +283,7 @@ export class Membership implements Part {
 
   serving(): void {
     this.standing.leads()
+    this.#hold.propose()
   }
 
   applied(command: DutyRequest): void {
@@ -294,6 +306,7 @@ export class Membership implements Part {
   }
 
   mayStand(): boolean {
+    if (this.#context.storage.superblock.supersededBy !== undefined) return false
     return this.standing.mayStand(this.logEnd()) && this.histories.mayStand
   }
 
@@ -304,6 +317,29 @@ export class Membership implements Part {
 
   complaints(): string[] {
     return [this.#place.complaints, this.#strangers.complaint ?? [], this.histories.complaints].flat()
+  }
+
+  warnings(): string[] {
+    return this.#hold.warnings()
+  }
+
+  #heard(hello: Hello): void {
+    this.levels.heard(hello)
+    if (hello.oldServedMs !== undefined) this.#hold.served(hello.oldServedMs)
+  }
+
+  /**
+   * The directory remembers a later incarnation: after the next start, that one may be off. The node answers the greeting
+   * while its disk writes, so that the other side learns whether this one has served. A slow disk does not keep it serving.
+   */
+  #superseded(error: Error, by: string | undefined): void {
+    const { config, environment, fail, logger, storage } = this.#context
+    if (by === undefined) return fail(error)
+    if (storage.superblock.supersededBy !== undefined) return
+    storage
+      .rememberIncarnations({ supersededBy: by })
+      .catch((cause: unknown) => logger.error({ err: cause }, 'the directory cannot record the restore'))
+    environment.clock.after(config.timing.heartbeatMs, () => fail(error))
   }
 
   /** It is clear how this node takes part. */

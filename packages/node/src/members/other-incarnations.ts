@@ -5,22 +5,27 @@ import { NodeError } from '../errors.ts'
 import { limits } from '../limits.ts'
 import type { Hello } from '../peers/greeting.ts'
 
-type Greeted = Pick<Hello, 'id' | 'name' | 'incarnation' | 'standing'>
+type Greeted = Pick<Hello, 'id' | 'name' | 'incarnation' | 'standing' | 'takesPart' | 'wall'>
+
+/** A smaller difference between two wall clocks may be the time that the greeting took. */
+const SKEW_MS = 5_000
 
 /**
  * Members of another incarnation of this cluster: what is left of before a restore, or a second restore. They are
  * strangers, whatever their ids and certificates (O28).
  *
- * A directory that starts, or has no vote, and meets a later life of its cluster is left over, and its node stops. A
- * voter serves on and complains: a restore for a rehearsal must not be able to stop production. A member that has lost its
- * disk may found the cluster a second time, if it knew no others: then it is the one that starts who has the data.
+ * A node that meets a later incarnation stops, also one that serves. A node that meets an earlier one reports when that one
+ * served last. Two incarnations with the same number have no order: a node that has no vote yet stops, and a voter
+ * complains. A member that has lost its disk may found the cluster a second time, if it knew no others: then it is the one
+ * that starts who has the data, and nobody stops.
  */
 export class OtherIncarnations {
   readonly #own: () => Greeted
   readonly #mayVote: () => boolean
   readonly #clock: Clock
   readonly #logger: Logger
-  readonly #superseded: (error: NodeError) => void
+  readonly #superseded: (error: NodeError, by?: string) => void
+  readonly #served: (wallMs: number) => void
   readonly #met = new Map<number, { words: string; heardMs: number; saidMs: number }>()
 
   constructor(options: {
@@ -29,14 +34,17 @@ export class OtherIncarnations {
     mayVote: () => boolean
     clock: Clock
     logger: Logger
-    /** This node's directory is of before a restore: it must stop. */
-    superseded: (error: NodeError) => void
+    /** This node's directory is of before a restore: it must stop. `by`: the incarnation that is certainly later. */
+    superseded: (error: NodeError, by?: string) => void
+    /** An earlier incarnation served at this time, by the clock of this node. */
+    served: (wallMs: number) => void
   }) {
     this.#own = options.own
     this.#mayVote = options.mayVote
     this.#clock = options.clock
     this.#logger = options.logger
     this.#superseded = options.superseded
+    this.#served = options.served
   }
 
   /** Why one that has said who it is has nothing to do with this node; undefined: it belongs to the same life. */
@@ -55,13 +63,10 @@ export class OtherIncarnations {
       ? `${lives}: one of them began anew with an empty directory. Stop that one, and run 'tranca node repair' there`
       : lives
     this.#tell(other.id, words)
-    if (relation !== 'older' && !isFoundedTwice && other.standing === 'member' && !this.#mayVote()) {
-      this.#superseded(
-        new NodeError(
-          'SUPERSEDED',
-          `${words}: the cluster was restored, and this directory is older than the restore. Set it aside (tranca node repair), then start again`,
-        ),
-      )
+    if (relation === 'newer') this.#superseded(supersededError(words), other.incarnation)
+    else if (relation === 'older') this.#noteService(other)
+    else if (!isFoundedTwice && other.standing === 'member' && !this.#mayVote()) {
+      this.#superseded(supersededError(words))
     }
     return words
   }
@@ -72,6 +77,17 @@ export class OtherIncarnations {
     return [...this.#met.values()].find(({ heardMs }) => heardMs >= sinceMs)?.words
   }
 
+  #noteService({ standing, takesPart, wall }: Greeted): void {
+    const nowMs = Math.floor(this.#clock.wallMs())
+    if (wall === undefined) {
+      // An earlier release does not say when it served. If it takes part, a majority of its incarnation was up.
+      if (takesPart && standing === 'member') this.#served(nowMs)
+      return
+    }
+    const skewMs = nowMs - wall.nowMs
+    this.#served(Math.min(nowMs, wall.writtenMs + (Math.abs(skewMs) > SKEW_MS ? skewMs : 0)))
+  }
+
   #tell(id: number, words: string): void {
     const nowMs = this.#clock.nowMs()
     const before = this.#met.get(id)
@@ -80,6 +96,14 @@ export class OtherIncarnations {
     if (before === undefined && this.#met.size >= limits.strangersMax) return
     this.#met.set(id, { words, heardMs: nowMs, saidMs: isDue ? nowMs : before.saidMs })
   }
+}
+
+/** @param words how this node has learned of the restore */
+export function supersededError(words: string): NodeError {
+  return new NodeError(
+    'SUPERSEDED',
+    `${words}: the cluster was restored, and this directory is older than the restore. Set it aside (tranca node repair), then start again`,
+  )
 }
 
 function isEmpty({ incarnation, standing }: Greeted): boolean {

@@ -1,6 +1,6 @@
 import { decodeOperation, type RequestOf } from '@tranca/protocol'
 import type { Storage } from '@tranca/raft-ts'
-import { decodeBatch } from '../replica/batch.ts'
+import { batchTime, decodeBatch } from '../replica/batch.ts'
 
 /**
  * The facts about other members that the log has after the last checkpoint, before they are known to be
@@ -20,4 +20,14 @@ export function* storedMarks(log: Storage): Generator<RequestOf<'member.promoted
       if (decoded.kind === 'duty' && decoded.operation.op === 'member.seen') yield* decoded.operation.marks
     }
   }
+}
+
+/** The wall clock in the last entry of the log that has one, committed or not; 0: none has. */
+export function storedWallMs(log: Storage): number {
+  for (let index = log.lastIndex(); index >= log.firstIndex(); index--) {
+    const entries = log.entries(index, index + 1, Number.POSITIVE_INFINITY)
+    const entry = typeof entries === 'string' ? undefined : entries[0]
+    if (entry?.type === 'normal' && entry.data.length > 0) return batchTime(entry.data, index).wallMs
+  }
+  return 0
 }

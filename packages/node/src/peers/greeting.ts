@@ -62,6 +62,13 @@ export const helloSchema = z.object({
   founders: z.string().max(64),
   /** That ERP servers know, with its prefix; empty: its configuration names none. */
   virtualAddress: z.string().max(64).default(''),
+  /**
+   * Its wall clock now, and the one in the last entry of its log: a later incarnation sees from them whether it has served
+   * since the restore. Absent in greetings of feature level 3 and below.
+   */
+  wall: z.object({ nowMs: z.int(), writtenMs: z.int() }).optional(),
+  /** When an earlier incarnation served last; absent once the cluster has held its sequences for that. */
+  oldServedMs: z.int().min(0).max(8.64e15).optional(),
   /** The voters as of the last entry that it has applied; absent if it belongs to nothing. */
   electorate: z
     .object({ index: z.int().min(0), voters: z.array(z.int().min(1)).max(limits.membersMax).readonly() })

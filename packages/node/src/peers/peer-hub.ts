@@ -349,10 +349,11 @@ export class PeerHub {
   }
 
   #stranger(who: Hello): Refused | undefined {
-    const outdated = this.#handlers.outdated(who)
-    if (outdated !== undefined) return { code: 'outdated', words: outdated }
+    // First: another incarnation must be noticed whatever its version is.
     const words = this.#handlers.stranger(who)
     if (words !== undefined) return { code: 'otherIncarnation', words }
+    const outdated = this.#handlers.outdated(who)
+    if (outdated !== undefined) return { code: 'outdated', words: outdated }
     const disagreement = this.#handlers.disagreement(who)
     return disagreement === undefined ? undefined : { code: 'otherAddress', words: disagreement }
   }

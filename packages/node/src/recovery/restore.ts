@@ -1,6 +1,13 @@
-import { compareIncarnations, nextIncarnation, restored } from '@tranca/ledger'
+import {
+  compareIncarnations,
+  isClockBehind,
+  nextIncarnation,
+  RESTORE_SECOND_MAX,
+  restored,
+  restoreSecond,
+} from '@tranca/ledger'
 import type { ConfState } from '@tranca/raft-ts'
-import { restoreDirectory, systemDisk } from '@tranca/storage'
+import { type OpenNodeStorageOptions, restoreDirectory, systemDisk } from '@tranca/storage'
 import type { Config } from '../config/schema.ts'
 import { type Environment, machine, randomHex } from '../environment/environment.ts'
 import { tcpTransport } from '../environment/transport.ts'
@@ -15,6 +22,10 @@ export interface RestorePlan {
   /** What the cluster begins with. */
   readonly chosen: Source
   readonly incarnation: string
+  /** The number of the incarnation, and the base of its fencing tokens. */
+  readonly second?: number
+  /** The clock of this machine is earlier than the last entry of the chosen state: one of the two is wrong. */
+  readonly isClockBehind?: boolean
   /** The directory that this node has already, if it was not given and knows more than what was chosen. */
   readonly newer?: Source | undefined
 }
@@ -27,7 +38,10 @@ export interface RestoreOptions {
   readonly asNewCluster?: string
   /** Addresses that are somebody else's by now, and may answer. */
   readonly ignored?: readonly string[]
-  readonly environment?: Pick<Environment, 'clock' | 'random'>
+  readonly environment?: Pick<Environment, 'clock' | 'random'> & Partial<Pick<Environment, 'transport'>>
+  /** For simulators: how sources are read, and where the new directory is written. Default: the machine's disk. */
+  readonly read?: typeof readSource
+  readonly storage?: Pick<OpenNodeStorageOptions, 'disk' | 'stores' | 'limits' | 'directoryId'>
 }
 
 /**
@@ -36,7 +50,7 @@ export interface RestoreOptions {
  * @throws NodeError with what is in the way; the storage's errors for a source that is damaged
  */
 export async function planRestore(options: RestoreOptions): Promise<RestorePlan> {
-  const { config, from, environment = machine } = options
+  const { config, from, environment = machine, read = readSource } = options
   const self = config.members.find(({ id }) => id === config.id)
   if (self === undefined) {
     throw new NodeError(
@@ -45,25 +59,48 @@ export async function planRestore(options: RestoreOptions): Promise<RestorePlan>
     )
   }
   const sources: Source[] = []
-  for (const path of from) sources.push(await readSource(path))
+  for (const path of from) sources.push(await read(path))
   const chosen = furthestOf(sources)
   refuseWrongCluster(options, chosen)
   await refuseWhileAlive(options, chosen)
-  const incarnation = nextIncarnation(chosen.incarnation, randomHex(environment, 8))
-  return { sources, chosen, incarnation, newer: await newerHere(options, chosen) }
+  const own = await stateHere(options, chosen)
+  const wallMs = environment.clock.wallMs()
+  const second = secondOf(wallMs, own ? [...sources, own] : sources)
+  return {
+    sources,
+    chosen,
+    incarnation: nextIncarnation(chosen.incarnation, randomHex(environment, 8), second),
+    second,
+    isClockBehind: isClockBehind(wallMs, chosen.wallMs),
+    newer: own && isNewer(own, chosen) ? own : undefined,
+  }
+}
+
+/** The directory that the restore sets aside, unless it is one of the sources. */
+async function stateHere(options: RestoreOptions, chosen: Source): Promise<Source | undefined> {
+  const { config, asNewCluster, from, read = readSource } = options
+  if (asNewCluster !== undefined || from.includes(config.data)) return undefined
+  // Absent or damaged: the usual reason for a restore.
+  const own = await read(config.data).catch(() => undefined)
+  return own?.cluster === chosen.cluster ? own : undefined
+}
+
+function secondOf(wallMs: number, states: readonly Source[]): number {
+  const met = states.flatMap(({ supersededBy }) => (supersededBy ? [{ incarnation: supersededBy }] : []))
+  if (restoreSecond(wallMs, []) > RESTORE_SECOND_MAX) {
+    const year = new Date(wallMs).getUTCFullYear()
+    throw new NodeError(
+      'CONFIG_INVALID',
+      `the clock of this machine shows the year ${year}: correct it before a restore`,
+    )
+  }
+  return restoreSecond(wallMs, [...states, ...met])
 }
 
 /** Whoever takes a backup because one machine failed would lose what was acknowledged since then. */
-async function newerHere(
-  { config, asNewCluster, from }: RestoreOptions,
-  chosen: Source,
-): Promise<Source | undefined> {
-  if (asNewCluster !== undefined || from.includes(config.data)) return undefined
-  // Absent or damaged: the usual reason for a restore.
-  const own = await readSource(config.data).catch(() => undefined)
-  if (own === undefined || own.cluster !== chosen.cluster) return undefined
+function isNewer(own: Source, chosen: Source): boolean {
   const relation = compareIncarnations(chosen.incarnation, own.incarnation)
-  return relation === 'newer' || (relation === 'same' && own.index > chosen.index) ? own : undefined
+  return relation === 'newer' || (relation === 'same' && own.index > chosen.index)
 }
 
 export interface RestoreReport {
@@ -82,14 +119,15 @@ export interface RestoreReport {
 /** Puts the planned state in the place of this node's directory: a cluster with this member's vote alone. */
 export async function restoreNode(
   plan: RestorePlan,
-  options: Pick<RestoreOptions, 'config' | 'environment'> & { readonly by: string },
+  options: Pick<RestoreOptions, 'config' | 'environment' | 'storage'> & { readonly by: string },
 ): Promise<RestoreReport> {
   const { config, by, environment = machine } = options
-  const { chosen, incarnation } = plan
+  const { chosen, incarnation, second = 0 } = plan
   const { id, members, cluster: clusterId, data: directory, storage, checkpoint } = config
   const others = members.filter((member) => member.id !== id)
   const { rows, index, term, sessions, held } = restored(chosen.rows, {
     incarnation,
+    second,
     index: chosen.index,
     // Members of before can never join, so nothing needs a term that comes from no election.
     term: Math.min(chosen.term, limits.termMax / 2),
@@ -111,6 +149,7 @@ export async function restoreNode(
     nodeId: String(id),
     disk: systemDisk(),
     limits: { segmentSize: storage.segmentSize, tailBytesMax: checkpoint.keepSize },
+    ...options.storage,
     rows,
     meta: { index, term, confState },
   })
@@ -159,7 +198,8 @@ async function refuseWhileAlive(options: RestoreOptions, chosen: Source): Promis
   const recorded = asNewCluster === undefined ? chosen.members : []
   const known = [...addressesIn(config), ...recorded.flatMap(({ peer, client }) => [peer, client])]
   const addresses = [...new Set(known)].filter((address) => !ignored.includes(address))
-  const living = await livingAt(addresses, { transport: tcpTransport, clock: environment.clock })
+  const { transport = tcpTransport, clock } = environment
+  const living = await livingAt(addresses, { transport, clock })
   if (living.length === 0) return
   throw new NodeError(
     'MEMBER_ALIVE',

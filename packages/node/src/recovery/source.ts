@@ -7,6 +7,7 @@ import {
   type LogPoint,
   readBackup,
   readDirectory,
+  type Stores,
   sumAfter,
   systemDisk,
 } from '@tranca/storage'
@@ -21,6 +22,8 @@ export interface Source {
   readonly node: string
   /** Which life of the cluster; '' for one that was founded and never had a leader. */
   readonly incarnation: string
+  /** A directory's: the later incarnation that its node has met. */
+  readonly supersededBy?: string
   /** Last entry, and its term. */
   readonly index: number
   readonly term: number
@@ -56,8 +59,10 @@ export async function readSource(path: string): Promise<Source> {
   return found.isDirectory() ? readNodeDirectory(path) : readBackupSource(path)
 }
 
-async function readNodeDirectory(path: string): Promise<Source> {
-  const { clusterId, nodeId, checkpoint, rows, entries, commit } = await readDirectory(systemDisk(), path)
+/** The same for a directory, which may be on a simulated disk. */
+export async function readNodeDirectory(path: string, disk = systemDisk(), stores?: Stores): Promise<Source> {
+  const contents = await readDirectory(disk, path, stores)
+  const { clusterId, nodeId, supersededBy, checkpoint, rows, entries, commit } = contents
   if (checkpoint.index === 0) {
     throw new NodeError(
       'NO_SOURCE',
@@ -65,7 +70,10 @@ async function readNodeDirectory(path: string): Promise<Source> {
     )
   }
   const about = { path, kind: 'directory' as const, cluster: clusterId, node: nodeId, committed: commit }
-  return sourceOf(about, { checkpoint, rows, entries })
+  return {
+    ...sourceOf(about, { checkpoint, rows, entries }),
+    ...(supersededBy !== undefined && { supersededBy }),
+  }
 }
 
 async function readBackupSource(path: string): Promise<Source> {

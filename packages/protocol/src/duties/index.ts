@@ -25,6 +25,7 @@ import { memberPromoted } from './member-promoted.ts'
 import { memberRemoved } from './member-removed.ts'
 import { memberSeen } from './member-seen.ts'
 import { memberSet } from './member-set.ts'
+import { sequencesHeld } from './sequences-held.ts'
 import { sessionExpire } from './session-expire.ts'
 import { sessionNamed } from './session-named.ts'
 import { siteLent } from './site-lent.ts'
@@ -62,6 +63,7 @@ const dutyList = [
   siteLent,
   hardlockVerifier,
   hardlockProved,
+  sequencesHeld,
   levelRaised,
 ] as const
 

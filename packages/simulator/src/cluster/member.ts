@@ -60,6 +60,8 @@ export class Member {
   restartMs = 0
   /** It left the cluster, or will know soon that it has. */
   isRemoved = false
+  /** It stopped because it is older than a restore. It is started again only when somebody says so. */
+  isShutOut = false
   /** There are or were copies of its directory. */
   wasCopied = false
   /** The cluster was asked to remove it: it stops by itself when it hears of that. */
@@ -139,6 +141,7 @@ export class Member {
     this.host.kill()
     this.host.isPowered = true
     this.status = 'starting'
+    this.isShutOut = false
     this.disk.hasFailed = this.disk.disk.capacity < Number.POSITIVE_INFINITY
     const { life } = this.host
     const world = this.#world
@@ -291,6 +294,11 @@ export class Member {
     if (this.isRemoved) return
     if (error === undefined) {
       if (!wasStopping && !this.isLeaving) this.#world.complain('stops', `${this.name} stopped by itself`)
+      return
+    }
+    if (error instanceof NodeError && error.code === 'SUPERSEDED') {
+      this.isShutOut = true
+      this.restartMs = Number.POSITIVE_INFINITY
       return
     }
     // A copy was this member, or still is: started again, it hears what it has missed.

@@ -1,0 +1,57 @@
+import { namespaceOf } from '../names.ts'
+import type { Duty } from '../operation.ts'
+import { DONE } from '../result.ts'
+import { lostReason } from '../sequence/jump.ts'
+import type { State } from '../state.ts'
+
+// sequences.held: an incarnation from before the restore has served again, and may have issued any number. So the
+// sequences are held as they were after the restore. Sessions, locks and licenses continue.
+
+export const sequencesHeld: Duty<'sequences.held'> = (state, { servedMs }) => {
+  const { core, history, sequences } = state
+  const { loss } = core
+  // The administrator was asked for all numbers up to the last hold.
+  if (loss === undefined || servedMs <= loss.wallMs) return DONE
+  if (loss.accepted.length > 0 || sequences.held < sequences.counters.size)
+    history.write('sequences.held', {})
+  for (const counter of sequences.counters.values()) {
+    // A rollback would let its number be issued again.
+    for (const reservation of [...counter.reserved.values()]) {
+      const { binding, failures, owner, value } = reservation
+      if (binding !== undefined) {
+        // Its transaction may still commit, and confirm it.
+        sequences.doubt(reservation, { binding, failures }, owner)
+        continue
+      }
+      sequences.endReservation(reservation)
+      counter.free.add(value)
+    }
+  }
+  holdNumbers(state, { index: loss.index, wallMs: Math.max(core.wallMs, servedMs), by: loss.by })
+  return DONE
+}
+
+/**
+ * Entries that this ledger does not have may have issued any number. So each counter waits for an administrator, also one
+ * that does not exist yet. Numbers that came back are `lost`, and numbers in doubt never become free.
+ */
+export function holdNumbers(
+  { sequences, core }: State,
+  { index, wallMs, by }: { index: number; wallMs: number; by: string },
+): void {
+  core.loss = { index, wallMs, by, accepted: [] }
+  for (const doubt of sequences.doubts.all()) {
+    doubt.isRestored = true
+    core.rows.mark(doubt)
+  }
+  for (const counter of sequences.counters.values()) {
+    // Held since an earlier restore, it waits for what was lost since then.
+    if (counter.heldFrom === 0) sequences.hold(counter, index)
+    const namespace = namespaceOf(counter.key)
+    for (const [from, to, numbers] of counter.free.takeAll()) {
+      const reason = lostReason(counter.heldFrom, 'reserved or given back before')
+      const gap = { from, to, numbers, kind: 'lost' as const, reason }
+      sequences.recordGap(counter, gap, { id: 0, client: by, namespace }, 'restore')
+    }
+  }
+}

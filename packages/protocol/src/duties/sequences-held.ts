@@ -1,0 +1,17 @@
+import { duty } from '../operation.ts'
+import { count } from '../schema/scalars.ts'
+import { told } from '../schema/schema.ts'
+
+/** Members from before a restore have served again. */
+export const sequencesHeld = duty({
+  code: 229,
+  name: 'sequences.held',
+  level: 4,
+  doc: 'Members from before the restore have served again, and may have issued numbers. All sequences are held, as after the restore.',
+  fields: {
+    servedMs: told(count, 'When they served last. Nothing happens if the sequences were held since then.'),
+  },
+  result: {},
+  example: { servedMs: 1_795_262_400_000 },
+  exampleResult: {},
+})
