@@ -54,3 +54,32 @@ t.test(
     await session.close()
   },
 )
+
+t.test('a client that keeps to its names gets only its own doubts of a database', async (t) => {
+  const token = (name: string) => ({
+    name,
+    role: 'client',
+    sha256: createHash('sha256').update(name).digest('hex'),
+  })
+  const cluster = await TestCluster.prepare(t, 1, t.testdir())
+  await cluster.startNode(1, {
+    access: {
+      tokens: [token('sales'), token('all')],
+      rights: [{ client: 'sales', namespaces: ['*'], names: { sequence: ['SF2.*'] } }],
+    },
+  })
+  const open = (auth: string) =>
+    connect({ addresses: cluster.addresses, namespace: 'erp', auth, deadlineMs: 60_000 })
+  const [sales, all] = [await open('sales'), await open('all')]
+  const spec = { kind: 'gapless', digits: 'decimal', width: 6, start: '000001' } as const
+  for (const name of ['SF2.DOC', 'payroll'])
+    await all.owner('u').sequence(name, { spec }).reserve({ database: 7 })
+  await all.close()
+  const { numbers } = await sales.request({ op: 'sequence.inDoubt', namespace: 'erp', database: 7 })
+  t.strictSame(
+    numbers.map(({ name }) => name),
+    ['SF2.DOC'],
+  )
+  await t.rejects(sales.request({ op: 'sequence.inDoubt', namespace: 'erp' }), { code: 'denied' })
+  await sales.close()
+})

@@ -75,7 +75,6 @@ export class Settler {
   }
 
   async #settle(found: ResultOf<'sequence.inDoubt'>['numbers'][number]): Promise<boolean> {
-    if (this.#isStopped) return false
     const { caller, table } = this.#parts
     const number = new NumberInDoubt(caller, new Sequence(caller, OWNER, found.name, found.scope), found)
     try {
