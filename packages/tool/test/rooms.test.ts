@@ -5,12 +5,12 @@ import t from 'tap'
 
 /**
  * The rooms of this repository, by what its files say: imports run one way, between packages, between files, and between
- * the folders of a node. `TRANCA_UPDATE=1` writes the table of packages in docs/architecture.md anew.
+ * the folders of a node. `TRANCA_UPDATE=1` writes the table of packages in packages/README.md anew.
  */
 
 // From dist/test to the root of the repository.
 const home = fileURLToPath(new URL('../../../../', import.meta.url))
-const page = join(home, 'docs', 'architecture.md')
+const page = join(home, 'packages', 'README.md')
 
 /** What every folder of a node may import. */
 const ground = ['errors.ts', 'limits.ts', 'version.ts']
@@ -36,7 +36,20 @@ const nodeFolders = [
   'admin',
 ]
 
+/** The groups of packages, and the other groups that each may use. */
+const groups: Record<string, readonly string[]> = {
+  shared: [],
+  clients: ['shared'],
+  server: ['clients', 'shared'],
+  vendor: ['shared'],
+  testing: ['server', 'clients', 'shared'],
+  tools: ['testing', 'server', 'vendor', 'clients', 'shared'],
+}
+/** The portal uses the HTTP kit that is part of the gateway. */
+const exceptions = ['portal -> gateway']
+
 interface Room {
+  readonly group: string
   readonly name: string
   readonly folder: string
   readonly description: string
@@ -60,6 +73,7 @@ const rooms: Room[] = [...readdirSync(join(home, 'packages')).map((name) => `pac
     return {
       name: folder.replace('packages/', ''),
       folder,
+      group: read.trancaGroup,
       description: read.description,
       knows: own(read.dependencies),
     }
@@ -111,6 +125,20 @@ t.test('no package knows, by a way around, itself', async (t) => {
   t.strictSame(circle(graph), [])
 })
 
+t.test('packages use only the groups below their own', async (t) => {
+  t.strictSame(
+    rooms.filter(({ group }) => !(group in groups)),
+    [],
+    'each has a trancaGroup',
+  )
+  const upward = rooms.flatMap(({ name, group, knows }) => {
+    const allowed = [group, ...groups[group]!]
+    const wrong = rooms.filter((other) => knows.includes(other.name) && !allowed.includes(other.group))
+    return wrong.map((other) => `${name} -> ${other.name}`)
+  })
+  t.strictSame(upward, exceptions)
+})
+
 t.test('a package imports only packages that its package.json names', async (t) => {
   for (const { name, folder, knows } of rooms) {
     const source = join(home, folder, 'src')
@@ -150,16 +178,14 @@ t.test('folders of a node import downward only', async (t) => {
   }
 })
 
-t.test('the pages about a node name all of its folders', async (t) => {
-  for (const name of ['docs/architecture.md', 'packages/node/README.md']) {
-    const text = readFileSync(join(home, name), 'utf8')
-    const named = [...text.matchAll(/^\| `([\w-]+)\/` \|/gm)].map(([, folder]) => folder!)
-    t.same(named.sort(), [...nodeFolders].sort(), name)
-  }
+t.test('the README of the node names all of its folders', async (t) => {
+  const text = readFileSync(join(home, 'packages/node/README.md'), 'utf8')
+  const named = [...text.matchAll(/^\| `([\w-]+)\/` \|/gm)].map(([, folder]) => folder!)
+  t.strictSame(named.sort(), [...nodeFolders].sort())
 })
 
-t.test('the table of packages in the page on architecture is that of the packages', async (t) => {
-  const [begin, end] = ['<!-- rooms: made from the package.json files -->\n', '<!-- end of rooms -->']
+t.test('the map of the packages is that of their package.json files', async (t) => {
+  const [begin, end] = ['<!-- made from the package.json files -->\n', '<!-- end -->']
   const text = readFileSync(page, 'utf8')
   const from = text.indexOf(begin) + begin.length
   const to = text.indexOf(end)
@@ -169,24 +195,13 @@ t.test('the table of packages in the page on architecture is that of the package
   else t.equal(text.slice(from, to), made, `${relative(home, page)}: TRANCA_UPDATE=1 writes it anew`)
 })
 
-/** `tool` is left out of the picture: whatever is started by `npm run` knows it. */
 function tableOf(rooms: readonly Room[]): string {
-  const arrows = rooms.flatMap(({ name, knows }) =>
-    knows.filter((other) => other !== 'tool').map((other) => `  ${name} --> ${other}`),
-  )
-  const rows = rooms.map(({ name, description, knows, folder }) => {
-    const link = `[\`${name}\`](../${folder})`
-    return `| ${link} | ${description} | ${knows.length === 0 ? 'nothing' : knows.join(', ')} |`
+  const sections = Object.entries(groups).map(([group, uses]) => {
+    const rows = rooms
+      .filter((room) => room.group === group)
+      .map(({ name, description, folder }) => `| [\`${name}\`](../${folder}) | ${description} |`)
+    const may = `May use: ${uses.join(', ') || 'no other group'}.`
+    return [`## ${group}`, '', may, '', '| package | what it is |', '|---|---|', ...rows, ''].join('\n')
   })
-  return [
-    '```mermaid',
-    'flowchart LR',
-    ...arrows,
-    '```',
-    '',
-    '| package | what it is | knows |',
-    '|---|---|---|',
-    ...rows,
-    '',
-  ].join('\n')
+  return `\n${sections.join('\n')}\n`
 }
