@@ -30,5 +30,5 @@ listen:
   admin: 127.0.0.1:5757
 
 # One address for programs that know only one: at the machine of the leader, never at two. For members on machines of their
-# own; docs/operations.md, "The virtual address".
+# own; docs/virtual-address.md.
 # virtualAddress: { address: 10.0.0.10/24, interface: eth0 }

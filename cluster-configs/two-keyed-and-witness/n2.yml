@@ -23,7 +23,7 @@ listen:
   admin: 127.0.0.1:5756
 
 # One address for programs that know only one: at the machine of the leader, never at two. For members on machines of their
-# own; docs/operations.md, "The virtual address".
+# own; docs/virtual-address.md.
 # virtualAddress: { address: 10.0.0.10/24, interface: eth0 }
 
 # What this member proves with that it may lead, in this order. One that is missing is no outage while another is there.

@@ -10,11 +10,16 @@ t.setTimeout(800_000)
 
 const run = promisify(execFile)
 const docs = fileURLToPath(new URL('../../../../docs', import.meta.url))
-const pages = ['operations.md', 'pt-BR/operacao.md']
+const addressPages: Record<string, string> = {
+  'operations.md': 'virtual-address.md',
+  'pt-BR/operacao.md': 'pt-BR/endereco-virtual.md',
+}
+const pages = Object.keys(addressPages)
 
 /** The unit of a page, and the same after the changes for a virtual address. */
 function unitsOf(page: string): { plain: string; withAddress: string } {
-  const blocks = [...readFileSync(join(docs, page), 'utf8').matchAll(/```ini\n(.*?)```/gs)]
+  const text = [page, addressPages[page]!].map((name) => readFileSync(join(docs, name), 'utf8')).join('')
+  const blocks = [...text.matchAll(/```ini\n(.*?)```/gs)]
   const [plain = '', changes = ''] = blocks.map(([, text]) => text!.replace(/^ +/gm, ''))
   const added = changes.replace(/^#.*\n/gm, '')
   const withAddress = plain

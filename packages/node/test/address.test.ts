@@ -113,7 +113,7 @@ await t.test('members get the address one by one', { skip: notHere }, async (t) 
 
 /** The program of the manual that asks a cloud for the address; the names in it are this test's. */
 function takeProgram(names: Readonly<Record<string, string>>): string {
-  const manual = new URL('../../../../docs/operations.md', import.meta.url)
+  const manual = new URL('../../../../docs/virtual-address.md', import.meta.url)
   let text = /```sh\n(#!.*?curl.*?)```/s.exec(readFileSync(manual, 'utf8'))![1]!
   for (const [from, to] of Object.entries(names)) {
     t.ok(text.includes(from), `the manual's program names ${from}`)

@@ -204,7 +204,7 @@ t.test('metrics are what Prometheus asks of them, and all that the manual names 
   for (const [name, { type, help }] of found) {
     for (const [what, isWrong] of rules) if (isWrong(name, type, help)) t.fail(`${name}: ${what}`)
   }
-  const manual = readFileSync(new URL('../../../../docs/operations.md', import.meta.url), 'utf8')
+  const manual = readFileSync(new URL('../../../../docs/watching.md', import.meta.url), 'utf8')
   const named = [...manual.matchAll(/`(tranca_[a-z_]+)`/g)].map(([, name]) => name!)
   // These exist only with a virtual address, a license key or TLS, or come from the clock of the machine.
   const others = /^tranca_(address|license|certificate|process|nodejs)_/

@@ -40,8 +40,8 @@ function linesOf(page: string, title: string): Map<string, string> {
 }
 
 for (const [page, title] of [
-  ['operations.md', 'Configuration reference'],
-  ['pt-BR/operacao.md', 'Referência da configuração'],
+  ['configuration.md', 'Configuration reference'],
+  ['pt-BR/configuracao.md', 'Referência da configuração'],
 ] as const) {
   t.test(page, async (t) => {
     const lines = linesOf(page, title)

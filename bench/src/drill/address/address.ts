@@ -29,7 +29,7 @@ ${faults.map(({ name, summary }) => `  ${name.padEnd(width)}  ${summary}`).join(
 Options:
   --trials N         of each fault (default: 3)
   --ipv6             with an address of IPv6
-  --peer keepalived  then the same with keepalived moving the address, as docs/operations.md has it
+  --peer keepalived  then the same with keepalived moving the address, as docs/virtual-address.md has it
   --json FILE        everything that was seen, as JSON
   --help             this text
 

@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Lab } from './lab.ts'
 
-/** The address moved by keepalived, with the configuration that docs/operations.md gives. */
+/** The address moved by keepalived, with the configuration that docs/virtual-address.md gives. */
 export class Keepalived {
   readonly #children: ChildProcess[] = []
 

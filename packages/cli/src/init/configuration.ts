@@ -31,7 +31,7 @@ export function addressOf(host: string, port: number): string {
 export function configurationText(options: ConfigurationOptions): string {
   const { cluster, data, id, isSecure, members, virtualAddress } = options
   const lines = [
-    '# Written by tranca init. All fields: docs/operations.md, "Configuration reference".',
+    '# Written by tranca init. All fields: docs/configuration.md.',
     `cluster: ${plain(cluster)}`,
     `id: ${id}`,
     `data: ${JSON.stringify(`${data}/data`)}`,
