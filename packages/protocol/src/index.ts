@@ -59,6 +59,7 @@ export type {
   WaitingName,
 } from './contract.ts'
 export { type CounterScope, counterKey, withoutBlankEnds } from './counter-key.ts'
+export { isAllDigits, isValue, successor } from './digits.ts'
 export { type Duties, type DutyName, duties } from './duties/index.ts'
 export {
   ProtocolError,
