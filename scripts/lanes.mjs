@@ -28,6 +28,7 @@ export const lanes = {
   slow: {
     about: 'long runs of models, properties and the simulator; needs only Node',
     files: [
+      'simulator/found-seeds',
       'simulator/run',
       'simulator/hardlocks',
       'simulator/sites',

@@ -1,28 +1,28 @@
 import { existsSync, readFileSync } from 'node:fs'
-import { fileURLToPath } from 'node:url'
+import { join } from 'node:path'
 import t from 'tap'
+import { home, sourcesOfTests } from './repository.ts'
 
-const home = fileURLToPath(new URL('../../../../', import.meta.url))
+const page = readFileSync(join(home, 'docs/internals/invariants.md'), 'utf8')
+/** The last cell of each rule in the table of the page. */
+const rules = new Map(
+  [...page.matchAll(/^\| (O\d+) \|(.*)\|$/gm)].map(([, rule, rest]) => [rule!, rest!.split('|').at(-1)!]),
+)
 
-/** The last cell of each rule in the table of a page. */
-function rulesOf(page: string): Map<string, string> {
-  const text = readFileSync(`${home}docs/${page}`, 'utf8')
-  return new Map(
-    [...text.matchAll(/^\| (O\d+) \|(.*)\|$/gm)].map(([, rule, rest]) => [rule!, rest!.split('|').at(-1)!]),
-  )
-}
-
-t.test('each rule that users are promised has tests, and they exist', async (t) => {
-  const tested = rulesOf('testing.md')
-  const promised = [...rulesOf('guarantees.md').keys()]
-  t.ok(promised.length > 20)
-  t.same(
-    promised.filter((rule) => !tested.has(rule)),
-    [],
-  )
-  for (const [rule, where] of tested) {
+t.test('each rule has tests, and they exist', async (t) => {
+  t.ok(rules.size > 20)
+  for (const [rule, where] of rules) {
     t.match(where, /\w/, rule)
-    for (const [test, room, file] of where.matchAll(/([\w-]+)\/([\w-]+)/g))
-      t.ok(existsSync(`${home}packages/${room}/test/${file}.test.ts`), `${rule}: ${test}`)
+    for (const [test, folder, file] of where.matchAll(/([\w-]+)\/([\w-]+)/g))
+      t.ok(existsSync(`${home}packages/${folder}/test/${file}.test.ts`), `${rule}: ${test}`)
   }
+})
+
+t.test('each rule that a test names is on the page', async (t) => {
+  const unknown = sourcesOfTests().flatMap((path) =>
+    [...readFileSync(join(home, path), 'utf8').matchAll(/\bO[1-9]\d?\b/g)]
+      .filter(([rule]) => !rules.has(rule))
+      .map(([rule]) => `${path}: ${rule}`),
+  )
+  t.strictSame(unknown, [])
 })
