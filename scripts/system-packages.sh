@@ -107,6 +107,12 @@ for group in "${groups[@]}"; do
   esac
 done
 
+# Several lanes may need packages at the same time: apt refuses a second one, and a package that is half installed looks
+# whole. What apt starts does not keep the lock.
+if ! $check && [ "$(id -u)" -eq 0 ] && command -v flock >/dev/null 2>&1; then
+  exec 9>/var/lock/tranca-system-packages
+  flock 9
+fi
 missing=()
 for entry in "${needed[@]}"; do
   what=${entry%%:*}
@@ -134,10 +140,5 @@ if [ "$(id -u)" -ne 0 ]; then
 fi
 echo "system packages: installing ${missing[*]}" >&2
 export DEBIAN_FRONTEND=noninteractive
-# Several lanes may need packages at the same time, and apt refuses a second one. What apt starts does not keep the lock.
-if command -v flock >/dev/null 2>&1; then
-  exec 9>/var/lock/tranca-system-packages
-  flock 9
-fi
 apt-get update -qq -o Acquire::Retries=3 9>&-
 apt-get install -y -qq -o DPkg::Lock::Timeout=300 -o Acquire::Retries=3 --no-install-recommends "${missing[@]}" 9>&-

@@ -8,9 +8,10 @@ import { ProductCopy } from './copy.ts'
 import { type HuntOptions, hunt, type Report } from './hunt.ts'
 import type { Mutant } from './mutant.ts'
 
-const usage = `npm run mutants -- [--short] [--only ID]... [--all-means] [--jobs N] [--seeds N] [--json FILE]
+const usage = `npm run mutants -- [--short] [--every N] [--only ID]... [--all-means] [--jobs N] [--seeds N] [--json FILE]
 npm run mutants -- --list
   --short      tries each bug only against its first catcher, without the simulator
+  --every N    tries only every Nth bug of the list
   --only ID    tries only this bug; may be repeated (default: all)
   --all-means  tries all catchers of a bug, even if the first one has found it
   --jobs N     bugs that are tried at the same time (default 2)
@@ -100,6 +101,7 @@ await runTool({
   usage,
   options: {
     short: { type: 'boolean', default: false },
+    every: { type: 'string', default: '1' },
     only: { type: 'string', multiple: true },
     'all-means': { type: 'boolean', default: false },
     jobs: { type: 'string', default: '2' },
@@ -108,7 +110,8 @@ await runTool({
     list: { type: 'boolean', default: false },
   },
   async run(values) {
-    const chosen = choose(values.only, values.short)
+    const every = wholeNumber('--every', values.every, 1)
+    const chosen = choose(values.only, values.short).filter((_, at) => at % every === 0)
     if (values.list) return list(chosen)
     if (chosen.length === 0) throw new UsageError('--short: only the simulator looks for these; leave it out')
     const jobs = wholeNumber('--jobs', values.jobs, 1)
