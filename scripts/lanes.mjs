@@ -2,10 +2,14 @@
 //
 // `ledger/model` is packages/ledger/test/model.test.ts, and `client-java/` is every other test file of that package.
 // To move a file, write its name in another lane. A lane begins with its named files, so name the slowest first.
-// A file without a name here runs in `cluster` if its text matches `startsProcesses`, and else in `quick`.
 
-export const startsProcesses =
-  /'node:child_process'|\b(TestCluster|SecureCluster|startDev|startDevCluster|startTestCluster|runClient)\b/
+/** A file without a name in the table is in the first lane whose pattern matches its text, and else in `quick`. */
+export const defaults = {
+  vendor: /\/kit\/(fresh-store|service)\.ts'/,
+  clients: /from '[^']*\b(postgres|tryton)\b/,
+  cluster:
+    /'node:child_process'|\b(TestCluster|SecureCluster|startDev|startDevCluster|startTestCluster|runClient)\b/,
+}
 
 /**
  * - `debian`: groups of scripts/system-packages.sh. `conda`: programs of scripts/conda-packages.mjs.
@@ -81,8 +85,8 @@ export const lanes = {
     ],
   },
   clients: {
-    about: 'the clients in all languages, and the client kit',
-    debian: ['clients'],
+    about: 'the clients in all languages, with the client kit, PostgreSQL and Tryton',
+    debian: ['clients', 'tryton'],
     conda: ['dotnet'],
     usesShippedNode: true,
     jobs: 1,
@@ -93,6 +97,9 @@ export const lanes = {
       'client-advpl/',
       'client/kit',
       'client-kit/kit',
+      'bench/tryton',
+      'bench/python-database',
+      'bench/erp-setup',
     ],
   },
   vendor: {
@@ -109,7 +116,6 @@ export const lanes = {
       'portal/vendor-client',
       'portal/tls',
       'bench/vendor-demo',
-      'bench/erp-setup',
     ],
   },
   system: {

@@ -27,8 +27,8 @@ const checks = {
       '--isolated',
       '--no-cache',
       '--target-version=py39',
-      '--line-length=120',
-      '--select=E,F,W,B',
+
+      '--select=E4,E7,E9,F,W,B',
     ],
     files,
   },

@@ -1,7 +1,7 @@
 // Finds the test files, and the lane of each one.
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join, relative, resolve, sep } from 'node:path'
-import { lanes, startsProcesses } from './lanes.mjs'
+import { defaults, lanes } from './lanes.mjs'
 import { home } from './prepare.mjs'
 
 const named = Object.entries(lanes).flatMap(([lane, { files }]) => files.map((name) => ({ name, lane })))
@@ -31,8 +31,11 @@ function placeOf(name, source) {
     .map((wanted) => named.findIndex((entry) => entry.name === wanted))
     .find((at) => at >= 0)
   if (rank !== undefined) return { lane: named[rank].lane, rank }
-  const isHeavy = startsProcesses.test(readFileSync(join(home, source), 'utf8'))
-  return { lane: isHeavy ? 'cluster' : 'quick', rank: named.length }
+  const text = readFileSync(join(home, source), 'utf8')
+  return {
+    lane: Object.keys(defaults).find((lane) => defaults[lane].test(text)) ?? 'quick',
+    rank: named.length,
+  }
 }
 
 /** Names in the table of lanes that stand there twice, or that match no file. */

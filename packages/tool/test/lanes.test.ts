@@ -23,7 +23,7 @@ function repository(t: Test, lanes: Record<string, string[]>, files: Record<stri
     Object.entries(lanes).map(([name, files]) => [name, { about: name, files }]),
   )
   const written = {
-    'scripts/lanes.mjs': `export { startsProcesses } from '${new URL('../../../../scripts/lanes.mjs', import.meta.url)}'
+    'scripts/lanes.mjs': `export { defaults } from '${new URL('../../../../scripts/lanes.mjs', import.meta.url)}'
       export const lanes = ${JSON.stringify(table)}
       export const expectedSkips = [{ file: 'a/expected', reason: /^needs Windows/ }]`,
   } as Record<string, string>
