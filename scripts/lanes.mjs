@@ -86,7 +86,7 @@ export const lanes = {
   },
   clients: {
     about: 'the clients in all languages, with the client kit, PostgreSQL and Tryton',
-    debian: ['clients', 'tryton'],
+    debian: ['cluster', 'clients', 'tryton'],
     conda: ['dotnet'],
     usesShippedNode: true,
     jobs: 1,
