@@ -258,6 +258,16 @@ const phrases: readonly (readonly [english: string, portuguese: string])[] = [
   ['{1}: it does not say what its holder is for', '{1}: não diz para que serve'],
   ['{1}: no certificate in it (PEM)', '{1}: não há nenhum certificado nele (PEM)'],
 
+  // --- after an emergency ---
+  [
+    'counters that are not settled since an emergency: {1-}, such as {2} in {3}, which has no number {4}: find the largest number in the ERP ({5})',
+    'contadores não conciliados desde uma emergência: {1}, como {2} em {3}, que não tem o número {4}: procure o maior número no ERP ({5})',
+  ],
+  [
+    'numbers issued twice in an emergency: {1-}, such as {2-} of {3} in {4}: correct the documents, then file gap record {5-} ({6})',
+    'números emitidos duas vezes em uma emergência: {1}, como {2} de {3} em {4}: corrija os documentos e depois marque o registro de lacuna {5} ({6})',
+  ],
+
   // --- after a restore ---
   [
     'counters held since a restore: {1-}. Compare them with the ERP (tranca sequence list --held)',
@@ -273,6 +283,10 @@ const phrases: readonly (readonly [english: string, portuguese: string])[] = [
   ],
 
   // --- lines of a table ---
+  [
+    "{1}line {2-}: '{3}' has a control character, such as a tab or a line break",
+    "{1}linha {2}: '{3}' tem um caractere de controle, como tabulação ou quebra de linha",
+  ],
   ['{1}line {2-}: the name is missing', '{1}linha {2}: falta o nome'],
   ['{1}line {2-}: the column "{3}" is missing', '{1}linha {2}: falta a coluna "{3}"'],
   ['{1}line {2-}: a quote is missing', '{1}linha {2}: faltam aspas'],
