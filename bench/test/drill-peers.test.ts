@@ -147,7 +147,7 @@ await t.test('peers are drilled to the end where our own cluster failed', async 
   t.match(said, 'FAILED: the victim cannot be killed')
   t.match(said.split('\n').at(-1), 'failed: kill-leader (seed 1): the victim cannot be killed')
   t.match(said, 'no answer for 7.00 ms, median of 1 trial; of Tranca not known')
-  t.match(seen, { results: [{ ok: false }], peers: [{ name: 'etcd' }], failed: [] })
+  t.match(seen, { results: [{ ok: false }], peers: [{ name: 'etcd' }], failed: { length: 0 } })
   const whole = await drilled(t.testdir(), fakeCluster(), { etcd: '', zookeeper: '' })
   t.equal(whole.code, exitCodes.ok)
 })

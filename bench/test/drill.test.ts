@@ -246,7 +246,7 @@ await t.test('an effect that is gone is a lost request', async (t) => {
   t.equal(tallyOf(story(), clusterState()).lost.length, 3, 'counters are gone')
   const unanswered = story()
   unanswered.unknown(unanswered.clients[0]!, 20, nextFast('u1'))
-  t.match(tallyOf(unanswered, counters(3, 1)), { lost: [/never answered/], doubled: [] })
+  t.match(tallyOf(unanswered, counters(3, 1)), { lost: [/never answered/], doubled: { length: 0 } })
   const back = story()
   back.ok(back.clients[0]!, [20, 21], lockOf('u1', lockName(0)), { token: 4, counts: [1] })
   t.match(tallyOf(back, counters(2, 1)).lost, [/token 4 of c1.*came after 5/])
@@ -285,9 +285,9 @@ await t.test(
     })
     t.match(result, { ok: true, scenario: 'kill-leader', seed: 11, failure: undefined })
     t.match(result.verdict, {
-      lost: [],
-      doubled: [],
-      surprises: [],
+      lost: { length: 0 },
+      doubled: { length: 0 },
+      surprises: { length: 0 },
       audit: { ok: true },
       history: { verdict: 'ok' },
     })
@@ -371,7 +371,7 @@ await t.test('a drill that fails says why, keeps the logs, and ends what it star
   } as unknown as ManagedSystem
   const options = { trials: 3, clients: 5, seed: 1, home, onTrial: () => undefined, open: async () => system }
   const result = await runScenario(killLeader, { ...options, signal: new AbortController().signal })
-  t.match(result, { ok: false, failure: 'the victim cannot be killed', trials: [] })
+  t.match(result, { ok: false, failure: 'the victim cannot be killed', trials: { length: 0 } })
   t.equal(closed, 1)
   t.match(
     scenarioLines(result).join('\n'),

@@ -101,7 +101,11 @@ targets: [{ mail: ti@example.com }, { webhook: 'http://127.0.0.1:${port}/geheim'
   t.equal((await raise()).code, 0)
   t.equal((await raise()).code, 0)
   t.equal(bodies.length, 2, 'again until it has arrived, and then no more')
-  t.match(JSON.parse(bodies[1]!), { cluster: 'erp', begun: [{ key: 'silence', severity: 'bad' }], over: [] })
+  t.match(JSON.parse(bodies[1]!), {
+    cluster: 'erp',
+    begun: [{ key: 'silence', severity: 'bad' }],
+    over: { length: 0 },
+  })
   const mails = readFileSync(mailbox, 'utf8')
   t.equal(mails.match(/^To: ti@example\.com$/gm)?.length, 1)
   t.match(mails, /^- Nenhum membro responde: .*127\.0\.0\.1:1/m)

@@ -183,7 +183,7 @@ await t.test(
       ['sequence', 'get', 'nf'],
       here,
     )
-    t.match(seen, { next: '000010', free: 0, reserved: [], gaps: 2 })
+    t.match(seen, { next: '000010', free: 0, reserved: { length: 0 }, gaps: 2 })
     const exported = await tranca(['sequence', 'gaps', 'nf', '--export', 'csv'], here)
     const lines = exported.stdout.split('\r\n')
     t.equal(
@@ -284,7 +284,7 @@ await t.test('an administrator authorizes ranges, limits jumps and takes one bac
   t.match(await trancaJson(['sequence', 'lookup', 'folio', '21'], here), { value: '021' })
   t.match((await tranca(['sequence', 'lookup', 'folio', 'H021'], here)).stderr, /H021 is not valid/)
   const ranges = await trancaJson<{ state: string; left: number }[]>(['sequence', 'ranges', 'folio'], here)
-  t.match(ranges, [{ state: 'used' }, { state: 'current', left: 9 }])
+  t.match(ranges, [{ state: /^used$/ }, { state: 'current', left: 9 }])
   t.equal(
     (await tranca(['sequence', 'configure', 'folio', '--jump-max', '5', '--declare-gaps', 'no'], here)).code,
     0,

@@ -113,7 +113,7 @@ await t.test('the commands of the page about numbers work as written', async (t)
   const gaps = await trancaJson<{ to: string; filing: { state: string } }[]>(['sequence', 'gaps', 'nf'], here)
   t.match(
     gaps.at(-1),
-    { to: '000050000', filing: { state: 'used' } },
+    { to: '000050000', filing: { state: /^used$/ } },
     'the numbers of the old system are in use',
   )
 })

@@ -66,7 +66,7 @@ await t.test('key show and status tell the last online validation, if the key wa
   }
   await install({ ...first, serial: 2, onlineValidation: { toleranceDays: 5 } })
   const { license } = await trancaJson<{ license: object }>(['status'], here)
-  t.match(license, { serial: 2, state: 'valid', toleranceDays: 5 })
+  t.match(license, { serial: 2, state: /^valid$/, toleranceDays: 5 })
   for (const command of [['key', 'show'], ['status']]) {
     const shown = await tranca(command, here)
     t.equal(online.exec(shown.stdout)?.[1], 'none yet', command.join(' '))

@@ -44,7 +44,7 @@ await t.test('a key file is checked and read without a cluster', async (t) => {
   const unchecked = await trancaJson<{ signature: string; state: string }>(['key', 'verify', first], {
     state,
   })
-  t.match(unchecked, { signature: 'unchecked', state: 'valid' })
+  t.match(unchecked, { signature: 'unchecked', state: /^valid$/ })
   const other = join(state, 'other.pem')
   writeFileSync(other, generateKeyPair().publicKeyPem)
   const foreign = await tranca(['key', 'verify', first, '--vendor-key', other], { state })
@@ -159,7 +159,7 @@ await t.test('tables and explanations say who has what, and why there is no more
   )
   t.match(await trancaJson(['license', 'list', '--installation', 'production'], here), {
     products: [{ product: 4_000, used: 2, available: 0 }],
-    validity: { state: 'valid' },
+    validity: { state: /^valid$/ },
   })
   const list = (await tranca(['license', 'list'], here)).stdout
   t.match(list, /4000 +Full +concurrent +production +2 +2 +0/)

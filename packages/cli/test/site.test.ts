@@ -83,7 +83,7 @@ await t.test('units for a site', async (t) => {
     await trancaJson(['key', 'install', branchKey(2, lender), '--yes'], site.here)
   })
 
-  t.match(await trancaJson(join1, site.here), { lent: 2, short: [] })
+  t.match(await trancaJson(join1, site.here), { lent: 2, short: { length: 0 } })
   t.match(await trancaJson(join1, site.here), { lent: 0 }, 'twice: nothing happens')
   const session = await connect({ addresses: site.here.addresses, namespace: 'production', client: 'erp' })
   t.teardown(() => session.close({ deadlineMs: 500 }))
@@ -131,8 +131,10 @@ await t.test('units for a site', async (t) => {
     ]
     await refused(t, give('000001'), center.here, /above 000001/)
     t.match((await tranca(give('500001'), center.here)).stderr, /fetches them within a minute/)
-    t.match(await trancaJson(run, site.here), { numbers: { taken: ['nf 500001..600000'], refused: [] } })
-    t.match(await trancaJson(run, site.here), { numbers: { taken: [] } })
+    t.match(await trancaJson(run, site.here), {
+      numbers: { taken: ['nf 500001..600000'], refused: { length: 0 } },
+    })
+    t.match(await trancaJson(run, site.here), { numbers: { taken: { length: 0 } } })
     t.same([await invoice(site.here), await invoice(center.here)], ['500001', '000002'])
     const clear = ['sequence', 'authorize', ...nf, '--clear', ...why]
     t.match((await tranca(clear, center.here)).stderr, /still has ranges: 1/)

@@ -17,7 +17,7 @@ t.test('the commands of a page, with their machines and output', (t) => {
   const file = `${t.testdir({ 'page.md': page.join('\n') })}/page.md`
   t.match(stepsOf(file), [
     { machine: 'n1', command: 'tranca status', output: ['3 of 3 voters are up'], place: `${file}:3` },
-    { machine: 'n2', command: 'true', output: [], place: `${file}:6` },
+    { machine: 'n2', command: 'true', output: { length: 0 }, place: `${file}:6` },
   ])
   t.equal(stepsOf(file).length, 2)
   t.end()

@@ -165,7 +165,7 @@ await t.test('a request that waits keeps its place over broken connections', asy
   await erp.ask('POST', '/v1/locks/release', { names: ['A'] }, by('first'))
   t.match(await again, { status: 200, body: { counts: [1] } })
   const known = await erp.ask('GET', `/v1/requests/${second['idempotency-key']}`)
-  t.match(known.body, { state: 'done', result: { counts: [1] } })
+  t.match(known.body, { state: /^done$/, result: { counts: [1] } })
   await erp.ask('POST', '/v1/locks/release', { names: ['A'] }, by('second'))
   t.match(await third, { status: 200 })
 })

@@ -508,7 +508,7 @@ await t.test('a wrong clock ends no key for good', async (t) => {
       'loud, and nothing is kept of it',
     )
     made.calendar(made.wallMs)
-    t.match(made.install(body(1, made.wallMs - DAY)), { ok: true, value: { validity: 'valid' } })
+    t.match(made.install(body(1, made.wallMs - DAY)), { ok: true, value: { validity: /^valid$/ } })
   })
 
   await t.test('the time is not before the vendor signed the key', async (t) => {

@@ -237,7 +237,7 @@ await t.test('members of an older version take the word of a leader', async (t) 
   const old = { enrolled: [['soft-1', 1]], missingSinceMs: 0, missingEndsMs: 0 }
   t.strictSame(rowOfHardlocks(), { escrows: [escrow], spent: ['old'], ...old }, 'all write the same row')
   world.ledger.applyDuty({ op: 'level.raised', level: 3 })
-  t.match(rowOfHardlocks(), { escrows: [], spent: [], ...old })
+  t.match(rowOfHardlocks(), { escrows: { length: 0 }, spent: { length: 0 }, ...old })
   t.equal(gives(), true, 'and it has some time to prove what nobody had asked for')
   world.pass(15_000)
   t.match(gives(), noHardlock)

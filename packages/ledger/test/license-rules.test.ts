@@ -41,7 +41,10 @@ await t.test(
     })
     t.match(refused(world.install(keyBody([{ id: 1, quantity: 1.5 }]))), { field: 'products[0].quantity' })
     t.equal(outcome(world.install(keyBody([], {}, { validUntil: '2026-11-20' }))), 'keyExpired')
-    t.match(granted(world.install(keyBody([FULL], {}, { serial: 5 }))), { added: [4000], validity: 'valid' })
+    t.match(granted(world.install(keyBody([FULL], {}, { serial: 5 }))), {
+      added: [4000],
+      validity: /^valid$/,
+    })
     t.equal(outcome(world.install(keyBody([FULL], {}, { serial: 5 }))), 'keyReplayed')
     t.match(refused(world.install(keyBody([FULL], {}, { serial: 4 }))), { have: 5, got: 4 })
     t.match(refused(world.install(keyBody([FULL], {}, { serial: 6, installationId: 'x' }))), {

@@ -81,7 +81,7 @@ t.test('a site gets what it may have, and only the cluster that joined', async (
   t.equal(borrow(admin, 1, { world }), 'notDelegated')
   delegate(admin, 'curitiba', 0, 2)
   t.equal(borrow(admin, 1, { world }), 'notDelegated', 'it has not joined')
-  t.match(report(admin), { value: { shares: [{ product: 1, min: 0, max: 2, units: [] }] } })
+  t.match(report(admin), { value: { shares: [{ product: 1, min: 0, max: 2, units: { length: 0 } }] } })
   t.same(
     [1, 2, 3].map((unit) => borrow(admin, unit, { world })),
     ['ok', 'ok', 'notDelegated'],
@@ -91,7 +91,7 @@ t.test('a site gets what it may have, and only the cluster that joined', async (
   t.equal(world.used(1), 2)
 
   admin.do({ op: 'site.add', site: 'curitiba', replace: true })
-  t.match(report(admin, { cluster: '1-bb' }), { value: { shares: [{ units: [] }] } })
+  t.match(report(admin, { cluster: '1-bb' }), { value: { shares: [{ units: { length: 0 } }] } })
   t.equal(borrow(admin, 1, { world, cluster: '1-bb' }), 'ok')
   t.equal(world.used(1), 3, 'the units of the lost cluster count until their end')
   t.equal(outcome(report(admin)), 'siteTaken', 'it is not lost after all')

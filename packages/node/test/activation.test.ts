@@ -231,7 +231,7 @@ function start(): { clock: VirtualClock; network: Network; service: StandInServi
 
 await t.test('a cluster activates, and its key renews itself once a day at its hour', async (t) => {
   const { clock, service, erp } = start()
-  t.match(await erp.activate(), { ok: true, value: { installed: true, added: [4_000], validity: 'valid' } })
+  t.match(await erp.activate(), { ok: true, value: { installed: true, added: [4_000], validity: /^valid$/ } })
   t.match(erp.read({ op: 'activation.get' }), {
     state: 'active',
     installationId: service.installationId,
@@ -311,7 +311,7 @@ await t.test('without the service the license works on, warns, ends, and comes b
   t.equal(nonces.size, 1, 'it has asked the same all the time')
   network.onTheWay = (answer) => answer
   await pass(2 * HOUR_MS, erp)
-  t.match(erp.validity, { state: 'valid' })
+  t.match(erp.validity, { state: /^valid$/ })
   t.same(erp.activation.warnings(), [])
 })
 
@@ -354,7 +354,7 @@ await t.test('a copied directory is found within a day, and both are named', asy
     cause: 'vendorRefused',
     detail: { refusal: 'duplicate', cluster: 'copy', other: /erp/ },
   })
-  t.match(erp.validity, { state: 'valid', failure: { cause: 'refused', reason: 'duplicate' } })
+  t.match(erp.validity, { state: /^valid$/, failure: { cause: 'refused', reason: 'duplicate' } })
   const ends = [erp.validity.endMs, copy.validity.endMs]
   await pass(DAY_MS, erp, copy)
   t.same([erp.validity.endMs, copy.validity.endMs], ends, 'neither is renewed')
@@ -367,7 +367,7 @@ await t.test('a cluster restored on new hardware goes on, also from an old backu
   const restored = erp.copy('new hardware')
   await pass(3 * DAY_MS, erp)
   await pass(10 * DAY_MS, restored)
-  t.match(restored.validity, { state: 'valid' })
+  t.match(restored.validity, { state: /^valid$/ })
   t.equal(restored.validity.failure, undefined)
   t.same(
     service.verdicts.filter((verdict) => verdict !== 'next'),
@@ -391,9 +391,9 @@ await t.test('clocks that are two days off do no harm', async (t) => {
   for (const offMs of [2 * DAY_MS, -2 * DAY_MS]) {
     const { clock, service, erp } = start()
     erp.offMs = offMs
-    t.match(await erp.activate(), { ok: true, value: { validity: 'valid' } })
+    t.match(await erp.activate(), { ok: true, value: { validity: /^valid$/ } })
     await pass(3 * DAY_MS, erp)
-    t.match(erp.validity, { state: 'valid' })
+    t.match(erp.validity, { state: /^valid$/ })
     t.ok(service.verdicts.length >= 2)
     t.ok(erp.validity.endMs > clock.wallMs() + 28 * DAY_MS)
   }
@@ -522,6 +522,6 @@ await t.test('no read shows the private key, and a test cluster from a backup do
   const count = service.requests.length
   await pass(2 * DAY_MS, rehearsal)
   t.equal(service.requests.length, count)
-  t.match(rehearsal.validity, { state: 'valid' })
+  t.match(rehearsal.validity, { state: /^valid$/ })
   t.equal(rehearsal.read({ op: 'activation.get' }).state, 'copied')
 })

@@ -273,7 +273,7 @@ t.test('a client keeps to its namespaces, and a change of its rights counts at o
   node.reload(() => cluster.configOf(1, access('production')))
   await t.rejects(session.owner('u').lock('SA1'), denied('homologation'))
   await t.rejects(admin.request({ op: 'lock.list', namespace: 'homologation' }), denied('homologation'))
-  t.match(await admin.request({ op: 'lock.list', namespace: 'production' }), { locks: [] })
+  t.match(await admin.request({ op: 'lock.list', namespace: 'production' }), { locks: { length: 0 } })
   await session.close()
   await admin.close()
 })

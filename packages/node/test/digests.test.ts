@@ -6,9 +6,9 @@ import { Digests, encodeDigest } from '../src/replica/digests.ts'
 
 await t.test('equal ledgers agree, and different indexes are not compared', async (t) => {
   const digests = new Digests()
-  t.match(digests.own(100, 'a'), { kind: 'agree' })
-  t.match(digests.other(2, 100, 'a'), { kind: 'agree' })
-  t.match(digests.other(3, 200, 'b'), { kind: 'agree' })
+  t.match(digests.own(100, 'a'), { kind: /^agree$/ })
+  t.match(digests.other(2, 100, 'a'), { kind: /^agree$/ })
+  t.match(digests.other(3, 200, 'b'), { kind: /^agree$/ })
 })
 
 await t.test('who differs from more members than agree with it is wrong', async (t) => {

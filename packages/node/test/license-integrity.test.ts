@@ -67,8 +67,8 @@ t.test('a stored key that was changed restricts the licenses until a good one is
   const log = lines.join('')
   t.match(log, /"serial":1,"reason":"damaged","msg":"the stored license key fails its check"/)
   t.match(log, /"state":"restricted","reason":"damaged","msg":"license validity"/)
-  t.match(await cluster.admin.request({ op: 'key.install', file, dryRun: true }), { validity: 'valid' })
-  t.match(await cluster.admin.request({ op: 'key.install', file }), { serial: 1, validity: 'valid' })
+  t.match(await cluster.admin.request({ op: 'key.install', file, dryRun: true }), { validity: /^valid$/ })
+  t.match(await cluster.admin.request({ op: 'key.install', file }), { serial: 1, validity: /^valid$/ })
   await t.rejects(cluster.admin.request({ op: 'key.install', file }), { code: 'keyReplayed' })
   t.match(await cluster.admin.request({ op: 'license.list', installation: 'production' }), {
     products: [{ product: 4_000, total: 2 }],

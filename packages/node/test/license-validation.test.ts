@@ -262,7 +262,12 @@ await t.test('an outage counts days and is tried again; contingency ends with a 
   desk.install(1)
   await desk.pass(MINUTE_MS)
   t.same(desk.results, ['unreachable'])
-  t.match(JSON.parse(desk.lines[0]!), { cause: 'unreachable', reason: 'ENOTFOUND', days: 0, state: 'valid' })
+  t.match(JSON.parse(desk.lines[0]!), {
+    cause: 'unreachable',
+    reason: 'ENOTFOUND',
+    days: 0,
+    state: /^valid$/,
+  })
   await desk.pass(59 * MINUTE_MS)
   t.equal(desk.requests.length, 1)
   await desk.pass(2 * MINUTE_MS)
@@ -403,7 +408,7 @@ await t.test('the time that the vendor signs mends a calendar that ran ahead', a
   }
   t.match(desk.validity, { state: 'expired' })
   await desk.pass(2 * MINUTE_MS)
-  t.match(desk.validity, { state: 'valid' })
+  t.match(desk.validity, { state: /^valid$/ })
   t.ok(Math.abs(desk.validity.calendarMs - now) < DAY_MS)
 })
 

@@ -153,14 +153,14 @@ t.test('a key is installed by the leader: previewed, refused with the reason, re
     installed: false,
     serial: 1,
     added: [4_000, 4_092, 4_134],
-    validity: 'valid',
+    validity: /^valid$/,
   })
   t.match(await admin.request({ op: 'key.show' }), { body: '' }, 'a dry run changes nothing')
   t.match(await install(first), {
     installed: true,
     serial: 1,
     added: [4_000, 4_092, 4_134],
-    validity: 'valid',
+    validity: /^valid$/,
   })
   for (const dryRun of [true, false]) {
     const refused = async (body: KeyBody) => await failure(install(fileOf(body), dryRun))
@@ -466,7 +466,11 @@ t.test('without a key of the installation nothing is borrowed', async (t) => {
   const owner = (await cluster.session()).owner('u1')
   const refused = failure(owner.borrow(4_000, { user: 'ana', until: Date.now() + DAY_MS }))
   t.match(await refused, { code: 'noBorrowKey' })
-  t.match(await cluster.admin.request({ op: 'license.borrowed', limit: 10 }), { borrows: [] }, 'it went back')
+  t.match(
+    await cluster.admin.request({ op: 'license.borrowed', limit: 10 }),
+    { borrows: { length: 0 } },
+    'it went back',
+  )
 })
 
 t.test('the log says what became of the key, and nothing that is in it', async (t) => {

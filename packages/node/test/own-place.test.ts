@@ -64,8 +64,8 @@ t.test('before it takes part it asks where the ledger has it', async (t) => {
   }
   t.match(asks('n2:1'), { isFree: true }, 'it is where it was')
   t.match(asks('old:1'), { isFree: false }, 'no answer yet')
-  t.match(asks('old:1', { failure: 'ECONNREFUSED' }), { isFree: true, stops: [] })
-  t.match(asks('old:1', { who: helloOf(3) }), { isFree: true, stops: [] }, 'two have swapped')
+  t.match(asks('old:1', { failure: 'ECONNREFUSED' }), { isFree: true, stops: { length: 0 } })
+  t.match(asks('old:1', { who: helloOf(3) }), { isFree: true, stops: { length: 0 } }, 'two have swapped')
   t.match(asks('old:1', { who: helloOf(2, { run: 'original' }) }), { isFree: false, stops: ['ANOTHER_RUN'] })
 })
 

@@ -166,9 +166,9 @@ t.test('a greeting of another version is refused', async (t) => {
 t.test('a ledger that differs from the majority is told that it is wrong', async (t) => {
   const digests = new Digests()
   t.same(decodeDigest(encodeDigest(2 ** 40, 'ab12')), [2 ** 40, 'ab12'])
-  t.match(digests.other(2, 100, 'x'), { kind: 'agree' }, 'nothing to compare with yet')
-  t.match(digests.own(100, 'x'), { kind: 'agree' })
-  t.match(digests.own(200, 'mine'), { kind: 'agree' })
+  t.match(digests.other(2, 100, 'x'), { kind: /^agree$/ }, 'nothing to compare with yet')
+  t.match(digests.own(100, 'x'), { kind: /^agree$/ })
+  t.match(digests.own(200, 'mine'), { kind: /^agree$/ })
   t.match(digests.other(2, 200, 'theirs'), { kind: 'disagree', index: 200, with: 2 })
   t.match(digests.other(3, 200, 'theirs'), { kind: 'wrong', digest: 'mine', theirs: 'theirs' })
   t.same(digests.latest(), { index: 200, digest: 'mine' })

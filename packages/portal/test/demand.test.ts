@@ -35,5 +35,5 @@ t.test('clusters that send only days', async (t) => {
 })
 
 t.test('nothing was used', async (t) => {
-  t.match(demandOf(product, [], []), { neededFor99: 0, needs: [], peak: 0, denied: 0 })
+  t.match(demandOf(product, [], []), { neededFor99: 0, needs: { length: 0 }, peak: 0, denied: 0 })
 })

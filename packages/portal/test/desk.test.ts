@@ -42,13 +42,15 @@ t.test('a case goes away with its cause, or when somebody closes it', async (t) 
   await cluster.activate(code)
   await ivo.do('closeCase', { id: request.id, answer: 'O vendedor liga amanhã.' })
   t.same(await rowsOf('cases'), [])
-  t.match(await ana.ask('requests', {}), { requests: [{ state: 'done', answer: 'O vendedor liga amanhã.' }] })
+  t.match(await ana.ask('requests', {}), {
+    requests: [{ state: /^done$/, answer: 'O vendedor liga amanhã.' }],
+  })
   await t.rejects(ivo.do('closeCase', { id: request.id, answer: 'again' }), { code: 'unknown' })
 })
 
 t.test('a new catalog says what it changes, and never takes a product that somebody has', async (t) => {
   const text = readFileSync(sampleCatalog, 'utf8')
-  t.match(await renata.do('publishCatalog', { text }), { changes: [], contracts: [] })
+  t.match(await renata.do('publishCatalog', { text }), { changes: { length: 0 }, contracts: { length: 0 } })
   const renamed = text.replace('"Full user"', '"Usuário completo"')
   const changes = { changes: ['product 10 changed'], contracts: ['acme-1', 'beta-1'] }
   t.same(await renata.do('publishCatalog', { text: renamed, preview: true }), changes)
@@ -97,7 +99,7 @@ t.test('units that a cluster has lent to its sites are shown', async (t) => {
   t.match(await ana.ask('installation', { installation: made.id }), { lent })
   center.lent = []
   await center.refresh()
-  t.match(await renata.ask('deskInstallation', { installation: made.id }), { lent: [] })
+  t.match(await renata.ask('deskInstallation', { installation: made.id }), { lent: { length: 0 } })
   await center.release()
 })
 
@@ -182,7 +184,7 @@ t.test('a company without a contract says which one has it', async (t) => {
   await ivo.do('setFirstAdministrator', { customer: 'group', email, name: 'Caio', proof: 'called back' })
   const caio = await hands.person(email)
   await t.rejects(caio.ask('licenses', {}), { code: 'noContract' })
-  t.match(await caio.ask('me', {}), { company: { hasContract: false, contractsAt: [] } })
+  t.match(await caio.ask('me', {}), { company: { hasContract: false, contractsAt: { length: 0 } } })
 })
 
 t.test('an old contract is shown, and not distributed', async (t) => {

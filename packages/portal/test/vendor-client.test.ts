@@ -53,7 +53,7 @@ t.test('tranca-vendor works alone on its file, and then as a client of the servi
   // The service takes the register over.
   const register = checkRegister(JSON.parse(readFileSync(file('register.json'), 'utf8')), '')
   await hands.marks.adopt(register)
-  t.match(await importRegister(hands.service, register), { installations: 1, known: [] })
+  t.match(await importRegister(hands.service, register), { installations: 1, known: { length: 0 } })
   t.match(await importRegister(hands.service, register), { installations: 0, known: ['padaria'] })
 
   const email = 'renata@vendor.example'

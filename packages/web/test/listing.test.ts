@@ -59,7 +59,7 @@ t.test('pages: what is shown stays where it is, and everything is counted', asyn
   t.match(page.counts, { marks: { late: 1, paid: 3 } }, 'a row counts for each of its words')
   t.match(pageOf(rows, people, ask('size=2&page=50')), { page: 2 }, 'beyond the end: the last page')
   t.match(pageOf(rows, people, ask('state=out')), { total: 1, all: 3, counts: { state: { in: 2, out: 1 } } })
-  t.match(pageOf([], people, ask('')), { rows: [], total: 0, page: 1 })
+  t.match(pageOf([], people, ask('')), { rows: { length: 0 }, total: 0, page: 1 })
 })
 
 t.test('one thing is not several', async (t) => {
