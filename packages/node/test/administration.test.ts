@@ -70,7 +70,11 @@ t.test('a number that is in doubt for long is a warning', async (t) => {
   const clock = new VirtualClock()
   const metrics = new Metrics({ process: false })
   const oldest = { inDoubt: 0, sinceMs: undefined as number | undefined }
-  const ledger = () => ({ counts: () => ({ inDoubt: oldest.inDoubt }), oldestDoubtMs: oldest.sinceMs })
+  const ledger = () => ({
+    counts: () => ({ inDoubt: oldest.inDoubt }),
+    oldestDoubtMs: oldest.sinceMs,
+    numbersSetAside: 0,
+  })
   const part = new NumbersInDoubt({ environment: { clock }, ledger, metrics } as unknown as NodeContext)
   t.same(part.warnings(), [])
   Object.assign(oldest, { inDoubt: 2, sinceMs: clock.wallMs() })
