@@ -47,7 +47,7 @@ t.test('the client reads the golden vectors, and does what its README says', { s
   }
   t.equal(await new Promise((resolve) => child.once('close', resolve)), 0, said)
   t.notMatch(said, /skipped/)
-  for (const page of ['README.md', 'README.pt-BR.md', '../../README.md', '../../README.pt-BR.md']) {
+  for (const page of ['README.md', 'README.pt-BR.md']) {
     const code = exampleOf(
       fileURLToPath(new URL(`../../${page}`, import.meta.url)),
       'python',

@@ -80,7 +80,7 @@ class Settler:
                     outcome = self._table.read(ended, number._row) or "aborted"
             number.committed = outcome == "used"
             self.report(number, outcome)
-        except Exception as error:  # noqa: BLE001 - each driver has its own errors
+        except Exception as error:  # Each driver has its own errors.
             log.warning("number %s of %r will be settled later: %s", number.text, number._counter["name"], error)
 
     def report(self, number: DrawnNumber, outcome: Outcome) -> None:
@@ -157,7 +157,7 @@ class Settler:
                     with closing(self._connect()) as connection:
                         self._table.prune(connection, self._settled_before_ms)
                 last_failure = ""
-            except Exception as error:  # noqa: BLE001 - each driver has its own errors
+            except Exception as error:  # Each driver has its own errors.
                 if str(error) != last_failure and not self._session.has_ended:
                     log.warning("cannot look after the table tranca_numbers: %s", error)
                 last_failure = str(error)

@@ -105,7 +105,7 @@ def _read_id(connection: Connection) -> int | None:
     try:
         with short_transaction(connection):
             found = query(connection, "SELECT reservation FROM tranca_numbers WHERE counter = '#database' AND serial_no = '#'")
-    except Exception:  # noqa: BLE001 - if the cause is not a missing table, `_create` reports it
+    except Exception:  # If the cause is not a missing table, `_create` reports it.
         return None
     return int(found[0][0]) if found else None
 
@@ -125,7 +125,7 @@ def _try(connection: Connection, sql: str) -> Exception | None:
     try:
         with short_transaction(connection):
             query(connection, sql)
-    except Exception as error:  # noqa: BLE001 - each driver has its own errors
+    except Exception as error:  # Each driver has its own errors.
         return error
     return None
 

@@ -34,7 +34,7 @@ class Connector:
         if is_mine:
             try:
                 attempt.set_result(Client(self._addresses, self._namespace, **self._options))
-            except BaseException as error:  # noqa: BLE001 - `result()` raises it in each waiting thread
+            except BaseException as error:  # `result()` raises it in each waiting thread.
                 attempt.set_exception(error)
         return attempt.result()
 

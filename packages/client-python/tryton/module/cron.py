@@ -3,6 +3,9 @@
 Tryton's own lock on the table ends with the COMMIT of the first task. Another server could then start the second task too.
 """
 
+# Tryton's pool gives these classes their bases at run time.
+# mypy: disable-error-code="misc,attr-defined,call-arg"
+
 from __future__ import annotations
 
 import logging

@@ -78,7 +78,7 @@ class Licenses:
                 # From now on this process settles the numbers of servers that died, also if it draws none itself.
                 cluster.numbers(self._database)
                 last_failure = ""
-            except Exception as error:  # noqa: BLE001 - the next round tries again
+            except Exception as error:  # The next round tries again.
                 if str(error) != last_failure:
                     logger.warning('licenses of "%s" are not up to date: %s', self._database, error)
                 last_failure = str(error)
@@ -121,7 +121,7 @@ class Licenses:
 
     def _read_sessions(self) -> dict[str, list[int]]:
         """The ids of the valid sessions of each login. The latest sign-in comes first, and so gets a unit first."""
-        oldest = datetime.datetime.now() - datetime.timedelta(seconds=config.getint("session", "max_age"))  # noqa: DTZ005
+        oldest = datetime.datetime.now() - datetime.timedelta(seconds=config.getint("session", "max_age"))
         sessions: dict[str, list[int]] = {}
         with Transaction().start(self._database, 0, readonly=True):
             for session in Pool().get("ir.session").search([("create_date", ">", oldest)], order=[("id", "DESC")]):

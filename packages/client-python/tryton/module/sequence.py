@@ -4,6 +4,9 @@ Tryton's lock on the row of the sequence stays, and so does its counter. The loc
 earlier invoices. The counter tells Tranca where to continue, so no invoice gets a smaller number than an earlier one.
 """
 
+# Tryton's pool gives these classes their bases at run time.
+# mypy: disable-error-code="misc,attr-defined,call-arg"
+
 from __future__ import annotations
 
 import secrets

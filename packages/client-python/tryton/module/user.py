@@ -1,5 +1,8 @@
 """A sign-in needs a license unit."""
 
+# Tryton's pool gives these classes their bases at run time.
+# mypy: disable-error-code="misc,attr-defined,call-arg"
+
 from __future__ import annotations
 
 from typing import Any

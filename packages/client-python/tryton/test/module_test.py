@@ -29,7 +29,7 @@ PASSWORD = secrets.token_urlsafe(24)
 pool = Pool(DATABASE)
 pool.init()
 
-from trytond.modules.tranca import cluster, licenses  # Tryton makes a module importable when its pool starts.
+from trytond.modules.tranca import cluster, licenses  # noqa: E402 - Tryton makes a module importable when its pool starts.
 
 admin = tranca.connect(config.get("tranca", "addresses"), DATABASE, tls=tranca.tls(*json.loads(os.environ["TRANCA_ADMIN"])))
 
