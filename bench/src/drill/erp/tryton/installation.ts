@@ -75,6 +75,8 @@ export class Installation {
       TZ: 'UTC',
       TRYTOND_DATABASE__URI: `postgresql://${user}@${host}:${postgresPort}/`,
       TRYTOND_DATABASE__PATH: this.directory,
+      // Tryton refuses a password in which characters repeat, and so some random ones.
+      TRYTOND_PASSWORD__ENTROPY: '0',
       TRYTOND_TRANCA__ADDRESSES: cluster.addresses.join(),
       TRYTOND_TRANCA__CA: ca,
       TRYTOND_TRANCA__CERT: cert,

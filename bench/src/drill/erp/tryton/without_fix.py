@@ -1,0 +1,36 @@
+"""For `--without-fix`: the drill appends this to its installed copy of tranca/database.py.
+
+A number is then reserved, and confirmed after the COMMIT. The database records nothing. If the server dies between the two
+steps, the number returns although an invoice has it.
+"""
+
+from contextlib import suppress
+from typing import Any
+
+from trytond.transaction import Transaction
+
+
+class _ConfirmedAfterCommit:
+    def __init__(self, session: Any, sequence: Any, seed: str) -> None:
+        terms = {"ttlMs": 10_000, "spec": sequence.spec, "seedIfAbsent": seed or None}
+        result = session.request("sequence.reserve", {**sequence.fields, **terms})
+        self.value = result["value"]
+        self._session = session
+        self._fields = {**sequence.fields, "value": self.value, "id": result["id"]}
+        self._operation = "sequence.rollback"
+        Transaction().join(self)
+
+    def tpc_finish(self, _transaction: Any) -> None:
+        self._operation = "sequence.confirm"
+
+    def _ignore(self, _transaction: Any) -> None:
+        pass
+
+    tpc_begin = commit = tpc_vote = tpc_abort = _ignore
+
+    def settle(self) -> None:
+        with suppress(Exception):
+            self._session.request(self._operation, self._fields)
+
+
+globals()["Numbers"].draw = lambda numbers, _connection, sequence, after: _ConfirmedAfterCommit(numbers._session, sequence, after)
