@@ -17,6 +17,7 @@ import { reads } from './reads.ts'
 import { restoreRows } from './restore.ts'
 import { invalid, type Refusal, type Result, refuse } from './result.ts'
 import type { Change, RowEntry } from './rows.ts'
+import type { EmergencyAlarm } from './sequence/emergencies.ts'
 import { type Unfiled, unfiledGaps } from './sequence/filing.ts'
 import type { Reservation } from './sequence/sequence.ts'
 import { takeOldAnswers } from './session/kept-answers.ts'
@@ -257,6 +258,11 @@ export class Ledger {
   /** Gaps that must be declared to the tax authority, and are not yet. */
   unfiledGaps(wallMs: number): Unfiled {
     return unfiledGaps(this.#state.sequences.table.values(), wallMs)
+  }
+
+  /** What an emergency has left for an administrator. */
+  emergencyAlarms(): readonly EmergencyAlarm[] {
+    return this.#state.emergencies.alarms()
   }
 
   /** Since when the oldest number is in doubt, by the wall clock; undefined: none is. */

@@ -43,6 +43,7 @@ export type Prefix =
   | 'P'
   | 'R'
   | 'Q'
+  | 'E'
   | 'I'
   | 'G'
   | 'S'

@@ -7,6 +7,7 @@ import { Licenses } from './license/licenses.ts'
 import { Locks } from './lock/locks.ts'
 import { Members } from './member/members.ts'
 import { Semaphores } from './semaphore/semaphores.ts'
+import { Emergencies } from './sequence/emergencies.ts'
 import { Sequences } from './sequence/sequences.ts'
 import { Sessions } from './session/sessions.ts'
 import { Users } from './user/users.ts'
@@ -23,6 +24,10 @@ export type Counts = {
   readonly held: number
   /** Numbers whose document was sent. */
   readonly inDoubt: number
+  /** Counters that issue nothing since an emergency. */
+  readonly unsettled: number
+  /** Numbers that an emergency may have put on two documents. */
+  readonly issuedTwice: number
   readonly waiting: number
 }
 
@@ -35,6 +40,7 @@ export class State {
   readonly codes: Codes
   readonly semaphores: Semaphores
   readonly sequences: Sequences
+  readonly emergencies: Emergencies
   readonly hardlocks: Hardlocks
   readonly activation: Activation
   readonly licenses: Licenses
@@ -52,6 +58,7 @@ export class State {
     this.codes = new Codes(core)
     this.semaphores = new Semaphores(core, this.waiters)
     this.sequences = new Sequences(core)
+    this.emergencies = new Emergencies(core)
     this.users = new Users(core)
     this.licenses = new Licenses(core, this.waiters, this.sessions, this.hardlocks, this.users)
     this.history = new History(core)
@@ -70,6 +77,7 @@ export class State {
       sequences: this.sequences.table.size,
       held: this.sequences.held,
       inDoubt: this.sequences.doubts.size,
+      ...this.emergencies.counts(),
       waiting,
     }
   }

@@ -22,6 +22,7 @@ import { memberTable } from './member/tables.ts'
 import { count, list, ms, optional, record, rowOf, type TypeOf, text } from './row-shape.ts'
 import type { Prefix, Row } from './rows.ts'
 import { semaphoreTable } from './semaphore/tables.ts'
+import { emergencyTable } from './sequence/emergency-table.ts'
 import {
   attestedTable,
   authorizationTable,
@@ -106,6 +107,7 @@ export const tables: { readonly [P in Prefix]: Table<P, unknown> } = {
   z: settlementTable,
   R: authorizationTable,
   Q: attestedTable,
+  E: emergencyTable,
   y: hardlockTable,
   I: activationTable,
   i: keyTable,

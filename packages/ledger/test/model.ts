@@ -842,7 +842,13 @@ export class Model {
   // --- sequences ---
 
   #sequence(session: ModelSession, operation: CommandRequest): Result {
-    if (!('name' in operation)) throw new Error(`the model does not know ${operation.op}`)
+    if (
+      !('name' in operation) ||
+      operation.op === 'sequence.bind' ||
+      operation.op === 'sequence.emergencyUse'
+    ) {
+      throw new Error(`the model does not know ${operation.op}`)
+    }
     const key = `${session.namespace}\0${operation.name}`
     if (operation.op === 'sequence.define') {
       const { spec } = operation

@@ -53,6 +53,16 @@ function fullWorld(): LicenseWorld {
   a.reserve('lost', 'orders', { database: 7 })
   a.reserve('u', 'orders', { database: 7 })
   a.do({ op: 'owner.release', owner: 'lost' })
+  a.do({ op: 'sequence.bind', name: 'orders', database: 7 })
+  a.do({
+    op: 'sequence.emergencyUse',
+    name: 'orders',
+    scope,
+    last: 'A',
+    used: [],
+    unused: [],
+    isRecorded: false,
+  })
   const ranges = [
     {
       prefix: 'A',

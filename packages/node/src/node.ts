@@ -5,6 +5,7 @@ import type { Logger } from 'pino'
 import { Activation } from './activation/activation.ts'
 import { Address } from './address/address.ts'
 import { AdminPort } from './admin/admin-port.ts'
+import { EmergencyNumbers } from './admin/emergency-numbers.ts'
 import { measureEnvironment } from './admin/environment-metrics.ts'
 import { GapsToDeclare } from './admin/gaps-to-declare.ts'
 import { Machine } from './admin/machine.ts'
@@ -317,6 +318,7 @@ export class Node {
       clients,
       backups,
       new NumbersInDoubt(context),
+      new EmergencyNumbers(context),
       new GapsToDeclare(context),
       new Peers(context, hub),
       replicaReport,

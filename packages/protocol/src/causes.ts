@@ -49,6 +49,10 @@ export const ledgerCauses = {
   noJump: 'The last change of the counter was not a jump, or numbers after the jump were issued. `{name}`',
   sequenceHeld:
     'A restore may have lost numbers of the sequence. An administrator must first say which number is the last one in use. `{name, heldFrom, last}`',
+  unsettled:
+    'An emergency issued a value that could not be settled. An administrator must first say which number is the last one in use, with `sequence.set`. `{name, value}`',
+  databaseOnly:
+    'The sequence is bound to a database: it issues numbers only in its transactions, and takes no authorized ranges. See `sequence.bind`. `{name, database}`',
   queueFull: 'Too many requests wait for the name.',
   namesExceeded: 'The cluster has reached its limit of names.',
   sessionsExceeded: 'The cluster has reached its limit of sessions.',
@@ -150,8 +154,9 @@ export const clientCauses = {
   aborted: 'The caller gave up.',
   deadline: 'No answer came in time. The request may have been done.',
   closed: 'The client was closed.',
+  database: "The tables of the library in the application's database cannot be used.",
   emergencyOnly:
-    'No member answers. With the emergency key licenses are granted, but the program has no fallback for locks and numbers.',
+    'No member answers. With the emergency key licenses are granted, but nothing makes this lock or number safe without the cluster.',
   unreachable: 'No address answered.',
   outstandingExceeded: 'Too many requests wait for their answers.',
   badAnswer: 'The node sent bytes that the client cannot read.',

@@ -92,6 +92,8 @@ export const limits = {
   siteTokenSizeMax: 2_048,
   /** Hours of products in one report about an emergency. */
   emergencyHoursMax: 500,
+  /** Used numbers in one report about an emergency, and also unused ones. */
+  emergencyNumbersMax: 1_000,
   /** Sites of a center, and products that one of them may get units of. */
   sitesMax: 200,
   siteProductsMax: 200,

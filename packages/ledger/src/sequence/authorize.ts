@@ -14,7 +14,7 @@ import { cap, type Place, type Sequences } from './sequences.ts'
 const ATTACHMENT_LENGTH_MAX = 512
 
 export const sequenceAuthorize: SessionCommand<'sequence.authorize', Place> = {
-  look({ sequences }, session, request) {
+  look({ sequences, emergencies }, session, request) {
     const { owner, name, reason, ranges } = request
     if (!isOwner(owner)) return invalid('owner', owner, OWNER_EXPECTED)
     const place = sequences.locate(session, request)
@@ -25,7 +25,11 @@ export const sequenceAuthorize: SessionCommand<'sequence.authorize', Place> = {
       return invalid('spec.digits', digits, 'decimal: ranges are authorized as numbers')
     if (reset !== 'never') return invalid('spec.reset', reset, 'never: a range goes on over periods')
     const before = rangesAt(sequences, place)
-    const bad = checkReason(reason) ?? checkRanges(ranges, width)
+    // A program that counts on from its database would not know the ranges.
+    const bad =
+      emergencies.checkDatabase(name, place.sequenceKey, undefined) ??
+      checkReason(reason) ??
+      checkRanges(ranges, width)
     return bad ?? checkHandedOver(before, ranges, place.counter?.last) ?? place
   },
 

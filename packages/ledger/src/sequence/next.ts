@@ -16,7 +16,7 @@ interface Looked extends Found {
 }
 
 export const sequenceNext: SessionCommand<'sequence.next', Looked> = {
-  look({ sequences }, session, request) {
+  look({ sequences, emergencies }, session, request) {
     const { owner, name, count, seedIfAbsent } = request
     if (!isOwner(owner)) return invalid('owner', owner, OWNER_EXPECTED)
     if (!isWhole(count, 1, BLOCK_MAX)) return invalid('count', count, `1 to ${BLOCK_MAX}`)
@@ -25,7 +25,10 @@ export const sequenceNext: SessionCommand<'sequence.next', Looked> = {
     const { kind, digits } = place.spec
     if (kind !== 'fast') return refuse('wrongKind', { name, kind, wanted: 'fast' })
     const bad =
-      sequences.checkHeld(name, place) ?? checkSeed(place, seedIfAbsent) ?? sequences.checkRoom(place)
+      sequences.checkHeld(name, place) ??
+      emergencies.checkDraw(name, place, undefined) ??
+      checkSeed(place, seedIfAbsent) ??
+      sequences.checkRoom(place)
     if (bad !== undefined) return bad
     const first = firstNew(place, seedIfAbsent)
     const last = count === 1 || first === undefined ? first : advance(first, BigInt(count - 1), digits)

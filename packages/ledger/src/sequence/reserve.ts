@@ -35,6 +35,7 @@ export const sequenceReserve: SessionCommand<'sequence.reserve', Looked> = {
     if (spec.kind !== 'gapless') return refuse('wrongKind', { name, kind: spec.kind, wanted: 'gapless' })
     const bad =
       sequences.checkHeld(name, place) ??
+      state.emergencies.checkDraw(name, place, request.database) ??
       checkSeed(place, seedIfAbsent) ??
       sequences.checkRoom(place) ??
       (request.database === undefined ? undefined : checkBindable(state, name, place)) ??

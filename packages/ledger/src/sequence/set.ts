@@ -4,7 +4,7 @@ import { jump, lookAtJump } from './jump.ts'
 import type { Place } from './sequences.ts'
 
 // sequence.set: the administrator's. As sequence.ensureAtLeast, but a smaller value is refused: it would repeat
-// numbers. A counter that is held since a restore goes on after the value.
+// numbers. A counter that is held since a restore or an emergency goes on after the value.
 
 export const sequenceSet: SessionCommand<'sequence.set', Place> = {
   look({ sequences }, session, request) {
@@ -15,11 +15,12 @@ export const sequenceSet: SessionCommand<'sequence.set', Place> = {
     return last !== undefined && value < last ? refuse('backwards', { name, last, value }) : place
   },
 
-  take({ sequences }, session, request, place) {
+  take({ sequences, emergencies }, session, request, place) {
     const { value } = request
     const counter = place.counter?.last === value ? place.counter : jump(sequences, session, request, place)
     // The administrator has said up to where numbers are in use.
     if (counter.heldFrom > 0) sequences.hold(counter, 0)
+    emergencies.resolve(place.sequenceKey, request.scope)
     return { ok: true, value: { value } }
   },
 }

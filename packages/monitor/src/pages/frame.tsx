@@ -237,7 +237,15 @@ function Account({
   )
 }
 
-const numberKinds: ReadonlySet<string> = new Set(['gaps', 'inDoubt', 'moreSequences', 'restored', 'sequence'])
+const numberKinds: ReadonlySet<string> = new Set([
+  'gaps',
+  'inDoubt',
+  'issuedTwice',
+  'moreSequences',
+  'restored',
+  'sequence',
+  'unsettled',
+])
 
 function Menu({ page }: { page: MonitorPage | undefined }) {
   const { texts, format, now } = useMonitor()

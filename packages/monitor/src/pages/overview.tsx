@@ -164,6 +164,12 @@ function wordsOf(one: Attention, { attention, cluster, header, states }: Texts, 
       const href = to('numbering', { list: 'doubts' })
       return { title: attention.inDoubt(one.count), more: attention.inDoubtHint, href }
     }
+    case 'unsettled':
+    case 'issuedTwice': {
+      const href =
+        one.kind === 'unsettled' ? to('numbering') : to('numbering', { list: 'gaps', filing: 'used' })
+      return { title: attention[one.kind](one.count), more: attention[`${one.kind}Hint`], href }
+    }
     case 'sequence': {
       const href = to('numbering', { sort: '-share' })
       return {

@@ -20,7 +20,7 @@ export type Attention = { readonly level: 'bad' | 'warn' | 'info' } & (
     }
   | { readonly kind: 'gone' | 'drained' | 'lagging' | 'cannotLead'; readonly member: string }
   | { readonly kind: 'address'; readonly member: string; readonly address: string; readonly state: string }
-  | { readonly kind: 'restored' | 'inDoubt'; readonly count: number }
+  | { readonly kind: 'restored' | 'inDoubt' | 'unsettled' | 'issuedTwice'; readonly count: number }
   | { readonly kind: 'sequence'; readonly name: string; readonly percent: number; readonly left: number }
   | { readonly kind: 'gaps'; readonly count: number; readonly overdue: number; readonly nextMs: number }
   /** There are too many to name each. */
@@ -168,6 +168,7 @@ export class Watch {
         ...((leading?.held ?? 0) > 0
           ? [{ level: 'bad', kind: 'restored', count: leading!.held } as const]
           : []),
+        ...attentionToEmergency(leading),
         ...attentionToNumbers(counters?.value ?? [], leading?.inDoubt ?? 0),
       ].toSorted((a, b) => levels[a.level] - levels[b.level]),
     }
@@ -278,6 +279,12 @@ function attentionToProducts(products: readonly Product[]): readonly Attention[]
     return [{ level, kind: isFull ? 'full' : 'near', product, name, used, total, queued }]
   })
   return worst(found, 'moreProducts')
+}
+
+function attentionToEmergency(status: NodeStatus | undefined): readonly Attention[] {
+  return (['issuedTwice', 'unsettled'] as const)
+    .map((kind) => ({ level: 'bad', kind, count: status?.[kind] ?? 0 }) as const)
+    .filter(({ count }) => count > 0)
 }
 
 function attentionToNumbers(counters: readonly Counter[], inDoubt: number): readonly Attention[] {

@@ -199,6 +199,14 @@ export const en: Texts = {
     inDoubt: (count) => `${count} ${plural(count, 'number', 'numbers')} in doubt`,
     inDoubtHint:
       'The document has left, and nobody has reported the result. Look for it in the ERP or at the tax authority.',
+    unsettled: (count) =>
+      `${count} ${plural(count, 'counter gives', 'counters give')} no numbers since an emergency`,
+    unsettledHint:
+      '“tranca health” names the counter. Find its largest number in the ERP, and set the counter to it.',
+    issuedTwice: (count) =>
+      `${count} ${plural(count, 'number was', 'numbers were')} issued twice in an emergency`,
+    issuedTwiceHint:
+      'Their records have the code “twice”. Correct the documents in the ERP, then mark the records as used again.',
     sequence: (name, percent) => `Sequence ${name} has used ${percent}% of its numbers`,
     left: (left) => `${left} are left. Agree on a new prefix or series with the vendor of the ERP.`,
     moreProducts: (count) =>

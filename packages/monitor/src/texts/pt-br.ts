@@ -206,6 +206,14 @@ export const ptBr = {
     address: (address: string, name: string) => `O endereço ${address} tem um problema em ${name}`,
     inDoubt: (count: number) => `${count} ${plural(count, 'número', 'números')} em dúvida`,
     inDoubtHint: 'O documento saiu, e ninguém disse como terminou. Procure-o no ERP ou na Sefaz.',
+    unsettled: (count: number) =>
+      `${count} ${plural(count, 'contador não emite', 'contadores não emitem')} números desde uma emergência`,
+    unsettledHint:
+      '“tranca health” informa o contador. Procure o maior número dele no ERP e ajuste o contador para esse número.',
+    issuedTwice: (count: number) =>
+      `${count} ${plural(count, 'número foi emitido', 'números foram emitidos')} duas vezes em uma emergência`,
+    issuedTwiceHint:
+      'Os registros têm o código “twice”. Corrija os documentos no ERP e marque os registros como usados de novo.',
     sequence: (name: string, percent: number) => `A sequência ${name} usou ${percent}${nb}% dos números`,
     left: (left: string) => `Restam ${left}. Combine com o fornecedor do ERP um prefixo ou uma série nova.`,
     moreProducts: (count: number) =>

@@ -78,10 +78,12 @@ import { semaphoreSet } from './semaphore-set.ts'
 import { sequenceAccept } from './sequence-accept.ts'
 import { sequenceAttest } from './sequence-attest.ts'
 import { sequenceAuthorize } from './sequence-authorize.ts'
+import { sequenceBind } from './sequence-bind.ts'
 import { sequenceConfigure } from './sequence-configure.ts'
 import { sequenceConfirm } from './sequence-confirm.ts'
 import { sequenceDefine } from './sequence-define.ts'
 import { sequenceDepart } from './sequence-depart.ts'
+import { sequenceEmergencyUse } from './sequence-emergency-use.ts'
 import { sequenceEnsureAtLeast } from './sequence-ensure-at-least.ts'
 import { sequenceFile } from './sequence-file.ts'
 import { sequenceGap } from './sequence-gap.ts'
@@ -181,6 +183,8 @@ export const operationList = [
   sequenceGap,
   sequenceConfigure,
   sequenceUndo,
+  sequenceBind,
+  sequenceEmergencyUse,
   sequenceAuthorize,
   sequenceRanges,
   sequenceFile,

@@ -91,6 +91,8 @@ const report = map({
   sequences: byDefault(count, 0),
   held: byDefault(count, 0, 'Number of counters that issue nothing since a restore.'),
   inDoubt: byDefault(count, 0, 'Numbers in doubt: see `sequence.inDoubt`.'),
+  unsettled: byDefault(count, 0, 'Counters that issue nothing because an emergency could not be settled.'),
+  issuedTwice: byDefault(count, 0, 'Numbers that an emergency may have put on two documents.'),
   waiting: byDefault(count, 0),
   hash: optional(map({ index: count, digest: word }), 'Hash of the ledger at a log index.'),
   virtualAddress: optional(

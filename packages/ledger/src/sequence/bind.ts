@@ -1,0 +1,35 @@
+import { nameKey } from '../names.ts'
+import type { SessionCommand } from '../operation.ts'
+import { type Found, invalid, refuse } from '../result.ts'
+import type { Sequence } from './sequence.ts'
+import { copySpec } from './spec.ts'
+
+// sequence.bind: every new number of the sequence goes through the table of one database. Only then can a program that has
+// lost the cluster count on from that table. The table knows nothing of hashes, authorized ranges or other sites.
+
+interface Looked extends Found {
+  readonly sequence: Sequence
+}
+
+export const sequenceBind: SessionCommand<'sequence.bind', Looked> = {
+  look({ sequences, emergencies }, { namespace }, { name, database }) {
+    const sequence = sequences.table.get(nameKey(namespace, name))
+    if (sequence === undefined) return refuse('unknownSequence', { name })
+    if (database === undefined) return { ok: true, sequence }
+    const { key, spec, isChained } = sequence
+    if (spec.kind !== 'gapless') return refuse('wrongKind', { name, kind: spec.kind, wanted: 'gapless' })
+    if (isChained) return invalid('name', name, 'a sequence that is not chained')
+    if ([...sequences.authorized.keys()].some((counter) => counter.startsWith(`${key}\0`))) {
+      return invalid('name', name, 'a sequence without authorized ranges')
+    }
+    const bad = emergencies.entries.has(key)
+      ? emergencies.checkDatabase(name, key, database)
+      : emergencies.checkRoom()
+    return bad ?? { ok: true, sequence }
+  },
+
+  take({ emergencies, core }, _session, { database }, { sequence }) {
+    emergencies.bind(sequence.key, database)
+    return { ok: true, value: { spec: copySpec(sequence.spec), revision: core.nextOrder() } }
+  },
+}

@@ -1,0 +1,22 @@
+import { count, flag, optional, rowOf, text } from '../row-shape.ts'
+import type { Table } from '../table.ts'
+import { EmergencyEntry, type EmergencyRow, TWICE } from './emergencies.ts'
+
+/** It is restored after the gaps. */
+export const emergencyTable: Table<'E', EmergencyRow> = {
+  shape: rowOf({ database: optional(count), value: optional(text), isResolved: optional(flag) }),
+  rows: ({ emergencies }) => emergencies.entries.values(),
+  restore({ emergencies, sequences }, rows) {
+    for (const { key, value } of rows) {
+      const entry = new EmergencyEntry(key, value)
+      entry.stored = true
+      emergencies.entries.set(key, entry)
+    }
+    for (const { gaps } of sequences.counters.values()) {
+      for (const gap of gaps) {
+        const { filing } = gap.record
+        if (filing?.state === 'used' && filing.code === TWICE) emergencies.twice.add(gap)
+      }
+    }
+  },
+}

@@ -1,0 +1,39 @@
+import type { Ledger } from '@tranca/ledger'
+import type { NodeContext } from '../parts/context.ts'
+import type { Part } from '../parts/part.ts'
+
+type EmergencyAlarm = ReturnType<Ledger['emergencyAlarms']>[number]
+
+/** What an emergency has left for an administrator: counters that are not settled, and numbers that were issued twice. */
+export class EmergencyNumbers implements Part {
+  readonly #context: NodeContext
+
+  constructor(context: NodeContext) {
+    this.#context = context
+    const { ledger, metrics } = context
+    metrics.gauge('tranca_counters_unsettled', 'Counters that issue nothing since an emergency', () => {
+      return ledger().counts().unsettled
+    })
+    metrics.gauge('tranca_numbers_issued_twice', 'Numbers that an emergency may have doubled', () => {
+      return ledger().counts().issuedTwice
+    })
+  }
+
+  warnings(): string[] {
+    const alarms = this.#context.ledger().emergencyAlarms()
+    if (alarms.length === 0) return []
+    const { unsettled, issuedTwice } = this.#context.ledger().counts()
+    const stopped = alarms.find(({ twice }) => twice === undefined)
+    const doubled = alarms.find(({ twice }) => twice !== undefined)
+    return [
+      stopped &&
+        `counters that are not settled since an emergency: ${unsettled}, such as ${counterOf(stopped)}, which has no number ${JSON.stringify(stopped.value)}: find the largest number in the ERP (tranca sequence set)`,
+      doubled &&
+        `numbers issued twice in an emergency: ${issuedTwice}, such as ${doubled.value} of ${counterOf(doubled)}: correct the documents, then file gap record ${doubled.twice?.gap} (tranca sequence file --state used)`,
+    ].filter((warning) => warning !== undefined)
+  }
+}
+
+function counterOf({ namespace, name, company, branch }: EmergencyAlarm): string {
+  return `${[name, company, branch].filter((part) => part !== '').join('/')} in ${namespace}`
+}
