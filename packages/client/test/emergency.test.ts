@@ -1,9 +1,10 @@
+import { appendFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { formatKeyFile, generateKeyPair, signKey } from '@tranca/license-key'
 import t from 'tap'
-import { Journal, markSettled, unsettledJournals } from '../src/emergency/journal.ts'
+import { Journal, markSettled, readLines, unsettledJournals } from '../src/emergency/journal.ts'
 import { SteadyGrant } from '../src/emergency/steady-grant.ts'
-import { connect, type Session } from '../src/index.ts'
+import { connect, type RequestOf, type Session, settleUse } from '../src/index.ts'
 import { fakeCluster } from './fake-cluster.ts'
 
 const vendor = generateKeyPair()
@@ -88,4 +89,29 @@ await t.test('after an outage the program does not stand still until a unit is f
   const license = async (...request: unknown[]) => asked.push(request)
   await grant.takeAnew({ owner: () => ({ license }) } as unknown as Session)
   t.same(asked, [[4_000, { user: 'ana' }]])
+})
+
+await t.test('a line after half a line is read', async (t) => {
+  const journal = new Journal(t.testdir(), 'erp')
+  writeFileSync(journal.path, 'null\n{"at":"","ow')
+  const line = { at: '', owner: 'joão', what: 'license', wanted: '4000' } as const
+  journal.write(line)
+  t.strictSame([...readLines(journal.path)], [line])
+})
+
+await t.test('the usage of a long emergency is reported', async (t) => {
+  const file = join(t.testdir(), 'erp.emergency')
+  const [hourMs, count] = [Date.parse(`${day}T00:00:00Z`), 150_000]
+  const line = (what: string, atMs: number) =>
+    `${JSON.stringify({ at: new Date(hourMs + atMs).toISOString(), owner: 'u', what, wanted: '"web"' })}\n`
+  appendFileSync(
+    file,
+    Array.from({ length: count }, (_, at) => line('license', at * 10) + line('returned', at * 10 + 5)).join(
+      '',
+    ),
+  )
+  const hours: unknown[] = []
+  const request = async (report: RequestOf<'license.emergencyUse'>) => hours.push(...report.hours)
+  await settleUse({ request } as unknown as Session, file)
+  t.strictSame(hours, [{ feature: 'web', product: 0, hourMs, unitMs: count * 5, checkouts: count, peak: 1 }])
 })

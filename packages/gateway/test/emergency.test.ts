@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto'
-import { readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { EventEmitter, on } from 'node:events'
+import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { DeadlineError, openAdmin, QueueFullError, RefusedError } from '@tranca/client'
 import { dayOf, formatKeyFile, generateKeyPair, type KeyBody, signKey } from '@tranca/license-key'
@@ -192,6 +193,7 @@ await t.test('nothing is taken twice or forgotten if the cluster goes away again
       ask: async () => {
         change()
         if (cluster === 'away') throw new DeadlineError('license.validity', 1)
+        return undefined
       },
       withSession: async () => undefined,
     },
@@ -235,4 +237,88 @@ await t.test('nothing is taken twice or forgotten if the cluster goes away again
   await until(() => count('0 licenses are taken anew') > 0 && done.length > 3)
   t.same(done.slice(3), ['license.checkin bia 3'], 'the one that the cluster knows')
   await until(() => caller.owed === 0)
+})
+
+await t.test('a log-out is answered at once, and the user gets no unit afterwards', async (t) => {
+  const vendor = generateKeyPair()
+  const folder = t.testdir({ 'vendor.pem': vendor.publicKeyPem })
+  const file = join(folder, 'today.key.json')
+  const signed = (body: KeyBody) => formatKeyFile(signKey(body, vendor.privateKeyPem))
+  const log = new EventEmitter<{ line: [string] }>()
+  const saying = async (text: string): Promise<void> => {
+    for await (const [line] of on(log, 'line')) if (line.includes(text)) return
+  }
+  const place = await startPlace(t, {
+    config: { license: { vendorPublicKey: 'vendor.pem' } },
+    emergency: {
+      ...{ file, journal: folder, vendorPublicKey: vendor.publicKeyPem, afterMs: 0, lookMs: 1_000 },
+      log: (line) => log.emit('line', line),
+    },
+  })
+  const admin = openAdmin([place.address], { deadlineMs: 60_000 })
+  t.teardown(() => admin.close())
+  await admin.request({
+    op: 'key.install',
+    file: signed(exampleLicense({ products: [{ ...fullProduct(9), id: 10 }] })),
+  })
+  const open = async (): Promise<string> =>
+    (await place.ask('/v1/sessions', json({ namespace: 'erp', client: 'app', ttlMs: 600_000 }))).body.session
+  const [session, closing] = [await open(), await open()]
+  const ask = (method: string, path: string, body: object, headers: object = {}) =>
+    place.ask(`/v1/${path}`, {
+      method,
+      body: JSON.stringify(body),
+      headers: {
+        ...json({}).headers,
+        'idempotency-key': randomUUID(),
+        'tranca-session': session,
+        ...headers,
+      },
+    })
+  const enter = (user: string, wanted: object = { product: 10 }, of = session) =>
+    ask('POST', 'licenses/checkout', { ...wanted, user }, { 'tranca-owner': user, 'tranca-session': of })
+  for (const user of ['ana', 'bia']) await enter(user)
+  await enter('caio', undefined, closing)
+
+  const began = saying('licenses are granted without the cluster')
+  await place.stop()
+  const today = { day: dayOf(Date.now(), 0), utcOffsetMinutes: 0 }
+  writeFileSync(
+    file,
+    signed({ format: 1, installationId: 'example-1', kind: 'emergency', serial: 2, number: 1, ...today }),
+  )
+  await began
+  for (const user of ['davi', 'elisa', 'fabio']) await enter(user)
+  await enter('davi', { module: 1 })
+  await enter('gil', undefined, closing)
+  t.strictSame((await ask('DELETE', 'owners/davi', {})).body, { released: 2 })
+  await ask('DELETE', 'owners/ana', {})
+  const keep = async () => (await ask('PUT', 'owners', { alive: ['ana', 'bia', 'fabio'] })).body
+  t.strictSame(
+    [await keep(), await keep()],
+    [
+      { released: 0, young: 1 },
+      { released: 1, young: 0 },
+    ],
+  )
+  t.equal((await place.ask(`/v1/sessions/${closing}`, { method: 'DELETE' })).status, 204)
+  const journal = readFileSync(join(folder, `gateway-${process.pid}.emergency`), 'utf8')
+    .trim()
+    .split('\n')
+  t.strictSame(
+    journal
+      .map((line) => JSON.parse(line))
+      .filter(({ owner }) => owner === 'davi')
+      .map(({ what, wanted }) => `${what} ${wanted}`),
+    ['license 10', 'license {"module":1}', 'returned 10', 'returned {"module":1}'],
+  )
+
+  const settled = saying('the use of the emergency is in the usage log')
+  await place.start()
+  await settled
+  const { grants } = await admin.request({ op: 'license.grants' })
+  t.strictSame(
+    grants.map(({ user }) => user),
+    ['bia', 'fabio'],
+  )
 })

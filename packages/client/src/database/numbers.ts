@@ -5,7 +5,8 @@ import type { Random } from '../random.ts'
 import type { Reservation, Sequence, SequenceNumber } from '../sequence.ts'
 import { report, rowOf } from './settle.ts'
 import { Settler } from './settler.ts'
-import { NumberTable, type Outcome, type Query, run } from './table.ts'
+import { NumberTable, type Outcome, type Query } from './table.ts'
+import { inTransaction, type Transaction } from './transaction.ts'
 
 /** After this time any client may settle a number. A longer transaction is safe: the database makes the others wait. */
 const TTL_MS = 10_000
@@ -81,38 +82,17 @@ export class Numbers {
    */
   async transaction<T>(query: Query, work: (draw: Draw) => Promise<T>): Promise<T> {
     this.#checkOwn(query)
-    const numbers: Reservation[] = []
-    const draws: Promise<unknown>[] = []
-    let isOpen = true
-    const draw: Draw = async (sequence, options = {}) => {
-      if (!isOpen)
-        throw new TrancaError('invalid', 'draw: its transaction has ended: expected a call inside `work`')
-      const drawn = this.#draw(query, sequence, options, (number) => numbers.push(number))
-      draws.push(drawn)
-      return viewOf(await drawn)
-    }
-    /** A draw that `work` did not wait for must not write its row after the end, where it would commit alone. */
-    const end = async (sql: string): Promise<void> => {
-      isOpen = false
-      await Promise.allSettled(draws)
-      await run(query, sql)
-    }
-    await run(query, 'BEGIN')
-    try {
-      const result = await work(draw)
-      await end('COMMIT')
-      await this.#settleEnded(query, numbers)
-      return result
-    } catch (error) {
-      const isEnded = await end('ROLLBACK').then(
-        () => true,
-        () => false,
-      )
-      if (isEnded) await this.#settleEnded(query, numbers)
-      // The caller still has its connection, which may be the last one of the pool: nothing waits for another one.
-      else for (const number of numbers) void this.#settle(number)
-      throw error
-    }
+    return inTransaction(query, (transaction) =>
+      work((sequence, options) =>
+        transaction.step('draw', () => this.drawIn(transaction, sequence, options)),
+      ),
+    )
+  }
+
+  /** @internal Draws a number in a step of the transaction, and settles it after the end. */
+  async drawIn(transaction: Transaction, sequence: Sequence, options: CallOptions = {}): ReturnType<Draw> {
+    const keep = (number: Reservation) => transaction.afterEnd((query) => this.#settleEnded(query, number))
+    return viewOf(await this.#draw(transaction.query, sequence, options, keep))
   }
 
   /**
@@ -182,14 +162,11 @@ export class Numbers {
    * The transaction has ended on this connection, so a missing row will never come. The table is read all the same: a
    * savepoint may have taken a row back, and a COMMIT may have been a rollback.
    */
-  async #settleEnded(query: Query, numbers: readonly Reservation[]): Promise<void> {
-    const reports: Promise<unknown>[] = []
-    for (const number of numbers) {
-      const outcome = this.#table.read(query, rowOf(number)).then((found) => found ?? 'aborted')
-      reports.push(this.#report(number, outcome))
-      await outcome.catch(() => undefined)
-    }
-    await Promise.all(reports)
+  async #settleEnded(query: Query | undefined, number: Reservation): Promise<void> {
+    // The caller still has its connection, which may be the last one of the pool: nothing waits for another one.
+    if (query === undefined) return void this.#settle(number)
+    const outcome = this.#table.read(query, rowOf(number)).then((found) => found ?? 'aborted')
+    await this.#report(number, outcome)
   }
 
   #settle(number: Reservation): Promise<Settlement> {

@@ -1,28 +1,41 @@
 import {
   closeSync,
   fdatasyncSync,
+  fstatSync,
   mkdirSync,
   openSync,
   readdirSync,
-  readFileSync,
+  readSync,
   renameSync,
   writeSync,
 } from 'node:fs'
 import { join } from 'node:path'
+import { StringDecoder } from 'node:string_decoder'
+import type { SequenceSpec } from '../sequence.ts'
 
 const SUFFIX = '.emergency'
 const SETTLED = '.settled'
+const CHUNK_SIZE = 1 << 20
 
 /** A number that was issued without the cluster. */
 export interface EmergencyNumber {
   readonly name: string
   readonly company: string
   readonly branch: string
+  /** Only of a sequence that begins again each period, such as `2026`. */
+  readonly period?: string
   readonly value: string
 }
 
 export type Given =
-  | { readonly what: 'number'; readonly number: EmergencyNumber }
+  | {
+      readonly what: 'number' | 'rolledBack'
+      readonly number: EmergencyNumber
+      /** Older journals have none. */
+      readonly namespace?: string
+      /** For a sequence that the cluster does not know yet. */
+      readonly spec?: SequenceSpec
+    }
   | {
       /** `returned`: a license that was given without the cluster. */
       readonly what: 'license' | 'lock' | 'returned'
@@ -40,6 +53,7 @@ export class Journal {
   readonly #folder: string
   /** With its folder. */
   readonly path: string
+  #hasWritten = false
 
   /** @param name differs between the processes of a machine */
   constructor(folder: string, name: string) {
@@ -52,7 +66,10 @@ export class Journal {
     // It is not kept open. Whoever settles a journal renames it, and nobody would read there what comes later.
     const file = openSync(this.path, 'a', 0o600)
     try {
-      writeSync(file, `${JSON.stringify(line)}\n`)
+      // An earlier process with the same number may have left half a line.
+      const before = !this.#hasWritten && fstatSync(file).size > 0 ? '\n' : ''
+      writeSync(file, `${before}${JSON.stringify(line)}\n`)
+      this.#hasWritten = true
       if (line.what === 'number') fdatasyncSync(file)
     } finally {
       closeSync(file)
@@ -71,10 +88,6 @@ export function unsettledJournals(folder: string): readonly string[] {
   }
 }
 
-export function numbersIn(file: string): readonly EmergencyNumber[] {
-  return readLines(file).flatMap((line) => (line.what === 'number' ? [line.number] : []))
-}
-
 /** It stays for people, under another name. Another process may have been quicker. */
 export function markSettled(file: string, wallMs: number): void {
   try {
@@ -84,19 +97,40 @@ export function markSettled(file: string, wallMs: number): void {
   }
 }
 
-export function readLines(file: string): readonly Line[] {
-  let text: string
+/**
+ * The lines of a journal of any size. One that another process has settled meanwhile has none.
+ *
+ * @throws what the file system says
+ */
+export function* readLines(path: string): Generator<Line> {
+  let file: number
   try {
-    text = readFileSync(file, 'utf8')
+    file = openSync(path, 'r')
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return
+    throw error
+  }
+  try {
+    const chunk = Buffer.allocUnsafe(CHUNK_SIZE)
+    const decoder = new StringDecoder()
+    let rest = ''
+    for (let size = readSync(file, chunk); size > 0; size = readSync(file, chunk)) {
+      const texts = (rest + decoder.write(chunk.subarray(0, size))).split('\n')
+      rest = texts.pop()!.slice(0, CHUNK_SIZE)
+      yield* texts.flatMap(parse)
+    }
+    yield* parse(rest)
+  } finally {
+    closeSync(file)
+  }
+}
+
+function parse(text: string): Line[] {
+  try {
+    const line = JSON.parse(text) as Line | null
+    return typeof line?.what === 'string' ? [line] : []
   } catch {
+    // A line that a power cut has cut off was given to nobody.
     return []
   }
-  return text.split('\n').flatMap((line) => {
-    try {
-      return [JSON.parse(line) as Line]
-    } catch {
-      // A line that a power cut has cut off was given to nobody.
-      return []
-    }
-  })
 }

@@ -1,19 +1,26 @@
 import type { CallOptions } from '../caller.ts'
-import { RefusedError } from '../errors.ts'
+import type { Query } from '../database/table.ts'
+import { inTransaction, type Transaction } from '../database/transaction.ts'
 import type { LicenseOptions, Wanted } from '../license.ts'
 import type { LockOptions } from '../lock.ts'
-import { scopedName } from '../scoped-name.ts'
-import type { SequenceOptions } from '../sequence.ts'
+import { type NameScope, scopedName } from '../scoped-name.ts'
+import type { SequenceNumber, SequenceOptions } from '../sequence.ts'
 import type { Session } from '../session.ts'
 import { whileHeld } from '../while-held.ts'
-import type { Fallback } from './fallback.ts'
-import type { Given, Journal } from './journal.ts'
+import { drawAlone } from './database-numbers.ts'
+import { takeLock } from './database-tables.ts'
+import type { EmergencyDatabase } from './emergency-database.ts'
+import type { FallbackNumbers, SteadyNumber } from './fallback-numbers.ts'
+import type { Given } from './journal.ts'
 import { SteadyGrant } from './steady-grant.ts'
 
 export interface SteadyPorts {
-  readonly fallback: Fallback | undefined
-  readonly journal: Journal
+  readonly namespace: string
+  readonly numbers: FallbackNumbers
   readonly wallMs: () => number
+  /** @throws TrancaError `invalid` if the program has named none */
+  database(): EmergencyDatabase
+  write(owner: string, given: Given): void
   run<T>(
     what: string,
     options: CallOptions,
@@ -25,15 +32,17 @@ export interface SteadyPorts {
   keep(grant: SteadyGrant): void
 }
 
-/** A number that is used once, whoever gave it. */
-export interface SteadyNumber {
-  readonly text: string
-  readonly value: string
-  /** Without the cluster it was used at once, and cannot come back. */
-  readonly isEmergency: boolean
-  confirm(): Promise<void>
-  rollback(): Promise<void>
-}
+/** Draws the next number of a gapless sequence in the transaction of {@link SteadyOwner.transaction}. */
+export type SteadyDraw = (
+  name: string,
+  options?: SequenceOptions & CallOptions,
+) => Promise<SequenceNumber & { readonly isEmergency: boolean }>
+
+/**
+ * Waits until no other transaction of the database has the name, and keeps it until this one ends. The database alone decides,
+ * with and without the cluster. So it does not exclude a lock of the cluster with the same name.
+ */
+export type SteadyLock = (name: string, scope?: NameScope) => Promise<void>
 
 /** A user or thread that goes on without the cluster. */
 export class SteadyOwner {
@@ -67,7 +76,7 @@ export class SteadyOwner {
 
   /**
    * Runs `work` while nobody else has the lock. Its signal fires when that can no longer be guaranteed: the cluster went away, or
-   * came back.
+   * came back. In an emergency it is refused, unless there is a `fallback`.
    */
   async withLock<T>(
     name: string,
@@ -83,23 +92,53 @@ export class SteadyOwner {
         return { signal: held.signal, release }
       },
       emergency: async (signal) => {
-        const fallback = this.#fallback('lock.acquire')
+        const fallback = await this.#ports.numbers.open('lock.acquire', signal)
         const scoped = scopedName(name, options)
         this.#write({ what: 'lock', wanted: scoped })
         await fallback.lock(scoped, this.name)
+        if (signal.aborted) {
+          // The cluster came back during the wait, and decides again.
+          await fallback.unlock(scoped, this.name)
+          signal.throwIfAborted()
+        }
         return { signal, release: async () => fallback.unlock(scoped, this.name) }
       },
     })
     return whileHeld(lock, ({ signal }) => work(signal))
   }
 
-  /** The next number of a sequence. Confirm it after the document is stored. */
+  /**
+   * Runs `work` between BEGIN and COMMIT, or ROLLBACK if it throws. Its numbers and locks are safe with and without the cluster.
+   * It needs `emergency.database`.
+   *
+   * @param query runs a statement on one connection, which nothing else uses meanwhile
+   */
+  async transaction<T>(query: Query, work: (draw: SteadyDraw, lock: SteadyLock) => Promise<T>): Promise<T> {
+    const { namespace } = this.#ports
+    await this.#ports.database().open(query)
+    return inTransaction(query, (transaction) =>
+      work(
+        (name, options = {}) => transaction.step('draw', () => this.#draw(transaction, name, options)),
+        (name, scope = {}) =>
+          transaction.step('lock', () => takeLock(query, namespace, scopedName(name, scope))),
+      ),
+    )
+  }
+
+  /**
+   * The next number of a sequence. Confirm it after the document is stored. In an emergency it is refused, unless there is a
+   * `fallback`.
+   */
   number(name: string, options: SequenceOptions & CallOptions = {}): Promise<SteadyNumber> {
+    const { numbers } = this.#ports
     const { deadlineMs: _, company = '', branch = '', ...asked } = options
+    const counter = { name, company, branch }
     return this.#ports.run<SteadyNumber>('sequence.reserve', options, {
       cluster: async (session, signal) => {
+        numbers.mustBeSettled(counter)
         const sequence = session.owner(this.name).sequence(name, { ...asked, company, branch })
         const number = await sequence.reserve({ signal })
+        numbers.learn(session, counter, number)
         const { text, value } = number
         return {
           text,
@@ -109,25 +148,36 @@ export class SteadyOwner {
           rollback: () => number.rollback(),
         }
       },
-      emergency: async () => {
-        const value = await this.#fallback('sequence.reserve').number({ name, company, branch })
-        // On the disk before anybody uses it.
-        this.#write({ what: 'number', number: { name, company, branch, value } })
-        const text = (options.spec?.prefix ?? '') + value
-        const done = async (): Promise<void> => undefined
-        return { text, value, isEmergency: true, confirm: done, rollback: done }
+      emergency: async (signal) => {
+        const fallback = await numbers.open('sequence.reserve', signal)
+        return numbers.issue(fallback, name, options, (given) => this.#write(given))
       },
     })
   }
 
-  #fallback(operation: string): Fallback {
-    const { fallback } = this.#ports
-    if (fallback === undefined) throw new RefusedError(operation, 'emergencyOnly', {})
-    return fallback
+  #draw(
+    transaction: Transaction,
+    name: string,
+    options: SequenceOptions & CallOptions,
+  ): ReturnType<SteadyDraw> {
+    const { namespace, wallMs } = this.#ports
+    const database = this.#ports.database()
+    return this.#ports.run<Awaited<ReturnType<SteadyDraw>>>('sequence.reserve', options, {
+      cluster: async (session, signal) => {
+        const numbers = await session.within(database.numbersOf(session), 'sequence.reserve', { signal })
+        const sequence = session.owner(this.name).sequence(name, options)
+        const { value, text, period } = await numbers.drawIn(transaction, sequence, { signal })
+        transaction.afterEnd(async (query) => query && database.afterDraw(session, query, name))
+        return { value, text, period, isEmergency: false }
+      },
+      emergency: async () => {
+        const number = await drawAlone(transaction.query, { ...options, namespace, name, wallMs: wallMs() })
+        return { ...number, isEmergency: true }
+      },
+    })
   }
 
   #write(given: Given): void {
-    const { journal, wallMs } = this.#ports
-    journal.write({ at: new Date(wallMs()).toISOString(), owner: this.name, ...given })
+    this.#ports.write(this.name, given)
   }
 }

@@ -1,27 +1,35 @@
 import { EventEmitter } from 'node:events'
 import { dirname } from 'node:path'
-import { dayOf } from '@tranca/license-key'
 import { anySignal } from '../any-signal.ts'
 import type { CallOptions } from '../caller.ts'
-import { type Clock, systemClock, type Timer } from '../clock.ts'
-import { AbortedError, ClosedError, DeadlineError, RefusedError, SessionLostError } from '../errors.ts'
+import { type Clock, systemClock } from '../clock.ts'
+import {
+  AbortedError,
+  ClosedError,
+  DeadlineError,
+  RefusedError,
+  SessionLostError,
+  TrancaError,
+} from '../errors.ts'
 import { delayMaxMs } from '../limits.ts'
 import { type SessionOptions, TTL_DEFAULT_MS, within } from '../options.ts'
 import { Session } from '../session.ts'
-import { findEmergency } from './emergency-file.ts'
+import { EmergencyDatabase, type EmergencyDatabaseOptions } from './emergency-database.ts'
 import type { Fallback } from './fallback.ts'
-import { type EmergencyNumber, Journal, markSettled, numbersIn, unsettledJournals } from './journal.ts'
-import { settleNumber } from './settle.ts'
+import { FallbackNumbers } from './fallback-numbers.ts'
+import type { EmergencyNumber } from './journal.ts'
+import { JournalSettler } from './journal-settler.ts'
+import { Memory } from './memory.ts'
+import { EmergencyMode } from './mode.ts'
 import type { SteadyGrant } from './steady-grant.ts'
-import { SteadyOwner } from './steady-owner.ts'
-import { settleUse } from './use.ts'
+import { SteadyOwner, type SteadyPorts } from './steady-owner.ts'
 
 export interface EmergencyOptions {
   /** The vendor's public key, as PEM text. */
   readonly vendorPublicKey: string
   /** File with today's emergency key, which may come while the program runs. Default: TRANCA_EMERGENCY. */
   readonly file?: string | undefined
-  /** Keys of other installations are not accepted. */
+  /** Keys of other installations are not accepted. Default: the installation of the cluster, as this machine saw it last. */
   readonly installationId?: string | undefined
   /**
    * Emergency mode begins when no member has answered for this time: at least the session's `ttlMs`. Default 60 s, or
@@ -32,7 +40,9 @@ export interface EmergencyOptions {
   readonly lookMs?: number
   /** Folder for the journals of all processes of this machine. Default: that of the file. */
   readonly journal?: string
-  /** Without it, locks and numbers are refused as `emergencyOnly`. */
+  /** The application's database. With it, {@link SteadyOwner.transaction} gives numbers and locks that are never doubled. */
+  readonly database?: EmergencyDatabaseOptions
+  /** For `number` and `withLock`, which are refused as `emergencyOnly` without it. It is safe only if the cluster is down. */
   readonly fallback?: Fallback
   readonly wallMs?: () => number
 }
@@ -44,16 +54,15 @@ export interface SteadyEvents {
   emergencyEnded: [reason: 'cluster' | 'midnight']
   /** The cluster refused to take a grant over: somebody else has the unit now. The grant's signal has fired. */
   notRegranted: [grant: SteadyGrant, error: Error]
-  /** The number was issued twice, because `fallback.number` gave one that was not the largest. */
+  /** The number was issued twice, by the fallback and by the cluster. `health` and the monitor report it, too. */
   numberTwice: [number: EmergencyNumber]
-  /** The cluster cannot protect the number, for example because it does not know the sequence. The journal stays. */
+  /** The number could not be settled, for example because it does not fit the sequence. Its counter gives no number. */
   unsettled: [number: EmergencyNumber, error: Error]
   /** Nobody answers, and there is no key that allows to go on. */
   noEmergency: [problem: string]
+  /** Work in the background has failed, and is tried again: a settlement, a report of usage, the binding of a sequence. */
+  backgroundError: [error: unknown]
 }
-
-/** Where a request goes: to the cluster, or nowhere. */
-type Place = Session | 'emergency'
 
 /**
  * Licenses, locks and numbers of a program that must go on without the cluster, for one day and with the vendor's
@@ -62,69 +71,105 @@ type Place = Session | 'emergency'
  * ```ts
  * const erp = await connect({
  *   addresses, namespace: 'production',
- *   emergency: { vendorPublicKey, fallback: { lock, unlock, number, end } },
+ *   emergency: { vendorPublicKey, database: { query, sequences: ['nf'] } },
  * })
  * const grant = await erp.owner('u1').license('fiscal', { user: 'ana' }) // grant.status: 'emergency' without a cluster
  * ```
  */
 export class SteadySession extends EventEmitter<SteadyEvents> {
   readonly #options: SessionOptions
-  readonly #emergency: Required<Pick<EmergencyOptions, 'afterMs' | 'lookMs' | 'wallMs'>> & EmergencyOptions
-  readonly #file: string
-  readonly #folder: string
   readonly #clock: Clock
-  readonly #journal: Journal
+  readonly #memory: Memory
+  readonly #mode: EmergencyMode
+  readonly #journals: JournalSettler
+  readonly #database: EmergencyDatabase | undefined
+  readonly #ports: SteadyPorts
   readonly #grants = new Set<SteadyGrant>()
   readonly #closed = new AbortController()
   #closing: Promise<void> | undefined
   #session: Session
-  #place: Place | undefined
-  #silentSinceMs: number
-  #timer: Timer | undefined
-  /** Fires when the place changes; a new one for each place. */
-  #moved = new AbortController()
-  #endMs = 0
-  /** The emergency has begun, and its end was not reported yet. */
-  #isEmergency = false
-  /** Since the last settlement there was an emergency: other processes may have given out numbers in it, too. */
-  #mustSettle = false
-  /** The session that is taking over from the emergency. */
-  #returning: Session | undefined
-  #retry: Timer | undefined
 
   constructor(options: SessionOptions, emergency: EmergencyOptions) {
     super()
-    this.#options = options
-    this.#clock = options.clock ?? systemClock
+    const { namespace, client = 'client', clock = systemClock } = options
+    const { vendorPublicKey, installationId, database, fallback } = emergency
+    const {
+      lookMs = 10_000,
+      wallMs = () => Date.now(),
+      file = process.env.TRANCA_EMERGENCY ?? '',
+    } = emergency
     const afterMs = emergencyAfterMs(options, emergency)
-    this.#emergency = { lookMs: 10_000, wallMs: () => Date.now(), ...emergency, afterMs }
-    this.#file = emergency.file ?? process.env.TRANCA_EMERGENCY ?? ''
-    this.#folder = emergency.journal ?? dirname(this.#file)
-    this.#journal = new Journal(this.#folder, `${options.client ?? 'client'}-${process.pid}`)
-    this.#silentSinceMs = this.#clock.now()
+    const folder = emergency.journal ?? dirname(file)
+    const onError = (error: unknown): void => {
+      // The next session does the work again.
+      if (!(error instanceof SessionLostError || error instanceof ClosedError))
+        this.emit('backgroundError', error)
+    }
+    const memory = new Memory(emergency.journal === undefined && file === '' ? undefined : folder, onError)
+    const numbers = new FallbackNumbers({
+      ...{ fallback, namespace, memory, wallMs },
+      onTwice: (number) => this.emit('numberTwice', number),
+      onUnsettled: (number, error) => this.emit('unsettled', number, error),
+    })
+    this.#options = options
+    this.#clock = clock
+    this.#memory = memory
+    this.#journals = new JournalSettler({ folder, client, namespace, numbers, wallMs, onError })
+    this.#database = database && new EmergencyDatabase(database, clock, onError)
+    this.#ports = {
+      ...{ namespace, numbers, wallMs },
+      database: () => this.#mustHaveDatabase(),
+      write: (owner, given) => this.#journals.write(owner, given),
+      run: (what, callOptions, works) => this.#run(what, callOptions, works),
+      keep: (grant) => this.#keep(grant),
+    }
+    const hasFallback = fallback !== undefined
+    this.#mode = new EmergencyMode(
+      { clock, wallMs, memory, file, vendorPublicKey, installationId, afterMs, lookMs, hasFallback },
+      {
+        // A fallback that can begin again loses nothing by an end, so each start ends it.
+        takeOver: (wasAway) => this.#takeOver(this.#session, wasAway || fallback?.begin !== undefined),
+        maintain: () => this.#maintain(this.#session),
+        onBegan: (until) => {
+          // At once: later, the cluster may be back and another process may have ended the fallback.
+          if (hasFallback) numbers.open('emergency', this.#mode.moved).catch(onError)
+          this.emit('emergencyBegan', until)
+        },
+        onEnded: (reason) => this.#ended(reason),
+        onNoKey: (problem) => this.emit('noEmergency', problem),
+        onError,
+      },
+    )
     this.#session = this.#open()
-    this.#look()
+    this.#mode.silent()
   }
 
   /** `searching`: requests wait for the cluster, or for the emergency. */
   get status(): 'cluster' | 'searching' | 'emergency' {
-    if (this.#place === undefined) return 'searching'
-    return this.#place === 'emergency' ? 'emergency' : 'cluster'
+    const { phase } = this.#mode
+    return phase === 'returning' ? 'searching' : phase
   }
 
   /** The session of the moment, for everything else; it ends with the next outage. */
   get session(): Session | undefined {
-    return this.#place === 'emergency' ? undefined : this.#place
+    return this.#mode.phase === 'cluster' ? this.#session : undefined
   }
 
   /** A user or thread. */
   owner(name: string): SteadyOwner {
-    return new SteadyOwner(name, {
-      fallback: this.#emergency.fallback,
-      journal: this.#journal,
-      wallMs: this.#emergency.wallMs,
-      run: (what, options, works) => this.#run(what, options, works),
-      keep: (grant) => this.#keep(grant),
+    return new SteadyOwner(name, this.#ports)
+  }
+
+  /**
+   * Lets programs draw from a sequence outside of the database again, and ends its emergency numbers. First take it out of
+   * `database.sequences` in all programs, because they would bind it again.
+   */
+  async unbind(name: string, options: CallOptions = {}): Promise<void> {
+    const database = this.#mustHaveDatabase()
+    await this.#run('sequence.bind', options, {
+      cluster: (session, signal) =>
+        session.within(database.unbind(session, name), 'sequence.bind', { signal }),
+      emergency: () => Promise.reject(new RefusedError('sequence.bind', 'emergencyOnly', { name })),
     })
   }
 
@@ -141,7 +186,7 @@ export class SteadySession extends EventEmitter<SteadyEvents> {
 
   async #close(options: CallOptions): Promise<void> {
     this.#closed.abort(new ClosedError('the session was closed'))
-    for (const timer of [this.#timer, this.#retry]) if (timer !== undefined) this.#clock.clearTimer(timer)
+    this.#mode.close()
     for (const grant of this.#grants) grant.end(this.#closed.signal.reason)
     await this.#session.close(options)
   }
@@ -168,12 +213,11 @@ export class SteadySession extends EventEmitter<SteadyEvents> {
     try {
       for (;;) {
         if (stop.aborted) throw reasonOf(what, stop)
-        const place = this.#place
-        const moved = this.#moved.signal
+        const { phase, moved } = this.#mode
         const until = anySignal([stop, moved])
         try {
-          if (place === 'emergency') return await works.emergency(moved)
-          if (place !== undefined) return await works.cluster(place, until.signal)
+          if (phase === 'emergency') return await works.emergency(moved)
+          if (phase === 'cluster') return await works.cluster(this.#session, until.signal)
           await whenAborted(until.signal)
         } catch (error) {
           if (stop.aborted) throw reasonOf(what, stop)
@@ -190,6 +234,11 @@ export class SteadySession extends EventEmitter<SteadyEvents> {
     }
   }
 
+  #mustHaveDatabase(): EmergencyDatabase {
+    if (this.#database !== undefined) return this.#database
+    throw new TrancaError('invalid', 'emergency.database: undefined: expected { query, sequences }')
+  }
+
   #keep(grant: SteadyGrant): void {
     this.#grants.add(grant)
     grant.signal.addEventListener('abort', () => this.#grants.delete(grant), { once: true })
@@ -197,98 +246,51 @@ export class SteadySession extends EventEmitter<SteadyEvents> {
 
   #open(): Session {
     const session = new Session(this.#options)
-    const back = (): void => {
-      this.#back(session).catch(() => {
-        // The outage goes on, or the application's database is away too.
-        this.#silent(session)
-        if (session.status === 'live') this.#retry = this.#clock.setTimer(back, this.#emergency.lookMs)
-      })
+    const answered = (): void => {
+      if (session.status === 'live') this.#mode.answered()
     }
-    session.opened().then(back, (error: unknown) => {
+    session.opened().then(answered, (error: unknown) => {
       // The cluster refuses this program: it is there, and no emergency.
-      if (error instanceof RefusedError) this.#closed.abort(error)
+      if (!(error instanceof RefusedError)) return
+      this.#closed.abort(error)
+      this.#mode.close()
     })
-    session.on('resumed', back)
-    session.on('uncertain', () => this.#silent(session))
+    session.on('resumed', answered)
+    session.on('uncertain', () => this.#mode.silent())
     session.on('lost', () => {
-      this.#silent(session)
-      if (!this.#closed.signal.aborted && session === this.#session) this.#session = this.#open()
+      if (!this.#closed.signal.aborted) this.#session = this.#open()
+      this.#mode.lost()
     })
     return session
   }
 
-  /** Nobody answers. Requests that are on their way still wait for the session, until the emergency begins. */
-  #silent(session: Session): void {
-    if (session !== this.#session || this.#place === 'emergency') return
-    if (this.#silentSinceMs === Number.POSITIVE_INFINITY) this.#silentSinceMs = this.#clock.now()
-    if (session.status === 'ended') this.#move(undefined)
-  }
-
   /** The cluster answers: first what was done without it, and then everything else. */
-  async #back(session: Session): Promise<void> {
-    if (session !== this.#session || this.#place === session) {
-      if (this.#place === session) this.#silentSinceMs = Number.POSITIVE_INFINITY
-      return
-    }
-    // A broken connection does not stop it. Twice at a time, it would take each license twice.
-    if (this.#returning === session) return
-    this.#returning = session
-    try {
-      await this.#return(session)
-    } finally {
-      if (this.#returning === session) this.#returning = undefined
-    }
-  }
-
-  async #return(session: Session): Promise<void> {
-    this.#move(undefined)
-    await this.#settle(session)
+  async #takeOver(session: Session, mustEnd: boolean): Promise<void> {
+    await this.#journals.takeOver(session, mustEnd)
+    await this.#database?.takeOver(session)
     await this.#takeAnew(session)
-    if (session !== this.#session || session.status !== 'live') return
-    this.#silentSinceMs = Number.POSITIVE_INFINITY
-    this.#move(session)
-    if (!this.#isEmergency) return
-    this.#isEmergency = false
-    this.emit('emergencyEnded', 'cluster')
+    await this.#rememberInstallation(session)
   }
 
-  async #settle(session: Session): Promise<void> {
-    const { fallback, wallMs } = this.#emergency
-    const journals = unsettledJournals(this.#folder)
-    if (journals.length === 0 && !this.#mustSettle) return
-    const numbers = [...((await fallback?.end()) ?? []), ...journals.flatMap(numbersIn)]
-    const day = dayOf(wallMs(), 0)
-    // The largest first: it moves the counter, and the others are behind it then.
-    const seen = new Set<string>()
-    let isSettled = true
-    for (const number of numbers.toSorted((a, b) => (a.value < b.value ? 1 : -1))) {
-      const key = JSON.stringify([number.name, number.company, number.branch, number.value])
-      if (seen.has(key)) continue
-      seen.add(key)
-      try {
-        if (!(await settleNumber(session, number, { day }))) this.emit('numberTwice', number)
-      } catch (error) {
-        if (!(error instanceof RefusedError)) throw error
-        isSettled = false
-        this.emit('unsettled', number, error)
-      }
-    }
-    if (!isSettled) return
-    this.#mustSettle = false
-    for (const journal of journals) {
-      await this.#settleUse(session, journal)
-      markSettled(journal, wallMs())
-    }
+  async #maintain(session: Session): Promise<void> {
+    await Promise.all([this.#journals.maintain(session), this.#database?.maintain(session)])
+    // The cluster may get its first key later.
+    if (this.#memory.installationId === undefined) await this.#rememberInstallation(session)
   }
 
-  /** A cluster of the version before has no place for it. */
-  async #settleUse(session: Session, journal: string): Promise<void> {
-    const isOwn = journal === this.#journal.path
+  async #rememberInstallation(session: Session): Promise<void> {
     try {
-      await settleUse(session, journal, isOwn ? this.#emergency.wallMs() : undefined)
+      this.#memory.installationId = (await session.request({ op: 'license.validity' })).installationId
     } catch (error) {
       if (!(error instanceof RefusedError)) throw error
+      this.emit('backgroundError', error)
     }
+  }
+
+  #ended(reason: 'cluster' | 'midnight'): void {
+    const over = new RefusedError('license.checkout', 'expired', {})
+    if (reason === 'midnight') for (const grant of this.#grants) grant.end(over)
+    this.emit('emergencyEnded', reason)
   }
 
   async #takeAnew(session: Session): Promise<void> {
@@ -302,49 +304,6 @@ export class SteadySession extends EventEmitter<SteadyEvents> {
       }
     }
     await Promise.all([...this.#grants].map(takeAnew))
-  }
-
-  #look(): void {
-    if (this.#closed.signal.aborted) return
-    const { afterMs, lookMs } = this.#emergency
-    const restMs = this.#silentSinceMs + afterMs - this.#clock.now()
-    if (restMs <= 0) this.#begin()
-    const pauseMs = restMs > 0 ? Math.min(restMs, lookMs) : lookMs
-    this.#timer = this.#clock.setTimer(() => this.#look(), Math.max(10, pauseMs))
-  }
-
-  #begin(): void {
-    const { installationId, vendorPublicKey, wallMs } = this.#emergency
-    // It answers, and only the settlement is not done yet.
-    if (this.#session.status === 'live') return
-    const isOver = this.#place === 'emergency' && wallMs() >= this.#endMs
-    if (this.#place === 'emergency' && !isOver) return
-    const found = findEmergency({ file: this.#file, vendorPublicKey, installationId, wallMs: wallMs() })
-    if (found.ok) {
-      this.#endMs = found.endMs
-      if (isOver) return
-      this.#isEmergency = true
-      this.#mustSettle = true
-      this.#move('emergency')
-      this.emit('emergencyBegan', new Date(found.endMs))
-      return
-    }
-    if (isOver) {
-      this.#move(undefined)
-      const over = new RefusedError('license.checkout', 'expired', {})
-      for (const grant of this.#grants) grant.end(over)
-      this.#isEmergency = false
-      this.emit('emergencyEnded', 'midnight')
-    }
-    this.emit('noEmergency', found.problem)
-  }
-
-  #move(place: Place | undefined): void {
-    if (place === this.#place) return
-    this.#place = place
-    const before = this.#moved
-    this.#moved = new AbortController()
-    before.abort()
   }
 }
 

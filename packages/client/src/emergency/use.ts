@@ -16,6 +16,9 @@ interface Span {
 }
 
 const HOUR_MS = 3_600_000
+/** A license that seems to have been held for longer comes from a clock that was set. */
+const SPAN_MAX_MS = 31 * 24 * HOUR_MS
+const NAME_LENGTH_MAX = 200
 
 /**
  * What a journal says about licenses becomes usage at the cluster, and goes to the vendor from there. Sent twice, it counts once.
@@ -27,57 +30,67 @@ export async function settleUse(
   file: string,
   endMs?: number,
 ): Promise<void> {
-  const lines = readLines(file)
-  const [first, last] = [lines[0], lines.at(-1)]
-  if (first === undefined) return
-  const hours = hoursOf(spansOf(lines, endMs ?? Date.parse(last!.at)))
-  const journal = `emergency ${basename(file, '.emergency')} ${first.at}`
+  const { spans, firstAt } = spansOf(readLines(file), endMs)
+  const hours = hoursOf(spans)
+  const journal = `emergency ${basename(file, '.emergency').slice(0, NAME_LENGTH_MAX)} ${firstAt}`
   for (let at = 0; at < hours.length; at += limits.emergencyHoursMax) {
     const part = hours.slice(at, at + limits.emergencyHoursMax)
     await session.request({ op: 'license.emergencyUse', journal, hours: part })
   }
 }
 
-function spansOf(lines: readonly Line[], endMs: number): readonly Span[] {
+function spansOf(lines: Iterable<Line>, endMs: number | undefined) {
   const spans: Span[] = []
   const open = new Map<string, Span[]>()
+  let firstAt: string | undefined
+  let lastMs = 0
   for (const line of lines) {
+    firstAt ??= line.at
+    const atMs = Date.parse(line.at)
+    if (Number.isNaN(atMs)) continue
+    lastMs = atMs
     if (line.what !== 'license' && line.what !== 'returned') continue
     const { wanted, units = 1 } = line
-    const atMs = Date.parse(line.at)
     const key = `${line.owner} ${wanted}`
     const held = open.get(key) ?? []
     if (line.what === 'returned') {
       const span = held.pop()
-      if (span !== undefined) span.toMs = Math.max(span.fromMs, atMs)
+      if (span !== undefined) end(span, atMs)
+      if (held.length === 0) open.delete(key)
       continue
     }
-    const span = { wanted, units, fromMs: atMs, toMs: Math.max(atMs, endMs) }
+    const span = { wanted, units, fromMs: atMs, toMs: atMs }
     spans.push(span)
-    open.set(key, [...held, span])
+    held.push(span)
+    open.set(key, held)
   }
-  return spans
+  for (const held of open.values()) for (const span of held) end(span, endMs ?? lastMs)
+  return { spans, firstAt }
+}
+
+function end(span: Span, atMs: number): void {
+  span.toMs = Math.min(Math.max(span.fromMs, atMs), span.fromMs + SPAN_MAX_MS)
 }
 
 /** For each hour in which there was something. */
 function hoursOf(spans: readonly Span[]): readonly Hour[] {
-  const hours: Hour[] = []
-  for (const wanted of new Set(spans.map((span) => span.wanted))) {
-    const all = spans.filter((span) => span.wanted === wanted)
-    const first = Math.floor(Math.min(...all.map(({ fromMs }) => fromMs)) / HOUR_MS) * HOUR_MS
-    const last = Math.max(...all.map(({ toMs }) => toMs))
-    for (let hourMs = first; hourMs <= last; hourMs += HOUR_MS) {
-      const endMs = hourMs + HOUR_MS
-      const inHour = all.filter(({ fromMs, toMs }) => fromMs < endMs && toMs >= hourMs)
-      if (inHour.length === 0) continue
-      const unitMs = inHour.reduce((sum, { fromMs, toMs, units }) => {
-        return sum + units * (Math.min(toMs, endMs) - Math.max(fromMs, hourMs))
-      }, 0)
-      const checkouts = inHour.filter(({ fromMs }) => fromMs >= hourMs).length
-      hours.push({ ...wantedOf(wanted), hourMs, unitMs, checkouts, peak: peakOf(inHour, hourMs) })
+  const groups = new Map<string, { wanted: string; hourMs: number; inHour: Span[] }>()
+  for (const span of spans) {
+    const { wanted, fromMs, toMs } = span
+    for (let hourMs = Math.floor(fromMs / HOUR_MS) * HOUR_MS; hourMs <= toMs; hourMs += HOUR_MS) {
+      const key = `${hourMs} ${wanted}`
+      const group = groups.get(key) ?? { wanted, hourMs, inHour: [] }
+      group.inHour.push(span)
+      groups.set(key, group)
     }
   }
-  return hours
+  return [...groups.values()].map(({ wanted, hourMs, inHour }) => {
+    const unitMs = inHour.reduce((sum, { fromMs, toMs, units }) => {
+      return sum + units * (Math.min(toMs, hourMs + HOUR_MS) - Math.max(fromMs, hourMs))
+    }, 0)
+    const checkouts = inHour.filter(({ fromMs }) => fromMs >= hourMs).length
+    return { ...wantedOf(wanted), hourMs, unitMs, checkouts, peak: peakOf(inHour, hourMs) }
+  })
 }
 
 /** The most units at a time. */

@@ -45,9 +45,12 @@ export function addSessionRoutes(router: Router, callers: Callers, emergency: Em
   })
   router.add('DELETE', '/v1/sessions/{session}', async (exchange, parameters) => {
     const session = readSession(parameters.get('session')!, 'session')
-    const { admin } = await callers.of(exchange)
+    const caller = await callers.of(exchange)
+    const command = { op: 'session.close' } as const
     try {
-      await admin.call(session, { op: 'session.close' }, { signal: exchange.signal })
+      const answer = await emergency?.answer({ caller, session, request: newKey(), command })
+      if (answer !== undefined && 'own' in answer) withoutCluster(exchange)
+      else await caller.admin.call(session, command, { signal: exchange.signal })
     } catch (error) {
       // It has ended, which is what was asked for.
       if ((error as { code?: unknown }).code !== 'sessionUnknown') throw error
@@ -61,6 +64,11 @@ export function addSessionRoutes(router: Router, callers: Callers, emergency: Em
     if (!Array.isArray(alive)) throw badField('alive', alive, 'an array of owners')
     const { signal } = exchange
     const keep = { op: 'owner.keep', owners: alive } as const
+    const local = await emergency?.answer({ caller, session, request: newKey(), command: keep })
+    if (local !== undefined && 'own' in local) {
+      withoutCluster(exchange)
+      return exchange.send(200, local.own)
+    }
     const answer = await caller.admin.call(session, keep, { signal }).catch(inWords([[/^owners/, 'alive']]))
     told(exchange, session)
     exchange.send(200, answer)

@@ -1,0 +1,145 @@
+import { counterKey, isValue, limits, successor, withoutBlankEnds } from '@tranca/protocol'
+import type { Query } from '../database/table.ts'
+import { RefusedError, TrancaError } from '../errors.ts'
+import type { ResultOf } from '../operations.ts'
+import type { SequenceNumber, SequenceOptions } from '../sequence.ts'
+import type { Session } from '../session.ts'
+import * as tables from './database-tables.ts'
+import { isPeriodOf, periodAt } from './number-form.ts'
+import { settleNumbers } from './settle.ts'
+
+// Numbers from the application's database. Three things make them safe while other processes still reach the cluster:
+// - the cluster has bound the sequence, so every number that it issues is written into `tranca_numbers`;
+// - the floors cover what was issued before that;
+// - an emergency number is a row of the same table, and its unique key lets each number be committed once.
+
+/** How often one draw lets another transaction have the number that it wanted. */
+const COLLISIONS_MAX = 1_000
+/** With these, the cluster says that the table cannot know all numbers of the sequence. */
+const unbindable: ReadonlySet<string> = new Set(['invalid', 'wrongKind', 'databaseOnly'])
+
+/** Draws a number without the cluster. `query` is in the transaction of its document. */
+export async function drawAlone(
+  query: Query,
+  asked: { readonly namespace: string; readonly name: string; readonly wallMs: number } & SequenceOptions,
+): Promise<SequenceNumber> {
+  const { namespace, name, wallMs, company = '', branch = '', seedIfAbsent } = asked
+  const spec = await tables.readDefinition(query, sequenceKey(namespace, name))
+  if (spec === undefined) throw new RefusedError('sequence.reserve', 'emergencyOnly', { name })
+  const { digits, width, start, prefix = '' } = spec
+  if (asked.period && !isPeriodOf(spec, asked.period)) {
+    throw new TrancaError('invalid', `period: ${JSON.stringify(asked.period)}: expected one of ${name}`)
+  }
+  const period = asked.period || periodAt(spec, wallMs)
+  const scope = { company: withoutBlankEnds(company), branch: withoutBlankEnds(branch), period }
+  for (const part of [company, branch]) {
+    // The cluster could not settle such a counter.
+    if (Buffer.byteLength(part) <= limits.valueSizeMax && !/\p{Cc}/u.test(part)) continue
+    const expected = `up to ${limits.valueSizeMax} bytes without control characters`
+    throw new TrancaError('invalid', `company or branch: ${JSON.stringify(part)}: expected ${expected}`)
+  }
+  const counter = counterKey(namespace, name, scope)
+  for (let collisions = 0; collisions < COLLISIONS_MAX; collisions += 1) {
+    const last = (await tables.readLargest(query, counter)) ?? seedIfAbsent
+    if (last !== undefined && !isValue(last, digits, width)) {
+      throw new RefusedError('sequence.reserve', 'badSeed', { seed: last, digits, width })
+    }
+    const value = last === undefined ? start : successor(last, digits)
+    if (value === undefined)
+      throw new RefusedError('sequence.reserve', 'overflow', { name, last: last!, width })
+    if (await tables.takeNumber(query, { counter, value, origin: { namespace, name, scope }, wallMs })) {
+      return { value, text: prefix + value, period }
+    }
+  }
+  throw new TrancaError(
+    'database',
+    `${COLLISIONS_MAX} times in a row, another transaction took the next number of ${name}`,
+  )
+}
+
+/**
+ * Binds a sequence to the database, and copies its definition and its counters there. `query` commits each statement.
+ *
+ * @returns false if it is too early: the sequence does not exist, or waits for an administrator after a restore
+ */
+export async function prepareSequence(
+  session: Session,
+  query: Query,
+  { name, database }: { readonly name: string; readonly database: number },
+): Promise<boolean> {
+  const { namespace } = session
+  const key = sequenceKey(namespace, name)
+  let bound: ResultOf<'sequence.bind'>
+  try {
+    bound = await session.request({ op: 'sequence.bind', name, database })
+  } catch (error) {
+    if (!(error instanceof RefusedError)) throw error
+    if (error.code === 'unknownSequence') return false
+    if (unbindable.has(error.code)) await tables.deleteDefinition(query, key)
+    throw error
+  }
+  const floors = new Map<string, string>()
+  let page: ResultOf<'sequence.list'> | undefined
+  do {
+    const after = page?.next === undefined ? {} : { after: page.next }
+    page = await session.request({
+      op: 'sequence.list',
+      namespace,
+      prefix: name,
+      limit: limits.pageMax,
+      ...after,
+    })
+    for (const { scope, last = '', heldFrom, ...other } of page.sequences) {
+      // The counters of longer names come after all of this one.
+      if (other.name !== name) page = { sequences: [] }
+      else if (heldFrom !== undefined) return false
+      else {
+        const counter = counterKey(namespace, name, scope)
+        if (last > (floors.get(counter) ?? '')) floors.set(counter, last)
+      }
+    }
+  } while (page.next !== undefined)
+  await tables.writeFloors(query, { key, revision: bound.revision }, floors)
+  await tables.writeDefinition(query, key, bound.spec)
+  return true
+}
+
+/** Ends emergency numbers for a sequence, and then its binding. */
+export async function unbindSequence(session: Session, query: Query, name: string): Promise<void> {
+  await tables.deleteDefinition(query, sequenceKey(session.namespace, name))
+  await session.request({ op: 'sequence.bind', name })
+}
+
+/** Reports the emergency numbers of all processes to the cluster. A counter that is refused holds up no other one. */
+export async function settleDatabase(
+  session: Session,
+  query: Query,
+  onError: (error: unknown) => void,
+): Promise<void> {
+  for (const { counter, origin } of await tables.readUnsettledCounters(query)) {
+    const { namespace, name, scope } = origin
+    if (namespace !== session.namespace) continue
+    const values = await tables.readUnsettled(query, counter)
+    try {
+      for (let at = 0; at < values.length; at += limits.emergencyNumbersMax) {
+        const used = values.slice(at, at + limits.emergencyNumbersMax)
+        await settleNumbers(session, {
+          name,
+          scope,
+          last: values.at(-1)!,
+          used,
+          unused: [],
+          isRecorded: true,
+        })
+        await tables.deleteUnsettled(query, counter, used)
+      }
+    } catch (error) {
+      if (!(error instanceof RefusedError)) throw error
+      onError(error)
+    }
+  }
+}
+
+function sequenceKey(namespace: string, name: string): string {
+  return counterKey(namespace, name, { company: '', branch: '', period: '' })
+}

@@ -1,0 +1,210 @@
+import { createHash } from 'node:crypto'
+import { integer, literal, type Query, run, select } from '../database/table.ts'
+import { TrancaError } from '../errors.ts'
+import type { SequenceSpec } from '../sequence.ts'
+
+// The SQL of emergency mode. The numbers themselves are rows of `tranca_numbers`, whose unique key decides between a process in
+// an emergency and one that reaches the cluster.
+
+const tables = {
+  /** A row allows emergency numbers: the cluster has bound the sequence to this database. */
+  tranca_sequences: 'sequence_key VARCHAR(100) NOT NULL PRIMARY KEY, definition VARCHAR(2000) NOT NULL',
+  /** The last number of each counter, as the cluster had it. It covers imports, jumps and the time before the binding. */
+  tranca_floors: `sequence_key VARCHAR(100) NOT NULL, counter VARCHAR(100) NOT NULL, serial_no VARCHAR(64) NOT NULL,
+  revision NUMERIC(19) NOT NULL, PRIMARY KEY (counter, serial_no)`,
+  /** Emergency numbers that the cluster does not know yet. */
+  tranca_unsettled: `counter VARCHAR(100) NOT NULL, serial_no VARCHAR(64) NOT NULL, origin VARCHAR(4000) NOT NULL,
+  PRIMARY KEY (counter, serial_no)`,
+  /** Always empty for others: its key makes them wait. */
+  tranca_locks: 'lock_key VARCHAR(64) NOT NULL PRIMARY KEY',
+} as const
+
+/** In `tranca_numbers`, in the place of the id of a reservation. */
+const NO_RESERVATION = -1
+/** It sorts before all numbers. */
+const NONE = '#'
+
+/** Which counter a key stands for. */
+export interface Origin {
+  readonly namespace: string
+  readonly name: string
+  readonly scope: { readonly company: string; readonly branch: string; readonly period: string }
+}
+
+/** Many processes may do this at once. `query` commits each statement. */
+export async function createTables(query: Query): Promise<void> {
+  for (const [name, columns] of Object.entries(tables)) {
+    const probe = () => select(query, `SELECT 1 FROM ${name} WHERE 1 = 0`)
+    await probe().catch(async () => {
+      // It fails if another process was quicker. Only the result counts.
+      const failure = await run(query, `CREATE TABLE ${name} (${columns})`).then(
+        () => undefined,
+        (error: unknown) => error,
+      )
+      await probe().catch((error: unknown) => {
+        const cause = failure ?? error
+        const why = cause instanceof Error ? cause.message : String(cause)
+        throw new TrancaError('database', `the table ${name} cannot be read or created: ${why}`, { cause })
+      })
+    })
+  }
+}
+
+/** Undefined: the sequence is not bound to this database. */
+export async function readDefinition(query: Query, key: string): Promise<SequenceSpec | undefined> {
+  const [row] = await select(
+    query,
+    `SELECT definition FROM tranca_sequences WHERE sequence_key = ${literal(key)}`,
+  )
+  return row && (decode(row[0]!) as SequenceSpec)
+}
+
+export async function writeDefinition(query: Query, key: string, spec: SequenceSpec): Promise<void> {
+  const [before, definition] = [await readDefinition(query, key), encode(spec)]
+  if (before === undefined) {
+    const sql = `INSERT INTO tranca_sequences (sequence_key, definition) VALUES (${literal(key)}, ${definition})`
+    await insertOnce(query, sql, `SELECT 1 FROM tranca_sequences WHERE sequence_key = ${literal(key)}`)
+  } else if (encode(before) !== definition) {
+    await run(
+      query,
+      `UPDATE tranca_sequences SET definition = ${definition} WHERE sequence_key = ${literal(key)}`,
+    )
+  }
+}
+
+export async function deleteDefinition(query: Query, key: string): Promise<void> {
+  await run(query, `DELETE FROM tranca_sequences WHERE sequence_key = ${literal(key)}`)
+}
+
+/**
+ * A floor goes only after a newer one is there, so a process that slept cannot lower it.
+ *
+ * @param floors by the keys of their counters
+ */
+export async function writeFloors(
+  query: Query,
+  { key, revision }: { readonly key: string; readonly revision: number },
+  floors: ReadonlyMap<string, string>,
+): Promise<void> {
+  const rows = await select(
+    query,
+    `SELECT counter, serial_no FROM tranca_floors WHERE sequence_key = ${literal(key)}`,
+  )
+  const written = new Set(rows.map((row) => row.join(' ')))
+  for (const [counter, value] of floors) {
+    if (written.has(`${counter} ${value}`)) continue
+    const values = `${literal(key)}, ${literal(counter)}, ${literal(value)}, ${integer(revision)}`
+    const sql = `INSERT INTO tranca_floors (sequence_key, counter, serial_no, revision) VALUES (${values})`
+    await insertOnce(query, sql, `SELECT 1 FROM tranca_floors WHERE ${numberIs(counter, value)}`)
+  }
+  for (const [counter = '', value = ''] of rows) {
+    if (floors.get(counter) === value) continue
+    await run(
+      query,
+      `DELETE FROM tranca_floors WHERE ${numberIs(counter, value)} AND revision < ${integer(revision)}`,
+    )
+  }
+}
+
+/** The largest number that the database knows of; undefined: the counter is new. */
+export async function readLargest(query: Query, counter: string): Promise<string | undefined> {
+  const largestIn = (table: string) =>
+    `SELECT COALESCE(MAX(serial_no), '${NONE}') AS largest FROM ${table} WHERE counter = ${literal(counter)}`
+  const rows = await select(query, `${largestIn('tranca_numbers')} UNION ALL ${largestIn('tranca_floors')}`)
+  const largest = rows.flat().sort().at(-1)
+  return largest === NONE ? undefined : largest
+}
+
+/**
+ * Takes a number in the transaction of its document. The database makes it wait for an open transaction that has the number.
+ *
+ * @returns false if another transaction has committed the number
+ */
+export async function takeNumber(
+  query: Query,
+  number: {
+    readonly counter: string
+    readonly value: string
+    readonly origin: Origin
+    readonly wallMs: number
+  },
+): Promise<boolean> {
+  const { counter, value, origin, wallMs } = number
+  const key = `${literal(counter)}, ${literal(value)}`
+  const values = `${key}, ${NO_RESERVATION}, 0, ${integer(Math.floor(wallMs))}`
+  await run(query, 'SAVEPOINT tranca_draw')
+  let isTaken = true
+  try {
+    await run(
+      query,
+      `INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES (${values})`,
+    )
+    await run(
+      query,
+      `INSERT INTO tranca_unsettled (counter, serial_no, origin) VALUES (${key}, ${encode(origin)})`,
+    )
+  } catch (error) {
+    // Drivers name a violated key in many ways. The row that violated it says the same everywhere.
+    const rows = await run(query, 'ROLLBACK TO SAVEPOINT tranca_draw')
+      .then(() =>
+        select(query, `SELECT 1 FROM tranca_numbers WHERE ${numberIs(counter, value)} AND aborted = 0`),
+      )
+      .catch(() => [])
+    if (rows.length === 0) throw error
+    isTaken = false
+  }
+  await run(query, 'RELEASE SAVEPOINT tranca_draw')
+  return isTaken
+}
+
+/** The counters that have unsettled numbers, in all namespaces. */
+export async function readUnsettledCounters(query: Query): Promise<{ counter: string; origin: Origin }[]> {
+  const rows = await select(query, 'SELECT DISTINCT counter, origin FROM tranca_unsettled')
+  return rows.map(([counter, origin]) => ({ counter: counter!, origin: decode(origin!) as Origin }))
+}
+
+/** In ascending order. */
+export async function readUnsettled(query: Query, counter: string): Promise<string[]> {
+  return (await select(query, `SELECT serial_no FROM tranca_unsettled WHERE counter = ${literal(counter)}`))
+    .flat()
+    .sort()
+}
+
+export async function deleteUnsettled(
+  query: Query,
+  counter: string,
+  values: readonly string[],
+): Promise<void> {
+  const list = values.map(literal).join(', ')
+  await run(
+    query,
+    `DELETE FROM tranca_unsettled WHERE counter = ${literal(counter)} AND serial_no IN (${list})`,
+  )
+}
+
+/** Waits until no other open transaction has the name, and keeps it until this one ends. */
+export async function takeLock(query: Query, namespace: string, name: string): Promise<void> {
+  const key = literal(createHash('sha256').update(`${namespace}\0${name}`).digest('hex'))
+  await run(query, `INSERT INTO tranca_locks (lock_key) VALUES (${key})`)
+  await run(query, `DELETE FROM tranca_locks WHERE lock_key = ${key}`)
+}
+
+/** Another process may insert the same row at the same time. */
+async function insertOnce(query: Query, insert: string, find: string): Promise<void> {
+  await run(query, insert).catch(async (error: unknown) => {
+    if ((await select(query, find)).length === 0) throw error
+  })
+}
+
+function numberIs(counter: string, value: string): string {
+  return `counter = ${literal(counter)} AND serial_no = ${literal(value)}`
+}
+
+/** As a literal that needs no escaping. */
+function encode(value: object): string {
+  return literal(Buffer.from(JSON.stringify(value)).toString('base64url'))
+}
+
+function decode(text: string): unknown {
+  return JSON.parse(Buffer.from(text, 'base64url').toString())
+}

@@ -1,0 +1,34 @@
+import { dayOf } from '@tranca/license-key'
+import { isValue } from '@tranca/protocol'
+import type { SequenceSpec } from '../sequence.ts'
+
+const periodLengths = { never: 0, year: 4, month: 7, day: 10 } as const
+/** As in the protocol's definition of a sequence. */
+const UTC_OFFSET_DEFAULT = -180
+
+/** The period of a sequence at a moment; empty if its numbers never begin again. */
+export function periodAt(spec: SequenceSpec, wallMs: number): string {
+  const { reset = 'never', utcOffsetMinutes = UTC_OFFSET_DEFAULT } = spec
+  return reset === 'never' ? '' : dayOf(wallMs, utcOffsetMinutes).slice(0, periodLengths[reset])
+}
+
+/** Whether the sequence has such a period. */
+export function isPeriodOf(spec: SequenceSpec, period: string): boolean {
+  const startMs = Date.parse(period)
+  return Number.isFinite(startMs) && periodAt({ ...spec, utcOffsetMinutes: 0 }, startMs) === period
+}
+
+/**
+ * The number as the cluster writes it. A column may have dropped its zeros, or added blanks or the prefix.
+ *
+ * @returns undefined if the sequence has no such number
+ */
+export function normalize(given: string, spec: SequenceSpec, prefix = spec.prefix ?? ''): string | undefined {
+  const { digits, width } = spec
+  if (isValue(given, digits, width)) return given
+  const text = given.trim()
+  const hasPrefix = prefix !== '' && text.startsWith(prefix) && (text.length > width || /\D/.test(prefix))
+  const bare = hasPrefix ? text.slice(prefix.length) : text
+  const value = bare.replace(/^0+/, '').toUpperCase().padStart(width, '0')
+  return bare !== '' && isValue(value, digits, width) ? value : undefined
+}
