@@ -7,7 +7,7 @@ import { trackedFiles } from './version.ts'
 
 /** A Python that builds wheels without an index. The one on the PATH may not see the system's packages. */
 export function findPython(): string {
-  const test = "import pip, setuptools; setuptools.Distribution().get_command_class('bdist_wheel')"
+  const test = "import setuptools; setuptools.Distribution().get_command_class('bdist_wheel'); import pip"
   const python = ['python3', '/usr/bin/python3'].find((each) => succeeds(each, ['-c', test]))
   if (python !== undefined) return python
   throw new MissingToolError('needs Python with pip, setuptools and wheel (Debian: python3-pip)')
