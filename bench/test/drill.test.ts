@@ -20,7 +20,6 @@ import { Random, UsageError } from '@tranca/tool'
 import t from 'tap'
 import { Lab } from '../src/drill/address/lab.ts'
 import { helpText, parseArguments } from '../src/drill/arguments.ts'
-import { binOf, makeEarlierBuild } from '../src/drill/earlier-build.ts'
 import { heardNumbers } from '../src/drill/heard-numbers.ts'
 import { partsOf } from '../src/drill/load/load.ts'
 import { FAST, GAPLESS, lockName, NAMESPACE, SCOPE, specs } from '../src/drill/load/names.ts'
@@ -78,21 +77,9 @@ await t.test('arguments are taken as help says, and no others', async (t) => {
   t.throws(() => parseArguments(['all', '--speed']), UsageError)
 })
 
-await t.test('an upgrade begins with a build that differs only in its feature level', async (t) => {
-  const directory = join(homeOf(t), 'earlier')
-  makeEarlierBuild(directory)
-  const levelOf = (checkout: string): number => {
-    const protocol = join(checkout, 'packages', 'protocol', 'dist', 'src', 'index.js')
-    const script = `import { featureLevel } from '${protocol}'; process.stdout.write(String(featureLevel))`
-    const { stdout } = spawnSync(process.execPath, ['--input-type=module', '-e', script], {
-      encoding: 'utf8',
-    })
-    return Number(stdout)
-  }
-  t.equal(levelOf(directory), levelOf(fileURLToPath(new URL('../../../', import.meta.url))) - 1)
-  const { stdout } = spawnSync(process.execPath, [binOf(directory), '--version'], { encoding: 'utf8' })
-  t.match(stdout, /^\d+\.\d+/, 'and it runs')
-  t.match(parseArguments(['upgrade', '--from', directory]), { from: directory })
+await t.test('an upgrade may begin with any checkout', async (t) => {
+  const checkout = fileURLToPath(new URL('../../..', import.meta.url)).replace(/\/$/, '')
+  t.match(parseArguments(['upgrade', '--from', checkout]), { from: checkout })
   t.throws(() => parseArguments(['upgrade', '--from', tmpdir()]), /--from: .*, expected a checkout of Tranca/)
 })
 
