@@ -35,6 +35,8 @@ export const lanes = {
       'simulator/found-seeds',
       'simulator/run',
       'simulator/hardlocks',
+      'simulator/emergency',
+      'simulator/restores',
       'simulator/sites',
       'simulator/address',
       'simulator/exact-copy',

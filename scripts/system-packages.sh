@@ -67,7 +67,8 @@ for group in "${groups[@]}"; do
         /usr/lib/python3/dist-packages/setuptools:python3-setuptools /usr/lib/python3/dist-packages/wheel:python3-wheel
         javac:default-jdk-headless mvn:maven
         /usr/share/maven-repo/org/apache/maven/plugins/maven-install-plugin:libmaven-install-plugin-java
-        /usr/share/java/postgresql.jar:libpostgresql-jdbc-java "$postgres" "${odbc[@]}" strip:binutils)
+        /usr/share/java/postgresql.jar:libpostgresql-jdbc-java "$postgres" "${odbc[@]}" strip:binutils
+        /usr/bin/trytond:tryton-server)
       ;;
     tryton)
       python=/usr/lib/python3/dist-packages
