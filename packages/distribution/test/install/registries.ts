@@ -30,6 +30,8 @@ export function prepareDotnet({ env }: Project, repository: string): void {
     .map((folder) => join(folder, 'System.Data.Odbc.dll'))
     .find(existsSync)
   if (odbc === undefined) throw new Error(`the PowerShell in ${pwsh} has no System.Data.Odbc.dll`)
+  // That copy is marked as for Unix only, and the compiler would warn. The real package is not.
+  env.NoWarn = 'CA1416'
   const content = join(home, 'odbc')
   writeStandIn(content, 'System.Data.Odbc', '10.0.0', { 'lib/net8.0/System.Data.Odbc.dll': odbc })
   put(join(home, 'feed/System.Data.Odbc.10.0.0.nupkg'), zip(content, '.', Date.now() / 1000))
