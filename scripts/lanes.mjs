@@ -6,7 +6,7 @@
 /** A file without a name in the table is in the first lane whose pattern matches its text, and else in `quick`. */
 export const defaults = {
   vendor: /\/kit\/(fresh-store|service)\.ts'/,
-  clients: /from '[^']*\b(postgres|tryton)\b/,
+  erp: /from '[^']*\b(postgres|tryton)\b/,
   cluster:
     /'node:child_process'|\b(TestCluster|SecureCluster|startDev|startDevCluster|startTestCluster|runClient)\b/,
 }
@@ -87,8 +87,8 @@ export const lanes = {
     ],
   },
   clients: {
-    about: 'the clients in all languages, with the client kit, PostgreSQL and Tryton',
-    debian: ['cluster', 'clients', 'tryton'],
+    about: 'the clients in all languages, with the client kit',
+    debian: ['clients'],
     conda: ['dotnet'],
     usesShippedNode: true,
     jobs: 1,
@@ -99,10 +99,13 @@ export const lanes = {
       'client-advpl/',
       'client/kit',
       'client-kit/kit',
-      'bench/tryton',
-      'bench/python-database',
-      'bench/erp-setup',
     ],
+  },
+  erp: {
+    about: "numbers in the transactions of a real database, and Tryton's own invoice scenarios",
+    debian: ['cluster', 'tryton'],
+    usesShippedNode: true,
+    files: ['bench/tryton'],
   },
   vendor: {
     about: "the vendor's service, with PostgreSQL",
