@@ -3,6 +3,7 @@ import { existsSync, readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
+import { Postgres } from '@tranca/bench/postgres'
 import { connect, openAdmin } from '@tranca/client'
 import { exampleKey, exampleOf, exampleProduct, runClient } from '@tranca/client-kit'
 import { startDevCluster } from '@tranca/dev-cluster'
@@ -13,9 +14,10 @@ import { contractFile, contractText } from './contract.ts'
 const room = fileURLToPath(new URL('../../', import.meta.url))
 const golden = fileURLToPath(new URL('../../../protocol/testdata/golden.json', import.meta.url))
 // As Debian installs them.
-const libraries = ['gson', 'junit4', 'hamcrest'].map((name) => `/usr/share/java/${name}.jar`)
+const driver = '/usr/share/java/postgresql.jar'
+const libraries = [...['gson', 'junit4', 'hamcrest'].map((name) => `/usr/share/java/${name}.jar`), driver]
 const hasJava = spawnSync('javac', ['-version']).status === 0 && libraries.every((path) => existsSync(path))
-const skip = hasJava ? false : 'javac, junit4 and gson are not installed here'
+const skip = hasJava ? false : 'javac, junit4, gson and the JDBC driver of PostgreSQL are not installed here'
 /** Short programs: the compiler for long runs costs more than it gives. */
 const quick = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC']
 const run = promisify(execFile)
@@ -53,7 +55,12 @@ t.test('the client reads the golden vectors, and does what its pages say', { ski
   await (await clerk.owner('clerk').sequence('ft', { company: '01', spec }).reserve()).rollback()
   await clerk.request({ op: 'sequence.configure', name: 'ft', chained: true })
   await clerk.close()
+  const postgres = await Postgres.open()
+  t.teardown(() => postgres.close())
+  const { host, port, user, password, database } = postgres.address
+  const jdbc = `jdbc:postgresql://${host}:${port}/${database}?user=${user}&password=${password}`
   const properties = {
+    jdbc,
     'jdk.net.hosts.file': join(directory, 'hosts'),
     golden,
     addresses: cluster.addresses.join(),
@@ -63,7 +70,7 @@ t.test('the client reads the golden vectors, and does what its pages say', { ski
     key: cluster.tls?.client.key,
   }
   const defined = Object.entries(properties).map(([name, value]) => `-D${name}=${value}`)
-  const tests = ['tranca.GoldenTest', 'tranca.ClientTest']
+  const tests = ['tranca.GoldenTest', 'tranca.ClientTest', 'tranca.NumbersTest']
   const told = await run('java', [...quick, ...defined, ...classPath, 'org.junit.runner.JUnitCore', ...tests])
     .then(({ stdout }) => stdout)
     .catch((error: { stdout?: string }) => error.stdout ?? String(error))
@@ -74,9 +81,12 @@ t.test('the client reads the golden vectors, and does what its pages say', { ski
   await plain.whenReady()
   for (const page of ['README.md', 'README.pt-BR.md']) {
     const source = join(directory, 'Example.java')
-    writeFileSync(source, exampleOf(join(room, page), 'java', plain.addresses))
-    const { stdout } = await run('java', [...quick, '-cp', classes, source], { timeout: 600_000 })
-    t.match(stdout, /^token \d+\n\S+ \d{6}\n$/, page)
+    const example = exampleOf(join(room, page), 'java', plain.addresses)
+    writeFileSync(source, example.replace(/jdbc:postgresql:[^"]*/, jdbc))
+    const { stdout } = await run('java', [...quick, '-cp', `${classes}:${driver}`, source], {
+      timeout: 600_000,
+    })
+    t.match(stdout, /^\S+ \d{6}\ntoken \d+\n$/, page)
   }
 })
 

@@ -30,7 +30,7 @@ public final class ClientTest {
     tranca = at(ADDRESSES).connect();
   }
 
-  private static Tranca.Builder at(String addresses) throws IOException, GeneralSecurityException {
+  static Tranca.Builder at(String addresses) throws IOException, GeneralSecurityException {
     SSLContext tls = Tls.files(file("ca"), file("cert"), file("key"));
     return Tranca.at(addresses).namespace("java").client("test").tls(tls);
   }
@@ -110,6 +110,27 @@ public final class ClientTest {
     assertEquals("T99", user.next(logs));
     assertEquals("T9A", user.next(logs));
     assertEquals("9D", user.block(logs, 3).get("last"));
+  }
+
+  @Test
+  public void numbersInDoubtAreFoundAsTheyWereIssued() {
+    Owner user = tranca.owner("blanks");
+    Sequence padded = Sequence.named("padded").company(" 01").branch("01  ").gapless(6);
+    Map<String, Object> range =
+        Map.of("prefix", "B", "from", "000201", "to", "000300", "validFrom", "2020-01-01", "validUntil", "2999-12-31");
+    Map<String, Object> authorized = user.fields(padded);
+    authorized.putAll(Map.of("ranges", List.of(range), "reason", "a permit"));
+    tranca.request("sequence.authorize", authorized);
+    ReservedNumber number = user.reserve(padded);
+    assertEquals("B000201", number.text());
+    number.depart("key");
+    for (Sequence same : List.of(padded, padded.company("01").branch("01"))) {
+      assertEquals(1, user.inDoubt(same).size());
+      assertEquals("B000201", user.inDoubt(same).get(0).text());
+    }
+    assertEquals(List.of(), user.inDoubt(padded.branch("0")));
+    user.inDoubt(padded).get(0).confirm();
+    assertEquals(List.of(), user.inDoubt(padded));
   }
 
   @Test

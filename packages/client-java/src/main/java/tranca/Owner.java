@@ -14,7 +14,7 @@ public final class Owner implements AutoCloseable {
 
   private static final int PAGE = 1_000;
 
-  private final Session session;
+  final Session session;
   private final String name;
 
   Owner(Session session, String name) {
@@ -59,7 +59,11 @@ public final class Owner implements AutoCloseable {
 
   /** ERPs fill their fields up with blanks. */
   private static String withoutBlankEnds(String part) {
-    return part.replaceAll("^ +| +$", "");
+    return part.replaceAll("\\A +| +\\z", "");
+  }
+
+  private static boolean isSame(Object part, Object other) {
+    return withoutBlankEnds((String) part).equals(withoutBlankEnds((String) other));
   }
 
   private Lock lock(String mode, Duration wait, String... names) {
@@ -124,11 +128,10 @@ public final class Owner implements AutoCloseable {
 
   // -- numbers -------------------------------------------------------------------------------------------------
 
-  /** A number of a gapless sequence. */
+  /** A number of a gapless sequence, without a database. For a number in a table, {@link Numbers} is the safe way. */
   public ReservedNumber reserve(Sequence sequence) {
     Map<String, Object> result = session.request("sequence.reserve", fields(sequence));
-    Map<String, Object> scope = new HashMap<>(Fields.of(sequence.fields.get("scope")));
-    scope.put("period", result.get("period"));
+    Map<String, Object> scope = sequence.scopeIn(result.get("period"));
     return new ReservedNumber(session, name, (String) sequence.fields.get("name"), scope, result);
   }
 
@@ -171,8 +174,8 @@ public final class Owner implements AutoCloseable {
         Map<String, Object> number = Fields.of(one);
         Map<String, Object> scope = Fields.of(number.get("scope"));
         boolean isOfSequence = number.get("name").equals(sequenceName)
-            && scope.get("company").equals(wanted.get("company"))
-            && scope.get("branch").equals(wanted.get("branch"));
+            && isSame(scope.get("company"), wanted.get("company"))
+            && isSame(scope.get("branch"), wanted.get("branch"));
         if (isOfSequence) found.add(new ReservedNumber(session, name, sequenceName, scope, number));
       }
       asked.put("after", page.get("next"));
@@ -200,7 +203,7 @@ public final class Owner implements AutoCloseable {
     return fields;
   }
 
-  private Map<String, Object> fields(Sequence sequence) {
+  Map<String, Object> fields(Sequence sequence) {
     Map<String, Object> fields = new HashMap<>(sequence.fields);
     fields.put("owner", name);
     return fields;

@@ -51,6 +51,13 @@ public final class Sequence {
     return with("seedIfAbsent", last);
   }
 
+  /** The scope of a number that was issued in this period. */
+  Map<String, Object> scopeIn(Object period) {
+    Map<String, Object> scope = new HashMap<>(Fields.of(fields.get("scope")));
+    scope.put("period", period);
+    return scope;
+  }
+
   private Sequence scoped(String field, String value) {
     Map<String, Object> scope = new HashMap<>(Fields.of(fields.get("scope")));
     scope.put(field, value);

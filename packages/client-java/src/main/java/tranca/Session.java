@@ -167,6 +167,11 @@ final class Session implements Line.Receiver {
     return cluster;
   }
 
+  /** It was lost or closed. */
+  boolean hasEnded() {
+    return end != null;
+  }
+
   boolean isLost() {
     return end != null && end.get() instanceof SessionLostException;
   }

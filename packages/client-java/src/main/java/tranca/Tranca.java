@@ -2,6 +2,7 @@ package tranca;
 
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
@@ -11,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLContext;
+import javax.sql.DataSource;
 
 /**
  * A session at the cluster. All threads of a program share one; what is held belongs to its owners.
@@ -151,6 +153,23 @@ public final class Tranca implements AutoCloseable {
   /** A user or thread: locks, numbers and licenses are taken through it. */
   public Owner owner(String name) {
     return new Owner(session, name);
+  }
+
+  /**
+   * Gapless numbers that commit together with the rows of a database. Call it once for each database. It creates the table
+   * `tranca_numbers` there, and settles the numbers of lost processes while this session lives. What delays that is logged to
+   * the System.Logger `tranca`.
+   *
+   * @param source gives connections that are in no transaction: the pool itself, not a framework's proxy of it
+   */
+  public Numbers numbers(DataSource source) throws SQLException {
+    System.Logger log = System.getLogger("tranca");
+    return numbers(source, error -> log.log(System.Logger.Level.INFO, "a number is settled later: " + error));
+  }
+
+  /** @param onError hears why a number could not be settled yet. It is tried again, so this is for the log. */
+  public Numbers numbers(DataSource source, Consumer<Exception> onError) throws SQLException {
+    return new Numbers(session, source, onError);
   }
 
   /**

@@ -55,7 +55,7 @@ final class Undo {
         scope.put("period", result.get("period"));
         undo.put("scope", scope);
         for (String name : Arrays.asList("value", "id")) undo.put(name, result.get(name));
-        undo.put("name", fields.get("name"));
+        for (String name : Arrays.asList("name", "database")) undo.put(name, fields.get(name));
         return List.of(new Pending("sequence.rollback", undo));
       default:
         return List.of();

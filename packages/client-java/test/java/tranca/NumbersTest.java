@@ -1,0 +1,291 @@
+package tranca;
+
+import static org.junit.Assert.assertEquals;
+import static org.junit.Assert.assertFalse;
+import static org.junit.Assert.assertThrows;
+import static org.junit.Assert.assertTrue;
+
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Savepoint;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import org.junit.After;
+import org.junit.Before;
+import org.junit.Rule;
+import org.junit.Test;
+import org.junit.rules.TestName;
+import org.junit.rules.Timeout;
+import org.postgresql.ds.PGSimpleDataSource;
+
+/** Numbers inside a transaction, against a cluster and the PostgreSQL of the property `jdbc`. Each test has its own schema. */
+public final class NumbersTest {
+  private static final Sequence INVOICES = Sequence.named("nf").company("01").gapless(6);
+
+  @Rule public final TestName test = new TestName();
+  @Rule public final Timeout patience = Timeout.seconds(300);
+
+  private final PGSimpleDataSource source = new PGSimpleDataSource();
+  private final List<DrawnNumber> drawn = new ArrayList<>();
+  private Tranca tranca;
+  private Numbers numbers;
+  private Connection connection;
+
+  @Before
+  public void open() throws Exception {
+    source.setUrl(System.getProperty("jdbc"));
+    source.setCurrentSchema(test.getMethodName());
+    connection = source.getConnection();
+    execute("CREATE SCHEMA " + test.getMethodName());
+    execute("CREATE TABLE invoice (number text, buyer int UNIQUE DEFERRABLE INITIALLY DEFERRED)");
+    tranca = connect();
+    numbers = tranca.numbers(source, error -> {});
+  }
+
+  @After
+  public void close() throws SQLException {
+    tranca.close();
+    connection.close();
+  }
+
+  @Test
+  public void aCommitConfirmsAndAnErrorReturns() throws SQLException {
+    assertEquals("000001", numbers.transaction(connection, this::post));
+    IllegalStateException error = new IllegalStateException("no stock");
+    assertEquals(error, assertThrows(IllegalStateException.class, () -> numbers.transaction(connection, draw -> {
+      post(draw);
+      throw error;
+    })));
+    assertEquals(List.of("confirmed", "free"), states("000001", "000002"));
+    assertTrue(connection.getAutoCommit());
+
+    connection.setAutoCommit(false);
+    assertEquals("000002", numbers.transaction(connection, this::post));
+    assertFalse(connection.getAutoCommit());
+    assertEquals(List.of(false, false, true), drawn.stream().map(DrawnNumber::isReissued).collect(Collectors.toList()));
+    assertEquals(List.of("000001", "000002"), invoices());
+  }
+
+  @Test
+  public void aSavepointTakesItsNumberBack() throws SQLException {
+    numbers.transaction(connection, draw -> {
+      post(draw);
+      Savepoint savepoint = connection.setSavepoint();
+      post(draw);
+      connection.rollback(savepoint);
+      return post(draw);
+    });
+    assertEquals(List.of("confirmed", "free", "confirmed"), states("000001", "000002", "000003"));
+    assertEquals(Settlement.RETURNED, drawn.get(1).settle());
+  }
+
+  @Test
+  public void aCommitThatIsARollbackReturnsTheNumber() throws SQLException {
+    numbers.transaction(connection, draw -> {
+      post(draw);
+      return assertThrows(SQLException.class, () -> execute("SELECT 1 / 0"));
+    });
+    assertEquals(List.of(), invoices());
+    assertEquals(List.of("free"), states("000001"));
+  }
+
+  @Test
+  public void aCommitThatTheDatabaseRefusesReturnsTheNumber() throws SQLException {
+    SQLException error = assertThrows(SQLException.class, () -> numbers.transaction(connection, draw -> {
+      execute("INSERT INTO invoice VALUES (NULL, 1), (NULL, 1)");
+      return post(draw);
+    }));
+    assertEquals("23505", error.getSQLState());
+    assertEquals(Settlement.RETURNED, drawn.get(0).settle());
+    assertEquals("000001", numbers.transaction(connection, this::post));
+  }
+
+  @Test
+  public void aCommitWhoseAnswerIsLostConfirmsTheNumber() throws SQLException {
+    Connection breaking = before("commit", 1, () -> {
+      connection.commit();
+      connection.close();
+    });
+    assertThrows(SQLException.class, () -> numbers.transaction(breaking, this::post));
+    assertEquals(Settlement.CONFIRMED, drawn.get(0).settle());
+    assertEquals(List.of("confirmed"), states("000001"));
+  }
+
+  @Test
+  public void aDrawOutsideATransactionIsRefused() throws SQLException {
+    Owner owner = tranca.owner("ana");
+    IllegalArgumentException error =
+        assertThrows(IllegalArgumentException.class, () -> numbers.draw(connection, owner, INVOICES));
+    assertEquals("connection: autocommit is on, expected an open transaction", error.getMessage());
+    Numbers.Draw late = numbers.transaction(connection, draw -> draw);
+    assertThrows(IllegalStateException.class, () -> late.next(owner, INVOICES));
+    assertEquals("000001", numbers.transaction(connection, this::post));
+  }
+
+  @Test
+  public void aFrameworkSettlesAfterItsCommit() throws SQLException {
+    connection.setAutoCommit(false);
+    DrawnNumber number = numbers.draw(connection, tranca.owner("ana"), INVOICES);
+    assertEquals(Settlement.PENDING, number.settle());
+    connection.commit();
+    assertEquals(Settlement.CONFIRMED, number.settle());
+    assertEquals(List.of("confirmed"), states("000001"));
+  }
+
+  @Test
+  public void theNumbersOfALostHolderFollowItsTransaction() throws Exception {
+    connection.setAutoCommit(false);
+    drawAndGetLost();
+    assertEquals(1, numbers.settleDoubts());
+    assertEquals(List.of("inDoubt"), states("000001"));
+    connection.commit();
+    assertEquals(0, numbers.settleDoubts());
+
+    DrawnNumber lost = drawAndGetLost();
+    connection.rollback();
+    assertEquals(0, numbers.settleDoubts());
+    assertEquals(List.of("confirmed", "free"), states("000001", "000002"));
+    // The document with that number is somebody else's.
+    assertEquals("000002", numbers.transaction(connection, this::post));
+    assertEquals(Settlement.RETURNED, lost.settle());
+  }
+
+  @Test
+  public void theBackgroundSettlesWithoutACall() throws Exception {
+    connection.setAutoCommit(false);
+    try (Watch watch = tranca.watchFrom(2L, "nf", "sequence.confirmed")) {
+      drawAndGetLost();
+      connection.commit();
+      assertEquals("000001", watch.next().get("value"));
+    }
+  }
+
+  @Test
+  public void aHolderThatWakesLateIsShutOut() throws Exception {
+    Tranca sleeper = connect();
+    Numbers own = sleeper.numbers(source);
+    // Its first statement reads the table, and its second one writes the row.
+    Connection sleeping = before("createStatement", 2, () -> {
+      sleeper.close();
+      assertEquals(0, numbers.settleDoubts());
+    });
+    SQLException error =
+        assertThrows(SQLException.class, () -> own.transaction(sleeping, draw -> draw.next(sleeper.owner("ana"), INVOICES)));
+    assertEquals("23505", error.getSQLState());
+    assertEquals("000001", numbers.transaction(connection, this::post));
+  }
+
+  @Test
+  public void numbersThatAreOnDocumentsArePassedOver() throws SQLException {
+    numbers.transaction(connection, this::post);
+    String counter = drawn.get(0).reservation.counter;
+    execute("INSERT INTO tranca_numbers VALUES ('" + counter + "', '000002', -1, 0, 0)");
+    assertEquals("000003", numbers.transaction(connection, this::post));
+    assertEquals(List.of("confirmed"), states("000002"));
+  }
+
+  @Test
+  public void pruningKeepsTombstonesAndTheLargestNumber() throws SQLException {
+    execute("INSERT INTO tranca_numbers VALUES ('a', '1', 1, 0, 10), ('a', '2', 2, 2, 10), ('a', '3', -3, 0, 10),"
+        + " ('a', '4', 4, 0, 20), ('a', '5', 5, 0, 10), ('b', '1', 6, 0, 10)");
+    new NumberTable(source).prune(20);
+    List<String> left = column("SELECT counter || serial_no FROM tranca_numbers ORDER BY 1");
+    assertEquals(List.of("#database#", "a2", "a3", "a4", "a5", "b1"), left);
+  }
+
+  @Test
+  public void clientsThatCreateTheTableAtOnceAgreeOnItsId() throws SQLException {
+    execute("DROP TABLE tranca_numbers");
+    List<CompletableFuture<Long>> ids = new ArrayList<>();
+    for (int at = 0; at < 4; at++) {
+      CompletableFuture<Long> id = new CompletableFuture<>();
+      ids.add(id);
+      Threads.start("test", () -> {
+        try {
+          id.complete(new NumberTable(source).id);
+        } catch (SQLException error) {
+          id.completeExceptionally(error);
+        }
+      });
+    }
+    assertEquals(1, ids.stream().map(CompletableFuture::join).distinct().count());
+  }
+
+  @Test
+  public void aTableThatCannotBeCreatedIsAClearError() {
+    source.setCurrentSchema("missing");
+    SQLException error = assertThrows(SQLException.class, () -> tranca.numbers(source));
+    assertEquals("the table tranca_numbers cannot be read or created", error.getMessage());
+    assertEquals("3F000", ((SQLException) error.getCause()).getSQLState());
+  }
+
+  private Tranca connect() throws Exception {
+    return ClientTest.at(System.getProperty("addresses")).namespace(test.getMethodName()).connect();
+  }
+
+  private String post(Numbers.Draw draw) throws SQLException {
+    DrawnNumber number = draw.next(tranca.owner("maria"), INVOICES);
+    drawn.add(number);
+    execute("INSERT INTO invoice (number) VALUES ('" + number.text() + "')");
+    return number.text();
+  }
+
+  /** Draws in the open transaction, with a session that ends at once. */
+  private DrawnNumber drawAndGetLost() throws Exception {
+    try (Tranca holder = connect()) {
+      return holder.numbers(source).draw(connection, holder.owner("ana"), INVOICES);
+    }
+  }
+
+  private List<Object> states(String... values) {
+    List<Object> states = new ArrayList<>();
+    for (String value : values) {
+      Map<String, Object> number = Map.of("name", "nf", "scope", INVOICES.fields.get("scope"), "value", value);
+      states.add(tranca.request("sequence.lookup", number).get("state"));
+    }
+    return states;
+  }
+
+  private interface Interruption {
+    void run() throws SQLException;
+  }
+
+  /** The connection, with something that happens before one call of one method. */
+  private Connection before(String method, int call, Interruption interruption) {
+    int[] calls = {0};
+    Class<?>[] types = {Connection.class};
+    return (Connection) Proxy.newProxyInstance(getClass().getClassLoader(), types, (proxy, called, args) -> {
+      if (called.getName().equals(method) && ++calls[0] == call) interruption.run();
+      try {
+        return called.invoke(connection, args);
+      } catch (InvocationTargetException error) {
+        throw error.getCause();
+      }
+    });
+  }
+
+  private void execute(String sql) throws SQLException {
+    try (Statement statement = connection.createStatement()) {
+      statement.execute(sql);
+    }
+  }
+
+  private List<String> invoices() throws SQLException {
+    return column("SELECT number FROM invoice ORDER BY 1");
+  }
+
+  private List<String> column(String sql) throws SQLException {
+    try (Statement statement = connection.createStatement(); ResultSet rows = statement.executeQuery(sql)) {
+      List<String> values = new ArrayList<>();
+      while (rows.next()) values.add(rows.getString(1));
+      return values;
+    }
+  }
+}
