@@ -51,6 +51,9 @@ namespace Tranca
                 ? TimeSpan.Zero
                 : TimeSpan.FromMilliseconds(Math.Max(0, LeftMs));
 
+        /// <summary>The session was lost or closed.</summary>
+        internal bool HasEnded => isLost || isClosed;
+
         private long LeftMs => Interlocked.Read(ref untilMs) - clock.ElapsedMilliseconds;
 
         internal Caller(Uri[] gateways, ClientOptions options)

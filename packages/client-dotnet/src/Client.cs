@@ -1,4 +1,6 @@
 using System;
+using System.Data.Common;
+using System.Diagnostics;
 using System.Globalization;
 using System.Linq;
 using System.Net.Http;
@@ -87,6 +89,18 @@ namespace Tranca
         public Owner Owner(string name)
         {
             return new Owner(caller, name);
+        }
+
+        /// <summary>
+        /// Gapless numbers that commit together with the rows of a database. Call it once for each database. It creates the table
+        /// <c>tranca_numbers</c> there, and settles the numbers of lost processes while this session lives.
+        /// </summary>
+        /// <param name="connect">Makes a new connection, open or not. The library disposes of it.</param>
+        /// <param name="onError">Hears why a number could not be settled yet. It is tried again. Null: it goes to the trace.</param>
+        public async Task<Numbers> NumbersAsync(Func<DbConnection> connect, Action<Exception> onError = null)
+        {
+            onError = onError ?? (error => Trace.TraceInformation("Tranca: a number is settled later: {0}", error.Message));
+            return new Numbers(caller, await NumberTable.OpenAsync(connect).ConfigureAwait(false), onError);
         }
 
         /// <summary>Call it once a minute with all users who are still there. The others lose what they hold.</summary>

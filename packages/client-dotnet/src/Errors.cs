@@ -9,7 +9,7 @@ namespace Tranca
         /// <summary>The word of the protocol: <c>held</c>, <c>exhausted</c>, <c>sessionLost</c>, <c>closed</c>.</summary>
         public string Code { get; }
 
-        internal TrancaException(string code, string message) : base(message)
+        internal TrancaException(string code, string message, Exception cause = null) : base(message, cause)
         {
             Code = code;
         }

@@ -9,6 +9,9 @@ namespace Tranca
     /// <summary>Everything that one user or one thread holds.</summary>
     public sealed class Owner
     {
+        /// <summary>After this time any client may settle a number. A longer transaction is safe: the database makes the others wait.</summary>
+        private const int DrawTtlMs = 10_000;
+
         private readonly Caller caller;
         private readonly string name;
 
@@ -89,7 +92,10 @@ namespace Tranca
             return new Held(result, () => RequestAsync("license.checkin", new { grant }));
         }
 
-        /// <summary>A number of a gapless sequence. The first one who asks defines its width.</summary>
+        /// <summary>
+        /// A number of a gapless sequence, without a database. The first one who asks defines its width. For a number in a table,
+        /// <see cref="Numbers"/> is the safe way.
+        /// </summary>
         public async Task<ReservedNumber> ReserveAsync(string sequence, int width, string company = "", string branch = "")
         {
             var result = await NumberAsync("reserve", "gapless", sequence, width, company, branch).ConfigureAwait(false);
@@ -103,11 +109,26 @@ namespace Tranca
             return (string)result["prefix"] + (string)result["first"];
         }
 
+        /// <summary>A number that goes into doubt, and does not return by itself, if this program is lost.</summary>
+        internal async Task<DrawnNumber> ReserveForAsync(
+            Settler settler, long database, string sequence, int width, string company, string branch)
+        {
+            var asked = new { company, branch, spec = new { kind = "gapless", width }, ttlMs = DrawTtlMs, database };
+            var result = await caller.CommandAsync(PathOf(sequence, "reserve"), name, asked).ConfigureAwait(false);
+            if (result["row"] != null) return new DrawnNumber(settler, new BoundReservation(caller, name, result), result);
+            await new ReservedNumber(caller, name, result).RollbackAsync().ConfigureAwait(false);
+            throw new TrancaException("levelTooLow", "Numbers in a transaction need a newer cluster: upgrade its members.");
+        }
+
+        private static string PathOf(string sequence, string verb)
+        {
+            return "/v1/sequences/" + Uri.EscapeDataString(sequence) + "/" + verb;
+        }
+
         private Task<JObject> NumberAsync(
             string verb, string kind, string sequence, int width, string company, string branch)
         {
-            var path = "/v1/sequences/" + Uri.EscapeDataString(sequence) + "/" + verb;
-            return caller.CommandAsync(path, name, new { company, branch, spec = new { kind, width } });
+            return caller.CommandAsync(PathOf(sequence, verb), name, new { company, branch, spec = new { kind, width } });
         }
 
         /// <summary>

@@ -25,11 +25,11 @@ const mono: Compiler = {
   missing: hasMono ? undefined : 'mono-mcs and libnewtonsoft-json5.0-cil are not installed here',
   async compile(folder, sources) {
     copyFileSync(monoJson, join(folder, 'Newtonsoft.Json.dll'))
-    const json = ['-r:System.Net.Http.dll', '-r:Newtonsoft.Json.dll', `-lib:${folder}`]
+    const json = ['-r:System.Net.Http.dll', '-r:System.Data.dll', '-r:Newtonsoft.Json.dll', `-lib:${folder}`]
     const compile = (out: string, ...more: string[]) =>
       run('mcs', ['-langversion:7.2', '-warnaserror', ...json, `-out:${join(folder, out)}`, ...more])
     await compile('Tranca.dll', '-target:library', ...library)
-    await compile('Program.exe', '-r:Tranca.dll', '-main:Entry', ...sources)
+    await compile('Program.exe', '-r:Tranca.dll', '-r:System.Transactions.dll', '-main:Entry', ...sources)
     return ['mono', join(folder, 'Program.exe')]
   },
 }
@@ -49,9 +49,16 @@ const sdk = [
   .map(([line, major, place]) => ({ major, folder: join(place!, line.split(' ')[0]!) }))
   .at(-1)
 
+/** The provider for ODBC is not part of the SDK. PowerShell has it, and conda-forge installs that beside the SDK. */
+const odbc =
+  process.env.TRANCA_ODBC_DLL ?? join(sdk?.folder ?? '', '../../../../powershell/System.Data.Odbc.dll')
+
 const dotnet: Compiler = {
   name: 'the .NET SDK',
-  missing: sdk === undefined ? 'the .NET SDK (8 or later) is not installed here' : undefined,
+  missing:
+    sdk !== undefined && existsSync(odbc)
+      ? undefined
+      : 'the .NET SDK (8 or later) and System.Data.Odbc.dll (TRANCA_ODBC_DLL) are not installed here',
   async compile(folder, sources) {
     const packages = join(folder, 'packages')
     provideJson(packages)
@@ -66,7 +73,7 @@ const dotnet: Compiler = {
       program,
       `<Project Sdk="Microsoft.NET.Sdk">
   <PropertyGroup><OutputType>Exe</OutputType><StartupObject>Entry</StartupObject></PropertyGroup>
-  <ItemGroup><ProjectReference Include="../Tranca.csproj" />${items}</ItemGroup>
+  <ItemGroup><ProjectReference Include="../Tranca.csproj" /><Reference Include="${odbc}" />${items}</ItemGroup>
 </Project>`,
     )
     const properties = [

@@ -4,6 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
+import { Postgres } from '@tranca/bench/postgres'
 import { RudeGateways, runHttpClient } from '@tranca/client-kit'
 import { startDevCluster } from '@tranca/dev-cluster'
 import { openGateway } from '@tranca/gateway'
@@ -20,6 +21,8 @@ t.teardown(() => cluster.close())
 await cluster.whenReady()
 const gateway = await openGateway({ listen: '127.0.0.1:0', cluster: { nodes: cluster.addresses } })
 t.teardown(() => gateway.close())
+const postgres = await Postgres.open()
+t.teardown(() => postgres.close())
 
 t.test('the kit finds what a beginner forgets', async (t) => {
   const naive = fileURLToPath(new URL('naive.js', import.meta.url))
@@ -45,19 +48,45 @@ t.test('the kit finds what a beginner forgets', async (t) => {
 for (const { name, missing, compile } of compilers) {
   t.test(`compiled with ${name}`, { skip: missing ?? false }, async (t) => {
     const folder = t.testdir()
+    const database = await createDatabase()
     const examples = { 'README.md': 'Example', 'README.pt-BR.md': 'Exemplo' }
-    const sources = ['Entry.cs', 'Driver.cs', 'Morning.cs'].map((source) => join(room, 'test', source))
+    const sources = ['Entry.cs', 'Driver.cs', 'Morning.cs', 'Invoices.cs'].map((source) =>
+      join(room, 'test', source),
+    )
     for (const [page, main] of Object.entries(examples)) {
       sources.push(join(folder, `${main}.cs`))
-      writeFileSync(sources.at(-1)!, exampleOf(join(room, page), gateway.url))
+      writeFileSync(sources.at(-1)!, exampleOf(join(room, page), gateway.url, database))
     }
     const [command, ...program] = await compile(folder, sources)
     const say = async (...args: string[]) =>
       (await run(command!, [...program, ...args], { timeout: 600_000 })).stdout
 
     for (const [page, main] of Object.entries(examples)) {
-      t.match(await say(main), /^token \d+\n\S+ \d{6}\n$/, page)
+      t.match(await say(main), /^\S+ \d{6}\ntoken \d+\n$/, page)
     }
+
+    t.test('a number is confirmed if its transaction commits, and returns if not', async (t) => {
+      const printed = await say('Invoices', gateway.url, `invoices-${randomUUID()}`, await createDatabase())
+      t.strictSame(printed.trim().split('\n'), [
+        'ids of the database: 1',
+        'commit: 000001 Confirmed confirmed',
+        'error: 000002 Returned free',
+        'savepoint: 000002 Returned free',
+        'passed over: 000003 Confirmed confirmed',
+        'still open: Pending',
+        'joins an ambient transaction: False',
+        'framework: 000004 Confirmed confirmed',
+        'in doubt while it is open: 1',
+        'lost holder: 000005 Confirmed confirmed',
+        'in doubt while it is open: 1',
+        'lost holder: 000006 free',
+        'used by another: 000006 Returned confirmed',
+        'refused commit: 000007 Returned free',
+        'lost answer: 000007 Confirmed confirmed',
+        'pruned: #database# a2 a3 a4 a5 b1',
+        'invoices: 000001 000003 000006 000007',
+      ])
+    })
 
     t.test('a program does its work once each, though its gateways break', async (t) => {
       const gateways = await RudeGateways.start(gateway.url)
@@ -103,11 +132,19 @@ for (const { name, missing, compile } of compilers) {
   })
 }
 
-/** The first example of a page, against another gateway. */
-function exampleOf(page: string, url: string): string {
+/** Returns the connection string of a new database. */
+async function createDatabase(): Promise<string> {
+  const { host, port, user, password } = postgres.address
+  const name = `erp_${randomUUID().replaceAll('-', '')}`
+  await postgres.query(`CREATE DATABASE ${name}`)
+  return `Driver=PostgreSQL Unicode;Server=${host};Port=${port};Database=${name};Uid=${user};Pwd=${password}`
+}
+
+/** The first example of a page, against another gateway and database. */
+function exampleOf(page: string, url: string, database: string): string {
   const [, code] = /```csharp\n(.*?)```/s.exec(readFileSync(page, 'utf8')) ?? []
   if (code === undefined) throw new Error(`${page} has no example`)
-  return code.replace('http://127.0.0.1:8080', url)
+  return code.replace('http://127.0.0.1:8080', url).replace(/Driver=[^"]*/, database)
 }
 
 /** An administrator says that the documents of this sequence have the hash of the one before. */

@@ -1,0 +1,47 @@
+using System.Net.Http;
+using System.Threading.Tasks;
+using Newtonsoft.Json.Linq;
+
+namespace Tranca
+{
+    /// <summary>A number that was reserved for a database: the values of its row there, and its name at the cluster.</summary>
+    internal sealed class BoundReservation
+    {
+        private readonly Caller caller;
+        private readonly string owner;
+        private readonly string path;
+
+        internal long Id { get; }
+        internal string Value { get; }
+        internal string Counter { get; }
+        internal long ReservedMs { get; }
+
+        /// <summary>From the answer to a reserve, or from an entry of the numbers in doubt.</summary>
+        internal BoundReservation(Caller caller, string owner, JToken number)
+        {
+            this.caller = caller;
+            this.owner = owner;
+            path = "/v1/reservations/" + (string)number["reservation"];
+            Id = (long)number["id"];
+            Value = (string)number["value"];
+            Counter = (string)number["row"]["counter"];
+            ReservedMs = (long)number["row"]["reservedMs"];
+        }
+
+        /// <summary>Reports to the cluster what the database has recorded.</summary>
+        internal async Task ReportAsync(Outcome outcome, long database)
+        {
+            var report = outcome == Outcome.Aborted
+                ? caller.CommandAsync(path + "/rollback", owner, new { database }, HttpMethod.Put)
+                : caller.CommandAsync(path + "/confirm", owner, null, HttpMethod.Put);
+            try
+            {
+                await report.ConfigureAwait(false);
+            }
+            catch (RefusedException refusal) when (refusal.Code == "notReserved" || refusal.Code == "reservationLost")
+            {
+                // Somebody else has settled the number before.
+            }
+        }
+    }
+}
