@@ -54,6 +54,11 @@ t.test('the client reads the golden vectors, and does what its pages say', { ski
   const spec = { kind: 'gapless', digits: 'decimal', width: 6, start: '000001' } as const
   await (await clerk.owner('clerk').sequence('ft', { company: '01', spec }).reserve()).rollback()
   await clerk.request({ op: 'sequence.configure', name: 'ft', chained: true })
+  const ranges = [
+    { prefix: 'B', from: '000201', to: '000300', validFrom: '2020-01-01', validUntil: '2999-12-31' },
+  ]
+  const padded = { owner: 'clerk', name: 'padded', scope: { company: '01', branch: '01' }, spec }
+  await clerk.request({ op: 'sequence.authorize', ...padded, ranges, reason: 'a permit' })
   await clerk.close()
   const postgres = await Postgres.open()
   t.teardown(() => postgres.close())

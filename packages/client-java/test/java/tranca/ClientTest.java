@@ -116,11 +116,6 @@ public final class ClientTest {
   public void numbersInDoubtAreFoundAsTheyWereIssued() {
     Owner user = tranca.owner("blanks");
     Sequence padded = Sequence.named("padded").company(" 01").branch("01  ").gapless(6);
-    Map<String, Object> range =
-        Map.of("prefix", "B", "from", "000201", "to", "000300", "validFrom", "2020-01-01", "validUntil", "2999-12-31");
-    Map<String, Object> authorized = user.fields(padded);
-    authorized.putAll(Map.of("ranges", List.of(range), "reason", "a permit"));
-    tranca.request("sequence.authorize", authorized);
     ReservedNumber number = user.reserve(padded);
     assertEquals("B000201", number.text());
     number.depart("key");
