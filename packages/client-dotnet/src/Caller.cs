@@ -21,10 +21,10 @@ namespace Tranca
     internal sealed class Caller : IDisposable
     {
         /// <summary>A gateway answers within 10 s, and holds a request that waits for 25 s.</summary>
-        private const int AnswerMs = 12_000;
-        private const int HeldAnswerMs = 35_000;
+        private const int AnswerMs = 12000;
+        private const int HeldAnswerMs = 35000;
         private const int PauseMinMs = 50;
-        private const int PauseMaxMs = 1_000;
+        private const int PauseMaxMs = 1000;
         /// <summary>Text that looks like a date stays text.</summary>
         private static readonly JsonSerializerSettings Plain =
             new JsonSerializerSettings { DateParseHandling = DateParseHandling.None };

@@ -21,7 +21,7 @@ namespace Tranca
     /// </code></example>
     public sealed partial class Client : IDisposable
     {
-        private const int CloseMs = 5_000;
+        private const int CloseMs = 5000;
 
         private readonly Caller caller;
         private readonly CancellationTokenSource closing = new CancellationTokenSource();

@@ -131,7 +131,7 @@ namespace Tranca
         private static async Task<long> ReadOrCreateIdAsync(DbConnection connection)
         {
             // The first six bytes of a GUID are random.
-            var newId = 1 + (BitConverter.ToInt64(Guid.NewGuid().ToByteArray(), 0) & 0xFFFF_FFFF_FFFF);
+            var newId = 1 + (BitConverter.ToInt64(Guid.NewGuid().ToByteArray(), 0) & 0xFFFFFFFFFFFF);
             DbException failure = null;
             // Each statement fails if another process was quicker. Only the result counts.
             foreach (var sql in new[] { ReadId, Create, Invariant($"{Insert}('#database', '#', {newId}, 0, 0)"), ReadId })

@@ -22,7 +22,7 @@ namespace Tranca
     public sealed class Numbers : IDisposable
     {
         /// <summary>How many numbers that are on documents already one draw passes over.</summary>
-        private const int SkipsMax = 10_000;
+        private const int SkipsMax = 10000;
 
         private readonly NumberTable table;
         private readonly Settler settler;

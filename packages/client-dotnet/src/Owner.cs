@@ -10,7 +10,7 @@ namespace Tranca
     public sealed class Owner
     {
         /// <summary>After this time any client may settle a number. A longer transaction is safe: the database makes the others wait.</summary>
-        private const int DrawTtlMs = 10_000;
+        private const int DrawTtlMs = 10000;
 
         private readonly Caller caller;
         private readonly string name;

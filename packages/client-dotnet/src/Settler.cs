@@ -14,7 +14,7 @@ namespace Tranca
     /// </summary>
     internal sealed class Settler
     {
-        private const int Page = 1_000;
+        private const int Page = 1000;
         /// <summary>Who settles, as the cluster's lists show it.</summary>
         private const string Owner = "settler";
         private static readonly TimeSpan Round = TimeSpan.FromSeconds(2);

@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process'
 import { randomUUID } from 'node:crypto'
-import { readFileSync, writeFileSync } from 'node:fs'
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
@@ -43,6 +43,11 @@ t.test('the kit finds what a beginner forgets', async (t) => {
     t.equal(verdict, complaint === undefined ? 'passed' : 'failed', `${scenario.name}: ${seen}`)
     if (complaint !== undefined) t.match(seen, complaint)
   }
+})
+
+t.test("no number has a digit separator: Mono's compiler reads 1_000 as 10000", async (t) => {
+  const sources = readdirSync(join(room, 'src')).map((name) => readFileSync(join(room, 'src', name), 'utf8'))
+  t.strictSame(sources.join().match(/\b\d\w*_\w*/g), null)
 })
 
 for (const { name, missing, compile } of compilers) {
