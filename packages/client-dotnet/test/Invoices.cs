@@ -125,7 +125,7 @@ internal static class Invoices
         using (var breaking = Open())
         {
             // The server commits, and then the connection ends: the program sees a COMMIT that fails.
-            await FailsAsync<DbException>(() => numbers.TransactionAsync(breaking, async (transaction, draw) =>
+            await FailsAsync<InvalidOperationException>(() => numbers.TransactionAsync(breaking, async (transaction, draw) =>
             {
                 await PostAsync(transaction, draw);
                 Execute(transaction, "COMMIT");

@@ -73,6 +73,8 @@ const dotnet: Compiler = {
       program,
       `<Project Sdk="Microsoft.NET.Sdk">
   <PropertyGroup><OutputType>Exe</OutputType><StartupObject>Entry</StartupObject></PropertyGroup>
+  <!-- This copy of the provider for ODBC says that it runs only on Unix. -->
+  <PropertyGroup><NoWarn>CA1416</NoWarn></PropertyGroup>
   <ItemGroup><ProjectReference Include="../Tranca.csproj" /><Reference Include="${odbc}" />${items}</ItemGroup>
 </Project>`,
     )

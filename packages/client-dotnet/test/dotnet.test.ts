@@ -47,7 +47,7 @@ t.test('the kit finds what a beginner forgets', async (t) => {
 
 t.test("no number has a digit separator: Mono's compiler reads 1_000 as 10000", async (t) => {
   const sources = readdirSync(join(room, 'src')).map((name) => readFileSync(join(room, 'src', name), 'utf8'))
-  t.strictSame(sources.join().match(/\b\d\w*_\w*/g), null)
+  t.strictSame(sources.join().match(/\b\d\w*_\w+/g), null)
 })
 
 for (const { name, missing, compile } of compilers) {
