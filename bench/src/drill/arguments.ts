@@ -61,6 +61,7 @@ ${scenarioLines.join('\n')}
 
 A separate drill tests the virtual address, also compared with keepalived: npm run drill -- address --help (root)
 Another one cuts the wire between two clusters that share a contract: npm run drill -- sites (root)
+Two servers of the ERP Tryton post invoices under faults: npm run drill -- erp --help
 
 Options:
   --trials N     number of faults, one after the other in the same cluster (default: ${DEFAULT_TRIALS})
@@ -71,8 +72,7 @@ Options:
   --election MS  election time-out of Tranca's members, with ten heartbeats in it (default: the normal setting);
                  etcd uses 1000, etcd-tuned 200
   --cut S        duration of the cut in silent-partition, in seconds (default: 16)
-  --from DIR     an earlier version for upgrade: a checkout that is built (default: this build with a lower feature
-                 level)
+  --from DIR     an earlier version for upgrade: a checkout that is built (default: the last release, from git)
   --no-tls       no TLS between members and for clients
   --client CMD   use clients in another language: the command of their driver (packages/client-kit),
                  without TLS
