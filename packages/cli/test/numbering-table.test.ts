@@ -47,7 +47,7 @@ await t.test('counters of the ERP and of other tables', async (t) => {
 
 await t.test("the ERP's table has the next number, and keys with the file of a table", async (t) => {
   const rows = [
-    '0101;SC5;6;4711',
+    '0101;SC5;6.0;4711',
     '0101\\DATA\\SC6010;SC6;6;001000',
     '  /data/SA1020;SA1;3;9A0',
     'E1_IDCNAB01;SE1;2;01',
@@ -109,6 +109,8 @@ refuses(t, () => check('nf;1;101;5', 'nf 01/0101'), /line 2: 'nf 1\/101' looks l
 refuses(t, () => check('nf;01;101.0;5', 'nf 01/0101'), /looks like/)
 refuses(t, () => check('nf;001;0101;5', 'nf 01/0101'), /looks like/)
 refuses(t, () => check('NF;01;0101;5', 'nf 01/0101'), /looks like/)
+refuses(t, () => check('\uff4e\uff46\u200b;01;0101;5', 'nf 01/0101'), /looks like/)
+refuses(t, () => check('SC5\tx;01;0101;5'), /line 2: .* has a control character/)
 refuses(t, () => check('nf;1;102;5', 'nf 01/0101'), /'nf 1\/102' looks like/)
 refuses(t, () => check('nf;1;101;5', 'nf 01/0101', 'nf 1/101'), /looks like 'nf 01\/0101'/)
 refuses(t, () => check('nf;01;0101;5\nnf;1;101;6'), /looks like/)

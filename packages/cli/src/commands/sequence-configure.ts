@@ -2,8 +2,8 @@ import type { Command } from 'commander'
 import { type Kit, leaf } from '../command-kit.ts'
 import type { Context } from '../context.ts'
 import { usage } from '../errors.ts'
+import { findSequence } from '../numbering/find-sequence.ts'
 import { wholeNumber } from '../numbers.ts'
-import { findSequence } from './find-sequence.ts'
 import { type DefinitionOptions, definitionOptions, specOf } from './sequence-options.ts'
 
 interface ConfigureOptions extends DefinitionOptions {

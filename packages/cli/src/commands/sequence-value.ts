@@ -1,6 +1,6 @@
 import type { ResultOf } from '@tranca/client'
 import type { Context } from '../context.ts'
-import { checkPeriod } from './period.ts'
+import { checkPeriod } from '../numbering/period.ts'
 import { type ScopeOptions, scopeOf } from './sequence-options.ts'
 
 /**

@@ -4,9 +4,10 @@ import type { NumberingLine, NumberingTable, Place } from './table.ts'
 
 type Named = Place & { readonly name: string }
 
-/** A text without what spreadsheets and people change: zeros before it, `.0` after it, and its case. */
+/** A text without what spreadsheets and people change: zeros before it, `.0` after it, its case, wide and invisible characters. */
 export function loose(text: string): string {
-  return text.replace(/^0+(?=.)|[.,]0+$/g, '').toLowerCase()
+  const visible = text.normalize('NFKC').replace(/\p{Cf}/gu, '')
+  return visible.replace(/^0+(?=.)|[.,]0+$/g, '').toLowerCase()
 }
 
 export function groupBy<T>(
@@ -57,6 +58,11 @@ export function checkLookalikes({ lines, present }: NumberingTable, counters: re
       const meant = others.find((one) => exactKey(one).length > key.length && !listed.has(exactKey(one)))
       if (meant !== undefined) throw lookalike(line, meant)
       continue
+    }
+    if (/\p{Cc}/u.test(line.name + line.company + line.branch)) {
+      throw new Error(
+        `line ${line.line}: '${shown(line)}' has a control character, such as a tab or a line break`,
+      )
     }
     const sibling = companies.has(companyKey(line)) ? [] : likeCompany.get(looseKey({ ...line, branch: '' }))
     const meant =

@@ -1,6 +1,6 @@
 import type { SequenceSpec } from '@tranca/client'
-import { checkPeriod } from '../commands/period.ts'
 import { groupBy, loose } from './lookalikes.ts'
+import { checkPeriod } from './period.ts'
 import { checkDistinct, counterKey, type NumberingLine, type NumberingTable, type Place } from './table.ts'
 
 // What each line of a table would do to the counters of a cluster. Nothing here asks the cluster.

@@ -67,7 +67,8 @@ export function checkDistinct(lines: readonly NumberingLine[]): void {
 
 function lineOf({ line, cells }: TableRow<Column>, { isNext, isErp }: Columns): NumberingLine {
   const refuse = (cause: string) => new Error(`line ${line}: ${cause}`)
-  const { last: number, width: size, period } = cells
+  const { last: number, period } = cells
+  const size = cells.width.replace(/[.,]0+$/, '')
   // Some systems write an accent as a character of its own: the name would be another one.
   const name = cells.name.normalize('NFC')
   if (name === '') throw refuse('the name is missing')

@@ -42,9 +42,9 @@ export class Connection {
   async #run(text: string, into?: Box): Promise<number> {
     try {
       const { rows, fields } = await this.#client.query<string[]>({ text, rowMode: 'array' })
-      const valueOf = (cell: string, at: number): Value =>
+      const typed = (cell: string, at: number): Value =>
         fields[at]!.dataTypeID === pg.types.builtins.NUMERIC ? Number(cell) : cell
-      if (into !== undefined) into.value = rows.map((row) => row.map(valueOf))
+      if (into !== undefined) into.value = rows.map((row) => row.map(typed))
       return 0
     } catch (error) {
       this.#error = String(error)
