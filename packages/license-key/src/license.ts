@@ -10,6 +10,7 @@ import {
   KEY_BODY_SIZE_MAX,
   KEY_FILE_FRAME_SIZE,
   KEY_FILE_SIZE_MAX,
+  LONG_NAMES_PRODUCTS_MAX,
   MODULE_ID_MAX,
   MODULES_MAX,
   NAMESPACES_MAX,
@@ -206,7 +207,8 @@ export const checkClone = record<Clone>({
 
 export const checkDelegation = record<Delegation>({ site: id, publicKey: checkPublicKey })
 
-export const checkProductName = text({ bytesMax: PRODUCT_NAME_BYTES_MAX })
+export const checkProductName = line
+const checkShortName = text({ bytesMax: PRODUCT_NAME_BYTES_MAX })
 const checkProduct = record<Product>({
   id: checkProductId,
   name: checkProductName,
@@ -275,6 +277,8 @@ export const checkLicense: Check<LicenseKey> = (value, field, rules) => {
   // A site may have only the units that the center lends it.
   const isSite = license.delegation !== undefined
   for (const [at, product] of license.products.entries()) {
+    if (license.products.length > LONG_NAMES_PRODUCTS_MAX)
+      checkShortName(product.name, memberField(memberField(products, at), 'name'))
     checkRules(product, { isSite, field: memberField(products, at) })
   }
   return license

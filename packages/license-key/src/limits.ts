@@ -10,7 +10,9 @@ export const KEY_FILE_FRAME_SIZE = 8 * 1024
 export const DEPTH_MAX = 16
 
 export const TEXT_BYTES_MAX = 200
+/** In a key with more than `LONG_NAMES_PRODUCTS_MAX` products, so that one answer still lists all of them. */
 export const PRODUCT_NAME_BYTES_MAX = 80
+export const LONG_NAMES_PRODUCTS_MAX = 500
 export const ID_LENGTH_MAX = 64
 /**
  * One answer lists all products, each for three installation types, and must fit into a frame of 1 MiB. With the longest
