@@ -9,6 +9,7 @@
  *
  * A cluster of real processes for programs and tests: `@tranca/dev-cluster`.
  */
+export type { TextSink } from '@tranca/tool/program'
 export { type ExitCode, exitCodes } from './exit-codes.ts'
 export { type Io, processIo } from './io.ts'
 export { createProgram, type ProgramOptions } from './program.ts'

@@ -1556,6 +1556,7 @@ OPERATIONS = {
                     ),
                     ("memory", Keyed("rssBytes", "heapUsedBytes")),
                     "commitLatencyMs",
+                    "clockOffsetMs",
                     "syncMs",
                     (
                         "hardlock",

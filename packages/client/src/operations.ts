@@ -1,9 +1,10 @@
 import {
+  type OperationName as CurrentName,
   encodeRequest,
   type FieldsOf,
+  type FormerName,
   limits,
   type Operation,
-  type OperationName,
   operations,
   ProtocolError,
   type ResultOf,
@@ -11,15 +12,18 @@ import {
 } from '@tranca/protocol'
 import { InvalidRequestError } from './errors.ts'
 
+/** The name of an operation, today or in an earlier release. */
+export type OperationName = CurrentName | FormerName
+
 /** A request as a caller writes it: `op` and the operation's fields; those with a default may be left out. */
 export type RequestOf<N extends OperationName> = { readonly op: N } & FieldsOf<N>
 
 /** Any request, discriminated by `op`. */
-export type AnyRequest = { [N in OperationName]: RequestOf<N> }[OperationName]
+export type AnyRequest = { [N in CurrentName]: RequestOf<N> }[CurrentName]
 
 export type AnyOperation = Operation
 
-export type { OperationName, ResultOf }
+export type { ResultOf }
 
 /** `undefined` if this version of the protocol has no operation of that name. */
 export function operationNamed(name: string): AnyOperation | undefined {

@@ -195,6 +195,11 @@ export class Owner {
     )
   }
 
+  /** @deprecated Use {@link lease}. */
+  licensePool(...given: Parameters<Owner['lease']>): Promise<Lease> {
+    return this.lease(...given)
+  }
+
   /**
    * Takes a unit along for offline use, with a signed token. The unit counts until it is returned or its time is over,
    * even if this owner or its session ends. If the call fails, the unit is returned.

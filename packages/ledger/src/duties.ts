@@ -4,6 +4,7 @@ import {
   activationBegun,
   activationReleased,
 } from './activation/duties.ts'
+import { isLedByFormat1, leaveFormat1 } from './format1.ts'
 import {
   hardlockEnrolled,
   hardlockEscrow,
@@ -38,9 +39,12 @@ import { DONE } from './result.ts'
 import { sessionExpire } from './session/expire.ts'
 
 /** First entry of each new term: the ledger remembers the term of its stamp. */
-const leaderStart: Duty<'leader.start'> = ({ core }, { nonce }) => {
+const leaderStart: Duty<'leader.start'> = (state, { nonce }) => {
+  const { core } = state
+  // Leaders of the first release wrote no nonce.
+  if (nonce !== '' && isLedByFormat1(core)) leaveFormat1(state)
   core.term = core.stampTerm
-  if (core.incarnation === '') core.incarnation = firstIncarnation(nonce)
+  if (nonce !== '' && core.incarnation === '') core.incarnation = firstIncarnation(nonce)
   return DONE
 }
 

@@ -26,8 +26,11 @@
  */
 
 export type { Loss, Sink } from './core.ts'
+export type * from './deprecated.ts'
+export { dutyOfInternal } from './deprecated.ts'
 export type { Call, ClientCommand, Stamp } from './entry.ts'
 export type { LedgerEvent } from './events.ts'
+export { isLedByFormat1 } from './format1.ts'
 export { Ledger, type LedgerOptions } from './ledger.ts'
 export { LevelError } from './level-error.ts'
 export type { DelegatedRow, KeyRow, RulesRow, SeatRow } from './license/row-shapes.ts'

@@ -2,8 +2,15 @@ import type { DutyRequest, ReadRequest } from '@tranca/protocol'
 import type { ActivationRow } from './activation/activation.ts'
 import { commands } from './commands.ts'
 import { Core, type Loss, type Sink } from './core.ts'
+import {
+  dutyOfInternal,
+  type FormerClientCommand,
+  formerCommands,
+  type InternalCommand,
+} from './deprecated.ts'
 import { duties } from './duties.ts'
 import type { Call, ClientCommand, Stamp } from './entry.ts'
+import { UNKNOWN_BODY } from './format1.ts'
 import type { Session, Waiter } from './graph.ts'
 import { gives, type HardlocksView } from './hardlock/duties.ts'
 import { checkState } from './invariants.ts'
@@ -36,7 +43,10 @@ const {
   ...ofSessions
 } = commands
 /** By name: an entry of a later version may hold others. */
-const commandOf: ReadonlyMap<string, AnyCommand> = new Map(Object.entries(ofSessions))
+const commandOf: ReadonlyMap<string, AnyCommand> = new Map([
+  ...Object.entries(ofSessions),
+  ...Object.entries(formerCommands).map(([former, name]) => [former, ofSessions[name]] as const),
+])
 
 export interface LedgerOptions {
   readonly sink: Sink
@@ -132,7 +142,8 @@ export class Ledger {
    * through the sink. The answer is stored until the client acknowledges it; asked again, it is given again, and
    * another request under the same id is refused.
    */
-  apply(command: ClientCommand): Result | undefined {
+  apply(given: ClientCommand | FormerClientCommand): Result | undefined {
+    const command = 'body' in given ? given : ({ ...given, body: UNKNOWN_BODY } as ClientCommand)
     const { sessions, waiters } = this.#state
     if (command.session === 0) return this.#applyUnbound(command)
     if (command.call !== undefined) return this.#applyCall(command, command.call)
@@ -148,7 +159,8 @@ export class Ledger {
       const known = answer ?? session.waiting.get(id)
       if (known === undefined) return refuse('staleRequest', { id, lastId: session.lastId })
       // The first answer belongs to another question: it would say what is not true, in a form that does not fit.
-      return known.body === body ? answer?.result : refuse('idReused', { id })
+      const isSame = known.body === body || known.body === UNKNOWN_BODY
+      return isSame ? answer?.result : refuse('idReused', { id })
     }
     if (!Number.isSafeInteger(id)) return invalid('id', id, 'a whole number')
     const { answersPerSessionMax } = this.#core.limits
@@ -229,6 +241,11 @@ export class Ledger {
     const result = duty(this.#state, request)
     this.#state.waiters.settle()
     return result
+  }
+
+  /** @deprecated Use {@link applyDuty}. */
+  applyInternal(command: InternalCommand): Result {
+    return this.applyDuty(dutyOfInternal(command))
   }
 
   /** Cluster time of the earliest timer; the leader proposes an entry when it has passed. */

@@ -1,9 +1,10 @@
+import { isFormat1Core, upgradedValue } from './format1.ts'
 import { LevelError } from './level-error.ts'
 import { complain, complaintAbout, isRecord } from './row-shape.ts'
 import type { Prefix, RowEntry } from './rows.ts'
 import type { State } from './state.ts'
 import type { Restoring, Stored, Table } from './table.ts'
-import { tables } from './tables.ts'
+import { rowsOf, tables } from './tables.ts'
 
 /** The table with one row. */
 const CORE = 'x'
@@ -21,7 +22,7 @@ export function restoreRows(
   rows: Iterable<RowEntry>,
   levelMax = Number.POSITIVE_INFINITY,
 ): void {
-  const stored = sorted(rows, levelMax)
+  const { stored, isFormat1 } = sorted(rows, levelMax)
   /** What is being restored, for the complaint. */
   let at: RowEntry | undefined
   const entriesOf = function* (prefix: string): Generator<Stored<unknown>> {
@@ -51,10 +52,15 @@ export function restoreRows(
   } catch (error) {
     throw complaintAbout(at ?? { key: '', value: undefined }, error)
   }
+  // The next checkpoint writes every row in today's form.
+  if (isFormat1) for (const row of rowsOf(state)) state.core.rows.mark(row)
 }
 
 /** The rows by table, each checked. */
-function sorted(rows: Iterable<RowEntry>, levelMax: number): ReadonlyMap<string, Stored<unknown>[]> {
+function sorted(
+  rows: Iterable<RowEntry>,
+  levelMax: number,
+): { stored: ReadonlyMap<string, Stored<unknown>[]>; isFormat1: boolean } {
   const stored = new Map<string, Stored<unknown>[]>(Object.keys(tables).map((prefix) => [prefix, []]))
   const strange: string[] = []
   for (const { key, value } of rows) {
@@ -66,12 +72,21 @@ function sorted(rows: Iterable<RowEntry>, levelMax: number): ReadonlyMap<string,
   const level = levelOf(stored.get(CORE)![0]?.value)
   if (level > levelMax) throw new LevelError(level, levelMax)
   for (const key of strange) complain(key, '', key, 'the key of a known table')
+  const isFormat1 = isFormat1Core(stored.get(CORE)![0]?.value)
+  if (isFormat1) {
+    for (const [prefix, entries] of stored) {
+      stored.set(
+        prefix,
+        entries.map(({ key, value }) => ({ key, value: upgradedValue(prefix, value) })),
+      )
+    }
+  }
   for (const [prefix, { shape, order }] of Object.entries<Table<Prefix, unknown>>(tables)) {
     const entries = stored.get(prefix)!
     for (const { key, value } of entries) shape(prefix === CORE ? CORE : `${prefix}/${key}`, value)
     if (order) entries.sort((a, b) => order(a) - order(b))
   }
-  return stored
+  return { stored, isFormat1 }
 }
 
 function levelOf(core: unknown): number {

@@ -14,4 +14,4 @@
  *   },
  * ]
  */
-export type { Catcher, Mutant } from './mutant.ts'
+export { type Catcher, type Mutant, mutate } from './mutant.ts'

@@ -1,20 +1,25 @@
 import type { Duties, DutyName } from './duties/index.ts'
 import type { OperationKind } from './operation.ts'
+import type { FormerName, FormerOperations } from './operations/former-names.ts'
 import type { OperationName, Operations } from './operations/index.ts'
 
 // The types of all requests and answers. The schemas are their only source: whoever asks, answers, records or
 // compares takes them from here.
 
-type Messages = Operations & Duties
+type Messages = Operations & Duties & FormerOperations
 
 /** The decoded request of an operation or duty: `{ op: name, ...fields }`. */
-export type RequestOf<N extends OperationName | DutyName> = ReturnType<Messages[N]['request']['read']>
+export type RequestOf<N extends OperationName | DutyName | FormerName> = ReturnType<
+  Messages[N]['request']['read']
+>
 /** Its result, as a reader gets it and as the answering side must provide it. */
-export type ResultOf<N extends OperationName | DutyName> = ReturnType<Messages[N]['result']['read']>
+export type ResultOf<N extends OperationName | DutyName | FormerName> = ReturnType<
+  Messages[N]['result']['read']
+>
 /** The fields of a request as a writer takes them: those with a default may be left out. */
-export type FieldsOf<N extends OperationName> = Operations[N]['example']
+export type FieldsOf<N extends OperationName | FormerName> = Messages[N]['example']
 /** The result as a writer takes it. */
-export type ResultInputOf<N extends OperationName> = Operations[N]['exampleResult']
+export type ResultInputOf<N extends OperationName | FormerName> = Messages[N]['exampleResult']
 
 type NamesOfKind<K extends OperationKind> = {
   [N in OperationName]: Operations[N]['kind'] extends K ? N : never

@@ -59,6 +59,7 @@ export type {
   WaitingName,
 } from './contract.ts'
 export { type CounterScope, counterKey, withoutBlankEnds } from './counter-key.ts'
+export * from './deprecated.ts'
 export { isAllDigits, isValue, successor } from './digits.ts'
 export { type Duties, type DutyName, duties } from './duties/index.ts'
 export {
@@ -68,6 +69,7 @@ export {
   protocolErrorCodes,
 } from './errors.ts'
 export { featureLevel, levelOf } from './feature-level.ts'
+export { encodeFirstReleaseOk, isFirstReleaseClient } from './first-release.ts'
 export { decodeServerFrame, encodeEvent, encodeOk, encodeRefused, type ServerFrame } from './frames/answer.ts'
 export { type EventContents, type EventKind, eventContents } from './frames/event-kinds.ts'
 export { type Change, eventList, type ServerEvent, type ServerEventInput } from './frames/events.ts'
@@ -87,12 +89,12 @@ export {
 export { type HistoryContents, type HistoryKind, historyContents } from './history-kinds.ts'
 export { limits } from './limits.ts'
 export type { Message, Operation, OperationKind } from './operation.ts'
+export type { FormerName } from './operations/former-names.ts'
 export {
   type OperationName,
   type Operations,
   operationByCode,
   operationList,
-  operations,
 } from './operations/index.ts'
 export { personRoles, type Role, roles } from './roles.ts'
 export type { FieldNode, SchemaNode } from './schema/schema.ts'

@@ -154,6 +154,11 @@ export class DurableLog implements Storage {
     return this.#durableIndex
   }
 
+  /** @deprecated Use `term(lastDurableIndex)`. */
+  get lastDurableTerm(): number {
+    return this.#tail.term(this.#durableIndex) ?? 0
+  }
+
   /** The last entry that a start after a crash would find. While a snapshot is written, this is still the end of the old log. */
   get durableEnd(): LogEnd {
     return this.#durableEnd

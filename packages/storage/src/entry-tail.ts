@@ -19,7 +19,10 @@ export class EntryTail {
   #base: LogPoint
   #bytes = 0
 
-  constructor(base: LogPoint = { index: 0, term: 0, sum: 0 }) {
+  readonly #sumAfter: typeof sumAfter
+
+  constructor(base: LogPoint = { index: 0, term: 0, sum: 0 }, nextSum = sumAfter) {
+    this.#sumAfter = nextSum
     this.#base = base
   }
 
@@ -88,7 +91,7 @@ export class EntryTail {
     }
     let sum = this.sum(first.index - 1)!
     for (let i = 0; i < entries.length; i++) {
-      sum = sumAfter(sum, entries[i]!)
+      sum = this.#sumAfter(sum, entries[i]!)
       this.#entries.push(entries[i]!)
       this.#sums.push(sum)
       this.#bytes += sizeOf(entries[i]!)

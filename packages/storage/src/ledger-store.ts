@@ -239,7 +239,9 @@ export async function readLedger(
     if (bytes === undefined) throw damaged('the checkpoint has no description, although one was written')
     const found = decodeMeta(bytes, path)
     if (typeof found === 'string') throw damaged(`the description of the checkpoint ${found}`)
-    const meta = found.value as LedgerMeta
+    const stored = found.value as Omit<LedgerMeta, 'sum'> & { readonly sum?: number }
+    // Format 1 has no running checksum.
+    const meta = { ...stored, sum: stored.sum ?? 0 }
     const hashes = new RowHashes()
     for await (const piece of view.range(rowPrefix, rowsEnd)) {
       for (const [key, value] of piece) {

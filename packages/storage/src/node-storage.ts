@@ -250,6 +250,28 @@ export class NodeStorage {
     await this.#superblock.update({ rejoining: false, starts })
   }
 
+  /** @deprecated Use {@link beginToJoin} and {@link endToJoin}. */
+  async setRejoining(rejoining: boolean, { startsAtLeast = 0 } = {}): Promise<void> {
+    const starts = Math.max(this.#superblock.state.starts, startsAtLeast)
+    await (rejoining ? this.beginToJoin({ at: starts, as: 'less' }) : this.endToJoin(starts))
+  }
+
+  /** @deprecated The ledger has what members remember of each other. */
+  get peers(): NonNullable<SuperblockState['peers']> {
+    return this.#superblock.state.peers ?? {}
+  }
+
+  /** @deprecated See {@link peers}. Rejects with LIMIT if the superblock is full. */
+  async rememberPeer(id: string, { starts, lastIndex }: NodeStorage['peers'][string]): Promise<void> {
+    await this.#superblock.update({ peers: { ...this.peers, [id]: { starts, lastIndex } } })
+  }
+
+  /** @deprecated See {@link peers}. */
+  async forgetPeer(id: string): Promise<void> {
+    const { [id]: _gone, ...peers } = this.peers
+    await this.#superblock.update({ peers })
+  }
+
   /** The directories that found the cluster together with this one; set before the founding. */
   async rememberFounding(founding: SuperblockState['founding']): Promise<void> {
     await this.#superblock.update({ founding })

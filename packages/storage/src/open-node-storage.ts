@@ -4,6 +4,7 @@ import { createDirectory, ledgerNumber, logFolder, nothing } from './directory.t
 import type { Disk } from './disk.ts'
 import { DurableLog } from './durable-log.ts'
 import { StorageRefusal } from './errors.ts'
+import { currentFormat } from './format.ts'
 import { joinLog } from './join-log.ts'
 import { LedgerStore } from './ledger-store.ts'
 import { levelStores } from './level-stores.ts'
@@ -15,7 +16,8 @@ import { finishReplacement, removeRemains } from './replace-directory.ts'
 import type { Stores } from './stores.ts'
 import { mustBelongTo, readSuperblock, Superblock } from './superblock.ts'
 import { systemDisk } from './system-disk.ts'
-import type { ConfState, IndexTerm, Row } from './types.ts'
+import type { ConfState, Entry, IndexTerm, Row } from './types.ts'
+import { upgradeDirectory } from './upgrade-directory.ts'
 import { ownerOf } from './wal/layout.ts'
 import type { LogEvidence, LogState } from './wal/read-log.ts'
 import { cleanEnd, readLog } from './wal/read-log.ts'
@@ -40,6 +42,11 @@ export interface OpenNodeStorageOptions {
   readonly initial?: IndexTerm & { readonly confState: ConfState }
   /** Receives the ledger's rows during reading. Without it they are collected in `rows`. */
   readonly onRow?: (row: Row) => void
+  /**
+   * Gets each entry of a directory of format 1, which is converted before it opens. Members agree on the running checksums
+   * of their logs only if the data of these entries begins with `format1Mark`. Default: the entries stay as they are.
+   */
+  readonly convertEntry?: (entry: Entry) => Entry
 }
 
 /**
@@ -73,7 +80,9 @@ async function openOrCreate(context: Context, options: OpenNodeStorageOptions): 
   const rows: Row[] = []
   const onRow = options.onRow ?? ((row: Row) => rows.push(row))
   await finishReplacement(context.disk, context.directory)
-  const isNew = (await readSuperblock(context.disk, context.directory)) === undefined
+  const found = await readSuperblock(context.disk, context.directory)
+  const isNew = found === undefined
+  const notes = isNew || found.format === currentFormat ? [] : [await upgrade(context, options)]
   const created = isNew
     ? await createDirectory(
         context,
@@ -81,13 +90,25 @@ async function openOrCreate(context: Context, options: OpenNodeStorageOptions): 
         { starts: 0, rejoining: false },
       )
     : undefined
-  return openExisting(context, created, isNew, rows, onRow)
+  return openExisting(context, created, { isNew, notes }, rows, onRow)
+}
+
+/** Returns a note for the node's log. */
+async function upgrade(
+  context: Context,
+  { convertEntry = (entry) => entry }: OpenNodeStorageOptions,
+): Promise<string> {
+  const { state: before, format } = await mustReadSuperblock(context)
+  const open = (converted: Context) =>
+    openExisting(converted, undefined, { isNew: false, notes: [] }, [], () => {})
+  const aside = await upgradeDirectory(context, { before, convertEntry, open })
+  return `the directory was converted from format ${format} to format ${currentFormat}; its old content is in ${aside}`
 }
 
 async function openExisting(
   context: Context,
   created: LedgerStore | undefined,
-  isNew: boolean,
+  { isNew, notes: earlierNotes }: { isNew: boolean; notes: readonly string[] },
   rows: Row[],
   onRow: (row: Row) => void,
 ): Promise<NodeStorage> {
@@ -143,7 +164,10 @@ async function openExisting(
       const { index, term, sum } = ledger.meta
       await raftLog.append({ snapshot: { index, term, sum } })
     }
-    const notes = found.problems.map((p) => `superblock, offset ${p.offset}: ${p.text}; repaired`)
+    const notes = [
+      ...earlierNotes,
+      ...found.problems.map((p) => `superblock, offset ${p.offset}: ${p.text}; repaired`),
+    ]
     if (read.torn !== undefined) notes.push(`log: ${read.torn}; it was never acknowledged, so it was removed`)
     const recovered = { fromIndex: ledger.meta.index + 1, toIndex: last, notes }
     return new NodeStorage({ context, log: raftLog, ledger, superblock, isNew, recovered, rows })

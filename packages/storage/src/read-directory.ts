@@ -1,6 +1,7 @@
 import { logFolder } from './directory.ts'
 import type { Disk } from './disk.ts'
 import { StorageRefusal } from './errors.ts'
+import { type Format, unknownSum } from './format.ts'
 import { joinLog } from './join-log.ts'
 import { readLedger } from './ledger-store.ts'
 import { levelStores } from './level-stores.ts'
@@ -26,6 +27,10 @@ export interface DirectoryContents {
   readonly commit: number
   /** The last Raft term that the node had seen. */
   readonly term: number
+  /** The member for which it voted in that term; 0: none. */
+  readonly vote?: number
+  /** In format 1, the checkpoint's sum is `unknownSum`, and the entries are not converted. */
+  readonly format?: Format
 }
 
 /**
@@ -42,9 +47,10 @@ export async function readDirectory(
   if (found === undefined)
     throw new StorageRefusal('SUPERBLOCK_DAMAGED', 'the superblock is missing', { file })
   const { clusterId, nodeId, clean, supersededBy, log: evidence, ledger } = found.state
+  const { format } = found
   const logPath = `${directory}/${logFolder}`
   const ledgerPath = `${directory}/${ledger.folder}`
-  const log = await readLog({ disk, directory: logPath, owner: ownerOf(clusterId, nodeId), evidence })
+  const log = await readLog({ disk, directory: logPath, owner: ownerOf(clusterId, nodeId), evidence, format })
   const rows: Row[] = []
   const checkpoint = await readRows(stores, ledgerPath, rows)
   const behind = joinLog(log, found.state, checkpoint, logPath, ledgerPath)
@@ -59,11 +65,13 @@ export async function readDirectory(
     nodeId,
     clean,
     ...(supersededBy !== undefined && { supersededBy }),
-    checkpoint,
+    format,
+    checkpoint: format === 1 && checkpoint.index > 0 ? { ...checkpoint, sum: unknownSum } : checkpoint,
     rows,
     entries: behind ? [] : tail.slice(checkpoint.index + 1, last + 1),
     commit: Math.max(Math.min(hardState.commit, last), checkpoint.index),
     term: Math.max(hardState.term, checkpoint.term),
+    vote: hardState.term < checkpoint.term ? 0 : hardState.vote,
   }
 }
 

@@ -8,7 +8,7 @@ import { readSuperblock, superblockName } from './superblock.ts'
 /** Where a new directory is made. */
 export interface Replacement {
   readonly directory: string
-  readonly kind: keyof typeof besideNames
+  readonly kind: keyof typeof besideNames | 'before-upgrade'
   /** What is made here is never used if it stays unfinished. */
   readonly unfinished: string
   /** A directory with this name is complete: a start may take it. */
@@ -22,7 +22,7 @@ const besideNames = {
   'before-restore': { unfinished: 'restoring', fresh: 'restored' },
 } as const
 const NEW = '.new'
-const insideName = /^(damaged|before-restore)-\d+\.(new|unfinished)$/
+const insideName = /^(damaged|before-restore|before-upgrade)-\d+\.(new|unfinished)$/
 
 /**
  * Chooses the names, and removes the remains of an interrupted attempt, which were never in use.
@@ -35,7 +35,8 @@ export async function planReplacement(
   directory: string,
   kind: Replacement['kind'],
 ): Promise<Replacement> {
-  if (await disk.isFixed(directory)) {
+  // A service converts its directory by itself, and may have no rights beside it.
+  if (kind === 'before-upgrade' || (await disk.isFixed(directory))) {
     await removeRemains(disk, stores, directory, await disk.list(directory))
     const inside = await freeName(disk, `${directory}/${kind}`)
     return { directory, kind, unfinished: `${inside}.unfinished`, fresh: inside + NEW, inside }
@@ -141,7 +142,7 @@ export async function finishReplacement(disk: Disk, directory: string): Promise<
     }
     return
   }
-  if (!(await disk.isFixed(directory)) || (await disk.exists(`${directory}/${superblockName}`))) return
+  if (await disk.exists(`${directory}/${superblockName}`)) return
   for (const name of await disk.list(directory)) {
     const fresh = `${directory}/${name}`
     if (!insideName.test(name) || !name.endsWith(NEW)) continue

@@ -3,6 +3,7 @@ import { crc32 } from 'node:zlib'
 import type { Disk, DiskFile } from './disk.ts'
 import { parentOf } from './disk.ts'
 import { errorCode, StorageError, StorageRefusal } from './errors.ts'
+import { currentFormat, type Format } from './format.ts'
 import { packer } from './packer.ts'
 import type { LogEvidence } from './wal/read-log.ts'
 
@@ -44,6 +45,8 @@ export interface SuperblockState {
   readonly supersededBy?: string
   /** The wall clock at which an earlier incarnation of the cluster served last, as far as this node has heard. */
   readonly oldServedMs?: number
+  /** @deprecated No node reads it. */
+  readonly peers?: Readonly<Record<string, { readonly starts: number; readonly lastIndex: number }>>
   /** The node was stopped in order. */
   readonly clean: boolean
 }
@@ -58,7 +61,6 @@ export interface SuperblockState {
 const slotSize = 8192
 const magic = 0x54725362
 const headerSize = 22
-const superblockVersion = 2
 export const superblockName = 'superblock'
 
 export class Superblock {
@@ -93,7 +95,7 @@ export class Superblock {
     }
     await disk.rename(`${path}.new`, path)
     await disk.syncDirectory(parentOf(path))
-    return { state, sequence: 1, problems: [] }
+    return { state, sequence: 1, format: currentFormat, problems: [] }
   }
 
   /** The state after all requested updates. */
@@ -149,6 +151,8 @@ export class Superblock {
 export interface SuperblockFound {
   readonly state: SuperblockState
   readonly sequence: number
+  /** Of the whole directory. `state` has today's fields in any case. */
+  readonly format: Format
   /** A damaged or older copy; the next update repairs it. */
   readonly problems: readonly { offset: number; text: string }[]
 }
@@ -164,7 +168,7 @@ export async function readSuperblock(disk: Disk, directory: string): Promise<Sup
     throw error
   }
   const problems: { offset: number; text: string }[] = []
-  let best: { state: SuperblockState; sequence: number } | undefined
+  let best: Slot | undefined
   for (const offset of [0, slotSize]) {
     const slot = decodeSlot(bytes.subarray(offset, offset + slotSize))
     if (typeof slot === 'string') {
@@ -174,7 +178,7 @@ export async function readSuperblock(disk: Disk, directory: string): Promise<Sup
     if ('version' in slot) {
       throw new StorageRefusal(
         'UNKNOWN_VERSION',
-        `the directory is of format ${slot.version}, this version knows format ${superblockVersion}`,
+        `the directory is of format ${slot.version}, this version knows format ${currentFormat}`,
         {
           file,
           offset,
@@ -224,7 +228,7 @@ function encodeSlot(state: SuperblockState, sequence: number): Buffer {
   }
   const slot = Buffer.alloc(slotSize)
   slot.writeUInt32BE(magic, 0)
-  slot.writeUInt32BE(superblockVersion, 8)
+  slot.writeUInt32BE(currentFormat, 8)
   slot.writeUIntBE(sequence, 12, 6)
   slot.writeUInt32BE(body.length, 18)
   body.copy(slot, headerSize)
@@ -232,9 +236,9 @@ function encodeSlot(state: SuperblockState, sequence: number): Buffer {
   return slot
 }
 
-function decodeSlot(
-  slot: Buffer,
-): { state: SuperblockState; sequence: number } | { version: number } | string {
+type Slot = Omit<SuperblockFound, 'problems'>
+
+function decodeSlot(slot: Buffer): Slot | { version: number } | string {
   if (slot.length < headerSize) return `the copy is cut off after ${slot.length} bytes`
   const length = slot.readUInt32BE(18)
   if (slot.readUInt32BE(0) !== magic || length > slotSize - headerSize || headerSize + length > slot.length) {
@@ -244,7 +248,16 @@ function decodeSlot(
     return 'the copy does not match its checksum'
   }
   const version = slot.readUInt32BE(8)
-  if (version !== superblockVersion) return { version }
+  if (version !== 1 && version !== currentFormat) return { version }
   const state = packer.unpack(slot.subarray(headerSize, headerSize + length)) as SuperblockState
-  return { state, sequence: slot.readUIntBE(12, 6) }
+  return {
+    state: version === 1 ? fromFormat1(state) : state,
+    sequence: slot.readUIntBE(12, 6),
+    format: version,
+  }
+}
+
+function fromFormat1(state: SuperblockState): SuperblockState {
+  const ledger = { ...state.ledger, baseSum: 0 }
+  return { ...state, directoryId: '', joined: { at: 0, as: 'new' }, founding: [], ledger, forks: [] }
 }

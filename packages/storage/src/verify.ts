@@ -1,6 +1,7 @@
 import { ledgerNumber, logFolder } from './directory.ts'
 import type { Disk } from './disk.ts'
 import { errorCode, StorageRefusal } from './errors.ts'
+import { currentFormat, type Format } from './format.ts'
 import { joinLog } from './join-log.ts'
 import { readLedger } from './ledger-store.ts'
 import { levelStores } from './level-stores.ts'
@@ -73,10 +74,16 @@ export async function verifyDirectory(
   }
 
   let superblock: SuperblockState | undefined
+  let format: Format = currentFormat
   const superblockFile = `${directory}/${superblockName}`
   try {
     const found = await readSuperblock(disk, directory)
     superblock = found?.state
+    format = found?.format ?? format
+    if (format !== currentFormat) {
+      const text = `the directory is of format ${format}: the next start converts it to format ${currentFormat}`
+      findings.push({ severity: 'note', file: superblockFile, text })
+    }
     if (found === undefined) {
       findings.push({ severity: 'error', file: superblockFile, text: 'the superblock is missing' })
     }
@@ -92,7 +99,7 @@ export async function verifyDirectory(
     tell(error, superblockFile)
   }
 
-  const log = await verifyLog(disk, `${directory}/${logFolder}`, superblock, findings)
+  const log = await verifyLog(disk, `${directory}/${logFolder}`, { superblock, format }, findings)
   const folder = superblock?.ledger.folder ?? (await newestLedger(disk, directory))
   const ledger =
     folder === undefined ? undefined : await verifyLedger(stores, `${directory}/${folder}`, findings)
@@ -117,7 +124,7 @@ export async function verifyDirectory(
 async function verifyLog(
   disk: Disk,
   directory: string,
-  superblock: SuperblockState | undefined,
+  { superblock, format }: { superblock: SuperblockState | undefined; format: Format },
   findings: Finding[],
 ): Promise<LogState | undefined> {
   try {
@@ -127,7 +134,7 @@ async function verifyLog(
       return undefined
     }
     const owner = superblock === undefined ? {} : { owner: ownerOf(superblock.clusterId, superblock.nodeId) }
-    const state = await readLog({ disk, directory, evidence, ...owner })
+    const state = await readLog({ disk, directory, evidence, format, ...owner })
     const file = `${directory}/${segmentName(evidence.segment)}`
     if (state.torn !== undefined) {
       const text = `${state.torn}: it was cut off by a crash and never acknowledged`

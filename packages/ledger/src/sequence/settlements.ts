@@ -80,6 +80,10 @@ export class Settlements {
     this.#blocks.push(block)
   }
 
+  clear(): void {
+    while (this.#blocks.length > 0) this.#forgetFirst()
+  }
+
   #forgetFirst(): void {
     const first = this.#blocks.shift()!
     this.#core.rows.remove(first)

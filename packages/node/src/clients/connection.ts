@@ -4,6 +4,7 @@ import {
   type DecodedRequest,
   decodeRequest,
   encodeEvent,
+  encodeFirstReleaseOk,
   encodeOk,
   encodePong,
   encodeRefused,
@@ -71,6 +72,8 @@ type SessionRequest = RequestOf<'session.open' | 'session.resume'>
 
 /** One client connection: frames in, answers and events out, in one write a turn. */
 export class Connection implements Worker {
+  /** Its client reads some answers in an earlier form. */
+  isOfFirstRelease = false
   readonly stream: ClientStream
   #session = 0
   #generation = 0
@@ -291,7 +294,8 @@ export class Connection implements Worker {
     if (this.#isClosed) return
     try {
       // The ledger's values and the schemas describe the same shapes; the names tie them together.
-      encodeOk(this.#writer, name, id, value as never)
+      if (this.isOfFirstRelease) encodeFirstReleaseOk(this.#writer, name, id, value)
+      else encodeOk(this.#writer, name, id, value as never)
     } catch (error) {
       this.#host.defect(error, `answer of ${name}`)
       encodeRefused(this.#writer, id, 'internal')

@@ -1,4 +1,11 @@
-import { agreeVersion, features, type RequestOf, versions, limits as wireLimits } from '@tranca/protocol'
+import {
+  agreeVersion,
+  features,
+  isFirstReleaseClient,
+  type RequestOf,
+  versions,
+  limits as wireLimits,
+} from '@tranca/protocol'
 import type { Clock } from '../environment/clock.ts'
 import type { RareLog } from '../environment/rare-log.ts'
 import { limits } from '../limits.ts'
@@ -45,6 +52,7 @@ export class Reception {
     }
     const principal = this.#principalOf(connection.stream, hi)
     if (principal === undefined) return this.#deny(connection, id, hi.client)
+    connection.isOfFirstRelease = isFirstReleaseClient(hi)
     connection.welcome(principal, hi.client, hi.software)
     if (hi.relay !== true || !this.#relay(connection, { id, hi, principal }))
       this.#welcome(connection, id, version)

@@ -3,6 +3,7 @@ import { featureLevel } from '@tranca/protocol'
 import { type Disk, openNodeStorage, systemDisk } from '@tranca/storage'
 import { openAddressMachine } from './address-machine.ts'
 import { type Clock, systemClock } from './clock.ts'
+import { convertEntry } from './convert-entry.ts'
 import type { Fetch } from './fetch.ts'
 import { httpFetch } from './http-fetch.ts'
 import { type OpenHardlock, openHardlock } from './open-hardlock.ts'
@@ -25,6 +26,8 @@ export interface Environment {
   readonly openHardlock: OpenHardlock
   /** What this version can do. A simulator also shows an older one. */
   readonly featureLevel: number
+  /** @deprecated Use the option `probe` of `openNode`. */
+  readonly probe?: object
 }
 
 /** `count` random bytes in hexadecimal digits. */
@@ -38,7 +41,7 @@ export const machine: Environment = {
   transport: tcpTransport,
   fetch: httpFetch,
   random: (n) => randomInt(n),
-  openStorage: openNodeStorage,
+  openStorage: (options) => openNodeStorage({ convertEntry, ...options }),
   openAddressMachine,
   disk: systemDisk(),
   openHardlock,

@@ -11,6 +11,7 @@ import {
   sumAfter,
   systemDisk,
 } from '@tranca/storage'
+import { convertEntry } from '../environment/convert-entry.ts'
 import { NodeError } from '../errors.ts'
 import { replay } from '../replica/entry-reader.ts'
 
@@ -62,7 +63,8 @@ export async function readSource(path: string): Promise<Source> {
 /** The same for a directory, which may be on a simulated disk. */
 export async function readNodeDirectory(path: string, disk = systemDisk(), stores?: Stores): Promise<Source> {
   const contents = await readDirectory(disk, path, stores)
-  const { clusterId, nodeId, supersededBy, checkpoint, rows, entries, commit } = contents
+  const { clusterId, nodeId, supersededBy, checkpoint, rows, commit } = contents
+  const entries = contents.format === 1 ? contents.entries.map(convertEntry) : contents.entries
   if (checkpoint.index === 0) {
     throw new NodeError(
       'NO_SOURCE',

@@ -1,3 +1,4 @@
+import { format1Mark } from '@tranca/storage'
 import { NodeError } from '../errors.ts'
 
 /**
@@ -8,7 +9,8 @@ import { NodeError } from '../errors.ts'
  *     item     = 0x01 session(6) generation(4) length(4) request-bytes
  *              | 0x02 length(4) duty-bytes
  *
- * All integers are unsigned and big-endian, both times are float64.
+ * All integers are unsigned and big-endian, both times are float64. An entry that was converted from a directory of
+ * format 1 has `format1Mark` in place of the version.
  */
 const VERSION = 1
 const HEAD_SIZE = 17
@@ -95,7 +97,7 @@ export function batchTime(data: Uint8Array, index: number): { timeMs: number; wa
  */
 export function decodeBatch(data: Uint8Array, index: number): Batch {
   const view = Buffer.from(data.buffer, data.byteOffset, data.length)
-  if (view.length < HEAD_SIZE || view[0] !== VERSION) {
+  if (view.length < HEAD_SIZE || (view[0] !== VERSION && view[0] !== format1Mark)) {
     throw unreadable(index, `version ${view[0]} in ${view.length} bytes, expected version ${VERSION}`)
   }
   const time = batchTime(data, index)

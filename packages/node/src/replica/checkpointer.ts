@@ -1,4 +1,4 @@
-import type { Change, Ledger } from '@tranca/ledger'
+import { type Change, isLedByFormat1, type Ledger } from '@tranca/ledger'
 import type { ConfState, Entry } from '@tranca/raft-ts'
 import { limits } from '../limits.ts'
 
@@ -22,6 +22,8 @@ export class Checkpointer {
   #size = 0
   /** Which `checkpointMs` of cluster time it is, by the ledger: the same on all members at each index. */
   #round: number
+  /** No checkpoint was made at entries of format 1, so the next entry makes up for it. */
+  #isOwed = false
 
   constructor(options: {
     ports: CheckpointPorts
@@ -41,8 +43,16 @@ export class Checkpointer {
     this.#size += entry.data.length
     // With every change of members too: who is new needs a snapshot in which it occurs.
     const ledger = this.#ledger()
+    // Members may differ in details until the first leader of a later version has removed them.
+    if (isLedByFormat1(ledger)) {
+      this.#isOwed = true
+      return
+    }
     const isDue =
-      entry.index % this.#every.entries === 0 || entry.type !== 'normal' || roundOf(ledger) !== this.#round
+      this.#isOwed ||
+      entry.index % this.#every.entries === 0 ||
+      entry.type !== 'normal' ||
+      roundOf(ledger) !== this.#round
     const isMuch = this.#size >= this.#every.size || ledger.changedRows >= limits.changedRowsMax
     if (!isDue && !isMuch) return
     this.restart()
@@ -53,6 +63,7 @@ export class Checkpointer {
   /** A snapshot was installed: the disk has what the ledger has. */
   restart(): void {
     this.#size = 0
+    this.#isOwed = false
     this.#round = roundOf(this.#ledger())
   }
 }

@@ -1,4 +1,10 @@
-import type { ClientCommand, Ledger, Result } from '@tranca/ledger'
+import {
+  type ClientCommand,
+  dutyOfInternal,
+  type InternalCommand,
+  type Ledger,
+  type Result,
+} from '@tranca/ledger'
 import { type DutyRequest, levelOf } from '@tranca/protocol'
 import {
   type ConfChange,
@@ -283,6 +289,11 @@ export class Replica {
     }
     this.#enqueue({ kind: 'duty', bytes, command })
     return true
+  }
+
+  /** @deprecated Use {@link proposeDuty}. */
+  proposeInternal(command: InternalCommand): void {
+    this.proposeDuty(dutyOfInternal(command))
   }
 
   /** Adds an empty entry, so that the ledger's time moves on and timers that are due fire. */

@@ -3,6 +3,7 @@ import type { ResultInputOf } from '../contract.ts'
 import { ProtocolError } from '../errors.ts'
 import { limits } from '../limits.ts'
 import type { Operation } from '../operation.ts'
+import { type FormerName, formerNames } from '../operations/former-names.ts'
 import { type OperationName, operations } from '../operations/index.ts'
 import { Malformed } from '../wire/malformed.ts'
 import { Reader } from '../wire/reader.ts'
@@ -37,13 +38,21 @@ const reader = new Reader(new Uint8Array(0))
  *
  * @throws ProtocolError `INVALID_VALUE` if the result does not fit the operation's schema
  */
-export function encodeOk<N extends OperationName>(
+export function encodeOk<N extends OperationName | FormerName>(
   writer: Writer,
   name: N,
   id: number,
   value: ResultInputOf<N>,
 ): void {
-  const operation: Operation = operations[name]
+  writeOk(writer, operations[name as OperationName] ?? operations[formerNames[name as FormerName]], id, value)
+}
+
+export function writeOk(
+  writer: Writer,
+  operation: Pick<Operation, 'name' | 'result'>,
+  id: number,
+  value: unknown,
+): void {
   writer.beginFrame()
   try {
     const size = operation.result.size(value)
@@ -54,7 +63,7 @@ export function encodeOk<N extends OperationName>(
     writer.endFrame()
   } catch (error) {
     writer.abortFrame()
-    if (!isTooLarge(error)) throw invalidValue(error, name)
+    if (!isTooLarge(error)) throw invalidValue(error, operation.name)
     encodeRefused(writer, id, 'answerTooLarge', { max: limits.frameSizeMax })
   }
 }

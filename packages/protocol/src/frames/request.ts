@@ -6,10 +6,12 @@ import type {
   LocalRequest,
   ReadRequest,
 } from '../contract.ts'
+import { readFormat1Duty } from '../duties/format1.ts'
 import { duties, dutyByCode } from '../duties/index.ts'
 import { ProtocolError } from '../errors.ts'
 import { limits } from '../limits.ts'
 import type { Message, OperationKind } from '../operation.ts'
+import { type FormerName, formerNames } from '../operations/former-names.ts'
 import { type OperationName, operationByCode, operations } from '../operations/index.ts'
 import { list } from '../schema/containers.ts'
 import { count } from '../schema/scalars.ts'
@@ -133,7 +135,7 @@ function decodeDuty(bytes: Uint8Array): DecodedDuty | undefined {
     reader.left = reader.arrayHeader()
     const operation = dutyByCode(item(reader, 'an operation code'))
     if (operation === undefined) return undefined
-    const command = operation.request.read(reader)
+    const command = readFormat1Duty(operation.code, reader) ?? operation.request.read(reader)
     reader.finish()
     return { kind: 'duty', operation: command as DutyRequest }
   } catch (error) {
@@ -184,14 +186,14 @@ function unreadable(id: number, { field, value, expected }: Malformed): Unreadab
  *
  * @throws ProtocolError `INVALID_VALUE` (with field, value, expected) or `FRAME_TOO_LARGE`; then nothing was written
  */
-export function encodeRequest<N extends OperationName>(
+export function encodeRequest<N extends OperationName | FormerName>(
   writer: Writer,
   name: N,
   id: number,
   acks: readonly number[],
   fields: FieldsOf<N>,
 ): void {
-  const operation: Message = operations[name]
+  const operation: Message = operations[name as OperationName] ?? operations[formerNames[name as FormerName]]
   writer.beginFrame()
   try {
     const size = operation.request.size(fields)
@@ -232,7 +234,10 @@ export function withAcks(view: Uint8Array, acks: readonly number[]): Buffer {
 
 /** Writes a command of the leader in the form of the log, without a length before it. */
 export function encodeDuty<C extends DutyRequest>(writer: Writer, command: C): void {
-  const duty: Message = duties[command.op]
+  writeDuty(writer, duties[command.op], command)
+}
+
+export function writeDuty(writer: Writer, duty: Message, command: { readonly op: string }): void {
   const size = duty.request.size(command)
   try {
     writer.arrayHeader(1 + size)

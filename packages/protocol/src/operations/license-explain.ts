@@ -17,6 +17,22 @@ import {
 } from './license-shapes.ts'
 import { installation, many, sessionId } from './shapes.ts'
 
+export const explainResult = {
+  would: told(word, '`grant` or `refuse`.'),
+  field: optional(word, 'Of cause `invalid`: what is missing.'),
+  expected: optional(word, 'Of cause `invalid`: why it is needed.'),
+  product: told(count, '0 if refused.'),
+  status: told(word, '`inUse` or `waived`; empty if refused.'),
+  cause: told(word, 'Empty if granted.'),
+  tried: told(many(licenseTried), 'Products that were tried, in order.'),
+  rule: optional(rule, 'The rule that decided.'),
+  holders: told(many(licenseHolder), 'Holders of the units.'),
+  queued: count,
+  place: optional(count, 'Place in the queue that a waiting request would get.'),
+  earliestFreeMs: optional(count, 'Time from now until a time-out may free the first unit.'),
+  validity: validityState,
+}
+
 /** The answer that a check-out would get now, and the reason. */
 export const licenseExplain = operation({
   code: 98,
@@ -37,21 +53,7 @@ export const licenseExplain = operation({
     owner: optional(word, 'Needed for products that count by owner.'),
     module,
   },
-  result: {
-    would: told(word, '`grant` or `refuse`.'),
-    field: optional(word, 'Of cause `invalid`: what is missing.'),
-    expected: optional(word, 'Of cause `invalid`: why it is needed.'),
-    product: told(count, '0 if refused.'),
-    status: told(word, '`inUse` or `waived`; empty if refused.'),
-    cause: told(word, 'Empty if granted.'),
-    tried: told(many(licenseTried), 'Products that were tried, in order.'),
-    rule: optional(rule, 'The rule that decided.'),
-    holders: told(many(licenseHolder), 'Holders of the units.'),
-    queued: count,
-    place: optional(count, 'Place in the queue that a waiting request would get.'),
-    earliestFreeMs: optional(count, 'Time from now until a time-out may free the first unit.'),
-    validity: validityState,
-  },
+  result: explainResult,
   example: { feature: 'fiscal', user: 'bia', group: 'backoffice' },
   exampleResult: {
     would: 'refuse',

@@ -4,7 +4,7 @@ import { boolean, count, name, word } from '../schema/scalars.ts'
 import { optional, told } from '../schema/schema.ts'
 import { many, memberId } from './shapes.ts'
 
-const member = struct({
+export const memberFields = {
   id: memberId,
   name,
   peer: word,
@@ -18,7 +18,7 @@ const member = struct({
   ),
   starts: told(count, 'How often the member has started.'),
   lastIndex: told(count, 'Last index of its log when it was last seen.'),
-})
+}
 
 /** The address book, as the ledger knows it. */
 export const memberList = operation({
@@ -28,7 +28,7 @@ export const memberList = operation({
   role: 'monitor',
   doc: 'The members of the cluster with their addresses, as the ledger has them.',
   fields: {},
-  result: { members: many(member) },
+  result: { members: many(struct(memberFields)) },
   example: {},
   exampleResult: {
     members: [

@@ -1,9 +1,11 @@
 import { crc32 } from 'node:zlib'
+import { currentFormat, type Format } from '../format.ts'
 import type { Entry, HardState, LogPoint } from '../types.ts'
 import { entryTypes } from '../types.ts'
 import type { FramePlace } from './frame-writer.ts'
 import {
   entryHeaderSize,
+  format1Sizes,
   frameHeaderSize,
   frameMagic,
   frameStart,
@@ -36,7 +38,12 @@ export type FrameFinding =
   | { readonly kind: 'damaged'; readonly offset: number; readonly text: string }
 
 /** Reads the frame that begins at the first possible place from `offset` on. */
-export function readFrame(segment: Buffer, offset: number, expected: FramePlace): FrameFinding {
+export function readFrame(
+  segment: Buffer,
+  offset: number,
+  expected: FramePlace,
+  format: Format = currentFormat,
+): FrameFinding {
   const at = frameStart(offset)
   if (at + frameHeaderSize > segment.length) return { kind: 'end' }
   const header = segment.subarray(at, at + frameHeaderSize)
@@ -66,7 +73,7 @@ export function readFrame(segment: Buffer, offset: number, expected: FramePlace)
       ? damaged(`the ${length} bytes of the record do not match their checksum`)
       : { kind: 'torn', text: `the sector at ${hole} of the last write was never written` }
   }
-  const items = new ItemReader(segment, at + frameHeaderSize, end).items(header.readUInt16BE(22))
+  const items = new ItemReader(segment, at + frameHeaderSize, end, format).items(header.readUInt16BE(22))
   if (typeof items === 'string') return damaged(items)
   return { kind: 'frame', items, end, chain: bodyCrc }
 }
@@ -83,9 +90,11 @@ function unwrittenSector(segment: Buffer, from: number, end: number): number | u
 class ItemReader {
   readonly #segment: Buffer
   readonly #end: number
+  readonly #format: Format
   #at: number
 
-  constructor(segment: Buffer, at: number, end: number) {
+  constructor(segment: Buffer, at: number, end: number, format: Format) {
+    this.#format = format
     this.#segment = segment
     this.#at = at
     this.#end = end
@@ -102,9 +111,10 @@ class ItemReader {
   }
 
   #item(): FrameItem | string {
-    const at = this.#place(itemSize)
-    if (at + itemSize > this.#end) return 'a record ends within an item'
-    this.#at = at + itemSize
+    const size = this.#format === 1 ? format1Sizes.item : itemSize
+    const at = this.#place(size)
+    if (at + size > this.#end) return 'a record ends within an item'
+    this.#at = at + size
     const segment = this.#segment
     switch (segment[at]) {
       case itemKind.hardState:
@@ -122,7 +132,7 @@ class ItemReader {
           mark: {
             index: readU48(segment, at + 2),
             term: readU48(segment, at + 8),
-            sum: segment.readUInt32BE(at + 14),
+            sum: this.#sum(at + 14),
           },
         }
       case itemKind.entries:
@@ -138,7 +148,7 @@ class ItemReader {
     const before = {
       index: first - 1,
       term: readU48(this.#segment, at + 12),
-      sum: this.#segment.readUInt32BE(at + 18),
+      sum: this.#sum(at + 18),
     }
     const entries: Entry[] = []
     for (let i = 0; i < count; i++) {
@@ -154,6 +164,10 @@ class ItemReader {
       entries.push({ index: first + i, term: readU48(this.#segment, header), type, data })
     }
     return { kind: 'entries', before, entries }
+  }
+
+  #sum(at: number): number {
+    return this.#format === 1 ? 0 : this.#segment.readUInt32BE(at)
   }
 
   #place(size: number): number {

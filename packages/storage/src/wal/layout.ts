@@ -34,6 +34,8 @@ export const firstFrameOffset = sectorSize + markerSize
 export const itemKind = { hardState: 1, mark: 2, entries: 3 } as const
 /** The fixed part of every item, so that a reader finds its place before it knows the kind. */
 export const itemSize = 24
+/** Format 1 has no running checksum, which is the last field of both. */
+export const format1Sizes = { segmentHeader: 68, item: 20 } as const
 export const entryHeaderSize = 12
 
 export const indexMax = 2 ** 48 - 1

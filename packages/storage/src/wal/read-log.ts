@@ -1,6 +1,7 @@
 import type { Disk } from '../disk.ts'
 import { EntryTail } from '../entry-tail.ts'
 import { StorageRefusal } from '../errors.ts'
+import type { Format } from '../format.ts'
 import type { HardState, LogPoint } from '../types.ts'
 import { readFrame } from './frame-reader.ts'
 import { firstFrameOffset, isZero, sectorSize, walVersion } from './layout.ts'
@@ -49,6 +50,8 @@ export interface ReadLogOptions {
   /** Left out by who only looks and knows no owner. */
   readonly owner?: number
   readonly evidence: LogEvidence
+  /** Default: today's. In format 1 every running checksum is 0. */
+  readonly format?: Format
 }
 
 /**
@@ -104,7 +107,7 @@ async function mustBeUnused(
 
 class LogReader {
   readonly #options: ReadLogOptions
-  readonly #tail = new EntryTail()
+  readonly #tail: EntryTail
   readonly #segments: SegmentInfo[] = []
   #hardState: HardState = { term: 0, vote: 0, commit: 0 }
   #record = 0
@@ -115,6 +118,7 @@ class LogReader {
 
   constructor(options: ReadLogOptions) {
     this.#options = options
+    this.#tail = options.format === 1 ? new EntryTail(undefined, () => 0) : new EntryTail()
   }
 
   state(): Omit<LogState, 'leftovers'> {
@@ -151,7 +155,7 @@ class LogReader {
     const active = segment === evidence.segment
     const file = `${directory}/${segmentName(segment)}`
     const bytes = await disk.read(file)
-    const found = decodeSegmentHeader(bytes)
+    const found = decodeSegmentHeader(bytes, this.#options.format)
     const sizeExpected = active
       ? evidence.segmentSize
       : found.kind === 'header'
@@ -235,7 +239,7 @@ class LogReader {
     this.#position = at
     for (;;) {
       const expected = { record: this.#record + 1, segment, chain: this.#chain }
-      const found = readFrame(bytes, at, expected)
+      const found = readFrame(bytes, at, expected, this.#options.format)
       switch (found.kind) {
         case 'frame':
           for (const item of found.items) {

@@ -1,6 +1,8 @@
 import { crc32 } from 'node:zlib'
+import { currentFormat, type Format } from '../format.ts'
 import type { HardState, LogPoint } from '../types.ts'
 import {
+  format1Sizes,
   isZero,
   marker,
   readU48,
@@ -52,10 +54,11 @@ export function encodeSegmentHeader(header: SegmentHeader): Buffer {
   return sector
 }
 
-export function decodeSegmentHeader(bytes: Buffer): SegmentHeaderFinding {
-  const sector = bytes.subarray(0, segmentHeaderSize)
+export function decodeSegmentHeader(bytes: Buffer, format: Format = currentFormat): SegmentHeaderFinding {
+  const size = format === 1 ? format1Sizes.segmentHeader : segmentHeaderSize
+  const sector = bytes.subarray(0, size)
   if (isZero(sector)) return { kind: 'unused' }
-  if (sector.length < segmentHeaderSize) return { kind: 'damaged', text: `only ${sector.length} bytes` }
+  if (sector.length < size) return { kind: 'damaged', text: `only ${sector.length} bytes` }
   if (sector.readUInt32BE(4) !== segmentMagic || sector.readUInt32BE(8) !== crc32(sector.subarray(12))) {
     return { kind: 'damaged', text: 'the header of the segment does not match its checksum' }
   }
@@ -67,7 +70,11 @@ export function decodeSegmentHeader(bytes: Buffer): SegmentHeaderFinding {
       segment: sector.readUInt32BE(16),
       size: sector.readUInt32BE(20),
       firstRecord: readU48(sector, 24),
-      base: { index: readU48(sector, 30), term: readU48(sector, 36), sum: sector.readUInt32BE(68) },
+      base: {
+        index: readU48(sector, 30),
+        term: readU48(sector, 36),
+        sum: format === 1 ? 0 : sector.readUInt32BE(68),
+      },
       chain: sector.readUInt32BE(42),
       owner: sector.readUInt32BE(46),
       hardState: { term: readU48(sector, 50), vote: readU48(sector, 56), commit: readU48(sector, 62) },

@@ -1,0 +1,71 @@
+import type { Context } from './directory.ts'
+import { createDirectory } from './directory.ts'
+import { LedgerStore } from './ledger-store.ts'
+import type { NodeStorage } from './node-storage.ts'
+import { readDirectory } from './read-directory.ts'
+import { discard, planReplacement, replaceDirectory } from './replace-directory.ts'
+import type { SuperblockState } from './superblock.ts'
+import type { Entry } from './types.ts'
+
+export interface Upgrade {
+  /** The superblock of the directory, which is of format 1. */
+  readonly before: SuperblockState
+  readonly convertEntry: (entry: Entry) => Entry
+  /** Opens a directory of today's format. */
+  readonly open: (context: Context) => Promise<NodeStorage>
+}
+
+/** Entries in one append. Each has at most a mebibyte, so they fit into the log's queue. */
+const APPEND_ENTRIES = 200
+
+/**
+ * Converts a directory of format 1: the same rows, entries, term, vote and commit index in today's format. The new content
+ * is written into a folder of the directory and then changes places with the old content, which is kept. A crash at any
+ * moment leaves the old content or the new one. Returns the folder with the old content.
+ */
+export async function upgradeDirectory(context: Context, upgrade: Upgrade): Promise<string | undefined> {
+  const { directory, disk, stores, limits } = context
+  // The ledger's lock keeps the earlier version, and a second start of this one, away from the directory.
+  const lock = await LedgerStore.load(
+    stores,
+    `${directory}/${upgrade.before.ledger.folder}`,
+    limits,
+    () => {},
+  )
+  const replacement = await writeConverted(context, upgrade).finally(() => lock.close())
+  return replaceDirectory(disk, stores, replacement)
+}
+
+async function writeConverted(context: Context, { before, convertEntry, open }: Upgrade) {
+  const { directory, disk, stores } = context
+  const { checkpoint, rows, entries, commit, term, vote = 0 } = await readDirectory(disk, directory, stores)
+  const replacement = await planReplacement(disk, stores, directory, 'before-upgrade')
+  const converted = { ...context, directory: replacement.unfinished }
+  try {
+    const { rows: _count, digest: _digest, ...meta } = checkpoint
+    const { starts, rejoining } = before
+    const ledger = await createDirectory(converted, meta, { starts, rejoining })
+    try {
+      await (await ledger.prepare(rows, meta)).write()
+    } finally {
+      await ledger.close()
+    }
+    const storage = await open(converted)
+    try {
+      for (const [id, memory] of Object.entries(before.peers ?? {})) await storage.rememberPeer(id, memory)
+      await storage.log.append({ hardState: { term, vote, commit: meta.index } })
+      for (let at = 0; at < entries.length; at += APPEND_ENTRIES) {
+        await storage.log.append({ entries: entries.slice(at, at + APPEND_ENTRIES).map(convertEntry) })
+      }
+      await storage.log.append({ hardState: { term, vote, commit } })
+    } finally {
+      await storage.close()
+    }
+    await disk.rename(replacement.unfinished, replacement.fresh)
+    await disk.syncDirectory(directory)
+    return replacement
+  } catch (error) {
+    await discard(disk, stores, replacement).catch(() => {})
+    throw error
+  }
+}
