@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { writeHistory } from '@tranca/history-checker'
 import { Random } from '@tranca/tool'
-import { makeEarlierBuild } from './earlier-build.ts'
+import { buildRelease, releases } from './earlier-build.ts'
 import type { Scenario } from './scenarios/scenario.ts'
 import { type SilenceSummary, summarize } from './silence.ts'
 import type { ManagedSystem } from './system.ts'
@@ -69,10 +69,9 @@ export async function runScenario(scenario: Scenario, options: DrillOptions): Pr
   const driver = http === (options.http === true) ? options.driver : undefined
   // The gateways are set up without certificates.
   const tls = options.tls === true && !http
-  const earlier = scenario.beginsEarlier && (options.from ?? join(directory, 'earlier'))
   const open =
     options.open ??
-    ((place: string) =>
+    (async (place: string) =>
       TrancaSystem.open({
         directory: place,
         clients,
@@ -86,14 +85,13 @@ export async function runScenario(scenario: Scenario, options: DrillOptions): Pr
         hardlocks,
         hardlockMs: options.hardlockMs,
         http,
-        earlier,
+        earlier: scenario.beginsEarlier && (options.from ?? (await buildRelease(releases.last))),
       }))
   const done: TrialResult[] = []
   let failure: string | undefined
   let verdict: Verdict | undefined
   let system: ManagedSystem | undefined
   try {
-    if (earlier && options.from === undefined && options.open === undefined) makeEarlierBuild(earlier)
     system = await open(join(directory, 'cluster'))
     const random = new Random(seed)
     const more = untilOf(scenario.beginsEarlier ? { ...options, trials: 1, minutes: undefined } : options)

@@ -17,7 +17,7 @@ import { GatewayProcesses } from '../http/gateways.ts'
 import { issueBenchKey } from '../measure/license-key.ts'
 import { MemberClocks } from './clocks/member-clocks.ts'
 import { MemberDisks, SMALL_SEGMENT_SIZE } from './disks/member-disks.ts'
-import { binOf } from './earlier-build.ts'
+import { binOf, clientOf } from './earlier-build.ts'
 import { limits } from './limits.ts'
 import { Load } from './load/load.ts'
 import type { Seen } from './load/messages.ts'
@@ -64,7 +64,7 @@ export interface TrancaOptions {
   readonly hardlockMs?: number | undefined
   /** The clients speak HTTP, with two gateways. */
   readonly http?: boolean
-  /** A checkout with an earlier build, which the members run first. */
+  /** A checkout with an earlier build, which the members run first, and whose client makes the load. */
   readonly earlier?: string | undefined
   /** Each member has its own clock, where faketime is installed. */
   readonly clocks?: boolean
@@ -453,7 +453,18 @@ export class TrancaSystem implements ManagedSystem {
     if (options.http) this.#gateways = await GatewayProcesses.open(this.#cluster, GATEWAYS, signal)
     const http = this.#gateways?.urls
     const openLoad = async (): Promise<void> => {
-      this.#load = await Load.open({ addresses, ...network, driver, http, clients, seed, everyMs, signal })
+      const client = earlier && clientOf(earlier)
+      this.#load = await Load.open({
+        addresses,
+        ...network,
+        client,
+        driver,
+        http,
+        clients,
+        seed,
+        everyMs,
+        signal,
+      })
     }
     this.#recovery = new MemberRecovery(this.#cluster, {
       stop: async () => {

@@ -1,5 +1,5 @@
 import { type ChildProcess, fork } from 'node:child_process'
-import { fileURLToPath } from 'node:url'
+import { fileURLToPath, pathToFileURL } from 'node:url'
 import type { ConnectOptions } from '@tranca/client'
 import { nowMs } from '../clock.ts'
 import { DrillError } from '../errors.ts'
@@ -9,12 +9,15 @@ import { within } from '../within.ts'
 import type { AnswerTimes, LoadAnswer, LoadCommand, LoadPart, Numbered, Seen, Task } from './messages.ts'
 
 const MAIN = fileURLToPath(new URL('./load-main.js', import.meta.url))
+const EARLIER_CLIENT = new URL('./earlier-client.js', import.meta.url).href
 
 export interface LoadOptions {
   readonly addresses: readonly string[]
   readonly tls?: ConnectOptions['tls']
   /** Command of a driver: see packages/client-kit. */
   readonly driver?: string | undefined
+  /** The file of another release's TypeScript client, which the load then uses. */
+  readonly client?: string | undefined
   /** Gateways: clients speak HTTP with them. */
   readonly http?: readonly string[] | undefined
   /** At least one of each kind. */
@@ -38,7 +41,7 @@ export class Load {
   static async open(options: LoadOptions): Promise<Load> {
     const parts = partsOf(options)
     const load = new Load(
-      parts.map(() => new LoadProcess()),
+      parts.map(() => new LoadProcess(options.client)),
       options.signal,
     )
     try {
@@ -132,9 +135,12 @@ class LoadProcess {
   #lastId = 0
   #ended: DrillError | undefined
 
-  constructor() {
+  constructor(client: string | undefined) {
+    const preload = client
+      ? ['--import', `${EARLIER_CLIENT}?${encodeURIComponent(pathToFileURL(client).href)}`]
+      : []
     // Bytes of a history keep their identities and infinite times only with the advanced form.
-    this.#child = fork(MAIN, { serialization: 'advanced' })
+    this.#child = fork(MAIN, { serialization: 'advanced', execArgv: [...process.execArgv, ...preload] })
     this.#child.on('message', ({ id, body }: Numbered<LoadAnswer>) => {
       const waiting = this.#waiting.get(id)
       this.#waiting.delete(id)

@@ -2,7 +2,8 @@ import type { Scenario } from './scenario.ts'
 
 export const upgrade: Scenario = {
   name: 'upgrade',
-  summary: 'members get the new version one after the other; then one of them tries to go back',
+  summary:
+    'members of the last release get this version in turn, under its clients; then one tries to go back',
   needs: 'processes',
   beginsEarlier: true,
   async run(trial) {
