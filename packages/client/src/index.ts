@@ -51,6 +51,7 @@ export { type Cause, personRoles, type Role, roles, wireLimits } from './contrac
 export { type Cores, countCores } from './cores.ts'
 export type { Draw, DrawnNumber, Numbers, NumbersOptions, Settlement } from './database/numbers.ts'
 export type { Query } from './database/table.ts'
+export type * from './deprecated.ts'
 export type { EmergencyDatabaseOptions } from './emergency/emergency-database.ts'
 export { findEmergency } from './emergency/emergency-file.ts'
 export type { Fallback } from './emergency/fallback.ts'

@@ -60,7 +60,7 @@ export async function openNode(config: Config, options: NodeOptions = {}): Promi
     config,
     name,
     environment,
-    probe: options.probe,
+    probe: options.probe ?? (environment.probe as Probe | undefined),
     logger,
     storage,
     vendor,
