@@ -15,7 +15,6 @@ import {
   type WholeWelcome,
 } from '../peers/greeting.ts'
 import type { PeerHub } from '../peers/peer-hub.ts'
-import { SequenceHold } from '../recovery/sequence-hold.ts'
 import { commandOf, promotedStart } from '../replica/changes.ts'
 import { VERSION } from '../version.ts'
 import { type Electorate, storedElectorates, storedPromotion } from './electorate.ts'
@@ -29,6 +28,7 @@ import { Moves } from './moves.ts'
 import { OtherIncarnations } from './other-incarnations.ts'
 import { OwnPlace } from './own-place.ts'
 import type { Verdict } from './roll-call.ts'
+import { SequenceHold } from './sequence-hold.ts'
 import { isPromoted, OwnStanding } from './standing.ts'
 import { storedMarks, storedWallMs } from './stored-marks.ts'
 

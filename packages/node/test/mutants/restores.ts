@@ -39,7 +39,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'hold-waits-for-lost-members',
     bug: 'a state of an earlier release is not held, because the lost machines never report their level',
-    file: `${src}/recovery/sequence-hold.ts`,
+    file: `${src}/members/sequence-hold.ts`,
     find: 'this.#levels.due(running.confState.learners)',
     replace: 'this.#levels.due()',
     catchers: ['table:simulator/restores'],

@@ -1,6 +1,6 @@
 import { duties } from '@tranca/protocol'
-import type { FeatureLevels } from '../members/feature-levels.ts'
 import type { NodeContext } from '../parts/context.ts'
+import type { FeatureLevels } from './feature-levels.ts'
 
 /** An old member that goes on serving greets again and again: it is noted once in this time. */
 const NOTE_MS = 10_000
