@@ -13,18 +13,22 @@ const PROMPT = /^\s*root@(\w+):~# (.+)$/
 
 /** The commands of a page, in its order: lines such as `root@n1:~# tranca status`. What follows one is its output. */
 export function stepsOf(file: string): Step[] {
-  const steps: (Step & { output: string[] })[] = []
+  const steps: Step[] = []
   let isInside = false
+  /** The output of the last command of this block. A block of `$` lines has none. */
+  let output: string[] = []
   for (const [at, line] of readFileSync(file, 'utf8').split('\n').entries()) {
     if (/^\s*```/.test(line)) {
       isInside = /^\s*```console/.test(line)
+      output = []
       continue
     }
     if (!isInside) continue
     const [, machine, command] = PROMPT.exec(line) ?? []
-    if (machine !== undefined)
-      steps.push({ machine, command: command!, output: [], place: `${file}:${at + 1}` })
-    else if (line.trim() !== '') steps.at(-1)?.output.push(line.trim())
+    if (machine !== undefined) {
+      output = []
+      steps.push({ machine, command: command!, output, place: `${file}:${at + 1}` })
+    } else if (line.trim() !== '') output.push(line.trim())
   }
   return steps
 }
