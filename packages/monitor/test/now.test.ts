@@ -65,4 +65,10 @@ t.test('while no member answers, the pages still name them', async (t) => {
   t.ok((await look()).withoutLeaderMs > 0)
   reports = [{ address: 'a', ok: true, status: { ...status, term: 5, role: 'follower' } }]
   t.match(await look(), { leader: undefined, withoutLeaderMs: 0 }, 'another outage')
+  reports = [{ address: 'a', ok: true, status: { ...status, term: 6, issuedTwice: 2, unsettled: 1 } }]
+  const alarms = [
+    { level: 'bad', kind: 'issuedTwice', count: 2 },
+    { level: 'bad', kind: 'unsettled', count: 1 },
+  ]
+  t.strictSame((await look()).attention, alarms, 'what an emergency has left')
 })

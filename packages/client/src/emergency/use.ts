@@ -108,7 +108,7 @@ function peakOf(spans: readonly Span[], hourMs: number): number {
   }, 0)
 }
 
-/** Gateways write the name of a feature as it is, and other programs as JSON. */
+/** It is JSON, except that older gateways wrote the name of a feature as it is. */
 function wantedOf(text: string): Wanted {
   let value: unknown = text
   try {

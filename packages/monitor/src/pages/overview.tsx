@@ -167,7 +167,7 @@ function wordsOf(one: Attention, { attention, cluster, header, states }: Texts, 
     case 'unsettled':
     case 'issuedTwice': {
       const href =
-        one.kind === 'unsettled' ? to('numbering') : to('numbering', { list: 'gaps', filing: 'used' })
+        one.kind === 'unsettled' ? to('numbering') : to('numbering', { list: 'gaps', reason: 'issued twice' })
       return { title: attention[one.kind](one.count), more: attention[`${one.kind}Hint`], href }
     }
     case 'sequence': {

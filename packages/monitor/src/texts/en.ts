@@ -206,7 +206,7 @@ export const en: Texts = {
     issuedTwice: (count) =>
       `${count} ${plural(count, 'number was', 'numbers were')} issued twice in an emergency`,
     issuedTwiceHint:
-      'Their records have the code “twice”. Correct the documents in the ERP, then mark the records as used again.',
+      'Correct the documents in the ERP. “tranca health” says how to end this alarm afterwards.',
     sequence: (name, percent) => `Sequence ${name} has used ${percent}% of its numbers`,
     left: (left) => `${left} are left. Agree on a new prefix or series with the vendor of the ERP.`,
     moreProducts: (count) =>

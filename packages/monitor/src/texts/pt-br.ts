@@ -213,7 +213,7 @@ export const ptBr = {
     issuedTwice: (count: number) =>
       `${count} ${plural(count, 'número foi emitido', 'números foram emitidos')} duas vezes em uma emergência`,
     issuedTwiceHint:
-      'Os registros têm o código “twice”. Corrija os documentos no ERP e marque os registros como usados de novo.',
+      'Corrija os documentos no ERP. “tranca health” informa como encerrar este alarme depois.',
     sequence: (name: string, percent: number) => `A sequência ${name} usou ${percent}${nb}% dos números`,
     left: (left: string) => `Restam ${left}. Combine com o fornecedor do ERP um prefixo ou uma série nova.`,
     moreProducts: (count: number) =>
