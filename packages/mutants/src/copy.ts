@@ -40,7 +40,8 @@ export class ProductCopy {
       if (name !== '@tranca')
         await symlink(join(original, 'node_modules', name), join(root, 'node_modules', name))
     }
-    for (const name of await readdir(join(original, 'packages'))) {
+    const entries = await readdir(join(original, 'packages'), { withFileTypes: true })
+    for (const { name } of entries.filter((entry) => entry.isDirectory())) {
       await copyTree(join(original, 'packages', name), join(root, 'packages', name), LEFT_OUT)
       await symlink(join(root, 'packages', name), join(root, 'node_modules', '@tranca', name))
     }
