@@ -46,6 +46,10 @@ const WHOLES: Readonly<Record<string, string>> = {
     'the clock of this node is 40 s behind the clocks of the other members: correct it',
   "the clock of '7' is 7 7 the clock of this node: correct the wrong one":
     "the clock of 'n2' is 40 s ahead of the clock of this node: correct the wrong one",
+  'counters that are not settled since an emergency: 7, such as 7, which has no number 7: find the largest number in the ERP (tranca sequence set)':
+    'counters that are not settled since an emergency: 1, such as nf/01 in erp, which has no number "X": find the largest number in the ERP (tranca sequence set)',
+  'numbers issued twice in an emergency: 7, such as 7 of 7: correct the documents, then file gap record 7 (tranca sequence file --state used)':
+    'numbers issued twice in an emergency: 1, such as 000002 of nf/01 in erp: correct the documents, then file gap record 7 (tranca sequence file --state used)',
   '1 client reaches': '1 client reaches this node, but not the leader: this node relays the requests',
   '7 clients reach': '7 clients reach this node, but not the leader: this node relays the requests',
   '7 this node, but not the leader: this node relays the requests':
