@@ -30,7 +30,7 @@ export const limits = {
   handOverAttempts: 3,
   /** One that fails again and again is written into the history once in this time. */
   handOverToldMs: 3_600_000,
-  /** Commands of one turn go into entries of at most this size (docs/architecture.md, "How a request flows"). */
+  /** Commands of one turn go into entries of at most this size (docs/internals/requests.md, "How a request flows"). */
   entrySizeMax: 1024 * 1024,
   /** An entry that has been on its way for longer may be followed by others before it is committed. */
   entryAloneMs: 5,

@@ -18,7 +18,7 @@ export interface NumberRow {
 export type Outcome = 'used' | 'taken' | 'aborted'
 
 /** The same statement works on PostgreSQL, MySQL, SQL Server, Oracle and SQLite. */
-export const CREATE_TABLE = `CREATE TABLE tranca_numbers (
+const CREATE_TABLE = `CREATE TABLE tranca_numbers (
   counter VARCHAR(100) NOT NULL, serial_no VARCHAR(64) NOT NULL, reservation NUMERIC(19) NOT NULL,
   aborted NUMERIC(19) NOT NULL, reserved_ms NUMERIC(19) NOT NULL,
   PRIMARY KEY (counter, serial_no, reservation), UNIQUE (counter, serial_no, aborted))`

@@ -9,7 +9,7 @@ interface Kept {
 }
 
 /**
- * The memory of the leader about the last sign of life of each session (docs/architecture.md, "Time"). It is
+ * The memory of the leader about the last sign of life of each session (docs/internals/requests.md, "Time"). It is
  * not replicated: a new leader starts as if it had just heard from everybody, which gives each session its
  * full TTL (O2).
  */

@@ -4,7 +4,7 @@ import type { Part } from '../parts/part.ts'
 
 /**
  * What the members' versions can do, as each said last, in its greeting or in its answer to this node's. A member that
- * has not been heard since this node started may be of any version (docs/architecture.md, "Versions").
+ * has not been heard since this node started may be of any version (docs/internals/contract.md, "Versions").
  */
 export class FeatureLevels implements Part {
   readonly #context: Pick<NodeContext, 'config' | 'environment' | 'ledger' | 'members'>

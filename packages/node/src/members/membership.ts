@@ -48,7 +48,7 @@ export interface MembershipOptions {
 
 /**
  * The place of this node in its cluster: its greetings, its memory of the other members, its right to vote,
- * and the check of its identity (docs/architecture.md, "What is on disk" and "Which process is a member").
+ * and the check of its identity (docs/internals/members.md, "What is on disk" and "Which process is a member").
  */
 export class Membership implements Part {
   readonly histories: Histories

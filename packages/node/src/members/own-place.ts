@@ -6,7 +6,7 @@ import type { Answer } from '../peers/ask.ts'
 import type { Hello, Memory, Refused } from '../peers/greeting.ts'
 
 /**
- * Checks whether this process is the member of its directory, as far as others report (docs/architecture.md,
+ * Checks whether this process is the member of its directory, as far as others report (docs/internals/members.md,
  * "Which process is a member"). A copy that runs beside its original reports this and stops. A removed member
  * also stops.
  */

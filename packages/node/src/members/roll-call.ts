@@ -50,7 +50,7 @@ export interface Lack {
 
 /**
  * Decides whether a starting node may take part. A directory alone cannot know that it is
- * yesterday's, or that an empty one was not empty before (docs/architecture.md, "What is on disk"),
+ * yesterday's, or that an empty one was not empty before (docs/internals/members.md, "What is on disk"),
  * so the node first hears what the others remember of it: how often it had started, in which run,
  * and how far its log had got.
  *

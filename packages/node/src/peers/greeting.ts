@@ -94,7 +94,7 @@ const memorySchema = z.object({
   founders: z.array(z.tuple([z.int().min(1), z.string().max(64)])).max(limits.membersMax),
 })
 
-/** The memory of the other member about the node that greets it (docs/architecture.md, "What is on disk"). */
+/** The memory of the other member about the node that greets it (docs/internals/members.md, "What is on disk"). */
 export type Memory = z.infer<typeof memorySchema>
 
 /** Asks who answers, and nothing else: what a node says here changes nothing at the other end. */

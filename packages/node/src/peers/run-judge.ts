@@ -18,7 +18,7 @@ export interface JudgePorts {
 }
 
 /**
- * Judges which process a member is (docs/architecture.md, "Which process is a member"). A greeting proves nothing: a copy of a
+ * Judges which process a member is (docs/internals/members.md, "Which process is a member"). A greeting proves nothing: a copy of a
  * directory greets like its original. What counts is who answers at an address, because an address holds one process:
  *
  * 1. whoever answers where the member was last met, or where the ledger has it, is the member;

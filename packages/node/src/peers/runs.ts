@@ -8,7 +8,7 @@ export interface Current {
 }
 
 /**
- * The process that is each member. An id belongs to one run at a time (docs/architecture.md, "Which process
+ * The process that is each member. An id belongs to one run at a time (docs/internals/members.md, "Which process
  * is a member"). A run counts because this node connected to an address and met it there.
  */
 export class CurrentRuns {

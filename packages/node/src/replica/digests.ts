@@ -23,7 +23,7 @@ export type DigestVerdict =
   | { readonly kind: 'wrong'; readonly index: number; readonly digest: string; readonly theirs: string }
 
 /**
- * Digests of the ledger at the same index, from this node and the others (docs/architecture.md, "What is on
+ * Digests of the ledger at the same index, from this node and the others (docs/internals/members.md, "What is on
  * disk"). All members checkpoint at the same indexes, so equal logs must give equal digests.
  */
 export class Digests {

@@ -100,7 +100,7 @@ export interface ReplicaPorts {
 }
 
 /**
- * The replica loop joins raft-ts, the log and the ledger (docs/architecture.md, "How a request flows"). All
+ * The replica loop joins raft-ts, the log and the ledger (docs/internals/requests.md, "How a request flows"). All
  * commands that arrive in one turn of the event loop become one entry. At the end of that turn, the loop
  * writes, sends and applies everything that the core asks for.
  */
