@@ -1,6 +1,6 @@
-/** The NuGet package. The SDK has every assembly that the client is compiled against, so SDK 8 needs no network. */
+/** The NuGet package. SDK 8 has every assembly that the client is compiled against, so it needs no network. */
 import { spawnSync } from 'node:child_process'
-import { cpSync, readFileSync } from 'node:fs'
+import { cpSync, existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { MissingToolError, output } from './command.ts'
 import { put } from './image.ts'
@@ -29,8 +29,8 @@ export const dotnetSettings = {
 }
 
 /**
- * SDK 8, which scripts/conda-packages.mjs installs, or else the SDK on the PATH. A later SDK fetches the assemblies of
- * .NET 8 from nuget.org.
+ * SDK 8, which scripts/conda-packages.mjs installs, or else the SDK on the PATH. A later SDK fetches the assemblies
+ * from nuget.org.
  */
 export function findDotnet(home: string): Dotnet {
   const folder = condaProgram(home, 'dotnet8') ?? condaProgram(home, 'dotnet')
@@ -61,11 +61,17 @@ export function makeNugetPackage({ home, target, work }: Job): string[] {
     cpSync(join(home, 'packages/client-dotnet', name), join(project, name), { recursive: true })
   }
   const cache = join(work, 'cache')
-  cacheJson(cache, sdk)
-  cachePackage(cache, 'NETStandard.Library', '2.0.3', {
-    'ref/netstandard2.0/netstandard.dll': join(sdk, 'ref/netstandard.dll'),
-    'ref/netstandard2.0/mscorlib.dll': join(sdk, 'ref/mscorlib.dll'),
-  })
+  // The build of Newtonsoft.Json for .NET Framework names these facades. Only SDK 8 has them.
+  const facades = join(sdk, '../../packs/NETStandard.Library.Ref/2.1.0/ref/netstandard2.1')
+  if (existsSync(facades)) {
+    cacheJson(cache, sdk)
+    cachePackage(cache, 'NETStandard.Library', '2.0.3', {
+      'ref/netstandard2.0/netstandard.dll': join(sdk, 'ref/netstandard.dll'),
+      'ref/netstandard2.0/mscorlib.dll': join(sdk, 'ref/mscorlib.dll'),
+      'ref/netstandard2.0/System.dll': join(facades, 'System.dll'),
+      'ref/netstandard2.0/System.Core.dll': join(facades, 'System.Core.dll'),
+    })
+  }
   const options = ['--configuration', 'Release', '--output', target, `-p:PathMap=${project}=/`]
   output(join(folder, 'dotnet'), ['pack', ...options, '--verbosity', 'quiet'], project, {
     ...process.env,

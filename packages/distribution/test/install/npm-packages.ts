@@ -16,7 +16,7 @@ export async function lintTarball(project: Project, repository: string, tarball:
 export async function compileAgainstClient(project: Project, repository: string): Promise<void> {
   const program = `import { connect } from '@tranca/client'
     import { roles } from '@tranca/client/contract'
-    const session = await connect({ addresses: ['127.0.0.1:5555'] })
+    const session = await connect({ addresses: ['127.0.0.1:5555'], namespace: 'erp' })
     // @ts-expect-error The roles have their own type, which is not any.
     const role: number = roles[0]
     await session.close()`

@@ -153,7 +153,7 @@ function checkVendorUnits(machines: Machines): void {
     'vendor',
     `set -ex
     trap 'journalctl --no-pager -n 30 -u tranca-sign -u tranca-portal' ERR
-    timeout 120 bash -c 'until : </dev/tcp/127.0.0.1/8443 && [ -S /run/tranca-sign/sign.sock ]; do sleep 0.2; done' 2>&-
+    timeout 120 bash -c 'until (: </dev/tcp/127.0.0.1/8443) 2>/dev/null && [ -S /run/tranca-sign/sign.sock ]; do sleep 0.2; done'
     ${node} -e "${page}"
     runuser -u tranca-portal -- ${node} -e "${socket}"
     runuser -u tranca-portal -- test ! -r /etc/tranca-sign/vendor-private.pem
