@@ -208,7 +208,10 @@ class WithFallback extends Scene {
   }
 
   async #erp(host: Host): Promise<void> {
-    const erp = await this.program(host, { fallback: this.#fallback() })
+    // Without `begin`, only the loss of the cluster makes a process end the fallback.
+    const { begin: _, ...withoutBegin } = this.#fallback()
+    const fallback = host === this.machines[0] ? this.#fallback() : withoutBegin
+    const erp = await this.program(host, { fallback })
     await this.repeat(host, async () => {
       const number = await erp.owner('ana').number('nf', { spec: SPEC, deadlineMs: 2_000 })
       if (this.random.chance(0.2)) return number.rollback()
