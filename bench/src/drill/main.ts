@@ -6,6 +6,7 @@ import { drilledPeers } from '../peers/peers.ts'
 import { drillAddress } from './address/address.ts'
 import { helpText, scenarioLines as listed, parseArguments } from './arguments.ts'
 import { drill } from './drill.ts'
+import { drillErpTable } from './erp/table/drill.ts'
 import { drillErp } from './erp/tryton/drill.ts'
 import { DrillError } from './errors.ts'
 import { exitCodes } from './exit-codes.ts'
@@ -19,6 +20,7 @@ type SeparateDrill = (args: readonly string[], home: string, signal: AbortSignal
 const separateDrills = new Map<string | undefined, SeparateDrill>([
   ['address', drillAddress],
   ['erp', drillErp],
+  ['erp-table', drillErpTable],
   ['sites', drillSites],
 ])
 

@@ -70,8 +70,7 @@ export class GatewayProcesses {
         listen: { http },
         // In drills of the network, members have hosts of their own.
         insecure: tls === undefined && known.some(({ client }) => !client.startsWith('127.')),
-        // Mono speaks only TLS 1.2.
-        tls: tls && { ca: tls.ca, ...tls.member(members[0]!.name), allowTls12: true },
+        tls: tls && { ca: tls.ca, ...tls.member(members[0]!.name) },
         license,
         log: { level: 'warn' },
       }

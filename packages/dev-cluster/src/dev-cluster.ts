@@ -54,6 +54,7 @@ export interface DevClusterOptions {
   readonly clientListener?: ((id: number) => string) | undefined
   /** TLS, with certificates made in the directory: see {@link DevCluster.tls}. */
   readonly tls?: boolean | undefined
+  readonly tokens?: NodeSettings['tokens']
   readonly logLevel?: 'trace' | 'debug' | 'info' | 'warn' | 'error' | 'silent' | undefined
   /**
    * The file of another build's command line (`cli/bin/tranca.js`), with which members start. Default: this build's.
@@ -291,9 +292,9 @@ export class DevCluster {
     const { timing, checkpoint, storage, logLevel, vendorPublicKey, borrowKey, certificates } = this.#options
     const tls = certificates?.filesOf(planned)
     const hardlockFolder = this.#options.hardlockFolder?.(planned.name)
-    const { vendorService, virtualAddress, listenAnywhere } = this.#options
+    const { vendorService, virtualAddress, listenAnywhere, tokens } = this.#options
     const clientListener = this.#options.clientListener?.(planned.id)
-    const own = { tls, hardlockFolder, vendorService, virtualAddress, listenAnywhere, clientListener }
+    const own = { tls, hardlockFolder, vendorService, virtualAddress, listenAnywhere, clientListener, tokens }
     const settings = { timing, checkpoint, storage, logLevel, vendorPublicKey, borrowKey, ...own }
     const config = writeConfig(this.directory, this.#plan, planned, settings)
     const behind = this.#options.hosts?.[planned.id - 1]?.command

@@ -44,6 +44,10 @@ export interface NodeSettings {
   readonly vendorService?: string | undefined
   /** Files of the authority, and of the member's own certificate. */
   readonly tls?: { readonly ca: string; readonly cert: string; readonly key: string } | undefined
+  /** The tokens that clients may show, as `access.tokens` has them. */
+  readonly tokens?:
+    | readonly { readonly name: string; readonly role: string; readonly sha256: string }[]
+    | undefined
   /** Where soft hardlocks of the member are; absent: it has none. */
   readonly hardlockFolder?: string | undefined
   /** File with the installation's private key; of use only with a vendor's key. */
@@ -163,6 +167,7 @@ export function writeConfig(
     },
     ...(settings.tls !== undefined && { tls: settings.tls }),
     ...(settings.tls === undefined && !member.client.startsWith(`${LOOPBACK}:`) && { insecure: true }),
+    ...(settings.tokens && { access: { tokens: settings.tokens } }),
     ...(settings.virtualAddress && { virtualAddress: settings.virtualAddress }),
     ...(settings.timing === undefined ? {} : { timing: settings.timing }),
     ...(settings.checkpoint === undefined ? {} : { checkpoint: settings.checkpoint }),

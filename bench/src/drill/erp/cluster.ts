@@ -1,3 +1,4 @@
+import { createHash, randomBytes } from 'node:crypto'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type Admin, openAdmin } from '@tranca/client'
@@ -11,6 +12,11 @@ import { ClientProxies } from './proxies.ts'
 
 const NAMES = ['n1', 'n2', 'n3'] as const
 
+interface Secrets {
+  readonly key: BenchKey
+  readonly token: string
+}
+
 /**
  * Three members as a customer runs them: with TLS, hardlocks and a license key. The key has the feature `erp`, and the
  * products of `issueBenchKey`. Clients reach the members through proxies, so that one process can be cut off.
@@ -23,11 +29,19 @@ export class ErpCluster {
   readonly proxies = new ClientProxies()
   /** Members that ended although nobody asked for it. */
   readonly deaths: readonly string[]
+  /** For a program with the role `client` that shows no certificate. */
+  readonly token: string
   readonly #key: BenchKey
   readonly #signal: AbortSignal
   #gateways: GatewayProcesses | undefined
 
-  private constructor(members: DevCluster, key: BenchKey, deaths: readonly string[], signal: AbortSignal) {
+  private constructor(
+    members: DevCluster,
+    { key, token }: Secrets,
+    deaths: readonly string[],
+    signal: AbortSignal,
+  ) {
+    this.token = token
     this.members = members
     this.admin = openAdmin(members.addresses, { ...members.network, deadlineMs: limits.patienceMs })
     this.deaths = deaths
@@ -41,12 +55,14 @@ export class ErpCluster {
     const key = issueBenchKey(Date.now(), hardlocks.consent)
     const ports = await choosePorts('free', 2 * NAMES.length)
     const listenerOf = (id: number): string => `127.0.0.1:${ports[NAMES.length + id - 1]!.client}`
+    const token = randomBytes(32).toString('base64url')
     const deaths: string[] = []
     const members = await startDevCluster({
       directory: join(directory, 'cluster'),
       members: NAMES.length,
       ports,
       tls: true,
+      tokens: [{ name: 'erp', role: 'client', sha256: createHash('sha256').update(token).digest('hex') }],
       clientListener: listenerOf,
       hardlockFolder: (member) => hardlocks.folderOf(member),
       vendorPublicKey: (folder) => {
@@ -57,7 +73,7 @@ export class ErpCluster {
         if (!isExpected) deaths.push(`${name} ended by itself (${signal ?? `exit code ${code}`})`)
       },
     })
-    const cluster = new ErpCluster(members, key, deaths, signal)
+    const cluster = new ErpCluster(members, { key, token }, deaths, signal)
     try {
       for (const { id, client } of members.members) await cluster.proxies.add(client, listenerOf(id))
       await cluster.whenReady()
@@ -77,6 +93,11 @@ export class ErpCluster {
   get credentials(): { readonly ca: string; readonly cert: string; readonly key: string } {
     const { ca, client } = this.members.tls!
     return { ca, ...client }
+  }
+
+  /** The file with the certificate that the gateways show. */
+  get gatewayCertificate(): string {
+    return this.members.tls!.member(NAMES[0]).cert
   }
 
   /** The file with the vendor's public key. */
