@@ -76,7 +76,8 @@ class SequenceStrict(metaclass=PoolMeta):
         if sequence.type == "incremental":
             number = _draw(sequence)
             if number != sequence.number_next_internal:
-                cls.write([sequence], {"number_next_internal": number})
+                # This is no change by a user, so it does not go through `write` above.
+                super().write([sequence], {"number_next_internal": number})
         return super()._get_sequence(cls(sequence.id))
 
 

@@ -139,7 +139,7 @@ class Sequences(unittest.TestCase):
         self.assertEqual(self.get(), ["1"])
 
 
-@mock.patch.multiple(licenses, ROUND_S=0.1, GRACE_S=0.0, RENEW_S=0.0)
+@mock.patch.multiple(licenses, ROUND_S=0.1, GRACE_S=PATIENCE_S, RENEW_S=0.0)
 class Licenses(unittest.TestCase):
     def sign_in(self, login: str, **context: Any) -> Any:
         return security.login(DATABASE, login, {"password": PASSWORD}, context=context)
@@ -168,7 +168,8 @@ class Licenses(unittest.TestCase):
 
         security.logout(DATABASE, *ana)
         security.logout(DATABASE, *bia)
-        until(lambda: self.holders() == ["ana"])
+        with mock.patch.object(licenses, "GRACE_S", 0.0):
+            until(lambda: self.holders() == ["ana"])
         caio = self.sign_in("caio")
         until(lambda: self.holders() == ["ana", "caio"])
 

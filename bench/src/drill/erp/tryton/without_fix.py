@@ -18,15 +18,21 @@ class _ConfirmedAfterCommit:
         self._session = session
         self._fields = {**sequence.fields, "value": self.value, "id": result["id"]}
         self._operation = "sequence.rollback"
+        self._is_aborted = False
         Transaction().join(self)
 
     def tpc_finish(self, _transaction: Any) -> None:
-        self._operation = "sequence.confirm"
+        # Tryton also commits the empty transaction that follows a rollback.
+        if not self._is_aborted:
+            self._operation = "sequence.confirm"
+
+    def tpc_abort(self, _transaction: Any) -> None:
+        self._is_aborted = True
 
     def _ignore(self, _transaction: Any) -> None:
         pass
 
-    tpc_begin = commit = tpc_vote = tpc_abort = _ignore
+    tpc_begin = commit = tpc_vote = _ignore
 
     def settle(self) -> None:
         with suppress(Exception):
