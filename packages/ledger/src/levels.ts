@@ -14,3 +14,6 @@ export const BUNDLE_LEVEL = 3
 
 /** A reservation remembers its prefix, and a number that stalls its counter is set aside. */
 export const SET_ASIDE_LEVEL = 4
+
+/** A counter that was made with blanks at the ends of company or branch also counts for the spelling without them. */
+export const PADDED_LEVEL = 4

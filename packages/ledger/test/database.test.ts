@@ -197,3 +197,14 @@ t.test('the key of a counter never changes, and tells names apart that a databas
     [],
   )
 })
+
+t.test('a counter that the first release made with blanks counts for every spelling', async (t) => {
+  const { world, a } = at(2)
+  const next = (company: string) => granted(a.reserve('u', 'nf', { scope: { company, branch: '' } })).value
+  t.strictSame(['02 ', '03 ', '03 ', '03'].map(next), ['000001', '000001', '000002', '000001'])
+  world.ledger.applyDuty({ op: 'level.raised', level: 4 })
+  t.equal(next('02'), '000002')
+  world.failOver()
+  t.strictSame(['02', '02   ', '02 '].map(next), ['000003', '000004', '000005'])
+  t.strictSame(['03 ', '03'].map(next), ['000003', '000002'], 'two counters that exist both go on')
+})

@@ -3,7 +3,7 @@ import type { GapRecord, SequenceSpec } from '../contract.ts'
 import type { Core } from '../core.ts'
 import { Holding, type Owner } from '../graph.ts'
 import { HashTable } from '../hash-table.ts'
-import { nameOf, namespaceOf } from '../names.ts'
+import { nameOf, namespaceOf, withoutBlankEnds } from '../names.ts'
 import type { Row, RowKey } from '../rows.ts'
 import type { Timed } from '../timers.ts'
 import { valueWithAfter } from './digits.ts'
@@ -16,6 +16,8 @@ export class Sequence implements Row {
   spec: SequenceSpec
   /** By `company \0 branch \0 period`. */
   readonly counters = new Map<string, Counter>()
+  /** Keys of counters that an earlier version made with blanks at the ends of company or branch, by the key without them. */
+  readonly padded = new Map<string, string[]>()
   /** Passing this value leaves fewer than `warnBelow` values; '' = off, or passed from the start. */
   lowAfter: string
   /** How many numbers a client may skip at once; undefined: as many as the limits say. */
@@ -101,6 +103,11 @@ export class Counter implements Row {
     this.key = `${sequence.key}\0${scopeKey}`
     this.last = last
     this.free = new FreeNumbers(core, this.key, sequence.spec.digits)
+    if (!scopeKey.includes(' ')) return
+    const [company = '', branch = '', period] = scopeKey.split('\0')
+    const plain = `${withoutBlankEnds(company)}\0${withoutBlankEnds(branch)}\0${period}`
+    if (plain !== scopeKey)
+      sequence.padded.set(plain, [...(sequence.padded.get(plain) ?? []), scopeKey].sort())
   }
 
   /** Its key in the application's table of numbers. */

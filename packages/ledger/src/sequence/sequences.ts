@@ -1,7 +1,7 @@
 import type { GapRecord, Scope, SequenceSpec } from '../contract.ts'
 import type { Core } from '../core.ts'
 import type { Session } from '../graph.ts'
-import { SCOPE_LEVEL, SET_ASIDE_LEVEL } from '../levels.ts'
+import { PADDED_LEVEL, SCOPE_LEVEL, SET_ASIDE_LEVEL } from '../levels.ts'
 import { REASON_LENGTH_MAX } from '../limits.ts'
 import { isName, nameKey, nameOf, namespaceOf, withoutBlankEnds } from '../names.ts'
 import { invalid, type Refusal, refuse } from '../result.ts'
@@ -86,9 +86,20 @@ export class Sequences {
 
   /**
    * Blanks at the ends of company and branch do not count: with two counters, one number would be on two documents. A counter
-   * that an earlier version made with blanks goes on.
+   * that an earlier version made with blanks goes on, also for other spellings that have no counter of their own.
    */
   scopeKeyOf(
+    sequence: Sequence | undefined,
+    scope: Pick<Scope, 'company' | 'branch'>,
+    period: string,
+  ): string {
+    const key = this.#spelledKey(sequence, scope, period)
+    if (sequence === undefined || sequence.padded.size === 0 || this.core.level < PADDED_LEVEL) return key
+    const { counters, padded } = sequence
+    return counters.has(key) ? key : (padded.get(key)?.find((other) => counters.has(other)) ?? key)
+  }
+
+  #spelledKey(
     sequence: Sequence | undefined,
     { company, branch }: Pick<Scope, 'company' | 'branch'>,
     period: string,

@@ -18,7 +18,7 @@ export interface Voices {
 
 /**
  * Whether this node takes part, and how: from its first greeting to a voter's rights. See
- * {@link RollCall} for how it finds out, and docs/architecture.md for why.
+ * {@link RollCall} for how it finds out, and docs/internals/members.md for why.
  */
 export class OwnStanding {
   readonly #self: number
