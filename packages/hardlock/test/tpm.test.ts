@@ -132,6 +132,22 @@ await t.test('a program that died in the middle leaves no key behind that counts
   await (await tpmDriver({ path: tpm.socket, cloneFile }).open(serial)).close()
 })
 
+await t.test('power cuts do not lock it', { skip }, async (t) => {
+  const tpm = await makeTpm(t)
+  const secrets = makeSecrets()
+  const { serial, cloneFile } = await makeClone(t, tpm, secrets)
+  // swtpm locks after three wrong passwords.
+  for (let cuts = 0; cuts < 6; cuts++) {
+    const hardlock = await tpmDriver({ path: tpm.socket, cloneFile }).open(serial)
+    const challenge = randomBytes(32)
+    const answer = Buffer.from(await hardlock.challenge(challenge, 'family'))
+    t.ok(answer.equals(hmac(secrets.family, challenge)), `after ${cuts} cuts`)
+    await hardlock.close()
+    await tpm.stop()
+    await tpm.start()
+  }
+})
+
 await t.test('without a clone file it is not programmed', { skip }, async (t) => {
   const tpm = await makeTpm(t)
   const { serial } = await tpmRequest(tpm.socket)

@@ -16,8 +16,13 @@ const P256 = 0x0003
 
 /** fixedTPM, fixedParent, sensitiveDataOrigin, userWithAuth, noDA, restricted, decrypt. */
 const STORAGE_ATTRIBUTES = 0x0003_0472
-/** userWithAuth, sign: it came from elsewhere. */
-const SECRET_ATTRIBUTES = 0x0004_0040
+/**
+ * userWithAuth, noDA, sign: it came from elsewhere. Without noDA, a TPM counts each power cut after the use of the key as a wrong
+ * password, and locks itself after a few.
+ */
+const SECRET_ATTRIBUTES = 0x0004_0440
+/** Clone files of feature level 3 lack noDA. */
+const EARLIER_SECRET_ATTRIBUTES = 0x0004_0040
 
 /** The public area of a storage key on P-256. The same TPM makes the same key of it each time, and stores nothing. */
 export const storageTemplate: Buffer = Buffer.concat([
@@ -36,11 +41,11 @@ export const storageTemplate: Buffer = Buffer.concat([
 ])
 
 /** The public area of a secret that answers by HMAC-SHA-1, like a dongle's. `unique` binds the secret to it. */
-export function secretPublic(unique: Uint8Array): Buffer {
+export function secretPublic(unique: Uint8Array, attributes = SECRET_ATTRIBUTES): Buffer {
   return Buffer.concat([
     u16(Alg.keyedHash),
     u16(Alg.sha256),
-    u32(SECRET_ATTRIBUTES),
+    u32(attributes),
     sized(Buffer.alloc(0)),
     u16(Alg.hmac),
     u16(Alg.sha1),
@@ -60,7 +65,10 @@ export function nameOf(publicArea: Uint8Array): Buffer {
 
 /** Whether it is a key that this package makes: the storage key, or a secret. */
 export function isOurs(publicArea: Buffer): boolean {
-  return [storageTemplate.subarray(0, -4), secretPublic(Buffer.alloc(0)).subarray(0, -2)].some((head) =>
+  const secrets = [SECRET_ATTRIBUTES, EARLIER_SECRET_ATTRIBUTES].map((attributes) =>
+    secretPublic(Buffer.alloc(0), attributes).subarray(0, -2),
+  )
+  return [storageTemplate.subarray(0, -4), ...secrets].some((head) =>
     publicArea.subarray(0, head.length).equals(head),
   )
 }
