@@ -28,7 +28,7 @@ const declarations: readonly Place[] = [
 /** Names of the release's files in the docs. A page may also name another version on purpose. */
 const mentions: Place = {
   files: ['*.md', '*/Dockerfile', ':!CHANGELOG.md'],
-  after: /\b[Tt]ranca[\w-]*[-_.:]|Tranca --version |tranca --version\n/,
+  after: /\b(?:trytond_)?[Tt]ranca[\w-]*[-_.:]|Tranca --version |tranca --version\n/,
 }
 
 export function versionOf(home: string): string {
