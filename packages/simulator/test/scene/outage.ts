@@ -13,7 +13,7 @@ import { Play, slowSettings } from './play.ts'
 export const NAMESPACE = 'erp'
 export const SPEC = { kind: 'gapless', digits: 'decimal', width: 6, start: '000001' } as const
 export const TTL_MS = 4_000
-export const INSTALLATION = licenseOf(1).installationId
+const INSTALLATION = licenseOf(1).installationId
 
 export const padded = (number: number): string => String(number).padStart(SPEC.width, '0')
 
