@@ -1516,6 +1516,7 @@ export const en = {
   'cause.closed': 'The connection was closed.',
   'cause.unreachable': 'No node answered.\n{lines}',
   'cause.outstandingExceeded': 'Too many requests are waiting for their answers.',
+  'cause.database': "The tables of the library in the application's database cannot be used. ({message})",
   'cause.badAnswer': 'The node sent an answer that cannot be read. ({message})',
   'cause.outcomeUnknown':
     'The connection broke before the answer arrived. The request may have been executed: check before you try again.',

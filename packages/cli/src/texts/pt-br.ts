@@ -1535,6 +1535,8 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'cause.closed': 'A conexão foi fechada.',
   'cause.unreachable': 'Nenhum nó respondeu.\n{lines}',
   'cause.outstandingExceeded': 'Há pedidos demais esperando resposta.',
+  'cause.database':
+    'As tabelas da biblioteca no banco de dados da aplicação não podem ser usadas. ({message})',
   'cause.badAnswer': 'O nó enviou uma resposta que não pode ser lida. ({message})',
   'cause.outcomeUnknown':
     'A conexão caiu antes da resposta. O pedido pode ter sido executado: confira antes de tentar de novo.',
