@@ -16,10 +16,14 @@ const addressPages: Record<string, string> = {
 }
 const pages = Object.keys(addressPages)
 
+/** The page, and after it the page on the virtual address. */
+function textOf(page: string): string {
+  return [page, addressPages[page]!].map((name) => readFileSync(join(docs, name), 'utf8')).join('')
+}
+
 /** The unit of a page, and the same after the changes for a virtual address. */
 function unitsOf(page: string): { plain: string; withAddress: string } {
-  const text = [page, addressPages[page]!].map((name) => readFileSync(join(docs, name), 'utf8')).join('')
-  const blocks = [...text.matchAll(/```ini\n(.*?)```/gs)]
+  const blocks = [...textOf(page).matchAll(/```ini\n(.*?)```/gs)]
   const [plain = '', changes = ''] = blocks.map(([, text]) => text!.replace(/^ +/gm, ''))
   const added = changes.replace(/^#.*\n/gm, '')
   const withAddress = plain
@@ -53,7 +57,7 @@ await t.test("systemd finds no mistake in the manual's units", { skip: noSystemd
 
 /** Blocks of a page that are written in a language, and hold a text. */
 function blockOf(page: string, language: string, text: string): string {
-  const blocks = readFileSync(join(docs, page), 'utf8').matchAll(/^( *)```(\w*)\n(.*?)^ *```$/gms)
+  const blocks = textOf(page).matchAll(/^( *)```(\w*)\n(.*?)^ *```$/gms)
   for (const [, indent, written, block] of blocks) {
     if (written === language && block!.includes(text))
       return block!.replaceAll(`\n${indent}`, '\n').trimStart()

@@ -24,6 +24,6 @@ export const limits = {
   /** How often the tables are searched for a value that is there twice. */
   watchMs: 3_000,
   /** Time between two outages of the long form. */
-  calmMs: 10_000,
+  calmMs: 40_000,
   valuesShown: 5,
 } as const
