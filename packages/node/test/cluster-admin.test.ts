@@ -85,7 +85,7 @@ t.test('a leader that stops does not wait for a member that has stopped as well'
   const { admin } = leader(0, {
     isConnected: (id) => connected.has(id),
     proposeDuty: () => true,
-    progress: [{ id: 2, match: 11, recentActive: true }],
+    progress: [{ id: 2, match: 11, isActive: true }],
   })
   t.equal(admin.successor(), 2)
   const handed = admin.handOver('stopping')
@@ -125,7 +125,7 @@ t.test('leadership is offered to one member after the other, until one takes it'
     voters: [1, ...others],
     isConnected: (id) => connected.includes(id),
     proposeDuty: () => true,
-    progress: others.map((id) => ({ id, match: 11, recentActive: true })),
+    progress: others.map((id) => ({ id, match: 11, isActive: true })),
   })
   const offer = async () => {
     const to = admin.successor()!
@@ -144,7 +144,7 @@ t.test('hand-overs that fail again and again do not fill the history', async (t)
   const lines: string[] = []
   const one = leader(0, {
     members: [2, 3],
-    progress: [2, 3].map((id) => ({ id, match: 11, recentActive: true })),
+    progress: [2, 3].map((id) => ({ id, match: 11, isActive: true })),
     proposeDuty: (command: DutyRequest) => {
       if (command.op === 'history.written') lines.push(`${command.reason} ${command.name}`)
       return false
@@ -170,7 +170,7 @@ t.test('who was too busy to take over is asked again, and somebody else where an
     const to: number[] = []
     const { admin, replica } = leader(0, {
       members: [1, 2, 3],
-      progress: [2, 3].map((id) => ({ id, match: 11, recentActive: true })),
+      progress: [2, 3].map((id) => ({ id, match: 11, isActive: true })),
       proposeDuty: (command: DutyRequest) => {
         setImmediate(() => admin.applied(command, { ok: true, value: {} }))
         return true
@@ -208,7 +208,7 @@ t.test('a removal that gave way to another change is not called done', async (t)
 })
 
 t.test('a leader that is to be removed hands over first, and its successor removes it', async (t) => {
-  const progress = [{ id: 2, match: 11, recentActive: true }]
+  const progress = [{ id: 2, match: 11, isActive: true }]
   const asked: number[] = []
   const one = leader(3, {
     progress,
@@ -239,7 +239,7 @@ t.test('a leader that is to be removed hands over first, and its successor remov
 
 t.test('a leader that hands over in vain does not remove itself once it is the last voter', async (t) => {
   const one = leader(2, {
-    progress: [{ id: 2, match: 11, recentActive: true }],
+    progress: [{ id: 2, match: 11, isActive: true }],
     proposeDuty: () => false,
     transferLeader: () => {
       one.replica.raft.transferee = 0

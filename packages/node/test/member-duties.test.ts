@@ -55,7 +55,7 @@ function leading({ voters = [1, 2, 3], learners = [] as number[] } = {}) {
         confState: { voters, learners } as Partial<ConfState>,
         progress: [1, 2, 3].map(
           (id) =>
-            ({ id, match: leader.match, state: 'replicate', recentActive: true }) as Partial<ProgressStatus>,
+            ({ id, match: leader.match, state: 'replicate', isActive: true }) as Partial<ProgressStatus>,
         ),
       }),
     },

@@ -138,7 +138,9 @@ export function tickLeader(raft: Raft): void {
 function checkQuorum(raft: Raft): void {
   if (!raft.tracker.quorumActive()) raft.becomeFollower(raft.term, NONE)
   for (const id of raft.tracker.ids) {
-    if (id !== raft.id) raft.tracker.get(id)!.recentActive = false
+    const progress = raft.tracker.get(id)!
+    progress.wasActive = progress.recentActive
+    if (id !== raft.id) progress.recentActive = false
   }
 }
 

@@ -10,7 +10,10 @@ export interface ProgressStatus {
   readonly next: Index
   readonly isLearner: boolean
   readonly isPaused: boolean
+  /** Since the last quorum check. Each check makes it false for all others, until their next answer. */
   readonly recentActive: boolean
+  /** It has answered since the quorum check before the last one. Use this to ask whether a member is there. */
+  readonly isActive: boolean
   readonly pendingSnapshot: Index
   readonly inflightCount: number
   readonly inflightFull: boolean
@@ -60,6 +63,7 @@ function progressStatusOf(raft: Raft, id: NodeId): ProgressStatus {
     isLearner: progress.isLearner,
     isPaused: progress.isPaused,
     recentActive: progress.recentActive,
+    isActive: progress.recentActive || progress.wasActive,
     pendingSnapshot: progress.pendingSnapshot,
     inflightCount: progress.inflights.count,
     inflightFull: progress.inflights.full,

@@ -1023,3 +1023,24 @@ await t.test('storage in memory', async (t) => {
     t.equal(storage.applySnapshot(snapshotAt(4, 1, 1)), 'outOfDate')
   })
 })
+
+await t.test('a member that answers is active at every tick, and a silent one is not for long', async (t) => {
+  const electionTick = 10
+  const it = settledLeader({ checkQuorum: true, electionTick })
+  const seen = { answering: new Set<boolean>(), afterCheck: new Set<boolean>(), silent: [] as boolean[] }
+  for (let tick = 1; tick <= 3 * electionTick; tick++) {
+    it.raw.tick()
+    it.drain()
+    seen.answering.add(progressOf(it, 2)!.isActive)
+    if (tick % electionTick === 0) {
+      seen.afterCheck.add(progressOf(it, 2)!.recentActive)
+      seen.silent.push(progressOf(it, 3)!.isActive)
+    }
+    it.ask(acknowledge(2, it, 1))
+  }
+  t.strictSame(seen, {
+    answering: new Set([true]),
+    afterCheck: new Set([false]),
+    silent: [true, false, false],
+  })
+})

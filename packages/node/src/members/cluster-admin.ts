@@ -150,7 +150,7 @@ export class ClusterAdmin implements Part {
     if (!progress) return refuse('unknownMember', { id })
     if (!progress.isLearner) return DONE
     const lag = raft.lastIndex - progress.match
-    const isThere = progress.recentActive && this.#isConnected(id) && progress.state === 'replicate'
+    const isThere = progress.isActive && this.#isConnected(id) && progress.state === 'replicate'
     if (!isThere || lag > CAUGHT_UP_LAG) return refuse('notCaughtUp', { id, lag })
     const mark = { id, ...this.#startOf(id), lastIndex: progress.match }
     return this.#change(promoteChange(mark, by), (conf) => conf.voters.includes(id))

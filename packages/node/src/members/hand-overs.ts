@@ -83,11 +83,11 @@ export class HandOvers {
     )
     return replica.raft
       .status()
-      .progress.filter(({ id, isLearner, recentActive }) => {
+      .progress.filter(({ id, isLearner, isActive }) => {
         return (
           id !== replica.raft.id &&
           !isLearner &&
-          recentActive &&
+          isActive &&
           this.#isConnected(id) &&
           !drained.has(id) &&
           this.#mayLead(id)
@@ -98,6 +98,7 @@ export class HandOvers {
           this.#refusedAt(a.id) - this.#refusedAt(b.id) ||
           this.#lacks(a.id) - this.#lacks(b.id) ||
           b.match - a.match ||
+          Number(b.recentActive) - Number(a.recentActive) ||
           a.id - b.id,
       )[0]?.id
   }

@@ -218,7 +218,7 @@ export class MemberDuties {
     for (const id of [...confState.learners, ...inPlace]) {
       const one = progress.find((each) => each.id === id)
       const hello = this.#hellos.get(id)
-      if (!one || !hello || one.state !== 'replicate' || !one.recentActive) continue
+      if (!one || !hello || one.state !== 'replicate' || !one.isActive) continue
       const wanted = Math.max(replica.raft.commit - PROMOTE_LAG, this.#memory.of(id).lastIndex)
       if (one.match < wanted) continue
       this.#logger.info({ member: id, match: one.match }, 'learner has caught up: it becomes a voter')

@@ -27,6 +27,8 @@ export class Progress {
   pendingSnapshot: Index = 0
   /** A message has arrived since the last quorum check. */
   recentActive: boolean
+  /** What `recentActive` was at the last quorum check. */
+  wasActive = false
   /** No append until a message arrives: a probe is in flight, or the window is full. */
   flowPaused = false
   isLearner: boolean
@@ -43,6 +45,7 @@ export class Progress {
   /** A copy for trying a configuration change. Both share the window, and only one of them continues to be used. */
   copy(): Progress {
     const copy = new Progress(this.next, this.isLearner, this.recentActive, this.inflights)
+    copy.wasActive = this.wasActive
     copy.match = this.match
     copy.state = this.state
     copy.sentCommit = this.sentCommit

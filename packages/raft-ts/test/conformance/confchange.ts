@@ -80,6 +80,7 @@ function progressLine(tracker: Tracker, id: NodeId): string {
     isLearner,
     isPaused,
     recentActive,
+    isActive: recentActive,
     pendingSnapshot,
     inflightCount,
     inflightFull,
