@@ -1,5 +1,14 @@
+import { certificatesEn } from './certificates.ts'
+import { hardlockEn } from './hardlock.ts'
+import { healthEn } from './health.ts'
+import { setupEn } from './setup.ts'
+
 /** All texts for people, in English. `{name}` stands for a field. The other languages have the same keys. */
 export const en = {
+  ...certificatesEn,
+  ...hardlockEn,
+  ...healthEn,
+  ...setupEn,
   // --- the program ---
   'program.about': 'Locks, licenses and numbers for ERP servers, from a replicated cluster.',
   'heading.usage': 'Usage:',
@@ -27,9 +36,6 @@ export const en = {
 
   // --- options ---
   'option.out': 'file to write; it must not exist yet',
-  'option.backupMember': 'member that makes the backup (default: an up-to-date follower)',
-  'option.restoreFrom': 'backup files, or data directories of stopped nodes',
-  'option.restoreIndex': 'the index to restore, as shown; with it, the command does not ask',
   'option.asNewCluster': 'restore into a test cluster with this name; the original cluster does not change',
   'option.ignoreAddresses': 'addresses that another program uses now',
   'option.numbersFile':
@@ -45,10 +51,6 @@ export const en = {
   'option.help': 'show help',
   'option.version': 'show the version',
   'option.lang': 'language of the messages: en or pt-BR (default: from the environment)',
-  'option.alarmConfig': 'who gets which messages (YAML)',
-  'option.alarmNode': 'configuration of the member on this machine',
-  'option.alarmState': 'file that remembers which messages were sent',
-  'option.alarmTest': 'send a test to everybody',
   'option.addresses':
     'nodes, as host:port,... (default: a running dev cluster, else 127.0.0.1:5555,5556,5557)',
   'option.namespace': 'namespace (environment) of the names',
@@ -178,30 +180,15 @@ export const en = {
   'option.until': 'end of the loan: a day (2026-12-24) or an instant; at most 90 days ahead',
   'option.tokenOut': 'new file for the token; default: stdout',
   'option.publicKey': "file with the installation's public key (borrow-public.pem)",
-  'option.initCluster': 'name of the new cluster',
-  'option.initMembers': 'all members: name=host,... numbered from 1',
-  'option.initId': 'number of the member on this machine (default: the one whose address this machine has)',
-  'option.initAdd': "host name or IP address of one more machine for this machine's cluster",
-  'option.initAddress': 'one free address for ERP servers, with its prefix, such as 10.0.0.10/24',
-  'option.initInterface': 'network interface for that address (default: the one in its network)',
-  'option.initTls': 'use TLS, also if all members are on this machine (default for several machines)',
-  'option.initInsecure': 'use no TLS: only in a separate network',
-  'option.initDir': 'folder for the configuration',
-  'option.initData': 'folder for data and backups, the same on all machines',
-  'option.certConfig': "a node's configuration: its cluster and members",
   'option.cluster': "name of the cluster (default: the configuration's)",
-  'option.certMembers': 'list of members, in place of a configuration: name=host,... numbered from 1',
   'option.also': 'more hosts that lead to every member, such as a virtual IP: host,...',
   'option.days': 'days until the certificate ends',
   'option.force': 'overwrite existing files',
   'option.role':
     'what the client may do: monitor (read only), client (the work of an ERP server), admin (everything)',
-  'option.certId': 'id of the member in the cluster',
   'option.hosts': 'host names and IP addresses of the member: host,...',
   'option.newTokenOut': 'new file for the token (mode 0600); default: stdout',
   'option.ca': "certificates of the authority that signed the nodes' certificates (PEM); turns on TLS",
-  'option.cert': 'your certificate (PEM), if the cluster requires one',
-  'option.key': 'the private key of that certificate (PEM)',
   'option.personRole': 'monitor (looks), keyUser (also takes units back and names users), or admin',
   'option.passwordFile': 'file with the password; default: it is asked for',
   'option.tokenFile': 'file with your token, if the cluster requires one',
@@ -217,7 +204,6 @@ export const en = {
   'option.moveForce': 'also if this machine does not have its new address yet',
   'option.renumberYes': 'write the files; without it, the changes are only shown',
   'option.rulesFile': 'file with one OLD=NEW in each line',
-  'option.tpm': 'TPM of this machine, or the socket of one in software',
   'option.cloneFile': "the vendor's clone file for this TPM",
   'option.forceHardlock': 'do it even if no member can prove a hardlock afterwards',
   'option.undoStrike': 'the device was found: it may be used again',
@@ -225,7 +211,6 @@ export const en = {
   'option.licenseFile': 'license key file; checks whether it lists the device',
 
   // --- arguments ---
-  'argument.backup': 'backup file',
   'argument.node': 'name or number of the member',
   'argument.rules': 'OLD=NEW: networks (10.0.0.0/24=10.1.0.0/24), or addresses one by one',
   'argument.name': 'name',
@@ -250,21 +235,14 @@ export const en = {
   'argument.site': 'name of the site, as its license key has it',
   'argument.borrow': 'the ticket that license borrow gave; for an administrator, the id in license borrowed',
   'argument.tokenFile': 'file with the token',
-  'argument.certFolder': "folder of the cluster's certificates",
   'argument.clientName': 'name of the client, as it appears in lists and logs',
   'argument.memberName': 'name of the member',
-  'argument.certFiles': 'certificates (PEM)',
   'argument.renewFolder': "folder of the cluster's certificates (that of tranca init)",
   'argument.renewFiles': 'certificates (all in the folder)',
   'argument.installationId': 'installation id from the portal, TR-...',
-  'argument.keyFile': 'key file from the vendor',
   'argument.struckHardlock': 'serial of the lost or stolen device',
-  'argument.hardlock': 'serial of the device, if there are several',
 
   // --- commands ---
-  'help.backup': 'Save a running cluster to a file',
-  'help.backup.show': 'Check a backup and show what it contains',
-  'help.restore': 'Restore a cluster from a backup, or from the data directories that remain',
   'help.node': 'Run one member of a cluster',
   'help.node.start': 'Run a member until SIGTERM or SIGINT; a leader hands leadership over before it stops',
   'help.node.repair':
@@ -275,16 +253,6 @@ export const en = {
   'help.service.remove': 'Stop the service and remove it; configuration, data and logs stay',
   'help.service.status': 'Show whether the service runs',
   'help.gateway': 'Run the HTTP gateway without a node, on any machine that reaches the cluster',
-  'help.init':
-    'Write the configuration and the certificates of a new cluster, and show what to do on each machine',
-  'help.cert': 'Certificates for a cluster, if you have no certificate authority',
-  'help.cert.init': 'Create an authority, a certificate for each member, and one for the administrator',
-  'help.cert.client': 'Create a certificate for a client, with its role',
-  'help.cert.member': 'Create a certificate for a member that was added later or has a new address',
-  'help.cert.renew':
-    'Renew the certificates; the private keys do not change. Alone: all that tranca init has made, on the machine where it ran',
-  'help.cert.show':
-    'Show whose certificates these are and when they end; exit code 1 if one is not valid now',
   'help.token': 'Tokens for clients without certificates',
   'help.address': 'The single address that ERP servers know',
   'help.address.status': 'Show which machine has it; exit code 1 if no machine or several machines have it',
@@ -297,8 +265,6 @@ export const en = {
   'help.history': 'Show what happened to the cluster, and who did it, latest first',
   'help.supportBundle':
     'Write a file for the person who helps you: states, logs and settings, without secrets',
-  'help.alarm': 'Send each new problem once, by mail or webhook; a timer runs this every minute',
-  'help.doctor': 'Examine the whole cluster: each line names a fact or a problem, and what to do',
   'help.promote': 'Make a member the leader',
   'help.drain': 'Prepare a member for maintenance: leadership moves to another member and stays away',
   'help.undrain': 'Allow a drained member to lead again',
@@ -380,15 +346,8 @@ export const en = {
   'help.license.token': 'Show the token of a borrowed unit again',
   'help.license.borrowed': 'List the borrowed units',
   'help.license.checkToken': 'Check the token of a borrowed unit without a cluster',
-  'help.key': 'License keys',
-  'help.key.show': 'Show the installed key: products, quantities, validity',
-  'help.key.verify': 'Check a key file without a cluster, and show what it contains',
-  'help.key.install': 'Install a key; shows what changes and asks first',
   'help.activate': "Activate this cluster with an installation id from the vendor's portal",
   'help.request': 'Write the request for a new key, to carry it to the portal by hand',
-  'help.key.refresh': 'Ask the vendor for the current key now, and install it',
-  'help.key.emergency': 'Get an emergency key from the vendor: valid today only',
-  'help.key.release': 'Give the installation id up: this cluster gives out no more licenses',
   'help.usage': 'The use of licenses, as the vendor gets it',
   'help.usage.preview': 'Show exactly what the next refresh would send to the vendor',
   'help.usage.send': 'Send the use of past days to the vendor now',
@@ -403,16 +362,6 @@ export const en = {
   'help.site.run': 'At a site: fetch units from the center, and renew them; runs as a service',
   'help.site.status': 'At a site: show the units that the center has lent',
   'help.site.list': 'At the center: show the sites, what they have, and until when',
-  'help.key.history': 'List all keys that were ever installed',
-  'help.key.borrowKeypair': "Create the installation's key pair, which signs the tokens of borrowed units",
-  'help.hardlock': 'Hardlocks: devices that allow a member to lead',
-  'help.hardlock.list': 'List the hardlocks that are plugged into this machine',
-  'help.hardlock.probe': 'Let a hardlock of this machine answer once',
-  'help.hardlock.enroll': 'Write a hardlock into the configuration of a member',
-  'help.hardlock.strike': 'Strike a lost or stolen hardlock: no member can use it any more',
-  'help.hardlock.status': 'Show which members may lead, and why others may not',
-  'help.hardlock.tpm': 'Use a TPM as a hardlock',
-  'help.hardlock.tpm.request': 'Write the file from which the vendor makes a clone for this TPM',
 
   // --- tables ---
   'column.prefix': 'PREFIX',
@@ -560,110 +509,6 @@ export const en = {
   'column.hardlock': 'HARDLOCK',
   'column.model': 'MODEL',
   'column.place': 'PLACE',
-
-  // --- doctor ---
-  'doctor.noLeader':
-    'There is no leader: {there} of {all} voters answer. Start the members that are missing.',
-  'doctor.votes':
-    '{there} of {all} voters are up, and {leader} leads. Machines that may still fail: {spare}.',
-  'doctor.votesNone':
-    '{there} of {all} voters are up and {leader} leads: if one more fails, the cluster stops. Bring the missing members back.',
-  'doctor.votesSingle':
-    'The cluster has one member, {leader}: if it fails, nothing is left. Add two more members.',
-  'doctor.members': 'Members that answer: all {count}.',
-  'doctor.memberSilent': '{name} does not answer at {client} ({reason}). Look at its log, and start it.',
-  'doctor.complaint': '{names}: {reason}',
-  'doctor.warning': '{names}: {reason}',
-  'doctor.connections': 'All {count} connections between members work, in both directions.',
-  'doctor.unreached':
-    '{from} does not reach {to} ({reason}). If the reason does not help, check the firewall between the two machines.',
-  'doctor.pathBroken':
-    'One path from {from} to {to} does not work: {address} ({reason}). Check its cable and switch.',
-  'doctor.addresses': 'The configurations have the same members and addresses as the cluster.',
-  'doctor.configuredAlone':
-    "The configuration of {node} names only itself. If its disk is lost, it may found a new cluster alone and issue the same numbers again. Add {names} to 'members' in the file, as in: tranca member list",
-  'doctor.configuredOther':
-    'The configuration of {node} has {written} as {field} of {name}, and the cluster has {is}. Correct the file.',
-  'doctor.configuredStranger':
-    'The configuration of {node} names {name}, who is not in the cluster. Remove it from the file, or add the member.',
-  'doctor.address': '{name} has the virtual address {address}.',
-  'doctor.addressTwice':
-    '{names} all have the virtual address {address}. Stop one of them now and look at its log.',
-  'doctor.addressNowhere': 'No machine has the virtual address {address}. Run: tranca address status',
-  'doctor.hardlocks': 'These members have a hardlock and may lead: {names}.',
-  'doctor.oneHardlock':
-    'Only {name} has a hardlock that works: if it fails, nobody may lead. Run: tranca hardlock status',
-  'doctor.noHardlock': 'No member has a hardlock that works. Plug one in, or install an emergency key.',
-  'doctor.license': 'The license key of {customer} is valid until {until}.',
-  'doctor.licenseEnds':
-    'The license key ends with {until}. After that day, nobody gets a license: ask your supplier for the next key.',
-  'doctor.licenseEnded':
-    'The license key ended with {until}: nobody gets a new license. Ask your supplier for the next key, and run: tranca key install',
-  'doctor.licenseEmergency':
-    'Only an emergency key gives licenses today. Ask your supplier for the next license key.',
-  'doctor.licenseRestricted':
-    'The license key gives no licenses ({reason}). Run tranca key show, and ask your supplier.',
-  'doctor.licenseNotValidated':
-    'The vendor has not confirmed the license key for too long. Run tranca key show: it says why.',
-  'doctor.drained': '{name} is drained since {since}. If the maintenance is over: tranca undrain {name}',
-  'doctor.versions': 'All members run version {version}.',
-  'doctor.versionsDiffer': 'Members run different versions: {list}. Finish the upgrade.',
-  'doctor.settings': 'The settings are the same on all members.',
-  'doctor.settingDiffers':
-    '{setting} differs between members: {list}. Write the same value in all configurations.',
-  'doctor.clocks': 'The clocks agree.',
-  'doctor.clockAhead':
-    'The clock of {name} is {offset} ahead of the clock of {leader}. Set up time synchronization (NTP) on both.',
-  'doctor.clockBehind':
-    'The clock of {name} is {offset} behind the clock of {leader}. Set up time synchronization (NTP) on both.',
-  'doctor.clockTooFast':
-    'The clock of {name} is {offset} ahead of the clocks of the other members. Set up time synchronization (NTP) on {name}.',
-  'doctor.clockTooSlow':
-    'The clock of {name} is {offset} behind the clocks of the other members. Set up time synchronization (NTP) on {name}.',
-  'doctor.certificates': 'The first certificate ends at {end}.',
-  'doctor.certificateEnds': 'A certificate of {name} ({use}) ends at {end}. Renew it: tranca cert renew',
-  'doctor.certificateEnded':
-    'A certificate of {name} ({use}) ended at {end}. Renew it now: tranca cert renew',
-  'doctor.foreignFiles':
-    '{name} runs as {user}, and {file} belongs to another user. Run: chown -R {user} {directory}',
-  'doctor.disks': 'The disks have room: at least {free} GB.',
-  'doctor.diskLow': '{name} has only {free} GB free at {path}. Make room, or use a larger disk.',
-  'doctor.diskFull':
-    '{name} has only {free} GB free at {path}. Make room now: a node with a full disk stops serving.',
-  'doctor.filesFull':
-    '{name} can create almost no more files at {path} (inodes). Remove files that nobody needs.',
-  'doctor.syncTimes': 'The disks are fast: a write takes at most {time} ms.',
-  'doctor.diskSlow':
-    'A write to the disk of {name} takes {time}. Find out what else uses this disk, or use an SSD.',
-  'doctor.descriptors': 'All members may open enough files and connections.',
-  'doctor.descriptorsFew':
-    '{name} may open only {max} files and connections. Set LimitNOFILE=65536 in its service.',
-  'doctor.descriptorsFull':
-    '{name} has {open} of {max} files and connections open. Set LimitNOFILE=65536 in its service.',
-  'doctor.backup': 'The last backup is {age} old, at {name}.',
-  'doctor.backupOld':
-    'The last backup is {age} old, at {name}. Look at its log, and run: tranca backup --out FILE',
-  'doctor.neverBackedUp':
-    '{name} has written no backup yet. The first one comes a minute after its start: if not, look at its log.',
-  'doctor.noBackups':
-    'No member writes backups. Add backup.directory to a configuration, or run tranca backup every day.',
-  'doctor.upgradeSame':
-    'The members run {version}, as this program does. To check an upgrade, run this command with the new version.',
-  'doctor.upgradeFrom': 'From version {list} to {version}.',
-  'doctor.upgradeOutdated':
-    'The cluster uses feature level {level}, and this version ({version}) knows levels up to {known}. It cannot take part: use a newer one.',
-  'doctor.upgradeLevel':
-    'After the last member, the cluster goes from feature level {level} to {known} automatically. Then no member can go back.',
-  'doctor.upgradeReversible': 'The feature level stays {level}: each member could go back.',
-  'doctor.upgradeOrder':
-    'One after the other, the leader last: {names}. Before each: tranca drain NAME --for 1h',
-  'doctor.stopFine': '{name} may stop: {there} of {all} voters remain, and one of these can lead: {names}.',
-  'doctor.stopNoLeader': 'Do not stop {name}: the cluster has no leader now.',
-  'doctor.stopAlone':
-    'Do not stop {name}: no other member has a vote. Add machines first: tranca init --add HOST',
-  'doctor.stopNoMajority':
-    'Do not stop {name}: {there} of {all} voters would remain, and {needed} are needed. Away now: {away}.',
-  'doctor.stopNoSuccessor': 'Do not stop {name}: nobody else may lead. Look at tranca promote --dry-run',
 
   // --- history ---
   'history.leader.changed': '{name} leads; nobody led for {duration}: the leader before was silent',
@@ -853,32 +698,11 @@ export const en = {
   // --- talk ---
   'say.backedUp':
     "{file}: {size} bytes, from '{member}', up to index {index} of incarnation {incarnation}. The file was read back and checked.",
-  'say.restoreFrom':
-    'Most recent state of those given: {path}, index {index}. Everything acknowledged after it is lost.',
-  'say.restoreNewer':
-    'IMPORTANT: the directory of this node, {path}, knows more: up to index {index}, of {at}. Unless it is the one that is wrong, restore from it: --from {path}',
-  'say.restoreTailOne':
-    'The entries up to {committed} were certainly committed. The entry after that is kept too, because members that are gone may have acknowledged it.',
-  'say.restoreTail':
-    'The entries up to {committed} were certainly committed. The {count} entries after that are kept too, because members that are gone may have acknowledged them.',
-  'say.restoreAsk': 'To restart the cluster from this state, type the index ({index}): ',
-  'say.restoreNeedIndex': '--index is missing; add --index {index} to restore the state shown above',
-  'say.restoreOtherIndex': "'{given}' is not the index shown above ({index}); nothing was changed",
   'say.serviceInstalled': 'The service {name} was started, and starts with Windows. Its log: {file}',
   'say.serviceFirewall': 'Other machines reach it only if the firewall lets them: {command}',
   'say.serviceRemoved': 'The service {name} was removed. Its configuration, data and logs are still there.',
   'say.repaired':
     'Now start this node while the others have a leader: systemctl start tranca. It gets all data from them, and votes again once it has caught up.',
-  'say.restoreClock':
-    'The clock of this machine is earlier than the last entry of the data ({at}). If the clock is wrong, correct it first: new fencing tokens are calculated from it.',
-  'say.restoredKeepOff':
-    "Keep the lost machines switched off until you have run 'tranca node repair' on them: together they could serve again from their old data.",
-  'say.restored':
-    'Restored as incarnation {incarnation}, from index {index}. {sessions} sessions ended. The previous data is kept in {setAside}.',
-  'say.restoredOthers':
-    "Now start this node. Then start {others} with empty directories ('tranca node repair' sets the old one aside): they join automatically.",
-  'say.restoredHeld':
-    '{held} counters are held. Compare them with the ERP: tranca sequence list --held --export csv, then tranca sequence set --file FILE --accept --reason TEXT.',
   'say.userAdded': "'{name}' can sign in to the web pages, with role {role}.",
   'say.userExists': "'{name}' is there already. For a new password: tranca user passwd {name}",
   'say.userUnknown': "there is nobody called '{name}'; see: tranca user list",
@@ -993,44 +817,11 @@ export const en = {
   'say.devStarting': 'Starting {count} members in {directory}',
   'say.supportBundle':
     '{file} is ready. Private keys, tokens and passwords were removed; names of machines and users are in it. Look through it before you send it: {parts}',
-  'say.alarmSent': 'Sent to {count}. Look whether it has arrived.',
-  'say.alarmFailed': 'The alarm could not be sent: {reason}',
-  'alarm.subject': '[Tranca {cluster}] {begun} new, {over} solved',
-  'alarm.begun': 'New:',
-  'alarm.over': 'Solved:',
-  'alarm.foot': 'Reported by {host}. All about the cluster: tranca doctor',
-  'alarm.test': '[Tranca {cluster}] Test: alarms reach you',
-  'alarm.silence': 'No member answers: {reason}',
-  'say.initDone': "The configuration of cluster '{cluster}' is in {folder}. Next:",
-  'say.initData':
-    '\nEach machine, once: the service may write only into /var/lib/tranca. Allow it the other folder:\n  install -d -o tranca -g tranca -m 750 {data}\n  install -d /etc/systemd/system/tranca.service.d\n  printf "[Service]\\nReadWritePaths={data}\\n" > /etc/systemd/system/tranca.service.d/data.conf\n  systemctl daemon-reload',
-  'say.initHere': '\n{name}, this machine:\n  systemctl enable --now tranca',
-  'say.initHereWindows': '\n{name}, this machine:\n  tranca service install --config "{file}"',
-  'say.initCopyWindows':
-    '\n{name}, {host}: install the package there, and copy what is in {folder} into {to} of that machine. Then run there:\n  tranca service install --config "{file}"',
-  'say.initCopy':
-    "\n{name}, {host}: install the package there, then run here:\n  scp -rp {folder}/. root@{host}:{to}/\n  ssh root@{host} 'chown -f tranca: {to}/node.key; systemctl enable --now tranca'",
-  'say.initTogether':
-    '\nThe cluster begins when all {count} members have met. Then look at it:\n  tranca doctor',
-  'say.initGrow':
-    '\nThen look at it, and add two more machines, so that one may fail:\n  tranca doctor\n  tranca init --add HOST',
-  'say.initAddress':
-    '\nERP servers connect to {address} (interface {interface}). First check it on each machine:\n  tranca address check --config /etc/tranca/node.yml',
-  'say.initAddMember':
-    '\nWhen it runs, make it a member:\n  tranca member add {name} --id {id} --peer {peer} --client {client}',
-  'say.certInit': '{members} members of {cluster} have certificates now. The authority is {ca}.',
-  'say.certCopy':
-    "Copy {ca} and each member's own .crt and .key to the folder of its configuration. The key must belong to the user that runs the node. Add the lines above to that configuration.",
-  'say.certTry': 'Then try: tranca status --ca {ca} --cert {cert} --key {key}',
-  'say.certOffline':
-    'IMPORTANT: {key} can create a certificate for anybody. Keep it offline, away from the members, with a copy in a safe place. You need it only to create new certificates.',
   'say.renewCopy':
     '\n{name}, {host}: run here:\n  scp {file} root@{host}:{to}/node.crt\n  scp {admin} root@{host}:{to}/admin.crt',
   'say.renewCopyWindows':
     '\n{name}, {host}: copy {file} to {to}\\node.crt of that machine, and {admin} to {to}\\admin.crt.',
   'say.renewPrograms': '\nGive these clients their new certificates, too: {names}.',
-  'say.certShort':
-    '{file} ends on {until}, with its authority. Before that day, create a new authority in another folder: tranca cert init.',
   'say.tokenNew':
     'Add these lines to the configuration of every member. The token is shown only now and is not stored anywhere else.',
   'say.gate': 'The gate listens at {url}, for {paths}. Ctrl-C stops it.',
@@ -1147,17 +938,6 @@ export const en = {
   'say.vendorRefused':
     'The vendor refuses the key since {since}: {reason}. Talk to the vendor. Next attempt: {next}.',
   'say.emergencies': 'Emergency keys in the last three months: {days}.',
-  'say.keyState': 'Now: {state}. It ends at {until}.',
-  'say.keySigned': 'Signed by vendor key {keyId}.',
-  'say.keyUnchecked':
-    'The file names vendor key {keyId}. The signature was not checked; --vendor-key checks it.',
-  'say.keyAdded': 'Added: {products}.',
-  'say.keyRemoved': 'Removed: {products}.',
-  'say.keyChanged': 'Changed: {products}.',
-  'say.keyReduced':
-    'Fewer units than in use: {product}, {installation}: {used} in use, {total} in the new key. Nobody loses a unit, but no more are granted until the number fits.',
-  'say.keySame': 'The products do not change.',
-  'say.keyThen': 'Validity after the installation: {state}.',
   'say.code': 'One-time code (8 characters, from the portal): ',
   'say.activated':
     'This cluster is {id} now. Key {serial} is installed: {state}. It renews itself every day.',
@@ -1201,7 +981,6 @@ export const en = {
   'say.siteStopped': 'Stopped. The site keeps its units until their time is over.',
   'say.dryRun': 'Nothing was changed (--dry-run).',
   'say.installAsk': 'Install key {serial}?',
-  'say.keyInstalled': 'Key {serial} is installed: {state}.',
   'say.mayLead': 'yes, proved {ago} ago',
   'say.mayNotLead': 'no: {why}',
   'say.troubleSince': '{why} since {since}',
@@ -1209,22 +988,8 @@ export const en = {
   'say.noSuccessor': 'No member could take over now.',
   'say.noHardlockAsked': 'The license key requires no hardlock: every member may lead.',
   'say.noHardlockHere': 'No hardlock is plugged into this machine.',
-  'say.hardlockTrouble': '{driver}: {message}. {advice}.',
-  'say.hardlockAnswers': '{model} {serial} answers ({tookMs} ms).',
-  'say.hardlockForeign': "It belongs to another customer's hardlock.",
-  'say.hardlockListed': 'The license key lists it: {use}.',
-  'say.hardlockUnlisted':
-    'It is a clone of the right hardlock, but the license key does not accept it: {use}.',
-  'say.hardlockEnrolled':
-    '{serial} is in {config} now. Restart the member; the cluster enrolls the device when it proves itself.',
-  'say.hardlockGone': '{serial} is not plugged in any more: it was taken out of the file.',
-  'say.hardlockStruck':
-    'Hardlock {serial} is struck: no member can lead with it. Tell the vendor, so that the next license key strikes it too.',
-  'say.hardlockAccepted': 'Hardlock {serial} counts again, if the license key lists it.',
   'say.noProvers':
     'Warning: no member has a hardlock that this key lists. After the installation, no new licenses would be given. Plug one in first.',
-  'say.hardlockKnown': '{config} has {serial} already.',
-  'say.tpmRequested': '{file} is for the vendor, who makes a clone for {serial} from it. It holds no secret.',
 
   // --- errors, by code ---
   // Over HTTP, for people without a command line: in place of the same cause below.
@@ -1524,29 +1289,6 @@ export const en = {
   'cause.hardlockFailed': '{message}. {advice}.',
   'cause.hardlockInUse':
     'the hardlock is in use. The node of this machine uses it while it runs; to see it: tranca hardlock status',
-  'hardlock.unreachable': 'does not answer',
-  'hardlock.notConfigured': 'no device in its configuration',
-  'hardlock.notProved': 'not proved yet',
-  'hardlock.copied': 'another member shows the same hardlock',
-  'hardlock.struck': 'the hardlock was struck',
-  'hardlock.unlisted': 'the license key does not list the hardlock',
-  'hardlock.softEnded': 'the license key allows no soft hardlocks any more',
-  'hardlock.foreign': "the hardlock is another customer's",
-  'hardlock.NOT_FOUND': 'hardlock absent',
-  'hardlock.LOST': 'hardlock absent',
-  'hardlock.TIMED_OUT': 'hardlock does not answer',
-  'hardlock.IN_USE': 'another program uses the hardlock',
-  'hardlock.NO_PERMISSION': 'no permission to use the hardlock',
-  'hardlock.NO_LIBRARY': 'a system library is missing',
-  'hardlock.NOT_PROGRAMMED': 'the device is blank',
-  'hardlock.HALF_PROGRAMMED': 'the programming of the device was not finished',
-  'hardlock.WRONG_DEVICE': 'the clone file is for another TPM',
-  'hardlock.NOT_ALLOWED': 'the license key allows no soft hardlocks',
-  'hardlock.FILE_DAMAGED': "the hardlock's file is damaged",
-  'hardlock.GARBLED': 'answers of the hardlock arrive damaged',
-  'hardlock.TOUCH_NEEDED': 'the device waits for a finger',
-  'hardlock.REFUSED': 'the device refuses',
-  'hardlock.FAILED': 'the device failed',
 } as const
 
 export type TextKey = keyof typeof en

@@ -1,7 +1,15 @@
+import { certificatesPtBr } from './certificates.ts'
 import type { TextKey } from './en.ts'
+import { hardlockPtBr } from './hardlock.ts'
+import { healthPtBr } from './health.ts'
+import { setupPtBr } from './setup.ts'
 
 /** Todos os textos, em português do Brasil: as mesmas chaves e os mesmos campos que em inglês. */
 export const ptBr: Readonly<Record<TextKey, string>> = {
+  ...certificatesPtBr,
+  ...hardlockPtBr,
+  ...healthPtBr,
+  ...setupPtBr,
   // --- o programa ---
   'program.about': 'Travas, licenças e números para servidores de ERP, em um cluster replicado.',
   'heading.usage': 'Uso:',
@@ -29,9 +37,6 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
 
   // --- opções ---
   'option.out': 'arquivo a gravar; não pode existir ainda',
-  'option.backupMember': 'membro que faz o backup (padrão: um seguidor atualizado)',
-  'option.restoreFrom': 'arquivos de backup ou diretórios de dados de nós parados',
-  'option.restoreIndex': 'o índice a restaurar, como aparece na tela; com ele, o comando não pergunta',
   'option.asNewCluster': 'restaura em um cluster de teste com este nome; o cluster original não muda',
   'option.ignoreAddresses': 'endereços que hoje são usados por outro programa',
   'option.numbersFile':
@@ -47,10 +52,6 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'option.help': 'mostra a ajuda',
   'option.version': 'mostra a versão',
   'option.lang': 'idioma das mensagens: en ou pt-BR (padrão: o do ambiente)',
-  'option.alarmConfig': 'quem recebe quais mensagens (YAML)',
-  'option.alarmNode': 'configuração do membro desta máquina',
-  'option.alarmState': 'arquivo que lembra quais mensagens já foram enviadas',
-  'option.alarmTest': 'envia um teste a todos',
   'option.addresses':
     'nós, como host:porta,... (padrão: um cluster dev em execução, ou 127.0.0.1:5555,5556,5557)',
   'option.namespace': 'ambiente ao qual os nomes pertencem',
@@ -183,31 +184,15 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'option.until': 'fim do empréstimo: um dia (2026-12-24) ou um instante; no máximo 90 dias à frente',
   'option.tokenOut': 'arquivo novo para o token; padrão: stdout',
   'option.publicKey': 'arquivo com a chave pública da instalação (borrow-public.pem)',
-  'option.initCluster': 'nome do cluster novo',
-  'option.initMembers': 'todos os membros: nome=host,... numerados a partir de 1',
-  'option.initId': 'número do membro desta máquina (padrão: aquele cujo endereço esta máquina tem)',
-  'option.initAdd': 'nome ou endereço IP de mais uma máquina para o cluster desta máquina',
-  'option.initAddress': 'um endereço livre para os servidores do ERP, com o prefixo, como 10.0.0.10/24',
-  'option.initInterface': 'interface de rede desse endereço (padrão: a que está na rede dele)',
-  'option.initTls': 'usa TLS mesmo que todos os membros estejam nesta máquina (padrão para várias máquinas)',
-  'option.initInsecure': 'não usa TLS: só em uma rede separada',
-  'option.initDir': 'pasta da configuração',
-  'option.initData': 'pasta dos dados e dos backups, a mesma em todas as máquinas',
-  'option.certConfig': 'configuração de um nó: o cluster e os membros',
   'option.cluster': 'nome do cluster (padrão: o da configuração)',
-  'option.certMembers':
-    'lista de membros, no lugar de uma configuração: name=host,... numerados a partir de 1',
   'option.also': 'outros hosts que levam a todos os membros, como um IP virtual: host,...',
   'option.days': 'dias até o fim do certificado',
   'option.force': 'sobrescreve arquivos existentes',
   'option.role':
     'o que o cliente pode fazer: monitor (só consulta), client (o trabalho de um servidor de ERP), admin (tudo)',
-  'option.certId': 'número do membro no cluster',
   'option.hosts': 'nomes e endereços IP do membro: host,...',
   'option.newTokenOut': 'arquivo novo para o token (modo 0600); padrão: stdout',
   'option.ca': 'certificados da autoridade que assinou os certificados dos nós (PEM); liga o TLS',
-  'option.cert': 'o seu certificado (PEM), se o cluster exigir',
-  'option.key': 'a chave privada desse certificado (PEM)',
   'option.personRole': 'monitor (só consulta), keyUser (também libera unidades e nomeia usuários) ou admin',
   'option.passwordFile': 'arquivo com a senha; padrão: ela é perguntada',
   'option.tokenFile': 'arquivo com o seu token, se o cluster exigir',
@@ -223,7 +208,6 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'option.moveForce': 'mesmo que esta máquina ainda não tenha o novo endereço',
   'option.renumberYes': 'grava os arquivos; sem isto, as mudanças só são mostradas',
   'option.rulesFile': 'arquivo com um ANTIGO=NOVO em cada linha',
-  'option.tpm': 'TPM desta máquina, ou o socket de um em software',
   'option.cloneFile': 'arquivo de clone que o fornecedor fez para este TPM',
   'option.forceHardlock': 'faz mesmo que depois nenhum membro consiga comprovar um hardlock',
   'option.undoStrike': 'o dispositivo foi encontrado: ele volta a valer',
@@ -231,7 +215,6 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'option.licenseFile': 'arquivo da chave de licença; confere se o dispositivo consta nela',
 
   // --- argumentos ---
-  'argument.backup': 'arquivo de backup',
   'argument.node': 'nome ou número do membro',
   'argument.rules': 'ANTIGO=NOVO: redes (10.0.0.0/24=10.1.0.0/24), ou endereços um a um',
   'argument.name': 'nome',
@@ -257,21 +240,14 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'argument.borrow':
     'o comprovante que license borrow mostrou; para um administrador, o código em license borrowed',
   'argument.tokenFile': 'arquivo com o token',
-  'argument.certFolder': 'pasta dos certificados do cluster',
   'argument.clientName': 'nome do cliente, como aparece nas listas e nos logs',
   'argument.memberName': 'nome do membro',
-  'argument.certFiles': 'certificados (PEM)',
   'argument.renewFolder': 'pasta dos certificados do cluster (a do tranca init)',
   'argument.renewFiles': 'certificados (todos da pasta)',
   'argument.installationId': 'id de instalação do portal, TR-...',
-  'argument.keyFile': 'arquivo de chave enviado pelo fornecedor',
   'argument.struckHardlock': 'número de série do dispositivo perdido ou furtado',
-  'argument.hardlock': 'número de série do dispositivo, se houver vários',
 
   // --- comandos ---
-  'help.backup': 'Salva em um arquivo um cluster em funcionamento',
-  'help.backup.show': 'Confere um backup e mostra o que ele contém',
-  'help.restore': 'Restaura um cluster a partir de um backup ou dos diretórios de dados que restaram',
   'help.node': 'Executa um membro de um cluster',
   'help.node.start': 'Executa um membro até SIGTERM ou SIGINT; um líder entrega a liderança antes de parar',
   'help.node.repair':
@@ -282,17 +258,6 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'help.service.remove': 'Para o serviço e o remove; a configuração, os dados e os logs ficam',
   'help.service.status': 'Mostra se o serviço está em execução',
   'help.gateway': 'Executa o gateway HTTP sem um nó, em qualquer máquina que alcance o cluster',
-  'help.init':
-    'Grava a configuração e os certificados de um cluster novo e mostra o que fazer em cada máquina',
-  'help.cert': 'Certificados para um cluster, se você não tem uma autoridade certificadora',
-  'help.cert.init':
-    'Cria uma autoridade certificadora, um certificado para cada membro e um para o administrador',
-  'help.cert.client': 'Cria um certificado para um cliente, com o papel dele',
-  'help.cert.member': 'Cria um certificado para um membro que entrou depois ou mudou de endereço',
-  'help.cert.renew':
-    'Renova os certificados; as chaves privadas não mudam. Sozinho: todos os que o tranca init criou, na máquina em que ele foi executado',
-  'help.cert.show':
-    'Mostra de quem são os certificados e até quando valem; código de saída 1 se algum não vale agora',
   'help.token': 'Tokens para clientes sem certificado',
   'help.address': 'O único endereço que os servidores do ERP conhecem',
   'help.address.status':
@@ -306,9 +271,6 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'help.history': 'Mostra o que aconteceu no cluster, e quem fez, do mais recente ao mais antigo',
   'help.supportBundle':
     'Grava um arquivo para a pessoa que ajuda você: estados, logs e configurações, sem segredos',
-  'help.alarm':
-    'Envia cada problema novo uma vez, por e-mail ou webhook; um timer executa isto a cada minuto',
-  'help.doctor': 'Examina o cluster inteiro: cada linha traz um fato ou um problema, e o que fazer',
   'help.promote': 'Torna um membro o líder',
   'help.drain': 'Prepara um membro para manutenção: a liderança passa a outro membro e não volta',
   'help.undrain': 'Permite que um membro drenado volte a liderar',
@@ -395,15 +357,8 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'help.license.token': 'Mostra de novo o token de uma unidade emprestada',
   'help.license.borrowed': 'Lista as unidades emprestadas',
   'help.license.checkToken': 'Confere o token de uma unidade emprestada, sem precisar de um cluster',
-  'help.key': 'Chaves de licença',
-  'help.key.show': 'Mostra a chave instalada: produtos, quantidades, validade',
-  'help.key.verify': 'Confere um arquivo de chave, sem precisar de um cluster, e mostra o que ele contém',
-  'help.key.install': 'Instala uma chave; antes, mostra o que muda e pergunta',
   'help.activate': 'Ativa este cluster com um id de instalação do portal do fornecedor',
   'help.request': 'Grava o pedido de uma nova chave, para levar ao portal à mão',
-  'help.key.refresh': 'Pede agora ao fornecedor a chave atual e a instala',
-  'help.key.emergency': 'Pede ao fornecedor uma chave de emergência: vale só hoje',
-  'help.key.release': 'Devolve o id de instalação: este cluster não concede mais licenças',
   'help.usage': 'O uso das licenças, como o fornecedor o recebe',
   'help.usage.preview': 'Mostra exatamente o que a próxima atualização enviaria ao fornecedor',
   'help.usage.send': 'Envia agora ao fornecedor o uso dos dias passados',
@@ -418,17 +373,6 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'help.site.run': 'Na filial: busca unidades no centro e as renova; roda como serviço',
   'help.site.status': 'Na filial: mostra as unidades que o centro emprestou',
   'help.site.list': 'No centro: mostra as filiais, o que elas têm e até quando',
-  'help.key.history': 'Lista todas as chaves que já foram instaladas',
-  'help.key.borrowKeypair':
-    'Cria o par de chaves da instalação, que assina os tokens das unidades emprestadas',
-  'help.hardlock': 'Hardlocks: dispositivos que permitem a um membro liderar',
-  'help.hardlock.list': 'Lista os hardlocks conectados a esta máquina',
-  'help.hardlock.probe': 'Faz um hardlock desta máquina responder uma vez',
-  'help.hardlock.enroll': 'Inclui um hardlock na configuração de um membro',
-  'help.hardlock.strike': 'Dar baixa em um hardlock perdido ou furtado: ele deixa de valer',
-  'help.hardlock.status': 'Mostra quais membros podem liderar, e por que os outros não',
-  'help.hardlock.tpm': 'Usa um TPM como hardlock',
-  'help.hardlock.tpm.request': 'Grava o arquivo com que o fornecedor faz um clone para este TPM',
 
   // --- tabelas ---
   'column.prefix': 'PREFIXO',
@@ -576,112 +520,6 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'column.hardlock': 'HARDLOCK',
   'column.model': 'MODELO',
   'column.place': 'LUGAR',
-
-  // --- doctor ---
-  'doctor.noLeader':
-    'Não há líder: {there} de {all} membros com voto respondem. Inicie os membros que faltam.',
-  'doctor.votes':
-    '{there} de {all} membros com voto estão no ar, e {leader} lidera. Máquinas que ainda podem falhar: {spare}.',
-  'doctor.votesNone':
-    '{there} de {all} membros com voto estão no ar e {leader} lidera: se mais um falhar, o cluster para. Traga de volta os que faltam.',
-  'doctor.votesSingle':
-    'O cluster tem um só membro, {leader}: se ele falhar, não sobra nada. Adicione mais dois membros.',
-  'doctor.members': 'Membros que respondem: todos os {count}.',
-  'doctor.memberSilent': '{name} não responde em {client} ({reason}). Veja o log dele e inicie-o.',
-  'doctor.complaint': '{names}: {reason}',
-  'doctor.warning': '{names}: {reason}',
-  'doctor.connections': 'Todas as {count} conexões entre os membros funcionam, nos dois sentidos.',
-  'doctor.unreached':
-    '{from} não alcança {to} ({reason}). Se o motivo não ajudar, verifique o firewall entre as duas máquinas.',
-  'doctor.pathBroken':
-    'Um caminho de {from} a {to} não funciona: {address} ({reason}). Verifique o cabo e o switch.',
-  'doctor.addresses': 'As configurações têm os mesmos membros e endereços que o cluster.',
-  'doctor.configuredAlone':
-    "A configuração de {node} só cita ele mesmo. Se o disco dele se perder, ele pode criar sozinho um cluster novo e emitir os mesmos números de novo. Acrescente {names} a 'members' no arquivo, com os dados de: tranca member list",
-  'doctor.configuredOther':
-    'A configuração de {node} tem {written} como {field} de {name}, e o cluster tem {is}. Corrija o arquivo.',
-  'doctor.configuredStranger':
-    'A configuração de {node} cita {name}, que não está no cluster. Tire-o do arquivo ou adicione o membro.',
-  'doctor.address': '{name} tem o endereço virtual {address}.',
-  'doctor.addressTwice':
-    '{names} têm ao mesmo tempo o endereço virtual {address}. Pare um deles agora e veja o log.',
-  'doctor.addressNowhere': 'Nenhuma máquina tem o endereço virtual {address}. Execute: tranca address status',
-  'doctor.hardlocks': 'Estes membros têm hardlock e podem liderar: {names}.',
-  'doctor.oneHardlock':
-    'Só {name} tem um hardlock que funciona: se ele falhar, ninguém pode liderar. Execute: tranca hardlock status',
-  'doctor.noHardlock':
-    'Nenhum membro tem um hardlock que funcione. Conecte um ou instale uma chave de emergência.',
-  'doctor.license': 'A chave de licença de {customer} vale até {until}.',
-  'doctor.licenseEnds':
-    'A chave de licença vence em {until}. Depois desse dia, ninguém recebe licença: peça a próxima chave ao fornecedor.',
-  'doctor.licenseEnded':
-    'A chave de licença venceu em {until}: ninguém recebe uma licença nova. Peça a próxima chave ao fornecedor e execute: tranca key install',
-  'doctor.licenseEmergency':
-    'Hoje só uma chave de emergência concede licenças. Peça a próxima chave de licença ao fornecedor.',
-  'doctor.licenseRestricted':
-    'A chave de licença não concede licenças ({reason}). Execute tranca key show e fale com o fornecedor.',
-  'doctor.licenseNotValidated':
-    'Há tempo demais o fornecedor não confirma a chave de licença. Execute tranca key show: ele mostra por quê.',
-  'doctor.drained': '{name} está drenado desde {since}. Se a manutenção terminou: tranca undrain {name}',
-  'doctor.versions': 'Todos os membros usam a versão {version}.',
-  'doctor.versionsDiffer': 'Os membros usam versões diferentes: {list}. Termine a atualização.',
-  'doctor.settings': 'As opções são iguais em todos os membros.',
-  'doctor.settingDiffers':
-    '{setting} é diferente entre os membros: {list}. Escreva o mesmo valor em todas as configurações.',
-  'doctor.clocks': 'Os relógios marcam a mesma hora.',
-  'doctor.clockAhead':
-    'O relógio de {name} está {offset} adiantado em relação ao de {leader}. Configure a sincronização de hora (NTP) nos dois.',
-  'doctor.clockBehind':
-    'O relógio de {name} está {offset} atrasado em relação ao de {leader}. Configure a sincronização de hora (NTP) nos dois.',
-  'doctor.clockTooFast':
-    'O relógio de {name} está {offset} adiantado em relação aos dos outros membros. Configure a sincronização de hora (NTP) em {name}.',
-  'doctor.clockTooSlow':
-    'O relógio de {name} está {offset} atrasado em relação aos dos outros membros. Configure a sincronização de hora (NTP) em {name}.',
-  'doctor.certificates': 'O primeiro certificado a vencer vence em {end}.',
-  'doctor.certificateEnds': 'Um certificado de {name} ({use}) vence em {end}. Renove: tranca cert renew',
-  'doctor.certificateEnded':
-    'Um certificado de {name} ({use}) venceu em {end}. Renove agora: tranca cert renew',
-  'doctor.foreignFiles':
-    '{name} roda como {user}, e {file} é de outro usuário. Execute: chown -R {user} {directory}',
-  'doctor.disks': 'Os discos têm espaço: pelo menos {free} GB.',
-  'doctor.diskLow': '{name} tem só {free} GB livres em {path}. Libere espaço ou use um disco maior.',
-  'doctor.diskFull':
-    '{name} tem só {free} GB livres em {path}. Libere espaço agora: um nó com o disco cheio para de atender.',
-  'doctor.filesFull':
-    '{name} quase não pode mais criar arquivos em {path} (inodes). Apague arquivos que ninguém usa.',
-  'doctor.syncTimes': 'Os discos são rápidos: uma gravação leva no máximo {time} ms.',
-  'doctor.diskSlow':
-    'Uma gravação no disco de {name} leva {time}. Descubra o que mais usa esse disco, ou use um SSD.',
-  'doctor.descriptors': 'Todos os membros podem abrir arquivos e conexões suficientes.',
-  'doctor.descriptorsFew':
-    '{name} só pode abrir {max} arquivos e conexões. Escreva LimitNOFILE=65536 no serviço dele.',
-  'doctor.descriptorsFull':
-    '{name} tem {open} de {max} arquivos e conexões abertos. Escreva LimitNOFILE=65536 no serviço dele.',
-  'doctor.backup': 'O último backup tem {age}, em {name}.',
-  'doctor.backupOld':
-    'O último backup tem {age}, em {name}. Veja o log dele e execute: tranca backup --out ARQUIVO',
-  'doctor.neverBackedUp':
-    '{name} ainda não gravou nenhum backup. O primeiro vem um minuto depois do início: se não vier, veja o log.',
-  'doctor.noBackups':
-    'Nenhum membro grava backups. Escreva backup.directory em uma configuração ou execute tranca backup todo dia.',
-  'doctor.upgradeSame':
-    'Os membros usam a versão {version}, a mesma deste programa. Para verificar uma atualização, execute este comando com a versão nova.',
-  'doctor.upgradeFrom': 'Da versão {list} para a {version}.',
-  'doctor.upgradeOutdated':
-    'O cluster usa o nível de recursos {level}, e esta versão ({version}) só conhece até o {known}. Ela não pode participar: use uma mais nova.',
-  'doctor.upgradeLevel':
-    'Depois do último membro, o cluster passa sozinho do nível de recursos {level} para o {known}. Aí nenhum membro pode voltar.',
-  'doctor.upgradeReversible': 'O nível de recursos continua {level}: cada membro poderia voltar.',
-  'doctor.upgradeOrder':
-    'Um após o outro, o líder por último: {names}. Antes de cada um: tranca drain NOME --for 1h',
-  'doctor.stopFine':
-    '{name} pode parar: restam {there} de {all} membros com voto, e um destes pode liderar: {names}.',
-  'doctor.stopNoLeader': 'Não pare {name}: o cluster está sem líder.',
-  'doctor.stopAlone':
-    'Não pare {name}: nenhum outro membro tem voto. Antes, acrescente máquinas: tranca init --add HOST',
-  'doctor.stopNoMajority':
-    'Não pare {name}: restariam {there} de {all} membros com voto, e são necessários {needed}. Fora do ar agora: {away}.',
-  'doctor.stopNoSuccessor': 'Não pare {name}: ninguém mais pode liderar. Veja tranca promote --dry-run',
 
   // --- history ---
   'history.leader.changed': '{name} lidera; ficou {duration} sem líder: o líder anterior parou de responder',
@@ -872,32 +710,11 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   // --- conversa ---
   'say.backedUp':
     "{file}: {size} bytes, de '{member}', até o índice {index} da encarnação {incarnation}. O arquivo foi relido e conferido.",
-  'say.restoreFrom':
-    'Estado mais recente entre os informados: {path}, índice {index}. Tudo o que foi confirmado depois dele está perdido.',
-  'say.restoreNewer':
-    'IMPORTANTE: o diretório deste nó, {path}, sabe mais: até o índice {index}, de {at}. A menos que o errado seja ele, restaure a partir dele: --from {path}',
-  'say.restoreTailOne':
-    'As entradas até {committed} foram confirmadas com certeza. A entrada seguinte também é mantida, porque membros que não existem mais podem tê-la confirmado.',
-  'say.restoreTail':
-    'As entradas até {committed} foram confirmadas com certeza. As {count} entradas seguintes também são mantidas, porque membros que não existem mais podem tê-las confirmado.',
-  'say.restoreAsk': 'Para recomeçar o cluster a partir deste estado, digite o índice ({index}): ',
-  'say.restoreNeedIndex': 'falta --index; acrescente --index {index} para restaurar o estado mostrado acima',
-  'say.restoreOtherIndex': "'{given}' não é o índice mostrado acima ({index}); nada foi alterado",
   'say.serviceInstalled': 'O serviço {name} foi iniciado e inicia junto com o Windows. O log dele: {file}',
   'say.serviceFirewall': 'Outras máquinas só chegam a ele se o firewall deixar: {command}',
   'say.serviceRemoved': 'O serviço {name} foi removido. A configuração, os dados e os logs continuam lá.',
   'say.repaired':
     'Agora inicie este nó, enquanto os outros têm um líder: systemctl start tranca. Ele recebe deles todos os dados e volta a votar quando se atualiza.',
-  'say.restoreClock':
-    'O relógio desta máquina está antes da última entrada dos dados ({at}). Se ele estiver errado, corrija-o primeiro: os novos tokens de fencing são calculados a partir dele.',
-  'say.restoredKeepOff':
-    "Mantenha as máquinas perdidas desligadas até executar 'tranca node repair' nelas: juntas, elas podem voltar a atender com os dados antigos.",
-  'say.restored':
-    'Restaurado como encarnação {incarnation}, a partir do índice {index}. {sessions} sessões foram encerradas. Os dados anteriores foram guardados em {setAside}.',
-  'say.restoredOthers':
-    "Agora inicie este nó. Depois inicie {others} com diretórios vazios ('tranca node repair' guarda o antigo): eles entram sozinhos.",
-  'say.restoredHeld':
-    '{held} contadores estão retidos. Compare-os com o ERP: tranca sequence list --held --export csv; depois, tranca sequence set --file ARQUIVO --accept --reason TEXTO.',
   'say.userAdded': "'{name}' pode entrar nas páginas web, com o papel {role}.",
   'say.userExists': "'{name}' já existe. Para uma senha nova: tranca user passwd {name}",
   'say.userUnknown': "não há ninguém com o nome '{name}'; veja: tranca user list",
@@ -1013,44 +830,11 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'say.devStarting': 'Iniciando {count} membros em {directory}',
   'say.supportBundle':
     '{file} está pronto. Chaves privadas, tokens e senhas foram removidos; nomes de máquinas e usuários estão nele. Olhe antes de enviar: {parts}',
-  'say.alarmSent': 'Enviado a {count}. Veja se chegou.',
-  'say.alarmFailed': 'O alarme não pôde ser enviado: {reason}',
-  'alarm.subject': '[Tranca {cluster}] {begun} novos, {over} resolvidos',
-  'alarm.begun': 'Novos:',
-  'alarm.over': 'Resolvidos:',
-  'alarm.foot': 'Avisado por {host}. Tudo sobre o cluster: tranca doctor',
-  'alarm.test': '[Tranca {cluster}] Teste: os alarmes chegam a você',
-  'alarm.silence': 'Nenhum membro responde: {reason}',
-  'say.initDone': "A configuração do cluster '{cluster}' está em {folder}. Agora:",
-  'say.initData':
-    '\nCada máquina, uma vez: o serviço só pode gravar em /var/lib/tranca. Libere a outra pasta para ele:\n  install -d -o tranca -g tranca -m 750 {data}\n  install -d /etc/systemd/system/tranca.service.d\n  printf "[Service]\\nReadWritePaths={data}\\n" > /etc/systemd/system/tranca.service.d/data.conf\n  systemctl daemon-reload',
-  'say.initHere': '\n{name}, esta máquina:\n  systemctl enable --now tranca',
-  'say.initHereWindows': '\n{name}, esta máquina:\n  tranca service install --config "{file}"',
-  'say.initCopyWindows':
-    '\n{name}, {host}: instale o pacote lá e copie o conteúdo de {folder} para {to} daquela máquina. Depois, execute lá:\n  tranca service install --config "{file}"',
-  'say.initCopy':
-    "\n{name}, {host}: instale o pacote lá e depois execute aqui:\n  scp -rp {folder}/. root@{host}:{to}/\n  ssh root@{host} 'chown -f tranca: {to}/node.key; systemctl enable --now tranca'",
-  'say.initTogether':
-    '\nO cluster começa quando todos os {count} membros se encontram. Depois, veja como ele está:\n  tranca doctor',
-  'say.initGrow':
-    '\nDepois, veja como ele está e adicione mais duas máquinas, para que uma possa falhar:\n  tranca doctor\n  tranca init --add HOST',
-  'say.initAddress':
-    '\nOs servidores do ERP conectam em {address} (interface {interface}). Antes, verifique em cada máquina:\n  tranca address check --config /etc/tranca/node.yml',
-  'say.initAddMember':
-    '\nQuando ele estiver rodando, torne-o membro:\n  tranca member add {name} --id {id} --peer {peer} --client {client}',
-  'say.certInit': '{members} membros de {cluster} agora têm certificado. A autoridade é {ca}.',
-  'say.certCopy':
-    'Copie {ca} e o .crt e o .key de cada membro para a pasta da configuração dele. A chave precisa pertencer ao usuário que executa o nó. Acrescente as linhas acima a essa configuração.',
-  'say.certTry': 'Depois, experimente: tranca status --ca {ca} --cert {cert} --key {key}',
-  'say.certOffline':
-    'IMPORTANTE: com {key} é possível criar um certificado para qualquer um. Guarde esse arquivo offline, longe dos membros, com uma cópia em lugar seguro. Ele só é necessário para criar novos certificados.',
   'say.renewCopy':
     '\n{name}, {host}: execute aqui:\n  scp {file} root@{host}:{to}/node.crt\n  scp {admin} root@{host}:{to}/admin.crt',
   'say.renewCopyWindows':
     '\n{name}, {host}: copie {file} para {to}\\node.crt daquela máquina, e {admin} para {to}\\admin.crt.',
   'say.renewPrograms': '\nEntregue também a estes clientes os novos certificados: {names}.',
-  'say.certShort':
-    '{file} vence em {until}, junto com a autoridade. Antes desse dia, crie uma nova autoridade em outra pasta: tranca cert init.',
   'say.tokenNew':
     'Acrescente estas linhas à configuração de todos os membros. O token só aparece agora e não fica guardado em nenhum outro lugar.',
   'say.gate': 'O gate atende em {url}, para {paths}. Ctrl-C o encerra.',
@@ -1169,17 +953,6 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'say.vendorRefused':
     'O fornecedor recusa a chave desde {since}: {reason}. Fale com o fornecedor. Próxima tentativa: {next}.',
   'say.emergencies': 'Chaves de emergência nos últimos três meses: {days}.',
-  'say.keyState': 'Agora: {state}. Vale até {until}.',
-  'say.keySigned': 'Assinada pela chave {keyId} do fornecedor.',
-  'say.keyUnchecked':
-    'O arquivo indica a chave {keyId} do fornecedor. A assinatura não foi conferida; use --vendor-key para conferir.',
-  'say.keyAdded': 'Entram: {products}.',
-  'say.keyRemoved': 'Saem: {products}.',
-  'say.keyChanged': 'Mudam: {products}.',
-  'say.keyReduced':
-    'Menos unidades do que as em uso: {product}, {installation}: {used} em uso, {total} na chave nova. Ninguém perde a unidade, mas nenhuma outra é concedida até o número caber.',
-  'say.keySame': 'Os produtos não mudam.',
-  'say.keyThen': 'Validade depois da instalação: {state}.',
   'say.code': 'Código de uso único (8 caracteres, do portal): ',
   'say.activated':
     'Este cluster agora é {id}. A chave {serial} foi instalada: {state}. Ela se renova todos os dias.',
@@ -1223,7 +996,6 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'say.siteStopped': 'Parado. A filial fica com as unidades até o tempo delas acabar.',
   'say.dryRun': 'Nada foi alterado (--dry-run).',
   'say.installAsk': 'Instalar a chave {serial}?',
-  'say.keyInstalled': 'A chave {serial} foi instalada: {state}.',
   'say.mayLead': 'sim, comprovado há {ago}',
   'say.mayNotLead': 'não: {why}',
   'say.troubleSince': '{why} desde {since}',
@@ -1231,22 +1003,8 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'say.noSuccessor': 'Ninguém poderia assumir agora.',
   'say.noHardlockAsked': 'A chave de licença não exige hardlock: qualquer membro pode liderar.',
   'say.noHardlockHere': 'Nenhum hardlock está conectado a esta máquina.',
-  'say.hardlockTrouble': '{driver}: {message}. {advice}.',
-  'say.hardlockAnswers': '{model} {serial} responde ({tookMs} ms).',
-  'say.hardlockForeign': 'Ele é do hardlock de outro cliente.',
-  'say.hardlockListed': 'Ele consta na chave de licença: {use}.',
-  'say.hardlockUnlisted': 'É um clone do hardlock certo, mas a chave de licença não o aceita: {use}.',
-  'say.hardlockEnrolled':
-    '{serial} está agora em {config}. Reinicie o membro; o cluster registra o dispositivo assim que ele se comprovar.',
-  'say.hardlockGone': '{serial} não está mais conectado: foi retirado do arquivo.',
-  'say.hardlockStruck':
-    'O hardlock {serial} foi baixado: nenhum membro pode liderar com ele. Avise o fornecedor, para que a próxima chave de licença também dê baixa nele.',
-  'say.hardlockAccepted': 'O hardlock {serial} volta a valer, se constar na chave de licença.',
   'say.noProvers':
     'Atenção: nenhum membro tem um hardlock que conste nesta chave. Depois da instalação, novas licenças não seriam concedidas. Conecte um antes.',
-  'say.hardlockKnown': '{config} já tem {serial}.',
-  'say.tpmRequested':
-    '{file} é para o fornecedor, que com ele faz um clone para {serial}. Não contém segredos.',
 
   // --- erros, por código ---
   'http.serviceDown':
@@ -1544,27 +1302,4 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'cause.hardlockFailed': '{message}. {advice}.',
   'cause.hardlockInUse':
     'o hardlock está em uso. O nó desta máquina o usa enquanto está em execução; para consultá-lo: tranca hardlock status',
-  'hardlock.unreachable': 'não responde',
-  'hardlock.notConfigured': 'nenhum dispositivo na configuração',
-  'hardlock.notProved': 'ainda não comprovado',
-  'hardlock.copied': 'outro membro mostra o mesmo hardlock',
-  'hardlock.struck': 'o hardlock foi baixado',
-  'hardlock.unlisted': 'o hardlock não consta na chave de licença',
-  'hardlock.softEnded': 'a chave de licença não permite mais hardlocks de software',
-  'hardlock.foreign': 'o hardlock é de outro cliente',
-  'hardlock.NOT_FOUND': 'hardlock ausente',
-  'hardlock.LOST': 'hardlock ausente',
-  'hardlock.TIMED_OUT': 'o hardlock não responde',
-  'hardlock.IN_USE': 'outro programa usa o hardlock',
-  'hardlock.NO_PERMISSION': 'sem permissão para usar o hardlock',
-  'hardlock.NO_LIBRARY': 'falta uma biblioteca do sistema',
-  'hardlock.NOT_PROGRAMMED': 'o dispositivo está em branco',
-  'hardlock.HALF_PROGRAMMED': 'o dispositivo não foi programado até o fim',
-  'hardlock.WRONG_DEVICE': 'o arquivo de clone é de outro TPM',
-  'hardlock.NOT_ALLOWED': 'a chave de licença não permite hardlocks de software',
-  'hardlock.FILE_DAMAGED': 'o arquivo do hardlock está danificado',
-  'hardlock.GARBLED': 'as respostas do hardlock chegam danificadas',
-  'hardlock.TOUCH_NEEDED': 'o dispositivo espera um toque',
-  'hardlock.REFUSED': 'o dispositivo recusa',
-  'hardlock.FAILED': 'o dispositivo falhou',
 }
