@@ -10,8 +10,26 @@ export function certificateFiles(directory: string) {
   })
   return {
     authority: { cert: join(directory, 'ca.crt'), key: join(directory, 'offline', 'ca.key') },
+    /** In place of `authority.key` where members keep the authority: only root can read it. */
+    kept: join(directory, 'authority.json'),
     member: (name: string) => pair('members', name),
     client: (name: string) => pair('clients', name),
+  }
+}
+
+/** The certificates in the folder of a member's configuration, such as /etc/tranca. */
+export function memberFiles(directory: string) {
+  const pair = (name: string) => ({
+    cert: join(directory, `${name}.crt`),
+    key: join(directory, `${name}.key`),
+  })
+  return {
+    /** The authorities that the member accepts. */
+    ca: join(directory, 'ca.crt'),
+    node: pair('node'),
+    admin: pair('admin'),
+    /** The folder for `certificateFiles`. */
+    certs: join(directory, 'certs'),
   }
 }
 

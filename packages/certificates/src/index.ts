@@ -9,4 +9,5 @@
  * writePair(certificateFiles('certs').member('n1'), await authority.issue(member, { nowMs: Date.now(), days: 365 }))
  * ```
  */
-export { certificateFiles, type FilePair, writePair, writeWhole } from './certificate-files.ts'
+export { certificateFiles, type FilePair, memberFiles, writePair, writeWhole } from './certificate-files.ts'
+export { fingerprintOf } from './fingerprint.ts'

@@ -1,19 +1,107 @@
 import { existsSync } from 'node:fs'
-import { certificateFiles } from '@tranca/certificates'
-import type { Authority } from '@tranca/certificates/authority'
-import { usage } from './errors.ts'
+import { certificateFiles, memberFiles, writePair, writeWhole } from '@tranca/certificates'
+import type { Authority, CertifiedKey } from '@tranca/certificates/authority'
+import type { CertifiedMember } from './certified-members.ts'
+import { CliError, usage } from './errors.ts'
 import { readGiven } from './given-files.ts'
+
+export const AUTHORITY_DAYS = 3_650
+export const DAYS = 730
+
+/** The authority as each member keeps it, with its private key. It is plain JSON, and a secret. */
+export interface KeptAuthority {
+  readonly version: 1
+  readonly current: CertifiedKey
+  /** During a change: the authority that follows. It signs the certificates of clients from the start. */
+  readonly next?: CertifiedKey
+  /** During a change: members show certificates of `next`. */
+  readonly isSwitched?: boolean
+}
 
 // The certificate library is large, so only the commands that create certificates load it.
 export const authorityRoom = () => import('@tranca/certificates/authority')
 
-/** The authority of a folder made by `tranca cert init` or `tranca init`. Its key is often kept elsewhere. */
+/** The authority that signs new certificates in a folder made by `tranca cert init`, `tranca init` or `tranca join`. */
 export async function openAuthority(folder: string): Promise<Authority> {
+  const { Authority } = await authorityRoom()
+  const kept = keptIn(folder)
+  if (kept !== undefined) return Authority.open(kept.next ?? kept.current)
   const { cert, key } = certificateFiles(folder).authority
   if (!existsSync(cert))
     throw usage(`${cert}: absent; expected the folder of the authority: bring it back from where it is kept`)
   if (!existsSync(key))
     throw usage(`${key}: absent; expected the key of the authority, from where it is kept`)
-  const { Authority } = await authorityRoom()
   return Authority.open({ cert: readGiven(folder, cert), key: readGiven(folder, key) })
+}
+
+/** The authority of a new cluster. Nothing is written. */
+export async function newKeptAuthority(cluster: string, nowMs: number): Promise<KeptAuthority> {
+  const { makeAuthority } = await authorityRoom()
+  return { version: 1, current: await makeAuthority(cluster, { nowMs, days: AUTHORITY_DAYS }) }
+}
+
+/**
+ * @param config the folder of the member's configuration
+ * @returns undefined if this member does not keep the authority
+ */
+export function readKeptAuthority(config: string): KeptAuthority | undefined {
+  return keptIn(memberFiles(config).certs)
+}
+
+/** The authority that signs the certificates of members now. */
+export function signerOf({ current, isSwitched, next }: KeptAuthority): CertifiedKey {
+  return isSwitched === true && next !== undefined ? next : current
+}
+
+/**
+ * Writes all certificate files of a member, with private keys that are made here. The folder `config` must exist.
+ * The caller gives node.key to the user that runs the node.
+ *
+ * @throws CertificateError before anything is written, if the authority cannot sign
+ */
+export async function installCertificates(
+  config: string,
+  wanted: { readonly authority: KeptAuthority; readonly member: CertifiedMember; readonly nowMs: number },
+): Promise<void> {
+  const { member, nowMs } = wanted
+  const files = memberFiles(config)
+  const { authority: own, kept: keptFile } = certificateFiles(files.certs)
+  const kept = checked(wanted.authority, keptFile)
+  const { Authority } = await authorityRoom()
+  const signer = await Authority.open(signerOf(kept))
+  const validity = { nowMs, days: DAYS }
+  const node = await signer.issue({ kind: 'member', ...member }, validity)
+  const admin = await signer.issue({ kind: 'admin', name: 'admin' }, validity)
+  const trusted = `${kept.current.cert}${kept.next?.cert ?? ''}`
+  writeKeptAuthority(config, kept)
+  for (const file of [own.cert, files.ca]) writeWhole(file, trusted, 0o644)
+  writePair(files.node, node)
+  writePair(files.admin, admin)
+}
+
+export function writeKeptAuthority(config: string, kept: KeptAuthority): void {
+  writeWhole(certificateFiles(memberFiles(config).certs).kept, `${JSON.stringify(kept, null, 2)}\n`, 0o600)
+}
+
+function keptIn(folder: string): KeptAuthority | undefined {
+  const file = certificateFiles(folder).kept
+  if (!existsSync(file)) return undefined
+  const text = readGiven(folder, file)
+  try {
+    return checked(JSON.parse(text), file)
+  } catch {
+    // The cause is left out: it may quote the key.
+    throw damaged(file)
+  }
+}
+
+function checked(value: unknown, file: string): KeptAuthority {
+  const { current, next, version } = (value ?? {}) as Partial<KeptAuthority>
+  const isPair = (pair?: CertifiedKey) => typeof pair?.cert === 'string' && typeof pair.key === 'string'
+  if (version !== 1 || !isPair(current) || (next !== undefined && !isPair(next))) throw damaged(file)
+  return value as KeptAuthority
+}
+
+function damaged(file: string): CliError {
+  return new CliError('AUTHORITY_DAMAGED', `${file}: expected an authority of version 1`, { file })
 }

@@ -3,7 +3,7 @@ import { existsSync, readdirSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
 import { certificateFiles } from '@tranca/certificates'
 import type { Command } from 'commander'
-import { openAuthority } from '../authority-folder.ts'
+import { DAYS, openAuthority } from '../authority-folder.ts'
 import { type Kit, leaf } from '../command-kit.ts'
 import type { Context } from '../context.ts'
 import { formatMoment } from '../durations.ts'
@@ -11,7 +11,6 @@ import { readGiven, rewriteFile } from '../given-files.ts'
 import { INSTALLED } from '../installed.ts'
 import { wholeNumber } from '../numbers.ts'
 
-export const DAYS = 730
 const DAYS_MAX = 3_650
 const DAY_MS = 86_400_000
 

@@ -3,7 +3,7 @@ import { certificateFiles, type FilePair, writePair } from '@tranca/certificates
 import type { CertifiedKey, Subject } from '@tranca/certificates/authority'
 import { wireLimits } from '@tranca/client'
 import type { Command } from 'commander'
-import { authorityRoom, openAuthority } from '../authority-folder.ts'
+import { AUTHORITY_DAYS, authorityRoom, DAYS, openAuthority } from '../authority-folder.ts'
 import {
   type CertifiedCluster,
   checkName,
@@ -18,10 +18,9 @@ import { Exit, usage } from '../errors.ts'
 import { exitCodes } from '../exit-codes.ts'
 import { mustBeNew, readGiven } from '../given-files.ts'
 import { wholeNumber } from '../numbers.ts'
-import { addRenew, DAYS, daysOf, warnOfShort } from './cert-renew.ts'
+import { addRenew, daysOf, warnOfShort } from './cert-renew.ts'
 import { chosenRole } from './role-option.ts'
 
-const AUTHORITY_DAYS = 3_650
 const DAY_MS = 86_400_000
 
 export function addCert(kit: Kit, program: Command): void {

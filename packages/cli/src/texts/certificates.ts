@@ -22,6 +22,8 @@ export const certificatesEn = {
     'IMPORTANT: {key} can create a certificate for anybody. Keep it offline, away from the members, with a copy in a safe place. You need it only to create new certificates.',
   'say.certShort':
     '{file} ends on {until}, with its authority. Before that day, create a new authority in another folder: tranca cert init.',
+  'cause.AUTHORITY_DAMAGED':
+    '{file} is damaged, or comes from a later version of Tranca. Copy this file from another member.',
 } as const
 
 export const certificatesPtBr: Readonly<Record<keyof typeof certificatesEn, string>> = {
@@ -49,4 +51,6 @@ export const certificatesPtBr: Readonly<Record<keyof typeof certificatesEn, stri
     'IMPORTANTE: com {key} é possível criar um certificado para qualquer um. Guarde esse arquivo offline, longe dos membros, com uma cópia em lugar seguro. Ele só é necessário para criar novos certificados.',
   'say.certShort':
     '{file} vence em {until}, junto com a autoridade. Antes desse dia, crie uma nova autoridade em outra pasta: tranca cert init.',
+  'cause.AUTHORITY_DAMAGED':
+    '{file} está danificado ou é de uma versão mais nova do Tranca. Copie esse arquivo de outro membro.',
 }
