@@ -2,19 +2,9 @@
  * The errors that the client throws. Programs should check `code`, which is stable. `detail` has the fields that belong
  * to the code (the ledger's causes bring their own, for example `holders` with `held`).
  */
-export type Detail = Readonly<Record<string, unknown>>
+import { type Detail, TrancaError } from '@tranca/protocol'
 
-export class TrancaError extends Error {
-  readonly code: string
-  readonly detail: Detail
-
-  constructor(code: string, message: string, options: { detail?: Detail; cause?: unknown } = {}) {
-    super(message, options.cause === undefined ? undefined : { cause: options.cause })
-    this.name = new.target.name
-    this.code = code
-    this.detail = options.detail ?? {}
-  }
-}
+export { type Detail, TrancaError }
 
 /** The cluster answered with an expected refusal: `code` is the cause (`held`, `timeout`, `deadlock`, ...). */
 export class RefusedError extends TrancaError {

@@ -1,11 +1,11 @@
 import {
+  type Behalf,
   decodeServerFrame,
   encodePing,
   encodePong,
   FrameReader,
   features,
   ProtocolError,
-  type Role,
   type ServerEvent,
   versions,
   Writer,
@@ -57,13 +57,7 @@ export interface Greeting {
   readonly behalf?: Behalf | undefined
 }
 
-/** For whom a gateway speaks: a client that it has checked. */
-export interface Behalf {
-  readonly name: string
-  readonly role: Role
-  /** Serial number of the certificate that the client has shown. */
-  readonly serial?: string | undefined
-}
+export type { Behalf }
 
 export interface LinkOptions {
   readonly address: string

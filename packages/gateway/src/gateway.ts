@@ -1,13 +1,20 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
+import {
+  Exchange,
+  type Explain,
+  type Listening,
+  listen,
+  Safety,
+  type ServerCredentials,
+  type Site,
+  secure,
+  sendPage,
+} from '@tranca/http'
 import type { Caller, Cluster } from './callers/caller.ts'
 import { Callers } from './callers/callers.ts'
 import type { People } from './callers/people.ts'
 import { SignIns } from './callers/sign-ins.ts'
 import { Emergency, type EmergencyOptions } from './emergency/emergency.ts'
-import { Exchange, type Explain } from './http/exchange.ts'
-import { type Site, sendPage } from './http/pages.ts'
-import { Safety, secure } from './http/safety.ts'
-import { type Listening, listen, type ServerCredentials } from './http/server.ts'
 import { addOpenApi } from './openapi/routes.ts'
 import { Router } from './routes/router.ts'
 import { addRoutes, counted } from './routes/routes.ts'

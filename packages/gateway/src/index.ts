@@ -7,12 +7,11 @@
  * await gateway.close()
  * ```
  */
+
+export type { Exchange, Explain, Language, ServerCredentials, Site } from '@tranca/http'
 export type { Caller, Cluster } from './callers/caller.ts'
 export type { People, Person } from './callers/people.ts'
 export type { EmergencyOptions } from './emergency/emergency.ts'
 export { type GateConfig, loadGateConfig } from './gate/config.ts'
 export { Gate, openGate } from './gate/gate.ts'
 export { type ExtraRoute, type Gateway, type GatewayOptions, openGateway } from './gateway.ts'
-export type { Exchange, Explain, Language } from './http/exchange.ts'
-export type { Site } from './http/pages.ts'
-export type { ServerCredentials } from './http/server.ts'

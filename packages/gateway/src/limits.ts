@@ -1,20 +1,7 @@
-/** Every limit of the gateway. Times are milliseconds. */
+/** The limits of the gateway, besides those of `@tranca/http`. Times are milliseconds. */
 export const limits = {
-  /** Body of one request, bytes: a frame of the cluster holds as much. */
-  bodySizeMax: 1_048_576,
-  /** Objects and arrays inside of each other, in one body. */
-  jsonLevelsMax: 64,
-  /** Open connections; more are refused. */
-  connectionsMax: 10_000,
-  /** From the first byte of a request to the end of its headers, and to its own end. */
-  headersMs: 10_000,
-  requestMs: 30_000,
-  /** An idle connection stays open this long. */
-  idleMs: 65_000,
   /** An answer of the cluster is awaited this long; beyond it the answer is `noLeader`. */
   answerMs: 10_000,
-  /** A gateway that stops answers what it was asked before, for so long. Streams end at once. */
-  drainMs: 2_000,
   /** A request that waits for a lock or a license is held open this long; then it is 202, and its place stays. */
   holdMs: 25_000,
   /** Then the cluster has this long to say that the session lives. Many proxies give up after 30 s. */

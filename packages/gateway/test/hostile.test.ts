@@ -2,8 +2,8 @@
 import { once } from 'node:events'
 import { createServer } from 'node:http'
 import { type AddressInfo, connect, type Socket } from 'node:net'
+import { Exchange } from '@tranca/http'
 import t, { type Test } from 'tap'
-import { Exchange } from '../src/http/exchange.ts'
 import { startPlace } from './kit.ts'
 
 t.setTimeout(800_000)

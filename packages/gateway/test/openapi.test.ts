@@ -1,4 +1,5 @@
 import { createConfig, lintFromString } from '@redocly/openapi-core'
+import { HttpError } from '@tranca/http'
 import {
   decodeRequest,
   encodeRequest,
@@ -8,7 +9,6 @@ import {
   Writer,
 } from '@tranca/protocol'
 import t from 'tap'
-import { HttpError } from '../src/http/problem.ts'
 import { openApi } from '../src/openapi/document.ts'
 import { type CommandRoute, commandRoutes } from '../src/routes/commands.ts'
 import { fromJson, Text } from '../src/routes/fields.ts'

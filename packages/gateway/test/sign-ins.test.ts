@@ -1,10 +1,10 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { Readable } from 'node:stream'
 import { type Admin, TrancaError } from '@tranca/client'
+import { Exchange } from '@tranca/http'
 import t from 'tap'
 import type { People } from '../src/callers/people.ts'
 import { SignIns } from '../src/callers/sign-ins.ts'
-import { Exchange } from '../src/http/exchange.ts'
 import { limits } from '../src/limits.ts'
 
 function signInsOf(check: People['check']) {

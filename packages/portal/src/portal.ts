@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs'
-import { certificateFiles } from '@tranca/gateway/http'
+import { certificateFiles } from '@tranca/http'
 import { remoteSigner } from '@tranca/vendor/signing'
 import { createTransport } from 'nodemailer'
 import type { Config } from './config.ts'

@@ -1,4 +1,4 @@
-import { badField, HttpError } from '@tranca/gateway/http'
+import { badField, HttpError } from '@tranca/http'
 import type { FieldError } from '@tranca/license-key/shape'
 import type { RefusalType } from './api/index.ts'
 

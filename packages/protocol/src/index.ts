@@ -96,8 +96,9 @@ export {
   operationByCode,
   operationList,
 } from './operations/index.ts'
-export { personRoles, type Role, roles } from './roles.ts'
+export { type Behalf, personRoles, type Role, roles } from './roles.ts'
 export type { FieldNode, SchemaNode } from './schema/schema.ts'
+export { type Detail, TrancaError } from './tranca-error.ts'
 export { agreeVersion, features, versions } from './versions.ts'
 export { FrameReader } from './wire/frame-reader.ts'
 export type { Value, ValueMap } from './wire/value.ts'

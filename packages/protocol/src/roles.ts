@@ -5,3 +5,11 @@ export type Role = (typeof roles)[number]
 
 /** The roles of people who sign in to the web pages. */
 export const personRoles = ['monitor', 'keyUser', 'admin'] as const satisfies readonly Role[]
+
+/** For whom a gateway speaks: a client that it has checked. */
+export interface Behalf {
+  readonly name: string
+  readonly role: Role
+  /** Serial number of the certificate that the client has shown. */
+  readonly serial?: string | undefined
+}

@@ -1,7 +1,6 @@
 import { randomBytes, timingSafeEqual } from 'node:crypto'
 import type { Admin } from '@tranca/client'
-import type { Exchange } from '../http/exchange.ts'
-import { badField, HttpError } from '../http/problem.ts'
+import { badField, type Exchange, HttpError } from '@tranca/http'
 import { limits } from '../limits.ts'
 import type { Proof } from './caller.ts'
 import type { People, Person } from './people.ts'

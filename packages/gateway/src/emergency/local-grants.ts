@@ -1,6 +1,6 @@
 import { randomInt } from 'node:crypto'
 import type { Journal, Session } from '@tranca/client'
-import { HttpError } from '../http/problem.ts'
+import { HttpError } from '@tranca/http'
 import { writeSession } from '../routes/session.ts'
 import { LogOuts } from './log-outs.ts'
 import { type Asked, eachOf, repeat, textOf, type Values } from './replay.ts'

@@ -1,6 +1,6 @@
 import { TrancaError } from '@tranca/client'
+import { statusOf } from '@tranca/http'
 import type { Caller } from '../callers/caller.ts'
-import { statusOf } from '../http/problem.ts'
 import { limits } from '../limits.ts'
 import type { SessionRef } from '../routes/session.ts'
 

@@ -1,7 +1,16 @@
-/** The HTTP of every server of pages: one exchange, its errors, static files, and what keeps foreign pages out. */
-export { certificateFiles } from './certificate-files.ts'
-export { Exchange, type Explain, type Language } from './exchange.ts'
-export { type Site, sendPage } from './pages.ts'
-export { badField, HttpError } from './problem.ts'
-export { Safety, secure } from './safety.ts'
-export { type Listening, listen, type ServerCredentials } from './server.ts'
+/** The former address of `@tranca/http`, for programs that were written against it. */
+export {
+  badField,
+  certificateFiles,
+  Exchange,
+  type Explain,
+  HttpError,
+  type Language,
+  type Listening,
+  listen,
+  Safety,
+  type ServerCredentials,
+  type Site,
+  secure,
+  sendPage,
+} from '@tranca/http'

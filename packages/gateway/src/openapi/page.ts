@@ -1,5 +1,5 @@
+import { statusOf } from '@tranca/http'
 import { causes } from '@tranca/protocol'
-import { statusOf } from '../http/problem.ts'
 import { openApi } from './document.ts'
 
 // The same document for people: one page without scripts.

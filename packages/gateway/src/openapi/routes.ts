@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto'
-import { hasVersion } from '../http/pages.ts'
+import { hasVersion } from '@tranca/http'
 import type { Router } from '../routes/router.ts'
 import { openApi } from './document.ts'
 import { apiPage, apiStyle } from './page.ts'

@@ -1,6 +1,6 @@
 import { type NameScope, scopedName } from '@tranca/client'
+import { badField } from '@tranca/http'
 import { type OperationName, operations } from '@tranca/protocol'
-import { badField } from '../http/problem.ts'
 import {
   mode,
   names,

@@ -1,5 +1,5 @@
+import { badField } from '@tranca/http'
 import type { FieldNode, SchemaNode } from '@tranca/protocol'
-import { badField } from '../http/problem.ts'
 
 // Between the fields of an operation and what HTTP carries. Sizes and ranges are checked where the request is written
 // for the cluster, by the schema itself; here a value gets its type, and a name that nobody knows is refused.

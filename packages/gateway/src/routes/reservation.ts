@@ -1,4 +1,4 @@
-import { badField } from '../http/problem.ts'
+import { badField } from '@tranca/http'
 
 /** What `sequence.confirm` and its like need to find a reserved number. */
 export interface Reservation {

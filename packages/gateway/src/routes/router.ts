@@ -1,5 +1,4 @@
-import type { Exchange } from '../http/exchange.ts'
-import { HttpError } from '../http/problem.ts'
+import { type Exchange, HttpError } from '@tranca/http'
 
 export type Parameters = ReadonlyMap<string, string>
 /** Answers a request; a thrown error becomes a problem document. */

@@ -6,11 +6,10 @@ import {
   type RequestOf,
   TrancaError,
 } from '@tranca/client'
+import { badField, type Exchange, HttpError } from '@tranca/http'
 import { type Cause, type FieldNode, ledgerCauses, type OperationName, operations } from '@tranca/protocol'
 import type { Caller } from '../callers/caller.ts'
 import type { Emergency } from '../emergency/emergency.ts'
-import type { Exchange } from '../http/exchange.ts'
-import { badField, HttpError } from '../http/problem.ts'
 import { limits } from '../limits.ts'
 import type { CommandRoute } from './commands.ts'
 import { fromJson, Text, toJson } from './fields.ts'

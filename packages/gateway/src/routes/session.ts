@@ -1,8 +1,7 @@
 import { randomBytes } from 'node:crypto'
 import { wireLimits } from '@tranca/client'
+import { badField, type Exchange } from '@tranca/http'
 import type { Caller } from '../callers/caller.ts'
-import type { Exchange } from '../http/exchange.ts'
-import { badField } from '../http/problem.ts'
 
 /** What the string in `Tranca-Session` holds: whoever has it may use the session, with the same credentials. */
 export interface SessionRef {

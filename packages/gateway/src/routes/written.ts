@@ -1,6 +1,6 @@
 import { TrancaError } from '@tranca/client'
+import { badField, HttpError } from '@tranca/http'
 import { operations } from '@tranca/protocol'
-import { badField, HttpError } from '../http/problem.ts'
 import type { CommandRoute } from './commands.ts'
 import type { Words } from './reads-of.ts'
 

@@ -1,4 +1,4 @@
-import { HttpError } from '@tranca/gateway/http'
+import { HttpError } from '@tranca/http'
 import { dayOf } from '@tranca/license-key'
 import {
   type ActivationRequest,

@@ -1,4 +1,4 @@
-import type { Exchange } from '@tranca/gateway/http'
+import type { Exchange } from '@tranca/http'
 import { ACTIVATION_SIZE_MAX, activationPaths } from '@tranca/license-key/activation'
 import { SigningError, SigningUnavailable } from '@tranca/vendor/signing'
 import type { Attempts } from '../people/attempts.ts'

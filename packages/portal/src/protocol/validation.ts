@@ -1,4 +1,4 @@
-import type { Exchange } from '@tranca/gateway/http'
+import type { Exchange } from '@tranca/http'
 import { checkValidationRequest, dayOf, isProven, type ValidationRequest } from '@tranca/license-key'
 import { lockInstallation } from '../installations/authorize.ts'
 import { hasUnknownKey } from '../installations/unknown-keys.ts'

@@ -1,4 +1,4 @@
-import type { Exchange } from '@tranca/gateway/http'
+import type { Exchange } from '@tranca/http'
 import { record as shape } from '@tranca/license-key/shape'
 import { hashPassword, passwordLimits } from '@tranca/web/server'
 import type { Me } from '../api/index.ts'

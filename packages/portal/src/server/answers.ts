@@ -1,4 +1,4 @@
-import type { Exchange } from '@tranca/gateway/http'
+import type { Exchange } from '@tranca/http'
 import { type Check, FieldError } from '@tranca/license-key/shape'
 import { formatCsv } from '@tranca/tool'
 import { SigningError, SigningUnavailable } from '@tranca/vendor/signing'

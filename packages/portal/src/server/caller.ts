@@ -1,4 +1,4 @@
-import type { Exchange } from '@tranca/gateway/http'
+import type { Exchange } from '@tranca/http'
 
 const loopback = /^(127\.|::1$|::ffff:127\.)/
 

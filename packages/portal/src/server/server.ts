@@ -10,7 +10,7 @@ import {
   type Site,
   secure,
   sendPage,
-} from '@tranca/gateway/http'
+} from '@tranca/http'
 import { REQUEST_CODE_PATH } from '@tranca/license-key/activation'
 import { FieldError } from '@tranca/license-key/shape'
 import { Attempts } from '../people/attempts.ts'

@@ -1,5 +1,5 @@
 import { timingSafeEqual } from 'node:crypto'
-import type { Exchange } from '@tranca/gateway/http'
+import type { Exchange } from '@tranca/http'
 import { isPassword } from '@tranca/web/server'
 import { address } from '../checks.ts'
 import { Attempts } from '../people/attempts.ts'

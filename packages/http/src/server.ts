@@ -11,10 +11,9 @@ import { createServer as createSecureServer } from 'node:https'
 import type { AddressInfo } from 'node:net'
 import type { Duplex } from 'node:stream'
 import type { SecureContextOptions } from 'node:tls'
-import type { Behalf } from '@tranca/client'
-import { parseAddress } from '@tranca/protocol'
+import { type Behalf, parseAddress } from '@tranca/protocol'
 import { withTls12 } from '@tranca/protocol/tls'
-import { limits } from '../limits.ts'
+import { limits } from './limits.ts'
 
 /** What the gateway shows to its callers, and how it reads theirs. The node's own files and rules. */
 export interface ServerCredentials {

@@ -1,6 +1,6 @@
 import type { ServerResponse } from 'node:http'
 import t from 'tap'
-import { listen } from '../src/http/server.ts'
+import { listen } from '../src/server.ts'
 
 await t.test('a gateway that stops answers what it was asked, and ends streams', async (t) => {
   const asked = new Map<string, ServerResponse>()

@@ -1,7 +1,7 @@
 import { isUtf8 } from 'node:buffer'
 import type { IncomingMessage, ServerResponse } from 'node:http'
-import { TrancaError } from '@tranca/client'
-import { limits } from '../limits.ts'
+import { TrancaError } from '@tranca/protocol'
+import { limits } from './limits.ts'
 import { badField, HttpError, problemOf } from './problem.ts'
 
 export type Language = 'pt-BR' | 'en'

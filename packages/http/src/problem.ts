@@ -1,4 +1,4 @@
-import { InvalidRequestError, TrancaError } from '@tranca/client'
+import { TrancaError } from '@tranca/protocol'
 
 /** An answer that is an error, as RFC 9457 describes it. */
 export interface Problem {
@@ -97,8 +97,6 @@ export function problemOf(error: unknown): Problem {
   if (!(error instanceof TrancaError)) return { status: 500, body: { type: 'internal', status: 500 } }
   const status = error instanceof HttpError ? error.status : statusOf(error.code)
   const code = words[error.code] ?? error.code
-  // The client's own checks and those of the cluster name the same three fields.
-  const detail = error instanceof InvalidRequestError ? { ...error.detail } : error.detail
-  const body = { ...detail, type: code, status }
+  const body = { ...error.detail, type: code, status }
   return status === 503 ? { status, body, retryAfterS: RETRY_S } : { status, body }
 }
