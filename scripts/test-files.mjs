@@ -1,7 +1,8 @@
 // Finds the test files, and the lane of each one.
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
-import { join, relative, resolve, sep } from 'node:path'
+import { basename, join, relative, resolve, sep } from 'node:path'
 import { defaults, lanes } from './lanes.mjs'
+import { packageFolders } from './package-folders.mjs'
 import { home } from './prepare.mjs'
 
 const named = Object.entries(lanes).flatMap(([lane, { files }]) => files.map((name) => ({ name, lane })))
@@ -12,13 +13,12 @@ const named = Object.entries(lanes).flatMap(([lane, { files }]) => files.map((na
  * @returns {{ name: string, source: string, program: string, lane: string }[]}
  */
 export function testFiles() {
-  const folders = [...readdirSync(join(home, 'packages')).map((name) => `packages/${name}`), 'bench']
   const found = []
-  for (const folder of folders.filter((each) => existsSync(join(home, each, 'test')))) {
+  for (const folder of packageFolders(home).filter((each) => existsSync(join(home, each, 'test')))) {
     for (const entry of readdirSync(join(home, folder, 'test'), { recursive: true }).sort()) {
       if (!entry.endsWith('.test.ts')) continue
       const stem = entry.slice(0, -'.test.ts'.length).replaceAll(sep, '/')
-      const name = `${folder.replace('packages/', '')}/${stem}`
+      const name = `${basename(folder)}/${stem}`
       const source = `${folder}/test/${stem}.test.ts`
       found.push({ name, source, program: `${folder}/dist/test/${stem}.test.js`, ...placeOf(name, source) })
     }

@@ -149,7 +149,7 @@ async function reportCoverage() {
     `--temp-directory=${join(coverageFolder, 'raw')}`,
     `--reports-dir=${coverageFolder}`,
     ...['--reporter=text-summary', '--reporter=html'],
-    ...['--include=packages/*/dist/src/**', '--include=bench/dist/src/**'],
+    ...['--include=packages/**/dist/src/**', '--include=bench/dist/src/**'],
   ])
   if (code === 0) console.log('Coverage of each file: .tranca/coverage/index.html')
   return code

@@ -1,11 +1,12 @@
 // The exports of a built checkout, read from its declaration files.
-import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { packageFolders } from '../package-folders.mjs'
 
 // TypeScript 7 has no stable API; the mutants have 5.9.
-const ts = createRequire(new URL('../../packages/mutants/package.json', import.meta.url))('typescript')
+const ts = createRequire(new URL('../../packages/testing/mutants/package.json', import.meta.url))('typescript')
 
 /** These packages test or show the product. Only the names of their exports are recorded. */
 const notShipped = /^@tranca\/(simulator|observe|client-kit|playground|mutants|distribution|web)\b/
@@ -62,12 +63,12 @@ export function* exportsOf(root) {
 /** The declaration file of each entry point, by the name under which programs import it. */
 function entriesOf(root) {
   const entries = new Map()
-  for (const folder of readdirSync(join(root, 'packages'))) {
-    const manifest = join(root, 'packages', folder, 'package.json')
+  for (const folder of packageFolders(root).filter((each) => each !== 'bench')) {
+    const manifest = join(root, folder, 'package.json')
     if (!existsSync(manifest)) continue
     const { name, exports = {} } = JSON.parse(readFileSync(manifest, 'utf8'))
     for (const [path, target] of Object.entries(exports)) {
-      const file = join(root, 'packages', folder, String(target.default ?? target).replace(/\.js$/, '.d.ts'))
+      const file = join(root, folder, String(target.default ?? target).replace(/\.js$/, '.d.ts'))
       if (file.endsWith('.d.ts') && existsSync(file)) entries.set(name + path.slice(1), file)
     }
   }

@@ -75,7 +75,7 @@ Options:
   --cut S        duration of the cut in silent-partition, in seconds (default: 16)
   --from DIR     an earlier version for upgrade: a checkout that is built (default: the last release, from git)
   --no-tls       no TLS between members and for clients
-  --client CMD   use clients in another language: the command of their driver (packages/client-kit),
+  --client CMD   use clients in another language: the command of their driver (packages/testing/client-kit),
                  without TLS
   --http         clients speak HTTP with two gateways, without TLS, and hang up now and then; with --client, the
                  driver gets the gateways' addresses; in upgrade they do not, because a gateway needs members of its

@@ -57,7 +57,7 @@ export interface TrancaOptions {
   /** Election time-out in ms; undefined: the default. */
   readonly electionMs?: number | undefined
   readonly tls: boolean
-  /** The command of a driver that replaces the client library: see packages/client-kit. */
+  /** The command of a driver that replaces the client library: see packages/testing/client-kit. */
   readonly driver?: string | undefined
   /** The license key requires hardlocks, and each member has a simulated one. */
   readonly hardlocks: boolean

@@ -4,7 +4,7 @@ import { ApplicationServer } from './advpl/server.ts'
 import type { Thread } from './advpl/thread.ts'
 import { readProgram } from './advpl/tree.ts'
 
-// The library as a driver of the client kit (packages/client-kit/README.md), in the interpreter of this folder.
+// The library as a driver of the client kit (packages/testing/client-kit/README.md), in the interpreter of this folder.
 
 type Fields = Readonly<Record<string, unknown>>
 type Answer = Readonly<Record<string, unknown>>

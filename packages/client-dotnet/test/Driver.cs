@@ -5,7 +5,7 @@ using Newtonsoft.Json;
 using Newtonsoft.Json.Linq;
 using Tranca;
 
-/// <summary>This client as a driver of the client kit (packages/client-kit/README.md).</summary>
+/// <summary>This client as a driver of the client kit (packages/testing/client-kit/README.md).</summary>
 internal static class Driver
 {
     private static Client client;

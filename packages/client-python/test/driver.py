@@ -1,4 +1,4 @@
-"""This client as a driver of the client kit (packages/client-kit/README.md): `python3 driver.py`."""
+"""This client as a driver of the client kit (packages/testing/client-kit/README.md): `python3 driver.py`."""
 
 import json
 import os

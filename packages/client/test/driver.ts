@@ -1,7 +1,7 @@
 import { createInterface } from 'node:readline'
 import { connect, RefusedError, type Session, SessionLostError } from '../src/index.ts'
 
-// This library as a driver of the client kit (packages/client-kit/README.md).
+// This library as a driver of the client kit (packages/testing/client-kit/README.md).
 
 let session: Session | undefined
 

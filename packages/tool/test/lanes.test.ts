@@ -57,7 +57,7 @@ await t.test('npm test covers every package that is written in TypeScript', asyn
     readdirSync(join(home, folder, 'src')).some((name) => name.endsWith('.ts'))
   const names = packageFolders()
     .filter(isTypeScript)
-    .map((folder) => folder.replace('packages/', ''))
+    .map((folder) => folder.split('/').at(-1)!)
   t.strictSame(
     names.filter((name) => !covered.has(name)),
     [],

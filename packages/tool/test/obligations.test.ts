@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
 import { home, sourcesOfTests } from './repository.ts'
@@ -10,11 +10,12 @@ const rules = new Map(
 )
 
 t.test('each rule has tests, and they exist', async (t) => {
+  const tests = sourcesOfTests()
   t.ok(rules.size > 20)
   for (const [rule, where] of rules) {
     t.match(where, /\w/, rule)
     for (const [test, folder, file] of where.matchAll(/([\w-]+)\/([\w-]+)/g))
-      t.ok(existsSync(`${home}packages/${folder}/test/${file}.test.ts`), `${rule}: ${test}`)
+      t.ok(tests.some((path) => path.endsWith(`/${folder}/test/${file}.test.ts`)), `${rule}: ${test}`)
   }
 })
 

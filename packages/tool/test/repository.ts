@@ -6,7 +6,10 @@ import { fileURLToPath } from 'node:url'
 export const home = fileURLToPath(new URL('../../../../', import.meta.url))
 
 export function packageFolders(): string[] {
-  return [...readdirSync(join(home, 'packages')).map((name) => `packages/${name}`), 'bench']
+  return ['packages', 'packages/testing']
+    .flatMap((parent) => readdirSync(join(home, parent)).map((name) => `${parent}/${name}`))
+    .concat('bench')
+    .filter((folder) => existsSync(join(home, folder, 'package.json')))
 }
 
 /** The TypeScript files in all `test` folders, as paths from the root. */

@@ -1,15 +1,13 @@
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
-import { dirname, join, normalize, relative } from 'node:path'
-import { fileURLToPath } from 'node:url'
+import { basename, dirname, join, normalize, relative } from 'node:path'
 import t from 'tap'
+import { home, packageFolders } from './repository.ts'
 
 /**
  * The rooms of this repository, by what its files say: imports run one way, between packages, between files, and between
  * the folders of a node. `TRANCA_UPDATE=1` writes the table of packages in packages/README.md anew.
  */
 
-// From dist/test to the root of the repository.
-const home = fileURLToPath(new URL('../../../../', import.meta.url))
 const page = join(home, 'packages', 'README.md')
 
 /** What every folder of a node may import. */
@@ -66,12 +64,11 @@ const own = (dependencies: Record<string, string> = {}) =>
     .filter((name) => name.startsWith(SCOPE))
     .map((name) => name.slice(SCOPE.length))
 
-const rooms: Room[] = [...readdirSync(join(home, 'packages')).map((name) => `packages/${name}`), 'bench']
-  .filter((folder) => existsSync(join(home, folder, 'package.json')))
+const rooms: Room[] = packageFolders()
   .map((folder) => {
     const read = JSON.parse(readFileSync(join(home, folder, 'package.json'), 'utf8'))
     return {
-      name: folder.replace('packages/', ''),
+      name: basename(folder),
       folder,
       group: read.trancaGroup,
       description: read.description,

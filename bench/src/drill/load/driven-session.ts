@@ -6,7 +6,7 @@ import { NAMESPACE } from './names.ts'
 /** The part of a session that the clients use. The session of the client library fits. */
 export type LoadSession = Pick<Session, 'id' | 'request' | 'close'>
 
-/** A client in another language, which looks like a session of the library. Its driver is in packages/client-kit. */
+/** A client in another language, which looks like a session of the library. Its driver is in packages/testing/client-kit. */
 export class DrivenSession implements LoadSession {
   readonly id: number
   readonly #driver: Driver

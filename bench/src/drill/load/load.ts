@@ -14,7 +14,7 @@ const EARLIER_CLIENT = new URL('./earlier-client.js', import.meta.url).href
 export interface LoadOptions {
   readonly addresses: readonly string[]
   readonly tls?: ConnectOptions['tls']
-  /** Command of a driver: see packages/client-kit. */
+  /** Command of a driver: see packages/testing/client-kit. */
   readonly driver?: string | undefined
   /** The file of another release's TypeScript client, which the load then uses. */
   readonly client?: string | undefined

@@ -12,7 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** This client as a driver of the client kit (packages/client-kit/README.md). */
+/** This client as a driver of the client kit (packages/testing/client-kit/README.md). */
 public final class Driver {
   private static final Gson JSON =
       new GsonBuilder().setObjectToNumberStrategy(ToNumberPolicy.LONG_OR_DOUBLE).serializeNulls().create();

@@ -11,7 +11,7 @@ await runTool({
 
 Runs a client in any language against a cluster that misbehaves, and says for each scenario what was expected and what
 was seen. COMMAND starts a driver: a small program that takes requests as lines of JSON and hands them to the client.
-packages/client-kit/README.md has the words, and drivers to begin with.
+packages/testing/client-kit/README.md has the words, and drivers to begin with.
 
   --http URL    the client speaks HTTP. URL is a gateway whose cluster may be used for tests, such as that of tranca dev
   --only NAMES  these scenarios, with commas between them

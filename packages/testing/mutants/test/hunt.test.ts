@@ -9,7 +9,7 @@ import { builtFile, hunt } from '../src/hunt.ts'
 import { type Mutant, mutate } from '../src/mutant.ts'
 import { transpile } from '../src/transpile.ts'
 
-const root = fileURLToPath(new URL('../../../..', import.meta.url))
+const root = fileURLToPath(new URL('../../../../..', import.meta.url))
 const mutants = await allMutants(root)
 
 await t.test('every bug compiles', async (t) => {

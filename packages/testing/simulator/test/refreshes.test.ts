@@ -1,6 +1,6 @@
 // A whole cluster with an identity refreshes its license at the vendor's service, while requests and answers are lost and
 // leaders die. The service must never take it for two clusters, and must find a real copy.
-// More seeds: TRANCA_SEEDS=1..500 node packages/simulator/dist/test/refreshes.test.js
+// More seeds: TRANCA_SEEDS=1..500 node packages/testing/simulator/dist/test/refreshes.test.js
 import { type Admin, openAdmin, RefusedError, TrancaError } from '@tranca/client'
 import { StandInService } from '@tranca/license-key/stand-in'
 import type { FetchAnswer, FetchRequest } from '@tranca/node'

@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
+import { packageFolders } from './folders.ts'
 import type { Catcher } from './mutant.ts'
 
 export type Outcome =
@@ -23,7 +24,7 @@ export interface RunOptions {
 export async function runCatcher(root: string, catcher: Catcher, options: RunOptions): Promise<Run> {
   if (catcher === 'conformance' && !existsSync(join(root, '..', 'shared', 'raft-conformance')))
     return { kind: 'missing', what: '../shared/raft-conformance', seconds: 0 }
-  const args = argumentsOf(catcher, options)
+  const args = argumentsOf(root, catcher, options)
   const started = performance.now()
   const end = await execute(root, args, options.limitMs)
   const seconds = (performance.now() - started) / 1000
@@ -34,19 +35,19 @@ export async function runCatcher(root: string, catcher: Catcher, options: RunOpt
   return { kind: 'red', by: firstFailure(catcher, output), output, seconds }
 }
 
-function argumentsOf(catcher: Catcher, { seeds }: RunOptions): string[] {
+function argumentsOf(root: string, catcher: Catcher, { seeds }: RunOptions): string[] {
   const [means, what = ''] = catcher.split(':')
   switch (means) {
     case 'table': {
-      const [room, file] = what.split('/')
-      return ['--test', `packages/${room}/dist/test/${file}.test.js`]
+      const [room = '', file] = what.split('/')
+      return ['--test', `${packageFolders(root).get(room)}/dist/test/${file}.test.js`]
     }
     case 'explorer':
       return ['packages/raft-ts/dist/test/explorer/main.js', '--world', what]
     case 'conformance':
       return ['packages/raft-ts/dist/test/conformance/main.js']
     case 'simulator':
-      return ['packages/simulator/dist/src/main.js', '--jobs', '1', '--seeds', `1..${seeds}`]
+      return ['packages/testing/simulator/dist/src/main.js', '--jobs', '1', '--seeds', `1..${seeds}`]
     default:
       throw new Error(`catcher ${catcher}: expected table, explorer, conformance or simulator`)
   }

@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url'
 import t from 'tap'
 import { checkHistory, parseHistory } from '../src/index.ts'
 
-const shared = fileURLToPath(new URL('../../../../../shared/histories', import.meta.url))
+const shared = fileURLToPath(new URL('../../../../../../shared/histories', import.meta.url))
 const skip = existsSync(shared) ? false : 'no ../shared/histories beside the project'
 
 t.setTimeout(800_000)

@@ -4,10 +4,11 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import t from 'tap'
 import { allMutants } from '../src/catalogs.ts'
+import { packageFolders } from '../src/folders.ts'
 import { builtFile } from '../src/hunt.ts'
 import { mutate } from '../src/mutant.ts'
 
-const root = fileURLToPath(new URL('../../../..', import.meta.url))
+const root = fileURLToPath(new URL('../../../../..', import.meta.url))
 const mutants = await allMutants(root)
 
 await t.test('every bug has one place in the source', async (t) => {
@@ -26,7 +27,7 @@ await t.test('tables that are to catch a bug exist', async (t) => {
     for (const catcher of catchers) {
       const [room, file] = catcher.startsWith('table:') ? catcher.slice('table:'.length).split('/') : []
       if (room === undefined) continue
-      t.ok(existsSync(join(root, `packages/${room}/test/${file}.test.ts`)), `${id}: ${catcher}`)
+      t.ok(existsSync(join(root, `${packageFolders(root).get(room!)}/test/${file}.test.ts`)), `${id}: ${catcher}`)
     }
   }
 })

@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs'
 import { copyFile, mkdir, mkdtemp, readdir, rm, symlink, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { packageFolders } from './folders.ts'
 
 /** What of a package is not needed to run it. */
 const LEFT_OUT = new Set(['src', 'test', 'node_modules', 'tsconfig.json'])
@@ -40,10 +41,9 @@ export class ProductCopy {
       if (name !== '@tranca')
         await symlink(join(original, 'node_modules', name), join(root, 'node_modules', name))
     }
-    const entries = await readdir(join(original, 'packages'), { withFileTypes: true })
-    for (const { name } of entries.filter((entry) => entry.isDirectory())) {
-      await copyTree(join(original, 'packages', name), join(root, 'packages', name), LEFT_OUT)
-      await symlink(join(root, 'packages', name), join(root, 'node_modules', '@tranca', name))
+    for (const [name, folder] of packageFolders(original)) {
+      await copyTree(join(original, folder), join(root, folder), LEFT_OUT)
+      await symlink(join(root, folder), join(root, 'node_modules', '@tranca', name))
     }
     await copyTree(join(original, 'cluster-configs'), join(root, 'cluster-configs'))
     await copyFile(join(original, 'package.json'), join(root, 'package.json'))

@@ -2,13 +2,14 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import t from 'tap'
+import { packageFolders } from '../src/folders.ts'
 import { loosePatterns, oppositesIn } from './loose-patterns.ts'
 
-const root = fileURLToPath(new URL('../../../..', import.meta.url))
+const root = fileURLToPath(new URL('../../../../..', import.meta.url))
 
 /** The TypeScript files in this folder of every package. */
 function filesIn(part: 'src' | 'test'): { path: string; text: string }[] {
-  return [...readdirSync(join(root, 'packages')).map((name) => join('packages', name)), 'bench']
+  return [...packageFolders(root).values(), 'bench']
     .map((folder) => join(folder, part))
     .filter((folder) => existsSync(join(root, folder)))
     .flatMap((folder) =>

@@ -1,5 +1,5 @@
 // Several ERP processes, their database and a cluster, with partitions and outages. No number is on two documents.
-// More seeds: TRANCA_SEEDS=1..200 node packages/simulator/dist/test/emergency.test.js
+// More seeds: TRANCA_SEEDS=1..200 node packages/testing/simulator/dist/test/emergency.test.js
 import { connect, type Fallback, RefusedError, type ResultOf, TrancaError } from '@tranca/client'
 import t from 'tap'
 import type { Host } from '../src/world/host.ts'

@@ -19,7 +19,7 @@ npm run mutants -- --list
   --json FILE  writes which catcher found which bug
   --list       lists the bugs`
 
-const root = fileURLToPath(new URL('../../../..', import.meta.url))
+const root = fileURLToPath(new URL('../../../../..', import.meta.url))
 const mutants = await allMutants(root)
 
 function list(chosen: readonly Mutant[]): number {
