@@ -26,6 +26,7 @@ function repository(t: Test, lanes: Record<string, string[]>, files: Record<stri
     'scripts/lanes.mjs': `export { defaults } from '${new URL('../../../../scripts/lanes.mjs', import.meta.url)}'
       export const lanes = ${JSON.stringify(table)}
       export const expectedSkips = [{ file: 'a/expected', reason: /^needs Windows/ }]`,
+    'packages/a/package.json': '{"type":"module"}',
   } as Record<string, string>
   for (const [name, text] of Object.entries(files)) {
     written[`packages/a/test/${name}.test.ts`] = text
@@ -42,7 +43,7 @@ await t.test('every test file is in exactly one lane, and a command runs each la
   const rows = listed(home, '--lane', 'all').map((line) => line.split(' '))
   const names = sourcesOfTests()
     .filter((path) => /\.test\.tsx?$/.test(path))
-    .map((path) => path.replace(/^(?:packages\/)?([^/]+)\/test\/(.*)\.test\.tsx?$/, '$1/$2'))
+    .map((path) => path.replace(/^(?:.*?\/)??([^/]+)\/test\/(.*)\.test\.tsx?$/, '$1/$2'))
   t.strictSame(rows.map(([, name]) => name).sort(), names.sort())
   const { scripts } = JSON.parse(readFileSync(join(home, 'package.json'), 'utf8'))
   for (const lane of new Set(rows.map(([lane]) => lane))) {
