@@ -43,8 +43,6 @@ const groups: Record<string, readonly string[]> = {
   testing: ['server', 'clients', 'shared'],
   tools: ['testing', 'server', 'vendor', 'clients', 'shared'],
 }
-/** The portal uses the HTTP kit that is part of the gateway. */
-const exceptions = ['portal -> gateway']
 
 interface Room {
   readonly group: string
@@ -133,7 +131,7 @@ t.test('packages use only the groups below their own', async (t) => {
     const wrong = rooms.filter((other) => knows.includes(other.name) && !allowed.includes(other.group))
     return wrong.map((other) => `${name} -> ${other.name}`)
   })
-  t.strictSame(upward, exceptions)
+  t.strictSame(upward, [])
 })
 
 t.test('a package imports only packages that its package.json names', async (t) => {
