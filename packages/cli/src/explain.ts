@@ -1,6 +1,7 @@
 import { TrancaError } from '@tranca/client'
 import { activationCauses, refusalText } from '@tranca/license-key/activation'
 import { printable } from '@tranca/tool'
+import { FileError } from '@tranca/tool/saved-text'
 import { formatDuration, formatMoment } from './durations.ts'
 import { CliError, readable, usage } from './errors.ts'
 import { exitCodeFor, exitCodes } from './exit-codes.ts'
@@ -31,6 +32,8 @@ const HOLDERS_SHOWN = 3
  * @param reader `http`: a user of an ERP, who has no command line
  */
 export function explain(error: unknown, texts: Texts, reader: 'cli' | 'http' = 'cli'): Explanation {
+  const refusedFile = explainFile(error, texts)
+  if (refusedFile !== undefined) return refusedFile
   const message = error instanceof Error ? error.message : String(error)
   const code = codeOf(error)
   const detail = detailOf(error)
@@ -49,6 +52,20 @@ export function explain(error: unknown, texts: Texts, reader: 'cli' | 'http' = '
   }
   const text = texts.get('cause.INTERNAL', { message })
   return { code: 'INTERNAL', exitCode: exitCodeFor('INTERNAL', false), text, detail }
+}
+
+/** A file that the reader refuses. An error that only gives the refusal another code keeps that code. */
+function explainFile(error: unknown, texts: Texts): Explanation | undefined {
+  if (!(error instanceof Error)) return undefined
+  const refusal = error instanceof FileError ? error : error.cause
+  if (!(refusal instanceof FileError) || !error.message.endsWith(refusal.message)) return undefined
+  const { file, problems } = refusal
+  if (error === refusal && problems[0]?.code === 'notPermitted' && process.getuid?.() !== 0)
+    return explain(new CliError('NO_PERMISSION', error.message, { file }), texts)
+  const prefix = error.message.slice(0, -refusal.message.length)
+  const text = prefix + refusal.text(texts.language, (english) => texts.phrase(english))
+  const code = error === refusal ? 'USAGE' : (codeOf(error) ?? 'USAGE')
+  return { code, exitCode: exitCodes.usage, text, detail: { message: error.message, file, problems } }
 }
 
 /** A line of a file that the cluster refuses, and why. Where the cluster does not answer, nothing is wrong with the line. */

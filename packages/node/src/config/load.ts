@@ -1,8 +1,8 @@
-import { readFileSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import { isLoopback, isWildcard, parseAddress } from '@tranca/protocol'
+import { FileError } from '@tranca/tool/saved-file'
+import { checkSettings, type Parsed, parseYaml, readYaml } from '@tranca/tool/settings'
 import { canonical } from '@tranca/virtual-address'
-import { LineCounter, parseDocument } from 'yaml'
 import { NodeError } from '../errors.ts'
 import { type Config, configSchema } from './schema.ts'
 import { addressPlace, anyAddressFor } from './virtual-address.ts'
@@ -15,36 +15,23 @@ import { windowsTrouble } from './windows-path.ts'
  * @throws {NodeError} CONFIG_INVALID, INSECURE_LISTENER
  */
 export function loadConfig(file: string): Config {
-  let text: string
-  try {
-    text = readFileSync(file, 'utf8')
-  } catch (cause) {
-    throw new NodeError('CONFIG_INVALID', `${file}: cannot be read: ${(cause as Error).message}`, { cause })
-  }
-  return parseConfig(text, file)
+  return configOf(() => readYaml(file), file)
 }
 
 /** As {@link loadConfig}, from text; `file` is named in complaints, and paths are relative to its folder. */
 export function parseConfig(text: string, file: string): Config {
-  const lines = new LineCounter()
-  const document = parseDocument(text, { lineCounter: lines, prettyErrors: false })
-  const broken = document.errors[0]
-  if (broken) {
-    const { line, col } = lines.linePos(broken.pos[0])
-    throw new NodeError('CONFIG_INVALID', `${file}:${line}:${col}: ${broken.message}`)
+  return configOf(() => parseYaml(text, file), file)
+}
+
+function configOf(parse: () => Parsed, file: string): Config {
+  let written: Config
+  try {
+    written = checkSettings(parse(), file, configSchema)
+  } catch (cause) {
+    if (!(cause instanceof FileError)) throw cause
+    throw new NodeError('CONFIG_INVALID', cause.message, { cause })
   }
-  const raw: unknown = document.toJS()
-  const parsed = configSchema.safeParse(raw)
-  if (!parsed.success) {
-    const complaints = parsed.error.issues.map((issue) => {
-      const node = nearestNode(document, issue.path)
-      const place = node === undefined ? file : `${file}:${lines.linePos(node).line}`
-      const field = issue.path.join('.') || '(whole file)'
-      return `${place}: ${field}: ${issue.message}${valueAt(raw, issue.path)}`
-    })
-    throw new NodeError('CONFIG_INVALID', complaints.join('\n'))
-  }
-  const config = withPathsFrom(dirname(file), parsed.data)
+  const config = withPathsFrom(dirname(file), written)
   refuseContradictions(config, file)
   return config
 }
@@ -92,26 +79,6 @@ function withPathsFrom(directory: string, config: Config): Config {
       }),
     },
   }
-}
-
-function nearestNode(
-  document: ReturnType<typeof parseDocument>,
-  path: readonly PropertyKey[],
-): number | undefined {
-  for (let length = path.length; length >= 0; length--) {
-    const node = document.getIn(path.slice(0, length), true) as
-      | { range?: [number, number, number] }
-      | undefined
-    if (node?.range) return node.range[0]
-  }
-  return undefined
-}
-
-function valueAt(raw: unknown, path: readonly PropertyKey[]): string {
-  let value = raw
-  for (const key of path) value = (value as Record<PropertyKey, unknown> | undefined)?.[key]
-  if (value === undefined || typeof value === 'object') return ''
-  return ` (value: ${JSON.stringify(value)})`
 }
 
 function refuseContradictions(config: Config, file: string): void {

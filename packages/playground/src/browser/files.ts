@@ -2,6 +2,7 @@
 
 const files = new Map<string, string>()
 const opened: string[] = []
+const finished = new Set<number>()
 
 export function writeFileSync(path: string, text: string): void {
   files.set(path, text)
@@ -18,8 +19,15 @@ export function openSync(path: string): number {
   return opened.push(path) - 1
 }
 
+/** The files are small, so the first call reads all. */
+export function readSync(descriptor: number, into: Uint8Array): number {
+  if (finished.has(descriptor)) return 0
+  finished.add(descriptor)
+  return new TextEncoder().encodeInto(readFileSync(descriptor), into).written
+}
+
 export function fstatSync() {
-  return { mode: 0o600, isSocket: () => false }
+  return { mode: 0o600, size: 0, isSocket: () => false }
 }
 
 export function closeSync(): void {}

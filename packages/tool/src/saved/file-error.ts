@@ -1,0 +1,55 @@
+import { type Language, type ProblemCode, problemTexts } from './texts.ts'
+
+/** One thing that is wrong with a file. */
+export interface FileProblem {
+  readonly code: ProblemCode
+  /** From 1. */
+  readonly line?: number | undefined
+  /** Such as `members.0.peer`; empty for the whole file. */
+  readonly field?: string | undefined
+  /** The wrong value, shortened, as JSON. Never a secret. */
+  readonly value?: string | undefined
+  /** For the placeholders of the text. */
+  readonly values?: Readonly<Record<string, string | number>>
+}
+
+/** A file that a person saved cannot be used. The message is English; {@link FileError.text} has both languages. */
+export class FileError extends Error {
+  override readonly name = 'FileError'
+  readonly code = 'FILE_INVALID'
+  readonly file: string
+  readonly problems: readonly FileProblem[]
+
+  constructor(file: string, problems: readonly FileProblem[], options?: ErrorOptions) {
+    super(problems.map((problem) => describe(file, problem, 'en', (text) => text)).join('\n'), options)
+    this.file = file
+    this.problems = problems
+  }
+
+  /**
+   * One line for each problem.
+   *
+   * @param translate for the messages of a schema that has them only in English
+   */
+  text(language: Language, translate: (english: string) => string = (text) => text): string {
+    return this.problems.map((problem) => describe(this.file, problem, language, translate)).join('\n')
+  }
+}
+
+function describe(
+  file: string,
+  { code, line, field, value, values = {} }: FileProblem,
+  language: Language,
+  translate: (english: string) => string,
+): string {
+  const texts = problemTexts[language]
+  const sentence =
+    code === 'rule'
+      ? String(values[language] ?? translate(String(values.en)))
+      : texts[code].replace(/\{(\w+)\}/g, (_, name: string) => String(values[name] ?? '?'))
+  const place = line === undefined ? file : `${file}:${line}`
+  const parts = [place, field === '' ? texts.wholeFile : field, sentence].filter(Boolean)
+  const text = parts.join(': ') + (value === undefined ? '' : ` (${texts.value}: ${value})`)
+  // The names of fields come from the file, and must not control a terminal.
+  return text.replace(/\p{Cc}/gu, (control) => `\\x${control.charCodeAt(0).toString(16).padStart(2, '0')}`)
+}

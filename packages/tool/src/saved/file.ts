@@ -1,0 +1,70 @@
+/** Reads files that people save. Each function limits the size, and throws only `FileError`. */
+import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
+import { FileError, type FileProblem } from './file-error.ts'
+import { checkSize, decodeSaved, KIB, SIZE_MAX, type TextOptions } from './text.ts'
+
+export { FileError }
+
+export interface FileOptions extends TextOptions {
+  /** Refuses a file that others than its owner may read. Windows has no such modes. */
+  readonly ownerOnly?: boolean
+}
+
+/** The text of a file, with its line ends as they are. */
+export function readText(file: string, options: FileOptions = {}): string {
+  return decodeSaved(readBytes(file, options), file, options)
+}
+
+/** Certificates or a private key, in the form that OpenSSL reads, also after a mail or an editor has indented them. */
+export function readPem(file: string, options: FileOptions = {}): string {
+  const lines = readText(file, { comments: true, ...options })
+    .split(/\r\n|\n|\r/)
+    .map((line) => line.trim())
+  // Only the headers of an encrypted key need the empty line after them.
+  const kept = lines.filter((line, at) => line !== '' || lines[at - 1]?.startsWith('DEK-Info:'))
+  return kept.map((line) => `${line}\n`).join('')
+}
+
+/** A password or a token: the only line that is not empty. Its spaces stay, because a password may have them. */
+export function readSecret(file: string, options: FileOptions = {}): string {
+  const lines = readText(file, options).split(/\r\n|\n|\r/)
+  const first = lines.findIndex((line) => line.trim() !== '')
+  if (first < 0) throw new FileError(file, [{ code: 'emptySecret' }])
+  const second = lines.findIndex((line, at) => at > first && line.trim() !== '')
+  if (second >= 0) throw new FileError(file, [{ code: 'secondLine', line: second + 1 }])
+  return lines[first]!
+}
+
+/** The file may be a pipe or a device, whose size is known only after reading. */
+export function readBytes(file: string, { sizeMax = SIZE_MAX, ownerOnly }: FileOptions = {}): Buffer {
+  let descriptor: number | undefined
+  try {
+    descriptor = openSync(file, 'r')
+    const { mode, size } = fstatSync(descriptor)
+    checkSize(size, file, sizeMax)
+    if (ownerOnly && process.platform !== 'win32' && (mode & 0o077) !== 0) {
+      const octal = (mode & 0o777).toString(8).padStart(4, '0')
+      throw new FileError(file, [{ code: 'exposed', values: { mode: octal } }])
+    }
+    const chunks: Buffer[] = []
+    const chunk = Buffer.alloc(64 * KIB)
+    for (let total = 0; ; ) {
+      const count = readSync(descriptor, chunk)
+      if (count === 0) return Buffer.concat(chunks)
+      total += count
+      checkSize(total, file, sizeMax)
+      chunks.push(Buffer.from(chunk.subarray(0, count)))
+    }
+  } catch (cause) {
+    if (cause instanceof FileError) throw cause
+    throw new FileError(file, [problemOf(cause as NodeJS.ErrnoException)], { cause })
+  } finally {
+    if (descriptor !== undefined) closeSync(descriptor)
+  }
+}
+
+function problemOf({ code, message }: NodeJS.ErrnoException): FileProblem {
+  if (code === 'ENOENT') return { code: 'notFound' }
+  if (code === 'EACCES' || code === 'EPERM') return { code: 'notPermitted' }
+  return code === 'EISDIR' ? { code: 'directory' } : { code: 'unreadable', values: { reason: message } }
+}

@@ -1,0 +1,110 @@
+/** Reads a YAML or JSON file against a schema. This module loads `yaml`, so import it only where it is needed. */
+import type { z } from 'zod'
+import { type FileOptions, readText } from './file.ts'
+import { FileError, type FileProblem } from './file-error.ts'
+import { type Parsed, parseYaml } from './yaml.ts'
+
+export { type Parsed, parseYaml }
+
+const PROBLEMS_SHOWN = 20
+const VALUE_LENGTH_MAX = 80
+
+/**
+ * Use `z.strictObject`, so that unknown fields are refused. A refinement may have its text in both languages:
+ * `{ error: 'expected a port', params: { 'pt-BR': 'esperava-se uma porta' } }`.
+ *
+ * @throws FileError with the line, field and value of each problem
+ */
+export function readSettings<T>(file: string, schema: z.ZodType<T>, options: FileOptions = {}): T {
+  return checkSettings(readYaml(file, options), file, schema)
+}
+
+/** For content that something else than a schema checks. @throws FileError */
+export function readYaml(file: string, options: FileOptions = {}): Parsed {
+  return parseYaml(readText(file, { comments: true, ...options }), file)
+}
+
+/** @throws FileError */
+export function checkSettings<T>({ value, lineOf }: Parsed, file: string, schema: z.ZodType<T>): T {
+  const checked = schema.safeParse(value, { error: () => NO_MESSAGE })
+  if (checked.success) return checked.data
+  // A misspelled field is the usual cause of a missing one, so unknown fields come first.
+  const issues = checked.error.issues.flatMap(withinUnion)
+  const unknown = issues.flatMap((issue) =>
+    issue.code === 'unrecognized_keys'
+      ? issue.keys.map((key) => ({ ...issue, path: [...issue.path, key] }))
+      : [],
+  )
+  const all = [...unknown, ...issues.filter(({ code }) => code !== 'unrecognized_keys')]
+  const problems = all.slice(0, PROBLEMS_SHOWN).map((issue): FileProblem => {
+    const { path } = issue
+    const place = { line: lineOf(path), field: shorten(path.join('.')) }
+    if (issue.code === 'unrecognized_keys') return { code: 'unknownField', ...place }
+    const found = path.reduce((parent, key) => (parent as Record<PropertyKey, unknown> | null)?.[key], value)
+    return { ...problemOf(issue, found), ...place, value: shown(found, path) }
+  })
+  const count = all.length - problems.length
+  throw new FileError(file, count > 0 ? [...problems, { code: 'more', values: { count } }] : problems)
+}
+
+/** Marks the issues for which the schema has no text of its own. */
+const NO_MESSAGE = '-'
+
+type Issue = z.core.$ZodIssue
+
+/** If the value has the type of only one alternative, the problems of that alternative say most. */
+function withinUnion(issue: Issue): Issue[] {
+  if (issue.code !== 'invalid_union' || issue.message !== NO_MESSAGE) return [issue]
+  const fitting = issue.errors.filter(
+    (issues) => !issues.some(({ code, path }) => code === 'invalid_type' && path.length === 0),
+  )
+  if (fitting.length !== 1) return [issue]
+  return fitting[0]!.flatMap((inner) => withinUnion({ ...inner, path: [...issue.path, ...inner.path] }))
+}
+
+const types = ['string', 'number', 'int', 'boolean', 'array', 'object'] as const
+
+function problemOf(issue: Issue, found: unknown): FileProblem {
+  if (issue.message !== NO_MESSAGE) {
+    const portuguese: unknown = issue.code === 'custom' ? issue.params?.['pt-BR'] : undefined
+    const values = { en: issue.message, ...(typeof portuguese === 'string' && { 'pt-BR': portuguese }) }
+    return { code: 'rule', values }
+  }
+  switch (issue.code) {
+    case 'invalid_type': {
+      if (found === undefined) return { code: 'missing' }
+      const expected = issue.expected === 'record' ? 'object' : issue.expected
+      return { code: types.find((type) => type === expected) ?? 'invalid' }
+    }
+    case 'invalid_value':
+      return { code: 'oneOf', values: { options: issue.values.join(', ') } }
+    case 'invalid_union':
+      if (!('options' in issue) || !Array.isArray(issue.options)) break
+      return { code: 'oneOf', values: { options: issue.options.join(', ') } }
+    case 'too_small':
+    case 'too_big': {
+      const [sign, limit] = issue.code === 'too_small' ? ['>', issue.minimum] : ['<', issue.maximum]
+      const code = issue.origin === 'string' ? 'length' : issue.origin === 'array' ? 'count' : 'range'
+      return { code, values: { bound: `${sign}${issue.inclusive === false ? '' : '='}${limit}` } }
+    }
+    case 'invalid_format': {
+      const format = 'prefix' in issue ? `${issue.prefix}...` : issue.format
+      return { code: 'format', values: { format: format === 'regex' ? String(issue.pattern) : format } }
+    }
+  }
+  return { code: found === undefined ? 'missing' : 'invalid' }
+}
+
+/** Messages reach logs, so they show no secret: not a whole file, not such a field, not the login of a URL. */
+function shown(value: unknown, path: readonly PropertyKey[]): string | undefined {
+  if (value === undefined || typeof value === 'object' || path.length === 0) return undefined
+  if (/(password|secret|token|webhook|^pin)$/i.test(String(path.at(-1)))) return undefined
+  if (typeof value !== 'string') return String(value)
+  return JSON.stringify(shorten(value.replace(/\/\/[^/]*@/, '//***@')))
+}
+
+function shorten(text: string): string {
+  return text.length > VALUE_LENGTH_MAX
+    ? `${text.slice(0, VALUE_LENGTH_MAX).replace(/\p{Cs}$/u, '')}...`
+    : text
+}
