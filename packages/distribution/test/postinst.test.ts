@@ -14,6 +14,8 @@ function restartedBy(folder: string, states: Readonly<Record<string, string>>, d
   const cases = Object.entries(states).map(([unit, state]) => `*" ${unit}") state=${state} ;;`)
   const programs = {
     adduser: '',
+    addgroup: '',
+    udevadm: '',
     install: 'echo install "$@"',
     systemctl: [
       'state=inactive',
