@@ -1552,6 +1552,7 @@ OPERATIONS = {
                             "moves",
                             "seenBy",
                             "reason",
+                            "announceFailure",
                         ),
                     ),
                     ("memory", Keyed("rssBytes", "heapUsedBytes")),

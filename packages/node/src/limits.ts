@@ -253,8 +253,8 @@ export const limits = {
   waitingLogMs: 10_000,
   /** Heartbeats between two tries of a leader whose machine cannot have the virtual address to hand over. */
   addressHandOverTicks: 100,
-  /** The same before the first try, where a program takes the address: about half a minute. */
-  addressProgramTicks: 300,
+  /** Where a program takes the address, the first try comes after so many times `commandSeconds`. */
+  addressProgramTimes: 1.5,
   /** For this time health speaks of a helper process for the address that died. */
   addressHelperMs: 600_000,
   /** Members of one cluster. */

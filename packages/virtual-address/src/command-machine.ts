@@ -1,6 +1,6 @@
 import type { Outcome } from './keeper.ts'
 import { limits } from './limits.ts'
-import { runProgram } from './linux/command.ts'
+import { execute, problemOf } from './linux/command.ts'
 import type { AddressMachine } from './machine.ts'
 import { Orders } from './orders.ts'
 
@@ -13,6 +13,7 @@ import { Orders } from './orders.ts'
 export class CommandMachine implements AddressMachine {
   readonly #onTake: readonly string[]
   readonly #onDrop: readonly string[] | undefined
+  readonly #mostMs: number
   readonly #orders = new Orders()
   #deadline: NodeJS.Timeout | undefined
   #isHere = false
@@ -20,7 +21,12 @@ export class CommandMachine implements AddressMachine {
   /** @param place replaces `{address}` and `{interface}` in the commands */
   constructor(
     place: { readonly address: string; readonly interface: string },
-    commands: { readonly onTake: readonly string[]; readonly onDrop?: readonly string[] | undefined },
+    commands: {
+      readonly onTake: readonly string[]
+      readonly onDrop?: readonly string[] | undefined
+      /** Each program is killed after this time. */
+      readonly mostMs?: number
+    },
   ) {
     const filled = (words: readonly string[]) =>
       words.map((word) => {
@@ -28,6 +34,7 @@ export class CommandMachine implements AddressMachine {
       })
     this.#onTake = filled(commands.onTake)
     this.#onDrop = commands.onDrop && filled(commands.onDrop)
+    this.#mostMs = commands.mostMs ?? limits.hookMs
   }
 
   async probe(): Promise<Outcome> {
@@ -50,7 +57,7 @@ export class CommandMachine implements AddressMachine {
     // It has waited for its turn too long. By now the address may belong to another leader.
     if (untilMs <= performance.now()) return { kind: 'renew' }
     if (!this.#isHere) {
-      const said = await run(this.#onTake)
+      const said = await run(this.#onTake, this.#mostMs)
       if (said !== undefined) return { kind: 'renew', obstacle: 'failed', reason: said }
       this.#isHere = true
     }
@@ -63,11 +70,11 @@ export class CommandMachine implements AddressMachine {
     clearTimeout(this.#deadline)
     if (!this.#isHere) return { kind: 'drop' }
     this.#isHere = false
-    const said = this.#onDrop && (await run(this.#onDrop))
+    const said = this.#onDrop && (await run(this.#onDrop, this.#mostMs))
     return said === undefined ? { kind: 'drop' } : { kind: 'drop', obstacle: 'failed', reason: said }
   }
 }
 
-function run([program, ...args]: readonly string[]): Promise<string | undefined> {
-  return runProgram(program!, args, limits.hookMs)
+async function run([program, ...args]: readonly string[], mostMs: number): Promise<string | undefined> {
+  return problemOf(program!, await execute(program!, args, mostMs))
 }

@@ -24,7 +24,8 @@ export type Outcome =
    * interface.
    */
   | { readonly kind: 'probe'; readonly hardware?: string | undefined; readonly own: string }
-  | { readonly kind: 'renew' }
+  /** `announceFailure`: why the other machines were not told that the address is here. */
+  | { readonly kind: 'renew'; readonly announceFailure?: string | undefined }
   | { readonly kind: 'drop' }
   | { readonly kind: Order; readonly obstacle: Obstacle; readonly reason: string }
 

@@ -30,8 +30,12 @@ export const limits = {
   commandMs: 2_000,
   /** A helper that has not answered by then hangs: it is killed, and another one gets as much time. */
   helperMs: 2_500,
+  /** The same for the first helper, which has to start: the machine may be busy with its own start. */
+  helperStartMs: 30_000,
+  /** Longest text of a failed announcement, in characters. */
+  reasonSizeMax: 500,
   /** Longest message to or from the helper, in characters. */
   lineSizeMax: 4_096,
-  /** Longest time for the programs of `mode: command`, which may call the API of a cloud. */
+  /** Default of the longest time for the programs of `mode: command`, which may call the API of a cloud. */
   hookMs: 20_000,
 } as const

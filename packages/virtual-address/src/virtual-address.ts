@@ -24,6 +24,8 @@ export interface AddressStatus {
   /** The members that see it at this machine. */
   readonly seenBy: readonly number[]
   readonly reason?: string | undefined
+  /** The address is here, but the other machines were not told so, for this reason. */
+  readonly announceFailure?: string | undefined
 }
 
 /** The address at one member: connects the keeper with the clock, the network and the machine. */
@@ -38,6 +40,7 @@ export class VirtualAddress {
   #leaving: (() => void)[] = []
   #said: AddressState = 'none'
   #moves = 0
+  #announceFailure: string | undefined
   #cancel: (() => void) | undefined
   #isClosed = false
 
@@ -71,6 +74,7 @@ export class VirtualAddress {
       moves: this.#moves,
       seenBy,
       reason: duplicate === undefined ? reason : `${duplicate} also answers at the address`,
+      announceFailure: state === 'held' ? this.#announceFailure : undefined,
     }
   }
 
@@ -133,6 +137,9 @@ export class VirtualAddress {
       if (effect.kind === 'send') this.#send(effect.to, effect.message)
       else {
         this.#order(effect).then((outcome) => {
+          if (effect.kind === 'renew') {
+            this.#announceFailure = 'announceFailure' in outcome ? outcome.announceFailure : undefined
+          }
           this.#do(this.#keeper.did(outcome, this.#clock.nowMs()))
         })
       }

@@ -30,3 +30,13 @@ await t.test('a program that drops the address late does not take it from the ne
   await machine.renew(performance.now())
   t.equal(readFileSync(log, 'utf8'), 'take\ndrop\ntake\ndrop\n', 'an order that comes too late does nothing')
 })
+
+await t.test('a program gets the configured time', async (t) => {
+  const place = { address: '10.9.0.10', interface: 'eth0' }
+  const machine = new CommandMachine(place, { onTake: ['sleep', '600'], mostMs: 50 })
+  t.strictSame(await machine.renew(performance.now() + 60_000), {
+    kind: 'renew',
+    obstacle: 'failed',
+    reason: 'sleep took longer than 50 ms',
+  })
+})

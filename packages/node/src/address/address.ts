@@ -14,6 +14,8 @@ import { decodeAddressMessage, encodeAddressMessage } from './messages.ts'
 const troubles: ReadonlySet<AddressState> = new Set(['taken', 'noPermission', 'interfaceDown', 'failed'])
 
 const HELPER_DIED = 'the helper process for the virtual address died, and was started again'
+const NOT_ANNOUNCED =
+  'the virtual address was not announced, so other machines may still send to its old place'
 
 /** The one address that ERP servers know: here while this member leads, as far as its machine can have it. */
 export class Address implements Part, Successors {
@@ -26,6 +28,8 @@ export class Address implements Part, Successors {
   readonly #others = new Map<number, string>()
   #address: VirtualAddress | undefined
   #waitTicks = 0
+  /** The failed announcement that is in the log already. */
+  #announceFailure: string | undefined
   /** Deaths of the helper process that were spoken of, and when the last of them was. */
   #restarts = 0
   #restartedMs = Number.NEGATIVE_INFINITY
@@ -103,6 +107,7 @@ export class Address implements Part, Successors {
 
   tick(): void {
     this.#watchHelper()
+    this.#watchAnnouncements()
     this.#makeRoom()
   }
 
@@ -113,6 +118,14 @@ export class Address implements Part, Successors {
     this.#restarts = restarts
     this.#restartedMs = this.#context.environment.clock.nowMs()
     this.#context.logger.warn({ restarts }, HELPER_DIED)
+  }
+
+  #watchAnnouncements(): void {
+    const reason = this.#address?.status.announceFailure
+    if (reason === this.#announceFailure) return
+    this.#announceFailure = reason
+    if (reason !== undefined)
+      this.#context.logger.warn({ address: this.#config.address, reason }, NOT_ANNOUNCED)
   }
 
   /** A leader that nobody reaches by the address makes room for one that can have it. */
@@ -136,7 +149,10 @@ export class Address implements Part, Successors {
     const replica = this.#context.replica()
     if (!replica?.isServing) return
     // What keeps a program of the administrator from its work as a rule does the same at the other members.
-    if (this.#config.mode === 'command') this.#waitTicks = limits.addressProgramTicks
+    if (this.#config.mode === 'command') {
+      const waitMs = limits.addressProgramTimes * this.#config.commandSeconds * 1_000
+      this.#waitTicks = Math.ceil(waitMs / this.#context.config.timing.heartbeatMs)
+    }
     this.#address?.lead(replica.leadership.term)
   }
 
@@ -165,6 +181,7 @@ export class Address implements Part, Successors {
   warnings(): string[] {
     const trouble = this.#trouble
     const found = trouble !== undefined && !this.#context.replica()?.isServing ? [trouble] : []
+    if (this.#announceFailure !== undefined) found.push(`${NOT_ANNOUNCED}: ${this.#announceFailure}`)
     if (this.#context.environment.clock.nowMs() - this.#restartedMs > limits.addressHelperMs) return found
     return [...found, `${HELPER_DIED} (${this.#restarts} since the start of the node)`]
   }

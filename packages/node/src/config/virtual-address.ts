@@ -24,6 +24,8 @@ export const virtualAddressSchema = z
     mode: z.enum(['kernel', 'command']).default('kernel'),
     onTake: command.optional(),
     onDrop: command.optional(),
+    /** Each of these programs is killed after this time. */
+    commandSeconds: z.int().min(1).max(900).default(20),
   })
   .superRefine(({ mode, interface: device, onTake, onDrop }, context) => {
     const complain = (field: string, message: string) =>

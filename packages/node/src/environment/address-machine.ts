@@ -12,5 +12,6 @@ export function openAddressMachine(config: VirtualAddressConfig, user?: string):
     const isRoot = process.getuid?.() === 0
     return new Helper(place, { user, socket: !isRoot && existsSync(SERVICE) ? SERVICE : undefined })
   }
-  return new CommandMachine(place, { onTake: config.onTake ?? [], onDrop: config.onDrop })
+  const { onTake = [], onDrop, commandSeconds } = config
+  return new CommandMachine(place, { onTake, onDrop, mostMs: commandSeconds * 1_000 })
 }

@@ -108,6 +108,7 @@ const report = map({
       moves: told(count, 'How many times this machine took the address since the start.'),
       seenBy: told(many(word), 'Members that see the address at this machine.'),
       reason: optional(word),
+      announceFailure: optional(word, 'Why the other machines were not told that the address is here.'),
     }),
     'Virtual address that ERP servers use, as this node sees it.',
   ),

@@ -132,6 +132,7 @@ export class Helper implements AddressMachine {
       const fail = (reason: string): void => resolve({ kind: order, obstacle: 'failed', reason })
       if (this.#ended !== undefined) return fail(this.#ended)
       const request = requestOf(++this.#number)
+      const firstMs = this.#pid === undefined ? limits.helperStartMs : limits.helperMs
       let timer = setTimeout(() => {
         // Another one takes its place, and gets the order as well.
         this.#killHung()
@@ -139,7 +140,7 @@ export class Helper implements AddressMachine {
           this.#waiting.delete(request.number)
           fail(`the helper process for the address does not answer, though it was started again`)
         }, limits.helperMs)
-      }, limits.helperMs)
+      }, firstMs)
       const answer = (outcome: Outcome): void => {
         clearTimeout(timer)
         resolve(outcome)

@@ -4,7 +4,7 @@ import type { Outcome } from '../keeper.ts'
 import { limits } from '../limits.ts'
 import type { AddressMachine } from '../machine.ts'
 import { Orders } from '../orders.ts'
-import { runProgram } from './command.ts'
+import { Announcer } from './announcer.ts'
 import { canonical, type InterfaceView, interfacesOf } from './interface.ts'
 import { Ip } from './ip.ts'
 
@@ -30,17 +30,16 @@ export class LinuxMachine implements AddressMachine {
   readonly #at: string
   readonly #isV6: boolean
   readonly #ip = new Ip()
-  readonly #announcements = new Set<NodeJS.Timeout>()
+  readonly #announcer: Announcer
   #deadline: NodeJS.Timeout | undefined
   #isHere = false
   readonly #orders = new Orders()
-  /** The message about a missing program for announcements; `null`: not checked yet. */
-  #missing: string | undefined | null = null
 
   constructor(place: Place) {
     this.#place = place
     this.#at = `${place.address}/${place.prefix} dev ${place.interface}`
     this.#isV6 = isIPv6(place.address)
+    this.#announcer = new Announcer(place.address, place.interface)
   }
 
   probe(): Promise<Outcome> {
@@ -74,8 +73,8 @@ export class LinuxMachine implements AddressMachine {
       const reason = `${device} has ${address} permanently: remove it from the network configuration of this machine`
       return { kind: 'probe', obstacle: 'failed', reason }
     }
-    if (this.#missing === null) this.#missing = await this.#missingProgram()
-    if (this.#missing !== undefined) return { kind: 'probe', obstacle: 'failed', reason: this.#missing }
+    const missing = await this.#announcer.missingProgram()
+    if (missing !== undefined) return { kind: 'probe', obstacle: 'failed', reason: missing }
     const entry = `${address} dev ${device}`
     for (let probe = 0; probe < limits.probes; probe++) {
       // If an entry has failed before, the kernel asks again (ARP or neighbor discovery) when the entry is used.
@@ -110,15 +109,17 @@ export class LinuxMachine implements AddressMachine {
       return { kind: 'renew' }
     }
     this.#deadline = setTimeout(() => void this.drop(), leftMs)
-    if (isNew) this.#announce()
+    if (isNew) this.#announcer.start()
+    else this.#announcer.retry()
     const view = await this.#look()
-    return 'reason' in view ? { kind: 'renew', ...view } : { kind: 'renew' }
+    if ('reason' in view) return { kind: 'renew', ...view }
+    const announceFailure = this.#announcer.failure
+    return { kind: 'renew', ...(announceFailure !== undefined && { announceFailure }) }
   }
 
   async #drop(): Promise<Outcome> {
     clearTimeout(this.#deadline)
-    for (const timer of this.#announcements) clearTimeout(timer)
-    this.#announcements.clear()
+    this.#announcer.stop()
     if (!this.#isHere && (await this.#isGone())) return { kind: 'drop' }
     this.#isHere = false
     const { said } = await this.#ip.ask(`address del ${this.#at}`)
@@ -137,21 +138,6 @@ export class LinuxMachine implements AddressMachine {
     return interfacesOf(tables[0]).every((view) => this.#found(view)?.lifetimeSeconds === undefined)
   }
 
-  /** Tells the other machines the new place of the address (RFC 5227, section 3; RFC 4861, section 7.2.6). */
-  #announce(): void {
-    const { address, interface: device } = this.#place
-    const [program, ...args] = this.#isV6
-      ? ['ndptool', '-t', 'na', '-U', '-T', address, '-i', device, 'send']
-      : ['arping', '-q', '-U', '-c', '1', '-w', '1', '-I', device, address]
-    for (const afterMs of limits.announceAfterMs) {
-      const timer = setTimeout(() => {
-        this.#announcements.delete(timer)
-        void runProgram(program!, args)
-      }, afterMs)
-      this.#announcements.add(timer)
-    }
-  }
-
   async #look(): Promise<InterfaceView | ReturnType<typeof obstacleOf>> {
     const { interface: device } = this.#place
     const { tables, said } = await this.#ip.ask(`address show dev ${device}`)
@@ -162,14 +148,6 @@ export class LinuxMachine implements AddressMachine {
 
   #found(view: InterfaceView): InterfaceView['addresses'][number] | undefined {
     return view.addresses.find((one) => canonical(one.address) === canonical(this.#place.address))
-  }
-
-  async #missingProgram(): Promise<string | undefined> {
-    const [program, argument, from] = this.#isV6
-      ? (['ndptool', '-h', 'libndp-tools'] as const)
-      : (['arping', '-V', 'iputils-arping'] as const)
-    const said = await runProgram(program, [argument])
-    return said?.endsWith('is not installed') ? `${said}: it is in Debian's package ${from}` : undefined
   }
 }
 

@@ -1,0 +1,47 @@
+import { rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { setTimeout as delay } from 'node:timers/promises'
+import t from 'tap'
+
+const folder = t.testdir()
+process.env.PATH = `${folder}:${process.env.PATH}`
+const { Announcer } = await import('../src/linux/announcer.ts')
+
+function installArping(script: string): void {
+  rmSync(join(folder, 'arping'), { force: true })
+  writeFileSync(join(folder, 'arping'), `#!/bin/sh\n${script}\n`, { mode: 0o755 })
+}
+
+const skip = process.platform === 'win32' && 'needs a shell'
+
+await t.test(
+  'the other program called arping is refused until the right one is there',
+  { skip },
+  async (t) => {
+    const announcer = new Announcer('10.9.0.10', 'eth0')
+    installArping("echo 'ARPing 2.23, by its author'; exit 1")
+    t.equal(
+      await announcer.missingProgram(),
+      "this arping is not the one of iputils: install Debian's package iputils-arping",
+    )
+    installArping("echo 'arping from iputils 20221126'")
+    t.equal(await announcer.missingProgram(), undefined)
+  },
+)
+
+for (const [name, script] of [
+  ['is sent', 'exit 0'],
+  ['is sent by an arping that misses a reply', 'exit 1'],
+] as const) {
+  await t.test(`a failed announcement is reported until one ${name}`, { skip }, async (t) => {
+    const announcer = new Announcer('10.9.0.10', 'eth0')
+    t.teardown(() => announcer.stop())
+    installArping("printf 'arping: cap_set_proc: denied\\narping: setuid: denied\\n' >&2; exit 255")
+    announcer.start()
+    while (announcer.failure === undefined) await delay(5)
+    t.equal(announcer.failure, 'arping: cap_set_proc: denied; arping: setuid: denied')
+    installArping(script)
+    announcer.retry()
+    while (announcer.failure !== undefined) await delay(5)
+  })
+}
