@@ -46,9 +46,4 @@ export const limits = {
   personTextMax: 128,
   /** Passwords that wait for the verdict; more are refused with `busy`. */
   passwordsAtOnceMax: 64,
-  /** Wrong passwords of one name at one address, and the pause that follows. */
-  wrongPasswordsMax: 5,
-  wrongPasswordPauseMs: 15 * 60_000,
-  /** Names whose wrong passwords are counted. So many cannot be tried within the pause. */
-  wrongNamesMax: 100_000,
 } as const

@@ -26,7 +26,7 @@ t.test('an attempt that nobody has judged is none', async (t) => {
     if (!isLed) throw new TrancaError('noLeader', 'nobody leads')
     return { who: { name, role: 'monitor' }, mark: '' }
   })
-  for (let times = 0; times <= limits.wrongPasswordsMax; times++) {
+  for (let times = 0; times < 10; times++) {
     await t.rejects(enter('ana', 'right'), { code: 'noLeader' })
   }
   isLed = true

@@ -11,6 +11,7 @@ export type Explain = (error: unknown, language: Language) => string
 
 /** Path and query. Somebody who takes the gateway for a proxy sends the whole address (RFC 9112, 3.2.2). */
 const target = /^(?:https?:\/\/[^/?#]*)?([^?#]*)(?:\?([^#]*))?/i
+const loopback = /^(127\.|::1$|::ffff:127\.)/
 const plainText = /^[\w@./ -]*$/
 const jsonType = /^application\/(?:[\w.+-]+\+)?json\b/i
 
@@ -83,9 +84,14 @@ export class Exchange {
     return wanted?.toLowerCase() === 'pt' ? 'pt-BR' : 'en'
   }
 
-  /** Where the caller is, for limits and for people. */
+  /**
+   * Where the caller is, for limits and for people. A proxy on this machine appends that address to `X-Forwarded-For`.
+   * Other machines could write anything there.
+   */
   get remote(): string {
-    return this.request.socket.remoteAddress ?? ''
+    const peer = this.request.socket.remoteAddress ?? ''
+    const forwarded = loopback.test(peer) ? this.header('x-forwarded-for') : undefined
+    return forwarded?.split(',').at(-1)?.trim().slice(0, 64) || peer
   }
 
   header(name: string): string | undefined {

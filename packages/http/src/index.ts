@@ -1,4 +1,5 @@
 /** The HTTP of every server of pages: one exchange, its errors, static files, and what keeps foreign pages out. */
+export { AttemptCounters, Attempts } from './attempts.ts'
 export { certificateFiles } from './certificate-files.ts'
 export { Exchange, type Explain, type Language } from './exchange.ts'
 export { hasVersion, type Site, sendPage } from './pages.ts'

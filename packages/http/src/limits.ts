@@ -13,4 +13,10 @@ export const limits = {
   idleMs: 65_000,
   /** A server that stops answers what it was asked before, for so long. Streams end at once. */
   drainMs: 2_000,
+  /** Wrong passwords of one name at one address, and at all addresses together; the pause that follows. */
+  attemptsAtAddressMax: 5,
+  attemptsOfNameMax: 50,
+  attemptPauseMs: 15 * 60_000,
+  /** Counters of wrong attempts in one table. */
+  attemptCountersMax: 100_000,
 } as const

@@ -1,6 +1,6 @@
 import { randomBytes, timingSafeEqual } from 'node:crypto'
 import type { Admin } from '@tranca/client'
-import { badField, type Exchange, HttpError } from '@tranca/http'
+import { Attempts, badField, type Exchange, HttpError } from '@tranca/http'
 import { limits } from '../limits.ts'
 import type { Proof } from './caller.ts'
 import type { People, Person } from './people.ts'
@@ -27,8 +27,7 @@ export class SignIns {
   readonly #people: People | undefined
   readonly #admin: () => Promise<Admin>
   readonly #signIns = new Map<string, SignIn>()
-  /** Wrong attempts by name and address. */
-  readonly #wrong = new Map<string, { count: number; sinceMs: number }>()
+  readonly #attempts = new Attempts()
   /** Passwords that have no verdict yet. */
   #waiting = 0
 
@@ -50,7 +49,7 @@ export class SignIns {
     const expected = `a text of at most ${limits.personTextMax} characters`
     if (!isPersonText(name)) throw badField('name', name, `${expected}, or a token`)
     if (!isPersonText(password)) throw badField('password', undefined, expected)
-    const person = await this.#mayTry(`${exchange.remote} ${name}`, async () =>
+    const person = await this.#mayTry(name, exchange.remote, async () =>
       this.#people?.check(await this.#admin(), name, password),
     )
     return { kind: 'person', person }
@@ -124,37 +123,24 @@ export class SignIns {
   }
 
   /** @throws HttpError 401, and 429 after too many wrong attempts */
-  async #mayTry<T>(key: string, check: () => Promise<T | undefined>): Promise<T> {
-    const nowMs = performance.now()
-    const before = this.#wrong.get(key)
-    const isFresh = before !== undefined && nowMs - before.sinceMs < limits.wrongPasswordPauseMs
-    const attempts = isFresh ? before : { count: 0, sinceMs: nowMs }
-    if (attempts.count >= limits.wrongPasswordsMax) {
-      throw new HttpError(429, 'tooManyAttempts', 'too many wrong passwords', {
-        remainingMs: Math.ceil(limits.wrongPasswordPauseMs - (nowMs - attempts.sinceMs)),
-      })
-    }
+  async #mayTry<T>(name: string, address: string, check: () => Promise<T | undefined>): Promise<T> {
     const max = limits.passwordsAtOnceMax
     if (this.#waiting >= max) {
       throw new HttpError(503, 'busy', 'too many people sign in at the same time', { field: 'sign-ins', max })
     }
-    // Counted before the answer is known: attempts at the same time are attempts, too.
-    if (this.#wrong.size >= limits.wrongNamesMax) this.#wrong.clear()
-    this.#wrong.set(key, attempts)
-    attempts.sinceMs = nowMs
-    const attemptsLeft = limits.wrongPasswordsMax - ++attempts.count
+    const attemptsLeft = this.#attempts.begin(name, address)
     this.#waiting++
     const found = await check()
       .catch((error: unknown) => {
         // Nobody has said whether it is right.
-        attempts.count--
+        this.#attempts.forget(name, address)
         throw error
       })
       .finally(() => this.#waiting--)
     if (found === undefined) {
       throw new HttpError(401, 'unauthenticated', 'the name or the password is wrong', { attemptsLeft })
     }
-    this.#wrong.delete(key)
+    this.#attempts.succeed(name, address)
     return found
   }
 

@@ -1,5 +1,6 @@
 import { type Admin, TrancaError } from '@tranca/client'
 import type { Caller } from '@tranca/gateway'
+import { AttemptCounters } from '@tranca/http'
 import type { Denial, Readings } from './readings.ts'
 
 /** What somebody who was refused may see, without signing in. */
@@ -33,7 +34,6 @@ const lifeMs = 24 * 3_600_000
 const holdersShown = 3
 const wrongMax = 30
 const wrongWindowMs = 60_000
-const addressesMax = 10_000
 /** One question in this time for each ticket, and for each holder. */
 const askEveryMs = 5 * 60_000
 const askedMax = 10_000
@@ -41,7 +41,7 @@ const askedMax = 10_000
 /** Tickets of refusals. Whoever tries others must wait: there are 2^40 of them. */
 export class Tickets {
   readonly #readings: Readings
-  readonly #wrong = new Map<string, { count: number; sinceMs: number }>()
+  readonly #wrong = new AttemptCounters(wrongWindowMs)
   /** When a ticket asked last, and when a grant was asked. */
   readonly #asked = new Map<string | number, number>()
 
@@ -135,7 +135,7 @@ export class Tickets {
 
   /** @throws TrancaError `unknownTicket`, `tooManyAttempts` */
   async #find(admin: Admin, ticket: string, from: string): Promise<Denial> {
-    this.#checkPause(from)
+    this.#wrong.check(from, wrongMax)
     const wanted = ticket
       .toUpperCase()
       .replaceAll('O', '0')
@@ -144,29 +144,10 @@ export class Tickets {
     const { value } = await this.#readings.denials.get(admin)
     const denial = value.find((one) => one.ticket?.replace('-', '') === wanted)
     if (denial === undefined || denial.atMs + lifeMs < Date.now()) {
-      this.#countWrong(from)
+      this.#wrong.add(from, wrongMax)
       throw new TrancaError('unknownTicket', 'there is no such ticket, or it is older than a day')
     }
     return denial
-  }
-
-  #checkPause(from: string): void {
-    const wrong = this.#wrong.get(from)
-    if (wrong === undefined) return
-    const remainingMs = wrong.sinceMs + wrongWindowMs - performance.now()
-    if (remainingMs <= 0) this.#wrong.delete(from)
-    else if (wrong.count >= wrongMax) {
-      throw new TrancaError('tooManyAttempts', 'too many wrong tickets', {
-        detail: { remainingMs: Math.ceil(remainingMs) },
-      })
-    }
-  }
-
-  #countWrong(from: string): void {
-    if (this.#wrong.size >= addressesMax) this.#wrong.clear()
-    const wrong = this.#wrong.get(from) ?? { count: 0, sinceMs: performance.now() }
-    wrong.count += 1
-    this.#wrong.set(from, wrong)
   }
 }
 

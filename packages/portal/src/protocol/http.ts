@@ -1,9 +1,7 @@
-import type { Exchange } from '@tranca/http'
+import type { Attempts, Exchange } from '@tranca/http'
 import { ACTIVATION_SIZE_MAX, activationPaths } from '@tranca/license-key/activation'
 import { SigningError, SigningUnavailable } from '@tranca/vendor/signing'
-import type { Attempts } from '../people/attempts.ts'
 import { refusal } from '../refusals.ts'
-import { addressOf } from '../server/caller.ts'
 import type { Service } from '../service.ts'
 import { answerCluster, requestIn } from './answer.ts'
 
@@ -27,12 +25,12 @@ export async function answerOverHttp(
   const text = await exchange.text(ACTIVATION_SIZE_MAX)
   const { kind, installationId } = requestIn(text).body
   if (kind !== paths.get(exchange.path)) throw refusal('unknown', `this path is not for '${kind}'`)
-  if (kind === 'activate') attempts.begin(installationId, addressOf(exchange))
+  if (kind === 'activate') attempts.begin(installationId, exchange.remote)
   try {
     const { status, answer } = await answerCluster(service, text, false)
     const { refusal: refused } = answer.body
     if (kind === 'activate' && refused?.cause !== 'codeInvalid')
-      attempts.succeed(installationId, addressOf(exchange))
+      attempts.succeed(installationId, exchange.remote)
     exchange.send(status, answer)
   } catch (error) {
     if (error instanceof SigningUnavailable || error instanceof SigningError) {

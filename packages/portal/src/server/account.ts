@@ -11,7 +11,6 @@ import { findToken } from '../people/tokens.ts'
 import { invalid, refusal } from '../refusals.ts'
 import type { AccountDeed } from '../routes.ts'
 import type { Service } from '../service.ts'
-import { addressOf } from './caller.ts'
 import type { SignIns } from './sign-ins.ts'
 import { factorOf, type Visit } from './visit.ts'
 
@@ -35,7 +34,7 @@ export const accountDeeds: Readonly<
     const { code } = shape<{ code: string }>({ code: line })(body, '')
     const visit = await signIns.of(exchange)
     const { service, email } = visit
-    signIns.attempts.begin(email, addressOf(exchange))
+    signIns.attempts.begin(email, exchange.remote)
     const { totpDraft } = await service.store.db
       .selectFrom('people')
       .select('totpDraft')
@@ -43,7 +42,7 @@ export const accountDeeds: Readonly<
       .executeTakeFirstOrThrow()
     const step = totpDraft === '' ? undefined : stepOfCode(totpDraft, code, service.now(), 0)
     if (step === undefined) throw refusal('wrongCode', 'the code is wrong', { field: 'code' })
-    signIns.attempts.succeed(email, addressOf(exchange))
+    signIns.attempts.succeed(email, exchange.remote)
     await service.store.change(async (tx) => {
       const factor = { totp: totpDraft, totpDraft: '', totpStep: step }
       await tx.updateTable('people').set(factor).where('email', '=', email).execute()

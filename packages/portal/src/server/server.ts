@@ -1,6 +1,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { fileURLToPath } from 'node:url'
 import {
+  Attempts,
   Exchange,
   HttpError,
   type Listening,
@@ -13,7 +14,6 @@ import {
 } from '@tranca/http'
 import { REQUEST_CODE_PATH } from '@tranca/license-key/activation'
 import { FieldError } from '@tranca/license-key/shape'
-import { Attempts } from '../people/attempts.ts'
 import { answerOverHttp, isForClusters } from '../protocol/http.ts'
 import { answerValidation, VALIDATION_PATH } from '../protocol/validation.ts'
 import { invalidField } from '../refusals.ts'

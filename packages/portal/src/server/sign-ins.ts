@@ -1,13 +1,12 @@
 import { timingSafeEqual } from 'node:crypto'
 import type { Exchange } from '@tranca/http'
+import { Attempts } from '@tranca/http'
 import { isPassword } from '@tranca/web/server'
 import { address } from '../checks.ts'
-import { Attempts } from '../people/attempts.ts'
 import { stepOfCode } from '../people/second-factor.ts'
 import { findToken, giveToken, hashOf, type Token } from '../people/tokens.ts'
 import { invalid, refusal } from '../refusals.ts'
 import type { Service } from '../service.ts'
-import { addressOf } from './caller.ts'
 import { companiesOf, type Visit } from './visit.ts'
 
 const passwordMax = 128
@@ -37,7 +36,7 @@ export class SignIns {
       throw invalid('password', undefined, `a text of at most ${passwordMax} characters`)
     }
     if (typeof code !== 'string') throw invalid('code', code, 'six digits')
-    const attemptsLeft = this.attempts.begin(email, addressOf(exchange))
+    const attemptsLeft = this.attempts.begin(email, exchange.remote)
     const { store, now } = this.service
     const person = await store.db
       .selectFrom('people')
@@ -49,7 +48,7 @@ export class SignIns {
     }
     if (person.totp !== '') {
       if (code === '') {
-        this.attempts.forget(email, addressOf(exchange))
+        this.attempts.forget(email, exchange.remote)
         throw refusal('codeNeeded', 'a code of the authenticator program is needed', { field: 'code' })
       }
       const step = stepOfCode(person.totp, code, now(), person.totpStep)
@@ -66,7 +65,7 @@ export class SignIns {
         throw refusal('wrongCode', 'the code is wrong, or was used already', { attemptsLeft })
       }
     }
-    this.attempts.succeed(email, addressOf(exchange))
+    this.attempts.succeed(email, exchange.remote)
     const { mark } = person
     const { token } = await giveToken(store.db, { kind: 'signIn', email, mark, nowMs: now() })
     await store.db.updateTable('people').set({ lastSignInMs: now() }).where('email', '=', email).execute()
@@ -134,7 +133,7 @@ export class SignIns {
       companies,
       company: companies.find(({ taxId }) => taxId === token.taxId),
       page: token.page,
-      address: addressOf(exchange),
+      address: exchange.remote,
       agent: exchange.header('user-agent')?.slice(0, 200) ?? '',
     }
   }
