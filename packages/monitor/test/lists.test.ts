@@ -1,8 +1,8 @@
 import type { Admin } from '@tranca/client'
 import type { Caller } from '@tranca/gateway'
-import { pageOf, readAsked } from '@tranca/web/server'
+import { csvOf, pageOf, readAsked } from '@tranca/web/server'
 import t from 'tap'
-import { csvOf } from '../src/server/csv.ts'
+import { csvWordsOf } from '../src/server/csv.ts'
 import { type ProductUse, products } from '../src/server/lists/products.ts'
 import { siteRows, sites } from '../src/server/lists/sites.ts'
 import type { Readings } from '../src/server/readings.ts'
@@ -22,8 +22,7 @@ t.test('an exported list has the words and the numbers of its language', async (
   }
   const csv = (language: 'en' | 'pt-BR') => {
     const [titles = '', line = ''] = csvOf([row as unknown as ProductUse], products, {
-      name: 'products',
-      language,
+      ...csvWordsOf('products', language),
       zone: 'UTC',
     }).split('\r\n')
     t.match(titles, language === 'en' ? /Product/ : /Produto/)

@@ -1,40 +1,9 @@
-import { formatCsv } from '@tranca/tool'
 import type { Language } from '@tranca/web'
-import type { Listing } from '@tranca/web/server'
 import { textsOf } from '../texts/index.ts'
 
-/** Excel takes a file without this mark for one of another century. */
-const byteOrderMark = '\uFEFF'
-
-/** All columns of a list for a spreadsheet. Times are ISO dates and times of the given zone; durations are seconds. */
-export function csvOf<Row>(
-  rows: readonly Row[],
-  { columns }: Listing<Row>,
-  {
-    name,
-    language,
-    zone,
-  }: { readonly name: string; readonly language: Language; readonly zone: string | undefined },
-): string {
-  const all = Object.entries(columns)
-  const time = new Intl.DateTimeFormat('sv-SE', { dateStyle: 'short', timeStyle: 'medium', timeZone: zone })
-  const codes = codesOf(name, language)
-  const lines = rows.map((row) =>
-    all.map(([column, { of, kind, match }]) => {
-      const value = of(row)
-      if (value === undefined) return ''
-      if (kind === 'time') return time.format(Number(value))
-      if (kind === 'duration') return Math.round(Number(value) / 1_000)
-      if (typeof value === 'number') return Number(value.toFixed(4))
-      const words = match === 'word' ? value.split(' ') : [value]
-      const said = words.map((word) => codes[column]?.[word] ?? word)
-      return said.filter((word) => word !== '').join(', ')
-    }),
-  )
-  const words = titlesOf(name, language)
-  const titles = all.map(([column]) => words[column] ?? column)
-  // Spreadsheets in Portuguese expect a comma in numbers, and so another separator.
-  return byteOrderMark + formatCsv(titles, lines, language === 'pt-BR' ? ';' : ',')
+/** The words of the page for the export of a list. */
+export function csvWordsOf(list: string, language: Language) {
+  return { language, titles: titlesOf(list, language), codes: codesOf(list, language) }
 }
 
 type Words = Readonly<Record<string, string>>

@@ -3,14 +3,17 @@ import type { ExtraRoute } from '@tranca/gateway'
 import type { Language } from '@tranca/web'
 import {
   type Asked,
+  csvOf,
   type Listing,
   ListingError,
   type Page,
   pageOf,
   readAsked,
   select,
+  sendCsv,
+  takeExport,
 } from '@tranca/web/server'
-import { csvOf } from './csv.ts'
+import { csvWordsOf } from './csv.ts'
 import type { Aged } from './reading.ts'
 
 /** What a list is asked for, besides filters, sort and page. */
@@ -36,16 +39,15 @@ export function listRoute<Row, Choice extends string = never>(list: List<Row, Ch
     method: 'GET',
     path: `/v1/monitor/${name}`,
     answer: async (visit, { admin }) => {
-      const { response } = visit
       const query = new URLSearchParams(visit.query)
       const take = (own: string) => {
         const value = query.get(own) ?? undefined
         query.delete(own)
         return value
       }
-      const format = take('format')
-      const zone = take('zone')
-      if (zone !== undefined && !isZone(zone)) throw wrongField('zone', zone, 'such as America/Sao_Paulo')
+      const { isCsv, zone = Intl.DateTimeFormat().resolvedOptions().timeZone } = checked(() =>
+        takeExport(query),
+      )
       const wanted = take('language')
       const language = wanted === 'en' || wanted === 'pt-BR' ? wanted : visit.language
       const choices = {} as Record<Choice, string>
@@ -54,33 +56,21 @@ export function listRoute<Row, Choice extends string = never>(list: List<Row, Ch
         if (!values.includes(value)) throw wrongField(choice, value, values.join(', '))
         choices[choice] = value
       }
-      const asked = readQuery(query, listing)
-      const quick = format === 'csv' ? undefined : await list.quick?.(admin, asked)
+      const asked = checked(() => readAsked(query, listing))
+      const quick = isCsv ? undefined : await list.quick?.(admin, asked)
       if (quick !== undefined) return visit.send(200, { ...quick.value, atMs: quick.atMs })
       const { value, atMs } = await read(admin, { language, choices })
-      if (format !== 'csv') return visit.send(200, { ...pageOf(value, listing, asked), atMs })
-      response.writeHead(200, {
-        'content-type': 'text/csv; charset=utf-8',
-        'content-disposition': `attachment; filename="${name}.csv"`,
-        'cache-control': 'no-store',
-      })
-      response.end(csvOf(select(value, listing, asked), listing, { name, language, zone }))
+      if (!isCsv) return visit.send(200, { ...pageOf(value, listing, asked), atMs })
+      const options = { ...csvWordsOf(name, language), zone }
+      sendCsv(visit.response, name, csvOf(select(value, listing, asked), listing, options))
     },
   }
 }
 
-function isZone(name: string): boolean {
-  try {
-    return new Intl.DateTimeFormat('en', { timeZone: name }) !== undefined
-  } catch {
-    return false
-  }
-}
-
 /** @throws TrancaError `invalid`, with field, value and what was expected */
-function readQuery<Row>(query: URLSearchParams, listing: Listing<Row>) {
+function checked<T>(read: () => T): T {
   try {
-    return readAsked(query, listing)
+    return read()
   } catch (error) {
     if (!(error instanceof ListingError)) throw error
     throw wrongField(error.field, error.value, error.expected)

@@ -1,7 +1,7 @@
 /**
  * What the pages of the portal ask their server, in one list: `reads` are `GET /v1/portal/NAME?...`, `deeds` are
  * `POST /v1/portal/NAME` with a JSON body, and `lists` are `GET /v1/portal/list/NAME` with the query of `@tranca/web/server`
- * (`sort`, `page`, `size`, `find`, filters by column; `format=csv` gives all of it).
+ * (`sort`, `page`, `size`, `find`, filters by column; `format=csv` gives all of it, with times in UTC or in a `zone`).
  *
  * @example
  * // A page, with the server of `@tranca/web`:

@@ -27,6 +27,7 @@ export function ExportLink({ list, query }: { list: string; query: URLSearchPara
   const asked = new URLSearchParams(query)
   for (const name of ['page', 'size']) asked.delete(name)
   asked.set('format', 'csv')
+  asked.set('zone', Intl.DateTimeFormat().resolvedOptions().timeZone)
   return (
     <a class="button hide-narrow" href={`${listPath(list)}?${asked}`} download={`${list}.csv`}>
       <Icon name="export" />

@@ -1,8 +1,7 @@
 import type { Exchange } from '@tranca/http'
 import { type Check, FieldError } from '@tranca/license-key/shape'
-import { formatCsv } from '@tranca/tool'
 import { SigningError, SigningUnavailable } from '@tranca/vendor/signing'
-import { type Listing, ListingError, pageOf, readAsked, select } from '@tranca/web/server'
+import { csvOf, ListingError, pageOf, readAsked, select, sendCsv, takeExport } from '@tranca/web/server'
 import { termFileMax } from '../contracts/requests.ts'
 import { invalid, invalidField, refusal } from '../refusals.ts'
 import type { ListRoute, Route } from '../routes.ts'
@@ -73,40 +72,21 @@ async function sendList(exchange: Exchange, visit: Visit, name: string): Promise
   checkAccess(visit, route.for)
   const { listing } = route
   const query = new URLSearchParams(exchange.query)
-  const isCsv = query.get('format') === 'csv'
-  query.delete('format')
-  const asked = readQuery(query, listing)
+  const { isCsv, zone } = checked(() => takeExport(query))
+  const asked = checked(() => readAsked(query, listing))
   const rows = await route.rows(visit)
   if (!isCsv) return exchange.send(200, { ...pageOf(rows, listing, asked), atMs: visit.service.now() })
-  exchange.response.writeHead(200, {
-    'content-type': 'text/csv; charset=utf-8',
-    'content-disposition': `attachment; filename="${name}.csv"`,
-    'cache-control': 'no-store',
-  })
-  exchange.response.end(csvOf(select(rows, listing, asked), listing, visit.person.language === 'pt-BR'))
+  const { language } = visit.person
+  sendCsv(exchange.response, name, csvOf(select(rows, listing, asked), listing, { language, zone }))
 }
 
-function readQuery(query: URLSearchParams, listing: Listing<object>) {
+function checked<T>(read: () => T): T {
   try {
-    return readAsked(query, listing)
+    return read()
   } catch (error) {
     if (!(error instanceof ListingError)) throw error
     throw invalid(error.field, error.value, error.expected)
   }
-}
-
-/** Excel takes a file without the mark for one of another century, and expects `;` where numbers have a comma. */
-function csvOf(rows: readonly object[], { columns }: Listing<object>, isPortuguese: boolean): string {
-  const all = Object.entries(columns)
-  const lines = rows.map((row) =>
-    all.map(([, { of, kind }]) => {
-      const value = of(row)
-      if (value === undefined) return ''
-      return kind === 'time' ? new Date(Number(value)).toISOString() : value
-    }),
-  )
-  const titles = all.map(([column]) => column)
-  return `\uFEFF${formatCsv(titles, lines, isPortuguese ? ';' : ',')}`
 }
 
 /** Names come from outside: what every object has is none. */
