@@ -10,6 +10,8 @@ import {
   secure,
   sendPage,
 } from '@tranca/http'
+import { type Log, loggerOf } from '@tranca/http/log'
+import type { Logger } from 'pino'
 import type { Caller, Cluster } from './callers/caller.ts'
 import { Callers } from './callers/callers.ts'
 import type { People } from './callers/people.ts'
@@ -38,6 +40,8 @@ export interface GatewayOptions {
   readonly people?: People
   /** Grants licenses while no leader answers. Default: never. */
   readonly emergency?: EmergencyOptions | undefined
+  /** Gets defects, and what happens in an emergency. Default: nothing is logged. */
+  readonly log?: Log
   /** Told of errors that are defects. */
   readonly onDefect?: (error: unknown, where: string) => void
 }
@@ -54,6 +58,7 @@ export interface ExtraRoute {
 /** A running gateway. */
 export class Gateway {
   readonly #options: GatewayOptions
+  readonly #logger: Logger
   readonly #safety: Safety
   readonly #callers: Callers
   readonly #router = new Router()
@@ -64,6 +69,7 @@ export class Gateway {
   constructor(options: GatewayOptions) {
     this.#options = options
     const { cluster, credentials, hosts = [], people, routes = [] } = options
+    this.#logger = loggerOf(options.log)
     this.#isTls = credentials !== undefined
     this.#safety = new Safety(hosts)
     const signIns = new SignIns(this.#isTls, people, async () => (await this.#callers.own()).admin)
@@ -76,10 +82,13 @@ export class Gateway {
     const own = () => this.#callers.own()
     this.#emergency =
       options.emergency &&
-      new Emergency(options.emergency, {
-        ask: async (deadlineMs) => (await own()).admin.request({ op: 'license.validity' }, { deadlineMs }),
-        withSession: async (work) => (await own()).withSession(work),
-      })
+      new Emergency(
+        { log: this.#logger, ...options.emergency },
+        {
+          ask: async (deadlineMs) => (await own()).admin.request({ op: 'license.validity' }, { deadlineMs }),
+          withSession: async (work) => (await own()).withSession(work),
+        },
+      )
     addRoutes(this.#router, { callers: this.#callers, signIns, emergency: this.#emergency })
     addOpenApi(this.#router)
     for (const { method, path, isOpen, answer } of routes) {
@@ -122,8 +131,11 @@ export class Gateway {
       await handler(exchange, parameters)
       if (exchange.method !== 'GET' && exchange.header('tranca-page') !== undefined) onPageChange?.()
     } catch (error) {
-      if (!(error instanceof Error && 'code' in error))
-        onDefect?.(error, `${exchange.method} ${exchange.path}`)
+      if (!(error instanceof Error && 'code' in error)) {
+        const where = `${exchange.method} ${exchange.path}`
+        this.#logger.error({ err: error, where }, 'a defect was caught; the gateway continues')
+        onDefect?.(error, where)
+      }
       if (!exchange.isGone) exchange.fail(error)
     }
   }

@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs'
 import { certificateFiles } from '@tranca/http'
 import { remoteSigner } from '@tranca/vendor/signing'
 import { createTransport } from 'nodemailer'
+import type { Logger } from 'pino'
 import type { Config } from './config.ts'
 import { findUnknownKeysOnce } from './installations/unknown-keys.ts'
 import type { Post } from './rounds/mails.ts'
@@ -19,7 +20,7 @@ const BACKUPS_KEPT = 72
  */
 export async function openService(
   config: Config,
-  log: (line: string) => void,
+  log: Logger,
   isGuest = true,
 ): Promise<Service & { close(): Promise<void> }> {
   const { url, vendor, phone, language = 'pt-BR', webhooks = [] } = config
@@ -45,14 +46,14 @@ export async function openService(
 }
 
 /** Starts the vendor's service: pages, protocol, and what it does by itself. */
-export async function startPortal(config: Config, log: (line: string) => void): Promise<PortalServer> {
+export async function startPortal(config: Config, log: Logger): Promise<PortalServer> {
   const post = config.mail && postOf(config.mail)
-  const credentials = config.tls && certificateFiles(config.tls, log)
+  const credentials = config.tls && certificateFiles(config.tls, (line) => log.warn(line))
   const service = await openService(config, log, false)
   const findUnknownKeys = findUnknownKeysOnce(service)
   try {
     // Before the first cluster asks. If the signing process is not there yet, a round tries again.
-    await findUnknownKeys().catch((error: unknown) => log(`unknown keys: ${(error as Error).message}`))
+    await findUnknownKeys().catch((error: unknown) => log.warn(`unknown keys: ${(error as Error).message}`))
     const server = await startServer(service, { listen: config.listen, credentials })
     const { folder, keep = BACKUPS_KEPT } = config.backup ?? {}
     const rounds = startRounds(service, {

@@ -4,6 +4,7 @@ import { FieldError } from '@tranca/license-key/shape'
 import { helpTail, newProgram, type ProgramIo, runProgram } from '@tranca/tool/program'
 import { checkRegister } from '@tranca/vendor'
 import type { Command } from 'commander'
+import { pino } from 'pino'
 import { checkAudit, record } from './audit.ts'
 import { address } from './checks.ts'
 import { readConfig } from './config.ts'
@@ -45,7 +46,10 @@ function createProgram(io: ProgramIo, untilStopped: () => Promise<void>): Comman
     version,
     words: { version: 'show the version', help },
   })
-  const log = (line: string): void => void io.stderr.write(`${new Date().toISOString()} ${line}\n`)
+  // Other fields of a database error hold rows, and with them people's data.
+  const err = (error: unknown) =>
+    error instanceof Error ? { message: error.message, stack: error.stack } : error
+  const log = pino({ serializers: { err } }, { write: (line) => void io.stderr.write(line) })
   program
     .command('serve')
     .description('Serves until it is stopped.')

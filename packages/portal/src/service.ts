@@ -1,3 +1,4 @@
+import type { Log } from '@tranca/http/log'
 import type { Signer } from '@tranca/vendor/signing'
 import type { Language } from './api/index.ts'
 import type { Store } from './store/store.ts'
@@ -11,7 +12,7 @@ export interface Service {
   readonly settings: Settings
   readonly hooks: readonly Hook[]
   /** Told of what an administrator of the service should see. */
-  readonly log: (line: string) => void
+  readonly log: Log
 }
 
 export interface Settings {

@@ -32,7 +32,7 @@ async function open() {
     }),
     people,
     emergency: emergencyOf(config),
-    onDefect: (err, where) => logger.error({ err, where }, 'a defect was caught; the gateway continues'),
+    log: logger,
   })
 }
 
@@ -46,7 +46,6 @@ function emergencyOf({ license }: Config): GatewayOptions['emergency'] {
     journal: dirname(file),
     vendorPublicKey: readFileSync(vendorPublicKey, 'utf8'),
     installationId,
-    log: (line) => logger.warn(line),
   }
 }
 

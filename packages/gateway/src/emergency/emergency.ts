@@ -10,7 +10,9 @@ import {
   systemClock,
   unsettledJournals,
 } from '@tranca/client'
+import { type Log, loggerOf } from '@tranca/http/log'
 import { isAlive } from '@tranca/tool'
+import type { Logger } from 'pino'
 import { limits } from '../limits.ts'
 import { LocalGrants } from './local-grants.ts'
 import type { Asked, Values } from './replay.ts'
@@ -33,7 +35,8 @@ export interface EmergencyOptions {
   /** So many licenses may be in use at the same time. */
   readonly grantsMax?: number
   readonly wallMs?: () => number
-  readonly log?: (line: string) => void
+  /** Default: the log of the gateway. */
+  readonly log?: Log
 }
 
 /** How the gateway itself speaks to the cluster. */
@@ -50,7 +53,8 @@ const JOURNAL = 'gateway-'
  * {@link EmergencyMode} decides when that begins and ends; this class tells it whether a leader answers.
  */
 export class Emergency {
-  readonly #options: Required<Omit<EmergencyOptions, 'installationId'>> & EmergencyOptions
+  readonly #options: Required<Omit<EmergencyOptions, 'installationId' | 'log'>> & EmergencyOptions
+  readonly #logger: Logger
   readonly #cluster: EmergencyPorts
   readonly #journal: Journal
   readonly #memory: Memory
@@ -67,19 +71,20 @@ export class Emergency {
       lookMs: 10_000,
       grantsMax: limits.emergencyGrantsMax,
       wallMs: () => Date.now(),
-      log: () => undefined,
       ...options,
     }
-    const { afterMs, lookMs, file, vendorPublicKey, installationId, grantsMax, wallMs, log } = this.#options
+    const { afterMs, lookMs, file, vendorPublicKey, installationId, grantsMax, wallMs } = this.#options
+    const logger = loggerOf(options.log)
+    this.#logger = logger
     const onError = (error: unknown) =>
       this.#complain(`the emergency is not settled yet: ${(error as Error).message}`)
     const memory = new Memory(options.journal, (error) =>
-      log(`the installation is not remembered: ${(error as Error).message}`),
+      logger.warn(`the installation is not remembered: ${(error as Error).message}`),
     )
     this.#cluster = cluster
     this.#memory = memory
     this.#journal = new Journal(options.journal, `${JOURNAL}${process.pid}`)
-    this.#grants = new LocalGrants({ journal: this.#journal, max: grantsMax, wallMs, log })
+    this.#grants = new LocalGrants({ journal: this.#journal, max: grantsMax, wallMs, logger })
     this.#mode = new EmergencyMode(
       {
         clock: systemClock,
@@ -102,10 +107,13 @@ export class Emergency {
         },
         onBegan: (until) => {
           this.#problem = ''
-          log(`no leader answers: licenses are granted without the cluster until ${until.toISOString()}`)
+          logger.warn(
+            { until },
+            `no leader answers: licenses are granted without the cluster until ${until.toISOString()}`,
+          )
         },
         onEnded: (reason) => {
-          if (reason === 'midnight') log('the day of the emergency key is over')
+          if (reason === 'midnight') logger.warn('the day of the emergency key is over')
         },
         onNoKey: (problem) => this.#complain(`no leader answers, and there is no emergency key: ${problem}`),
         onError,
@@ -145,7 +153,7 @@ export class Emergency {
 
   /** What was given becomes usage at the cluster, also if the gateway that gave it has ended. */
   async #settle(): Promise<void> {
-    const { journal: folder, log, wallMs } = this.#options
+    const { journal: folder, wallMs } = this.#options
     const own = this.#journal.path
     const journals = unsettledJournals(folder).filter((file) => {
       const [, pid] = /^gateway-(\d+)\./.exec(basename(file)) ?? []
@@ -158,11 +166,14 @@ export class Emergency {
         markSettled(file, wallMs())
       }
     })
-    log(`the use of the emergency is in the usage log: ${journals.map((file) => basename(file)).join(', ')}`)
+    this.#logger.info(
+      { journals },
+      `the use of the emergency is in the usage log: ${journals.map((file) => basename(file)).join(', ')}`,
+    )
   }
 
   #complain(problem: string): void {
-    if (problem !== this.#problem) this.#options.log(problem)
+    if (problem !== this.#problem) this.#logger.error(problem)
     this.#problem = problem
   }
 }

@@ -1,6 +1,7 @@
 import { randomInt } from 'node:crypto'
 import type { Journal, Session } from '@tranca/client'
 import { HttpError } from '@tranca/http'
+import type { Logger } from 'pino'
 import { writeSession } from '../routes/session.ts'
 import { LogOuts } from './log-outs.ts'
 import { type Asked, eachOf, repeat, textOf, type Values } from './replay.ts'
@@ -10,7 +11,7 @@ export interface LocalGrantsOptions {
   /** How many licenses may be in use, and how many returns may wait. */
   readonly max: number
   readonly wallMs: () => number
-  readonly log: (line: string) => void
+  readonly logger: Logger
 }
 
 /** A license that was granted without the cluster. */
@@ -104,9 +105,12 @@ export class LocalGrants {
    * @throws TrancaError
    */
   async takeAnew(withSession: (work: (session: Session) => Promise<void>) => Promise<void>): Promise<void> {
-    const { log } = this.#options
+    const { logger } = this.#options
     const given = [...this.#given].filter(([, { taken }]) => taken === undefined)
-    log(`the cluster answers again: ${given.length} licenses are taken anew`)
+    logger.info(
+      { licenses: given.length },
+      `the cluster answers again: ${given.length} licenses are taken anew`,
+    )
     await eachOf([...this.#returned], async ([key, asked]) => {
       await repeat(asked)
       this.#returned.delete(key)
@@ -116,7 +120,7 @@ export class LocalGrants {
     await eachOf(given, async ([grant, one]) => {
       if (!this.#given.has(grant) || (await take(one)) !== undefined) return
       this.#forget(grant)
-      log(`the license of ${one.command.owner} was not granted again`)
+      logger.warn({ owner: one.command.owner }, `the license of ${one.command.owner} was not granted again`)
     })
   }
 

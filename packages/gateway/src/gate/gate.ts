@@ -10,6 +10,7 @@ import { type AddressInfo, isIPv6 } from 'node:net'
 import { type Duplex, pipeline } from 'node:stream'
 import type { Session } from '@tranca/client'
 import { badField, certificateFiles, createHttpServer, Exchange, type Explain, HttpError } from '@tranca/http'
+import { type Log, loggerOf } from '@tranca/http/log'
 import { parseAddress } from '@tranca/protocol'
 import { limits } from '../limits.ts'
 import type { GateConfig, GateUri } from './config.ts'
@@ -23,7 +24,7 @@ export interface GateOptions {
   readonly connect: () => Promise<Session>
   readonly explain: Explain
   /** Gets a line when something is wrong that no caller sees. */
-  readonly log: (line: string) => void
+  readonly log: Log
 }
 
 /** A part `.` or `..`, as services may read it: encoded, with parameters, or beside an encoded slash. */
@@ -59,7 +60,7 @@ export class Gate {
         seats: uri.stateless ? new RequestSeats(this.#units, uri) : new ThreadSeats(session, uri),
       }))
     this.#server = createHttpServer(
-      tls && certificateFiles(tls, options.log),
+      tls && certificateFiles(tls, (line) => loggerOf(options.log).warn(line)),
       (request, response) => void this.#answer(request, response),
     )
     // A large upload may take longer than the default.

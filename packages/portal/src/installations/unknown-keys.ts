@@ -1,3 +1,4 @@
+import { loggerOf } from '@tranca/http/log'
 import { dayOf } from '@tranca/license-key'
 import { heldBy } from '../contracts/held.ts'
 import type { Service } from '../service.ts'
@@ -34,7 +35,8 @@ export async function findUnknownKeys(service: Service): Promise<number> {
     }
   }
   if (found > 0) {
-    service.log(
+    loggerOf(service.log).warn(
+      { installations: found },
       `the store does not have the last keys of ${found} installations: the page Today of the desk says more`,
     )
   }

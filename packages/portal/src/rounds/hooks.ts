@@ -1,4 +1,5 @@
 import { createHmac } from 'node:crypto'
+import { loggerOf } from '@tranca/http/log'
 import type { HookEvent, Service } from '../service.ts'
 import type { Tx } from '../store/store.ts'
 import { nextTry, triesMax } from './tries.ts'
@@ -40,7 +41,8 @@ export async function sendEvents({ store, now, hooks, log }: Service): Promise<v
       secret === undefined ? 'this webhook is no longer configured' : await deliver(url, secret, id, body)
     const isOver = secret === undefined || tries + 1 >= triesMax
     const state = error === '' ? 'sent' : isOver ? 'failed' : 'waiting'
-    if (error !== '') log(`webhook ${url}: ${error}`)
+    // The path of a webhook is often its secret.
+    if (error !== '') loggerOf(log).warn({ delivery: id, state }, `webhook ${hostOf(url)}: ${error}`)
     const change = { state, tries: tries + 1, nextMs: now() + nextTry(tries), error } as const
     await store.db.updateTable('deliveries').set(change).where('id', '=', id).execute()
   }
@@ -64,3 +66,5 @@ async function deliver(url: string, secret: string, id: number, body: string): P
     return cause instanceof Error ? `${message}: ${cause.message}` : message
   }
 }
+
+const hostOf = (url: string): string => (URL.canParse(url) ? new URL(url).host : url)

@@ -1,3 +1,4 @@
+import { loggerOf } from '@tranca/http/log'
 import type { Transporter } from 'nodemailer'
 import type { Template } from '../mail/texts.ts'
 import { compose } from '../mail/texts.ts'
@@ -40,7 +41,7 @@ export async function sendMails({ store, now, log }: Service, { transport, from 
       change = { state: 'sent', tries: tries + 1, error: '', data: json(kept) }
     } catch (error) {
       const message = error instanceof Error ? error.message : String(error)
-      log(`mail ${id} to ${recipient}: ${message}`)
+      loggerOf(log).warn({ mail: id, recipient }, `mail ${id} to ${recipient}: ${message}`)
       const state = tries + 1 >= triesMax ? 'failed' : 'waiting'
       change = { state, tries: tries + 1, nextMs: now() + nextTry(tries), error: message.slice(0, 500) }
     }

@@ -1,3 +1,4 @@
+import { loggerOf } from '@tranca/http/log'
 import type { Service } from '../service.ts'
 import { sendEvents } from './hooks.ts'
 import { type BackupOptions, backUp, tidy } from './housekeeping.ts'
@@ -34,7 +35,7 @@ export function startRounds(
   for (const [everyMs, name, work] of tasks) {
     const round = (): void => {
       const run = work()
-        .catch((error: unknown) => service.log(`${name}: ${error instanceof Error ? error.message : error}`))
+        .catch((err: unknown) => loggerOf(service.log).error({ err }, name))
         .then(() => {
           running.delete(run)
           if (!isStopped) plan(everyMs)

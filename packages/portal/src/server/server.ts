@@ -12,6 +12,7 @@ import {
   secure,
   sendPage,
 } from '@tranca/http'
+import { loggerOf } from '@tranca/http/log'
 import { REQUEST_CODE_PATH } from '@tranca/license-key/activation'
 import { FieldError } from '@tranca/license-key/shape'
 import { answerOverHttp, isForClusters } from '../protocol/http.ts'
@@ -75,7 +76,7 @@ export async function startServer(service: Service, options: ServerOptions): Pro
       answer(exchange).catch((error: unknown) => {
         const isKnown = error instanceof Error && 'code' in error && error instanceof HttpError
         if (!isKnown && !(error instanceof FieldError))
-          service.log(`${exchange.method} ${exchange.path}: ${told(error)}`)
+          loggerOf(service.log).error({ err: error }, `${exchange.method} ${exchange.path}`)
         if (exchange.isGone) return
         exchange.fail(error instanceof FieldError ? invalidField(error) : error)
       })
@@ -90,5 +91,3 @@ export async function startServer(service: Service, options: ServerOptions): Pro
 
 const messageOf = (error: unknown): string =>
   error instanceof HttpError ? error.message : 'the service has a defect'
-const told = (error: unknown): string =>
-  error instanceof Error ? (error.stack ?? error.message) : String(error)

@@ -16,6 +16,7 @@ import { dirname, join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { FieldError } from '@tranca/license-key/shape'
 import { takeProcessLock } from '@tranca/tool'
+import type { Logger } from 'pino'
 import {
   attachedArguments,
   findPrograms,
@@ -39,7 +40,7 @@ export interface PrivateServer {
 export interface PrivateServerOptions {
   /** If a service has the folder, its server is used. Otherwise that is an error. */
   readonly isGuest: boolean
-  readonly log: (line: string) => void
+  readonly logger: Logger
   /** A store that is not whole yet has another name, so no service takes it for an empty one. */
   readonly data?: string
 }
@@ -55,7 +56,7 @@ const PAUSE_MS = 250
 /** Starts the server of a folder; a new folder gets an empty store. @throws FieldError | StoreError */
 export async function startPrivateServer(
   folder: string,
-  { isGuest, log, data: name = 'data' }: PrivateServerOptions,
+  { isGuest, logger, data: name = 'data' }: PrivateServerOptions,
 ): Promise<PrivateServer> {
   if (Buffer.byteLength(folder) > FOLDER_BYTES_MAX) {
     throw new FieldError('store', folder, `a path of at most ${FOLDER_BYTES_MAX} bytes: it has a socket`)
@@ -92,7 +93,7 @@ export async function startPrivateServer(
   try {
     if (isNew) await makeData(folder, { data, programs, who })
     await endLeftover(folder, { data, programs, who })
-    const running = await keepRunning(() => launch(folder, { data, programs, who }, log), log)
+    const running = await keepRunning(() => launch(folder, { data, programs, who }, logger), logger)
     return { ...server, close: () => running.stop().finally(() => lock.release()) }
   } catch (error) {
     lock.release()
@@ -163,11 +164,7 @@ function answers(socket: string): Promise<boolean> {
   })
 }
 
-async function launch(
-  folder: string,
-  { data, programs, who }: Parts,
-  log: (line: string) => void,
-): Promise<ChildProcess> {
+async function launch(folder: string, { data, programs, who }: Parts, logger: Logger): Promise<ChildProcess> {
   const settings = {
     listen_addresses: '',
     unix_socket_directories: `"${folder.replaceAll('"', '""')}"`,
@@ -200,7 +197,8 @@ async function launch(
     })
     if (isReady) {
       child.stderr.on('data', (text: Buffer) => {
-        for (const line of String(text).match(/^(FATAL|PANIC): .*/gm) ?? []) log(`postgresql: ${line}`)
+        for (const line of String(text).match(/^(FATAL|PANIC): .*/gm) ?? [])
+          logger.error(`postgresql: ${line}`)
       })
       return child
     }
@@ -215,7 +213,7 @@ async function launch(
 /** Starts the server again if somebody kills it. */
 async function keepRunning(
   start: () => Promise<ChildProcess>,
-  log: (line: string) => void,
+  logger: Logger,
 ): Promise<{ stop(): Promise<void> }> {
   let isStopping = false
   let child: ChildProcess | undefined = await start()
@@ -224,8 +222,8 @@ async function keepRunning(
       if (child === undefined) await pause(PAUSE_MS)
       else await new Promise((resolve) => child!.once('close', resolve))
       if (isStopping) return
-      log('the PostgreSQL of the store has ended; it is started again')
-      child = await start().catch((error: Error) => void log(error.message))
+      logger.error('the PostgreSQL of the store has ended; it is started again')
+      child = await start().catch((error: Error) => void logger.error(error.message))
     }
   }
   const watched = watch()

@@ -1,5 +1,6 @@
 import { existsSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
+import { type Log, loggerOf } from '@tranca/http/log'
 import { CamelCasePlugin, Kysely, Migrator, PostgresDialect, type Transaction } from 'kysely'
 import { migrations } from './migrations.ts'
 import { openPool } from './pool.ts'
@@ -16,7 +17,7 @@ export interface StoreOptions {
   /** Works beside a service that has the folder. */
   readonly isGuest?: boolean
   /** Told what an administrator should know. */
-  readonly log?: (line: string) => void
+  readonly log?: Log
 }
 
 /** Everything that the vendor's service remembers. */
@@ -32,13 +33,9 @@ export interface Store {
 export const isServerAddress = (place: string): boolean => /^postgres(ql)?:\/\//.test(place)
 
 /** Opens the store and brings its tables up to date. */
-export async function openStore({
-  place,
-  isGuest = false,
-  log = () => undefined,
-}: StoreOptions): Promise<Store> {
+export async function openStore({ place, isGuest = false, log }: StoreOptions): Promise<Store> {
   if (isServerAddress(place)) return connectTo({ connectionString: place })
-  return onPrivateServer(await startPrivateServer(place, { isGuest, log }))
+  return onPrivateServer(await startPrivateServer(place, { isGuest, logger: loggerOf(log) }))
 }
 
 /** Makes a store in a new folder from what `dump` wrote. */
@@ -47,7 +44,7 @@ export async function restoreStore(folder: string, backup: string): Promise<Stor
   let server: PrivateServer | undefined
   try {
     const data = 'data.restored'
-    server = await startPrivateServer(folder, { isGuest: false, log: () => undefined, data })
+    server = await startPrivateServer(folder, { isGuest: false, logger: loggerOf(), data })
     await server.restore(backup)
     await server.close()
     server = undefined
