@@ -1,4 +1,5 @@
 import { certificatesEn } from './certificates.ts'
+import { declarationsEn } from './declarations.ts'
 import { hardlockEn } from './hardlock.ts'
 import { healthEn } from './health.ts'
 import { setupEn } from './setup.ts'
@@ -8,6 +9,7 @@ export const en = {
   ...certificatesEn,
   ...hardlockEn,
   ...healthEn,
+  ...declarationsEn,
   ...setupEn,
   // --- the program ---
   'program.about': 'Locks, licenses and numbers for ERP servers, from a replicated cluster.',

@@ -1,4 +1,5 @@
 import { certificatesPtBr } from './certificates.ts'
+import { declarationsPtBr } from './declarations.ts'
 import type { TextKey } from './en.ts'
 import { hardlockPtBr } from './hardlock.ts'
 import { healthPtBr } from './health.ts'
@@ -9,6 +10,7 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   ...certificatesPtBr,
   ...hardlockPtBr,
   ...healthPtBr,
+  ...declarationsPtBr,
   ...setupPtBr,
   // --- o programa ---
   'program.about': 'Travas, licenças e números para servidores de ERP, em um cluster replicado.',
