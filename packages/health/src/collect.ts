@@ -1,0 +1,47 @@
+import { type Admin, type NodeReport, TrancaError } from '@tranca/client'
+import { type Facts, factsOf, type Patient } from './facts.ts'
+
+/** A leader that is just going must not keep the rest from being shown. */
+const LICENSE_TIMEOUT_MS = 2_000
+
+/** What members say beyond their status, by their ids. */
+export type MemberFacts = ReadonlyMap<number, Omit<Patient, 'status'>>
+
+/** Asks every node that answered for all that it knows; undefined if none answered. */
+export async function collectFacts(
+  admin: Admin,
+  reports: readonly NodeReport[],
+  nowMs: number,
+): Promise<Facts | undefined> {
+  const facts = factsOf(reports, await examineMembers(admin, reports))
+  if (facts === undefined) return undefined
+  const licenses = facts.isLed
+    ? await answerOf(admin.request({ op: 'license.list' }, { deadlineMs: LICENSE_TIMEOUT_MS }))
+    : undefined
+  return { ...facts, license: licenses?.validity, products: licenses?.products, nowMs }
+}
+
+export async function examineMembers(
+  admin: Admin,
+  reports: readonly NodeReport[],
+  options: { readonly deadlineMs?: number } = {},
+): Promise<MemberFacts> {
+  const answered = reports.flatMap((report) => (report.ok ? [report] : []))
+  const examined = answered.map(async ({ address, status }) => {
+    const [health, machine] = await Promise.all([
+      answerOf(admin.ask(address, 'health', options)),
+      answerOf(admin.ask(address, 'node.examine', options)),
+    ])
+    return [status.node, { health: health?.health, examination: machine?.examination }] as const
+  })
+  return new Map(await Promise.all(examined))
+}
+
+async function answerOf<T>(asked: Promise<T>): Promise<T | undefined> {
+  try {
+    return await asked
+  } catch (error) {
+    if (error instanceof TrancaError) return undefined
+    throw error
+  }
+}

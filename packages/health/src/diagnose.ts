@@ -1,0 +1,51 @@
+import type { Facts } from './facts.ts'
+import type { Finding } from './finding.ts'
+import { checkCertificates } from './rules/certificates.ts'
+import * as cluster from './rules/cluster.ts'
+import { checkHealth } from './rules/complaints.ts'
+import { checkHardlocks } from './rules/hardlocks.ts'
+import { checkLicense, checkProducts, checkValidation } from './rules/licenses.ts'
+import * as machines from './rules/machines.ts'
+import { checkCounters, checkGaps, checkStoppedNumbers } from './rules/numbers.ts'
+import { checkHttp, checkVirtualAddress } from './rules/reach.ts'
+
+/** What a finding is about: the members and their machines, the license key, the use of its units, or numbering. */
+export type Topic = 'cluster' | 'license' | 'products' | 'numbers'
+
+export interface TopicFinding extends Finding {
+  readonly topic: Topic
+}
+
+/** In the order in which they are shown. */
+const checks: readonly (readonly [Topic, (facts: Facts) => Finding[]])[] = [
+  ['cluster', cluster.checkVotes],
+  ['cluster', cluster.checkMembers],
+  ['cluster', checkHealth],
+  ['cluster', cluster.checkConnections],
+  ['cluster', cluster.checkLag],
+  ['cluster', cluster.checkAddresses],
+  ['cluster', checkVirtualAddress],
+  ['cluster', checkHttp],
+  ['cluster', checkHardlocks],
+  ['license', checkLicense],
+  ['license', checkValidation],
+  ['products', checkProducts],
+  ['numbers', checkStoppedNumbers],
+  ['numbers', checkCounters],
+  ['numbers', checkGaps],
+  ['cluster', cluster.checkDrains],
+  ['cluster', cluster.checkVersions],
+  ['cluster', cluster.checkSettings],
+  ['cluster', cluster.checkClocks],
+  ['cluster', checkCertificates],
+  ['cluster', machines.checkUnits],
+  ['cluster', machines.checkFiles],
+  ['cluster', machines.checkDisks],
+  ['cluster', machines.checkSyncTimes],
+  ['cluster', machines.checkDescriptors],
+  ['cluster', cluster.checkBackups],
+]
+
+export function diagnose(facts: Facts): TopicFinding[] {
+  return checks.flatMap(([topic, check]) => check(facts).map((finding) => ({ ...finding, topic })))
+}

@@ -1,0 +1,64 @@
+import type { NodeHealth, NodeReport, NodeStatus, ResultOf } from '@tranca/client'
+import { silenceOf } from './silence.ts'
+
+export type Examination = ResultOf<'node.examine'>['examination']
+
+/** What one node says of itself. */
+export interface Patient {
+  readonly status: NodeStatus
+  readonly health?: NodeHealth | undefined
+  /** Absent: the node is of a version that does not know the question, or fell silent. */
+  readonly examination?: Examination | undefined
+}
+
+/** Everything that the checks look at. */
+export interface Facts {
+  /** In the order of their numbers. */
+  readonly patients: readonly Patient[]
+  /** Addresses that did not answer, and why. */
+  readonly silent: readonly { readonly address: string; readonly reason: string }[]
+  /** The report of the leader, else the newest one. */
+  readonly best: NodeStatus
+  readonly isLed: boolean
+  /** Of the license key. Absent: nobody leads, or could say it. */
+  readonly license?: ResultOf<'license.validity'> | undefined
+  readonly products?: ResultOf<'license.list'>['products'] | undefined
+  /** Absent: nobody leads, or the caller may not see the names of sequences. */
+  readonly numbering?: Numbering | undefined
+  readonly nowMs: number
+}
+
+export interface Numbering {
+  readonly counters: ResultOf<'sequence.list'>['sequences']
+  /** Gaps that a tax authority must still hear of: all, those that are late, and the next last day. */
+  readonly gapsDue?: { readonly count: number; readonly overdue: number; readonly nextMs: number } | undefined
+}
+
+/** What the members' reports tell, with what else is known of each member; undefined if none answered. */
+export function factsOf(
+  reports: readonly NodeReport[],
+  more?: ReadonlyMap<number, Omit<Patient, 'status'>>,
+): Omit<Facts, 'nowMs'> | undefined {
+  const answered = reports.flatMap((report) => (report.ok ? [report.status] : []))
+  const newest = answered.toSorted((one, other) => other.term - one.term)
+  const leader = newest.find(({ role }) => role === 'leader')
+  const best = leader ?? newest[0]
+  if (best === undefined) return undefined
+  return {
+    patients: answered
+      .toSorted((one, other) => one.node - other.node)
+      .map((status) => ({ status, ...more?.get(status.node) })),
+    silent: reports.flatMap((report) =>
+      report.ok ? [] : [{ address: report.address, reason: silenceOf(report.error) }],
+    ),
+    best,
+    isLed: leader !== undefined,
+  }
+}
+
+/** The examinations of the members that gave one, each with the name of its member. */
+export function examined({ patients }: Facts): (Examination & { readonly name: string })[] {
+  return patients.flatMap(({ status, examination }) =>
+    examination ? [{ name: status.name, ...examination }] : [],
+  )
+}

@@ -1,0 +1,38 @@
+import type { en } from './texts/en.ts'
+
+/** `info` is worth a look and needs no work: it raises no alarm. */
+export type Severity = 'ok' | 'info' | 'warn' | 'bad'
+
+export type FindingCode = keyof typeof en
+
+/** Times, durations and counts are numbers: whoever shows a finding formats them. */
+export type Values = Readonly<Record<string, string | number | undefined>>
+
+/** One fact about a cluster. The catalogs have its text, which says what is so and what to do. */
+export interface Finding {
+  readonly severity: Severity
+  readonly code: FindingCode
+  readonly values: Values
+  /** This is a cause for which ERPs are not served now, in whole or in part. */
+  readonly outage?: true
+}
+
+export function ok(code: FindingCode, values: Values = {}): Finding {
+  return { severity: 'ok', code, values }
+}
+
+export function info(code: FindingCode, values: Values = {}): Finding {
+  return { severity: 'info', code, values }
+}
+
+export function warn(code: FindingCode, values: Values = {}): Finding {
+  return { severity: 'warn', code, values }
+}
+
+export function bad(code: FindingCode, values: Values = {}): Finding {
+  return { severity: 'bad', code, values }
+}
+
+export function outage(code: FindingCode, values: Values = {}): Finding {
+  return { severity: 'bad', code, values, outage: true }
+}

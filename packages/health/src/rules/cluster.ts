@@ -1,0 +1,183 @@
+import type { Facts } from '../facts.ts'
+import { bad, type Finding, ok, outage, warn } from '../finding.ts'
+import { votesOf } from '../votes.ts'
+
+// What the members together tell about their cluster. Each check says one line if all is well.
+
+const CLOCK_WARN_MS = 1_000
+const CLOCK_BAD_MS = 60_000
+/** Entries of the log. */
+const LAG_MAX = 10_000
+
+export function checkVotes({ best, isLed, patients }: Facts): Finding[] {
+  const votes = votesOf(best, isLed, new Set(patients.map(({ status }) => status.node)))
+  const { all, spare, there } = votes
+  if (!isLed) {
+    const noLeader = outage('noLeader', { all, there })
+    return spare < 0 ? [noLeader, outage('noMajority', { all, needed: there - spare })] : [noLeader]
+  }
+  const leader = best.name
+  if (all === 1) return [warn('votesSingle', { leader })]
+  if (spare <= 0) return [bad('votesNone', { all, leader, there })]
+  return [ok('votes', { all, leader, spare, there })]
+}
+
+export function checkMembers({ best, patients, silent }: Facts): Finding[] {
+  const answered = new Set(patients.map(({ status }) => status.node))
+  const missing = best.members.filter(({ id }) => !answered.has(id))
+  if (missing.length === 0) return [ok('members', { count: best.members.length })]
+  return missing.map(({ name, client, role, match }) => {
+    // An invited member is a learner without any entry until its machine joins.
+    if (role === 'learner' && match === 0) return bad('memberNotJoined', { client, name })
+    const reason = silent.find(({ address }) => address === client)?.reason ?? '?'
+    return bad('memberSilent', { client, name, reason })
+  })
+}
+
+/** In both directions: a firewall may let one pass and not the other. */
+export function checkConnections({ best, patients }: Facts): Finding[] {
+  const nameOf = (id: number) => best.members.find((member) => member.id === id)?.name ?? String(id)
+  const there = new Set(patients.map(({ status }) => status.node))
+  const links = patients.flatMap(({ status, examination }) =>
+    (examination?.peers ?? [])
+      // One that is away has a line already.
+      .filter(({ id }) => there.has(id))
+      .map((peer) => ({ from: status.name, ...peer })),
+  )
+  const broken = links.filter(({ isReached }) => !isReached)
+  const paths = patients.flatMap(({ status }) =>
+    status.members.flatMap(({ id, name, paths = [] }) =>
+      paths
+        .filter(({ works }) => !works && there.has(id))
+        .map(({ address, reason = '?' }) =>
+          warn('pathBroken', { address, from: status.name, reason, to: name }),
+        ),
+    ),
+  )
+  const findings = broken.map(({ from, id, troubles }) =>
+    bad('unreached', { from, reason: troubles.join('; ') || '?', to: nameOf(id) }),
+  )
+  if (findings.length + paths.length > 0) return [...findings, ...paths]
+  return links.length === 0 ? [] : [ok('connections', { count: links.length })]
+}
+
+export function checkLag({ best }: Facts): Finding[] {
+  return best.members
+    .filter(({ id, alive, lag = 0 }) => id !== best.node && alive && lag > LAG_MAX)
+    .map(({ name }) => warn('lagging', { name }))
+}
+
+export function checkAddresses({ best, patients }: Facts): Finding[] {
+  const alone = patients.filter(({ status, examination }) => {
+    const [only, second] = examination?.configured ?? []
+    return only?.id === status.node && second === undefined && best.members.length > 1
+  })
+  const different = patients.flatMap(({ status, examination }) =>
+    (examination?.configured ?? []).flatMap((written) => {
+      const member = best.members.find(({ id }) => id === written.id)
+      if (member === undefined) return [warn('configuredStranger', { name: written.name, node: status.name })]
+      return (['name', 'peer', 'client'] as const)
+        .filter((field) => member[field] !== written[field])
+        .map((field) =>
+          warn('configuredOther', {
+            field,
+            is: member[field],
+            name: member.name,
+            node: status.name,
+            written: written[field],
+          }),
+        )
+    }),
+  )
+  const short = patients.flatMap((patient) => {
+    const { status, examination } = patient
+    if (examination === undefined || alone.includes(patient)) return []
+    const missing = best.members.filter(({ id }) =>
+      examination.configured.every((written) => written.id !== id),
+    )
+    if (missing.length === 0) return []
+    const values = { name: status.name, names: missing.map(({ name }) => name).join(', ') }
+    // A release that reports its units also serves HTTP and restores without these lines.
+    return [
+      examination.disabledUnits === undefined
+        ? warn('configuredShort', values)
+        : ok('configuredPart', values),
+    ]
+  })
+  const findings = [
+    ...alone.map(({ status: { name: node, node: self } }) => {
+      const names = best.members.filter(({ id }) => id !== self).map(({ name }) => name)
+      return warn('configuredAlone', { names: names.join(', '), node })
+    }),
+    ...short,
+    ...different,
+  ]
+  return findings.length > 0 ? findings : [ok('addresses')]
+}
+
+export function checkVersions({ patients }: Facts): Finding[] {
+  const versions = new Map(patients.map(({ status }) => [status.name, status.version]))
+  const all = [...new Set(versions.values())]
+  if (all.length === 1) return [ok('versions', { version: all[0] })]
+  const list = [...versions].map(([name, version]) => `${name} ${version}`).join(', ')
+  return [warn('versionsDiffer', { list })]
+}
+
+export function checkClocks({ best }: Facts): Finding[] {
+  const { clocks = [] } = best
+  const nameOf = (member: number) => best.members.find(({ id }) => id === member)?.name ?? String(member)
+  const all = [
+    { name: best.name, aheadMs: 0 },
+    ...clocks.map(({ member, aheadMs }) => ({ name: nameOf(member), aheadMs })),
+  ]
+  // Two clocks that differ do not say which one is wrong; of more, it is the one that is far from the middle.
+  const isJudged = all.length > 2
+  const middleMs = isJudged
+    ? all.map(({ aheadMs }) => aheadMs).sort((a, b) => a - b)[(all.length - 1) >> 1]!
+    : 0
+  const wrong = all
+    .map(({ name, aheadMs }) => ({ name, offMs: aheadMs - middleMs }))
+    .filter(({ offMs }) => Math.abs(offMs) >= CLOCK_WARN_MS)
+  if (wrong.length === 0) return clocks.length === 0 ? [] : [ok('clocks')]
+  return wrong.map(({ name, offMs }) => {
+    const values = { leader: best.name, name, offsetMs: Math.abs(offMs) }
+    const judge = Math.abs(offMs) >= CLOCK_BAD_MS ? bad : warn
+    if (isJudged) return judge(offMs > 0 ? 'clockTooFast' : 'clockTooSlow', values)
+    return judge(offMs > 0 ? 'clockAhead' : 'clockBehind', values)
+  })
+}
+
+/** A drain that was forgotten leaves one machine less that leads. */
+export function checkDrains({ best }: Facts): Finding[] {
+  return best.members
+    .filter(({ drained }) => drained)
+    .map(({ name, drainedMs }) => warn('drained', { name, sinceMs: drainedMs }))
+}
+
+export function checkSettings({ patients }: Facts): Finding[] {
+  const known = patients.flatMap(({ status, examination }) => (examination ? [{ status, examination }] : []))
+  const names = [...new Set(known.flatMap(({ examination }) => Object.keys(examination.settings)))]
+  const different = names.flatMap((setting) => {
+    const values = known.map(({ examination }) => examination.settings[setting] ?? '')
+    if (new Set(values).size < 2) return []
+    const list = known.map(({ status }, at) => `${status.name} ${values[at] || '-'}`).join(', ')
+    return [warn('settingDiffers', { list, setting })]
+  })
+  return different.length > 0 || known.length < 2 ? different : [ok('settings')]
+}
+
+/** One backup somewhere is enough. */
+export function checkBackups({ best, nowMs, patients }: Facts): Finding[] {
+  const known = patients.flatMap(({ status, examination }) =>
+    examination?.backup ? [{ name: status.name, ...examination.backup }] : [],
+  )
+  // The member that writes them may be one that did not answer.
+  const isWhole = patients.filter(({ examination }) => examination).length >= best.members.length
+  if (known.length === 0) return isWhole ? [warn('noBackups')] : []
+  const [last] = known.toSorted((one, other) => other.lastMs - one.lastMs)
+  const { everyHours, lastMs, name } = last!
+  if (lastMs === 0) return [warn('neverBackedUp', { name })]
+  const ageMs = Math.max(0, nowMs - lastMs)
+  const isOld = nowMs - lastMs > 2 * everyHours * 3_600_000
+  return [isOld ? bad('backupOld', { ageMs, name }) : ok('backup', { ageMs, name })]
+}

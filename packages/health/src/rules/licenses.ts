@@ -1,0 +1,52 @@
+import { examined, type Facts } from '../facts.ts'
+import { bad, type Finding, info, ok, outage, warn } from '../finding.ts'
+import { worst } from './worst.ts'
+
+const DAY_MS = 86_400_000
+/** That long before its end, the renewal of a key should be on its way. */
+const RENEWAL_MS = 15 * DAY_MS
+const NEARLY_FULL = 0.95
+
+/** When the key ends, the cluster goes on, and nobody gets a license. */
+export function checkLicense(facts: Facts): Finding[] {
+  const { license, nowMs } = facts
+  if (license === undefined) return []
+  const { customer, endMs, reason, state, validUntil } = license
+  const values = { state, validUntil }
+  switch (state) {
+    case 'unlicensed': {
+      // Without the vendor's public key, a cluster is meant for locks and numbers only.
+      const isExpected = examined(facts).some(({ settings }) => settings['license.vendorPublicKey'])
+      return [(isExpected ? outage : info)('licenseMissing', values)]
+    }
+    case 'valid':
+      if (endMs > 0 && endMs - nowMs < RENEWAL_MS) return [warn('licenseEnds', values)]
+      return [ok('license', { ...values, customer })]
+    case 'expired':
+      return [outage('licenseEnded', values)]
+    case 'emergency':
+      return [bad('licenseEmergency', values)]
+    case 'restricted':
+      return [outage('licenseRestricted', { ...values, reason })]
+    default:
+      return [warn(reason === 'endsSoon' ? 'licenseEnds' : 'licenseNotValidated', values)]
+  }
+}
+
+/** The cluster tries again by itself, so one bad night is no finding. */
+export function checkValidation({ license, nowMs }: Facts): Finding[] {
+  if (license?.failure === undefined || nowMs - license.failure.sinceMs <= DAY_MS) return []
+  const { cause, reason, nextMs } = license.failure
+  return [warn('validationFails', { cause, nextMs, reason })]
+}
+
+export function checkProducts({ products = [] }: Facts): Finding[] {
+  const found = products.flatMap(({ product, name, nature, used, total, queued }) => {
+    // A product that only enables a feature has no units to run out of.
+    if (nature === 'enabling' || total === 0 || used / total < NEARLY_FULL) return []
+    const values = { name, product, queued, total, used }
+    if (used < total) return [info('productNearlyFull', values)]
+    return [queued > 0 ? bad('productQueued', values) : warn('productFull', values)]
+  })
+  return worst(found, 'moreProducts')
+}

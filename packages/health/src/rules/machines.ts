@@ -1,0 +1,72 @@
+import { examined, type Facts } from '../facts.ts'
+import { bad, type Finding, ok, warn } from '../finding.ts'
+
+// What each member finds out about its own machine.
+
+const GIGABYTE = 1e9
+/** The ledger and its log rarely need more. */
+const DISK_WARN_BYTES = 2 * GIGABYTE
+const DISK_BAD_BYTES = 0.5 * GIGABYTE
+const SYNC_WARN_MS = 20
+const SYNC_BAD_MS = 100
+/** Share of the descriptors in use. */
+const DESCRIPTORS_BAD = 0.8
+const DESCRIPTORS_WANTED = 4_096
+
+/** A unit that was only started is gone after the next start of its machine. */
+export function checkUnits(facts: Facts): Finding[] {
+  return examined(facts).flatMap(({ disabledUnits = [], name }) =>
+    disabledUnits.map((unit) => warn('unitDisabled', { name, unit })),
+  )
+}
+
+export function checkFiles(facts: Facts): Finding[] {
+  return examined(facts).flatMap(({ disks, foreignFiles, name, user }) => {
+    const [file] = foreignFiles
+    if (file === undefined) return []
+    const directory = disks.find(({ use }) => use === 'data')?.path ?? file
+    return [bad('foreignFiles', { directory, file, name, user })]
+  })
+}
+
+export function checkDescriptors(facts: Facts): Finding[] {
+  const known = examined(facts).flatMap(({ descriptors, name }) =>
+    descriptors ? [{ name, ...descriptors }] : [],
+  )
+  const low = known.flatMap(({ max, name, open }) => {
+    if (open >= DESCRIPTORS_BAD * max) return [bad('descriptorsFull', { max, name, open })]
+    return max < DESCRIPTORS_WANTED ? [warn('descriptorsFew', { max, name })] : []
+  })
+  return low.length > 0 || known.length === 0 ? low : [ok('descriptors')]
+}
+
+export function checkDisks(facts: Facts): Finding[] {
+  const disks = examined(facts).flatMap(({ disks, name }) => disks.map((disk) => ({ name, ...disk })))
+  const low = disks.flatMap((disk) => {
+    const { freeBytes, freeFiles, name, path, totalFiles } = disk
+    const values = { free: gigabytes(freeBytes), name, path }
+    const findings: Finding[] = []
+    if (freeBytes < DISK_BAD_BYTES) findings.push(bad('diskFull', values))
+    else if (freeBytes < DISK_WARN_BYTES) findings.push(warn('diskLow', values))
+    if (totalFiles > 0 && freeFiles < 0.02 * totalFiles) findings.push(bad('filesFull', { name, path }))
+    return findings
+  })
+  if (low.length > 0 || disks.length === 0) return low
+  return [ok('disks', { free: gigabytes(Math.min(...disks.map(({ freeBytes }) => freeBytes))) })]
+}
+
+export function checkSyncTimes({ patients }: Facts): Finding[] {
+  const known = patients.flatMap(({ status: { name, syncMs } }) =>
+    syncMs === undefined ? [] : [{ name, syncMs }],
+  )
+  const slow = known.filter(({ syncMs }) => syncMs >= SYNC_WARN_MS)
+  if (slow.length > 0) {
+    return slow.map(({ name, syncMs }) => (syncMs >= SYNC_BAD_MS ? bad : warn)('diskSlow', { name, syncMs }))
+  }
+  const slowest = Math.max(...known.map(({ syncMs }) => syncMs))
+  return known.length === 0 ? [] : [ok('syncTimes', { time: slowest.toFixed(1) })]
+}
+
+function gigabytes(bytes: number): string {
+  return (bytes / GIGABYTE).toFixed(1)
+}

@@ -1,0 +1,48 @@
+import { examined, type Facts } from '../facts.ts'
+import { bad, type Finding, ok, outage, warn } from '../finding.ts'
+
+// Whether ERPs can reach the cluster: its virtual address and its HTTP ports.
+
+const ADDRESS_TROUBLES: ReadonlySet<string> = new Set([
+  'lost',
+  'taken',
+  'noPermission',
+  'interfaceDown',
+  'failed',
+])
+
+export function checkVirtualAddress({ best, isLed, patients }: Facts): Finding[] {
+  const all = patients.flatMap(({ status }) =>
+    status.virtualAddress ? [{ name: status.name, ...status.virtualAddress }] : [],
+  )
+  if (all.length === 0) return []
+  const { address } = all[0]!
+  const troubles = all
+    .filter(({ state }) => ADDRESS_TROUBLES.has(state))
+    .map(({ name, state, interface: device, reason = state }) =>
+      (isLed && name === best.name ? bad : warn)('addressTrouble', { address, device, name, reason, state }),
+    )
+  const holders = all.filter(({ state }) => state === 'held')
+  const [holder] = holders
+  if (holder === undefined) return [outage('addressNowhere', { address }), ...troubles]
+  if (holders.length > 1) {
+    return [
+      outage('addressTwice', { address, names: holders.map(({ name }) => name).join(', ') }),
+      ...troubles,
+    ]
+  }
+  const { name, announceFailure: reason } = holder
+  if (reason === undefined) return [ok('address', { address, name }), ...troubles]
+  return [outage('addressNotAnnounced', { address, name, reason }), ...troubles]
+}
+
+/** ERPs use the port of the leader, which has the virtual address. Another member's port matters when that member leads. */
+export function checkHttp(facts: Facts): Finding[] {
+  const ports = examined(facts).flatMap(({ http, name }) => (http ? [{ name, ...http }] : []))
+  const silent = ports.flatMap(({ address, name, trouble: reason }) => {
+    if (reason === undefined) return []
+    return [(facts.isLed && name === facts.best.name ? outage : bad)('httpSilent', { address, name, reason })]
+  })
+  if (silent.length > 0 || ports.length === 0) return silent
+  return [ok('http', { names: ports.map(({ name }) => name).join(', ') })]
+}

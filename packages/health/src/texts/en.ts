@@ -1,0 +1,164 @@
+/** The text of each finding. The first sentence says what is so, and the rest says what to do. */
+export const en = {
+  noLeader: 'There is no leader: {there} of {all} voters answer. No ERP is served until a member leads.',
+  votes: '{there} of {all} voters are up, and {leader} leads. Machines that may still fail: {spare}.',
+  votesNone:
+    '{there} of {all} voters are up and {leader} leads: if one more fails, the cluster stops. Bring the missing members back.',
+  votesSingle: 'The cluster has one member, {leader}: if it fails, nothing is left. Add two more members.',
+  members: 'Members that answer: all {count}.',
+  memberSilent: '{name} does not answer at {client} ({reason:said}). Look at its log, and start it.',
+  complaint: '{names}: {reason:said}',
+  warning: '{names}: {reason:said}',
+  connections: 'All {count} connections between members work, in both directions.',
+  unreached:
+    '{from} does not reach {to} ({reason:said}). If the reason does not help, check the firewall between the two machines.',
+  pathBroken:
+    'One path from {from} to {to} does not work: {address} ({reason:said}). Check its cable and switch.',
+  addresses: 'The configurations have the same members and addresses as the cluster.',
+  configuredAlone:
+    "The configuration of {node} names only itself. If its disk is lost, it may found a new cluster alone and issue the same numbers again. Add {names} to 'members' in the file, as in: tranca member list",
+  configuredOther:
+    'The configuration of {node} has {written} as {field} of {name}, and the cluster has {is}. Correct the file.',
+  configuredStranger:
+    'The configuration of {node} names {name}, who is not in the cluster. Remove it from the file, or add the member.',
+  address: '{name} has the virtual address {address}.',
+  addressTwice: '{names} all have the virtual address {address}. Stop one of them now and look at its log.',
+  addressNowhere: 'No machine has the virtual address {address}. Run: tranca address status',
+  hardlocks: 'These members have a hardlock and may lead: {names}.',
+  oneHardlock:
+    'Only {name} has a hardlock that works: if it fails, nobody may lead. Run: tranca hardlock status',
+  noHardlock: 'No member has a hardlock that works. Plug one in, or install an emergency key.',
+  license: 'The license key of {customer} is valid until {validUntil:day}.',
+  licenseEnds:
+    'The license key ends with {validUntil:day}. After that day, nobody gets a license: ask your supplier for the next key.',
+  licenseEnded:
+    'The license key ended with {validUntil:day}: nobody gets a new license. Ask your supplier for the next key, and run: tranca key install',
+  licenseEmergency: 'Only an emergency key gives licenses today. Ask your supplier for the next license key.',
+  licenseRestricted:
+    'The license key gives no licenses ({reason:said}). Run tranca key show, and ask your supplier.',
+  licenseNotValidated:
+    'The vendor has not confirmed the license key for too long. Run tranca key show: it says why.',
+  drained: '{name} is drained since {sinceMs:moment}. If the maintenance is over: tranca undrain {name}',
+  versions: 'All members run version {version}.',
+  versionsDiffer: 'Members run different versions: {list}. Finish the upgrade.',
+  settings: 'The settings are the same on all members.',
+  settingDiffers: '{setting} differs between members: {list}. Write the same value in all configurations.',
+  clocks: 'The clocks agree.',
+  clockAhead:
+    'The clock of {name} is {offsetMs:duration} ahead of the clock of {leader}. Set up time synchronization (NTP) on both.',
+  clockBehind:
+    'The clock of {name} is {offsetMs:duration} behind the clock of {leader}. Set up time synchronization (NTP) on both.',
+  clockTooFast:
+    'The clock of {name} is {offsetMs:duration} ahead of the clocks of the other members. Set up time synchronization (NTP) on {name}.',
+  clockTooSlow:
+    'The clock of {name} is {offsetMs:duration} behind the clocks of the other members. Set up time synchronization (NTP) on {name}.',
+  certificates: 'The first certificate ends at {endMs:moment}.',
+  certificateEnds: 'A certificate of {name} ({use}) ends at {endMs:moment}. Renew it: tranca cert renew',
+  certificateEnded:
+    'A certificate of {name} ({use}) ended at {endMs:moment}. Renew it now: tranca cert renew',
+  foreignFiles: '{name} runs as {user}, and {file} belongs to another user. Run: chown -R {user} {directory}',
+  disks: 'The disks have room: at least {free} GB.',
+  diskLow: '{name} has only {free} GB free at {path}. Make room, or use a larger disk.',
+  diskFull: '{name} has only {free} GB free at {path}. Make room now: a node with a full disk stops serving.',
+  filesFull: '{name} can create almost no more files at {path} (inodes). Remove files that nobody needs.',
+  syncTimes: 'The disks are fast: a write takes at most {time} ms.',
+  diskSlow:
+    'A write to the disk of {name} takes {syncMs:duration}. Find out what else uses this disk, or use an SSD.',
+  descriptors: 'All members may open enough files and connections.',
+  descriptorsFew: '{name} may open only {max} files and connections. Set LimitNOFILE=65536 in its service.',
+  descriptorsFull:
+    '{name} has {open} of {max} files and connections open. Set LimitNOFILE=65536 in its service.',
+  backup: 'The last backup is {ageMs:duration} old, at {name}.',
+  backupOld:
+    'The last backup is {ageMs:duration} old, at {name}. Look at its log, and run: tranca backup --out FILE',
+  neverBackedUp:
+    '{name} has written no backup yet. The first one comes a minute after its start: if not, look at its log.',
+  noBackups:
+    'No member writes backups. Add backup.directory to a configuration, or run tranca backup every day.',
+  upgradeSame:
+    'The members run {version}, as this program does. To check an upgrade, run this command with the new version.',
+  upgradeFrom: 'From version {list} to {version}.',
+  upgradeOutdated:
+    'The cluster uses feature level {level}, and this version ({version}) knows levels up to {known}. It cannot take part: use a newer one.',
+  upgradeLevel:
+    'After the last member, the cluster goes from feature level {level} to {known} automatically. Then no member can go back.',
+  upgradeReversible: 'The feature level stays {level}: each member could go back.',
+  upgradeOrder: 'One after the other, the leader last: {names}. Before each: tranca drain NAME --for 1h',
+  stopFine: '{name} may stop: {there} of {all} voters remain, and one of these can lead: {names}.',
+  stopNoLeader: 'Do not stop {name}: the cluster has no leader now.',
+  stopAlone: 'Do not stop {name}: no other member has a vote. Add machines first: tranca init --add HOST',
+  stopNoMajority:
+    'Do not stop {name}: {there} of {all} voters would remain, and {needed} are needed. Away now: {away}.',
+  stopNoSuccessor: 'Do not stop {name}: nobody else may lead. Look at tranca promote --dry-run',
+  nobodyAnswers:
+    'No member answers. Check that the machines are on and in the network, and look at their logs.',
+  noMajority:
+    'The cluster has no majority: it needs {needed} of its {all} voters. Start the members that are missing. If they are lost for good, restore the cluster: tranca restore',
+  memberNotJoined:
+    '{name} does not answer at {client}, and has no data yet. Start it. If its machine has not joined yet, run: tranca member invite {name}',
+  lagging:
+    '{name} is behind. It still receives data from the others. If that takes long, check its disk and network.',
+  configuredShort:
+    "The configuration of {name} lacks {names}. With the version that it runs, HTTP and a restore can fail there. Upgrade it, or add them to 'members' in the file, as in: tranca member list",
+  configuredPart:
+    'The configuration of {name} does not name {names}. Nothing to do: the member learns the list from the cluster.',
+  addressNotAnnounced:
+    '{name} has the virtual address {address}, but could not announce it ({reason:said}). ERPs may go on sending to the machine that had it before. Check that arping of iputils is installed, and run: tranca address status',
+  addressTrouble:
+    '{name} cannot have the virtual address {address} at {device} ({reason:said}). Run: tranca address status',
+  http: 'The HTTP port answers at {names}.',
+  httpSilent:
+    'The HTTP port of {name}, {address}, does not answer ({reason:said}). Programs that use HTTP get nothing there. Look for "gateway" in its log.',
+  cannotLead: '{name} cannot lead: it has not proved a hardlock of the key. Run: tranca hardlock status',
+  licenseMissing:
+    'No license key is installed. Nobody gets a license until you install the file that the vendor sent: tranca key install FILE',
+  validationFails:
+    'The online validation of the license has failed for more than a day. The cause: {cause:said} ({reason}). Try it now: tranca key refresh',
+  productNearlyFull:
+    '{product} {name}: {used:number} of {total:number} in use. It is nearly full: look who is idle, or reserve units.',
+  productFull: '{product} {name}: {used:number} of {total:number} in use. The next user will be refused.',
+  productQueued:
+    '{product} {name}: {used:number} of {total:number} in use. {queued:number} {queued:request waits|requests wait} for a unit.',
+  moreProducts:
+    '{count:number} more {count:product is|products are} full or nearly full. The list of licenses has them all.',
+  sequencesHeld:
+    '{count:number} {count:counter gives|counters give} no numbers since the restore. Enter the last numbers that the ERP has used. Begin with: tranca sequence list --held',
+  unsettled:
+    '{count:number} {count:counter gives|counters give} no numbers since an emergency. Find the largest number in the ERP, and set the counter to it. To see which counter, run: tranca health',
+  issuedTwice:
+    '{count:number} {count:number was|numbers were} issued twice in an emergency. Correct the documents in the ERP. To see a number, and how to end this alarm, run: tranca health',
+  inDoubt:
+    '{count:number} {count:number is|numbers are} in doubt. The document has left, and nobody has reported the result. If that lasts, look for it in the ERP or at the tax authority.',
+  sequenceEnds:
+    'Sequence {name} has used {percent}% of its numbers. Numbers left: {left:number}. Agree on a new prefix or series with the vendor of the ERP.',
+  moreSequences:
+    '{count:number} more {count:sequence is|sequences are} near the end. The list of sequences has them all.',
+  gapsDue:
+    '{count:number} {count:gap|gaps} to declare by {nextMs:date}. Declare the numbers to the tax authority, with the ERP, and note its answer.',
+  gapsOverdue:
+    '{overdue:number} {overdue:gap is|gaps are} overdue. Declare the numbers to the tax authority, with the ERP, and note its answer.',
+  unitDisabled:
+    '{unit} will not start when the machine of {name} starts again. Run there: systemctl enable --now {unit}',
+} as const
+
+/** Codes that members give as a reason. */
+export const wordsEn = {
+  notYet: 'not yet valid',
+  ended: 'ended',
+  revoked: 'revoked',
+  notValidated: 'no online validation',
+  unreachable: "the vendor's service does not answer",
+  timeout: 'no answer in time',
+  refused: 'the vendor refuses this key',
+  badAnswer: 'the answer could not be read',
+  badSignature: 'the answer does not come from the vendor',
+  otherRequest: 'the answer belongs to another request',
+  silent: 'no answer',
+  lost: 'it has no majority',
+  taken: 'another machine has it',
+  noPermission: 'no permission',
+  interfaceDown: 'the interface is down',
+  failed: 'failed',
+  ECONNREFUSED: 'nothing listens there',
+  otherProgram: 'another program listens there',
+} as const

@@ -1,0 +1,170 @@
+import type { en, wordsEn } from './en.ts'
+
+export const ptBr: Readonly<Record<keyof typeof en, string>> = {
+  noLeader:
+    'Não há líder: {there} de {all} membros com voto respondem. Nenhum ERP é atendido até que um membro lidere.',
+  votes:
+    '{there} de {all} membros com voto estão no ar, e {leader} lidera. Máquinas que ainda podem falhar: {spare}.',
+  votesNone:
+    '{there} de {all} membros com voto estão no ar e {leader} lidera: se mais um falhar, o cluster para. Traga de volta os que faltam.',
+  votesSingle:
+    'O cluster tem um só membro, {leader}: se ele falhar, não sobra nada. Adicione mais dois membros.',
+  members: 'Membros que respondem: todos os {count}.',
+  memberSilent: '{name} não responde em {client} ({reason:said}). Veja o log dele e inicie-o.',
+  complaint: '{names}: {reason:said}',
+  warning: '{names}: {reason:said}',
+  connections: 'Todas as {count} conexões entre os membros funcionam, nos dois sentidos.',
+  unreached:
+    '{from} não alcança {to} ({reason:said}). Se o motivo não ajudar, verifique o firewall entre as duas máquinas.',
+  pathBroken:
+    'Um caminho de {from} a {to} não funciona: {address} ({reason:said}). Verifique o cabo e o switch.',
+  addresses: 'As configurações têm os mesmos membros e endereços que o cluster.',
+  configuredAlone:
+    "A configuração de {node} só cita ele mesmo. Se o disco dele se perder, ele pode criar sozinho um cluster novo e emitir os mesmos números de novo. Acrescente {names} a 'members' no arquivo, com os dados de: tranca member list",
+  configuredOther:
+    'A configuração de {node} tem {written} como {field} de {name}, e o cluster tem {is}. Corrija o arquivo.',
+  configuredStranger:
+    'A configuração de {node} cita {name}, que não está no cluster. Tire-o do arquivo ou adicione o membro.',
+  address: '{name} tem o endereço virtual {address}.',
+  addressTwice: '{names} têm ao mesmo tempo o endereço virtual {address}. Pare um deles agora e veja o log.',
+  addressNowhere: 'Nenhuma máquina tem o endereço virtual {address}. Execute: tranca address status',
+  hardlocks: 'Estes membros têm hardlock e podem liderar: {names}.',
+  oneHardlock:
+    'Só {name} tem um hardlock que funciona: se ele falhar, ninguém pode liderar. Execute: tranca hardlock status',
+  noHardlock: 'Nenhum membro tem um hardlock que funcione. Conecte um ou instale uma chave de emergência.',
+  license: 'A chave de licença de {customer} vale até {validUntil:day}.',
+  licenseEnds:
+    'A chave de licença vence em {validUntil:day}. Depois desse dia, ninguém recebe licença: peça a próxima chave ao fornecedor.',
+  licenseEnded:
+    'A chave de licença venceu em {validUntil:day}: ninguém recebe uma licença nova. Peça a próxima chave ao fornecedor e execute: tranca key install',
+  licenseEmergency:
+    'Hoje só uma chave de emergência concede licenças. Peça a próxima chave de licença ao fornecedor.',
+  licenseRestricted:
+    'A chave de licença não concede licenças ({reason:said}). Execute tranca key show e fale com o fornecedor.',
+  licenseNotValidated:
+    'Há tempo demais o fornecedor não confirma a chave de licença. Execute tranca key show: ele mostra por quê.',
+  drained: '{name} está drenado desde {sinceMs:moment}. Se a manutenção terminou: tranca undrain {name}',
+  versions: 'Todos os membros usam a versão {version}.',
+  versionsDiffer: 'Os membros usam versões diferentes: {list}. Termine a atualização.',
+  settings: 'As opções são iguais em todos os membros.',
+  settingDiffers:
+    '{setting} é diferente entre os membros: {list}. Escreva o mesmo valor em todas as configurações.',
+  clocks: 'Os relógios marcam a mesma hora.',
+  clockAhead:
+    'O relógio de {name} está {offsetMs:duration} adiantado em relação ao de {leader}. Configure a sincronização de hora (NTP) nos dois.',
+  clockBehind:
+    'O relógio de {name} está {offsetMs:duration} atrasado em relação ao de {leader}. Configure a sincronização de hora (NTP) nos dois.',
+  clockTooFast:
+    'O relógio de {name} está {offsetMs:duration} adiantado em relação aos dos outros membros. Configure a sincronização de hora (NTP) em {name}.',
+  clockTooSlow:
+    'O relógio de {name} está {offsetMs:duration} atrasado em relação aos dos outros membros. Configure a sincronização de hora (NTP) em {name}.',
+  certificates: 'O primeiro certificado a vencer vence em {endMs:moment}.',
+  certificateEnds: 'Um certificado de {name} ({use}) vence em {endMs:moment}. Renove: tranca cert renew',
+  certificateEnded:
+    'Um certificado de {name} ({use}) venceu em {endMs:moment}. Renove agora: tranca cert renew',
+  foreignFiles: '{name} roda como {user}, e {file} é de outro usuário. Execute: chown -R {user} {directory}',
+  disks: 'Os discos têm espaço: pelo menos {free} GB.',
+  diskLow: '{name} tem só {free} GB livres em {path}. Libere espaço ou use um disco maior.',
+  diskFull:
+    '{name} tem só {free} GB livres em {path}. Libere espaço agora: um nó com o disco cheio para de atender.',
+  filesFull: '{name} quase não pode mais criar arquivos em {path} (inodes). Apague arquivos que ninguém usa.',
+  syncTimes: 'Os discos são rápidos: uma gravação leva no máximo {time} ms.',
+  diskSlow:
+    'Uma gravação no disco de {name} leva {syncMs:duration}. Descubra o que mais usa esse disco, ou use um SSD.',
+  descriptors: 'Todos os membros podem abrir arquivos e conexões suficientes.',
+  descriptorsFew:
+    '{name} só pode abrir {max} arquivos e conexões. Escreva LimitNOFILE=65536 no serviço dele.',
+  descriptorsFull:
+    '{name} tem {open} de {max} arquivos e conexões abertos. Escreva LimitNOFILE=65536 no serviço dele.',
+  backup: 'O último backup tem {ageMs:duration}, em {name}.',
+  backupOld:
+    'O último backup tem {ageMs:duration}, em {name}. Veja o log dele e execute: tranca backup --out ARQUIVO',
+  neverBackedUp:
+    '{name} ainda não gravou nenhum backup. O primeiro vem um minuto depois do início: se não vier, veja o log.',
+  noBackups:
+    'Nenhum membro grava backups. Escreva backup.directory em uma configuração ou execute tranca backup todo dia.',
+  upgradeSame:
+    'Os membros usam a versão {version}, a mesma deste programa. Para verificar uma atualização, execute este comando com a versão nova.',
+  upgradeFrom: 'Da versão {list} para a {version}.',
+  upgradeOutdated:
+    'O cluster usa o nível de recursos {level}, e esta versão ({version}) só conhece até o {known}. Ela não pode participar: use uma mais nova.',
+  upgradeLevel:
+    'Depois do último membro, o cluster passa sozinho do nível de recursos {level} para o {known}. Aí nenhum membro pode voltar.',
+  upgradeReversible: 'O nível de recursos continua {level}: cada membro poderia voltar.',
+  upgradeOrder: 'Um após o outro, o líder por último: {names}. Antes de cada um: tranca drain NOME --for 1h',
+  stopFine: '{name} pode parar: restam {there} de {all} membros com voto, e um destes pode liderar: {names}.',
+  stopNoLeader: 'Não pare {name}: o cluster está sem líder.',
+  stopAlone:
+    'Não pare {name}: nenhum outro membro tem voto. Antes, acrescente máquinas: tranca init --add HOST',
+  stopNoMajority:
+    'Não pare {name}: restariam {there} de {all} membros com voto, e são necessários {needed}. Fora do ar agora: {away}.',
+  stopNoSuccessor: 'Não pare {name}: ninguém mais pode liderar. Veja tranca promote --dry-run',
+  nobodyAnswers: 'Nenhum membro responde. Veja se as máquinas estão ligadas e na rede, e leia os logs delas.',
+  noMajority:
+    'O cluster está sem maioria: precisa de {needed} dos {all} membros com voto. Inicie os membros que faltam. Se eles se perderam de vez, restaure o cluster: tranca restore',
+  memberNotJoined:
+    '{name} não responde em {client} e ainda não tem dados. Inicie-o. Se a máquina dele ainda não entrou no cluster, execute: tranca member invite {name}',
+  lagging: '{name} está atrasado. Ele ainda recebe dados dos outros. Se demorar, veja o disco e a rede.',
+  configuredShort:
+    "Na configuração de {name} falta {names}. Com a versão que ele usa, o HTTP e uma restauração podem falhar ali. Atualize-o ou complete 'members' no arquivo, com os dados de: tranca member list",
+  configuredPart:
+    'A configuração de {name} não cita {names}. Nada a fazer: o membro recebe a lista do cluster.',
+  addressNotAnnounced:
+    '{name} tem o endereço virtual {address}, mas não conseguiu anunciá-lo ({reason:said}). Os ERPs podem continuar enviando à máquina que o tinha antes. Veja se o arping do iputils está instalado e execute: tranca address status',
+  addressTrouble:
+    '{name} não consegue ter o endereço virtual {address} em {device} ({reason:said}). Execute: tranca address status',
+  http: 'A porta HTTP responde em {names}.',
+  httpSilent:
+    'A porta HTTP de {name}, {address}, não responde ({reason:said}). Os programas que usam HTTP não são atendidos ali. Procure "gateway" no log dele.',
+  cannotLead: '{name} não pode liderar: não comprovou um hardlock da chave. Execute: tranca hardlock status',
+  licenseMissing:
+    'Nenhuma chave de licença está instalada. Ninguém recebe licença até você instalar o arquivo que o fornecedor enviou: tranca key install ARQUIVO',
+  validationFails:
+    'A validação on-line da licença falha há mais de um dia. A causa: {cause:said} ({reason}). Tente agora: tranca key refresh',
+  productNearlyFull:
+    '{product} {name}: {used:number} de {total:number} em uso. Está quase cheio: veja quem está parado, ou reserve unidades.',
+  productFull: '{product} {name}: {used:number} de {total:number} em uso. O próximo usuário será recusado.',
+  productQueued:
+    '{product} {name}: {used:number} de {total:number} em uso. {queued:number} {queued:pedido espera|pedidos esperam} por uma unidade.',
+  moreProducts:
+    'Mais {count:number} {count:produto cheio ou quase cheio|produtos cheios ou quase cheios}. A lista de licenças mostra todos.',
+  sequencesHeld:
+    '{count:number} {count:contador não emite|contadores não emitem} números desde a restauração. Informe os últimos números que o ERP usou. Comece com: tranca sequence list --held',
+  unsettled:
+    '{count:number} {count:contador não emite|contadores não emitem} números desde uma emergência. Procure o maior número no ERP e ajuste o contador para ele. Para ver qual é o contador, execute: tranca health',
+  issuedTwice:
+    '{count:number} {count:número foi emitido|números foram emitidos} duas vezes em uma emergência. Corrija os documentos no ERP. Para ver um número e como encerrar este alarme, execute: tranca health',
+  inDoubt:
+    '{count:number} {count:número está|números estão} em dúvida. O documento saiu, e ninguém informou o resultado. Se isso durar, procure-o no ERP ou na Sefaz.',
+  sequenceEnds:
+    'A sequência {name} usou {percent}% dos números. Números que restam: {left:number}. Combine com o fornecedor do ERP um prefixo ou uma série nova.',
+  moreSequences:
+    'Mais {count:number} {count:sequência está|sequências estão} perto do fim. A lista de sequências mostra todas.',
+  gapsDue:
+    '{count:number} {count:lacuna|lacunas} a declarar até {nextMs:date}. Inutilize os números na Sefaz, pelo ERP, e anote a resposta.',
+  gapsOverdue:
+    '{overdue:number} {overdue:lacuna venceu|lacunas venceram} sem declaração. Inutilize os números na Sefaz, pelo ERP, e anote a resposta.',
+  unitDisabled:
+    '{unit} não vai iniciar quando a máquina de {name} reiniciar. Execute nela: systemctl enable --now {unit}',
+}
+
+export const wordsPtBr: Readonly<Record<keyof typeof wordsEn, string>> = {
+  notYet: 'ainda não vale',
+  ended: 'acabou',
+  revoked: 'revogada',
+  notValidated: 'sem validação on-line',
+  unreachable: 'o serviço do fornecedor não responde',
+  timeout: 'sem resposta a tempo',
+  refused: 'o fornecedor recusa esta chave',
+  badAnswer: 'a resposta não pôde ser lida',
+  badSignature: 'a resposta não é do fornecedor',
+  otherRequest: 'a resposta é de outro pedido',
+  silent: 'sem resposta',
+  lost: 'ele está sem maioria',
+  taken: 'outra máquina o ocupa',
+  noPermission: 'sem permissão',
+  interfaceDown: 'a interface está fora do ar',
+  failed: 'falhou',
+  ECONNREFUSED: 'nada atende nessa porta',
+  otherProgram: 'outro programa atende nessa porta',
+}

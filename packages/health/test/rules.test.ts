@@ -1,0 +1,500 @@
+import type { NodeStatus } from '@tranca/client'
+import t from 'tap'
+import { diagnose } from '../src/diagnose.ts'
+import type { Examination, Facts } from '../src/facts.ts'
+import type { Finding } from '../src/finding.ts'
+import { checkBeforeStop } from '../src/rules/before-stop.ts'
+import { checkCertificates } from '../src/rules/certificates.ts'
+import * as ofCluster from '../src/rules/cluster.ts'
+import { checkHealth } from '../src/rules/complaints.ts'
+import { checkHardlocks } from '../src/rules/hardlocks.ts'
+import { checkLicense } from '../src/rules/licenses.ts'
+import * as ofNodes from '../src/rules/machines.ts'
+import { checkVirtualAddress } from '../src/rules/reach.ts'
+import { checkUpgrade } from '../src/rules/upgrade.ts'
+import { catalogs, describe, type Language, lineOf, type Style } from '../src/texts/index.ts'
+
+type Member = NodeStatus['members'][number]
+type Change<T> = { readonly [F in keyof T]?: unknown }
+
+const DAY_MS = 86_400_000
+const nowMs = Date.UTC(2026, 11, 18)
+
+/** Three healthy members, of which n1 leads; each may be another one in some fields. */
+function cluster(
+  change: {
+    readonly members?: Readonly<Record<number, Change<Member>>>
+    readonly status?: Readonly<Record<number, Change<NodeStatus>>>
+    readonly examination?: Readonly<Record<number, Change<Examination>>>
+    readonly health?: Readonly<Record<number, { reasons?: string[]; warnings?: string[]; leader?: boolean }>>
+    readonly away?: readonly number[]
+    readonly license?: object
+  } = {},
+): Facts {
+  const { away = [] } = change
+  const ids = [1, 2, 3]
+  const members = ids.map((id) => ({
+    id,
+    name: `n${id}`,
+    peer: `n${id}:5655`,
+    client: `n${id}:5555`,
+    role: 'voter',
+    drained: false,
+    drainedMs: 0,
+    alive: !away.includes(id),
+    ...change.members?.[id],
+  })) as unknown as Member[]
+  const there = ids.filter((id) => !away.includes(id))
+  const patients = there.map((id) => {
+    const status = {
+      node: id,
+      name: `n${id}`,
+      role: id === there[0] ? 'leader' : 'follower',
+      version: '1.0.0',
+      term: 4,
+      members,
+      syncMs: 1,
+      clocks: ids.filter((other) => other !== id).map((member) => ({ member, aheadMs: 3 })),
+      ...change.status?.[id],
+    } as unknown as NodeStatus
+    const examination = {
+      wallMs: nowMs,
+      user: 'tranca',
+      configured: members.map(({ id, name, peer, client }) => ({ id, name, peer, client })),
+      settings: { access: 'a' },
+      peers: ids
+        .filter((other) => other !== id)
+        .map((other) => ({ id: other, isReached: !away.includes(other), troubles: [] })),
+      certificates: [{ use: 'peer', endMs: nowMs + 300 * DAY_MS }],
+      descriptors: { open: 40, max: 65_536 },
+      disks: [
+        { use: 'data', path: '/d', freeBytes: 5e10, totalBytes: 1e11, freeFiles: 9e5, totalFiles: 1e6 },
+      ],
+      foreignFiles: [],
+      disabledUnits: [],
+      backup: { everyHours: 24, lastMs: nowMs - 3_600_000, failures: 0 },
+      ...change.examination?.[id],
+    } as unknown as Examination
+    const health = {
+      ok: true,
+      leader: status.role === 'leader',
+      reasons: [],
+      warnings: [],
+      ...change.health?.[id],
+    }
+    return { status, examination, health }
+  })
+  const silent = away.map((id) => ({ address: `n${id}:5555`, reason: 'refused' }))
+  const license =
+    change.license && ({ license: { serial: 7, customer: 'Acme', ...change.license } } as object)
+  const leader = patients.find(({ status }) => status.role === 'leader')
+  return {
+    patients,
+    silent,
+    best: (leader ?? patients[0]!).status,
+    isLed: leader !== undefined,
+    nowMs,
+    ...license,
+  }
+}
+
+function style(language: Language): Style {
+  const iso = (wallMs: number) => new Date(wallMs).toISOString()
+  return {
+    language,
+    moment: iso,
+    date: iso,
+    duration: String,
+    number: String,
+    day: String,
+    said: (text) => text,
+  }
+}
+
+/** The findings that are not ok, after a check that each has a whole text in both languages. */
+function troubles(facts: Facts): string[] {
+  const findings = diagnose(facts)
+  for (const language of ['en', 'pt-BR'] as const) {
+    const lines = findings.map((finding) => lineOf(finding, style(language)))
+    t.strictSame(
+      lines.filter((line) => /\?|\{|undefined/.test(line)),
+      [],
+      'all fields are filled',
+    )
+  }
+  return findings
+    .filter(({ severity }) => severity !== 'ok')
+    .map(({ code, outage, severity }) => `${outage ? 'outage' : severity} ${code}`)
+}
+
+const told = (findings: readonly Finding[]) => findings.map(({ code, severity }) => `${severity} ${code}`)
+const free = (bytes: number, files = 9e5) => ({
+  disks: [{ use: 'data', path: '/d', freeBytes: bytes, totalBytes: 1e11, freeFiles: files, totalFiles: 1e6 }],
+})
+
+t.test('a healthy cluster has one line for each thing, and none that asks for work', async (t) => {
+  t.strictSame(troubles(cluster()), [])
+  t.equal(diagnose(cluster()).length, 12)
+})
+
+t.test('each trouble has its line', async (t) => {
+  const { checkAddresses, checkBackups, checkClocks, checkConnections, checkDrains } = ofCluster
+  const until = { validUntil: '2026-12-31' }
+  const { checkMembers, checkSettings, checkVersions, checkVotes } = ofCluster
+  const { checkDescriptors, checkDisks, checkFiles, checkSyncTimes } = ofNodes
+  const unreached = { peers: [{ id: 2, isReached: false, troubles: ['n2:5655: no answer'] }] }
+  const ends = (days: number) => ({ certificates: [{ use: 'peer', endMs: nowMs + days * DAY_MS }] })
+  const hardlock = (...may: boolean[]) => ({
+    hardlock: {
+      devices: [],
+      members: may.map((mayLead, at) => ({ id: at + 1, mayLead, serial: 's', agoMs: 1 })),
+    },
+  })
+  const at = (state: string) => ({ virtualAddress: { address: '10.0.0.9/24', state } })
+  const cases: [(facts: Facts) => Finding[], Parameters<typeof cluster>[0], string[]][] = [
+    [checkVotes, { away: [3] }, ['bad votesNone']],
+    [checkVotes, { away: [2, 3], status: { 1: { role: 'follower' } } }, ['bad noLeader', 'bad noMajority']],
+    [checkMembers, { away: [2] }, ['bad memberSilent']],
+    [checkConnections, { away: [2] }, ['ok connections']],
+    [checkConnections, { examination: { 3: unreached } }, ['bad unreached']],
+    [
+      checkConnections,
+      { members: { 2: { paths: [{ address: 'x:1', works: false, isUsed: false }] } } },
+      ['warn pathBroken', 'warn pathBroken', 'warn pathBroken'],
+    ],
+    [
+      checkAddresses,
+      { examination: { 2: { configured: [{ id: 3, name: 'n3', peer: 'old:1', client: 'n3:5555' }] } } },
+      ['ok configuredPart', 'warn configuredOther'],
+    ],
+    [
+      checkAddresses,
+      { examination: { 2: { configured: [{ id: 9, name: 'n9' }] } } },
+      ['ok configuredPart', 'warn configuredStranger'],
+    ],
+    [
+      checkAddresses,
+      { examination: { 2: { configured: [{ id: 2, name: 'n2', peer: 'n2:5655', client: 'n2:5555' }] } } },
+      ['warn configuredAlone'],
+    ],
+    [checkVersions, { status: { 2: { version: '1.1.0' } } }, ['warn versionsDiffer']],
+    [checkSettings, { examination: { 2: { settings: { access: 'b' } } } }, ['warn settingDiffers']],
+    [checkClocks, { status: { 1: { clocks: [{ member: 2, aheadMs: -5_000 }] } } }, ['warn clockBehind']],
+    [checkClocks, { status: { 1: { clocks: [{ member: 2, aheadMs: 90_000 }] } } }, ['bad clockAhead']],
+    [
+      checkClocks,
+      {
+        status: {
+          1: {
+            clocks: [
+              { member: 2, aheadMs: -90_000 },
+              { member: 3, aheadMs: -90_100 },
+            ],
+          },
+        },
+      },
+      ['bad clockTooFast'],
+    ],
+    [checkDrains, { members: { 2: { drained: true } } }, ['warn drained']],
+    [checkVirtualAddress, { status: { 1: at('held'), 2: at('held'), 3: at('none') } }, ['bad addressTwice']],
+    [checkVirtualAddress, { status: { 1: at('none'), 2: at('none') } }, ['bad addressNowhere']],
+    [checkVirtualAddress, { status: { 1: at('none'), 2: at('held') } }, ['ok address']],
+    [checkHardlocks, { status: { 1: hardlock(false, false) } }, ['bad noHardlock']],
+    [checkHardlocks, { status: { 1: hardlock(true, false) } }, ['warn oneHardlock']],
+    [checkHardlocks, { status: { 1: hardlock(true, true) } }, ['ok hardlocks']],
+    [checkLicense, {}, []],
+    [checkLicense, { license: { serial: 0, state: 'unlicensed' } }, ['info licenseMissing']],
+    [checkLicense, { license: { state: 'valid', ...until } }, ['ok license']],
+    [checkLicense, { license: { state: 'contingency', reason: 'endsSoon', ...until } }, ['warn licenseEnds']],
+    [checkLicense, { license: { state: 'contingency', reason: 'x' } }, ['warn licenseNotValidated']],
+    [checkLicense, { license: { state: 'expired', reason: 'ended', ...until } }, ['bad licenseEnded']],
+    [checkLicense, { license: { state: 'emergency', reason: '2026-12-18' } }, ['bad licenseEmergency']],
+    [checkLicense, { license: { state: 'restricted', reason: 'notYet' } }, ['bad licenseRestricted']],
+    [
+      checkCertificates,
+      { examination: { 1: ends(20), 2: ends(3), 3: ends(-1) } },
+      ['warn certificateEnds', 'bad certificateEnds', 'bad certificateEnded'],
+    ],
+    [checkFiles, { examination: { 2: { foreignFiles: ['/d/wal/1'] } } }, ['bad foreignFiles']],
+    [
+      checkDescriptors,
+      { examination: { 2: { descriptors: { open: 900, max: 1_024 } } } },
+      ['bad descriptorsFull'],
+    ],
+    [
+      checkDescriptors,
+      { examination: { 2: { descriptors: { open: 40, max: 1_024 } } } },
+      ['warn descriptorsFew'],
+    ],
+    [
+      checkDisks,
+      { examination: { 1: free(1e9), 2: free(1e8), 3: free(5e10, 10) } },
+      ['warn diskLow', 'bad diskFull', 'bad filesFull'],
+    ],
+    [
+      checkSyncTimes,
+      { status: { 1: { syncMs: 30 }, 2: { syncMs: 300 } } },
+      ['warn diskSlow', 'bad diskSlow'],
+    ],
+    [checkBackups, { examination: { 1: { backup: undefined }, 2: { backup: undefined } } }, ['ok backup']],
+  ]
+  for (const [check, change, expected] of cases) {
+    const findings = check(cluster(change))
+    t.same(told(findings), expected, `${check.name} ${JSON.stringify(change)}`)
+    for (const language of ['en', 'pt-BR'] as const) {
+      for (const finding of findings) t.notMatch(lineOf(finding, style(language)), / \?|\{/, finding.code)
+    }
+  }
+})
+
+t.test('what the nodes say themselves is told, once for all that say the same', async (t) => {
+  const doubt =
+    'numbers in doubt: 3, the oldest for 2 h: ask whether their documents were accepted (tranca x)'
+  const absent = 'hardlock: no hardlock of type soft was found. Plug the hardlock in again'
+  const findings = checkHealth(
+    cluster({
+      health: {
+        1: { warnings: [doubt] },
+        2: { reasons: ['the disk is full'], warnings: [doubt, absent] },
+        3: { warnings: ["the clock of 'n2' is 40 s ahead of the clock of this node: correct the wrong one"] },
+      },
+    }),
+  )
+  t.same(told(findings), ['bad complaint', 'warn warning', 'warn warning', 'warn warning'])
+  t.same(
+    findings.map(({ values }) => values.name),
+    ['n2', 'n1', 'n2', 'n2'],
+    'each trouble of each member is one for the alarm',
+  )
+  const lines = (language: 'en' | 'pt-BR') => [
+    ...new Set(findings.map((finding) => lineOf(finding, style(language)))),
+  ]
+  t.same(lines('en'), ['n2: the disk is full', `n1, n2: ${doubt}`, `n2: ${absent}`])
+})
+
+t.test('backups of all members count: the newest one decides', async (t) => {
+  const backup = (hours: number) => ({
+    backup: { everyHours: 24, lastMs: nowMs - hours * 3_600_000, failures: 0 },
+  })
+  const of = (...hours: number[]) =>
+    told(
+      ofCluster.checkBackups(
+        cluster({ examination: Object.fromEntries(hours.map((each, at) => [at + 1, backup(each)])) }),
+      ),
+    )
+  t.same(of(100, 90, 2), ['ok backup'])
+  t.same(of(100, 90, 49), ['bad backupOld'])
+  const none = { backup: undefined }
+  t.same(told(ofCluster.checkBackups(cluster({ examination: { 1: none, 2: none, 3: none } }))), [
+    'warn noBackups',
+  ])
+})
+
+t.test('a member may stop only if a majority remains, and somebody in it may lead', async (t) => {
+  const stop = (change: Parameters<typeof cluster>[0], id: number, isForever = false) =>
+    told(checkBeforeStop(cluster(change), { id, name: `n${id}` }, { isForever }))
+  t.same(stop({}, 1), ['ok stopFine'])
+  t.same(stop({ away: [3] }, 1), ['bad stopNoMajority'])
+  t.same(stop({ away: [3] }, 3), ['ok stopFine'], 'it is away already')
+  t.same(stop({ away: [3] }, 3, true), ['ok stopFine'])
+  t.same(stop({ away: [3] }, 2, true), ['bad stopNoMajority'], 'of the two that remain, one is away')
+  t.same(stop({}, 2, true), ['ok stopFine'])
+  t.same(stop({ members: { 2: { state: 'snapshot' } } }, 3), ['bad stopNoMajority'], 'it has no data yet')
+  t.same(stop({ members: { 2: { drained: true }, 3: { drained: true } } }, 1), ['bad stopNoSuccessor'])
+  t.same(stop({ members: { 3: { role: 'learner' } } }, 3), ['ok stopFine'], 'nobody counts its vote')
+  t.same(stop({ members: { 3: { role: 'learner' } } }, 2), ['bad stopNoMajority'])
+  t.same(stop({ status: { 1: { role: 'follower' } } }, 2), ['bad stopNoLeader'])
+  const learners = { 2: { role: 'learner' }, 3: { role: 'learner' } } as const
+  t.same(stop({ members: learners }, 1, true), ['bad stopAlone'])
+})
+
+t.test('an upgrade: what it does, in which order, and what forbids it', (t) => {
+  const status = { 1: { featureLevel: 3 }, 2: { version: '1.1.0' } }
+  const codes = (change: Parameters<typeof cluster>[0], release = { version: '1.1.0', featureLevel: 4 }) =>
+    checkUpgrade(cluster({ status, ...change }), release).map(({ code, severity }) => `${severity} ${code}`)
+  t.strictSame(codes({}), ['ok upgradeFrom', 'ok upgradeLevel', 'ok upgradeOrder'])
+  const order = checkUpgrade(cluster({ status }), { version: '1.1.0', featureLevel: 3 })
+  t.match(order, [
+    { values: { list: '1.0.0' } },
+    { code: 'upgradeReversible' },
+    { values: { names: 'n3, n1' } },
+  ])
+  t.strictSame(codes({}, { version: '0.9.0', featureLevel: 2 }), ['bad upgradeOutdated'])
+  t.strictSame(codes({ status: {} }, { version: '1.0.0', featureLevel: 4 }), ['warn upgradeSame'])
+  t.ok(codes({ away: [3] }).includes('bad stopNoMajority'), 'one is away: no other may stop')
+  const drained = { 2: { drained: true }, 3: { drained: true } }
+  t.ok(codes({ members: drained }).includes('bad stopNoSuccessor'))
+  t.end()
+})
+
+t.test('whenever an ERP is not served, a finding says so and names the cause', (t) => {
+  const follower = { role: 'follower' }
+  const leaderless = { reasons: ['no leader is known'] }
+  const address = (state: string) => ({
+    virtualAddress: { address: '10.0.0.9/24', interface: 'eth0', state },
+  })
+  const http = (trouble?: string) => ({ http: { address: '0.0.0.0:8443', trouble } })
+  const proved = (...ids: number[]) => ({
+    hardlock: { devices: [], members: ids.map((id) => ({ id, mayLead: true })) },
+  })
+  const vendor = { settings: { 'license.vendorPublicKey': 'f00' } }
+  const cases: [string, Parameters<typeof cluster>[0], string[]][] = [
+    [
+      'no majority',
+      { away: [2, 3], status: { 1: follower }, health: { 1: leaderless } },
+      ['outage noLeader', 'outage noMajority', 'bad memberSilent', 'bad memberSilent'],
+    ],
+    ['a majority without a leader', { status: { 1: follower } }, ['outage noLeader']],
+    ['one member is cut off', { health: { 3: leaderless } }, ['bad complaint']],
+    [
+      'a leader that cannot work',
+      { health: { 1: { leader: false, reasons: ['the disk is full'] } } },
+      ['outage complaint'],
+    ],
+    ['no hardlock', { status: { 1: proved() } }, ['outage noHardlock']],
+    [
+      'the only member with a hardlock has just gone',
+      { away: [2], status: { 1: proved(2) } },
+      ['bad votesNone', 'bad memberSilent', 'outage noHardlock'],
+    ],
+    ['a witness needs none', { status: { 1: proved(1, 2), 3: proved(1, 2) } }, []],
+    [
+      'a device that proves nothing',
+      { status: { 1: proved(1, 2), 3: { hardlock: { devices: [{ serial: '' }], members: [] } } } },
+      ['warn cannotLead'],
+    ],
+    [
+      'nobody has the address',
+      { status: { 1: address('taken'), 2: address('interfaceDown') } },
+      ['outage addressNowhere', 'bad addressTrouble', 'warn addressTrouble'],
+    ],
+    [
+      'the address was not announced',
+      {
+        status: {
+          1: { virtualAddress: { ...address('held').virtualAddress, announceFailure: 'exit code 255' } },
+        },
+      },
+      ['outage addressNotAnnounced'],
+    ],
+    [
+      'the HTTP port of the leader',
+      { examination: { 1: http('ECONNREFUSED'), 2: http() } },
+      ['outage httpSilent'],
+    ],
+    [
+      'the HTTP port of another member',
+      { examination: { 1: http(), 2: http('timeout') } },
+      ['bad httpSilent'],
+    ],
+    [
+      'held after a restore, said once',
+      {
+        status: { 1: { held: 4 } },
+        health: { 1: { warnings: ['counters held since a restore: 4. Compare'] } },
+      },
+      ['outage sequencesHeld'],
+    ],
+    [
+      'after an emergency',
+      { status: { 1: { unsettled: 1, issuedTwice: 2 } } },
+      ['bad issuedTwice', 'outage unsettled'],
+    ],
+    [
+      'no key, in a cluster that knows a vendor',
+      { license: { state: 'unlicensed' }, examination: { 1: vendor, 2: vendor, 3: vendor } },
+      ['outage licenseMissing'],
+    ],
+    ['an ended key', { license: { state: 'expired', validUntil: '2026-12-01' } }, ['outage licenseEnded']],
+    ['a revoked key', { license: { state: 'restricted', reason: 'revoked' } }, ['outage licenseRestricted']],
+  ]
+  for (const [what, change, expected] of cases) t.strictSame(troubles(cluster(change)), expected, what)
+  t.end()
+})
+
+t.test('what will stop an ERP later is a warning now', (t) => {
+  const configured = [{ id: 1, name: 'n1', peer: 'n1:5655', client: 'n1:5555' }]
+  const valid = { state: 'valid', validUntil: '2027-01-01', endMs: 0 }
+  const failing = (days: number) => ({
+    ...valid,
+    failure: { cause: 'timeout', reason: '9 ms', sinceMs: nowMs - days * DAY_MS },
+  })
+  const cases: [string, Parameters<typeof cluster>[0], string[]][] = [
+    [
+      'a short list at an older release',
+      { examination: { 2: { configured, disabledUnits: undefined } } },
+      ['warn configuredShort'],
+    ],
+    ['a short list at this release', { examination: { 2: { configured } } }, []],
+    [
+      'a unit that was only started',
+      { examination: { 2: { disabledUnits: ['tranca.service'] } } },
+      ['warn unitDisabled'],
+    ],
+    ['a member far behind', { members: { 2: { lag: 10_001 } } }, ['warn lagging']],
+    [
+      'invited, and not joined',
+      { away: [3], members: { 3: { role: 'learner', match: 0 } } },
+      ['bad votesNone', 'bad memberNotJoined'],
+    ],
+    ['two weeks of license', { license: { ...valid, endMs: nowMs + 14 * DAY_MS } }, ['warn licenseEnds']],
+    ['three weeks of license', { license: { ...valid, endMs: nowMs + 21 * DAY_MS } }, []],
+    ['the vendor is out of reach', { license: failing(2) }, ['warn validationFails']],
+    ['one bad night', { license: failing(0.5) }, []],
+    ['an invoice on its way', { status: { 1: { inDoubt: 1 } } }, ['info inDoubt']],
+  ]
+  for (const [what, change, expected] of cases) t.strictSame(troubles(cluster(change)), expected, what)
+  t.end()
+})
+
+t.test('products, counters and gaps', (t) => {
+  const using = (more: object) => troubles({ ...cluster(), ...more })
+  const product = (used: number, queued = 0) => ({
+    product: 10,
+    name: 'Full',
+    nature: 'concurrent',
+    total: 20,
+    used,
+    queued,
+  })
+  t.strictSame(using({ products: [product(18), product(19), product(20), product(20, 2)] }), [
+    'bad productQueued',
+    'warn productFull',
+    'info productNearlyFull',
+  ])
+  t.strictSame(using({ products: Array(30).fill(product(20)) }), [
+    ...Array(10).fill('warn productFull'),
+    'warn moreProducts',
+  ])
+  const counter = (left: number) => ({
+    name: 'nf',
+    scope: { company: '01', branch: '' },
+    left,
+    capacity: 100,
+  })
+  t.strictSame(using({ numbering: { counters: [counter(6), counter(4), counter(0)] } }), [
+    'bad sequenceEnds',
+    'warn sequenceEnds',
+  ])
+  const gaps = (overdue: number, days: number) =>
+    using({ numbering: { counters: [], gapsDue: { count: 2, overdue, nextMs: nowMs + days * DAY_MS } } })
+  t.strictSame(
+    [gaps(0, 20), gaps(0, 5), gaps(1, 20)],
+    [['info gapsDue'], ['warn gapsDue'], ['bad gapsOverdue']],
+  )
+  t.end()
+})
+
+t.test('both catalogs use the same values, and a value stays text', (t) => {
+  const fields = (text: string) =>
+    [...new Set([...text.matchAll(/\{(\w+(?::\w+(?=\}))?)/g)].map(([, field]) => field))].sort()
+  for (const [code, text] of Object.entries(catalogs.en)) {
+    t.strictSame(fields(catalogs['pt-BR'][code as Finding['code']]), fields(text), code)
+  }
+  const values = { product: 10, name: 'A. {used} $&', used: 2, total: 2, queued: 1 }
+  t.strictSame(describe({ code: 'productQueued', values }, style('en')), {
+    title: '10 A. {used} $&: 2 of 2 in use',
+    advice: '1 request waits for a unit.',
+  })
+  t.end()
+})
