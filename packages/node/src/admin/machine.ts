@@ -2,7 +2,9 @@ import { createHash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { userName } from '@tranca/storage'
 import type { Config } from '../config/schema.ts'
+import { probeHttp } from '../environment/http-probe.ts'
 import { descriptorFacts, diskFacts, foreignFiles } from '../environment/machine-facts.ts'
+import { disabledUnits } from '../environment/systemd-units.ts'
 import type { NodeContext } from '../parts/context.ts'
 import type { Part } from '../parts/part.ts'
 import type { Security } from '../security/security.ts'
@@ -20,7 +22,9 @@ export class Machine implements Part {
   async examine(): Promise<object> {
     const { config, environment } = this.#context
     const folders = { data: config.data, ...(config.backup && { backup: config.backup.directory }) }
-    const [descriptors, foreign, ...disks] = await Promise.all([
+    const [http, units, descriptors, foreign, ...disks] = await Promise.all([
+      probeHttp(config.listen.http, { isSecure: config.tls !== undefined }),
+      disabledUnits(),
       descriptorFacts(),
       foreignFiles(config.data),
       ...Object.entries(folders).map(async ([use, path]) => ({ use, facts: await diskFacts(path) })),
@@ -36,6 +40,8 @@ export class Machine implements Part {
       ...(descriptors && { descriptors }),
       disks: disks.flatMap(({ use, facts }) => (facts ? [{ use, ...facts }] : [])),
       foreignFiles: foreign,
+      ...(http && { http }),
+      disabledUnits: units,
     }
   }
 }

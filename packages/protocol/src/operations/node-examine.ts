@@ -47,6 +47,20 @@ const examination = map({
     }),
     'Scheduled backups; absent: none are configured here.',
   ),
+  http: optional(
+    map({
+      address: word,
+      trouble: optional(
+        word,
+        '`timeout`, `otherProgram`, or the code of an error; absent: the gateway answers.',
+      ),
+    }),
+    'Its HTTP port, as the node itself reaches it; absent: none is configured.',
+  ),
+  disabledUnits: optional(
+    many(word),
+    'Units of systemd that this member needs, and that do not start with the machine.',
+  ),
 })
 
 /** What only the node itself can find out about its machine and its configuration. */
