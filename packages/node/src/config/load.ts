@@ -56,7 +56,17 @@ function withPathsFrom(directory: string, config: Config): Config {
   const hardlock = {
     ...config.hardlock,
     devices: config.hardlock.devices.map((device) => {
-      if (device.driver === 'tpm') return { ...device, cloneFile: resolve(directory, device.cloneFile) }
+      if (device.driver === 'tpm') {
+        const {
+          cloneFile,
+          ownerPasswordFile,
+        }: Partial<Record<'cloneFile' | 'ownerPasswordFile', string | undefined>> = device
+        return {
+          ...device,
+          ...(cloneFile && { cloneFile: resolve(directory, cloneFile) }),
+          ...(ownerPasswordFile && { ownerPasswordFile: resolve(directory, ownerPasswordFile) }),
+        }
+      }
       return device.driver === 'soft' ? { ...device, folder: resolve(directory, device.folder) } : device
     }),
   }

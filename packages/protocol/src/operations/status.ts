@@ -46,6 +46,7 @@ const hardlock = map({
         model: word,
         forMs: told(count, 'How long the device has been present or missing.'),
         trouble: optional(word, 'Code of the reason why the device is missing.'),
+        outdatedClone: optional(boolean, 'The clone of this TPM lets it lock itself after a few power cuts.'),
       }),
     ),
     'Devices of this node, in the order of use.',
@@ -61,6 +62,12 @@ const hardlock = map({
     ),
     'Hardlocks that members have shown recently, including this member.',
   ),
+})
+
+const tpm = map({
+  serial: told(word, 'Empty: the TPM cannot be used.'),
+  storageKey: told(word, 'Public area of its storage key in base64, from which the vendor makes a clone.'),
+  trouble: optional(word, 'Code of the reason why it cannot be used.'),
 })
 
 const report = map({
@@ -117,6 +124,11 @@ const report = map({
   clockOffsetMs: optional(signed, 'Deprecated: no node sends it. See `clocks`.'),
   syncMs: optional(float, 'Time that a durable write to disk took recently.'),
   hardlock: optional(hardlock, 'Absent: the license key does not ask for a hardlock.'),
+  hardlockAfterEmergency: optional(
+    hardlock,
+    'In place of `hardlock` while an emergency key lets every member lead: who may lead when it ends.',
+  ),
+  tpms: optional(many(tpm), 'The TPMs in the configuration of this node.'),
   clocks: optional(
     many(
       map({ member: memberId, aheadMs: told(signed, 'Its wall clock minus that of the answering node.') }),
