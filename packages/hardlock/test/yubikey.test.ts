@@ -173,6 +173,8 @@ await t.test('two keys are told apart, wherever they are plugged in', async (t) 
 await t.test('a key is programmed as the vendor does it', async (t) => {
   const { key, bus, secrets } = makeKey()
   const [blank] = await yubikeyDriver(bus).enumerate()
+  // It has the factory's credential in slot 1.
+  await failsWith(t, yubikeyDriver(bus).open(String(key.serial)), 'NOT_PROGRAMMED')
   await programKey(blank!, secrets, { bus })
   const hardlock = await yubikeyDriver(bus).open(String(key.serial))
   const challenge = randomBytes(32)

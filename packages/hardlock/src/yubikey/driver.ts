@@ -123,7 +123,8 @@ function answer(key: Key, challenge: Uint8Array, secret: Secret): Promise<Buffer
  */
 async function checkProgramming(key: Key, name: string): Promise<void> {
   const { isProgrammed } = await key.status()
-  mustHaveBoth({ family: isProgrammed.slot2, device: isProgrammed.slot1 }, name)
+  const device = isProgrammed.slot1 && (isProgrammed.slot2 || (await answersChallenges(key)))
+  mustHaveBoth({ family: isProgrammed.slot2, device }, name)
   for (const slot of Object.values(SLOTS)) {
     const challenge = randomBytes(limits.challengeSize)
     challenge[limits.challengeSize - 1] = 1
@@ -132,5 +133,16 @@ async function checkProgramming(key: Key, name: string): Promise<void> {
       const text = `${name} takes challenges of 64 bytes only in slot ${slot}`
       throw new HardlockError('HALF_PROGRAMMED', text)
     }
+  }
+}
+
+/** The factory's credential in slot 1 types passwords, and gives no answer to a challenge. */
+async function answersChallenges(key: Key): Promise<boolean> {
+  try {
+    await answer(key, randomBytes(limits.challengeSize), 'device')
+    return true
+  } catch (error) {
+    if (error instanceof HardlockError && error.code === 'REFUSED') return false
+    throw error
   }
 }

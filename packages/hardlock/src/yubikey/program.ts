@@ -13,7 +13,9 @@ import type { KeyBus } from './transport.ts'
 /**
  * Writes both secrets into a key, and lets it answer with them: what leaves the desk works. Done by the vendor.
  *
- * @param options.overwrite also a key that has secrets already, which are lost then
+ * A new key has the factory's Yubico OTP credential in slot 1, which is overwritten. So slot 2 tells whether a key is in use.
+ *
+ * @param options.overwrite also a key with a secret in slot 2, which is lost then
  * @throws {HardlockError} ALREADY_PROGRAMMED, REFUSED: it is protected against changes
  */
 export async function programKey(
@@ -28,7 +30,7 @@ export async function programKey(
     try {
       const key = new Key(transport, name)
       const { isProgrammed } = await key.status()
-      if (!overwrite && (isProgrammed.slot1 || isProgrammed.slot2)) {
+      if (!overwrite && isProgrammed.slot2) {
         throw new HardlockError('ALREADY_PROGRAMMED', `${name} has a secret already`)
       }
       await key.configure(1, hardlockConfiguration(secrets.device))

@@ -19,6 +19,9 @@ interface Slot {
   readonly touch: boolean
 }
 
+/** What slot 1 of a new key holds: a Yubico OTP credential, which answers no challenge. */
+const FACTORY_OTP = 'yubico-otp'
+
 /** How a key misbehaves. */
 export interface Trouble {
   /** Time for an answer, during which it shows that it works. */
@@ -40,7 +43,7 @@ export interface Trouble {
 export class VirtualKey {
   readonly serial: number
   trouble: Trouble = {}
-  readonly #slots: [Slot | undefined, Slot | undefined] = [undefined, undefined]
+  readonly #slots: [Slot | typeof FACTORY_OTP | undefined, Slot | undefined] = [FACTORY_OTP, undefined]
   #sequence = 1
   #frame = Buffer.alloc(FRAME_SIZE)
   #answer: Buffer | undefined
@@ -131,8 +134,8 @@ export class VirtualKey {
     }
   }
 
-  #hmac(slot: Slot | undefined, payload: Buffer): void {
-    if (!slot) return
+  #hmac(slot: Slot | typeof FACTORY_OTP | undefined, payload: Buffer): void {
+    if (!slot || slot === FACTORY_OTP) return
     if (slot.touch) {
       this.#waitsForTouch = true
       return
