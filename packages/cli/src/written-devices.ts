@@ -1,5 +1,4 @@
-/** Where Linux has it. */
-const TPM = '/dev/tpmrm0'
+import { MACHINE_TPM as TPM } from '@tranca/hardlock'
 
 /** A hardlock as it is in the configuration of a member. */
 export interface WrittenDevice {
@@ -7,7 +6,17 @@ export interface WrittenDevice {
   readonly serial?: string | undefined
   readonly path?: string
   readonly cloneFile?: string
+  readonly ownerPasswordFile?: string | undefined
   readonly folder?: string
+}
+
+/** Whether the configuration says already what `entry` says. */
+export function isSame(written: WrittenDevice, entry: WrittenDevice): boolean {
+  const { driver, serial, path = TPM, ownerPasswordFile = written.ownerPasswordFile } = entry
+  if (ownerPasswordFile !== written.ownerPasswordFile) return false
+  return serial === undefined
+    ? driver === written.driver && path === (written.path ?? TPM)
+    : serial === written.serial
 }
 
 /**
@@ -23,15 +32,21 @@ export function withDevice(
 ): { devices: WrittenDevice[]; gone: string[] } {
   const isReplaced = ({ driver, path = TPM, serial }: WrittenDevice) => {
     if (driver !== entry.driver) return false
-    if (serial === undefined) return true
+    if (serial === undefined || serial === entry.serial) return true
     // Another folder or another TPM was not looked at.
     return driver !== 'soft' && path === (entry.path ?? TPM) && !present.includes(serial)
   }
   const replaced = before.filter(isReplaced)
   const at = before.findIndex(isReplaced)
+  // A TPM that only gets its owner's password keeps its clone file.
+  const kept =
+    entry.driver === 'tpm' && entry.serial === undefined
+      ? before.findIndex((each) => isSame(each, { ...entry, ownerPasswordFile: each.ownerPasswordFile }))
+      : -1
+  if (kept !== -1) return { devices: before.with(kept, { ...before[kept]!, ...entry }), gone: [] }
   const devices =
     at === -1
       ? [...before, entry]
       : before.flatMap((each, index) => (index === at ? [entry] : isReplaced(each) ? [] : [each]))
-  return { devices, gone: replaced.flatMap(({ serial }) => serial ?? []) }
+  return { devices, gone: replaced.flatMap(({ serial }) => (serial === entry.serial ? [] : (serial ?? []))) }
 }

@@ -4,6 +4,12 @@
  */
 export type Secret = 'family' | 'device'
 
+/** What a member sends to the vendor: the public part of the storage key of its TPM. */
+export interface CloneRequest {
+  readonly serial: string
+  readonly storageKey: Buffer
+}
+
 /** A device as it is seen from outside, before it is opened. */
 export interface FoundDevice {
   readonly driver: string
@@ -15,9 +21,20 @@ export interface FoundDevice {
   readonly place: string
 }
 
+/** What an open TPM has besides. */
+export interface OpenedTpm {
+  /** From it the vendor makes a clone. */
+  readonly request: CloneRequest
+  /** Its clone is of feature level 3: the TPM counts power cuts as wrong passwords, and locks itself after a few. */
+  readonly isCloneOutdated: boolean
+  /** The license key has another clone for it by now, so it should be opened again. */
+  hasNewClone(): boolean
+}
+
 /** One open device. Calls are served one after the other, each within the bounds of `limits`. */
 export interface Hardlock {
   readonly device: FoundDevice
+  readonly tpm?: OpenedTpm
   /**
    * The device's answer, which nobody without the secret can compute. 20 bytes, as `expectedAnswer`
    * computes them.

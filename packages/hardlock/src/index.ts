@@ -12,7 +12,7 @@
  */
 export { expectedAnswer } from './challenge.ts'
 export { HardlockError, type HardlockErrorCode, hardlockAdvice } from './errors.ts'
-export type { Driver, FoundDevice, Hardlock, Secret } from './hardlock.ts'
+export type { CloneRequest, Driver, FoundDevice, Hardlock, Secret } from './hardlock.ts'
 export { limits } from './limits.ts'
 export { type Candidature, type HardlockBook, judge } from './proof/judge.ts'
 export { challengeOf, isTag, type Meeting, tagOf } from './proof/meeting.ts'
@@ -23,14 +23,19 @@ export { type SoftPermission, softDriver } from './soft/driver.ts'
 export { formatToken, parseToken, type SoftToken } from './soft/token.ts'
 export {
   type CloneFile,
-  type CloneRequest,
+  type ClusterRequest,
+  formatClusterRequest,
+  packClone,
+  parseClusterRequest,
   formatCloneFile,
   formatCloneRequest,
   makeCloneFile,
   parseCloneFile,
   parseCloneRequest,
 } from './tpm/clone-file.ts'
-export { tpmDriver, tpmRequest } from './tpm/driver.ts'
+export { clusterTermText, termDeclarations } from './term.ts'
+export { CloneError, openTpmHardlock, tpmDriver, tpmRequest } from './tpm/driver.ts'
+export { MACHINE_TPM } from './tpm/transport.ts'
 export { yubikeyDriver } from './yubikey/driver.ts'
 export { hidBus } from './yubikey/node-hid-bus.ts'
 export { programKey } from './yubikey/program.ts'

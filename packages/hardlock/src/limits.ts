@@ -21,6 +21,8 @@ export const limits = {
   tpmKeysMax: 64,
   /** A TPM that is busy with itself is asked again this often, with growing pauses. */
   tpmRetriesMax: 20,
+  /** An owner password: the largest digest of a TPM. */
+  tpmPasswordSizeMax: 64,
   /** A dongle that another program disturbed is asked again, after a random pause of up to so long. */
   disturbedTriesMax: 3,
   disturbedPauseMs: 40,

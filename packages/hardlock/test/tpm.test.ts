@@ -7,11 +7,16 @@ import t, { type Test } from 'tap'
 import {
   formatCloneFile,
   formatCloneRequest,
+  formatClusterRequest,
   makeCloneFile,
+  packClone,
+  parseClusterRequest,
   parseCloneFile,
   parseCloneRequest,
 } from '../src/tpm/clone-file.ts'
-import { tpmDriver, tpmRequest } from '../src/tpm/driver.ts'
+import { CloneError, openTpmHardlock, tpmDriver, tpmRequest } from '../src/tpm/driver.ts'
+import { causeOf } from '../src/tpm/response-codes.ts'
+import { wrapSecret } from '../src/tpm/wrap.ts'
 import { Tpm } from '../src/tpm/tpm.ts'
 import { openTpm } from '../src/tpm/transport.ts'
 import { conformance, failsWith, hmac } from './kit/conformance.ts'
@@ -148,6 +153,100 @@ await t.test('power cuts do not lock it', { skip }, async (t) => {
   }
 })
 
+await t.test(
+  'a clone file of feature level 3 works until the TPM locks; the clone of a license key heals it',
+  { skip },
+  async (t) => {
+    const tpm = await makeTpm(t)
+    const secrets = makeSecrets()
+    const request = await tpmRequest(tpm.socket)
+    const wrap = (secret: Buffer) => wrapSecret(request.storageKey, secret, 0x0004_0040)
+    const cloneFile = join(await makeFolder(t), 'n1.clone')
+    const earlier = {
+      serial: request.serial,
+      secrets: { family: wrap(secrets.family), device: wrap(secrets.device) },
+    }
+    await writeFile(cloneFile, formatCloneFile(earlier))
+    let licensed: string | undefined
+    const open = () => openTpmHardlock({ path: tpm.socket, cloneFile, licensedClone: () => licensed })
+    const challenge = randomBytes(32)
+    for (let cuts = 0; cuts < 3; cuts++) {
+      const hardlock = await open()
+      t.equal(hardlock.tpm?.isCloneOutdated, true)
+      t.strictSame(await hardlock.challenge(challenge, 'family'), hmac(secrets.family, challenge))
+      await hardlock.close()
+      await tpm.stop()
+      await tpm.start()
+    }
+    const locked: unknown = await open().catch((error: unknown) => error)
+    if (!(locked instanceof CloneError)) throw new Error(`not locked: ${locked}`)
+    t.equal(locked.code, 'TPM_LOCKED')
+    t.strictSame(locked.request, request, 'a new clone can be asked for')
+
+    licensed = packClone(makeCloneFile(request, secrets))
+    const hardlock = await open()
+    t.strictSame([hardlock.tpm?.isCloneOutdated, hardlock.tpm?.hasNewClone()], [false, false])
+    t.strictSame(await hardlock.challenge(challenge, 'device'), hmac(secrets.device, challenge))
+    licensed = packClone(makeCloneFile(request, secrets))
+    t.equal(hardlock.tpm?.hasNewClone(), true)
+    await hardlock.close()
+  },
+)
+
+await t.test(
+  'a replaced TPM counts by the license key, whatever serial and file are configured',
+  { skip },
+  async (t) => {
+    const tpm = await makeTpm(t)
+    const configured = { path: tpm.socket, ...(await makeClone(t, tpm, makeSecrets())) }
+    await tpm.replace()
+    const request = await tpmRequest(tpm.socket)
+    await t.rejects(openTpmHardlock(configured), { code: 'NOT_FOUND', request: { serial: request.serial } })
+    await failsWith(t, openTpmHardlock({ path: tpm.socket }), 'NO_CLONE')
+    const licensed = packClone(makeCloneFile(request, makeSecrets()))
+    await failsWith(
+      t,
+      openTpmHardlock({ ...configured, licensedClone: () => licensed.slice(0, 99) }),
+      'FILE_DAMAGED',
+    )
+    const hardlock = await openTpmHardlock({ ...configured, licensedClone: () => licensed })
+    t.equal(hardlock.device.serial, request.serial)
+    await hardlock.close()
+  },
+)
+
+await t.test('a clone whose seed is no point is damaged, not made for another TPM', { skip }, async (t) => {
+  const tpm = await makeTpm(t)
+  const clone = makeCloneFile(await tpmRequest(tpm.socket), makeSecrets())
+  clone.secrets.family.seed[10]! ^= 1
+  await failsWith(
+    t,
+    openTpmHardlock({ path: tpm.socket, licensedClone: () => packClone(clone) }),
+    'FILE_DAMAGED',
+  )
+})
+
+await t.test('refusals are told apart by their cause', async (t) => {
+  const [owner, clone, other] = [
+    { asOwner: true, ofClone: false },
+    { asOwner: false, ofClone: true },
+    { asOwner: false, ofClone: false },
+  ] as const
+  const cases = [
+    [0x9a2, owner, 'OWNER_PASSWORD'],
+    [0x9a2, other, 'REFUSED'],
+    [0x2e6, owner, 'UNSUPPORTED'],
+    [0x185, owner, 'REFUSED'],
+    [0x3df, clone, 'WRONG_DEVICE'],
+    [0x2c3, clone, 'UNSUPPORTED'],
+    [0x143, clone, 'UNSUPPORTED'],
+    [0x101, clone, 'REFUSED'],
+    [0x921, other, 'TPM_LOCKED'],
+    [0x8028_0400, clone, 'BLOCKED'],
+  ] as const
+  for (const [result, command, cause] of cases) t.equal(causeOf(result, command), cause, result.toString(16))
+})
+
 await t.test('without a clone file it is not programmed', { skip }, async (t) => {
   const tpm = await makeTpm(t)
   const { serial } = await tpmRequest(tpm.socket)
@@ -186,6 +285,60 @@ await t.test(
     t.same((await readFile(join(folder, 'key.pub'))).subarray(2), storageKey)
   },
 )
+
+await t.test(
+  "a TPM with an owner password says so, and works with the password's file",
+  { skip: skip || (lacksTools && 'tpm2-tools is not installed: scripts/system-packages.sh') },
+  async (t) => {
+    const tpm = await makeTpm(t)
+    const { serial, cloneFile } = await makeClone(t, tpm, makeSecrets())
+    const env = { ...process.env, TPM2TOOLS_TCTI: `swtpm:path=${tpm.socket}` }
+    t.equal(spawnSync('tpm2', ['changeauth', '-c', 'o', 'segrêdo 1'], { env }).status, 0)
+    await failsWith(t, tpmRequest(tpm.socket), 'OWNER_PASSWORD')
+    const ownerPasswordFile = join(await makeFolder(t), 'password')
+    const driver = tpmDriver({ path: tpm.socket, cloneFile, ownerPasswordFile })
+    await failsWith(t, driver.open(serial), 'OWNER_PASSWORD')
+    for (const wrong of ['', 'other', 'segrêdo 1 ', 'x'.repeat(65), 'hex:00ff']) {
+      await writeFile(ownerPasswordFile, wrong)
+      await failsWith(t, driver.open(serial), 'OWNER_PASSWORD')
+    }
+    const hex = Buffer.from('segrêdo 1').toString('hex')
+    for (const right of ['segrêdo 1', 'segrêdo 1\n', '\ufeffsegrêdo 1\r\n', `hex:${hex}\n`]) {
+      await writeFile(ownerPasswordFile, right)
+      const hardlock = await driver.open(serial)
+      t.equal(hardlock.device.serial, serial, JSON.stringify(right))
+      await hardlock.close()
+    }
+  },
+)
+
+await t.test("a cluster's request is read as it was written, and refused by its field", async (t) => {
+  const single = await readFile(
+    new URL('../../testdata/releases/9e11c363/n1.request', import.meta.url),
+    'utf8',
+  )
+  const tpm = { ...parseCloneRequest(single, 'f'), member: 'n1' }
+  t.strictSame(parseClusterRequest(single, 'f'), { tpms: [{ ...tpm, member: '' }] })
+  const text = formatClusterRequest({ installationId: 'acme', tpms: [tpm] })
+  t.strictSame(parseClusterRequest(text, 'f'), { installationId: 'acme', tpms: [tpm] })
+  t.throws(() => parseCloneRequest(text, 'f'), { message: /hardlock answer/ })
+  const good = JSON.parse(text)
+  const [one] = good.tpms
+  const cases: [object, RegExp][] = [
+    [{ tpms: [] }, /'tpms': expected a list/],
+    [{ tpms: [null] }, /'tpms': expected a list/],
+    [{ tpms: [one, one] }, /each TPM once/],
+    [{ tpms: [{ ...one, member: '\u001b[2J' }] }, /tpms\[0\]: field 'member'/],
+    [{ tpms: [{ ...one, serial: 'tpm-1' }] }, /tpms\[0\]: field 'serial'/],
+    [{ installationId: 7 }, /'installationId'/],
+  ]
+  for (const [change, message] of cases) {
+    t.throws(() => parseClusterRequest(JSON.stringify({ ...good, ...change }), 'f'), {
+      code: 'FILE_DAMAGED',
+      message,
+    })
+  }
+})
 
 await t.test('damaged files are refused by their field', async (t) => {
   const cases: [string, RegExp][] = [

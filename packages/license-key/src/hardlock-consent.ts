@@ -1,6 +1,6 @@
 import { FieldError, memberField } from './field-error.ts'
-import { CLONES_MAX, FAMILY_VERIFIERS_MAX, VERIFIERS_MAX } from './limits.ts'
-import { type Check, day, id, list, oneOf, optional, record } from './shape.ts'
+import { CLONES_MAX, FAMILY_VERIFIERS_MAX, TPM_CLONE_SIZE_MAX, VERIFIERS_MAX } from './limits.ts'
+import { type Check, day, id, list, oneOf, optional, record, text } from './shape.ts'
 
 /**
  * A random challenge, and the public key (Ed25519) of the private key that follows from the device's answer to it. Both
@@ -19,6 +19,8 @@ export interface ConsentedDevice {
   readonly use: 'member' | 'spare'
   /** For the secret that only this device has. The first one is used; any of them is believed. */
   readonly verifiers: readonly Verifier[]
+  /** For a TPM: its secrets, wrapped so that only this TPM can open them. Absent: the member has them in a clone file. */
+  readonly tpmClone?: string
 }
 
 /** The devices of the customer's hardlock, whose members may lead. A license without this needs no hardlock. */
@@ -52,6 +54,7 @@ export const checkConsent = record<HardlockConsent>({
       serial: id,
       use: oneOf(['member', 'spare']),
       verifiers: list(checkVerifier, { min: 1, max: VERIFIERS_MAX, unique, of: 'challenge' }),
+      tpmClone: optional(text({ bytesMax: TPM_CLONE_SIZE_MAX })),
     }),
     { min: 1, max: CLONES_MAX, unique: (device) => device.serial, of: 'serial' },
   ),
@@ -67,6 +70,10 @@ export const checkConsent = record<HardlockConsent>({
 
 export function isSoftSerial(serial: string): boolean {
   return serial.startsWith('soft-')
+}
+
+export function isTpmSerial(serial: string): boolean {
+  return serial.startsWith('tpm-')
 }
 
 /** The clones in the consent and those in the license must match. */

@@ -45,6 +45,7 @@ export {
   type ConsentedDevice,
   type HardlockConsent,
   isSoftSerial,
+  isTpmSerial,
   type Verifier,
 } from './hardlock-consent.ts'
 export { formatKeyFile, type KeyFile, parseKeyFile, type ReadKey } from './key-file.ts'

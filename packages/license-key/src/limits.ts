@@ -31,6 +31,8 @@ export const CLONES_MAX = 64
 /** Of one device. */
 export const VERIFIERS_MAX = 256
 export const FAMILY_VERIFIERS_MAX = 16
+/** Characters of the clone for one TPM, which has about 600. */
+export const TPM_CLONE_SIZE_MAX = 2_048
 export const CAPACITIES_MAX = 64
 
 export const PRODUCT_ID_MAX = 999_999_999

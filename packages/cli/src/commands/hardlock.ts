@@ -1,39 +1,45 @@
 import { randomBytes } from 'node:crypto'
-import { readFileSync, writeFileSync } from 'node:fs'
 import { dirname, relative, resolve } from 'node:path'
 import {
   type Driver,
   type FoundDevice,
-  formatCloneRequest,
   HardlockError,
   isAnswer,
   softDriver,
   tpmDriver,
-  tpmRequest,
+  MACHINE_TPM,
   yubikeyDriver,
 } from '@tranca/hardlock'
-import { type HardlockConsent, parseKeyFile } from '@tranca/license-key'
+import { type HardlockConsent, isTpmSerial, parseKeyFile } from '@tranca/license-key'
+import { readText } from '@tranca/tool/saved-file'
 import type { Command } from 'commander'
-import { parseDocument } from 'yaml'
 import { group, type Kit, leaf } from '../command-kit.ts'
 import type { Context } from '../context.ts'
-import { CliError, Exit, usage } from '../errors.ts'
+import { Exit, usage } from '../errors.ts'
 import { exitCodes } from '../exit-codes.ts'
 import { rewriteFile } from '../given-files.ts'
 import { mayLead, mayLeadText } from '../may-lead.ts'
-import { type WrittenDevice, withDevice } from '../written-devices.ts'
-
-const TPM = '/dev/tpmrm0'
+import { isSame, type WrittenDevice, withDevice } from '../written-devices.ts'
+import { refused } from '../hardlock-refusal.ts'
+import { tpmEntry } from '../machine-hardlocks.ts'
+import { statusOfMembers, withoutEmergency } from '../member-statuses.ts'
+import { requestAllTpms, requestOwnTpm } from './hardlock-request.ts'
 
 interface Places {
   readonly serial?: string
   readonly tpm?: string
   readonly cloneFile?: string
+  readonly ownerPasswordFile?: string
   readonly soft?: string
 }
 
+const tpmPlace = [
+  ['--tpm <path>', 'option.tpm', MACHINE_TPM],
+  ['--owner-password-file <file>', 'option.ownerPasswordFile'],
+] as const
+
 const places = [
-  ['--tpm <path>', 'option.tpm', TPM],
+  ...tpmPlace,
   ['--clone-file <file>', 'option.cloneFile'],
   ['--soft <folder>', 'option.softFolder'],
 ] as const
@@ -88,6 +94,7 @@ export function addHardlock(kit: Kit, program: Command): void {
       examples: [
         'tranca hardlock enroll --config /etc/tranca/node.yml',
         'tranca hardlock enroll 12345678 --config /etc/tranca/node.yml',
+        'tranca hardlock enroll tpm --config /etc/tranca/node.yml',
         'tranca hardlock enroll --clone-file /etc/tranca/n1.clone --config /etc/tranca/node.yml',
       ],
       exits: ['ok', 'refused', 'usage'],
@@ -139,36 +146,32 @@ export function addHardlock(kit: Kit, program: Command): void {
     {
       name: 'request',
       help: 'help.hardlock.tpm.request',
-      options: [
-        ['--tpm <path>', 'option.tpm', TPM],
-        ['--out <file>', 'option.out'],
-      ],
-      shared: 'output',
+      options: [['--all', 'option.allTpms'], ...tpmPlace, ['--out <file>', 'option.out']],
+      shared: 'nodes',
       examples: [
+        'tranca hardlock tpm request --all --out acme.request.json',
         'tranca hardlock tpm request --out n1.request.json',
-        'tranca hardlock tpm request > n1.request.json',
-        'tranca hardlock tpm request --tpm /dev/tpmrm0 --out n1.request.json',
+        'tranca hardlock tpm request --tpm /dev/tpmrm0 > n1.request.json',
       ],
-      exits: ['ok', 'refused', 'usage'],
+      exits: ['ok', 'refused', 'usage', 'unreachable'],
     },
-    async (context, options: { tpm?: string; out?: string }) => {
-      const request = await tpmRequest(options.tpm ?? TPM).catch(refused)
-      const text = formatCloneRequest(request)
-      if (options.out === undefined) return context.out.raw(text)
-      writeNew(options.out, text)
-      context.out.data({ serial: request.serial, file: options.out }, () =>
-        context.out.say('say.tpmRequested', { serial: request.serial, file: options.out! }),
-      )
-    },
+    (context, options: Places & { all?: boolean; out?: string }) =>
+      options.all ? requestAllTpms(context, options) : requestOwnTpm(context, options),
   )
 }
 
 /** The kinds that are looked for here. A soft one only where somebody names its folder. */
-function driversFor({ tpm = TPM, cloneFile, soft }: Places): readonly Driver[] {
+function driversFor(
+  { tpm = MACHINE_TPM, cloneFile, ownerPasswordFile, soft }: Places,
+  consent?: HardlockConsent,
+): readonly Driver[] {
   // What the license key says of soft ones, the node judges: this program only asks whether they work.
   const softs =
     soft === undefined ? [] : [softDriver({ folder: soft, permission: () => ({ allowed: true }) })]
-  return [...softs, yubikeyDriver(), tpmDriver({ path: tpm, cloneFile: cloneFile ?? '' })]
+  // A file that is named is what somebody wants to try.
+  const licensed = cloneFile === undefined ? consent?.devices : undefined
+  const licensedClone = (serial: string) => licensed?.find((each) => each.serial === serial)?.tpmClone
+  return [...softs, yubikeyDriver(), tpmDriver({ path: tpm, cloneFile, ownerPasswordFile, licensedClone })]
 }
 
 async function list(context: Context, options: Places): Promise<void> {
@@ -202,12 +205,17 @@ async function list(context: Context, options: Places): Promise<void> {
 }
 
 /** The device that is meant: the one of that serial, or the only one there is. */
-async function choose(options: Places): Promise<{ driver: Driver; serial: string; present: string[] }> {
+async function choose(
+  options: Places,
+  consent?: HardlockConsent,
+): Promise<{ driver: Driver; serial: string; present: string[] }> {
   const found: { driver: Driver; serial: string }[] = []
   let trouble: HardlockError | undefined
-  for (const driver of driversFor(options)) {
-    // A machine has a TPM anyway: it counts once it has a clone file.
-    if (driver.name === 'tpm' && options.cloneFile === undefined) continue
+  const hasClone =
+    options.cloneFile !== undefined || consent?.devices.some(({ tpmClone }) => tpmClone) === true
+  for (const driver of driversFor(options, consent)) {
+    // A machine has a TPM anyway: it counts once there is a clone for it.
+    if (driver.name === 'tpm' && !hasClone) continue
     const devices = await driver.enumerate().catch((error: unknown) => {
       if (!(error instanceof HardlockError)) throw error
       trouble ??= error
@@ -225,7 +233,7 @@ async function choose(options: Places): Promise<{ driver: Driver; serial: string
     const serials = found.map(({ serial }) => serial).join(', ')
     throw usage(`[serial]: absent; expected one of the devices that are there: ${serials}`)
   }
-  const tpm = options.cloneFile === undefined ? '; a TPM counts with its --clone-file' : ''
+  const tpm = hasClone ? '' : '; a TPM counts with its --clone-file'
   return refused(
     trouble ??
       new HardlockError(
@@ -236,7 +244,7 @@ async function choose(options: Places): Promise<{ driver: Driver; serial: string
 }
 
 async function answerOf(options: Places, consent?: HardlockConsent) {
-  const { driver, serial, present } = await choose(options)
+  const { driver, serial, present } = await choose(options, consent)
   const hardlock = await driver.open(serial).catch(refused)
   try {
     const verifier = consent?.family[0]
@@ -276,25 +284,17 @@ async function probe(context: Context, options: Places & { license?: string }): 
 
 /** Writes the device into the member's configuration, once it has answered. The cluster enrolls it when it proves itself. */
 async function enroll(context: Context, options: Places & { config?: string }): Promise<void> {
-  const { config, tpm = TPM, cloneFile, soft } = options
+  const { config } = options
   if (config === undefined) throw usage('--config <file>: absent; expected the configuration of the member')
-  const { parseConfig } = await import('@tranca/node')
-  const text = readText(config)
+  const [{ parseConfig }, { parseDocument }] = await Promise.all([import('@tranca/node'), import('yaml')])
+  const text = readText(config, { comments: true })
   parseConfig(text, config)
-  const { driver, device, present } = await answerOf(options)
-  const { serial } = device
+  const { entry, present } = await entryFor(options, config)
+  const { serial = 'TPM' } = entry
   const document = parseDocument(text)
-  const from = dirname(resolve(config))
-  const path = (file: string) => relative(from, resolve(file)) || '.'
-  const entry = {
-    driver,
-    serial,
-    ...(driver === 'tpm' && { path: tpm, cloneFile: path(cloneFile!) }),
-    ...(driver === 'soft' && { folder: path(soft!) }),
-  }
   const written = document.toJS() as { hardlock?: { devices?: WrittenDevice[] } }
   const before = written.hardlock?.devices ?? []
-  const isThere = before.some((each) => each.serial === serial)
+  const isThere = before.some((each) => isSame(each, entry))
   const { devices, gone } = isThere ? { devices: before, gone: [] } : withDevice(before, entry, present)
   if (!isThere) {
     document.setIn(['hardlock', 'devices'], document.createNode(devices))
@@ -306,6 +306,27 @@ async function enroll(context: Context, options: Places & { config?: string }): 
     context.out.say(isThere ? 'say.hardlockKnown' : 'say.hardlockEnrolled', { serial, config })
     for (const each of gone) context.out.say('say.hardlockGone', { serial: each })
   })
+}
+
+/** A TPM that is named without a clone file takes its clone from the license key. */
+async function entryFor(
+  options: Places,
+  config: string,
+): Promise<{ entry: WrittenDevice; present: string[] }> {
+  const { serial: named = '', tpm = MACHINE_TPM, cloneFile, ownerPasswordFile, soft } = options
+  const path = (file: string) => relative(dirname(resolve(config)), resolve(file)) || '.'
+  const password = ownerPasswordFile !== undefined && { ownerPasswordFile: path(ownerPasswordFile) }
+  if (cloneFile === undefined && (named === 'tpm' || isTpmSerial(named))) {
+    return { entry: { ...(await tpmEntry(tpm, ownerPasswordFile)), ...password }, present: [] }
+  }
+  const { driver, device, present } = await answerOf(options)
+  const entry = {
+    driver,
+    serial: device.serial,
+    ...(driver === 'tpm' && { path: tpm, cloneFile: path(cloneFile!), ...password }),
+    ...(driver === 'soft' && { folder: path(soft!) }),
+  }
+  return { entry, present }
 }
 
 async function strike(
@@ -321,11 +342,10 @@ async function strike(
 
 async function status(context: Context): Promise<void> {
   const { out } = context
-  const reports = await context.withAdmin((admin) => admin.statusOfAll())
-  const answered = reports.flatMap((report) => (report.ok ? [report.status] : []))
-  const newest = answered.toSorted((one, other) => other.term - one.term)
-  const best = newest.find((one) => one.role === 'leader') ?? newest[0]
-  if (best === undefined) throw context.nobodyAnswered(reports)
+  const statuses = await statusOfMembers(context)
+  const isEmergency = statuses.best.hardlockAfterEmergency !== undefined
+  const best = withoutEmergency(statuses.best)
+  const answered = statuses.answered.map(withoutEmergency)
   const members = best.members.map(({ id, name }) => {
     const hardlock = mayLead(
       best,
@@ -335,8 +355,9 @@ async function status(context: Context): Promise<void> {
     return { id, name, ...hardlock }
   })
   const isAsked = best.hardlock !== undefined
-  out.data({ isAsked, members }, () => {
+  out.data({ isAsked: isAsked && !isEmergency, ...(isEmergency && { isEmergency }), members }, () => {
     if (!isAsked) return out.say('say.noHardlockAsked')
+    if (isEmergency) out.line(context.texts.get('say.hardlockEmergency'))
     out.table(
       ['node', 'serial', 'model', 'mayLead'],
       members.map((member) => [
@@ -347,7 +368,7 @@ async function status(context: Context): Promise<void> {
       ]),
     )
   })
-  if (isAsked && !members.some((member) => member.may)) throw new Exit(exitCodes.refused)
+  if (isAsked && !isEmergency && !members.some((member) => member.may)) throw new Exit(exitCodes.refused)
 }
 
 function consentIn(file: string): HardlockConsent {
@@ -356,29 +377,4 @@ function consentIn(file: string): HardlockConsent {
   if (consent === undefined)
     throw usage(`--license: ${file}: expected a license key that asks for a hardlock`)
   return consent
-}
-
-function readText(file: string): string {
-  try {
-    return readFileSync(file, 'utf8')
-  } catch (error) {
-    throw usage(`${file}: ${(error as Error).message}`)
-  }
-}
-
-function writeNew(file: string, text: string): void {
-  try {
-    writeFileSync(file, text, { flag: 'wx' })
-  } catch (error) {
-    throw usage(`--out: ${file}: ${(error as Error).message}`)
-  }
-}
-
-/** A device that does not do what it should is a refusal, with what can be done about it. */
-function refused(error: unknown): never {
-  if (!(error instanceof HardlockError)) throw error
-  const { code, message, advice } = error
-  // As a rule by the node of this machine, which nobody should stop for a look.
-  if (code === 'IN_USE') throw new CliError('hardlockInUse', message, { device: code })
-  throw new CliError('hardlockFailed', message, { device: code, message, advice })
 }

@@ -2,10 +2,13 @@ import type { ResultOf } from '@tranca/client'
 import { diffKeys, type FieldChange, type KeyBody } from '@tranca/license-key'
 import type { Context } from '../context.ts'
 
-/** Longer values are cut: a list of clones or hosts is useless in one line. */
+/** Longer values are cut: a list of hosts is useless in one line. */
 const VALUE_MAX = 60
 /** Products in one line; of the others it says how many there are. */
 const LISTED_MAX = 20
+
+/** Each key has new verifiers in these, so they are compared by their serials. */
+const OF_HARDLOCKS = ['hardlock', 'clones']
 
 /** A key that may be installed. */
 export interface KeyNews {
@@ -42,7 +45,28 @@ export function sayChanges(context: Context, news: KeyNews): void {
     out.line(texts.get('say.keySame'))
   }
   for (const line of fieldLines(news)) out.line(`  ${line}`)
+  sayHardlocks(context, news)
   out.line(texts.get('say.keyThen', { state: out.word(validity) }))
+}
+
+/** One line for each device that is added, struck or dropped. */
+function sayHardlocks({ out, texts }: Context, { before, body }: KeyNews): void {
+  if (body.kind !== 'license') return
+  const old = before?.kind === 'license' ? before.hardlock : undefined
+  const { devices = [], struck = [], softUntil } = body.hardlock ?? {}
+  for (const { serial, tpmClone } of devices) {
+    const known = old?.devices.find((each) => each.serial === serial)
+    if (known === undefined) out.line(texts.get('say.keyHardlockAdded', { serial }))
+    else if (tpmClone !== undefined && tpmClone !== known.tpmClone)
+      out.line(texts.get('say.keyHardlockClone', { serial }))
+  }
+  for (const { serial } of old?.devices ?? []) {
+    if (devices.some((each) => each.serial === serial)) continue
+    out.line(
+      texts.get(struck.includes(serial) ? 'say.keyHardlockStruck' : 'say.keyHardlockRemoved', { serial }),
+    )
+  }
+  if (softUntil !== old?.softUntil) out.line(`  softUntil: ${shown(old?.softUntil)} -> ${shown(softUntil)}`)
 }
 
 function namesOf({ before, body }: KeyNews): ReadonlyMap<number, string> {
@@ -61,7 +85,7 @@ function fieldLines({ before, body }: KeyNews): string[] {
     ),
     ...features.removed.map((id) => lineOf(`feature ${id}`, { from: id })),
     ...features.changed.map((each) => lineOf(`feature ${each.feature} ${each.field}`, each)),
-    ...general.map((each) => lineOf(each.field, each)),
+    ...general.filter(({ field }) => !OF_HARDLOCKS.includes(field)).map((each) => lineOf(each.field, each)),
   ]
 }
 

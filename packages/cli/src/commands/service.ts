@@ -138,6 +138,7 @@ async function planOf(name: string, config: string, logs: string | undefined): P
   const { tls, license, hardlock, backup } = settings
   const pairs = [tls, tls?.client, tls?.admin].filter((pair) => pair !== undefined)
   const devices = hardlock.devices.flatMap((device) => (device.driver === 'soft' ? [device.folder] : []))
+  const tpms = hardlock.devices.filter((device) => device.driver === 'tpm')
   const { client, peer, admin, http } = listenAddresses(settings)
   const addresses = [client, ...peer, admin, http].filter((address) => address !== undefined)
   const isThere = (path: string | undefined) => path !== undefined
@@ -147,10 +148,18 @@ async function planOf(name: string, config: string, logs: string | undefined): P
     command: [process.execPath, process.argv[1]!, 'node', 'start', '--config', config, '--until-stdin-ends'],
     logFile,
     folders: [settings.data, dirname(logFile), backup?.directory, ...devices].filter(isThere),
-    secrets: [...pairs.map(({ key }) => key), license?.borrowKey, license?.validation?.proxyLoginFile].filter(
-      isThere,
-    ),
-    files: [config, ...pairs.flatMap(({ ca, cert }) => [ca, cert]), license?.vendorPublicKey].filter(isThere),
+    secrets: [
+      ...pairs.map(({ key }) => key),
+      license?.borrowKey,
+      license?.validation?.proxyLoginFile,
+      ...tpms.map((tpm) => tpm.ownerPasswordFile),
+    ].filter(isThere),
+    files: [
+      config,
+      ...pairs.flatMap(({ ca, cert }) => [ca, cert]),
+      license?.vendorPublicKey,
+      ...tpms.map((tpm) => tpm.cloneFile),
+    ].filter(isThere),
     ports: [...new Set(addresses.map(portOf))],
   }
 }

@@ -9,6 +9,7 @@ import { CliError, Exit } from '../errors.ts'
 import { exitCodes } from '../exit-codes.ts'
 import { explain } from '../explain.ts'
 import { type MayLead, mayLead, troubleText } from '../may-lead.ts'
+import { withoutEmergency } from '../member-statuses.ts'
 import { NOBODY_THERE, silenceOf } from '../silence.ts'
 import { type UpgradeState, upgradeOf } from './upgrade-state.ts'
 import { sayValidated, sayValidity, type ValidationShown, type ValidityShown } from './validity-line.ts'
@@ -56,6 +57,8 @@ type LicenseStatus = ValidityShown & ValidationShown
 
 interface ClusterStatus {
   readonly cluster: string
+  /** An emergency key lets every member lead today: `hardlock` of a member says whether it may after midnight. */
+  readonly isEmergency?: true
   readonly leader?: { readonly id: number; readonly name: string } | undefined
   readonly term: number
   readonly commit: number
@@ -179,7 +182,7 @@ function combine(reports: readonly NodeReport[]): ClusterStatus | undefined {
       ...row,
       // Of a member that went away, the last thing heard is old.
       clockMs: row.role === 'unreachable' ? undefined : clock?.aheadMs,
-      hardlock: mayLead(best, member.id, said),
+      hardlock: mayLead(withoutEmergency(best), member.id, said && withoutEmergency(said)),
     }
   })
   const known = new Set(best.members.map((member) => member.id))
@@ -187,6 +190,7 @@ function combine(reports: readonly NodeReport[]): ClusterStatus | undefined {
   const { sessions, locks, codes, semaphores, sequences, waiting } = best
   return {
     cluster: best.cluster,
+    ...(best.hardlockAfterEmergency && { isEmergency: true }),
     leader: leader && { id: leader.node, name: leader.name },
     term: best.term,
     commit: best.commit,
@@ -276,7 +280,7 @@ function show(context: Context, status: ClusterStatus): void {
     }
     sayUpgrade(context, upgrade)
     for (const member of status.members) if (member.drained) sayDrained(context, member)
-    for (const member of status.members) sayHardlock(context, member)
+    sayHardlocks(context, status)
     saySilent(context, status)
     sayPaths(context, status)
     io.stdout.write('\n')
@@ -340,9 +344,20 @@ function sayUpgrade({ texts, io }: Context, { older, unheard }: UpgradeState): v
 }
 
 /** Of a member that is not there, the table says enough. */
-function sayHardlock({ texts, io }: Context, { name: node, role, hardlock }: MemberRow): void {
-  if (hardlock === undefined || hardlock.may || role === 'unreachable') return
-  io.stdout.write(`${texts.get('cause.notProved', { node, why: troubleText({ texts }, hardlock) })}\n`)
+function sayHardlocks({ texts, io }: Context, { members, isEmergency }: ClusterStatus): void {
+  if (isEmergency) {
+    const names = members.flatMap(({ name, hardlock }) => (hardlock?.may ? [name] : [])).join(', ')
+    io.stdout.write(
+      `${texts.get(names === '' ? 'say.nobodyAfterEmergency' : 'say.leadersAfterEmergency', { names })}\n`,
+    )
+  }
+  for (const { name: node, role, hardlock } of members) {
+    if (hardlock === undefined || hardlock.may || role === 'unreachable') continue
+    const why = troubleText({ texts }, hardlock)
+    io.stdout.write(
+      `${texts.get(isEmergency ? 'say.notAfterEmergency' : 'cause.notProved', { node, why })}\n`,
+    )
+  }
 }
 
 /** One that is forgotten in that state leaves one machine less that leads. */

@@ -1,3 +1,5 @@
+import type { HardlockErrorCode } from '@tranca/hardlock'
+
 /** The texts of hardlocks and license keys. */
 export const hardlockEn = {
   'option.key': 'the private key of that certificate (PEM)',
@@ -20,7 +22,7 @@ export const hardlockEn = {
   'help.hardlock.strike': 'Strike a lost or stolen hardlock: no member can use it any more',
   'help.hardlock.status': 'Show which members may lead, and why others may not',
   'help.hardlock.tpm': 'Use a TPM as a hardlock',
-  'help.hardlock.tpm.request': 'Write the file from which the vendor makes a clone for this TPM',
+  'help.hardlock.tpm.request': 'Write the file from which the vendor makes clones for TPMs',
   'say.keyState': 'Now: {state}. It ends at {until}.',
   'say.keySigned': 'Signed by vendor key {keyId}.',
   'say.keyUnchecked':
@@ -70,6 +72,34 @@ export const hardlockEn = {
   'hardlock.TOUCH_NEEDED': 'the device waits for a finger',
   'hardlock.REFUSED': 'the device refuses',
   'hardlock.FAILED': 'the device failed',
+  'option.allTpms': 'the TPMs of all members in one file; the vendor answers with one license key',
+  'option.ownerPasswordFile': "file with the password of the TPM's owner, if it has one",
+  'column.tpm': 'TPM',
+  'say.tpmsRequested':
+    'Send the vendor {file}, which holds no secret, and the signed {term}. One license key comes back: tranca key install FILE',
+  'say.tpmsLeftOut':
+    'Warning: the request has no TPM of {names}. To include it, correct the cause and make the request again.',
+  'say.tpmsNeedOut': '--out <file>: absent; expected the file for the vendor, such as acme.request.json',
+  'say.tpmsFileExists': '--out: {file} exists; remove it, or choose another name',
+  'cause.noTpm':
+    'No member has a TPM that works. A member gets its TPM with: tranca hardlock enroll tpm --config FILE',
+  'cause.sameTpm':
+    '{names} show the same TPM, {serial}: their machines are copies of one virtual machine. Give each its own virtual TPM.',
+  'say.hardlockEmergency': 'Today an emergency key lets every member lead. After midnight:',
+  'say.leadersAfterEmergency': 'An emergency key holds today. After midnight, these may lead: {names}.',
+  'say.nobodyAfterEmergency': 'An emergency key holds today. After midnight, no member may lead.',
+  'say.notAfterEmergency': '{node} may not lead after midnight: {why}.',
+  'say.keyHardlockAdded': 'Hardlock added: {serial}.',
+  'say.keyHardlockClone': 'Hardlock with a new clone: {serial}.',
+  'say.keyHardlockStruck': 'Hardlock struck: {serial}.',
+  'say.keyHardlockRemoved': 'Hardlock no longer listed: {serial}.',
+  'hardlock.noTpm': 'no TPM in its configuration',
+  'hardlock.notOpened': 'the TPM has not answered yet',
+  'hardlock.NO_CLONE': 'no clone for its TPM',
+  'hardlock.TPM_LOCKED': 'the TPM has locked itself',
+  'hardlock.OWNER_PASSWORD': 'the TPM needs its owner password',
+  'hardlock.UNSUPPORTED': 'the TPM lacks an algorithm',
+  'hardlock.BLOCKED': 'Windows blocks the TPM for this account',
 } as const
 
 export const hardlockPtBr: Readonly<Record<keyof typeof hardlockEn, string>> = {
@@ -94,7 +124,7 @@ export const hardlockPtBr: Readonly<Record<keyof typeof hardlockEn, string>> = {
   'help.hardlock.strike': 'Dar baixa em um hardlock perdido ou furtado: ele deixa de valer',
   'help.hardlock.status': 'Mostra quais membros podem liderar, e por que os outros não',
   'help.hardlock.tpm': 'Usa um TPM como hardlock',
-  'help.hardlock.tpm.request': 'Grava o arquivo com que o fornecedor faz um clone para este TPM',
+  'help.hardlock.tpm.request': 'Grava o arquivo com que o fornecedor faz clones para TPMs',
   'say.keyState': 'Agora: {state}. Vale até {until}.',
   'say.keySigned': 'Assinada pela chave {keyId} do fornecedor.',
   'say.keyUnchecked':
@@ -144,4 +174,68 @@ export const hardlockPtBr: Readonly<Record<keyof typeof hardlockEn, string>> = {
   'hardlock.TOUCH_NEEDED': 'o dispositivo espera um toque',
   'hardlock.REFUSED': 'o dispositivo recusa',
   'hardlock.FAILED': 'o dispositivo falhou',
+  'option.allTpms':
+    'os TPMs de todos os membros em um só arquivo; o fornecedor responde com uma chave de licença',
+  'option.ownerPasswordFile': 'arquivo com a senha de proprietário do TPM, se ele tiver uma',
+  'column.tpm': 'TPM',
+  'say.tpmsRequested':
+    'Envie ao fornecedor {file}, que não contém segredos, e {term} assinado. Ele devolve uma chave de licença: tranca key install ARQUIVO',
+  'say.tpmsLeftOut':
+    'Atenção: o pedido não inclui o TPM de {names}. Para incluí-lo, corrija a causa e refaça o pedido.',
+  'say.tpmsNeedOut':
+    '--out <arquivo>: ausente; esperava-se o arquivo para o fornecedor, como acme.request.json',
+  'say.tpmsFileExists': '--out: {file} já existe; remova-o ou escolha outro nome',
+  'cause.noTpm':
+    'Nenhum membro tem um TPM que funcione. Para incluir o TPM de um membro: tranca hardlock enroll tpm --config ARQUIVO',
+  'cause.sameTpm':
+    '{names} mostram o mesmo TPM, {serial}: as máquinas são cópias de uma mesma máquina virtual. Dê a cada uma seu próprio TPM virtual.',
+  'say.hardlockEmergency': 'Hoje uma chave de emergência permite que todos liderem. Depois da meia-noite:',
+  'say.leadersAfterEmergency':
+    'Hoje vale uma chave de emergência. Depois da meia-noite, podem liderar: {names}.',
+  'say.nobodyAfterEmergency':
+    'Hoje vale uma chave de emergência. Depois da meia-noite, nenhum membro pode liderar.',
+  'say.notAfterEmergency': '{node} não poderá liderar depois da meia-noite: {why}.',
+  'say.keyHardlockAdded': 'Entra o hardlock {serial}.',
+  'say.keyHardlockClone': 'Novo clone para o hardlock {serial}.',
+  'say.keyHardlockStruck': 'Baixa do hardlock {serial}.',
+  'say.keyHardlockRemoved': 'Sai o hardlock {serial}.',
+  'hardlock.noTpm': 'nenhum TPM na configuração',
+  'hardlock.notOpened': 'o TPM ainda não respondeu',
+  'hardlock.NO_CLONE': 'falta o clone do TPM',
+  'hardlock.TPM_LOCKED': 'o TPM se bloqueou',
+  'hardlock.OWNER_PASSWORD': 'o TPM exige a senha de proprietário',
+  'hardlock.UNSUPPORTED': 'falta um algoritmo no TPM',
+  'hardlock.BLOCKED': 'o Windows bloqueia o TPM para esta conta',
+}
+
+/** What to do about a device, by the code of its error. The English is `hardlockAdvice` of the package that has the codes. */
+export const hardlockAdvicePtBr: Readonly<Record<HardlockErrorCode, string>> = {
+  NO_LIBRARY: 'Instale a biblioteca do sistema indicada (Debian: apt-get install libusb-1.0-0 libudev1)',
+  NO_PERMISSION: 'Dê acesso ao usuário do nó: uma regra do udev para um dongle, o grupo tss para um TPM',
+  NOT_FOUND: 'Conecte o hardlock ou corrija a série dele na configuração',
+  LOST: 'Conecte o hardlock de novo',
+  TIMED_OUT: 'Desconecte o hardlock e conecte-o de novo; se não adiantar, use o reserva',
+  IN_USE: 'Pare o outro programa que usa este hardlock',
+  NOT_PROGRAMMED: 'Este dispositivo nunca foi programado como hardlock: peça um clone ao fornecedor',
+  HALF_PROGRAMMED: 'A programação deste dispositivo não terminou: devolva-o ao fornecedor',
+  ALREADY_PROGRAMMED: 'Use um dispositivo em branco ou confirme que os dados deste podem ser perdidos',
+  TOUCH_NEEDED:
+    'Este dispositivo espera um toque do dedo, portanto foi programado errado: devolva-o ao fornecedor',
+  WRONG_DEVICE: 'Este arquivo foi feito para outro dispositivo: peça ao fornecedor um arquivo para este',
+  NOT_ALLOWED: 'Use um dongle ou um TPM',
+  FILE_DAMAGED: 'Restaure o arquivo original ou peça-o de novo ao fornecedor',
+  REFUSED: 'O dispositivo recusa o pedido: tente outro e devolva este',
+  GARBLED: 'Use outra porta ou outro cabo USB: os dados do dispositivo chegam danificados',
+  FAILED: 'Desconecte o hardlock e conecte-o de novo',
+  CLOSED: 'O hardlock foi fechado por este programa',
+  NO_CLONE:
+    'A chave de licença não tem um clone para este TPM: execute tranca hardlock tpm request --all e envie o arquivo ao fornecedor',
+  TPM_LOCKED:
+    'O TPM se bloqueou após quedas de energia ou senhas erradas. Um clone novo funciona de imediato: execute tranca hardlock tpm request --all e envie o arquivo ao fornecedor',
+  OWNER_PASSWORD:
+    'O TPM tem uma senha de proprietário, que falta ou está errada: grave-a em um arquivo e indique esse arquivo em ownerPasswordFile do dispositivo',
+  UNSUPPORTED:
+    'Este TPM não tem a curva P-256, HMAC com SHA-1 ou a importação de chaves: use um dongle nesta máquina',
+  BLOCKED:
+    'O Windows não permite que esta conta envie o comando ao TPM: ela precisa de direitos de administrador',
 }

@@ -1,4 +1,4 @@
-import { readdir, readFile, realpath, stat } from 'node:fs/promises'
+import { readdir, realpath, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { checkChallenge, expectedAnswer } from '../challenge.ts'
@@ -7,6 +7,7 @@ import { type Hold, holdDevice } from '../exclusive.ts'
 import type { Driver, FoundDevice, Hardlock } from '../hardlock.ts'
 import { limits } from '../limits.ts'
 import { readable } from '../readable.ts'
+import { readHardlockFile } from '../saved-file.ts'
 import { Turns } from '../turns.ts'
 import { parseToken, type SoftToken } from './token.ts'
 
@@ -110,8 +111,5 @@ async function readToken(file: string): Promise<SoftToken> {
       `${file} has ${size} bytes, expected at most ${limits.fileSizeMax}`,
     )
   }
-  const text = await readFile(file, 'utf8').catch((cause: unknown) => {
-    throw new HardlockError('NO_PERMISSION', `${file} cannot be read`, { cause })
-  })
-  return parseToken(text, file)
+  return parseToken(readHardlockFile(file, new HardlockError('LOST', `${file} is gone`)), file)
 }

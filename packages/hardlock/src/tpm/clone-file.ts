@@ -1,15 +1,18 @@
 import { HardlockError } from '../errors.ts'
-import type { Secret } from '../hardlock.ts'
+import { CLONES_MAX, isId } from '@tranca/license-key'
+import type { CloneRequest, Secret } from '../hardlock.ts'
 import { mustHaveBoth } from '../programmed.ts'
 import { keyObjectOf, pointOf, serialOf } from './keys.ts'
+import { Reader, sized } from './wire.ts'
 import { type WrappedSecret, wrapSecret } from './wrap.ts'
 
 const FORMAT = 1
 
-/** The file that a member sends to the vendor: the public part of the storage key of its TPM. */
-export interface CloneRequest {
-  readonly serial: string
-  readonly storageKey: Buffer
+/** The file that a cluster sends to the vendor: the TPMs of all its members. */
+export interface ClusterRequest {
+  /** Of the license key that the cluster has; absent before the first one. */
+  readonly installationId?: string
+  readonly tpms: readonly (CloneRequest & { readonly member: string })[]
 }
 
 /**
@@ -28,6 +31,58 @@ export function formatCloneRequest({ serial, storageKey }: CloneRequest): string
 /** @throws {HardlockError} FILE_DAMAGED */
 export function parseCloneRequest(source: string, file: string): CloneRequest {
   const fields = fieldsOf(source, file)
+  if ('tpms' in fields) {
+    throw damaged(file, "expected the request of one TPM; a cluster's is for tranca-vendor hardlock answer")
+  }
+  return requestIn(fields, file)
+}
+
+export function formatClusterRequest({ installationId, tpms }: ClusterRequest): string {
+  return text({
+    installationId,
+    tpms: tpms.map(({ member, serial, storageKey }) => ({
+      member,
+      serial,
+      storageKey: storageKey.toString('base64'),
+    })),
+  })
+}
+
+/**
+ * Also reads the request of one TPM, which names no member.
+ *
+ * @throws {HardlockError} FILE_DAMAGED
+ */
+export function parseClusterRequest(source: string, file: string): ClusterRequest {
+  const fields = fieldsOf(source, file)
+  const { installationId, tpms: listed } = fields
+  if (listed === undefined) return { tpms: [{ member: '', ...requestIn(fields, file) }] }
+  if (
+    !Array.isArray(listed) ||
+    listed.length === 0 ||
+    listed.length > CLONES_MAX ||
+    !listed.every(isRecord)
+  ) {
+    throw damaged(file, `field 'tpms': expected a list of 1 to ${CLONES_MAX} objects`)
+  }
+  const tpms = listed.map((each, at) => {
+    const where = `${file}: tpms[${at}]`
+    const { member } = each
+    // It is printed at the vendor.
+    if (typeof member !== 'string' || !/^\P{C}{0,200}$/u.test(member)) {
+      throw damaged(where, "field 'member': expected a name of up to 200 printable characters")
+    }
+    return { member, ...requestIn(each, where) }
+  })
+  if (new Set(tpms.map(({ serial }) => serial)).size < tpms.length) {
+    throw damaged(file, "field 'tpms': expected each TPM once")
+  }
+  if (installationId === undefined) return { tpms }
+  if (typeof installationId === 'string' && isId(installationId)) return { installationId, tpms }
+  throw damaged(file, "field 'installationId': expected the id of an installation")
+}
+
+function requestIn(fields: Fields, file: string): CloneRequest {
   const storageKey = bytesOf(fields, 'storageKey', file)
   try {
     keyObjectOf(pointOf(storageKey))
@@ -82,6 +137,23 @@ export function parseCloneFile(source: string, file: string): CloneFile {
     }
   }
   return { serial: fields.serial, secrets: { family: wrapped('family'), device: wrapped('device') } }
+}
+
+/** A clone as a license key carries it: the six parts, each behind its size, in base64. */
+export function packClone({ secrets: { family, device } }: CloneFile): string {
+  const parts = [family, device].flatMap(({ publicArea, duplicate, seed }) => [publicArea, duplicate, seed])
+  return Buffer.concat(parts.map(sized)).toString('base64')
+}
+
+/** @throws {HardlockError} FILE_DAMAGED */
+export function unpackClone(serial: string, packed: string): CloneFile {
+  const reader = new Reader(Buffer.from(packed, 'base64'))
+  const next = () => ({ publicArea: reader.sized(), duplicate: reader.sized(), seed: reader.sized() })
+  try {
+    return { serial, secrets: { family: next(), device: next() } }
+  } catch (cause) {
+    throw damaged(serial, "field 'tpmClone': expected two wrapped secrets", cause)
+  }
 }
 
 type Fields = Readonly<Record<string, unknown>>

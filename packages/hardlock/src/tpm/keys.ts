@@ -65,12 +65,21 @@ export function nameOf(publicArea: Uint8Array): Buffer {
 
 /** Whether it is a key that this package makes: the storage key, or a secret. */
 export function isOurs(publicArea: Buffer): boolean {
-  const secrets = [SECRET_ATTRIBUTES, EARLIER_SECRET_ATTRIBUTES].map((attributes) =>
-    secretPublic(Buffer.alloc(0), attributes).subarray(0, -2),
-  )
-  return [storageTemplate.subarray(0, -4), ...secrets].some((head) =>
-    publicArea.subarray(0, head.length).equals(head),
-  )
+  const heads = [storageTemplate.subarray(0, -4), secretHead(SECRET_ATTRIBUTES)]
+  return heads.some((head) => startsWith(publicArea, head)) || isEarlierSecret(publicArea)
+}
+
+/** Whether it is a secret without noDA. */
+export function isEarlierSecret(publicArea: Buffer): boolean {
+  return startsWith(publicArea, secretHead(EARLIER_SECRET_ATTRIBUTES))
+}
+
+function secretHead(attributes: number): Buffer {
+  return secretPublic(Buffer.alloc(0), attributes).subarray(0, -2)
+}
+
+function startsWith(bytes: Buffer, head: Buffer): boolean {
+  return bytes.subarray(0, head.length).equals(head)
 }
 
 /** The point of a storage key. @throws RangeError on anything else */

@@ -2,8 +2,8 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { HardlockError } from '../errors.ts'
 import { limits } from '../limits.ts'
 import { isOurs, storageTemplate } from './keys.ts'
-import type { TpmTransport } from './transport.ts'
-import { Reader, sized, u8, u16, u32 } from './wire.ts'
+import { causeOf } from './response-codes.ts'
+import { Reader, sized, type TpmTransport, u8, u16, u32 } from './wire.ts'
 import type { WrappedSecret } from './wrap.ts'
 
 const Code = {
@@ -23,8 +23,7 @@ const HANDLES = 1
 const TRANSIENT = 0x8000_0000
 
 const OWNER = 0x4000_0001
-/** TPM_RS_PW with an empty password. */
-const NO_PASSWORD = Buffer.concat([u32(9), u32(0x4000_0009), u16(0), u8(0), u16(0)])
+const NO_PASSWORD = passwordSession(Buffer.alloc(0))
 const SHA1 = 0x0004
 const NULL = 0x0010
 const HEAD_SIZE = 10
@@ -48,10 +47,10 @@ export class Tpm {
   }
 
   /** Makes the storage key: the same each time. */
-  async storageKey(): Promise<{ handle: number; publicArea: Buffer }> {
+  async storageKey(ownerPassword: Buffer = Buffer.alloc(0)): Promise<{ handle: number; publicArea: Buffer }> {
     const answer = await this.#ask(Code.createPrimary, [
       u32(OWNER),
-      NO_PASSWORD,
+      passwordSession(ownerPassword),
       sized(Buffer.concat([u16(0), u16(0)])),
       sized(storageTemplate),
       u16(0),
@@ -66,14 +65,18 @@ export class Tpm {
    * Makes a wrapped secret usable under the storage key.
    *
    * @returns its handle
-   * @throws {HardlockError} WRONG_DEVICE: it was wrapped for another TPM
+   * @throws {HardlockError} WRONG_DEVICE: it was wrapped for another TPM; FILE_DAMAGED, UNSUPPORTED
    */
   async load(parent: number, { publicArea, duplicate, seed }: WrappedSecret): Promise<number> {
-    const imported = await this.#ask(
-      Code.import,
-      [u32(parent), NO_PASSWORD, u16(0), sized(publicArea), sized(duplicate), sized(seed), u16(NULL)],
-      (code) => new HardlockError('WRONG_DEVICE', `${this.#name} cannot open the file (${hex(code)})`),
-    )
+    const imported = await this.#ask(Code.import, [
+      u32(parent),
+      NO_PASSWORD,
+      u16(0),
+      sized(publicArea),
+      sized(duplicate),
+      sized(seed),
+      u16(NULL),
+    ])
     const secret = new Reader(imported, PARAMETERS_AT).sized()
     const loaded = await this.#ask(Code.load, [u32(parent), NO_PASSWORD, sized(secret), sized(publicArea)])
     return loaded.readUInt32BE(HEAD_SIZE)
@@ -94,6 +97,7 @@ export class Tpm {
    * programs stay.
    */
   async flushLeftOver(): Promise<void> {
+    if (this.#transport.freesKeys) return
     const answer = await this.#ask(Code.getCapability, [u32(HANDLES), u32(TRANSIENT), u32(limits.tpmKeysMax)])
     // Behind the head: whether there are more, and which capability this is.
     const reader = new Reader(answer, HEAD_SIZE + 5)
@@ -104,12 +108,7 @@ export class Tpm {
     }
   }
 
-  async #ask(
-    code: number,
-    parts: readonly Buffer[],
-    refused: (code: number) => HardlockError = (answer) =>
-      new HardlockError('REFUSED', `${this.#name} refuses command ${hex(code)} with ${hex(answer)}`),
-  ): Promise<Buffer> {
+  async #ask(code: number, parts: readonly Buffer[]): Promise<Buffer> {
     const body = Buffer.concat(parts)
     const tag = OPEN_TO_ALL.includes(code) ? 0x8001 : 0x8002
     const command = Buffer.concat([u16(tag), u32(HEAD_SIZE + body.length), u32(code), body])
@@ -124,9 +123,14 @@ export class Tpm {
         const text = `${this.#name} is full of keys of other programs: use /dev/tpmrm0, or restart the machine`
         throw new HardlockError('IN_USE', text)
       }
-      if (!AGAIN.includes(result) || attempt >= limits.tpmRetriesMax) throw refused(result)
+      if (!AGAIN.includes(result) || attempt >= limits.tpmRetriesMax) throw this.#refusal(code, result)
       await pause(2 ** Math.min(attempt, 6))
     }
+  }
+
+  #refusal(code: number, result: number): HardlockError {
+    const cause = causeOf(result, { asOwner: code === Code.createPrimary, ofClone: code === Code.import })
+    return new HardlockError(cause, `${this.#name} refuses command ${hex(code)} with ${hex(result)}`)
   }
 
   #exchange(command: Buffer): Promise<Buffer> {
@@ -134,6 +138,12 @@ export class Tpm {
     this.#last = answer.catch(() => undefined)
     return answer
   }
+}
+
+/** The sessions of a command: one TPM_RS_PW, without nonce or attributes. */
+function passwordSession(password: Buffer): Buffer {
+  const session = Buffer.concat([u32(0x4000_0009), u16(0), u8(0), sized(password)])
+  return Buffer.concat([u32(session.length), session])
 }
 
 function hex(code: number): string {

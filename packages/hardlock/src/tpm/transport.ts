@@ -1,26 +1,26 @@
-import { open } from 'node:fs/promises'
+import { open, stat } from 'node:fs/promises'
 import { connect } from 'node:net'
 import { HardlockError } from '../errors.ts'
 import { limits } from '../limits.ts'
+import { openTbs } from './tbs.ts'
+import type { TpmTransport } from './wire.ts'
 
-/** The way to one TPM: a command in, its answer out. Calls must not overlap. */
-export interface TpmTransport {
-  /** @throws HardlockError LOST */
-  exchange(command: Buffer): Promise<Buffer>
-  close(): Promise<void>
-}
+/** The TPM of this machine: Linux has a device for it, and Windows a service. */
+export const MACHINE_TPM = '/dev/tpmrm0'
 
 const HEAD_SIZE = 10
 
 /**
  * Opens a TPM by its path: the kernel's device (`/dev/tpmrm0`), which takes one command with a write and gives one
- * answer with a read; or the Unix socket of a TPM in software.
+ * answer with a read; or the Unix socket of a TPM in software. On Windows, `MACHINE_TPM` means the TPM Base Services,
+ * so that one configuration fits both systems.
  *
  * @throws {HardlockError} NOT_FOUND, NO_PERMISSION
  */
 export async function openTpm(path: string): Promise<TpmTransport> {
+  if (process.platform === 'win32' && path === MACHINE_TPM) return openTbs()
   try {
-    return await (path.startsWith('/dev/') ? openDevice(path) : openSocket(path))
+    return await ((await stat(path)).isCharacterDevice() ? openDevice(path) : openSocket(path))
   } catch (cause) {
     const { code } = cause as NodeJS.ErrnoException
     if (code === 'EACCES' || code === 'EPERM') {

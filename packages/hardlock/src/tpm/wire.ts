@@ -1,3 +1,12 @@
+/** The way to one TPM: a command in, its answer out. Calls must not overlap. */
+export interface TpmTransport {
+  /** The system frees what was loaded through this transport when it closes. Other keys must be left alone. */
+  readonly freesKeys?: boolean
+  /** @throws HardlockError LOST */
+  exchange(command: Buffer): Promise<Buffer>
+  close(): Promise<void>
+}
+
 /** Numbers and strings as a TPM has them: big-endian, strings with their length in two bytes (TPM 2.0, part 2). */
 export const u8 = (value: number): Buffer => Buffer.from([value])
 

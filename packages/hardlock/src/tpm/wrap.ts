@@ -21,13 +21,14 @@ export interface WrappedSecret {
  * and annex C.6). The customer's machine never sees the secret: it is used inside the TPM only.
  *
  * @param secret `limits.secretSize` bytes
+ * @param attributes of the secret; by default those of this version
  * @throws RangeError if `storageKey` is none
  */
-export function wrapSecret(storageKey: Buffer, secret: Uint8Array): WrappedSecret {
+export function wrapSecret(storageKey: Buffer, secret: Uint8Array, attributes?: number): WrappedSecret {
   const point = pointOf(storageKey)
   const seedValue = randomBytes(32)
   const unique = createHash('sha256').update(seedValue).update(secret).digest()
-  const publicArea = secretPublic(unique)
+  const publicArea = secretPublic(unique, attributes)
   const name = nameOf(publicArea)
 
   const ephemeral = generateKeyPairSync('ec', { namedCurve: 'P-256' })

@@ -68,6 +68,13 @@ export class SoftwareTpm {
     rmSync(this.socket, { force: true })
   }
 
+  /** Another TPM at the same place, as after a virtual machine got a new one. */
+  async replace(): Promise<void> {
+    await this.stop()
+    rmSync(join(this.#folder, 'tpm2-00.permall'))
+    await this.start()
+  }
+
   /** From now on this process may not use it, or may again. */
   forbid(forbidden: boolean): void {
     asNobody(this.socket, forbidden)

@@ -104,8 +104,10 @@ const hardlockDevice = z.discriminatedUnion('driver', [
     driver: z.literal('tpm'),
     serial,
     path: path.default('/dev/tpmrm0'),
-    /** The vendor's answer to `tranca hardlock tpm request`; relative to the configuration file. */
-    cloneFile: path,
+    /** Used where the license key carries no clone for this TPM; relative to the configuration file. */
+    cloneFile: path.optional(),
+    /** File with the password of the TPM's owner, if it has one; relative to the configuration file. */
+    ownerPasswordFile: path.optional(),
   }),
   /** For development and tests. Relative to the configuration file. */
   z.strictObject({ driver: z.literal('soft'), serial, folder: path }),

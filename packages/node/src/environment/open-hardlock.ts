@@ -3,14 +3,19 @@ import {
   type Hardlock,
   HardlockError,
   softDriver,
-  tpmDriver,
+  openTpmHardlock,
   yubikeyDriver,
 } from '@tranca/hardlock'
 
 /** A device as the configuration names it. */
 type DeviceConfig = { readonly serial?: string | undefined } & (
   | { readonly driver: 'yubikey-hmac' }
-  | { readonly driver: 'tpm'; readonly path: string; readonly cloneFile: string }
+  | {
+      readonly driver: 'tpm'
+      readonly path: string
+      readonly cloneFile?: string | undefined
+      readonly ownerPasswordFile?: string | undefined
+    }
   | { readonly driver: 'soft'; readonly folder: string }
 )
 
@@ -19,6 +24,8 @@ interface Consent {
   readonly allowsSoft: () => boolean
   /** Also false for one that cannot be what the license key lists. */
   readonly lists: (serial: string) => boolean
+  /** The clone that it carries for a TPM. */
+  readonly tpmClone?: (serial: string) => string | undefined
 }
 
 /** Opens the device that the configuration means. @throws HardlockError */
@@ -29,6 +36,7 @@ export type OpenHardlock = (device: DeviceConfig, consent: Consent) => Promise<H
  * can be opened is taken.
  */
 export const openHardlock: OpenHardlock = async (device, consent) => {
+  if (device.driver === 'tpm') return openTpmHardlock({ ...device, licensedClone: consent.tpmClone })
   const driver = driverFor(device, consent)
   if (device.serial !== undefined) return driver.open(device.serial)
   const found = await driver.enumerate()
@@ -44,12 +52,10 @@ export const openHardlock: OpenHardlock = async (device, consent) => {
   throw reason ?? new HardlockError('NOT_FOUND', `no hardlock of type ${driver.name} was found`)
 }
 
-function driverFor(device: DeviceConfig, { allowsSoft }: Consent): Driver {
+function driverFor(device: Exclude<DeviceConfig, { driver: 'tpm' }>, { allowsSoft }: Consent): Driver {
   switch (device.driver) {
     case 'yubikey-hmac':
       return yubikeyDriver()
-    case 'tpm':
-      return tpmDriver(device)
     case 'soft':
       return softDriver({ folder: device.folder, permission: () => ({ allowed: allowsSoft() }) })
     default:

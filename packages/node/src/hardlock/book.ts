@@ -14,6 +14,13 @@ export class BookKeeper {
 
   /** Without a consent where no hardlock is asked for: the license key names none, or an emergency key holds today. */
   read(): HardlockBook {
+    const book = this.licensed()
+    const isWaived = book.consent !== undefined && this.#ledger().emergencyDays().includes(book.day)
+    return isWaived ? { ...book, consent: undefined } : book
+  }
+
+  /** The same as if no emergency key held: members prepare their proofs by it, so that they may lead after midnight. */
+  licensed(): HardlockBook {
     const ledger = this.#ledger()
     const { escrows, enrolled, struck } = ledger.hardlocks
     const { serial, body, nowMs } = ledger.licenseKey()
@@ -22,18 +29,21 @@ export class BookKeeper {
       this.#key = serial === 0 ? undefined : (JSON.parse(body) as LicenseKey)
     }
     const day = dayOf(nowMs, this.#key?.utcOffsetMinutes ?? 0)
-    const hardlock = this.#key?.hardlock
-    const consent = hardlock && !ledger.emergencyDays().includes(day) ? hardlock : undefined
-    return { cluster: ledger.incarnation, consent, day, escrows, enrolled, struck }
+    return { cluster: ledger.incarnation, consent: this.#key?.hardlock, day, escrows, enrolled, struck }
   }
 
   /** Whether the license key lists the device, and nobody struck it. */
   lists(serial: string): boolean {
-    return typeof consentTo(this.read(), serial) !== 'string'
+    return typeof consentTo(this.licensed(), serial) !== 'string'
+  }
+
+  /** The clone that the license key carries for a TPM. */
+  tpmClone(serial: string): string | undefined {
+    return this.licensed().consent?.devices.find((device) => device.serial === serial)?.tpmClone
   }
 
   allowsSoft(): boolean {
-    const { consent, day } = this.read()
+    const { consent, day } = this.licensed()
     return day <= (consent?.softUntil ?? '')
   }
 

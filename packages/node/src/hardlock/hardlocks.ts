@@ -1,5 +1,5 @@
 import { decodeDemand, decodeProof, encode, type HardlockBook, judge, type Proof } from '@tranca/hardlock'
-import { consentTo, type HardlockConsent } from '@tranca/license-key'
+import { consentTo, type HardlockConsent, isTpmSerial } from '@tranca/license-key'
 import type { DutyRequest } from '@tranca/protocol'
 import type { Eligibility, VoteRequest } from '@tranca/raft-ts'
 import { randomHex } from '../environment/environment.ts'
@@ -16,7 +16,7 @@ import { BookKeeper } from './book.ts'
 import { HardlockDuties } from './hardlock-duties.ts'
 import { Meetings } from './meetings.ts'
 import { type OwnHardlock, OwnHardlocks } from './own-hardlocks.ts'
-import { Reports } from './reports.ts'
+import { Reports, type Shown } from './reports.ts'
 
 const NO_PROOF: Proof = { serial: '', signatures: {} }
 
@@ -64,6 +64,7 @@ export class Hardlocks implements Part {
     const consent = {
       lists: (serial: string) => this.#keeper.lists(serial) && !this.#own.isForeign(serial),
       allowsSoft: () => this.#keeper.allowsSoft(),
+      tpmClone: (serial: string) => this.#keeper.tpmClone(serial),
     }
     const proofMs = config.hardlock.proofSeconds * 1_000
     this.#own = new OwnHardlocks({
@@ -72,7 +73,8 @@ export class Hardlocks implements Part {
       lookMs: config.hardlock.lookSeconds * 1_000,
       proofMs,
       open: config.hardlock.devices.map((device) => () => openHardlock(device, consent)),
-      counts: (serial) => this.#keeper.read().consent === undefined || this.#keeper.lists(serial),
+      counts: (serial) => this.#keeper.licensed().consent === undefined || this.#keeper.lists(serial),
+      hasClone: (serial) => this.#keeper.tpmClone(serial) !== undefined,
       changed: () => this.#deviceChanged(),
     })
     this.#meetings = new Meetings({
@@ -86,7 +88,7 @@ export class Hardlocks implements Part {
     })
     this.#duties = new HardlockDuties(context, { own: this.#own, admin })
     metrics.gauge('tranca_hardlock_ready', '1 while this member can prove that it may lead', () =>
-      Number(this.#isReady(this.#keeper.read())),
+      Number(this.#isReady(this.#keeper.licensed())),
     )
     metrics.gauge('tranca_hardlock_soft', '1 while this member proves itself with a file, not a device', () =>
       Number(this.#isSoft(this.#own.ready(this.#keeper.read()))),
@@ -101,10 +103,9 @@ export class Hardlocks implements Part {
       FrameKind.hardlock,
       (from, bytes) => {
         if (!this.#isKnownToAll) return
-        const { term, proof, present } = Reports.decode(bytes)
+        const { term, ...shown } = Reports.decode(bytes)
         // What was shown for a term that has begun may be a recording. Its next report follows within a moment.
-        if (term > (this.#context.replica()?.leadership.term ?? 0))
-          this.#heard(from, term, { proof, present })
+        if (term > (this.#context.replica()?.leadership.term ?? 0)) this.#heard(from, term, shown)
       },
     ],
     [FrameKind.hardlockMeeting, (from, bytes) => this.#meetings.take(this.#keeper.read(), from, bytes)],
@@ -161,9 +162,10 @@ export class Hardlocks implements Part {
     const { config, environment } = this.#context
     if (environment.clock.nowMs() - this.#tellingMs < config.timing.electionMs) return undefined
     const book = { ...this.#keeper.read(), consent }
-    const serials = consent.devices.map(({ serial }) => serial)
     return this.#reports.having(
-      serials.filter((serial) => serial !== except && typeof consentTo(book, serial) !== 'string'),
+      consent.devices.filter(
+        ({ serial }) => serial !== except && typeof consentTo(book, serial) !== 'string',
+      ),
     )
   }
 
@@ -176,7 +178,8 @@ export class Hardlocks implements Part {
     const replica = this.#context.replica()!
     const book = this.#keeper.read()
     const { term } = replica.leadership
-    const isPrepared = this.#own.prepare(book)
+    const licensed = this.#keeper.licensed()
+    const isPrepared = this.#own.prepare(licensed)
     if (this.#isKnownToAll)
       this.#tellingMs = Math.min(this.#tellingMs, this.#context.environment.clock.nowMs())
     if (this.#isDemanded && isPrepared) {
@@ -184,8 +187,8 @@ export class Hardlocks implements Part {
       if (replica.leadership.leader === 0 && replica.leadership.role === 'follower') replica.campaign()
     }
     // Also before a license key asks for it: whoever installs one is told whether a member has a hardlock of it.
-    const isReported = book.consent !== undefined || this.#own.all.length > 0
-    if (isReported && this.#isKnownToAll) this.#report(book, term + 1)
+    const isReported = licensed.consent !== undefined || this.#own.all.length > 0
+    if (isReported && this.#isKnownToAll) this.#report(licensed, term + 1)
     if (book.consent !== undefined) {
       this.#meetings.tick(book, term, this.#reports.withDevice(this.#context.config.id))
     }
@@ -228,18 +231,25 @@ export class Hardlocks implements Part {
   }
 
   warnings(): string[] {
-    const book = this.#keeper.read()
-    if (this.#keeper.isEmergency) return ['only an emergency key lets the cluster work today']
+    const book = this.#keeper.licensed()
+    const emergency = this.#keeper.isEmergency ? ['only an emergency key lets the cluster work today'] : []
     const { consent } = book
     if (consent === undefined) return []
     const until = this.#isSoft(this.#own.ready(book)) ? consent.softUntil : undefined
     const soft =
       until && `a soft hardlock is in use: it proves nothing, and the license key accepts it until ${until}`
-    const troubles = this.#own.all.flatMap(({ device, isOfFamily }) => {
+    const troubles = this.#usedDevices(book).flatMap(({ device, isOfFamily }) => {
       if (device.trouble) return [`hardlock: ${device.trouble.message}. ${device.trouble.advice}`]
       return isOfFamily === false ? [`hardlock ${device.serial} belongs to another customer`] : []
     })
-    return [soft ?? [], troubles, this.#copies(book)].flat()
+    return [emergency, soft ?? [], troubles, this.#copies(book)].flat()
+  }
+
+  /** Most machines have a TPM. One without a clone is not missed beside a dongle that works, or if the customer has only dongles. */
+  #usedDevices(book: HardlockBook): readonly OwnHardlock[] {
+    const usesTpms = book.consent?.devices.some(({ serial }) => isTpmSerial(serial)) === true
+    if (usesTpms && !this.#isReady(book)) return this.#own.all
+    return this.#own.all.filter(({ device }) => device.trouble?.code !== 'NO_CLONE')
   }
 
   /** Devices that two members show at the same time. */
@@ -255,25 +265,44 @@ export class Hardlocks implements Part {
   }
 
   status(): object {
-    const book = this.#keeper.read()
-    if (book.consent === undefined) return {}
+    const book = this.#keeper.licensed()
+    const { devices } = this.#context.config.hardlock
+    const tpms = this.#own.all.filter((_, at) => devices[at]?.driver === 'tpm').map(tpmStatus)
+    const field = this.#keeper.isEmergency ? 'hardlockAfterEmergency' : 'hardlock'
+    return { ...(tpms.length > 0 && { tpms }), ...(book.consent && { [field]: this.#proofStatus(book) }) }
+  }
+
+  #proofStatus(book: HardlockBook): object {
     const nowMs = this.#context.environment.clock.nowMs()
     return {
-      hardlock: {
-        ready: this.#isReady(book),
-        devices: this.#own.all.map((own) => {
-          const { serial, model, sinceMs } = own.device
-          const isCopy = this.#rivals(book, this.#context.config.id, serial).length > 0
-          const trouble = troubleOf(own, book) ?? (isCopy ? 'copied' : undefined)
-          return { serial, model, forMs: Math.round(nowMs - sinceMs), ...(trouble && { trouble }) }
-        }),
-        members: this.#context.members.all().flatMap(({ id }) => {
-          const report = this.#reports.of(id)
-          if (report === undefined) return []
-          const { proof, isProved, atMs } = report
-          return [{ id, serial: proof.serial, mayLead: isProved, agoMs: Math.round(nowMs - atMs) }]
-        }),
-      },
+      ready: this.#isReady(book),
+      devices: this.#own.all.map((own) => {
+        const { serial, model, sinceMs, isCloneOutdated } = own.device
+        const isCopy = this.#rivals(book, this.#context.config.id, serial).length > 0
+        const trouble = troubleOf(own, book) ?? (isCopy ? 'copied' : undefined)
+        const forMs = Math.round(nowMs - sinceMs)
+        return {
+          serial,
+          model,
+          forMs,
+          ...(trouble && { trouble }),
+          ...(isCloneOutdated && { outdatedClone: true }),
+        }
+      }),
+      members: this.#context.members.all().flatMap(({ id }) => {
+        const report = this.#reports.of(id)
+        if (report === undefined) return []
+        const { proof, isProved, atMs } = report
+        // A report from before the license key was accepted without a device.
+        return [
+          {
+            id,
+            serial: proof.serial,
+            mayLead: isProved && proof.serial !== '',
+            agoMs: Math.round(nowMs - atMs),
+          },
+        ]
+      }),
     }
   }
 
@@ -335,7 +364,9 @@ export class Hardlocks implements Part {
     this.#reportedMs = Number.NEGATIVE_INFINITY
     for (const own of this.#own.all) {
       const { device } = own
-      if (device.trouble) logger.warn({ hardlock: device.trouble }, 'hardlock is not there')
+      if (device.trouble?.code === 'NO_CLONE')
+        logger.info({ serial: device.tpmRequest?.serial }, 'a TPM is there, without a clone')
+      else if (device.trouble) logger.warn({ hardlock: device.trouble }, 'hardlock is not there')
       else if (device.serial !== '' && this.#isSoft(own))
         logger.warn({ serial: device.serial }, 'a soft hardlock is there: it proves nothing')
       else if (device.serial !== '')
@@ -349,28 +380,25 @@ export class Hardlocks implements Part {
     const nowMs = environment.clock.nowMs()
     const ready = this.#own.ready(book)
     const present = this.#own.present()
-    const state = `${present} ${ready?.device.serial} ${term} ${book.enrolled.get(ready?.device.serial ?? '')}`
+    const waitingTpms = this.#own.waitingTpms()
+    const state = `${book.consent !== undefined} ${present} ${waitingTpms} ${ready?.device.serial} ${term} ${book.enrolled.get(ready?.device.serial ?? '')}`
     if (state === this.#reported && nowMs - this.#reportedMs < limits.hardlockReportMs) return
     this.#reported = state
     this.#reportedMs = nowMs
     const proof = this.#proof(book, term)
-    this.#heard(config.id, term, { proof, present })
+    this.#heard(config.id, term, { proof, present, waitingTpms })
     this.#own.prepareToLead(book, term)
-    const body = Reports.encode(term, proof, present)
+    const body = Reports.encode(term, proof, present, waitingTpms)
     for (const { id } of members.all()) if (id !== config.id) this.#peers.send(id, FrameKind.hardlock, [body])
   }
 
-  #heard(
-    member: number,
-    term: number,
-    { proof, present }: { proof: Proof; present: readonly string[] },
-  ): void {
-    const book = this.#keeper.read()
+  #heard(member: number, term: number, { proof, ...devices }: Shown): void {
+    const book = this.#keeper.licensed()
     const rivals = this.#rivals(book, member, proof.serial)
     const metLately = this.#meetings.lately(member)
     const candidature = { member, term, proof, rivals, metLately, needsCaretaker: false }
     const isProved = judge(book, candidature) === undefined
-    this.#reports.heard(member, proof, { isProved, present })
+    this.#reports.heard(member, proof, { isProved, ...devices })
     if (rivals.length > 0 && proof.serial !== '') {
       this.#log.error(
         `twice ${proof.serial}`,
@@ -378,7 +406,7 @@ export class Hardlocks implements Part {
         'two members show the same hardlock',
       )
     }
-    if (isProved) this.#duties.proved(book, { member, term, proof })
+    if (isProved) this.#duties.proved(this.#keeper.read(), { member, term, proof })
   }
 }
 
@@ -388,4 +416,10 @@ function troubleOf({ device, isOfFamily }: OwnHardlock, book: HardlockBook): str
   const listed = consentTo(book, device.serial)
   if (typeof listed === 'string') return listed
   return isOfFamily === false ? 'foreign' : undefined
+}
+
+function tpmStatus({ device: { tpmRequest, trouble } }: OwnHardlock): object {
+  if (tpmRequest === undefined)
+    return { serial: '', storageKey: '', ...(trouble && { trouble: trouble.code }) }
+  return { serial: tpmRequest.serial, storageKey: tpmRequest.storageKey.toString('base64') }
 }

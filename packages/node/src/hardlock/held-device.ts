@@ -1,4 +1,11 @@
-import { type Hardlock, HardlockError, type HardlockErrorCode, type Question } from '@tranca/hardlock'
+import {
+  CloneError,
+  type CloneRequest,
+  type Hardlock,
+  HardlockError,
+  type HardlockErrorCode,
+  type Question,
+} from '@tranca/hardlock'
 import type { Clock } from '../environment/clock.ts'
 import { limits } from '../limits.ts'
 
@@ -23,7 +30,10 @@ export class HeldDevice {
   readonly #open: OpenDevice
   readonly #counts: (serial: string) => boolean
   readonly #changed: () => void
+  readonly #hasClone: (serial: string) => boolean
   #hardlock: Hardlock | undefined
+  /** A TPM that works, but could not be opened with the clone that it has, or has none. */
+  #waitingTpm: CloneRequest | undefined
   #isBusy = false
   #isStopped = false
   #trouble: DeviceTrouble | undefined
@@ -36,18 +46,21 @@ export class HeldDevice {
   /**
    * @param options.lookMs between two looks whether it is there
    * @param options.counts whether the license key lists the device; by default, any counts
+   * @param options.hasClone whether the license key carries a clone for a TPM
    */
   constructor(options: {
     clock: Clock
     lookMs: number
     open: OpenDevice
     counts?: (serial: string) => boolean
+    hasClone?: ((serial: string) => boolean) | undefined
     changed: () => void
   }) {
     this.#clock = options.clock
     this.#lookMs = options.lookMs
     this.#open = options.open
     this.#counts = options.counts ?? (() => true)
+    this.#hasClone = options.hasClone ?? (() => false)
     this.#changed = options.changed
     this.#sinceMs = options.clock.nowMs()
   }
@@ -62,6 +75,15 @@ export class HeldDevice {
 
   get trouble(): DeviceTrouble | undefined {
     return this.#trouble
+  }
+
+  /** What the vendor needs for a clone, if this is a TPM that works. */
+  get tpmRequest(): CloneRequest | undefined {
+    return this.#hardlock?.tpm?.request ?? this.#waitingTpm
+  }
+
+  get isCloneOutdated(): boolean {
+    return this.#hardlock?.tpm?.isCloneOutdated === true
   }
 
   get sinceMs(): number {
@@ -103,16 +125,28 @@ export class HeldDevice {
     if (this.#isBusy) return
     const hardlock = this.#hardlock
     const isOtherDue = this.#clock.nowMs() - this.#soughtMs >= limits.hardlockOtherMs
-    if (hardlock && isOtherDue && !this.#counts(hardlock.device.serial)) this.#lookForOther(hardlock)
+    if (hardlock?.tpm?.hasNewClone()) this.#openWithNewClone(hardlock)
+    else if (hardlock && isOtherDue && !this.#counts(hardlock.device.serial)) this.#lookForOther(hardlock)
     else if (hardlock) this.#bounded(limits.hardlockPresenceMs, hardlock.present(), () => {})
-    else {
-      const opening = this.#open()
-      this.#bounded(limits.hardlockOpenMs, opening, (opened) => this.#opened(opened))
-      // It came too late, or nobody waits any more: as long as it is open, nobody can open it again.
-      opening
-        .then((opened) => (this.#hardlock === opened ? undefined : opened.close()))
-        .catch(() => undefined)
-    }
+    else if (isOtherDue || !this.#waitsForClone) this.#take(this.#open())
+  }
+
+  /** That may last for years, and each look makes a TPM compute a key: so it is looked at less often. */
+  get #waitsForClone(): boolean {
+    const serial = this.#waitingTpm?.serial
+    return this.#trouble?.code === 'NO_CLONE' && serial !== undefined && !this.#hasClone(serial)
+  }
+
+  #take(opening: Promise<Hardlock>): void {
+    this.#soughtMs = this.#clock.nowMs()
+    this.#bounded(limits.hardlockOpenMs, opening, (opened) => this.#opened(opened))
+    // It came too late, or nobody waits any more: as long as it is open, nobody can open it again.
+    opening.then((opened) => (this.#hardlock === opened ? undefined : opened.close())).catch(() => undefined)
+  }
+
+  /** The TPM counts as present meanwhile. It is busy, so nobody asks it. */
+  #openWithNewClone(held: Hardlock): void {
+    this.#take(held.close().then(() => this.#open()))
   }
 
   /** One that counts may be plugged in beside it, since before the license key was installed or the device was struck. */
@@ -131,6 +165,7 @@ export class HeldDevice {
     this.#soughtMs = this.#clock.nowMs()
     this.#hardlock = hardlock
     this.#trouble = undefined
+    this.#waitingTpm = undefined
     this.#sinceMs = this.#clock.nowMs()
     this.#changed()
   }
@@ -159,6 +194,7 @@ export class HeldDevice {
     const hardlock = this.#hardlock
     const known = error instanceof HardlockError ? error : new HardlockError('FAILED', String(error))
     const isNew = hardlock !== undefined || this.#trouble?.code !== known.code
+    this.#waitingTpm = error instanceof CloneError ? error.request : undefined
     this.#trouble = { code: known.code, message: known.message, advice: known.advice }
     if (hardlock !== undefined) {
       this.#hardlock = undefined

@@ -45,9 +45,11 @@ export class OwnHardlocks {
     open: readonly OpenDevice[]
     /** Whether the license key lists a device. */
     counts: (serial: string) => boolean
+    /** Whether it carries a clone for a TPM. */
+    hasClone?: (serial: string) => boolean
     changed: () => void
   }) {
-    const { member, clock, lookMs, proofMs, open, counts, changed } = options
+    const { member, clock, lookMs, proofMs, open, counts, hasClone, changed } = options
     this.#clock = clock
     this.#proofMs = proofMs
     this.all = open.map((each) => {
@@ -57,6 +59,7 @@ export class OwnHardlocks {
           lookMs,
           open: each,
           counts: (serial) => counts(serial) && !this.isForeign(serial),
+          hasClone,
           changed: () => {
             own.isOfFamily = undefined
             own.prover.hold(own.device.serial)
@@ -79,6 +82,11 @@ export class OwnHardlocks {
   /** Serials of those that are there. */
   present(): string[] {
     return this.all.map(({ device }) => device.serial).filter((serial) => serial !== '')
+  }
+
+  /** Serials of TPMs that are there, and lack only a clone. */
+  waitingTpms(): string[] {
+    return this.all.flatMap(({ device }) => (device.serial === '' ? (device.tpmRequest?.serial ?? []) : []))
   }
 
   /** The first one that is there and counts. */

@@ -1,4 +1,5 @@
 import { decodeProof, encode, type Proof } from '@tranca/hardlock'
+import type { ConsentedDevice } from '@tranca/license-key'
 import type { Clock } from '../environment/clock.ts'
 import { limits } from '../limits.ts'
 
@@ -7,10 +8,15 @@ export interface Report {
   readonly proof: Proof
   /** Serials of all devices that are plugged in there, whatever they are. */
   readonly present: readonly string[]
+  /** Serials of its TPMs that lack only a clone. */
+  readonly waitingTpms?: readonly string[]
   readonly atMs: number
   /** Its proof convinced this member, as it would in an election. */
   readonly isProved: boolean
 }
+
+/** What a member says of its devices. */
+export type Shown = Pick<Report, 'proof' | 'present' | 'waitingTpms'>
 
 const TERM_SIZE = 6
 
@@ -26,23 +32,34 @@ export class Reports {
     this.#clock = clock
   }
 
-  static encode(term: number, proof: Proof, present: readonly string[]): Uint8Array[] {
+  static encode(
+    term: number,
+    proof: Proof,
+    present: readonly string[],
+    waitingTpms: readonly string[] = [],
+  ): Uint8Array[] {
     const head = Buffer.alloc(TERM_SIZE)
     head.writeUIntBE(term, 0, TERM_SIZE)
-    const body = { ...proof, present }
+    const body = { ...proof, present, ...(waitingTpms.length > 0 && { waitingTpms }) }
     return [head, encode(body)]
   }
 
   /** @throws RangeError on anything that no member sends */
-  static decode(bytes: Buffer): { term: number; proof: Proof; present: readonly string[] } {
+  static decode(bytes: Buffer): Shown & { term: number } {
     const body = bytes.subarray(TERM_SIZE)
     const proof = bytes.length > TERM_SIZE ? decodeProof(body) : undefined
     if (proof === undefined) throw new RangeError(`a report of ${bytes.length} bytes that tells no hardlock`)
-    return { term: bytes.readUIntBE(0, TERM_SIZE), proof, present: presentIn(body) }
+    const { present, waitingTpms } = JSON.parse(body.toString('utf8')) as Record<string, unknown>
+    return {
+      term: bytes.readUIntBE(0, TERM_SIZE),
+      proof,
+      present: serialsIn(present),
+      ...(waitingTpms !== undefined && { waitingTpms: serialsIn(waitingTpms) }),
+    }
   }
 
-  heard(member: number, proof: Proof, { isProved, present }: Pick<Report, 'isProved' | 'present'>): void {
-    this.#by.set(member, { proof, present, isProved, atMs: this.#clock.nowMs() })
+  heard(member: number, proof: Proof, said: Omit<Report, 'proof' | 'atMs'>): void {
+    this.#by.set(member, { ...said, proof, atMs: this.#clock.nowMs() })
   }
 
   forget(member: number): void {
@@ -55,11 +72,15 @@ export class Reports {
     return report && this.#clock.nowMs() - report.atMs <= limits.hardlockReportAgeMs ? report : undefined
   }
 
-  /** Members in which one of these devices is plugged in now. */
-  having(serials: readonly string[]): number[] {
-    return [...this.#by.keys()].filter((member) =>
-      this.of(member)?.present.some((serial) => serials.includes(serial)),
-    )
+  /** Members that have one of these devices now. A TPM without a clone counts if the clone comes with it. */
+  having(devices: readonly Pick<ConsentedDevice, 'serial' | 'tpmClone'>[]): number[] {
+    return [...this.#by.keys()].filter((member) => {
+      const { present = [], waitingTpms = [] } = this.of(member) ?? {}
+      return devices.some(
+        ({ serial, tpmClone }) =>
+          present.includes(serial) || (tpmClone !== undefined && waitingTpms.includes(serial)),
+      )
+    })
   }
 
   /** Other members that show a device now. */
@@ -79,9 +100,8 @@ export class Reports {
 }
 
 /** Members of an older version do not say it. */
-function presentIn(body: Buffer): readonly string[] {
-  const { present } = JSON.parse(body.toString('utf8')) as { present?: unknown }
-  return Array.isArray(present)
-    ? present.filter((serial) => typeof serial === 'string').slice(0, limits.hardlocksMax)
+function serialsIn(list: unknown): readonly string[] {
+  return Array.isArray(list)
+    ? list.filter((serial) => typeof serial === 'string').slice(0, limits.hardlocksMax)
     : []
 }

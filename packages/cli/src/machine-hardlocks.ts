@@ -1,0 +1,38 @@
+import { resolve } from 'node:path'
+import { HardlockError, MACHINE_TPM, tpmDriver, yubikeyDriver } from '@tranca/hardlock'
+import { refused } from './hardlock-refusal.ts'
+import type { WrittenDevice } from './written-devices.ts'
+
+/**
+ * The entries of `hardlock.devices` for what this machine has; none: it is a witness. They name no serial and no clone file,
+ * so the license key decides which devices count, and the configuration never has to change.
+ *
+ * @param options.tpm path of a TPM that must work; by default the machine's own, if it has one
+ * @throws CliError
+ */
+export async function hardlocksOfMachine({
+  tpm,
+}: {
+  tpm?: string | undefined
+} = {}): Promise<WrittenDevice[]> {
+  const dongles = await yubikeyDriver()
+    .enumerate()
+    .catch((error: unknown) => (error instanceof HardlockError ? [] : refused(error)))
+  const devices: WrittenDevice[] = dongles.length > 0 ? [{ driver: 'yubikey-hmac' }] : []
+  if (tpm !== undefined) return [...devices, await tpmEntry(tpm)]
+  // A TPM that refuses is there all the same. The member says what it needs, for example the owner's password.
+  const isThere = await tpmDriver({ path: MACHINE_TPM })
+    .enumerate()
+    .then(
+      (found) => found.length > 0,
+      (error: unknown) => (error instanceof HardlockError ? error.code !== 'NO_LIBRARY' : refused(error)),
+    )
+  return isThere ? [...devices, { driver: 'tpm' }] : devices
+}
+
+/** The entry for a TPM that takes its clone from the license key. @throws CliError if it does not work */
+export async function tpmEntry(path: string, ownerPasswordFile?: string): Promise<WrittenDevice> {
+  const found = await tpmDriver({ path, ownerPasswordFile }).enumerate().catch(refused)
+  if (found.length === 0) refused(new HardlockError('NOT_FOUND', `there is no TPM at ${path}`))
+  return { driver: 'tpm', ...(path !== MACHINE_TPM && { path: resolve(path) }) }
+}
