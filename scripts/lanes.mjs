@@ -136,6 +136,7 @@ export const lanes = {
       'cli/repair',
       'cli/inutnfe',
       'hardlock/tpm',
+      'bench/tpm-cluster',
       'storage/small-disk',
       'distribution/install',
     ],
@@ -148,8 +149,9 @@ export const lanes = {
 
 /** Any other skip fails its file. */
 export const expectedSkips = [
-  // `npm run test:windows` runs this test.
+  // `npm run test:windows` runs these tests.
   { file: 'cli/windows-member', reason: /^needs Windows/ },
+  { file: 'cli/windows-tpm', reason: /^needs Windows/ },
   // The test starts a member as another user, and a checkout may lie in a private folder.
   { file: 'cli/service', reason: /^the user \w+ cannot read this folder/ },
 ]

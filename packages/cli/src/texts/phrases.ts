@@ -1,3 +1,6 @@
+import { type HardlockErrorCode, hardlockAdvice } from '@tranca/hardlock'
+import { hardlockAdvicePtBr } from './hardlock.ts'
+
 /**
  * English sentences that are made where no language is known: what is wrong with a command line, what the cluster expected
  * of a field, what a node or a hardlock lacks. Here is each one in Portuguese; a test finds those that are missing.
@@ -666,59 +669,9 @@ const phrases: readonly (readonly [english: string, portuguese: string])[] = [
   ],
 
   // --- hardlocks: what to do ---
-  [
-    'Install the system library that is named (Debian: {1})',
-    'Instale a biblioteca do sistema indicada (Debian: {1})',
-  ],
-  [
-    'Give the user of the node access: a udev rule for a dongle, the group tss for a TPM',
-    'Dê acesso ao usuário do nó: uma regra do udev para um dongle, o grupo tss para um TPM',
-  ],
-  [
-    'Plug the hardlock in, or correct its serial in the configuration',
-    'Conecte o hardlock ou corrija a série dele na configuração',
-  ],
-  ['Plug the hardlock in again', 'Conecte o hardlock de novo'],
-  [
-    'Unplug the hardlock and plug it in again; if that does not help, use the spare',
-    'Desconecte o hardlock e conecte-o de novo; se não adiantar, use o reserva',
-  ],
-  ['Stop the other program that uses this hardlock', 'Pare o outro programa que usa este hardlock'],
-  [
-    'This device was never programmed as a hardlock: ask the vendor for a clone',
-    'Este dispositivo nunca foi programado como hardlock: peça um clone ao fornecedor',
-  ],
-  [
-    'The programming of this device was not finished: send it back to the vendor',
-    'A programação deste dispositivo não terminou: devolva-o ao fornecedor',
-  ],
-  [
-    'Take a blank device, or confirm that the data on this one may be lost',
-    'Use um dispositivo em branco ou confirme que os dados deste podem ser perdidos',
-  ],
-  [
-    'This device waits for a finger, so it was programmed wrongly: send it back to the vendor',
-    'Este dispositivo espera um toque do dedo, portanto foi programado errado: devolva-o ao fornecedor',
-  ],
-  [
-    'This file was made for another device: ask the vendor for a file for this device',
-    'Este arquivo foi feito para outro dispositivo: peça ao fornecedor um arquivo para este',
-  ],
-  ['Use a dongle or a TPM', 'Use um dongle ou um TPM'],
-  [
-    'Restore the original file, or ask the vendor for it again',
-    'Restaure o arquivo original ou peça-o de novo ao fornecedor',
-  ],
-  [
-    'The device refuses the request: try another device, and send this one back',
-    'O dispositivo recusa o pedido: tente outro e devolva este',
-  ],
-  [
-    'Use another USB port or cable: the data from the device arrives damaged',
-    'Use outra porta ou outro cabo USB: os dados do dispositivo chegam danificados',
-  ],
-  ['Unplug the hardlock and plug it in again', 'Desconecte o hardlock e conecte-o de novo'],
-  ['The hardlock was closed by this program', 'O hardlock foi fechado por este programa'],
+  ...Object.entries(hardlockAdvicePtBr).map(
+    ([code, text]) => [hardlockAdvice[code as HardlockErrorCode], text] as const,
+  ),
 
   // --- what was expected ---
   ['a whole number from {1-} to {2-}', 'um número inteiro de {1} a {2}'],
