@@ -1,15 +1,15 @@
 import { spawnSync } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
-import t from 'tap'
-import { isCnpj, plainCnpj } from '../src/cnpj.ts'
 import {
   checkIssuer,
   declarationsOf,
   type GapSeen,
   type Issuer,
   stateCode,
-} from '../src/inutnfe/declaration.ts'
-import { xmlOf } from '../src/inutnfe/xml.ts'
+  xmlOf,
+} from '@tranca/client/inutnfe'
+import { isCnpj, plainCnpj } from '@tranca/license-key/cnpj'
+import t from 'tap'
 
 const issuer: Issuer = { uf: 35, cnpj: '12ABC34501DE35', model: 55, series: 1, environment: 'production' }
 const reason = 'printer failure, numbers not used'
@@ -65,29 +65,46 @@ t.test('the year is that of Brazil', async (t) => {
 t.test('what the authority would refuse is refused before, with the gap', async (t) => {
   const declare = (one: GapSeen, text?: string) => () =>
     declarationsOf([one], issuer, { max: 9, reason: text })
-  t.throws(
-    declare(gap(1, 5, 5, { reason: 'in the table' })),
-    /gap 000000005\.\.000000005: the reason 'in the table' has 12/,
-  )
+  t.throws(declare(gap(1, 5, 5, { reason: 'in the table' })), {
+    code: 'invalid',
+    rule: 'reason',
+    values: { gap: '000000005..000000005', value: 'in the table', length: 12 },
+  })
   t.doesNotThrow(declare(gap(1, 5, 5, { reason: 'in the table' }), 'numbers were skipped by mistake'))
-  t.throws(declare(gap(1, 5, 5, { reason: 'skipped \u2013 the printer failed' })), /the character '\u2013'/)
-  t.throws(declare(gap(1, 5, 5, { reason: 'x'.repeat(256) })), /256 characters/)
-  t.throws(declare(gap(1, 5, 5, { from: '00A', to: '00B' })), /an invoice has a number/)
-  t.throws(declare(gap(1, 0)), /an invoice has a number/)
+  t.throws(declare(gap(1, 5, 5, { reason: 'skipped \u2013 the printer failed' })), {
+    code: 'invalid',
+    rule: 'character',
+    values: { value: '\u2013' },
+  })
+  t.throws(declare(gap(1, 5, 5, { reason: 'x'.repeat(256) })), {
+    code: 'invalid',
+    rule: 'reason',
+    values: { length: 256 },
+  })
+  t.throws(declare(gap(1, 5, 5, { from: '00A', to: '00B' })), { code: 'invalid', rule: 'number' })
+  t.throws(declare(gap(1, 0)), { code: 'invalid', rule: 'number' })
   for (const wrong of [{ cnpj: '12ABC34501DE36' }, { model: 57 }, { series: 1_000 }]) {
-    t.throws(() => checkIssuer({ ...issuer, ...wrong }), { code: 'USAGE' }, JSON.stringify(wrong))
+    t.throws(
+      () => checkIssuer({ ...issuer, ...wrong }),
+      { code: 'invalid', rule: Object.keys(wrong)[0] },
+      JSON.stringify(wrong),
+    )
   }
 })
 
 t.test('one declaration never has the gaps of two branches: each has its own tax id', async (t) => {
   const other = gap(2, 6, 6, { scope: { company: '01', branch: '0102', period: '' } })
-  t.throws(() => ranges([gap(1, 5), other]), /2 companies or branches.*--branch '0102'/)
+  t.throws(() => ranges([gap(1, 5), other]), {
+    code: 'invalid',
+    rule: 'branches',
+    values: { count: 2, some: /'01' \/ '0102'/ },
+  })
 })
 
 t.test('a state is named by its letters or its code', async (t) => {
   t.same(['35', 'SP', ' df '].map(stateCode), [35, 35, 53])
   for (const wrong of ['34', 'XX', '', '3.5e1x', 'constructor'])
-    t.throws(() => stateCode(wrong), /expected a state/, wrong)
+    t.throws(() => stateCode(wrong), { code: 'invalid', rule: 'state' }, wrong)
 })
 
 const hasXmllint = spawnSync('xmllint', ['--version']).status === 0

@@ -1,19 +1,21 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import {
+  checkIssuer,
+  type Declaration,
+  DeclarationError,
+  declarationsOf,
+  type GapSeen,
+  stateCode,
+  xmlOf,
+} from '@tranca/client/inutnfe'
+import { plainCnpj } from '@tranca/license-key/cnpj'
 import { formatCsv } from '@tranca/tool'
 import type { Command } from 'commander'
-import { plainCnpj } from '../cnpj.ts'
 import { type Kit, leaf } from '../command-kit.ts'
 import type { Context } from '../context.ts'
 import { formatMoment } from '../durations.ts'
 import { usage } from '../errors.ts'
-import {
-  checkIssuer,
-  type Declaration,
-  declarationsOf,
-  type GapSeen,
-  stateCode,
-} from '../inutnfe/declaration.ts'
 import { wholeNumber } from '../numbers.ts'
 import { collect, rowLimit } from '../pages.ts'
 import { type ScopeOptions, scopeOf, scopeOptions } from './sequence-options.ts'
@@ -118,8 +120,12 @@ async function gaps(context: Context, options: GapsOptions, name: string): Promi
     ),
   )
   if (wanted === 'csv') out.raw(csvOf(rows))
-  else if (wanted === 'inutnfe') await exportDeclarations(context, options, name, rows)
-  else if (wanted === 'json') out.raw(`${JSON.stringify(rows, null, 2)}\n`)
+  else if (wanted === 'inutnfe') {
+    await exportDeclarations(context, options, name, rows).catch((error: unknown) => {
+      if (!(error instanceof DeclarationError)) throw error
+      throw usage(context.texts.get(`declaration.${error.rule}`, error.values))
+    })
+  } else if (wanted === 'json') out.raw(`${JSON.stringify(rows, null, 2)}\n`)
   else {
     out.data(rows, () => {
       out.table(
@@ -252,8 +258,6 @@ async function exportDeclarations(
     out.say('say.nothingToDeclare', { name })
     return
   }
-  // Loaded only here: no other command writes XML.
-  const { xmlOf } = await import('../inutnfe/xml.ts')
   const written = declarations.map((one: Declaration) => ({ ...one, xml: xmlOf(one) }))
   const { out: folder } = options
   if (folder !== undefined) {

@@ -1,9 +1,9 @@
 import type { RequestOf } from '@tranca/client'
+import { rangesOf } from '@tranca/client/site'
 import type { Command } from 'commander'
 import { type Kit, leaf } from '../command-kit.ts'
 import type { Context } from '../context.ts'
 import { usage } from '../errors.ts'
-import { rangesOf } from '../site/numbers.ts'
 import {
   type DefinitionOptions,
   definitionOf,

@@ -1,11 +1,11 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { type Cause, connect, TrancaError } from '@tranca/client'
+import { type Looked, SiteAgent } from '@tranca/client/site'
 import type { Command } from 'commander'
 import { type Kit, type LeafSpec, leaf } from '../command-kit.ts'
 import type { Context } from '../context.ts'
 import { formatDuration } from '../durations.ts'
 import { CliError } from '../errors.ts'
-import { type Looked, SiteAgent } from '../site/agent.ts'
 import {
   type CenterOptions,
   centerOf,

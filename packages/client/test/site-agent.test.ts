@@ -1,5 +1,5 @@
-import { type Admin, ConnectionError, RefusedError, type Session, wireLimits } from '@tranca/client'
 import t from 'tap'
+import { type Admin, ConnectionError, RefusedError, type Session, wireLimits } from '../src/index.ts'
 import { SiteAgent } from '../src/site/agent.ts'
 
 const hourMs = 3_600_000

@@ -1,6 +1,19 @@
-import { type ResultOf, wireLimits } from '@tranca/client'
-import { isCnpj } from '../cnpj.ts'
-import { usage } from '../errors.ts'
+import { isCnpj } from '@tranca/license-key/cnpj'
+import { type ResultOf, TrancaError, wireLimits } from '../index.ts'
+
+type Rule = 'state' | 'cnpj' | 'model' | 'series' | 'branches' | 'number' | 'character' | 'reason'
+
+/** The tax authority would refuse this. `rule` says why, and `values` has what a message needs. */
+export class DeclarationError extends TrancaError {
+  readonly rule: Rule
+  readonly values: Readonly<Record<string, string | number>>
+
+  constructor(rule: Rule, values: DeclarationError['values']) {
+    super('invalid', `a declaration cannot have this ${rule}: ${JSON.stringify(values)}`, { detail: values })
+    this.rule = rule
+    this.values = values
+  }
+}
 
 export type GapSeen = ResultOf<'sequence.gaps'>['gaps'][number]
 
@@ -40,13 +53,13 @@ export function stateCode(text: string): number {
   const letters = text.trim().toUpperCase()
   const code = Object.hasOwn(STATES, letters) ? STATES[letters] : Number(text)
   if (code !== undefined && Object.values(STATES).includes(code)) return code
-  throw usage(`--uf: '${text}', expected a state, such as SP, or its IBGE code, such as 35`)
+  throw new DeclarationError('state', { value: text })
 }
 
 export function checkIssuer({ cnpj, model, series }: Omit<Issuer, 'uf'>): void {
-  if (!isCnpj(cnpj)) throw usage(`--cnpj: '${cnpj}', expected 14 characters with right check digits`)
-  if (model !== 55 && model !== 65) throw usage(`--model: ${model}, expected 55 (NF-e) or 65 (NFC-e)`)
-  if (series > 999) throw usage(`--series: ${series}, expected 0 to 999`)
+  if (!isCnpj(cnpj)) throw new DeclarationError('cnpj', { value: cnpj })
+  if (model !== 55 && model !== 65) throw new DeclarationError('model', { value: model })
+  if (series > 999) throw new DeclarationError('series', { value: series })
 }
 
 /**
@@ -60,13 +73,9 @@ export function declarationsOf(
   issuer: Issuer,
   { max, reason }: { readonly max: number; readonly reason?: string | undefined },
 ): Declaration[] {
-  const places = new Set(
-    gaps.map(({ scope: { company, branch } }) => `--company '${company}' --branch '${branch}'`),
-  )
+  const places = new Set(gaps.map(({ scope: { company, branch } }) => `'${company}' / '${branch}'`))
   if (places.size > 1) {
-    throw usage(
-      `The gaps are of ${places.size} companies or branches, and each has its own tax id. Choose one: ${[...places].slice(0, 5).join(', ')}`,
-    )
+    throw new DeclarationError('branches', { count: places.size, some: [...places].slice(0, 5).join(', ') })
   }
   const pieces = gaps.map((gap) => pieceOf(gap, reason)).sort((a, b) => a.year - b.year || a.from - b.from)
   const merged: Piece[] = []
@@ -95,7 +104,7 @@ function pieceOf(
 ): Piece {
   const [from, to] = [Number(first), Number(last)]
   if (!/^\d+$/.test(first + last) || from < 1 || to > NUMBER_MAX) {
-    throw usage(`gap ${first}..${last}: an invoice has a number from 1 to ${NUMBER_MAX}`)
+    throw new DeclarationError('number', { gap: `${first}..${last}`, max: NUMBER_MAX })
   }
   // The year in Brazil, where it is three hours earlier. That of the record: the numbers were due then.
   const year = new Date(wallMs - 3 * 3_600_000).getUTCFullYear()
@@ -103,22 +112,18 @@ function pieceOf(
     year,
     from,
     to,
-    reason: reasonOf(given ?? own, `gap ${first}..${last}`),
+    reason: reasonOf(given ?? own, `${first}..${last}`),
     parts: [{ id, from, to }],
   }
 }
 
-function reasonOf(text: string, where: string): string {
+function reasonOf(text: string, gap: string): string {
   const reason = text.replaceAll(/\s+/g, ' ').trim()
   const strange = /[^ -~\u00a1-\u00ff]/.exec(reason)?.[0]
-  if (strange !== undefined)
-    throw usage(`${where}: the reason has the character '${strange}', which an invoice cannot have`)
-  const { reasonLengthMin, reasonLengthMax } = wireLimits
-  if (reason.length >= reasonLengthMin && reason.length <= reasonLengthMax) return reason
-  const expected = `${reasonLengthMin} to ${reasonLengthMax} characters`
-  throw usage(
-    `${where}: the reason '${reason}' has ${reason.length} characters, expected ${expected}; give one with --reason`,
-  )
+  if (strange !== undefined) throw new DeclarationError('character', { gap, value: strange })
+  const { reasonLengthMin: min, reasonLengthMax: max } = wireLimits
+  if (reason.length >= min && reason.length <= max) return reason
+  throw new DeclarationError('reason', { gap, value: reason, length: reason.length, min, max })
 }
 
 function cut({ from, to, parts, ...rest }: Piece, max: number): Piece[] {

@@ -1,4 +1,3 @@
-import { escape as escapeXml } from 'html-escaper'
 import type { Declaration } from './declaration.ts'
 
 /** Layout 4.00 of `inutNFe`, without a signature: the ERP signs it with the certificate of the company. */
@@ -30,3 +29,12 @@ export function xmlOf({
   const root = '<inutNFe xmlns="http://www.portalfiscal.inf.br/nfe" versao="4.00">'
   return `${root}<infInut Id="${escapeXml(id)}">${text.join('')}</infInut></inutNFe>`
 }
+
+const entities: Readonly<Record<string, string>> = {
+  '&': '&amp;',
+  '<': '&lt;',
+  '>': '&gt;',
+  '"': '&quot;',
+  "'": '&#39;',
+}
+const escapeXml = (text: string): string => text.replace(/[&<>"']/g, (character) => entities[character]!)

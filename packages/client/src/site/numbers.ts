@@ -1,4 +1,4 @@
-import { type Admin, RefusedError, type RequestOf, type ResultOf, type Session } from '@tranca/client'
+import { type Admin, RefusedError, type RequestOf, type ResultOf, type Session } from '../index.ts'
 
 type Numbers = ResultOf<'site.report'>['numbers'][number]
 type Range = RequestOf<'sequence.authorize'>['ranges'][number]

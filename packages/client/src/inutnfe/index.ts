@@ -1,0 +1,11 @@
+/** Turns gaps of a sequence into declarations of unused invoice numbers for Brazil's tax authority. */
+export {
+  checkIssuer,
+  type Declaration,
+  DeclarationError,
+  declarationsOf,
+  type GapSeen,
+  type Issuer,
+  stateCode,
+} from './declaration.ts'
+export { xmlOf } from './xml.ts'
