@@ -22,6 +22,8 @@ export const limits = {
   callerStreamsMax: 64,
   /** An idle connection of the gate to a service. Many services close theirs after 5 s. */
   targetIdleMs: 4_000,
+  /** After this silence, TCP probes whether the caller of a WebSocket is still there. */
+  webSocketProbeMs: 60_000,
   /** The gate refuses a request if no leader gives it a unit within this time. */
   checkOutMs: 5_000,
   /** The gate keeps the unit of a request that has ended for the next one: so long, and so long since its check-out. */

@@ -1,93 +1,10 @@
 import { once } from 'node:events'
-import { createServer, type ServerResponse } from 'node:http'
-import { type AddressInfo, connect as dial } from 'node:net'
-import { connect, openAdmin } from '@tranca/client'
-import { formatKeyFile, generateKeyPair, signKey } from '@tranca/license-key'
-import { exampleLicense } from '@tranca/license-key/example'
-import t, { type Test } from 'tap'
-import { type Gate, type GateConfig, loadGateConfig, openGate } from '../src/index.ts'
-import { startPlace } from './kit.ts'
+import { connect as dial } from 'node:net'
+import t from 'tap'
+import { type Gate, loadGateConfig } from '../src/index.ts'
+import { DESK, ONE, REST, startGate } from './gate-kit.ts'
 
 t.setTimeout(800_000)
-
-const REST = 4_199
-const DESK = 4_001
-const ONE = 4_002
-const product = (id: number, quantity: number) =>
-  ({ id, name: `P${id}`, nature: 'concurrent', quantity, consumerKey: [] }) as const
-const license = exampleLicense({
-  products: [product(REST, 2), product(DESK, 1), product(ONE, 1)],
-  features: [
-    { id: 'rest', name: 'REST', products: [REST] },
-    { id: 'one', name: 'One', products: [ONE] },
-  ],
-})
-
-/** A REST service that knows nothing of licenses, with a gate before it. */
-async function startGate(t: Test, more: object = {}) {
-  const vendor = generateKeyPair()
-  t.testdir({ 'vendor.pem': vendor.publicKeyPem })
-  const place = await startPlace(t, { config: { license: { vendorPublicKey: 'vendor.pem' } } })
-  const admin = openAdmin([place.address], { deadlineMs: 60_000 })
-  t.teardown(() => admin.close())
-  await admin.request({ op: 'key.install', file: formatKeyFile(signKey(license, vendor.privateKeyPem)) })
-
-  const seen: string[] = []
-  const held: ServerResponse[] = []
-  const service = createServer(async (request, response) => {
-    let body = ''
-    for await (const chunk of request) body += chunk
-    seen.push(`${request.method} ${request.url} ${body}`)
-    if (request.url!.endsWith('/slow')) held.push(response)
-    else response.writeHead(201, { 'x-own': 'yes' }).end(`${request.headers['x-forwarded-proto']} ${body}`)
-  })
-  service.on('upgrade', (_request, socket) => {
-    socket.write('HTTP/1.1 101 Switching Protocols\r\nupgrade: echo\r\nconnection: upgrade\r\n\r\n')
-    socket.pipe(socket)
-  })
-  await once(service.listen(0, '127.0.0.1'), 'listening')
-  t.teardown(() => {
-    service.close()
-    service.closeAllConnections()
-  })
-  const target = `http://127.0.0.1:${(service.address() as AddressInfo).port}`
-  const common = { target, threads: 1, timeoutMs: 60_000 }
-  const config: GateConfig = {
-    listen: '127.0.0.1:0',
-    insecure: false,
-    uris: [
-      { ...common, path: '/rest', stateless: true, feature: 'rest', ...more },
-      { ...common, path: '/rest/hasty', stateless: true, feature: 'rest', timeoutMs: 200 },
-      { ...common, path: '/rest/desk', stateless: false, product: DESK },
-      { ...common, path: '/rest/one', stateless: true, product: ONE },
-      { ...common, path: '/rest/one-too', stateless: true, feature: 'one' },
-    ],
-  }
-  const asked: string[] = []
-  const gate = await openGate({
-    config,
-    connect: async () => {
-      const session = await connect({ addresses: place.address, namespace: 'erp', client: 'gate' })
-      const call = session.call.bind(session) as (...given: unknown[]) => Promise<never>
-      session.call = (...given: unknown[]) => {
-        asked.push((given[0] as { op: string }).op)
-        return call(...given)
-      }
-      return session
-    },
-    explain: (error) => (error as Error).message,
-    log: () => undefined,
-  })
-  t.teardown(() => gate.close())
-  const used = async (id: number) => {
-    const { products } = await admin.request({ op: 'license.list' })
-    return products.find((one) => one.product === id)!.used
-  }
-  const until = async (id: number, count: number) => {
-    while ((await used(id)) !== count) await new Promise((resolve) => setTimeout(resolve, 5))
-  }
-  return { gate, place, seen, held, asked, used, until, service }
-}
 
 const ask = (gate: Gate, path: string, init: RequestInit = {}) => fetch(gate.url + path, init)
 
@@ -182,7 +99,9 @@ await t.test('a WebSocket has a unit for its life', async (t) => {
   const { gate, until } = await startGate(t)
   const { port } = new URL(gate.url)
   const socket = dial(Number(port), '127.0.0.1')
-  socket.write('GET /rest/live HTTP/1.1\r\nhost: localhost\r\nconnection: upgrade\r\nupgrade: echo\r\n\r\n')
+  socket.write(
+    'GET /rest/live HTTP/1.1\r\nhost: localhost\r\nconnection: upgrade\r\nupgrade: websocket\r\n\r\n',
+  )
   t.match(String((await once(socket, 'data'))[0]), /^HTTP\/1.1 101 /)
   socket.write('hello')
   t.equal(String((await once(socket, 'data'))[0]), 'hello')
@@ -190,7 +109,9 @@ await t.test('a WebSocket has a unit for its life', async (t) => {
   socket.destroy()
   await until(REST, 0)
   const open = dial(Number(port), '127.0.0.1')
-  open.write('GET /rest/live HTTP/1.1\r\nhost: localhost\r\nconnection: upgrade\r\nupgrade: echo\r\n\r\n')
+  open.write(
+    'GET /rest/live HTTP/1.1\r\nhost: localhost\r\nconnection: upgrade\r\nupgrade: websocket\r\n\r\n',
+  )
   await once(open, 'data')
   open.on('error', () => undefined)
   await Promise.all([gate.close(), once(open, 'close')])
@@ -236,6 +157,21 @@ await t.test('the configuration names what is wrong with it', async (t) => {
   t.throws(() => load(`listen: here\nuris: [${uri}]`), /listen: expected host:port/)
   t.throws(
     () => load('listen: 127.0.0.1:1\nuris: [{ path: /, target: http://a }]'),
-    /either feature or product/,
+    /one of feature, product and module/,
+  )
+  const gate =
+    (fields: string, more = '') =>
+    () =>
+      load(`listen: 127.0.0.1:1\n${more}\nuris: [{ path: /, ${fields} }]`)
+  t.equal(gate('target: https://a, module: 7', 'proxies: [10.0.0.0/24, "::1"]')().uris[0]!.module, 7)
+  t.throws(gate('target: http://a, module: 7, product: 1'), /one of feature, product and module/)
+  t.throws(gate('target: http://a, module: 7, ca: ca.pem'), /uris\.0\.ca: expected only with an https target/)
+  t.throws(
+    gate('target: https://a, module: 7, ca: gate.yml'),
+    /uris\.0\.ca: gate.yml: expected a file with cert/,
+  )
+  t.throws(
+    gate('target: http://a, module: 7', 'proxies: [nginx, 10.0.0.0/33]'),
+    /proxies\.0: .*\n.*proxies\.1: /,
   )
 })

@@ -11,11 +11,16 @@ import { badField, HttpError } from './problem.ts'
  */
 export class Safety {
   readonly #names: ReadonlySet<string>
+  readonly #origin: string | undefined
   /** The last good one: nearly all requests have the same. */
   #host = ''
 
-  /** @param names host names of this service, without port; `*.example.com` stands for one label more */
-  constructor(names: readonly string[]) {
+  /**
+   * @param names host names of this service, without port; `*.example.com` stands for one label more
+   * @param origin where browsers find it, if that is known: a proxy may put its own address into `Host`
+   */
+  constructor(names: readonly string[], origin?: string) {
+    this.#origin = origin
     this.#names = new Set(['localhost', ...names.map((name) => name.toLowerCase())])
   }
 
@@ -32,7 +37,8 @@ export class Safety {
       const detail = { field: 'Host', value: host, expected: [...this.#names].join(', ') }
       throw new HttpError(403, 'wrongHost', `'${host}' is no name of this service`, detail)
     }
-    const foreign = origin !== undefined && origin.replace(/^https?:\/\//, '') !== host
+    const foreign =
+      origin !== undefined && origin !== this.#origin && origin.replace(/^https?:\/\//, '') !== host
     // A link on another page may lead here; a script there may not ask.
     const isNavigation = headers['sec-fetch-mode'] === 'navigate'
     if (foreign || (headers['sec-fetch-site'] === 'cross-site' && !isNavigation)) {

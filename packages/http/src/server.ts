@@ -4,6 +4,7 @@ import {
   type IncomingMessage,
   type RequestListener,
   type Server,
+  type ServerOptions,
   type ServerResponse,
   STATUS_CODES,
 } from 'node:http'
@@ -47,8 +48,10 @@ const settings = {
 export function createHttpServer(
   credentials: ServerCredentials | undefined,
   listener: RequestListener,
+  more: ServerOptions = {},
 ): Server {
-  const server = credentials ? secured(credentials, listener) : createServer(settings, listener)
+  const options = { ...settings, ...more }
+  const server = credentials ? secured(credentials, options, listener) : createServer(options, listener)
   server.maxConnections = limits.connectionsMax
   const answers = new WeakMap<Duplex, ServerResponse>()
   server.prependListener('request', ({ socket }: IncomingMessage, answer: ServerResponse) => {
@@ -149,12 +152,12 @@ async function closeOf(unanswered: readonly ServerResponse[]): Promise<void> {
   })
 }
 
-function secured(credentials: ServerCredentials, listener: RequestListener): Server {
+function secured(credentials: ServerCredentials, options: ServerOptions, listener: RequestListener): Server {
   const server = createSecureServer(
     {
       ...credentials.options,
       ...withTls12,
-      ...settings,
+      ...options,
       handshakeTimeout: limits.headersMs,
       requestCert: credentials.identify !== undefined,
       // A browser may offer any certificate, or none: it counts only if it is good.

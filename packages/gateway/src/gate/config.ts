@@ -1,26 +1,39 @@
+import { X509Certificate } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import { isLoopback, isWildcard, parseAddress } from '@tranca/protocol'
 import { parse } from 'yaml'
 import { z } from 'zod'
+import { addressList } from './headers.ts'
 
-const target = z.url({ protocol: /^http$/, error: 'expected an address such as http://127.0.0.1:8080' })
+const target = z.url({ protocol: /^https?$/, error: 'expected an address such as http://127.0.0.1:8080' })
 
 const uri = z
   .strictObject({
     /** All paths below it. The longest one that fits counts. */
     path: z.string().startsWith('/'),
     target,
+    /** For an `https` target: a file with the authorities that it is checked against. Default: those that Node trusts. */
+    ca: z.string().min(1).optional(),
     /** True: a unit for each request. False: a unit for each thread, for as long as the gate runs. */
     stateless: z.boolean().default(true),
     feature: z.string().min(1).optional(),
     product: z.int().positive().optional(),
+    module: z.int().nonnegative().optional(),
     threads: z.int().min(1).max(10_000).default(1),
-    /** The target must begin to answer within this time. */
+    /** The target must begin to answer within this time after the last byte of the request. */
     timeoutMs: z.int().min(100).max(3_600_000).default(60_000),
   })
-  .refine(({ feature, product }) => (feature === undefined) !== (product === undefined), {
-    error: 'expected either feature or product',
+  .refine(
+    ({ feature, product, module }) =>
+      [feature, product, module].filter((one) => one !== undefined).length === 1,
+    {
+      error: 'expected one of feature, product and module',
+    },
+  )
+  .refine(({ ca, target }) => ca === undefined || /^https:/i.test(target), {
+    path: ['ca'],
+    error: 'expected only with an https target',
   })
 
 const schema = z.strictObject({
@@ -30,6 +43,12 @@ const schema = z.strictObject({
   tls: z.strictObject({ cert: z.string(), key: z.string() }).optional(),
   /** Plain HTTP also beyond this machine. */
   insecure: z.boolean().default(false),
+  /** Proxies before the gate, whose `X-Forwarded-Proto` and `X-Forwarded-Host` are passed on. */
+  proxies: z
+    .array(
+      z.string().refine(isNetwork, { error: 'expected an IP address, or a network such as 10.0.0.0/24' }),
+    )
+    .optional(),
   uris: z.array(uri).min(1),
 })
 
@@ -57,12 +76,34 @@ export function loadGateConfig(file: string): GateConfig {
     )
   }
   const from = (path: string) => resolve(dirname(file), path)
-  return { ...data, ...(data.tls && { tls: { cert: from(data.tls.cert), key: from(data.tls.key) } }) }
+  const uris = data.uris.map((one, at) => {
+    if (one.ca === undefined) return one
+    try {
+      // TLS would ignore a file without certificates, and every request would fail.
+      new X509Certificate(readFileSync(from(one.ca), 'utf8'))
+      return { ...one, ca: from(one.ca) }
+    } catch (cause) {
+      throw new Error(
+        `${file}: uris.${at}.ca: ${one.ca}: expected a file with certificates (PEM): ${(cause as Error).message}`,
+        { cause },
+      )
+    }
+  })
+  return { ...data, uris, ...(data.tls && { tls: { cert: from(data.tls.cert), key: from(data.tls.key) } }) }
 }
 
 function isAddress(text: string): boolean {
   try {
     parseAddress(text, { listen: true })
+    return true
+  } catch {
+    return false
+  }
+}
+
+function isNetwork(text: string): boolean {
+  try {
+    addressList([text])
     return true
   } catch {
     return false

@@ -1,22 +1,16 @@
-import {
-  Agent,
-  type ClientRequest,
-  type IncomingMessage,
-  type Server,
-  type ServerResponse,
-  request as send,
-} from 'node:http'
+import type { IncomingMessage, Server, ServerResponse } from 'node:http'
 import { type AddressInfo, isIPv6 } from 'node:net'
-import { type Duplex, pipeline } from 'node:stream'
+import type { Duplex } from 'node:stream'
 import type { Session } from '@tranca/client'
 import { badField, certificateFiles, createHttpServer, Exchange, type Explain, HttpError } from '@tranca/http'
 import { type Log, loggerOf } from '@tranca/http/log'
 import { parseAddress } from '@tranca/protocol'
-import { limits } from '../limits.ts'
 import type { GateConfig, GateUri } from './config.ts'
-import { addressOf, type Forwarded, forward, forwarded, TargetError, withoutConnection } from './forward.ts'
+import { addressList, endToEnd } from './headers.ts'
 import { RequestSeats, type Seat, type Seats, ThreadSeats } from './seats.ts'
+import { type Forwarded, onlyReads, Target } from './target.ts'
 import { Units } from './units.ts'
+import { GateRequest, handshakeResponse, joinTunnel } from './websocket.ts'
 
 export interface GateOptions {
   readonly config: GateConfig
@@ -32,6 +26,7 @@ const hasDots = /(?:[/\\]|%2f|%5c)(?:\.|%2e){1,2}(?:[/\\;]|%2f|%5c|$)/i
 
 interface Route {
   readonly uri: GateUri
+  readonly target: Target
   readonly seats: Seats
 }
 
@@ -40,8 +35,6 @@ export class Gate {
   readonly #options: GateOptions
   readonly #routes: readonly Route[]
   readonly #units: Units
-  /** Its time-out also makes Node close an idle connection before the service does. */
-  readonly #agent = new Agent({ keepAlive: true, noDelay: true, timeout: limits.targetIdleMs })
   readonly #server: Server
   /** The server forgets them, but waits for their end. */
   readonly #webSockets = new Set<Duplex>()
@@ -49,7 +42,8 @@ export class Gate {
 
   constructor(options: GateOptions) {
     this.#options = options
-    const { tls, uris } = options.config
+    const { tls, uris, proxies = [] } = options.config
+    const trusted = addressList(proxies)
     const session = () => this.#connected()
     this.#units = new Units(session)
     // The longest path first.
@@ -57,15 +51,20 @@ export class Gate {
       .sort((a, b) => b.path.length - a.path.length)
       .map((uri) => ({
         uri,
+        target: new Target(uri, trusted),
         seats: uri.stateless ? new RequestSeats(this.#units, uri) : new ThreadSeats(session, uri),
       }))
     this.#server = createHttpServer(
       tls && certificateFiles(tls, (line) => loggerOf(options.log).warn(line)),
       (request, response) => void this.#answer(request, response),
+      // An upload may take any time while it makes progress.
+      { IncomingMessage: GateRequest, requestTimeout: 0 },
     )
-    // A large upload may take longer than the default.
-    this.#server.requestTimeout = 0
-    this.#server.on('upgrade', (request, socket, head) => void this.#upgrade(request, socket, head))
+    this.#server.on('upgrade', (request, socket, head) => {
+      this.#webSockets.add(socket)
+      socket.on('close', () => this.#webSockets.delete(socket))
+      void this.#answer(request, handshakeResponse(request, head), true)
+    })
   }
 
   /** Where it listens, with the real port. */
@@ -89,7 +88,7 @@ export class Gate {
       this.#server.closeAllConnections()
       for (const socket of this.#webSockets) socket.destroy()
     })
-    this.#agent.destroy()
+    for (const { target } of this.#routes) target.close()
     this.#units.close()
     const session = await this.#session?.catch(() => undefined)
     await session?.close({ deadlineMs: 2_000 })
@@ -125,80 +124,45 @@ export class Gate {
     })
   }
 
-  async #answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
+  /** The unit is held until the response closes: for a WebSocket, that is the end of its connection. */
+  async #answer(request: IncomingMessage, response: ServerResponse, isWebSocket = false): Promise<void> {
     const exchange = new Exchange(request, response, this.#options.explain)
     let seat: Seat | undefined
     let sent: Forwarded | undefined
-    response.on('close', () => {
+    let isClosed = false
+    response.once('close', () => {
+      isClosed = true
       seat?.leave()
-      if (exchange.isGone) sent?.cancel()
+      if (exchange.isGone || !request.complete) sent?.cancel()
     })
     try {
-      const { uri, seats } = this.#routeOf(request)
+      const { target, seats } = this.#routeOf(request)
       // What only reads may begin before there is a unit: its answer is not passed on without one.
-      const mayBegin = request.method === 'GET' || request.method === 'HEAD'
-      if (mayBegin) sent = forward(request, uri, this.#agent)
-      let taken: Seat
-      try {
-        taken = await seats.take(keyOf(request))
-      } catch (error) {
-        sent?.cancel()
-        throw error
-      }
+      if (onlyReads(request) && !isWebSocket) sent = target.forward(request, false)
+      const taken = await seats.take(isWebSocket ? undefined : keyOf(request))
       // The caller may be gone already; then nobody else returns the unit.
-      if (response.closed) return taken.leave()
+      if (isClosed) return taken.leave()
       seat = taken
-      sent ??= forward(request, uri, this.#agent)
-      const answer = await sent.answer
-      response.writeHead(answer.statusCode ?? 502, answer.statusMessage, withoutConnection(answer.headers))
-      // `pipeline` would cost more than the rest of this method. Who goes away cancels the request.
-      answer.on('error', () => response.destroy()).pipe(response)
+      sent ??= target.forward(request, isWebSocket)
+      const { message, tunnel } = await sent.answer
+      if (tunnel === undefined) passOn(message, response)
+      else joinTunnel(request.socket, message, tunnel)
     } catch (error) {
+      sent?.cancel()
+      if (error instanceof HttpError && error.status === 408) response.shouldKeepAlive = false
       if (!exchange.isGone) exchange.fail(asRefusal(error))
     }
   }
+}
 
-  /** A WebSocket has a unit for its whole life. */
-  async #upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): Promise<void> {
-    let seat: Seat | undefined
-    let sent: ClientRequest | undefined
-    const refuse = (status: string) =>
-      socket.end(`HTTP/1.1 ${status}\r\nconnection: close\r\ncontent-length: 0\r\n\r\n`)
-    socket.on('error', () => socket.destroy())
-    this.#webSockets.add(socket)
-    socket.on('close', () => {
-      this.#webSockets.delete(socket)
-      seat?.leave()
-      // The service may not have answered yet.
-      sent?.destroy()
-    })
-    try {
-      const { uri, seats } = this.#routeOf(request)
-      const taken = await seats.take(undefined)
-      if (socket.destroyed) return taken.leave()
-      seat = taken
-      const { connection = 'upgrade', upgrade = '' } = request.headers
-      const headers = { ...withoutConnection(request.headers), ...forwarded(request), connection, upgrade }
-      sent = send({ ...addressOf(request, uri), method: request.method, headers })
-      sent.on('error', () => refuse('502 Bad Gateway'))
-      sent.on('response', (answer) => {
-        answer.resume()
-        refuse(`${answer.statusCode} ${answer.statusMessage}`)
-      })
-      sent.on('upgrade', (answer, other, rest) => {
-        const lines = answer.rawHeaders.flatMap((name, at, all) =>
-          at % 2 === 0 ? [`${name}: ${all[at + 1]}`] : [],
-        )
-        socket.write(`HTTP/1.1 101 Switching Protocols\r\n${lines.join('\r\n')}\r\n\r\n`)
-        socket.write(rest)
-        other.write(head)
-        pipeline(socket, other, socket, () => {})
-      })
-      sent.end()
-    } catch {
-      refuse('503 Service Unavailable')
-    }
-  }
+function passOn(answer: IncomingMessage, response: ServerResponse): void {
+  // It broke off while the unit was checked out.
+  if (answer.destroyed) throw new HttpError(502, 'serviceDown', 'the service has closed the connection')
+  response.writeHead(answer.statusCode ?? 502, answer.statusMessage, endToEnd(answer))
+  // The first event of a stream may take long: the caller gets the head now.
+  if (answer.readableLength === 0 && !answer.complete) response.write(Buffer.alloc(0))
+  // `pipeline` would cost more than the rest of the request. Who goes away cancels the request.
+  answer.on('error', () => response.destroy()).pipe(response)
 }
 
 /** A proxy before the gate that sends a request again keeps one of these. */
@@ -209,7 +173,6 @@ function keyOf({ headers }: IncomingMessage): string | undefined {
 
 /** Without a unit the service is not there for now: whoever asked may come again. */
 function asRefusal(error: unknown): unknown {
-  if (error instanceof TargetError) return new HttpError(error.status, 'serviceDown', error.message)
   if (error instanceof HttpError || !(error instanceof Error && 'code' in error)) return error
   const { code, message, detail } = error as Error & {
     code: string

@@ -1,4 +1,4 @@
-import { type Grant, RefusedError, type Session } from '@tranca/client'
+import { type Grant, RefusedError, type Session, type Wanted } from '@tranca/client'
 import { limits } from '../limits.ts'
 import type { GateUri } from './config.ts'
 import type { Unit, Units } from './units.ts'
@@ -25,12 +25,12 @@ interface Place {
 /** A unit for each request, until its answer has ended. */
 export class RequestSeats implements Seats {
   readonly #units: Units
-  readonly #wanted: string | number
+  readonly #wanted: Wanted
   readonly #byKey = new Map<string, Place>()
 
-  constructor(units: Units, { feature, product }: GateUri) {
+  constructor(units: Units, uri: GateUri) {
     this.#units = units
-    this.#wanted = feature ?? product!
+    this.#wanted = wantedBy(uri)
   }
 
   async take(key: string | undefined): Promise<Seat> {
@@ -83,7 +83,7 @@ export class ThreadSeats implements Seats {
 
   async take(): Promise<Seat> {
     const thread = this.#idle.pop()
-    const { feature, product, threads } = this.#uri
+    const { threads } = this.#uri
     if (thread === undefined)
       throw new RefusedError('license.checkout', 'busy', { field: 'threads', max: threads })
     try {
@@ -91,7 +91,7 @@ export class ThreadSeats implements Seats {
         const session = await this.#session()
         const { name } = thread
         const options = { user: name, host: name, deadlineMs: limits.checkOutMs }
-        thread.grant = await session.owner(name).license(feature ?? product!, options)
+        thread.grant = await session.owner(name).license(wantedBy(this.#uri), options)
       }
       return { signal: thread.grant.signal, leave: () => void this.#idle.push(thread) }
     } catch (error) {
@@ -100,3 +100,5 @@ export class ThreadSeats implements Seats {
     }
   }
 }
+
+const wantedBy = ({ feature, product, module }: GateUri): Wanted => feature ?? product ?? { module: module! }

@@ -1,10 +1,9 @@
-import { type Grant, RefusedError, type Session } from '@tranca/client'
+import { type Grant, RefusedError, type Session, type Wanted } from '@tranca/client'
 import { limits } from '../limits.ts'
 
 /** A unit that the gate has for its requests, one after the other. */
 export interface Unit {
-  /** A feature, or the number of a product. */
-  readonly wanted: string | number
+  readonly wanted: Wanted
   readonly number: number
   readonly grant: Grant
   readonly takenMs: number
@@ -33,7 +32,7 @@ export class Units {
   }
 
   /** @throws TrancaError if there is none */
-  async take(wanted: string | number): Promise<Unit> {
+  async take(wanted: Wanted): Promise<Unit> {
     const at = this.#resting.findLastIndex((unit) => unit.wanted === wanted)
     if (at >= 0) {
       const [unit] = this.#resting.splice(at, 1)
@@ -65,7 +64,7 @@ export class Units {
     this.#resting = []
   }
 
-  async #checkOut(wanted: string | number, number: number): Promise<Grant> {
+  async #checkOut(wanted: Wanted, number: number): Promise<Grant> {
     const session = await this.#session()
     const name = `request-${number}`
     const ask = () =>

@@ -40,8 +40,8 @@ export interface PortalServer {
 
 /** Serves pages, their data, and the requests of clusters. */
 export async function startServer(service: Service, options: ServerOptions): Promise<PortalServer> {
-  const { hostname, protocol } = new URL(service.settings.url)
-  const safety = new Safety([hostname])
+  const { hostname, origin, protocol } = new URL(service.settings.url)
+  const safety = new Safety([hostname], origin)
   const isTls = options.credentials !== undefined
   const activations = new Attempts(service.now)
   const signIns = new SignIns(service, protocol === 'https:')
