@@ -15,7 +15,7 @@
 #   windows                             npm run test:windows, and the package for Windows
 #   keepalived, etcd, zookeeper, redis  servers to measure against, and what their load programs are built with
 #
-# On a system with systemd, Debian starts a server when it installs it: PostgreSQL (vendor), etcd, Redis.
+# On a system with systemd, Debian starts a server when it installs it: PostgreSQL (vendor), nginx, etcd, Redis.
 set -euo pipefail
 PATH=$PATH:/usr/sbin:/sbin
 
@@ -41,9 +41,9 @@ odbc=("$(ls /usr/lib/*/odbc/psqlodbcw.so 2>/dev/null || echo /none)":odbc-postgr
   "$(ls /usr/lib/*/libodbc.so.2 2>/dev/null || echo /none)":libodbc2)
 for group in "${groups[@]}"; do
   case $group in
-    cluster) needed+=(python3:python3 curl:curl jq:jq openssl:openssl) ;;
+    cluster) needed+=(python3:python3 curl:curl jq:jq openssl:openssl nginx:nginx-light) ;;
     clients)
-      needed+=(python3:python3 javac:default-jdk-headless /usr/share/java/gson.jar:libgoogle-gson-java
+      needed+=(curl:curl openssl:openssl nginx:nginx-light python3:python3 javac:default-jdk-headless /usr/share/java/gson.jar:libgoogle-gson-java
         /usr/share/java/junit4.jar:junit4 mcs:mono-mcs mono:mono-runtime
         /usr/lib/cli/Newtonsoft.Json-5.0/Newtonsoft.Json.dll:libnewtonsoft-json5.0-cil
         /usr/lib/mono/4.5/System.Net.Http.dll:libmono-system-net-http4.0-cil
@@ -51,7 +51,7 @@ for group in "${groups[@]}"; do
         /usr/share/java/postgresql.jar:libpostgresql-jdbc-java
         /usr/lib/mono/4.5/System.Data.dll:libmono-system-data4.0-cil "${odbc[@]}")
       ;;
-    vendor) needed+=(openssl:openssl "$postgres") ;;
+    vendor) needed+=(openssl:openssl nginx:nginx-light "$postgres") ;;
     system)
       needed+=(python3:python3 ip:iproute2 arping:iputils-arping ndptool:libndp-tools nft:nftables curl:curl
         swtpm:swtpm tpm2:tpm2-tools xmllint:libxml2-utils systemd-analyze:systemd
