@@ -363,19 +363,6 @@ const phrases: readonly (readonly [english: string, portuguese: string])[] = [
   ],
 
   // --- documents of the tax authority ---
-  [
-    'The gaps are of {1-} companies or branches, and each has its own tax id. Choose one: {2}',
-    'As lacunas são de {1} empresas ou filiais, e cada uma tem seu CNPJ. Escolha uma: {2}',
-  ],
-  ['gap {1-}: an invoice has a number from {2-} to {3-}', 'lacuna {1}: uma nota tem um número de {2} a {3}'],
-  [
-    "{1}: the reason '{2}' has {3-} characters, expected {4*}; give one with --reason",
-    "{1}: o motivo '{2}' tem {3} caracteres, esperava-se {4}; informe um com --reason",
-  ],
-  [
-    "{1}: the reason has the character '{2}', which an invoice cannot have",
-    "{1}: o motivo tem o caractere '{2}', que uma nota não aceita",
-  ],
 
   // --- times ---
   [
@@ -698,8 +685,6 @@ const phrases: readonly (readonly [english: string, portuguese: string])[] = [
   ['a year, such as {1}', 'um ano, como {1}'],
   ['a month, such as {1}', 'um mês, como {1}'],
   ['none: its numbers never begin again', 'nenhum: a numeração nunca recomeça'],
-  ['14 characters with right check digits', '14 caracteres com os dígitos verificadores certos'],
-  ['a state, such as SP, or its IBGE code, such as 35', 'um estado, como SP, ou o código do IBGE, como 35'],
   [
     'a list of rules, or { version, usageDays, rules }',
     'uma lista de regras, ou { version, usageDays, rules }',
