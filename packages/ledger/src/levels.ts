@@ -17,3 +17,6 @@ export const SET_ASIDE_LEVEL = 4
 
 /** A counter that was made with blanks at the ends of company or branch also counts for the spelling without them. */
 export const PADDED_LEVEL = 4
+
+/** In a rule, `*` in a name stands for any text, and a host that is IPv4 written as IPv6 counts as that IPv4 address. */
+export const PATTERN_LEVEL = 4

@@ -154,7 +154,7 @@ export class Licenses {
     const counted = pool.listed ? pool.total + overdraft : 0
     pool.inForce = pool.isCounted ? counted : Number.POSITIVE_INFINITY
     pool.metricMax = pool.total + (this.isStrict ? overdraft : 0)
-    pool.rules = rules.length === 0 ? undefined : new PoolRules(rules, spell)
+    pool.rules = rules.length === 0 ? undefined : new PoolRules(rules, spell, this.core.level)
     this.tally.countAgain(pool)
     this.seats.makeRoom(pool, 0)
     pool.ceiling = Math.max(pool.inForce, pool.used)

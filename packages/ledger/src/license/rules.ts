@@ -1,9 +1,11 @@
 import type { LicenseRule, RuleKind } from '../contract.ts'
 import type { Core } from '../core.ts'
+import { PATTERN_LEVEL } from '../levels.ts'
 import { NAME_LENGTH_MAX, RULES_MAX, USAGE_DAYS_MAX, WAIT_MS_MAX } from '../limits.ts'
 import { invalid, type Refusal } from '../result.ts'
 import type { Row, RowKey } from '../rows.ts'
 import type { RulesRow } from './row-shapes.ts'
+import { fitsPattern, unmapped } from './rule-subjects.ts'
 import { RuleVersions } from './rule-versions.ts'
 
 /** The consumer for which a unit is requested. All objects that belong to the request share it. */
@@ -36,6 +38,8 @@ export class PoolRules {
   readonly #byCompany = new Map<string, Bound[]>()
   readonly #byHost = new Map<string, Bound[]>()
   readonly #networks: { readonly network: Network; readonly bound: Bound }[] = []
+  readonly #patterns: { readonly type: keyof Subject; readonly parts: string[]; readonly bound: Bound }[] = []
+  readonly #isPatternLevel: boolean
   readonly #all: Bound[] = []
   readonly bounds: readonly Bound[]
   /** Whether only those who are included may use the product. */
@@ -45,7 +49,8 @@ export class PoolRules {
   readonly #found: Bound[] = []
 
   /** @param spell how names are compared */
-  constructor(rules: readonly LicenseRule[], spell: (subject: Subject) => Subject) {
+  constructor(rules: readonly LicenseRule[], spell: (subject: Subject) => Subject, level: number) {
+    this.#isPatternLevel = level >= PATTERN_LEVEL
     this.bounds = rules.map((rule) => ({ rule, used: 0 }))
     this.includes = rules.some(({ kind }) => kind === 'include')
     for (const bound of this.bounds) {
@@ -53,12 +58,19 @@ export class PoolRules {
       if (bound.rule.kind === 'reserve') this.unfilled += bound.rule.amount!
       if (type === 'all') this.#all.push(bound)
       else if (type === 'network') this.#networks.push({ network: parseNetwork(value)!, bound })
-      else add(this.#mapOf(type), spell({ ...subjectOf(''), [type]: value })[type], bound)
+      else {
+        const name = spell({ ...subjectOf(''), [type]: value })[type]
+        if (this.#isPatternLevel && name.includes('*'))
+          this.#patterns.push({ type, parts: name.split('*'), bound })
+        else add(this.#mapOf(type), type === 'host' ? this.#hostOf(name) : name, bound)
+      }
     }
   }
 
   /** The rules about a subject; the list is used again by the next call. */
-  match({ user, group, company, host }: Subject): readonly Bound[] {
+  match(subject: Subject): readonly Bound[] {
+    const { user, group, company } = subject
+    const host = this.#hostOf(subject.host)
     const found = this.#found
     found.length = 0
     push(found, this.#byUser.get(user))
@@ -66,6 +78,9 @@ export class PoolRules {
     push(found, this.#byCompany.get(company))
     push(found, this.#byHost.get(host))
     push(found, this.#all)
+    for (const { type, parts, bound } of this.#patterns) {
+      if (fitsPattern(parts, type === 'host' ? host : subject[type])) found.push(bound)
+    }
     if (this.#networks.length > 0) {
       const address = parseAddress(host)
       for (const { network, bound } of this.#networks) {
@@ -77,10 +92,11 @@ export class PoolRules {
 
   /** Whether `match` would give this one; cheaper, for a look at many subjects. */
   isAbout(bound: Bound, subject: Subject): boolean {
-    const { type } = bound.rule.subject
+    const { type, value } = bound.rule.subject
     if (type === 'all') return true
-    if (type === 'network') return this.match(subject).includes(bound)
-    return this.#mapOf(type).get(subject[type])?.includes(bound) === true
+    if (type === 'network' || value.includes('*')) return this.match(subject).includes(bound)
+    const name = type === 'host' ? this.#hostOf(subject.host) : subject[type]
+    return this.#mapOf(type).get(name)?.includes(bound) === true
   }
 
   /** Counts units that a subject takes, or gives back (less than 0). */
@@ -118,6 +134,10 @@ export class PoolRules {
       if (rule.kind === 'linger' && rule.ms! > found) found = rule.ms!
     }
     return found
+  }
+
+  #hostOf(host: string): string {
+    return this.#isPatternLevel ? unmapped(host) : host
   }
 
   #mapOf(type: 'user' | 'group' | 'host' | 'company'): Map<string, Bound[]> {
