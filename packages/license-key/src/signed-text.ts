@@ -47,8 +47,7 @@ export function checkSigned<B>(checkBody: Check<B>): Check<Signed<B>> {
 
 /**
  * Reads a text that `readable` has written, without checking the signature. Changes that happen during transport are
- * ignored: a byte order mark, other line ends, spaces at line ends, no final line end. Any other changed byte is an
- * error.
+ * ignored: UTF-16, white space outside of texts, and the `>` of a quoted mail. Any other change is an error.
  */
 export function parseSigned<S>(content: string | Uint8Array, check: Check<S>): ParsedSigned<S> {
   const text = decode(content)
@@ -65,7 +64,8 @@ export function parseSigned<S>(content: string | Uint8Array, check: Check<S>): P
   }
   try {
     const written = readable(value)
-    if (written !== text) return refuseDifference(text, written)
+    const difference = written === text ? undefined : refuseDifference(text, written)
+    if (difference !== undefined) return difference
   } catch (error) {
     return refuseFor('damaged', error)
   }
@@ -81,16 +81,27 @@ function decode(content: string | Uint8Array): string | TextRefusal {
   if (size > KEY_FILE_SIZE_MAX) return refuse('damaged', 'file', size, `at most ${KEY_FILE_SIZE_MAX} bytes`)
   let text: string
   try {
-    text = typeof content === 'string' ? content : new TextDecoder('utf-8', { fatal: true }).decode(content)
+    text =
+      typeof content === 'string'
+        ? content
+        : new TextDecoder(encodingOf(content), { fatal: true }).decode(content)
   } catch {
     return refuse('damaged', 'file', 'bytes that are no UTF-8', 'UTF-8')
   }
-  // No text in a key contains a line end, so spaces before one were never signed.
-  const lines = text.replace(/^\ufeff/, '').split('\n')
-  return `${lines
-    .map((line) => line.trimEnd())
+  // No text in a key contains a line end, so nothing next to one was signed. `\s` includes the byte order mark.
+  const lines = text.split(/\r\n|\n|\r/)
+  return lines
+    .map((line) => line.trimEnd().replace(/^[\s>]+/, (margin) => ' '.repeat(margin.length)))
     .join('\n')
-    .trimEnd()}\n`
+}
+
+/**
+ * For the client library, which has no dependency on the programs' reader of saved files. A signed text begins with a
+ * byte order mark or with ASCII, so two bytes decide.
+ */
+function encodingOf([first, second]: Uint8Array): string {
+  if (second === 0 || (first === 0xff && second === 0xfe)) return 'utf-16le'
+  return first === 0 || (first === 0xfe && second === 0xff) ? 'utf-16be' : 'utf-8'
 }
 
 function formatOf(value: unknown): unknown {
@@ -99,15 +110,26 @@ function formatOf(value: unknown): unknown {
   return typeof body === 'object' && body !== null && 'format' in body ? body.format : undefined
 }
 
-function refuseDifference(text: string, written: string): TextRefusal {
-  const lines = text.split('\n')
-  const expected = written.split('\n')
-  const at = lines.findIndex((line, index) => line !== expected[index])
-  const line = at < 0 ? lines.length : at
-  return refuse(
-    'damaged',
-    `line ${line + 1}`,
-    lines[line],
-    expected[line] === undefined ? 'the end of the file' : `the line ${cut(expected[line], LINE_LENGTH_MAX)}`,
-  )
+/** Both texts are valid JSON. They may differ in a repeated field, in the order of fields, or in how a value is written. */
+function refuseDifference(text: string, written: string): TextRefusal | undefined {
+  const token = /"[^"\\]*(?:\\.[^"\\]*)*"|[^\s",:{}[\]]+|\S/g
+  const wanted = written.matchAll(token)
+  for (const found of text.matchAll(token)) {
+    const expected = wanted.next().value
+    if (found[0] === expected?.[0]) continue
+    const given = lineAt(text, found.index)
+    const right = lineAt(written, expected?.index ?? written.length - 1)
+    return refuse(
+      'damaged',
+      `line ${given.number}`,
+      given.text,
+      `the line ${cut(right.text, LINE_LENGTH_MAX)}`,
+    )
+  }
+  return undefined
+}
+
+function lineAt(text: string, offset: number): { readonly number: number; readonly text: string } {
+  const number = text.slice(0, offset).split('\n').length
+  return { number, text: text.split('\n')[number - 1]! }
 }

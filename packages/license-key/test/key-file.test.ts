@@ -20,7 +20,7 @@ import {
   verifyKey,
   verifyValidation,
 } from '../src/index.ts'
-import { emergency, license, property, vendorPrivate, vendorPublic, visible } from './kit.ts'
+import { emergency, license, property, vendorPrivate, vendorPublic } from './kit.ts'
 
 const verifier = {
   challenge: Buffer.alloc(32, 1).toString('base64'),
@@ -86,7 +86,7 @@ await t.test(
       const bytes = Buffer.from(file)
       const refused = (changed: Uint8Array): boolean => {
         const result = read(changed)
-        if (result.ok) return visible(changed) === visible(bytes)
+        if (result.ok) return formatKeyFile(result.key) === file
         seen.add(result.cause)
         const { field, value, expected } = result.detail
         return field !== '' && value !== '' && expected !== ''
@@ -157,9 +157,7 @@ await t.test('files that are no key files are refused, each with what was expect
     ['[]\n', 'invalid', 'file'],
     ['{}\n', 'invalid', 'body.kind'],
     ['{}', 'invalid', 'body.kind'],
-    [`\ufeff\ufeff${emergencyFile}`, 'damaged', 'file'],
-    [emergencyFile.replace('\n', '\n\n'), 'damaged', 'line 2'],
-    [emergencyFile.replace('\n', '\n '), 'damaged', 'line 2'],
+    [emergencyFile.replace('\n', '\n"keyId": "0",\n'), 'damaged', 'line 2'],
     [emergencyFile.replace('"number": 1', '"number": 1.0'), 'damaged', 'line 7'],
     [emergencyFile.replace('"number": 1', `"number": ${EMERGENCY_NUMBER_MAX + 1}`), 'invalid', 'body.number'],
     [emergencyFile.replace('"format": 1', '"format": 2'), 'unknownFormat', 'body.format'],

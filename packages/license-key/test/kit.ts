@@ -88,11 +88,10 @@ export const canonicalValue: fc.Arbitrary<unknown> = fc.letrec((tie) => ({
   ),
 })).value
 
-/** Without what ends lines, blanks before that, and a mark at the beginning. */
+/** Without the white space outside of texts, and the marks of a quoted mail. */
 export function visible(bytes: Uint8Array): string {
-  const text = Buffer.from(bytes).toString()
-  return text
-    .replace(/^\ufeff/, '')
-    .replace(/[ \t\v\f\r\n]+(?=\n|$)/g, '')
-    .replaceAll('\n', '')
+  return Buffer.from(bytes)
+    .toString()
+    .replace(/^[\s>]+/gm, '')
+    .replace(/("(?:[^"\\]|\\.)*")|\s/g, '$1')
 }
