@@ -1,5 +1,5 @@
-import { readFileSync } from 'node:fs'
-import { parseKeyFile, validityAt, verifyKey } from '@tranca/license-key'
+import { readFileSync, statSync } from 'node:fs'
+import { KEY_FILE_SIZE_MAX, parseKeyFile, validityAt, verifyKey } from '@tranca/license-key'
 
 /** Today's emergency key, or why there is none. */
 export type FoundEmergency =
@@ -16,6 +16,7 @@ export function findEmergency(options: {
   const { file, installationId, vendorPublicKey, wallMs } = options
   let text: Buffer
   try {
+    if (statSync(file).size > KEY_FILE_SIZE_MAX) return no(`${file} is too large for a key`)
     text = readFileSync(file)
   } catch (error) {
     return no(`${file}: ${(error as NodeJS.ErrnoException).code ?? 'cannot be read'}`)

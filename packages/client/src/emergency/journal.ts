@@ -128,9 +128,19 @@ export function* readLines(path: string): Generator<Line> {
 function parse(text: string): Line[] {
   try {
     const line = JSON.parse(text) as Line | null
-    return typeof line?.what === 'string' ? [line] : []
+    return line !== null && isWhole(line) ? [line] : []
   } catch {
     // A line that a power cut has cut off was given to nobody.
     return []
   }
+}
+
+/** A changed byte can leave valid JSON. Such a line must not stop the settlement of all others. */
+function isWhole(line: Line): boolean {
+  if (line.what === 'number' || line.what === 'rolledBack') {
+    const { name, company, branch } = line.number ?? {}
+    return [name, company, branch].every((part) => typeof part === 'string')
+  }
+  const hasWanted = typeof line.what === 'string' && 'wanted' in line && typeof line.wanted === 'string'
+  return hasWanted && Number.isSafeInteger(line.units ?? 1)
 }
