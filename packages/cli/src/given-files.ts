@@ -1,7 +1,8 @@
-import { chownSync, existsSync, readFileSync, realpathSync, statSync } from 'node:fs'
+import { chownSync, existsSync, realpathSync, statSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { writeWhole } from '@tranca/certificates'
-import { CliError, usage } from './errors.ts'
+import { FileError, readText, tidyPem } from '@tranca/tool/saved-file'
+import { CliError } from './errors.ts'
 
 /**
  * @param code its text says what can be done: `CERT_EXISTS` where the command has --force
@@ -16,12 +17,18 @@ export function mustBeNew(
   throw new CliError(code, `${there} exists`, { file: there, folder: dirname(there) })
 }
 
-/** @throws CliError `USAGE` */
+/** The text of a file; certificates and keys come in the form that OpenSSL reads. @throws CliError `USAGE` */
 export function readGiven(what: string, file: string): string {
+  return given(what, () => tidyPem(readText(file, { comments: true })))
+}
+
+/** Puts the option or setting that named a file before the reader's refusal. @throws CliError `USAGE` */
+export function given<T>(what: string, read: () => T): T {
   try {
-    return readFileSync(file, 'utf8')
-  } catch (error) {
-    throw usage(`${what}: ${file}: ${(error as Error).message}`)
+    return read()
+  } catch (cause) {
+    if (!(cause instanceof FileError)) throw cause
+    throw Object.assign(new CliError('USAGE', `${what}: ${cause.message}`), { cause })
   }
 }
 

@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs'
+import { readText } from '@tranca/tool/saved-file'
 
 /** Where the packages keep the configuration of a machine's member. */
 export const INSTALLED =
@@ -24,7 +24,7 @@ export function installedConnection(
 ): InstalledConnection | undefined {
   try {
     const file = env.TRANCA_CONNECTION || `${INSTALLED.config}/connection.json`
-    const connection = JSON.parse(readFileSync(file, 'utf8')) as InstalledConnection
+    const connection = JSON.parse(readText(file)) as InstalledConnection
     return connection?.version === 1 && Array.isArray(connection.addresses) ? connection : undefined
   } catch {
     // The file is missing or not ours: use the defaults.

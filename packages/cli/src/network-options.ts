@@ -1,7 +1,8 @@
-import { readFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import type { ConnectOptions } from '@tranca/client'
+import { isRefusedAs, readPem, readSecret } from '@tranca/tool/saved-file'
 import { usage } from './errors.ts'
+import { given } from './given-files.ts'
 import { INSTALLED } from './installed.ts'
 
 /** The options about trust, as given on the command line; `undefined` = not given. */
@@ -56,12 +57,14 @@ const variables: Readonly<Record<keyof NetworkFlags, string>> = {
 }
 
 function read(flag: string, file: string): string {
-  try {
-    return readFileSync(file, 'utf8')
-  } catch (error) {
-    // What tranca init has written for administrators.
-    if ((error as NodeJS.ErrnoException).code === 'EACCES' && dirname(file) === INSTALLED.config)
-      throw usage(`${file}: only root may read it: run the command with sudo`)
-    throw usage(`${flag}: ${file}: ${(error as Error).message}`)
-  }
+  return given(flag, () => {
+    try {
+      return flag === '--token-file' ? readSecret(file, { mayBeEmpty: true }) : readPem(file)
+    } catch (error) {
+      // What tranca init has written for administrators.
+      if (isRefusedAs(error, 'notPermitted') && dirname(file) === INSTALLED.config)
+        throw usage(`${file}: only root may read it: run the command with sudo`)
+      throw error
+    }
+  })
 }

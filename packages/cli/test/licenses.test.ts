@@ -267,7 +267,7 @@ await t.test('metrics, named users and rules are set from the command line', asy
     writeFileSync(file, JSON.stringify({ usageDays, rules: rules.rules }))
     return await trancaJson(['license', 'rules', '--set', file, '--yes'], here)
   }
-  await t.rejects(days('ten'), /usageDays: 'ten', expected 0 to 90/)
+  await t.rejects(days('ten'), /usageDays: expected a number .*ten/)
   await t.rejects(days(91), /usageDays/)
   t.match(await days(7), { version: 2 })
   t.match((await tranca(['license', 'usage'], here)).stdout, /kept for 7 days/)

@@ -5,7 +5,10 @@ import { tranca, trancaJson } from './kit.ts'
 // People who sign in to the web pages.
 
 await t.test('people are added with a password, listed, changed and removed', async (t) => {
-  const directory = t.testdir({ 'good.txt': 'uma senha comprida\n', 'short.txt': 'curta' })
+  const directory = t.testdir({
+    'good.txt': '\ufeffuma senha comprida\r\n\r\n',
+    'short.txt': '\ufeffnove aqui\n\n',
+  })
   const cluster = await startDevCluster({ directory: `${directory}/data`, members: 1, ports: 'free' })
   t.teardown(() => cluster.close())
   await cluster.whenReady()

@@ -1,7 +1,8 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { createRequire } from 'node:module'
 import { join, resolve } from 'node:path'
 import { writeWhole } from '@tranca/certificates'
-import { stringify } from 'yaml'
+import type * as Yaml from 'yaml'
 import { DevClusterError } from './errors.ts'
 import { choosePorts, type PortChoice } from './ports.ts'
 
@@ -186,6 +187,8 @@ export function writeConfig(
     }),
     ...(settings.logLevel === undefined ? {} : { log: { level: settings.logLevel } }),
   }
+  // The command line imports this package at each start, and most commands need no YAML.
+  const { stringify } = createRequire(import.meta.url)('yaml') as typeof Yaml
   writeFileSync(file, `# Written by 'tranca dev' at each start; changes here are lost.\n${stringify(config)}`)
   return file
 }

@@ -1,5 +1,6 @@
-import { readFileSync, statSync } from 'node:fs'
+import { statSync } from 'node:fs'
 import { createSecureContext } from 'node:tls'
+import { readPem } from '@tranca/tool/saved-file'
 import type { ServerCredentials } from './server.ts'
 
 /**
@@ -14,7 +15,7 @@ export function certificateFiles(
 ): ServerCredentials {
   const { cert, key } = files
   const read = () => {
-    const options = { cert: readFileSync(cert), key: readFileSync(key) }
+    const options = { cert: Buffer.from(readPem(cert)), key: Buffer.from(readPem(key)) }
     createSecureContext(options)
     return options
   }

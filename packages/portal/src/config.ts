@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import {
   boolean,
@@ -10,7 +9,7 @@ import {
   optional,
   record,
 } from '@tranca/license-key/shape'
-import { parse } from 'yaml'
+import { readYaml } from '@tranca/tool/settings'
 import { line } from './checks.ts'
 import { type HookEvent, hookEvents } from './service.ts'
 
@@ -90,15 +89,18 @@ const checkShape = record<Config>({
   insecure: optional(boolean),
 })
 
-/** Reads a configuration. Files in it are relative to its own folder. @throws FieldError */
+/** Reads a configuration. Files in it are relative to its own folder. @throws FieldError, FileError */
 export function readConfig(file: string): Config {
-  const text = readFileSync(file, 'utf8')
-  let value: unknown
+  const { value, lineOf } = readYaml(file)
   try {
-    value = parse(text)
+    return configOf(value, file)
   } catch (error) {
-    throw new FieldError('', (error as Error).message, 'YAML')
+    if (error instanceof FieldError) error.message = `${file}:${lineOf(error.field) ?? 1}: ${error.message}`
+    throw error
   }
+}
+
+function configOf(value: unknown, file: string): Config {
   const config = checkShape(value, '')
   const isLocal = /^(127\.|localhost:|\[::1\])/.test(config.listen)
   if (!isLocal && config.tls === undefined && config.insecure !== true) {

@@ -1,5 +1,5 @@
-import { readFileSync } from 'node:fs'
 import { certificateFiles } from '@tranca/http'
+import { readSecret } from '@tranca/tool/saved-file'
 import { remoteSigner } from '@tranca/vendor/signing'
 import { createTransport } from 'nodemailer'
 import type { Logger } from 'pino'
@@ -88,4 +88,4 @@ function postOf({ server, from, user, passwordFile }: NonNullable<Config['mail']
   }
 }
 
-const secretOf = (file: string): string => readFileSync(file, 'utf8').trim()
+const secretOf = (file: string): string => readSecret(file, { mayBeEmpty: true }).trim()

@@ -2,7 +2,8 @@ import { existsSync, readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { FieldError } from '@tranca/license-key/shape'
 import { helpTail, newProgram, type ProgramIo, runProgram } from '@tranca/tool/program'
-import { checkRegister } from '@tranca/vendor'
+import { FileError, readText } from '@tranca/tool/saved-file'
+import { checkRegister, parseJson, REGISTER_SIZE_MAX } from '@tranca/vendor'
 import type { Command } from 'commander'
 import { pino } from 'pino'
 import { checkAudit, record } from './audit.ts'
@@ -29,7 +30,10 @@ export function run(
     explain: (error) => {
       const { message: text, stack } = error instanceof Error ? error : new Error(String(error))
       const code = error instanceof Error && 'code' in error ? String(error.code) : 'INTERNAL'
-      const exitCode = error instanceof FieldError ? 2 : code === 'INTERNAL' ? 6 : 3
+      // A file that the system cannot read has a cause; all other refusals are about its content.
+      const isMistake =
+        error instanceof FieldError || (error instanceof FileError && error.cause === undefined)
+      const exitCode = isMistake ? 2 : code === 'INTERNAL' ? 6 : 3
       return { code, text, detail: {}, exitCode, ...(code === 'INTERNAL' && { stack }) }
     },
   })
@@ -86,7 +90,7 @@ function createProgram(io: ProgramIo, untilStopped: () => Promise<void>): Comman
     .argument('<register>', 'the file; start tranca-vendor sign-agent once with --adopt and the same file')
     .option(...configOption)
     .action(async (file: string, { config }: { config: string }) => {
-      const register = checkRegister(JSON.parse(readFileSync(file, 'utf8')), '')
+      const register = checkRegister(parseJson(readText(file, { sizeMax: REGISTER_SIZE_MAX })), '')
       const service = await openService(readConfig(config), log)
       try {
         const { installations, known } = await importRegister(service, register)

@@ -1,3 +1,5 @@
+import { csvParser } from '#csv-parser'
+
 /**
  * RFC 4180: CRLF, quotes where needed.
  *
@@ -36,41 +38,37 @@ export function parseRows(
   text: string,
   separator: ',' | ';' | '\t',
 ): { readonly rows: { readonly line: number; readonly cells: string[] }[]; readonly openQuote?: number } {
+  const { CsvError, parse } = csvParser()
   const rows: { line: number; cells: string[] }[] = []
-  let cells: string[] = []
+  // The library counts a CRLF inside quotes as two lines.
   let line = 1
-  let next = 1
-  const plain = new RegExp(`[^"${separator}\\r\\n]*`, 'y')
-  const end = new RegExp(`${separator}|\\r\\n|\\n|\\r|$`, 'y')
-  const source = text.replace(/^\uFEFF/, '')
-  while (end.lastIndex < source.length) {
-    const from = end.lastIndex
-    plain.lastIndex = from
-    const raw = source[from] === '"' ? quotedCell(source, from) : plain.exec(source)![0]
-    end.lastIndex = from + raw.length
-    const ended = end.exec(source)?.[0]
-    if (ended === undefined) return { rows, openQuote: next }
-    next += (raw + ended).match(/\r\n|\n|\r/g)?.length ?? 0
-    cells.push(raw.startsWith('"') ? raw.slice(1, -1).replaceAll('""', '"') : raw.trim())
-    if (ended === separator) {
-      if (end.lastIndex === source.length) cells.push('')
-      continue
-    }
-    if (cells.some((each) => each !== '')) rows.push({ line, cells })
-    cells = []
-    line = next
+  const take = ({ record: cells, raw }: { record: string[]; raw: string }) => {
+    if (cells.some((cell) => isUnclosed(cell, raw, separator))) throw new CsvError('CSV_QUOTE_NOT_CLOSED', '')
+    if (cells.some((cell) => cell !== '')) rows.push({ line, cells })
+    line += 1 + cells.reduce((sum, cell) => sum + (cell.match(/\r\n|\n|\r/g)?.length ?? 0), 0)
+    return null
   }
-  if (cells.length > 0) rows.push({ line, cells })
-  return { rows }
+  try {
+    parse(text.replace(/^\uFEFF/, ''), {
+      delimiter: separator,
+      record_delimiter: ['\r\n', '\n', '\r'],
+      // A quote inside a bare cell, as in `3/4"`, is text.
+      relax_quotes: true,
+      relax_column_count: true,
+      trim: true,
+      raw: true,
+      // The types of the library do not know the form that `raw` gives.
+      on_record: take as never,
+    })
+    return { rows }
+  } catch (error) {
+    if (error instanceof CsvError) return { rows, openQuote: line }
+    throw error
+  }
 }
 
-/** The cell with its quotes; empty if they are not closed. A regular expression has no room for a cell of some megabytes. */
-function quotedCell(source: string, from: number): string {
-  let at = from + 1
-  for (;;) {
-    const quote = source.indexOf('"', at)
-    if (quote < 0) return ''
-    if (source[quote + 1] !== '"') return source.slice(from, quote + 1)
-    at = quote + 2
-  }
+/** If a closing quote is missing, the library ends the cell at the next opening quote, and so joins cells or lines. */
+function isUnclosed(cell: string, raw: string, separator: string): boolean {
+  const isJoined = cell.startsWith('"') && (cell.includes(separator) || /[\r\n]/.test(cell))
+  return isJoined && !raw.includes(`"${cell.split(/[\r\n]/, 1)[0]!.replaceAll('"', '""')}`)
 }

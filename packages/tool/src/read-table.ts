@@ -1,4 +1,5 @@
 import { parseRows } from './csv.ts'
+import { decodeSaved, TABLE_LIMITS } from './saved/text.ts'
 
 /** One line of a table below its titles. A column that the table does not have is ''. */
 export interface TableRow<Column extends string> {
@@ -63,11 +64,12 @@ export function readTitledTable<Column extends string>(
   needed: readonly NoInfer<Column>[],
 ): TitledTable<Column> {
   const columns = Object.keys(titles) as Column[]
-  const parts = text.replace(/^\uFEFF/, '').split(/(\r\n|\n|\r)/)
+  const parts = text.replace(/^\uFEFF/, '').split(/(\r\n|\n|\r)/, 2 * TITLE_LINES_MAX)
   const lines = parts.filter((_, at) => at % 2 === 0)
   /** The line and the separator that give most of the titles. */
   let best = { at: 0, separator: ',' as Separator, places: new Map<Column, number>() }
   for (const [at, line] of lines.entries()) {
+    if (line.length > TITLE_LINE_LENGTH_MAX) continue
     for (const separator of separators) {
       const cells = titlesIn(line, separator).map(plainTitle)
       const places = new Map(
@@ -83,7 +85,8 @@ export function readTitledTable<Column extends string>(
   if (places.size === 0) throw new TableError('titles', 1, needed.join(', '))
   const missing = needed.find((column) => !places.has(column))
   if (missing !== undefined) throw new TableError('column', at + 1, missing)
-  const { rows, openQuote } = parseRows(parts.slice(2 * (at + 1)).join(''), separator)
+  const below = text.replace(/^\uFEFF/, '').slice(parts.slice(0, 2 * (at + 1)).join('').length)
+  const { rows, openQuote } = parseRows(below, separator)
   if (openQuote !== undefined) throw new TableError('quote', at + 1 + openQuote, '')
   return {
     line: at + 1,
@@ -107,6 +110,10 @@ function titlesIn(line: string, separator: Separator): string[] {
   return (line.includes('"') ? parseRows(line, separator).rows[0]?.cells : undefined) ?? line.split(separator)
 }
 
+/** Where the titles are looked for. Without these limits, a wrong file would be refused only after minutes. */
+const TITLE_LINES_MAX = 200
+const TITLE_LINE_LENGTH_MAX = 16_384
+
 const separators = [';', ',', '\t'] as const
 type Separator = (typeof separators)[number]
 
@@ -123,14 +130,20 @@ function plainTitle(cell: string): string {
 /** Spreadsheets mark a text that looks like a number or a formula with an apostrophe; so does `formatCsv`. */
 const asTyped = (cell: string): string => cell.trim().replace(/^'(?=[=+\-@'\d])/, '')
 
-/** The text of a file: UTF-8, UTF-16 with its mark, or else Windows-1252, as older programs save it. */
+/** The text of a table whose file has no name. @throws FileError */
 export function decodeText(bytes: Uint8Array): string {
-  const mark = (bytes[0] ?? 0) * 256 + (bytes[1] ?? 0)
-  if (mark === 0xfffe) return new TextDecoder('utf-16le').decode(bytes)
-  if (mark === 0xfeff) return new TextDecoder('utf-16be').decode(bytes)
-  try {
-    return new TextDecoder('utf-8', { fatal: true }).decode(bytes)
-  } catch {
-    return new TextDecoder('windows-1252').decode(bytes)
-  }
+  return decodeSaved(bytes, '', TABLE_LIMITS)
+}
+
+/**
+ * The first cell of each line of a list, which has no titles that would show its separator.
+ *
+ * @throws TableError
+ */
+export function readFirstColumn(text: string): string[] {
+  const list = text.replace(/^\uFEFF?sep=.[\r\n]/, '\n')
+  const found = /[;,\t]/.exec(list.replace(/^ *"(?:[^"]|""){0,1000}"/gm, ''))?.[0]
+  const { rows, openQuote } = parseRows(list, separators.find((each) => each === found) ?? ',')
+  if (openQuote !== undefined) throw new TableError('quote', openQuote, '')
+  return rows.map(({ cells }) => asTyped(cells[0]!)).filter((cell) => cell !== '')
 }

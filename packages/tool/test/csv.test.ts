@@ -33,10 +33,23 @@ t.test('what spreadsheets and editors make of it', async (t) => {
   t.same(parseCsv(''), [])
 })
 
+t.test('a quote inside a bare cell is text, and spaces around quotes do not count', async (t) => {
+  t.strictSame(parseCsv('Tubo 3/4",1\nTubo 1/2", "a,b" \n"""x"",y",2'), [
+    ['Tubo 3/4"', '1'],
+    ['Tubo 1/2"', 'a,b'],
+    ['"x",y', '2'],
+  ])
+  t.strictSame(parseCsv('a\t\t"b"\t\tc\n\t1', '\t'), [
+    ['a', '', 'b', '', 'c'],
+    ['', '1'],
+  ])
+})
+
 t.test('a quote that is missing is an error', async (t) => {
   t.throws(() => parseCsv('a,b\n"1,2\n'), /line 2: a quote is missing/)
-  t.throws(() => parseCsv('a,b\n1"2,3\n'), /a quote is missing/)
-  const large = 'a ""b"",\n'.repeat(2_000_000)
+  t.throws(() => parseCsv('a,b\n"1,2\n"3",4\n'), /line 2: a quote is missing/, 'it does not swallow a line')
+  t.throws(() => parseCsv('a,b\n"1,"2"\n'), /line 2: a quote is missing/, 'nor a cell')
+  const large = 'a ""b"",\n'.repeat(200_000)
   t.throws(() => parseCsv(`a\n"${large}`), /line 2: a quote is missing/, 'however large the file is')
   t.equal(parseCsv(`"${large}"`)[0]![0]!.length, large.replaceAll('""', '"').length)
 })

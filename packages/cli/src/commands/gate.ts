@@ -1,3 +1,4 @@
+import { FileError } from '@tranca/tool/saved-file'
 import type { Command } from 'commander'
 import { type Kit, leaf } from '../command-kit.ts'
 import { usage } from '../errors.ts'
@@ -29,7 +30,7 @@ export function addGate(kit: Kit, program: Command): void {
       try {
         config = loadGateConfig(options.config)
       } catch (error) {
-        throw usage((error as Error).message)
+        throw error instanceof FileError ? error : usage((error as Error).message)
       }
       const asked = new Promise<void>((resolve) => {
         const quiet = io.onSignal(['SIGINT', 'SIGTERM'], () => {

@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readFileSync } from 'node:fs'
+import { existsSync, mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { writePair } from '@tranca/certificates'
 import {
@@ -16,6 +16,7 @@ import { confirm } from '../confirm.ts'
 import type { Context } from '../context.ts'
 import { formatMoment } from '../durations.ts'
 import { CliError, usage } from '../errors.ts'
+import { readGiven } from '../given-files.ts'
 import { addKeyService } from './activation.ts'
 import { sayChanges } from './key-changes.ts'
 import { sayValidated, sayValidity } from './validity-line.ts'
@@ -170,9 +171,8 @@ async function verify(context: Context, options: { vendorKey?: string }, file: s
 }
 
 function readKey(file: string, vendorKeyFile: string | undefined): KeyFile {
-  const read = parseKeyFile(readFile('<file>', file))
-  const vendorKey =
-    vendorKeyFile === undefined ? undefined : readFile('--vendor-key', vendorKeyFile).toString()
+  const read = parseKeyFile(readGiven('<file>', file))
+  const vendorKey = vendorKeyFile === undefined ? undefined : readGiven('--vendor-key', vendorKeyFile)
   const verified = read.ok && vendorKey !== undefined ? verifyKey(read.key, vendorKey) : read
   if (verified.ok) return verified.key
   const { cause, detail } = verified
@@ -189,22 +189,13 @@ function bodyOfAnswer(file: string): KeyFile | undefined {
   }
 }
 
-function readFile(flag: string, file: string): Buffer {
-  try {
-    return readFileSync(file)
-  } catch (error) {
-    throw usage(`${flag}: ${file}: ${(error as Error).message}`)
-  }
-}
-
 async function install(
   context: Context,
   options: { dryRun?: boolean; yes?: boolean; force?: boolean },
   path: string,
 ): Promise<void> {
   const { out, texts } = context
-  // Bytes that are no UTF-8 are damage, which only the bytes themselves still show.
-  const file = readFile('<file>', path).toString()
+  const file = readGiven('<file>', path)
   const { body } = bodyOfAnswer(file) ?? readKey(path, undefined)
   await context.withAdmin(async (admin) => {
     const preview = await admin.request({ op: 'key.install', file, dryRun: true })

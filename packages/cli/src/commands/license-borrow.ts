@@ -1,4 +1,4 @@
-import { readFileSync, unlinkSync, writeFileSync } from 'node:fs'
+import { unlinkSync, writeFileSync } from 'node:fs'
 import { type Session, wireLimits } from '@tranca/client'
 import { verifyBorrowToken } from '@tranca/license-key'
 import type { Command } from 'commander'
@@ -6,6 +6,7 @@ import { type Kit, leaf } from '../command-kit.ts'
 import type { Context } from '../context.ts'
 import { formatMoment } from '../durations.ts'
 import { CliError, usage } from '../errors.ts'
+import { readGiven } from '../given-files.ts'
 import { parseMoment } from '../moments.ts'
 import { collect, rowLimit } from '../pages.ts'
 import { type HolderOptions, holdersWanted, installationOf, productOf } from './license-options.ts'
@@ -232,8 +233,8 @@ async function checkToken(context: Context, options: { publicKey?: string }, fil
   const { out, io } = context
   if (options.publicKey === undefined)
     throw usage('--public-key: missing; nothing can be believed without it')
-  const publicKey = read('--public-key', options.publicKey).toString()
-  const checked = verifyBorrowToken(read('<file>', file), publicKey, io.now())
+  const publicKey = readGiven('--public-key', options.publicKey)
+  const checked = verifyBorrowToken(readGiven('<file>', file), publicKey, io.now())
   if (!checked.ok) {
     const { cause, detail } = checked
     throw new CliError(causeOf[cause], `${file}: ${cause}: ${detail.field}`, { ...detail })
@@ -244,12 +245,4 @@ async function checkToken(context: Context, options: { publicKey?: string }, fil
     const { product, user, borrow: id, installationId } = body
     out.line(context.texts.get('say.tokenGood', { product, user, until, borrow: id, installationId }))
   })
-}
-
-function read(flag: string, file: string): Buffer {
-  try {
-    return readFileSync(file)
-  } catch (error) {
-    throw usage(`${flag}: ${file}: ${(error as Error).message}`)
-  }
 }

@@ -1,14 +1,14 @@
-import { readFileSync } from 'node:fs'
 import type { RequestOf, ResultOf } from '@tranca/client'
 import type { Command } from 'commander'
-import { parse } from 'yaml'
 import { type Kit, leaf } from '../command-kit.ts'
 import { confirm } from '../confirm.ts'
 import type { Context } from '../context.ts'
 import { formatMoment } from '../durations.ts'
 import { CliError, usage } from '../errors.ts'
 import { ruleText } from '../explain-license.ts'
+import { given } from '../given-files.ts'
 import { wholeNumber } from '../numbers.ts'
+import type { RulesFile } from '../rules-file.ts'
 
 type Rules = RequestOf<'license.rules'>['rules']
 type Rule = Rules[number]
@@ -62,7 +62,14 @@ async function rules(context: Context, options: RulesOptions, versionText?: stri
   if ([versionText, versions, set, restore].filter((each) => each !== undefined).length > 1) {
     throw usage('[version], --versions, --set, --restore: expected one of them')
   }
-  if (set !== undefined) return replace(context, options, readRules(set))
+  if (set !== undefined) {
+    const { readRules } = await import('../rules-file.ts')
+    return replace(
+      context,
+      options,
+      given('--set', () => readRules(set)),
+    )
+  }
   if (restore !== undefined) {
     const wanted = wholeNumber('--restore', restore, 1, VERSION_MAX)!
     return replace(context, options, { rules: (await versionOf(context, wanted)).rules })
@@ -167,38 +174,3 @@ function without(rules: Rules, others: Rules): Rules {
 
 const keyOf = ({ kind, product, subject: { type, value }, amount, ms }: Rule) =>
   JSON.stringify([kind, product, type, value, amount, ms])
-
-interface RulesFile {
-  readonly rules: Rules
-  readonly version?: number | undefined
-  readonly usageDays?: number | undefined
-}
-
-/**
- * A list of rules, or a map with `rules` and `usageDays`, or what `license rules -o json` printed: then nobody
- * may have changed them since.
- */
-function readRules(file: string): RulesFile {
-  let content: unknown
-  try {
-    content = parse(readFileSync(file, 'utf8'))
-  } catch (error) {
-    throw usage(`--set: ${file}: ${(error as Error).message}`)
-  }
-  if (Array.isArray(content)) return { rules: content.map(ruleOf) }
-  const { rules, version, usageDays } = (content ?? {}) as { [field: string]: unknown }
-  if (!Array.isArray(rules)) {
-    throw usage(`--set: ${file}: expected a list of rules, or { version, usageDays, rules }`)
-  }
-  // A typing mistake must not be taken for "unchanged"; the cluster checks the limits.
-  if (usageDays !== undefined && typeof usageDays !== 'number') {
-    throw usage(`--set: ${file}: usageDays: '${String(usageDays)}', expected 0 to 90`)
-  }
-  return { rules: rules.map(ruleOf), version: typeof version === 'number' ? version : undefined, usageDays }
-}
-
-/** Fields with an obvious value may be omitted; the cluster checks the others. */
-function ruleOf(rule: unknown): Rule {
-  const { subject, ...given } = (rule ?? {}) as { subject?: object }
-  return { product: 0, ...given, subject: { type: 'all', value: '', ...subject } } as Rule
-}

@@ -1,9 +1,10 @@
 import { X509Certificate } from 'node:crypto'
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { isIP } from 'node:net'
 import { networkInterfaces } from 'node:os'
 import { dirname, join } from 'node:path'
 import type { Config } from '@tranca/node'
+import { readPem, readText } from '@tranca/tool/saved-file'
 import type { Command } from 'commander'
 import { group, type Kit, leaf } from '../command-kit.ts'
 import type { Context } from '../context.ts'
@@ -11,7 +12,7 @@ import { CliError, unknownMember, usage } from '../errors.ts'
 import { readGiven, rewriteFile } from '../given-files.ts'
 import { isOwn } from '../init/network.ts'
 import { INSTALLED } from '../installed.ts'
-import { type Replacement, rewriteAddresses } from '../renumber/rewrite.ts'
+import type { Replacement } from '../renumber/rewrite.ts'
 import { isHost, type NewHost, newHostBy, parseRule, parseRules } from '../renumber/rules.ts'
 
 // Members follow their configurations: whoever starts with another address is met there, and the cluster records it. So
@@ -125,10 +126,11 @@ interface Change {
 async function change(context: Context, { file, newHost, isWritten, force }: Change): Promise<void> {
   const { out } = context
   const { hostOf, loadConfig, parseConfig } = await readers()
+  const { rewriteAddresses } = await import('../renumber/rewrite.ts')
   const before = loadConfig(file)
   const connection = join(dirname(file), 'connection.json')
   const files = [file, ...(existsSync(connection) ? [connection] : [])].map((path) => {
-    return { path, ...rewriteAddresses(readFileSync(path, 'utf8'), newHost) }
+    return { path, ...rewriteAddresses(readText(path, { comments: true }), newHost) }
   })
   if (files.every(({ replacements }) => replacements.length === 0)) {
     throw new CliError('addressesStay', `${file}: nothing to change`, { file })
@@ -170,14 +172,14 @@ function show({ out }: Context, rows: readonly (Replacement & { readonly file: s
 function certificateWithout({ tls }: Config, host: string): { cert: string; key: string } | undefined {
   const files = tls?.client ?? tls
   if (files === undefined || !existsSync(files.cert)) return undefined
-  const certificate = new X509Certificate(readFileSync(files.cert))
+  const certificate = new X509Certificate(readPem(files.cert))
   const isNamed = isIP(host) > 0 ? certificate.checkIP(host) : certificate.checkHost(host)
   return isNamed === undefined ? files : undefined
 }
 
 /** Hosts for which the certificate is, such as the virtual address: without those names that each certificate has. */
 function namesIn(file: string, cluster: string): string[] {
-  const { subjectAltName = '' } = new X509Certificate(readFileSync(file))
+  const { subjectAltName = '' } = new X509Certificate(readPem(file))
   const names = [...subjectAltName.matchAll(/(?:DNS|IP Address):([^,]+)/g)].map(([, name]) => name!)
   return names.filter((name) => ![cluster, 'localhost', '127.0.0.1', '0:0:0:0:0:0:0:1'].includes(name))
 }

@@ -1,5 +1,5 @@
-import { readFileSync } from 'node:fs'
 import { personRoles } from '@tranca/client'
+import { readSecret } from '@tranca/tool/saved-file'
 import type { Command } from 'commander'
 import { group, type Kit, leaf } from '../command-kit.ts'
 import type { Context } from '../context.ts'
@@ -126,7 +126,7 @@ async function newHash({ io, texts }: Context, file: string | undefined): Promis
       throw usage(texts.get('say.passwordSize', { min, max }))
     return password
   }
-  if (file !== undefined) return hashPassword(check(readFileSync(file, 'utf8').replace(/\r?\n$/, '')))
+  if (file !== undefined) return hashPassword(check(readSecret(file)))
   if (io.askSecret === undefined) throw usage(texts.get('say.needPasswordFile'))
   const password = check(await io.askSecret(texts.get('say.typePassword')))
   if ((await io.askSecret(texts.get('say.typeAgain'))) !== password)

@@ -1,10 +1,10 @@
-import { readFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { parentPort, workerData } from 'node:worker_threads'
 import { type GatewayOptions, openGateway } from '@tranca/gateway'
 import { monitorOptions, monitorSites, people } from '@tranca/monitor'
 import type { Config } from '@tranca/node'
 import { clientAddresses, gatewayCredentials, logFor } from '@tranca/node/for-gateway'
+import { readPem } from '@tranca/tool/saved-file'
 import { explainIn, tellHistoryIn } from './explain-in.ts'
 
 // What runs in a gateway's thread: see GatewayThread.
@@ -44,7 +44,7 @@ function emergencyOf({ license }: Config): GatewayOptions['emergency'] {
   return {
     file,
     journal: dirname(file),
-    vendorPublicKey: readFileSync(vendorPublicKey, 'utf8'),
+    vendorPublicKey: readPem(vendorPublicKey),
     installationId,
   }
 }

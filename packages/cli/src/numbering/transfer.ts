@@ -1,6 +1,7 @@
-import { readFileSync } from 'node:fs'
 import type { Session } from '@tranca/client'
-import { decodeText, printable } from '@tranca/tool'
+import { printable } from '@tranca/tool'
+import { readText } from '@tranca/tool/saved-file'
+import { TABLE_LIMITS } from '@tranca/tool/saved-text'
 import type { Context } from '../context.ts'
 import { usage } from '../errors.ts'
 import { refusedLine } from '../explain.ts'
@@ -27,7 +28,8 @@ export function readNumberingFile(
   { file, label }: { readonly file: string; readonly label: string },
   needed?: readonly Column[],
 ): NumberingFile {
-  const table = about(label, () => readNumberingTable(decodeText(readFileSync(file)), needed))
+  const text = readText(file, TABLE_LIMITS)
+  const table = about(label, () => readNumberingTable(text, needed))
   if (table.unused.length > 0) out.warn('say.columnsUnused', { titles: printable(table.unused.join(', ')) })
   return { ...table, label }
 }

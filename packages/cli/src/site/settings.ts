@@ -1,6 +1,6 @@
-import { readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { writeWhole } from '@tranca/certificates'
+import { isRefusedAs, readText } from '@tranca/tool/saved-file'
 import { Context } from '../context.ts'
 import { parseDuration } from '../durations.ts'
 import { CliError, usage } from '../errors.ts'
@@ -51,10 +51,10 @@ export function settingsFrom(options: CenterOptions): SiteSettings | undefined {
 export function readSettings(file = SITE_FILE): SiteSettings {
   let text: string
   try {
-    text = readFileSync(file, 'utf8')
+    text = readText(file)
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') throw new CliError('notJoined', file, { file })
-    throw usage(`--config: ${file}: ${(error as Error).message}`)
+    if (isRefusedAs(error, 'notFound')) throw new CliError('notJoined', file, { file })
+    throw error
   }
   try {
     const settings = JSON.parse(text) as SiteSettings

@@ -1,9 +1,10 @@
 import { type ExecFileException, execFile } from 'node:child_process'
-import { mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { cpus, release, tmpdir, totalmem } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import type { Admin } from '@tranca/client'
+import { readText } from '@tranca/tool/saved-file'
 import { diagnose } from '../doctor/diagnose.ts'
 import { collectFacts } from '../doctor/facts.ts'
 import { lineOf } from '../doctor/finding.ts'
@@ -56,7 +57,7 @@ export async function partsOfMachine(config: string): Promise<Parts> {
   }
   return {
     'machine.json': JSON.stringify(machine, null, 1),
-    'node.yml': await orWhy(() => readFileSync(config, 'utf8')),
+    'node.yml': await orWhy(() => readText(config, { comments: true })),
     'log.txt': await orWhy(
       async () => (await run('journalctl', journal, { maxBuffer: LOG_BYTES_MAX })).stdout,
     ),

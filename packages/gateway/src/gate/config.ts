@@ -1,8 +1,8 @@
 import { X509Certificate } from 'node:crypto'
-import { readFileSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import { isLoopback, isWildcard, parseAddress } from '@tranca/protocol'
-import { parse } from 'yaml'
+import { readPem } from '@tranca/tool/saved-file'
+import { readSettings } from '@tranca/tool/settings'
 import { z } from 'zod'
 import { addressList } from './headers.ts'
 
@@ -57,19 +57,7 @@ export type GateUri = z.infer<typeof uri>
 
 /** @throws Error that names the file, the field and what was expected */
 export function loadGateConfig(file: string): GateConfig {
-  let given: unknown
-  try {
-    given = parse(readFileSync(file, 'utf8'))
-  } catch (cause) {
-    throw new Error(`${file}: ${(cause as Error).message}`, { cause })
-  }
-  const { success, data, error } = schema.safeParse(given)
-  if (!success) {
-    const lines = error.issues.map(
-      ({ path, message }) => `${file}: ${path.join('.') || '(whole file)'}: ${message}`,
-    )
-    throw new Error(lines.join('\n'))
-  }
+  const data = readSettings(file, schema)
   if (data.tls === undefined && !data.insecure && (isWildcard(data.listen) || !isLoopback(data.listen))) {
     throw new Error(
       `${file}: listen: ${data.listen} can be reached by others without encryption: expected tls, or insecure: true`,
@@ -80,7 +68,7 @@ export function loadGateConfig(file: string): GateConfig {
     if (one.ca === undefined) return one
     try {
       // TLS would ignore a file without certificates, and every request would fail.
-      new X509Certificate(readFileSync(from(one.ca), 'utf8'))
+      new X509Certificate(readPem(from(one.ca)))
       return { ...one, ca: from(one.ca) }
     } catch (cause) {
       throw new Error(

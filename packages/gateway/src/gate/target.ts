@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs'
 import {
   Agent,
   type ClientRequest,
@@ -10,6 +9,7 @@ import { Agent as SecureAgent } from 'node:https'
 import { type BlockList, isIP, type Socket } from 'node:net'
 import { urlToHttpOptions } from 'node:url'
 import { HttpError } from '@tranca/http'
+import { readPem } from '@tranca/tool/saved-file'
 import { limits } from '../limits.ts'
 import type { GateUri } from './config.ts'
 import { requestHeaders } from './headers.ts'
@@ -43,7 +43,7 @@ export class Target {
     const settings = { keepAlive: true, noDelay: true, timeout: limits.targetIdleMs }
     const name = address.hostname ?? ''
     // The certificate must name the target. Node would take the name from `Host`, which the caller chooses.
-    const tls = { servername: isIP(name) === 0 ? name : '', ca: uri.ca && readFileSync(uri.ca) }
+    const tls = { servername: isIP(name) === 0 ? name : '', ca: uri.ca && readPem(uri.ca) }
     this.#agent =
       address.protocol === 'https:' ? new SecureAgent({ ...settings, ...tls }) : new Agent(settings)
     this.#options = { ...address, agent: this.#agent }

@@ -1,6 +1,7 @@
 import type { ResultOf } from '@tranca/client'
 import { Dialog, Empty, Notice, Pairs, Panel, Rows, TextField, toast, useAnswer, useLive } from '@tranca/web'
 import { useEffect, useRef, useState } from 'preact/hooks'
+import { chosenText } from './chosen-text.ts'
 import { useMonitor } from './context.ts'
 import { changesOf } from './key-changes.ts'
 import { PageHead } from './page-head.tsx'
@@ -22,7 +23,7 @@ export function AuthorizationPage() {
   const isAdmin = me.role === 'admin'
   const take = async (files: FileList | null | undefined) => {
     const [first] = files ?? []
-    if (first !== undefined) setFile(await first.text())
+    if (first !== undefined) setFile(await chosenText(first, format.language))
     if (input.current) input.current.value = ''
   }
   // Anywhere on the page: a browser would open a file that misses its place.

@@ -1,18 +1,19 @@
-import { decodeText } from '@tranca/tool/read-table'
 import { AreaField, Dialog, Notice, toast } from '@tranca/web'
-import { useState } from 'preact/hooks'
+import { useMemo, useState } from 'preact/hooks'
 import type { Imported } from '../server/import-named.ts'
+import { chosenText } from './chosen-text.ts'
 import { useMonitor } from './context.ts'
 import { useNamedProduct } from './named-product.tsx'
+import { usersOf } from './user-list.ts'
 
 /** Gives units of one product to many users: logins that somebody pastes, or the first column of a CSV file. */
 export function ImportDialog({ onClose }: { onClose: () => void }) {
-  const { texts, server } = useMonitor()
+  const { texts, format, server } = useMonitor()
   const words = texts.named
   const { chosen, field } = useNamedProduct()
   const [text, setText] = useState('')
   const [refused, setRefused] = useState<{ readonly count: number; readonly why: string }>()
-  const users = usersOf(text)
+  const { users, openQuote } = useMemo(() => usersOf(text), [text])
   const assign = async () => {
     const body = { product: Number(chosen), users }
     const { refused: left } = await server.ask<Imported>('/v1/monitor/named/import', { method: 'POST', body })
@@ -38,6 +39,7 @@ export function ImportDialog({ onClose }: { onClose: () => void }) {
       <AreaField
         label={words.importList}
         hint={words.importHint}
+        error={openQuote === undefined ? undefined : words.importQuote(openQuote)}
         value={text}
         autocapitalize="none"
         onInput={(event) => setText(event.currentTarget.value)}
@@ -49,23 +51,10 @@ export function ImportDialog({ onClose }: { onClose: () => void }) {
           accept=".csv,.txt,text/csv,text/plain"
           onChange={(event) => {
             const [file] = event.currentTarget.files ?? []
-            void file?.arrayBuffer().then((bytes) => setText(decodeText(new Uint8Array(bytes))))
+            if (file !== undefined) void chosenText(file, format.language).then((read) => setText(read ?? ''))
           }}
         />
       </label>
     </Dialog>
   )
-}
-
-/** The first cell of each line, once each. A head that says what the column is names nobody. */
-function usersOf(text: string): string[] {
-  const cells = text
-    .replace(/^\uFEFF/, '')
-    .split(/\r\n|\n|\r/)
-    .map((line) =>
-      (/^\s*"((?:[^"]|"")*)"/.exec(line)?.[1]?.replaceAll('""', '"') ?? line.split(/[;,\t]/)[0]!).trim(),
-    )
-    .filter((cell) => cell !== '')
-  const isHead = /^(user|usu[aá]rio|login|nome|name)$/i.test(cells[0] ?? '')
-  return [...new Set(isHead ? cells.slice(1) : cells)]
 }

@@ -676,6 +676,7 @@ export const en: Texts = {
     import: 'Import',
     importTitle: 'Give units to many users',
     importHint: 'One login in each line, or a CSV file: the first column counts.',
+    importQuote: (line: number) => `Line ${line}: a quote is missing.`,
     importFile: 'Choose a file',
     importList: 'Logins',
     importDeed: (count) => (count === 0 ? 'Assign' : `Assign ${count} ${plural(count, 'user', 'users')}`),

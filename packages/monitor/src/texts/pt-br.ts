@@ -700,6 +700,7 @@ export const ptBr = {
     import: 'Importar',
     importTitle: 'Dar unidades a muitos usuários',
     importHint: 'Um login por linha, ou um arquivo CSV: vale a primeira coluna.',
+    importQuote: (line: number) => `Linha ${line}: faltam aspas.`,
     importFile: 'Escolher arquivo',
     importList: 'Logins',
     importDeed: (count: number) =>

@@ -1,4 +1,5 @@
-import { dirname, resolve } from 'node:path'
+import { existsSync } from 'node:fs'
+import { dirname, join, resolve } from 'node:path'
 import { isLoopback, isWildcard, parseAddress } from '@tranca/protocol'
 import { FileError } from '@tranca/tool/saved-file'
 import { checkSettings, type Parsed, parseYaml, readYaml } from '@tranca/tool/settings'
@@ -38,7 +39,7 @@ function configOf(parse: () => Parsed, file: string): Config {
 
 /** Paths of a configuration are relative to its file. */
 function withPathsFrom(directory: string, config: Config): Config {
-  const data = resolve(directory, config.data)
+  const data = dataDirectory(directory, config.data)
   const { license, tls } = config
   const from = <F extends { ca: string; cert: string; key: string }>(files: F): F => ({
     ...files,
@@ -89,6 +90,18 @@ function withPathsFrom(directory: string, config: Config): Config {
       }),
     },
   }
+}
+
+/**
+ * Earlier releases read a configuration in Windows-1252 as UTF-8, and so made the data directory with U+FFFD in place of
+ * each accented letter. A member that has its data there must not start again in an empty directory.
+ */
+function dataDirectory(directory: string, written: string): string {
+  const right = resolve(directory, written)
+  const bytes = Uint8Array.from(written, (letter) => (letter > '\xff' ? 0x80 : letter.charCodeAt(0)))
+  const former = resolve(directory, new TextDecoder().decode(bytes))
+  const hasData = (path: string) => existsSync(join(path, 'superblock'))
+  return former !== right && !hasData(right) && hasData(former) ? former : right
 }
 
 function refuseContradictions(config: Config, file: string): void {

@@ -1,7 +1,7 @@
 import { keyIdOf, publicKeyOf } from '@tranca/license-key'
+import { readPem } from '@tranca/tool/saved-file'
+import { refuseFile } from '../config/refuse-file.ts'
 import type { Config } from '../config/schema.ts'
-import { NodeError } from '../errors.ts'
-import { readSecret } from '../security/secret-file.ts'
 
 /** The key of the installation. It signs the tokens of borrowed units. */
 export interface BorrowKey {
@@ -18,11 +18,10 @@ export function readBorrowKey(license: Config['license']): BorrowKey | undefined
   const file = license?.borrowKey
   if (file === undefined) return undefined
   try {
-    const privateKeyPem = readSecret(file)
+    const privateKeyPem = readPem(file, { ownerOnly: true })
     return { privateKeyPem, keyId: keyIdOf(publicKeyOf(privateKeyPem)) }
   } catch (cause) {
     // The message never quotes the file.
-    const { message } = cause as Error
-    throw new NodeError('CONFIG_INVALID', `license.borrowKey: ${file}: ${message}`, { cause })
+    throw refuseFile('license.borrowKey', file, cause)
   }
 }

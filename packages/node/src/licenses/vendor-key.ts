@@ -1,10 +1,10 @@
 import { X509Certificate } from 'node:crypto'
-import { readFileSync } from 'node:fs'
 import { keyIdOf } from '@tranca/license-key'
+import { readPem, readSecret } from '@tranca/tool/saved-file'
+import { refuseFile } from '../config/refuse-file.ts'
 import type { Config } from '../config/schema.ts'
 import type { HttpProxy } from '../environment/fetch.ts'
 import { NodeError } from '../errors.ts'
-import { readSecret } from '../security/secret-file.ts'
 
 /** The vendor whose license keys this node accepts, and the installation. */
 export interface Vendor {
@@ -26,7 +26,7 @@ export function readVendor(license: Config['license']): Vendor | undefined {
   if (license === undefined) return undefined
   const { vendorPublicKey: file, installationId } = license
   try {
-    const publicKeyPem = readFileSync(file, 'utf8')
+    const publicKeyPem = readPem(file)
     return {
       publicKeyPem,
       keyId: keyIdOf(publicKeyPem),
@@ -36,8 +36,7 @@ export function readVendor(license: Config['license']): Vendor | undefined {
   } catch (cause) {
     if (cause instanceof NodeError) throw cause
     // The message never quotes the file: somebody may have put the private key there.
-    const { message } = cause as Error
-    throw new NodeError('CONFIG_INVALID', `license.vendorPublicKey: ${file}: ${message}`, { cause })
+    throw refuseFile('license.vendorPublicKey', file, cause)
   }
 }
 
@@ -47,13 +46,13 @@ function readProxy(validation: NonNullable<Config['license']>['validation']): Ht
   return {
     url,
     ca: readNamed('proxyCa', proxyCa, (file) => {
-      const ca = readFileSync(file, 'utf8')
+      const ca = readPem(file)
       // Throws on what is no certificate.
       new X509Certificate(ca)
       return ca
     }),
     login: readNamed('proxyLoginFile', proxyLoginFile, (file) => {
-      const login = readSecret(file).trim()
+      const login = readSecret(file, { ownerOnly: true }).trim()
       if (!/^[^:\p{Cc}]+:\P{Cc}*$/u.test(login)) throw new Error('expected one line, user:password')
       return login
     }),
@@ -70,7 +69,6 @@ function readNamed(
   try {
     return read(file)
   } catch (cause) {
-    const { message } = cause as Error
-    throw new NodeError('CONFIG_INVALID', `license.validation.${field}: ${file}: ${message}`, { cause })
+    throw refuseFile(`license.validation.${field}`, file, cause)
   }
 }

@@ -1,8 +1,10 @@
+import { FileError } from '@tranca/tool/saved-text'
 import { type Format, Problem } from '@tranca/web'
 import type { Texts } from '../texts/index.ts'
 
 /** What a refusal means, and what to do, in the language of the page. */
 export function refusalText(error: unknown, texts: Texts, format: Format): string {
+  if (error instanceof FileError) return error.text(format.language)
   if (!(error instanceof Problem)) return texts.unreachable
   const { value, expected, next, remainingMs } = error.fields
   const facts = {

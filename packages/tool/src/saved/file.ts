@@ -17,18 +17,26 @@ export function readText(file: string, options: FileOptions = {}): string {
 
 /** Certificates or a private key, in the form that OpenSSL reads, also after a mail or an editor has indented them. */
 export function readPem(file: string, options: FileOptions = {}): string {
-  const lines = readText(file, { comments: true, ...options })
-    .split(/\r\n|\n|\r/)
-    .map((line) => line.trim())
+  return tidyPem(readText(file, { comments: true, ...options }))
+}
+
+/** A text that is not PEM stays as it is. */
+export function tidyPem(text: string): string {
+  if (!/^[^\S\r\n]*-----BEGIN /m.test(text)) return text
+  const lines = text.split(/\r\n|\n|\r/).map((line) => line.trim())
   // Only the headers of an encrypted key need the empty line after them.
   const kept = lines.filter((line, at) => line !== '' || lines[at - 1]?.startsWith('DEK-Info:'))
   return kept.map((line) => `${line}\n`).join('')
 }
 
 /** A password or a token: the only line that is not empty. Its spaces stay, because a password may have them. */
-export function readSecret(file: string, options: FileOptions = {}): string {
+export function readSecret(
+  file: string,
+  options: FileOptions & { readonly mayBeEmpty?: boolean } = {},
+): string {
   const lines = readText(file, options).split(/\r\n|\n|\r/)
   const first = lines.findIndex((line) => line.trim() !== '')
+  if (first < 0 && options.mayBeEmpty) return ''
   if (first < 0) throw new FileError(file, [{ code: 'emptySecret' }])
   const second = lines.findIndex((line, at) => at > first && line.trim() !== '')
   if (second >= 0) throw new FileError(file, [{ code: 'secondLine', line: second + 1 }])
@@ -61,6 +69,10 @@ export function readBytes(file: string, { sizeMax = SIZE_MAX, ownerOnly }: FileO
   } finally {
     if (descriptor !== undefined) closeSync(descriptor)
   }
+}
+
+export function isRefusedAs(error: unknown, code: FileProblem['code']): error is FileError {
+  return error instanceof FileError && error.problems[0]?.code === code
 }
 
 function problemOf({ code, message }: NodeJS.ErrnoException): FileProblem {

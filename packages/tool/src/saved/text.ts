@@ -7,11 +7,12 @@ export const KIB = 1024
 export const MIB = 1024 * KIB
 /** For settings, keys and certificates. */
 export const SIZE_MAX = MIB
-export const TABLE_SIZE_MAX = 16 * MIB
+export const TABLE_LIMITS = { sizeMax: 16 * MIB, linesMax: 250_000 } as const
 
 export interface TextOptions {
   /** In bytes; {@link SIZE_MAX} if absent. */
   readonly sizeMax?: number
+  readonly linesMax?: number
   /** `#` begins a comment, whose encoding does not matter. */
   readonly comments?: boolean
 }
@@ -30,6 +31,7 @@ export function decodeSaved(bytes: Uint8Array, file: string, options: TextOption
     refuse(file, { code: 'otherEncoding', values: { encoding: 'UTF-32' } })
   }
   const order = begins(0xff, 0xfe) ? 'le' : begins(0xfe, 0xff) ? 'be' : orderByZeros(bytes)
+  if (options.linesMax !== undefined) checkLines(bytes, file, options.linesMax)
   const text =
     order === undefined
       ? (strictly('utf-8', bytes) ?? decodeLines(bytes, file, options.comments === true))
@@ -53,14 +55,28 @@ export async function readUpload(
 export function checkSize(size: number, file: string, sizeMax = SIZE_MAX): void {
   if (size <= sizeMax) return
   const limit = sizeMax % MIB === 0 ? `${sizeMax / MIB} MiB` : `${Math.floor(sizeMax / KIB)} KiB`
-  refuse(file, { code: 'tooLarge', values: { limit, sizeMax } })
+  refuse(file, { code: 'tooLarge', values: { limit, size, sizeMax } })
+}
+
+function checkLines(bytes: Uint8Array, file: string, limit: number): void {
+  for (const end of [0x0a, 0x0d]) {
+    let count = 0
+    for (let at = bytes.indexOf(end); at >= 0; at = bytes.indexOf(end, at + 1)) {
+      if (++count > limit) refuse(file, { code: 'tooManyLines', values: { limit } })
+    }
+  }
 }
 
 function refuse(file: string, problem: FileProblem): never {
   throw new FileError(file, [problem])
 }
 
-const lineAt = (text: string, offset: number): number => text.slice(0, offset).split(/\r\n|\n|\r/).length
+function lineAt(text: string, offset: number): number {
+  const end = /\r\n?|\n/g
+  let line = 1
+  while (end.test(text) && end.lastIndex <= offset) line++
+  return line
+}
 
 function strictly(encoding: string, bytes: Uint8Array): string | undefined {
   try {
@@ -101,7 +117,6 @@ function decodeLines(bytes: Uint8Array, file: string, comments: boolean): string
   const decodeLine = (line: string, offset: number): string | FileProblem => {
     const utf8 = hasUtf8 ? strictly('utf-8', bytes.subarray(offset, offset + line.length)) : undefined
     if (utf8 !== undefined) return utf8
-    if (!/[\x80-\xff]/.test(line)) return line
     if (isMarked) return { code: 'damagedText', values: { encoding: 'UTF-8' } }
     if (utf8Bytes.test(line)) return { code: 'mixedEncodings' }
     if (foreignBytes.test(line))

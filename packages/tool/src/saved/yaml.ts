@@ -17,12 +17,14 @@ import { FileError, type FileProblem } from './file-error.ts'
 const DEPTH_MAX = 32
 const VALUES_MAX = 200_000
 const ALIASES_MAX = 10_000
+/** The parser keeps an object for each token. */
+const TOKENS_MAX = 700_000
 
 /** The content of a YAML or JSON file. */
 export interface Parsed {
   readonly value: unknown
-  /** The line of a field, or of the nearest field around it if it is absent. */
-  lineOf(path: readonly PropertyKey[]): number | undefined
+  /** The line of a field, such as `products[2].id`, or of the nearest field around it if it is absent. */
+  lineOf(path: string | readonly PropertyKey[]): number | undefined
 }
 
 type Refuse = (offset: number, problem: FileProblem) => never
@@ -35,9 +37,9 @@ export function parseYaml(text: string, file: string): Parsed {
   const refuse: Refuse = (offset, problem) => {
     throw new FileError(file, [{ ...problem, line: lineAt(offset) }])
   }
-  // The library's own check of keys takes quadratic time.
-  const composer = new Composer({ uniqueKeys: false, logLevel: 'error' })
-  const [first, second] = composer.compose(tokensOf(source, lines, refuse), true, source.length)
+  if (hasTooManyTokens(source))
+    throw new FileError(file, [{ code: 'tooManyTokens', values: { limit: TOKENS_MAX } }])
+  const [first, second] = compose(tokensOf(source, lines, refuse), source.length)
   const document = first!
   const [broken] = document.errors
   if (broken !== undefined) {
@@ -54,12 +56,37 @@ export function parseYaml(text: string, file: string): Parsed {
     return {
       value: document.toJS({ maxAliasCount: -1 }),
       lineOf(path) {
-        const offset = offsetOf(document, path)
+        const offset = offsetOf(document, typeof path === 'string' ? (path.match(/[^.[\]]+/g) ?? []) : path)
         return offset === undefined ? undefined : lineAt(offset)
       },
     }
   } catch (error) {
     return refuse(0, { code: 'syntax', values: { column: 1, reason: (error as Error).message } })
+  }
+}
+
+function hasTooManyTokens(source: string): boolean {
+  if (source.length < TOKENS_MAX / 2) return false
+  let count = 0
+  for (const _ of new Lexer().lex(source)) if (++count > TOKENS_MAX) return true
+  return false
+}
+
+/** The first two documents. */
+function compose(tokens: Iterable<CST.Token>, length: number): (Document.Parsed | undefined)[] {
+  // A wrong file may have an error at each token, and their stack traces would fill the memory.
+  const { stackTraceLimit } = Error
+  Error.stackTraceLimit = 0
+  try {
+    // The library's own check of keys takes quadratic time.
+    const [first, second] = new Composer({ uniqueKeys: false, logLevel: 'error' }).compose(
+      tokens,
+      true,
+      length,
+    )
+    return [first, second]
+  } finally {
+    Error.stackTraceLimit = stackTraceLimit
   }
 }
 

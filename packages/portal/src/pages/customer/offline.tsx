@@ -1,3 +1,4 @@
+import { readUpload } from '@tranca/tool/saved-text'
 import { Notice, Panel, SelectField, TextField } from '@tranca/web'
 import { useState } from 'preact/hooks'
 import type { KeyDownload, Question } from '../../api/index.ts'
@@ -57,9 +58,9 @@ export function OfflinePage() {
                 const file = field.files?.[0]
                 // The same file can be chosen again after an error.
                 if (file)
-                  void file
-                    .text()
+                  void readUpload(file)
                     .then((request) => ask('file', { request }))
+                    .catch((error) => setProblem({ at: 'file', text: refusalText(error, texts, format) }))
                     .finally(() => (field.value = ''))
               }}
             />

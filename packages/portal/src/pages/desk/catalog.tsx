@@ -1,3 +1,4 @@
+import { MIB, readUpload } from '@tranca/tool/saved-text'
 import { Dialog, Empty, Notice, Pairs, Panel, Rows, TextField, toast } from '@tranca/web'
 import { useState } from 'preact/hooks'
 import type { Answer } from '../../api/index.ts'
@@ -96,8 +97,8 @@ function PublishDialog({ onClose }: { onClose: () => void }) {
     setFound(undefined)
     setProblem(undefined)
     if (file === undefined) return
-    const chosen = await file.text()
     try {
+      const chosen = await readUpload(file, { sizeMax: 4 * MIB })
       setFound(await act('publishCatalog', { text: chosen, preview: true }))
       setText(chosen)
     } catch (error) {

@@ -1,4 +1,4 @@
-import { decodeText } from '@tranca/tool/read-table'
+import { readUpload, TABLE_LIMITS } from '@tranca/tool/saved-text'
 import { Badge, Dialog, Empty, go, Notice, Rows, SearchField, TextField, toast } from '@tranca/web'
 import { useState } from 'preact/hooks'
 import type { ContractChange, ImportedContract } from '../../api/index.ts'
@@ -75,10 +75,10 @@ function ImportDialog({ onImport, onClose }: { onImport: () => void; onClose: ()
     setChanges(undefined)
     setProblem(undefined)
     if (file === undefined) return
-    const read = readContracts(decodeText(new Uint8Array(await file.arrayBuffer())))
-    if ('problem' in read)
-      return setProblem(words.unreadable(read.line, words.problems[read.problem], read.value))
     try {
+      const read = readContracts(await readUpload(file, TABLE_LIMITS))
+      if ('problem' in read)
+        return setProblem(words.unreadable(read.line, words.problems[read.problem], read.value))
       const answer = await act('importContracts', { contracts: read.contracts, preview: true })
       setContracts(read.contracts)
       setChanges(answer.changes)

@@ -1,0 +1,14 @@
+import t from 'tap'
+import { usersOf } from '../src/pages/user-list.ts'
+
+t.test('a list of users as it is pasted or saved', async (t) => {
+  for (const text of [
+    'ana\njoão\nana\n',
+    '\uFEFFUsuário;Setor\r\nana;Tubos 3/4"\r\n\r\n"joão";"duas\r\nlinhas"\r\n',
+    'sep=,\nlogin,name\n ana ,Ana\njoa\u0303o,"Silva; João"',
+    'ana\tvendas\rjoão\tcompras',
+  ]) {
+    t.strictSame(usersOf(text), { users: ['ana', 'joão'] }, JSON.stringify(text))
+  }
+  t.strictSame(usersOf('ana\n"bia\ncaio'), { users: [], openQuote: 2 })
+})
