@@ -205,6 +205,10 @@ export const limits = {
   /** The end of a certificate is warned of so long before. */
   certificateWarningMs: 30 * 86_400_000,
   certificateWarningPauseMs: 86_400_000,
+  /** Clients whose last certificate a node remembers, and for how long: longer than from one nightly job to the next. */
+  clientCertificatesMax: 1_000,
+  clientCertificateMemoryMs: 2 * 86_400_000,
+  renewalNoticeSizeMax: 65_536,
   /** Tokens in one configuration, and certificates that count no longer. */
   tokensMax: 1_000,
   /** Names by which browsers may call the gateway, in one configuration. */
