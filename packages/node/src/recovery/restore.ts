@@ -8,7 +8,7 @@ import {
 } from '@tranca/ledger'
 import type { ConfState } from '@tranca/raft-ts'
 import { type OpenNodeStorageOptions, restoreDirectory, systemDisk } from '@tranca/storage'
-import type { Config } from '../config/schema.ts'
+import type { Config, MemberConfig } from '../config/schema.ts'
 import { type Environment, machine, randomHex } from '../environment/environment.ts'
 import { tcpTransport } from '../environment/transport.ts'
 import { NodeError } from '../errors.ts'
@@ -21,6 +21,8 @@ export interface RestorePlan {
   readonly sources: readonly Source[]
   /** What the cluster begins with. */
   readonly chosen: Source
+  /** Names of members of the chosen state that the restored cluster will not have. */
+  readonly dropped?: readonly string[]
   readonly incarnation: string
   /** The number of the incarnation, and the base of its fencing tokens. */
   readonly second?: number
@@ -51,17 +53,11 @@ export interface RestoreOptions {
  */
 export async function planRestore(options: RestoreOptions): Promise<RestorePlan> {
   const { config, from, environment = machine, read = readSource } = options
-  const self = config.members.find(({ id }) => id === config.id)
-  if (self === undefined) {
-    throw new NodeError(
-      'CONFIG_INVALID',
-      `id: ${config.id} is not one of the members: the restored node must be one of them`,
-    )
-  }
   const sources: Source[] = []
   for (const path of from) sources.push(await read(path))
   const chosen = furthestOf(sources)
   refuseWrongCluster(options, chosen)
+  const members = membersAfter(config, chosen)
   await refuseWhileAlive(options, chosen)
   const own = await stateHere(options, chosen)
   const wallMs = environment.clock.wallMs()
@@ -69,11 +65,29 @@ export async function planRestore(options: RestoreOptions): Promise<RestorePlan>
   return {
     sources,
     chosen,
+    dropped: chosen.members
+      .filter(({ id }) => !members.some((each) => each.id === id))
+      .map(({ name }) => name),
     incarnation: nextIncarnation(chosen.incarnation, randomHex(environment, 8), second),
     second,
     isClockBehind: isClockBehind(wallMs, chosen.wallMs),
     newer: own && isNewer(own, chosen) ? own : undefined,
   }
+}
+
+/**
+ * The members of the configuration. A member that was added later is not in its own list: then the restored state names
+ * the members, and the configuration only corrects their addresses.
+ */
+function membersAfter(config: Config, chosen: Source): readonly Omit<MemberConfig, 'paths'>[] {
+  const { cluster, id, members } = config
+  if (members.some((member) => member.id === id)) return members
+  if (chosen.cluster === cluster && chosen.members.some((member) => member.id === id))
+    return chosen.members.map((recorded) => members.find((member) => member.id === recorded.id) ?? recorded)
+  throw new NodeError(
+    'CONFIG_INVALID',
+    `id: ${id} is not one of the members: the restored node must be one of them`,
+  )
 }
 
 /** The directory that the restore sets aside, unless it is one of the sources. */
@@ -123,7 +137,8 @@ export async function restoreNode(
 ): Promise<RestoreReport> {
   const { config, by, environment = machine } = options
   const { chosen, incarnation, second = 0 } = plan
-  const { id, members, cluster: clusterId, data: directory, storage, checkpoint } = config
+  const { id, cluster: clusterId, data: directory, storage, checkpoint } = config
+  const members = membersAfter(config, chosen)
   const others = members.filter((member) => member.id !== id)
   const { rows, index, term, sessions, held } = restored(chosen.rows, {
     incarnation,

@@ -1,5 +1,6 @@
 import { stat } from 'node:fs/promises'
 import { type LastNumber, Ledger, lastNumbers, type MemberRow, type RowEntry } from '@tranca/ledger'
+import type { LicenseKey } from '@tranca/license-key'
 import { featureLevel } from '@tranca/protocol'
 import type { Entry } from '@tranca/raft-ts'
 import {
@@ -39,6 +40,8 @@ export interface Source {
   readonly sessions: number
   /** Serial number of the license key; 0: there is none. */
   readonly keySerial: number
+  /** Serials of the hardlocks that the license key lists. Absent: it asks for none. */
+  readonly hardlocks?: readonly string[]
   /** A backup's: when it was written, and by which version of the software. */
   readonly takenMs?: number
   readonly software?: string
@@ -102,8 +105,11 @@ function sourceOf(
   ledger.checkInvariants()
   const rows = [...ledger.rows()]
   const key = ledger.query({ op: 'key.show' })
+  const hardlock =
+    key.ok && key.value.body !== '' ? (JSON.parse(key.value.body) as LicenseKey).hardlock : undefined
   return {
     ...about,
+    ...(hardlock && { hardlocks: hardlock.devices.map(({ serial }) => serial) }),
     incarnation: ledger.incarnation,
     index: entries.at(-1)?.index ?? checkpoint.index,
     term: entries.at(-1)?.term ?? checkpoint.term,
