@@ -170,7 +170,7 @@ async function verify(context: Context, options: { vendorKey?: string }, file: s
   )
 }
 
-function readKey(file: string, vendorKeyFile: string | undefined): KeyFile {
+export function readKey(file: string, vendorKeyFile: string | undefined): KeyFile {
   const read = parseKeyFile(readGiven('<file>', file))
   const vendorKey = vendorKeyFile === undefined ? undefined : readGiven('--vendor-key', vendorKeyFile)
   const verified = read.ok && vendorKey !== undefined ? verifyKey(read.key, vendorKey) : read

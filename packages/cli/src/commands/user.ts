@@ -117,7 +117,7 @@ export function addUser(kit: Kit, program: Command): void {
  * The hash of a password from the file, or typed twice at the terminal. A password is never an argument: others can read
  * the arguments of a process.
  */
-async function newHash({ io, texts }: Context, file: string | undefined): Promise<string> {
+export async function newHash({ io, texts }: Context, file: string | undefined): Promise<string> {
   // Only these commands need its native code.
   const { hashPassword, passwordLimits } = await import('@tranca/monitor')
   const { sizeMin: min, sizeMax: max } = passwordLimits

@@ -1,4 +1,6 @@
 import { X509Certificate } from 'node:crypto'
+import { isIPv6 } from 'node:net'
+import { isWildcard, parseAddress } from '@tranca/protocol'
 import { type Logger, pino } from 'pino'
 import type { Config } from '../config/schema.ts'
 import { identityOf } from '../environment/identity.ts'
@@ -14,8 +16,20 @@ export function logFor(config: Pick<Config, 'id' | 'log' | 'members'>, part: str
 }
 
 /** Where the members serve clients: this node first, because it is on this machine. */
-export function clientAddresses({ id, members }: Pick<Config, 'id' | 'members'>): string[] {
-  return [...members].sort((a, b) => Number(b.id === id) - Number(a.id === id)).map(({ client }) => client)
+export function clientAddresses(
+  config: Pick<Config, 'id' | 'members'> & Partial<Pick<Config, 'listen'>>,
+): string[] {
+  const { id, listen, members } = config
+  const own = members.find((member) => member.id === id)?.client ?? reachable(listen?.client)
+  const others = members.filter((member) => member.id !== id).map(({ client }) => client)
+  return own === undefined ? others : [own, ...others]
+}
+
+/** A member that was added later is not in its own list. The certificates of members name the loopback addresses. */
+function reachable(listen: string | undefined): string | undefined {
+  if (listen === undefined || !isWildcard(listen)) return listen
+  const { host, port } = parseAddress(listen, { listen: true })
+  return `${isIPv6(host) ? '[::1]' : '127.0.0.1'}:${port}`
 }
 
 /**
