@@ -18,6 +18,7 @@ import {
   X509CertificateGenerator,
 } from '@peculiar/x509'
 import { CertificateError } from './errors.ts'
+import { splitCertificates } from './trust.ts'
 
 /** A certificate and its private key, both in PEM. */
 export interface CertifiedKey {
@@ -53,9 +54,11 @@ const BACKDATED_MS = 3 * DAY_MS
 /** Makes the authority of a cluster: ECDSA P-256, signs certificates of members and clients, nothing below them. */
 export async function makeAuthority(cluster: string, validity: Validity): Promise<CertifiedKey> {
   const keys = await newKeys()
+  const serialNumber = newSerial()
   const certificate = await X509CertificateGenerator.createSelfSigned({
-    serialNumber: newSerial(),
-    name: `CN=Tranca authority of ${cluster}`,
+    serialNumber,
+    // Two authorities of a cluster differ by name, because some TLS libraries try only the first one of a name.
+    name: `OU=id-${serialNumber.slice(0, 8)}, CN=Tranca authority of ${cluster}`,
     ...dates(validity),
     keys,
     signingAlgorithm: SIGNATURE,
@@ -117,7 +120,23 @@ export class Authority {
   }
 
   /** The same key and names, for a new time: the private key is not needed, so it stays where it is. */
-  async renew(pem: string, file: string, validity: Validity): Promise<string> {
+  renew(pem: string, file: string, validity: Validity): Promise<string> {
+    return this.#signAgain(pem, file, validity)
+  }
+
+  /** The same names, with a new key. */
+  async rekey(pem: string, file: string, validity: Validity): Promise<CertifiedKey> {
+    const keys = await newKeys()
+    const cert = await this.#signAgain(pem, file, validity, keys.publicKey)
+    return { cert, key: await keyPem(keys.privateKey) }
+  }
+
+  async #signAgain(
+    pem: string,
+    file: string,
+    validity: Validity,
+    key?: webcrypto.CryptoKey,
+  ): Promise<string> {
     const old = readCertificate(pem, file)
     if (!old.subjectAltName?.includes(`URI:tranca://${this.cluster}/`) || old.ca) {
       throw unusable(`${file}: not for a member or client of ${this.cluster}`)
@@ -128,7 +147,7 @@ export class Authority {
       if (extension === null) throw unusable(`${file}: it does not say what its holder is for`)
       return extension
     })
-    const publicKey = await certificate.publicKey.export()
+    const publicKey = key ?? (await certificate.publicKey.export())
     return await this.#sign(certificate.subject, publicKey, validity, kept)
   }
 
@@ -184,8 +203,8 @@ function mustBeValid({ notAfter, notBefore }: X509Certificate, nowMs: number): v
 
 /** All certificates of a file: an authority and the one that follows it are in one. @throws CertificateError */
 export function readCertificates(pem: string, file: string): NodeCertificate[] {
-  const found = pem.match(/-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----/g) ?? [pem]
-  return found.map((each) => readCertificate(each, file))
+  const found = splitCertificates(pem)
+  return (found.length > 0 ? found : [pem]).map((each) => readCertificate(each, file))
 }
 
 /** @throws CertificateError `CERT_UNUSABLE` */

@@ -1,4 +1,4 @@
-import { chmodSync, mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { chmodSync, chownSync, mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import type { CertifiedKey } from './authority.ts'
 
@@ -12,6 +12,8 @@ export function certificateFiles(directory: string) {
     authority: { cert: join(directory, 'ca.crt'), key: join(directory, 'offline', 'ca.key') },
     /** In place of `authority.key` where members keep the authority: only root can read it. */
     kept: join(directory, 'authority.json'),
+    /** The private key with which this machine receives a new authority. */
+    exchange: join(directory, 'exchange.key'),
     member: (name: string) => pair('members', name),
     client: (name: string) => pair('clients', name),
   }
@@ -28,6 +30,8 @@ export function memberFiles(directory: string) {
     ca: join(directory, 'ca.crt'),
     node: pair('node'),
     admin: pair('admin'),
+    /** What the renewal on this machine says to the other members. The node reads it, and it holds no secret. */
+    notice: join(directory, 'renewal.json'),
     /** The folder for `certificateFiles`. */
     certs: join(directory, 'certs'),
   }
@@ -50,12 +54,18 @@ export function writePair(files: FilePair, pair: CertifiedKey): void {
  * Under another name first, so that whoever reads the file finds the old or the new one, whole: also when the disk is
  * full, or the power fails.
  */
-export function writeWhole(file: string, text: string, mode: number): void {
-  writeAll([{ file, text, mode }])
+export function writeWhole(file: string, text: string, mode: number, owner?: Owner): void {
+  writeAll([{ file, text, mode }], owner)
+}
+
+interface Owner {
+  readonly uid: number
+  readonly gid: number
 }
 
 function writeAll(
   files: readonly { readonly file: string; readonly text: string; readonly mode: number }[],
+  owner?: Owner,
 ): void {
   const freshOf = (file: string) => `${file}.${process.pid}.new`
   try {
@@ -67,6 +77,7 @@ function writeAll(
       writeFileSync(fresh, text, { mode, flag: 'wx', flush: true })
       // Whatever the process's mask is.
       chmodSync(fresh, mode)
+      if (owner !== undefined) chownSync(fresh, owner.uid, owner.gid)
     }
     for (const { file } of files) renameSync(freshOf(file), file)
   } catch (error) {

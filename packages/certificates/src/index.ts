@@ -10,4 +10,4 @@
  * ```
  */
 export { certificateFiles, type FilePair, memberFiles, writePair, writeWhole } from './certificate-files.ts'
-export { fingerprintOf } from './fingerprint.ts'
+export { certificatesIn, fingerprintOf, issuerOf } from './trust.ts'

@@ -71,7 +71,12 @@ OPERATIONS = {
                     "relay",
                     (
                         "behalf",
-                        Keyed("name", ("role", OneOf("monitor", "client", "keyUser", "admin")), "serial"),
+                        Keyed(
+                            "name",
+                            ("role", OneOf("monitor", "client", "keyUser", "admin")),
+                            "serial",
+                            ("certificate", Keyed("endMs", "authority", "idleMs")),
+                        ),
                     ),
                 ),
             ),
@@ -1563,10 +1568,25 @@ OPERATIONS = {
                         "hardlock",
                         Keyed(
                             "ready",
-                            ("devices", ListOf(Keyed("serial", "model", "forMs", "trouble"))),
+                            (
+                                "devices",
+                                ListOf(Keyed("serial", "model", "forMs", "trouble", "outdatedClone")),
+                            ),
                             ("members", ListOf(Keyed("id", "serial", "mayLead", "agoMs"))),
                         ),
                     ),
+                    (
+                        "hardlockAfterEmergency",
+                        Keyed(
+                            "ready",
+                            (
+                                "devices",
+                                ListOf(Keyed("serial", "model", "forMs", "trouble", "outdatedClone")),
+                            ),
+                            ("members", ListOf(Keyed("id", "serial", "mayLead", "agoMs"))),
+                        ),
+                    ),
+                    ("tpms", ListOf(Keyed("serial", "storageKey", "trouble"))),
                     ("clocks", ListOf(Keyed("member", "aheadMs"))),
                 ),
             ),
@@ -1729,6 +1749,22 @@ OPERATIONS = {
         Row("after", "limit"),
         Row(("lines", ListOf(Row("id", "atMs", "kind", "name", "by", "value", "reason"))), "next"),
     ),
+    "node.certificates": Operation(
+        187,
+        "local",
+        Row(),
+        Row(
+            (
+                "certificates",
+                Keyed(
+                    ("clients", ListOf(Keyed("name", "role", "endMs", "authority", "seenMs", "isConnected"))),
+                    ("authorities", ListOf(Keyed("fingerprint", "endMs"))),
+                    "issuer",
+                    "renewal",
+                ),
+            ),
+        ),
+    ),
     "node.examine": Operation(
         189,
         "local",
@@ -1751,6 +1787,8 @@ OPERATIONS = {
                     ),
                     "foreignFiles",
                     ("backup", Keyed("everyHours", "lastMs", "failures")),
+                    ("http", Keyed("address", "trouble")),
+                    "disabledUnits",
                 ),
             ),
         ),

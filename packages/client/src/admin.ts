@@ -180,7 +180,7 @@ export class Admin {
   }
 
   /** Sends a request to one node, which need not be the leader. */
-  ask<N extends 'status' | 'health' | 'node.examine'>(
+  ask<N extends 'status' | 'health' | 'node.examine' | 'node.certificates'>(
     address: string,
     op: N,
     options: CallOptions = {},

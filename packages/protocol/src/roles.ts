@@ -12,4 +12,8 @@ export interface Behalf {
   readonly role: Role
   /** Serial number of the certificate that the client has shown. */
   readonly serial?: string | undefined
+  /** When that certificate ends, the fingerprint of its authority, and how long ago the client last used it. */
+  readonly certificate?:
+    | { readonly endMs: number; readonly authority: string; readonly idleMs?: number }
+    | undefined
 }

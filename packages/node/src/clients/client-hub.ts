@@ -394,6 +394,11 @@ export class ClientHub implements ConnectionHost {
       case 'node.examine':
         this.#later(connection, id, request.op, this.#services.examine())
         return
+      case 'node.certificates': {
+        const clients = this.#reception.certificates.list()
+        const certificates = { ...this.#services.ownCertificates(), clients }
+        return connection.answer(request.op, id, { certificates })
+      }
       case 'backup.read':
         this.#later(connection, id, request.op, this.#services.backup(request))
         return
@@ -447,6 +452,7 @@ export class ClientHub implements ConnectionHost {
     this.turns.forget(connection)
     this.unfinished.forget(connection)
     this.#callWaits.forget(connection)
+    this.#reception.certificates.closed(connection)
     this.#connections.delete(connection)
     if (this.#bySession.get(connection.session) === connection) this.#bySession.delete(connection.session)
   }

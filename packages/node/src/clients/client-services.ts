@@ -21,6 +21,8 @@ export interface ClientServices {
   health(): object
   /** What this node finds out about its machine. */
   examine(): Promise<Result>
+  /** The fields of `node.certificates` that are about the node itself. */
+  ownCertificates(): object
   /** A piece of a backup, later; a thrown error is a defect. */
   backup(request: RequestOf<'backup.read'>): Promise<Result>
   /** Answers later; a thrown error is a defect. `by`: who asks, for people. */

@@ -18,7 +18,7 @@ import { WatchHub } from './watch-hub.ts'
 
 type Others = Omit<
   ClientServices,
-  'leader' | 'isVirtual' | 'memberAddresses' | 'readsServed' | 'helloDenied' | 'defect'
+  'leader' | 'isVirtual' | 'memberAddresses' | 'readsServed' | 'helloDenied' | 'defect' | 'ownCertificates'
 >
 
 /** The service for clients: their listener, and the news that they get about leaders, members and events. */
@@ -58,6 +58,7 @@ export class Clients implements Part {
         leader: () => members.leader(replica()),
         isVirtual: (local) => isVirtual(config.virtualAddress, local),
         memberAddresses: () => members.clientAddresses(),
+        ownCertificates: () => security.ownCertificates(),
         readsServed: (count) => reads.inc(count),
         helloDenied: () => hellosDenied.inc(),
         defect: () => defects.inc(),

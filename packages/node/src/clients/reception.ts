@@ -13,11 +13,13 @@ import type { LeaderHint } from '../parts/address-book.ts'
 import type { ClientStream } from '../relay/relayed-stream.ts'
 import type { Relays } from '../relay/relays.ts'
 import type { Access, Principal } from '../security/access.ts'
+import { ClientCertificates } from '../security/client-certificates.ts'
 import type { ClientServices } from './client-services.ts'
 import type { Connection } from './connection.ts'
 
 /** Finds out who a new connection is, and says who leads. */
 export class Reception {
+  readonly certificates: ClientCertificates
   readonly #services: ClientServices
   readonly #access: Access
   readonly #relays: Relays
@@ -38,6 +40,7 @@ export class Reception {
     this.#relays = options.relays
     this.#clock = options.clock
     this.#rarely = options.rarely
+    this.certificates = new ClientCertificates(options.clock)
   }
 
   hello(connection: Connection, id: number, { hi }: RequestOf<'hello'>): void {
@@ -52,6 +55,7 @@ export class Reception {
     }
     const principal = this.#principalOf(connection.stream, hi)
     if (principal === undefined) return this.#deny(connection, id, hi.client)
+    this.#noteCertificate(connection, hi, principal)
     connection.isOfFirstRelease = isFirstReleaseClient(hi)
     connection.welcome(principal, hi.client, hi.software)
     if (hi.relay !== true || !this.#relay(connection, { id, hi, principal }))
@@ -62,6 +66,19 @@ export class Reception {
     if ('via' in stream && stream.principal) return this.#access.withInstallation(stream.principal)
     // A certificate that is bad is no less than none: the client would wonder why its name does not count.
     return stream.distrust === undefined ? this.#access.principalOf(stream.identity, auth, behalf) : undefined
+  }
+
+  /** The member that a relayed client reached has noted it. With a token, the certificate proves nothing. */
+  #noteCertificate(connection: Connection, hi: RequestOf<'hello'>['hi'], { name, role }: Principal): void {
+    const { stream } = connection
+    if ('via' in stream) return
+    if (hi.behalf !== undefined) {
+      if (hi.behalf.certificate === undefined) return
+      const { idleMs, ...certificate } = hi.behalf.certificate
+      this.certificates.used({ name, role, ...certificate }, idleMs)
+    } else if (hi.auth === undefined && stream.certificate) {
+      this.certificates.opened(connection, { name, role, ...stream.certificate })
+    }
   }
 
   /** False: nobody leads, or this node does, so it answers itself. */

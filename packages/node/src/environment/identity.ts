@@ -11,6 +11,13 @@ export type Identity =
       readonly serial: string
     }
 
+/** What people must know of a certificate that somebody has shown. */
+export interface ShownCertificate {
+  readonly endMs: number
+  /** Fingerprint of the accepted authority that signed it; empty if an intermediate authority did. */
+  readonly authority: string
+}
+
 const NAME = '[A-Za-z0-9][A-Za-z0-9._-]{0,63}'
 const SHAPE = new RegExp(`^URI:tranca://(${NAME})/(member|${roles.join('|')})/(${NAME})$`)
 const SCHEME = 'URI:tranca://'

@@ -1,7 +1,7 @@
 import { createConnection, createServer, type Server, type Socket } from 'node:net'
 import { type Address, parseAddress } from '@tranca/protocol'
 import { limits } from '../limits.ts'
-import type { Identity } from './identity.ts'
+import type { Identity, ShownCertificate } from './identity.ts'
 import { adopt, ownReads } from './own-reads.ts'
 
 /**
@@ -22,6 +22,8 @@ export interface Stream {
   readonly local?: string | undefined
   /** Whom the other end's certificate names, once the stream is open. Never there without TLS. */
   readonly identity?: Identity | undefined
+  /** Of a stream that was accepted, and has an `identity`. */
+  readonly certificate?: ShownCertificate | undefined
   /** Why the certificate that the other end has shown counts for nothing. */
   readonly distrust?: string | undefined
   onData: ((chunk: Buffer) => void) | undefined
@@ -53,6 +55,7 @@ export class SocketStream implements Stream {
   readonly remote: string
   readonly local: string | undefined
   identity: Identity | undefined
+  certificate: ShownCertificate | undefined
   distrust: string | undefined
   readonly #socket: Socket
   #code = ''

@@ -1,9 +1,10 @@
 import { constants, X509Certificate } from 'node:crypto'
 import { readFileSync, statSync } from 'node:fs'
 import { createSecureContext, type SecureContext, type SecureContextOptions } from 'node:tls'
+import { certificatesIn, fingerprintOf, issuerOf } from '@tranca/certificates'
 import { userName } from '@tranca/storage'
 import type { Logger } from 'pino'
-import { type Identity, identityOf } from '../environment/identity.ts'
+import { type Identity, identityOf, type ShownCertificate } from '../environment/identity.ts'
 import { NodeError } from '../errors.ts'
 import { limits } from '../limits.ts'
 import { readSecret } from './secret-file.ts'
@@ -23,6 +24,9 @@ interface Loaded {
   readonly notAfterMs: number
   readonly identity: Identity | undefined
   readonly subject: string
+  readonly authorities: readonly { readonly certificate: X509Certificate; readonly fingerprint: string }[]
+  /** Fingerprint of the one of them that signed the own certificate. */
+  readonly issuer: string | undefined
 }
 
 /**
@@ -51,6 +55,7 @@ export class Credentials {
     this.#logger = logger
     this.#stamp = stampOf(files)
     this.#loaded = load(field, files)
+    if (isUnaccepted(this.#loaded)) logger.error(unaccepted(field, files).message)
     this.#warnOfEnd()
   }
 
@@ -72,6 +77,21 @@ export class Credentials {
     return this.#loaded.notAfterMs
   }
 
+  /** The accepted authorities, and the one of them that signed the own certificate. */
+  get trust(): { authorities: { fingerprint: string; endMs: number }[]; issuer: string } {
+    const { authorities, issuer = '' } = this.#loaded
+    const listed = authorities.map(({ certificate, fingerprint }) => {
+      return { fingerprint, endMs: Date.parse(certificate.validTo) }
+    })
+    return { authorities: listed, issuer }
+  }
+
+  /** @param shown a certificate that TLS has verified */
+  describe(shown: X509Certificate): ShownCertificate {
+    const issuer = this.#loaded.authorities.find(({ certificate }) => shown.checkIssued(certificate))
+    return { endMs: Date.parse(shown.validTo), authority: issuer?.fingerprint ?? '' }
+  }
+
   /** Looks whether the files have changed; at most once in `limits.certificateLookMs`, unless it `isDue`. */
   refresh({ isDue = false } = {}): this {
     const nowMs = performance.now()
@@ -84,6 +104,8 @@ export class Credentials {
     try {
       const loaded = load(this.#field, this.#files)
       refuseAnother(this.#field, this.#files, this.#loaded, loaded)
+      if (isUnaccepted(loaded) && this.#loaded.issuer !== undefined)
+        throw unaccepted(this.#field, this.#files)
       this.#loaded = loaded
       this.version++
       const until = new Date(this.#loaded.notAfterMs).toISOString()
@@ -113,6 +135,16 @@ function refuseAnother(field: string, files: CredentialFiles, before: Loaded, no
   const [was, is] = [before, now].map(({ identity, subject }) => holderOf(identity) ?? subject)
   if (was === is) return
   throw new NodeError('CONFIG_INVALID', `${field}.cert: ${files.cert} is of ${is}, expected one of ${was}`)
+}
+
+/** Members accept the same authorities. A certificate that only clients see may come from another authority. */
+function isUnaccepted({ identity, issuer }: Loaded): boolean {
+  return identity?.kind === 'member' && issuer === undefined
+}
+
+function unaccepted(field: string, { ca, cert }: CredentialFiles): NodeError {
+  const message = `${field}.cert: ${cert} is of another authority, expected one that ${ca} accepts`
+  return new NodeError('CONFIG_INVALID', message)
 }
 
 /** The same in each of its certificates, which differ by their serial numbers. */
@@ -154,6 +186,11 @@ function load(field: string, files: CredentialFiles): Loaded {
       notAfterMs: Date.parse(certificate.validTo),
       identity: identityOf(certificate),
       subject: certificate.subject,
+      authorities: certificatesIn(ca).map((certificate) => ({
+        certificate,
+        fingerprint: fingerprintOf(certificate),
+      })),
+      issuer: issuerOf(cert, ca),
     }
   } catch (cause) {
     const { message } = cause as Error

@@ -56,7 +56,7 @@ export function gatewayCredentials({ cluster, tls }: Pick<Config, 'cluster' | 't
         const identity = identityOf(certificate)
         if (identity?.kind !== 'client' || identity.cluster !== cluster) return undefined
         const { name, role, serial } = identity
-        return { name, role, serial }
+        return { name, role, serial, certificate: shown.describe(certificate) }
       },
     },
     /** For a connection that is made now: files may have changed since the last one. */

@@ -1,7 +1,11 @@
+import { readFileSync, statSync } from 'node:fs'
+import { dirname } from 'node:path'
+import { memberFiles } from '@tranca/certificates'
 import type { Logger } from 'pino'
 import type { Config } from '../config/schema.ts'
 import type { Transport } from '../environment/transport.ts'
 import { NodeError } from '../errors.ts'
+import { limits } from '../limits.ts'
 import { Access } from './access.ts'
 import { Credentials } from './credentials.ts'
 import { tlsTransport } from './tls-transport.ts'
@@ -18,6 +22,8 @@ export interface Security {
   readonly adminCredentials: Credentials | undefined
   /** End of the certificates in use, epoch milliseconds by use. Undefined without TLS. */
   readonly certificateEnds: (() => Readonly<Record<string, number>>) | undefined
+  /** The fields of `node.certificates` that are about the node itself. */
+  ownCertificates(): object
   /** Members must prove by their certificates who they are. */
   readonly isMutual: boolean
   /** Tokens and revoked certificates are those of this configuration; files of certificates are looked at now. */
@@ -39,6 +45,7 @@ export function makeSecurity(config: Config, plain: Transport, logger: Logger): 
       clientTransport: plain,
       adminCredentials: undefined,
       certificateEnds: undefined,
+      ownCertificates: () => ({}),
       isMutual: false,
       reload: (next) => access.reload(next),
     }
@@ -57,11 +64,23 @@ export function makeSecurity(config: Config, plain: Transport, logger: Logger): 
     clientTransport: tlsTransport(client, { mutual: false, allowTls12: tls.allowTls12, logger }),
     adminCredentials: admin,
     certificateEnds: () => endsOf({ peer, client, admin }),
+    ownCertificates: () => ({ ...peer.refresh({ isDue: true }).trust, renewal: noticeBeside(tls.cert) }),
     isMutual: true,
     reload(next) {
       access.reload(next)
       for (const credentials of new Set([peer, client, admin])) credentials.refresh({ isDue: true })
     },
+  }
+}
+
+/** The renewal runs as root and listens nowhere, so the node shows its notice to the other members. */
+function noticeBeside(cert: string): string | undefined {
+  const file = memberFiles(dirname(cert)).notice
+  try {
+    return statSync(file).size > limits.renewalNoticeSizeMax ? undefined : readFileSync(file, 'utf8')
+  } catch {
+    // Without a readable notice, the member counts as one that does not renew its own certificate.
+    return undefined
   }
 }
 

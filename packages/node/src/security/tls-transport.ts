@@ -66,7 +66,10 @@ export function tlsTransport(
         if (certificate !== undefined && !socket.authorized) {
           stream.distrust = why(socket.authorizationError)
           rarely.warn('certificate', { remote, reason: stream.distrust }, 'certificate refused')
-        } else stream.identity = certificate && identityOf(certificate)
+        } else if (certificate !== undefined) {
+          stream.identity = identityOf(certificate)
+          stream.certificate = credentials.describe(certificate)
+        }
         onStream(stream)
       })
       return listenOn(server, parseAddress(address, { listen: true }), open)

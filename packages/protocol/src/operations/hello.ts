@@ -21,6 +21,10 @@ const behalf = map({
   name,
   role: oneOf(...roles),
   serial: optional(text({ max: 64, plain: true }), 'Serial number of the certificate that it has shown.'),
+  certificate: optional(
+    map({ endMs: count, authority: text({ max: 64, plain: true }), idleMs: byDefault(count, 0) }),
+    'When that certificate ends, the fingerprint of its authority, and how long ago the client last used it.',
+  ),
 })
 
 const hi = map({

@@ -62,6 +62,7 @@ import { memberPromote } from './member-promote.ts'
 import { memberRemove } from './member-remove.ts'
 import { memberUndrain } from './member-undrain.ts'
 import { namespaceList } from './namespace-list.ts'
+import { nodeCertificates } from './node-certificates.ts'
 import { nodeExamine } from './node-examine.ts'
 import { ownerKeep } from './owner-keep.ts'
 import { ownerRelease } from './owner-release.ts'
@@ -253,6 +254,7 @@ export const operationList = [
   keyShow,
   keyHistory,
   historyList,
+  nodeCertificates,
   nodeExamine,
   hardlockStrike,
   activationGet,

@@ -1,0 +1,73 @@
+import type { Clock } from '../environment/clock.ts'
+import type { ShownCertificate } from '../environment/identity.ts'
+import { limits } from '../limits.ts'
+
+/** The certificate with which a client proved its name and role. */
+export interface ClientCertificate extends ShownCertificate {
+  readonly name: string
+  readonly role: string
+}
+
+interface Seen extends ClientCertificate {
+  readonly seenMs: number
+  readonly isConnected: boolean
+}
+
+/**
+ * The certificates that clients use, so that people hear of one that ends or that comes from the old authority.
+ * Clients that connect only now and then are remembered for a while.
+ */
+export class ClientCertificates {
+  readonly #clock: Pick<Clock, 'wallMs'>
+  readonly #open = new Map<object, ClientCertificate>()
+  /** The last certificate of each client; the client that was seen longest ago comes first. */
+  readonly #last = new Map<string, Seen>()
+
+  constructor(clock: Pick<Clock, 'wallMs'>) {
+    this.#clock = clock
+  }
+
+  opened(connection: object, certificate: ClientCertificate): void {
+    this.#open.set(connection, certificate)
+    this.used(certificate)
+  }
+
+  /** @param agoMs for a client of a gateway, whose connections outlast the client's own */
+  used(certificate: ClientCertificate, agoMs = 0): void {
+    const client = clientOf(certificate)
+    const seenMs = Math.max(0, this.#clock.wallMs() - agoMs)
+    if (agoMs > 0 && seenMs < (this.#last.get(client)?.seenMs ?? 0)) return
+    this.#last.delete(client)
+    this.#last.set(client, { ...certificate, seenMs, isConnected: false })
+    if (this.#last.size > limits.clientCertificatesMax) this.#last.delete(this.#last.keys().next().value!)
+  }
+
+  closed(connection: object): void {
+    const certificate = this.#open.get(connection)
+    if (certificate === undefined) return
+    this.#open.delete(connection)
+    // A client may connect with its new certificate before it closes the connection with its old one.
+    const last = this.#last.get(clientOf(certificate))
+    if (last === undefined || keyOf(last) === keyOf(certificate)) this.used(certificate)
+  }
+
+  /** The earliest end comes first. */
+  list(): Seen[] {
+    const nowMs = this.#clock.wallMs()
+    const all = new Map<string, Seen>()
+    for (const last of this.#last.values()) {
+      if (nowMs - last.seenMs < limits.clientCertificateMemoryMs) all.set(keyOf(last), last)
+    }
+    for (const open of this.#open.values())
+      all.set(keyOf(open), { ...open, seenMs: nowMs, isConnected: true })
+    return [...all.values()].sort((a, b) => a.endMs - b.endMs).slice(0, limits.clientCertificatesMax)
+  }
+}
+
+function clientOf({ name, role }: ClientCertificate): string {
+  return `${role} ${name}`
+}
+
+function keyOf(certificate: ClientCertificate): string {
+  return `${certificate.endMs} ${certificate.authority} ${clientOf(certificate)}`
+}

@@ -1,0 +1,60 @@
+import { operation } from '../operation.ts'
+import { map } from '../schema/containers.ts'
+import { boolean, text, word } from '../schema/scalars.ts'
+import { byDefault, optional, told } from '../schema/schema.ts'
+import { many, wallMs } from './shapes.ts'
+
+const client = map({
+  name: word,
+  role: word,
+  endMs: told(wallMs, 'When its certificate ends.'),
+  authority: told(word, 'Fingerprint of the authority that signed it.'),
+  seenMs: told(wallMs, 'When the client last used it.'),
+  isConnected: told(boolean, 'A connection with it is open now. False for clients of the HTTP port.'),
+})
+
+const certificates = map({
+  clients: byDefault(
+    many(client),
+    [],
+    'For each client of the last two days: the certificates of its open connections, and the last one that it used. The earliest end comes first.',
+  ),
+  authorities: byDefault(
+    many(map({ fingerprint: told(word, 'SHA-256 of the certificate, in hex.'), endMs: wallMs })),
+    [],
+    'The authorities that the node accepts. Empty: no TLS.',
+  ),
+  issuer: byDefault(word, '', "Fingerprint of the authority that signed the node's own certificate."),
+  renewal: optional(
+    text({ max: 65_536 }),
+    'What `tranca cert renew --due` on this machine says to the other members. Absent: the member does not renew its own certificate.',
+  ),
+})
+
+/** The certificates that one node uses, accepts and has seen. */
+export const nodeCertificates = operation({
+  code: 187,
+  name: 'node.certificates',
+  kind: 'local',
+  role: 'monitor',
+  doc: 'The authorities that this node accepts, and the certificates of its clients.',
+  fields: {},
+  result: { certificates },
+  example: {},
+  exampleResult: {
+    certificates: {
+      clients: [
+        {
+          name: 'appserver-1',
+          role: 'client',
+          endMs: 1_826_798_400_000,
+          authority: '5f1c0ade'.repeat(8),
+          seenMs: 1_795_262_400_000,
+          isConnected: true,
+        },
+      ],
+      authorities: [{ fingerprint: '5f1c0ade'.repeat(8), endMs: 2_079_086_400_000 }],
+      issuer: '5f1c0ade'.repeat(8),
+    },
+  },
+})
