@@ -10,6 +10,7 @@ import {
   withSession,
 } from '@tranca/client'
 import { limits } from '../limits.ts'
+import { currentTransport } from './current-transport.ts'
 
 /** How the gateway itself reaches the nodes. */
 export interface Cluster {
@@ -51,17 +52,21 @@ export class Caller {
   /** Nobody can answer who it is: whoever was known stays known. */
   readonly #isAlone: () => boolean
 
-  constructor({ nodes, tls }: Cluster, proof: Proof, isAlone: () => boolean) {
+  constructor(cluster: Cluster, proof: Proof, isAlone: () => boolean) {
     this.#isAlone = isAlone
-    // The gateway's own certificate would give its rights to whoever has none.
-    const open = tls && { ca: tls.ca, serverName: tls.serverName }
+    const { nodes, tls } = cluster
+    const shown = () => {
+      const own = cluster.tls!
+      // The gateway's own certificate would give its rights to whoever has none.
+      return proof.kind === 'checked' ? own : { ca: own.ca, serverName: own.serverName }
+    }
     this.#options = {
       addresses: nodes,
       client: 'gateway',
       clock: gathering,
-      tls: proof.kind === 'checked' ? tls : open,
+      ...(tls && { tls: shown(), transport: currentTransport(shown) }),
       ...(proof.kind === 'token' && { auth: proof.token }),
-      ...(proof.kind === 'checked' && { behalf: proof.who }),
+      ...(proof.kind === 'checked' && { behalf: withIdleTime(proof.who, this) }),
     }
     const standby = tls !== undefined
     this.admin = openAdmin(nodes, { ...this.#options, standby, deadlineMs: limits.answerMs })
@@ -113,5 +118,17 @@ export class Caller {
     }
     this.#askedMs = performance.now()
     return this.#principal
+  }
+}
+
+/** A caller's connections are also made again when nobody asks. That must not count as a use of its certificate. */
+function withIdleTime(who: Behalf, caller: Pick<Caller, 'usedMs'>): Behalf {
+  const { certificate } = who
+  if (certificate === undefined) return who
+  return {
+    ...who,
+    get certificate() {
+      return { ...certificate, idleMs: Math.round(performance.now() - caller.usedMs) }
+    },
   }
 }

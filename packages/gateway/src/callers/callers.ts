@@ -7,6 +7,7 @@ import { Caller, type Cluster, type Proof } from './caller.ts'
 import type { SignIns } from './sign-ins.ts'
 
 const nobody: Proof = { kind: 'none' }
+const expected = 'a client certificate, or a token: Authorization: Bearer TOKEN'
 
 /** All callers that were here recently. A caller is known by what it shows, so two tokens are two callers. */
 export class Callers {
@@ -41,7 +42,13 @@ export class Callers {
    * @throws HttpError 401 if the cluster does not know the caller
    */
   async of(exchange: Exchange): Promise<Caller> {
-    return this.prove(await this.#proofOf(exchange))
+    const proof = await this.#proofOf(exchange)
+    try {
+      return await this.prove(proof)
+    } catch (error) {
+      const isUnknown = proof.kind === 'none' && error instanceof HttpError && error.status === 401
+      throw (isUnknown && refusedCertificate(exchange.request.socket as TLSSocket)) || error
+    }
   }
 
   /** The gateway itself, for what people may see or do before anybody knows them. */
@@ -129,8 +136,15 @@ export class Callers {
   }
 }
 
+/** A caller whose certificate has ended, or is of another authority, would wonder why it counts as none. */
+function refusedCertificate(socket: TLSSocket): HttpError | undefined {
+  if (socket.authorized !== false || socket.getPeerX509Certificate() === undefined) return undefined
+  const reason = String(socket.authorizationError)
+  const detail = { field: 'Authorization', value: 'a certificate that is refused', expected, reason }
+  return new HttpError(401, 'unauthenticated', `the client certificate is refused: ${reason}`, detail)
+}
+
 function unknown({ kind }: Proof): HttpError {
-  const expected = 'a client certificate, or a token: Authorization: Bearer TOKEN'
   const value = kind === 'none' ? 'nothing' : 'credentials that the cluster does not know'
   return new HttpError(401, 'unauthenticated', `expected ${expected}`, {
     field: 'Authorization',
