@@ -16,7 +16,8 @@ import {
   tlsTransport,
 } from '@tranca/client'
 import t from 'tap'
-import { startProcess, tranca, trancaJson, until } from './kit.ts'
+import { run } from '../src/run.ts'
+import { memoryIo, startProcess, tranca, trancaJson, until } from './kit.ts'
 import { exchange, recorder, SecureCluster } from './secure-kit.ts'
 
 const DAY_MS = 86_400_000
@@ -75,6 +76,7 @@ def tried(options):
 strangers = {
     'stranger': dict(tls=tranca.tls(ca=ca)),
     'badToken': dict(tls=tranca.tls(ca=ca), token='wrong'),
+    'ended': dict(tls=tranca.tls(ca=ca, cert=own + '-ended.crt', key=own + '-ended.key')),
     'otherName': dict(tls=by_certificate, server_name='crm'),
     'otherAuthority': dict(tls=tranca.tls()),
     'plain': dict(),
@@ -419,6 +421,8 @@ await t.test('three members with TLS', async (t) => {
     { skip: hasPython ? false : 'python3 is not installed' },
     async (t) => {
       await cluster.credentials('py', 'client')
+      const longAgo = memoryIo({}, () => Date.now() - 2 * DAY_MS)
+      await run(['cert', 'client', cluster.certs, 'py-ended', '--role', 'client', '--days', '1'], longAgo)
       const folder = fileURLToPath(new URL('../../../client-python', import.meta.url))
       const env = { PYTHONPATH: folder, PYTHONDONTWRITEBYTECODE: '1' }
       const args = ['-c', pythonScript, cluster.addresses.join(','), cluster.certs]
@@ -430,6 +434,7 @@ await t.test('three members with TLS', async (t) => {
         token: Number,
         stranger: /denied/,
         badToken: /denied/,
+        ended: /denied \(CERT_HAS_EXPIRED: the certificate has ended/,
         otherName: /mismatch/,
         otherAuthority: /verify failed/,
         plain: /may expect TLS/,

@@ -168,7 +168,8 @@ class Line:
 
 def _reason(cause, detail=None):
     if cause != "unsupportedVersion":
-        return cause
+        reason = detail.get("reason") if isinstance(detail, dict) else None
+        return f"{cause} ({reason})" if reason else cause
     node = f"{detail['min']}-{detail['max']}"
     return f"{cause} (this client speaks version {_contract.VERSION} of the protocol, and the node speaks {node})"
 
