@@ -28,6 +28,7 @@ export class ClusterAdmin implements Part {
   readonly #clock: Clock
   readonly #startOf: (id: number) => { starts: number; run: string }
   readonly #isConnected: (id: number) => boolean
+  readonly #mayLead: (id: number) => boolean
   readonly #outcomes: Outcomes
   readonly #handOvers: HandOvers
   readonly #licenses: LicenseAdmin
@@ -56,11 +57,11 @@ export class ClusterAdmin implements Part {
     this.#clock = options.clock
     this.#startOf = options.startOf
     this.#isConnected = options.isConnected
-    const { hardlocks } = options
+    this.#mayLead = (id) => options.hardlocks.mayLead(id)
     this.#outcomes = new Outcomes(options)
     this.#handOvers = new HandOvers({
       ...options,
-      mayLead: (id) => hardlocks.mayLead(id),
+      mayLead: this.#mayLead,
       outcomes: this.#outcomes,
     })
     this.#licenses = new LicenseAdmin({ ...options, propose: (command) => this.propose(command) })
@@ -177,6 +178,8 @@ export class ClusterAdmin implements Part {
     const { voters } = this.#replica()!.confState
     const others = this.#members().filter((one) => one.id !== id && !one.drained && voters.includes(one.id))
     if (voters.includes(id) && others.length === 0) return refuse('lastVoter', { id })
+    if (voters.includes(id) && this.#mayLead(id) && !others.some((one) => this.#mayLead(one.id)))
+      return refuse('lastVoter', { id, othersLack: 'hardlock' })
     const result = await this.#setDrained({ id, drained: true, forMs, by })
     if (!result.ok || this.#replica()!.raft.id !== id || !this.#replica()!.isServing) return result
     const moved = await this.#handOvers.insist(undefined, { reason: 'drained', by })
