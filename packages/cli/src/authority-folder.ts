@@ -16,6 +16,8 @@ export interface KeptAuthority {
   readonly next?: CertifiedKey
   /** During a change: members show certificates of `next`. */
   readonly isSwitched?: boolean
+  /** At the member that began the change: the key of `next`, encrypted for each member. */
+  readonly offers?: readonly string[]
 }
 
 // The certificate library is large, so only the commands that create certificates load it.

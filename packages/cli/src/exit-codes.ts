@@ -32,6 +32,7 @@ const byErrorCode: Readonly<Record<string, ExitCode>> = {
   deadline: exitCodes.timeout,
   transferFailed: exitCodes.timeout,
   DEV_NOT_READY: exitCodes.timeout,
+  AUTHORITY_WAITING: exitCodes.timeout,
   // nobody there
   noLeader: exitCodes.unreachable,
   notLeader: exitCodes.unreachable,
@@ -82,6 +83,9 @@ const byErrorCode: Readonly<Record<string, ExitCode>> = {
   NO_PROGRAM: exitCodes.usage,
   INIT_EXISTS: exitCodes.usage,
   CERT_UNUSABLE: exitCodes.usage,
+  CERT_NOT_ACCEPTED: exitCodes.usage,
+  AUTHORITY_NOT_KEPT: exitCodes.usage,
+  AUTHORITY_DAMAGED: exitCodes.usage,
   DEV_DIRECTORY_IN_USE: exitCodes.usage,
   DEV_DIRECTORY_FOREIGN: exitCodes.usage,
   DEV_DIRECTORY_UNREADABLE: exitCodes.usage,

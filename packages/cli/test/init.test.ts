@@ -2,6 +2,7 @@ import { createPrivateKey, X509Certificate } from 'node:crypto'
 import { chmodSync, mkdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import type { NetworkInterfaceInfo } from 'node:os'
 import { join } from 'node:path'
+import { makeAuthority } from '@tranca/certificates/authority'
 import { loadConfig } from '@tranca/node'
 import t from 'tap'
 import { interfaceFor, isOwn } from '../src/init/network.ts'
@@ -163,6 +164,12 @@ t.test('one command renews what init has made, and says how the other machines g
   t.match(err, `scp ${dir}/certs/members/n3.crt root@10.0.0.3:${dir}/node.crt`)
   t.match(err, `scp ${dir}/certs/clients/admin.crt root@10.0.0.1:${dir}/admin.crt`)
   t.notMatch(err, /10\.0\.0\.2/, 'this machine has its own')
+
+  const [ca, own] = [read('ca.crt'), read('node.crt')]
+  writeFileSync(join(dir, 'ca.crt'), (await makeAuthority('erp', { nowMs: Date.now(), days: 3_650 })).cert)
+  t.match(await renew(701), { code: 2, err: /ca\.crt does not accept the authority in .*certs/ })
+  t.strictSame([read('node.crt'), read('certs/members/n2.crt')], [own, own], 'nothing was written')
+  writeFileSync(join(dir, 'ca.crt'), ca)
 
   renameSync(join(dir, 'certs/offline'), join(dir, 'usb-stick'))
   t.match(await renew(701), { code: 2, err: /ca\.key: absent; expected the key of the authority/ })

@@ -1,15 +1,18 @@
 import { X509Certificate } from 'node:crypto'
 import { existsSync, readdirSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
-import { certificateFiles } from '@tranca/certificates'
+import { certificateFiles, issuerOf, memberFiles } from '@tranca/certificates'
 import type { Command } from 'commander'
-import { DAYS, openAuthority } from '../authority-folder.ts'
+import { DAYS, openAuthority, readKeptAuthority } from '../authority-folder.ts'
 import { type Kit, leaf } from '../command-kit.ts'
 import type { Context } from '../context.ts'
 import { formatMoment } from '../durations.ts'
+import { usage } from '../errors.ts'
 import { readGiven, rewriteFile } from '../given-files.ts'
 import { INSTALLED } from '../installed.ts'
 import { wholeNumber } from '../numbers.ts'
+import { notAccepted, updateMember } from '../renewal/member-certificates.ts'
+import { renewMember } from '../renewal/renew-member.ts'
 
 const DAYS_MAX = 3_650
 const DAY_MS = 86_400_000
@@ -17,6 +20,7 @@ const DAY_MS = 86_400_000
 interface RenewOptions {
   readonly days?: string
   readonly dir?: string
+  readonly due?: boolean
 }
 
 export function addRenew(kit: Kit, cert: Command): void {
@@ -32,6 +36,7 @@ export function addRenew(kit: Kit, cert: Command): void {
       ],
       options: [
         ['--days <count>', 'option.days', String(DAYS)],
+        ['--due', 'option.renewDue'],
         ['--dir <folder>', 'option.initDir', INSTALLED.config],
       ],
       shared: 'output',
@@ -52,7 +57,10 @@ interface Renewed {
   readonly pem: string
 }
 
-/** Without a folder: all certificates that `tranca init` has made, also where this machine uses them. */
+/**
+ * Without a folder: the member's own certificates if it keeps the authority. Otherwise all that `tranca init` has made,
+ * also where this machine uses them.
+ */
 async function renew(
   context: Context,
   options: RenewOptions,
@@ -62,7 +70,17 @@ async function renew(
   const { io, out } = context
   const days = daysOf(options)
   const config = resolve(options.dir ?? INSTALLED.config)
-  const folder = given ?? join(config, 'certs')
+  if (options.due === true) {
+    if (given !== undefined || options.days !== undefined) throw usage(context.texts.get('say.renewDueAlone'))
+    return list(context, (await renewMember(context, config)).renewed)
+  }
+  const kept = given === undefined ? readKeptAuthority(config) : undefined
+  if (kept !== undefined) {
+    const own = await updateMember(config, { kept, nowMs: io.now(), days })
+    for (const file of own) warnOfShort(context, { file, pem: readGiven(config, file), days })
+    return list(context, own)
+  }
+  const folder = given ?? memberFiles(config).certs
   const authority = await openAuthority(folder)
   const renewed: Renewed[] = []
   for (const file of files.length > 0 ? files : allIn(folder)) {
@@ -71,6 +89,8 @@ async function renew(
   }
   const copies = given === undefined ? copiesOf(renewed, config) : []
   const written = [...renewed, ...copies]
+  for (const { file, pem } of written)
+    mustBeAccepted(pem, { folder, config: given === undefined ? config : dirname(file) })
   for (const { file, pem } of written) rewriteFile(file, pem)
   for (const { file, pem } of renewed) warnOfShort(context, { file, pem, days })
   const names = written.map(({ file }) => file)
@@ -78,6 +98,19 @@ async function renew(
     for (const name of names) out.line(name)
     if (given === undefined) sayCopies(context, { config, folder, renewed })
   })
+}
+
+function list({ out }: Context, files: readonly string[]): void {
+  out.data(files, () => {
+    for (const file of files) out.line(file)
+  })
+}
+
+/** If `config` is the folder of a member, its ca.crt must accept the certificate: the authority may have changed. */
+function mustBeAccepted(pem: string, { config, folder }: { config: string; folder: string }): void {
+  const { ca, node } = memberFiles(config)
+  const isMember = existsSync(ca) && existsSync(node.cert)
+  if (isMember && issuerOf(pem, readGiven(config, ca)) === undefined) throw notAccepted(folder, ca)
 }
 
 function allIn(folder: string): string[] {

@@ -1,5 +1,5 @@
-import { basename } from 'node:path'
-import { certificateFiles, type FilePair, writePair } from '@tranca/certificates'
+import { basename, join } from 'node:path'
+import { certificateFiles, type FilePair, writePair, writeWhole } from '@tranca/certificates'
 import type { CertifiedKey, Subject } from '@tranca/certificates/authority'
 import { wireLimits } from '@tranca/client'
 import type { Command } from 'commander'
@@ -18,6 +18,7 @@ import { Exit, usage } from '../errors.ts'
 import { exitCodes } from '../exit-codes.ts'
 import { mustBeNew, readGiven } from '../given-files.ts'
 import { wholeNumber } from '../numbers.ts'
+import { addAuthority } from './cert-authority.ts'
 import { addRenew, daysOf, warnOfShort } from './cert-renew.ts'
 import { chosenRole } from './role-option.ts'
 
@@ -61,10 +62,11 @@ export function addCert(kit: Kit, program: Command): void {
       name: 'client',
       help: 'help.cert.client',
       args: [directory, ['<name>', 'argument.clientName']],
-      options: [['--role <role>', 'option.role'], days, force],
+      options: [['--role <role>', 'option.role'], ['--out <folder>', 'option.certOut'], days, force],
       shared: 'output',
       examples: [
         'tranca cert client certs appserver-1 --role client',
+        'tranca cert client /etc/tranca/certs appserver-1 --role client --out appserver-1',
         'tranca cert client certs zabbix --role monitor --days 365',
         'tranca cert client certs maria --role admin -o json',
       ],
@@ -91,6 +93,7 @@ export function addCert(kit: Kit, program: Command): void {
     member,
   )
   addRenew(kit, cert)
+  addAuthority(kit, cert)
   leaf(
     kit,
     cert,
@@ -187,12 +190,19 @@ function configLines(name: string, tls: { ca: string; cert: string; key: string 
 
 interface ClientOptions extends MakeOptions {
   readonly role?: string
+  readonly out?: string
 }
 
 async function client(context: Context, options: ClientOptions, folder: string, name: string): Promise<void> {
   const kind = chosenRole(options.role)
-  const files = certificateFiles(folder).client(checkName('<name>', name))
-  await issue(context, options, { folder, files, subject: { kind, name } })
+  const own = certificateFiles(folder)
+  const usual = own.client(checkName('<name>', name))
+  const { out } = options
+  if (out === undefined) return issue(context, options, { folder, files: usual, subject: { kind, name } })
+  const files = { cert: join(out, basename(usual.cert)), key: join(out, basename(usual.key)) }
+  const ca = join(out, basename(own.authority.cert))
+  if (files.cert === ca) throw usage(context.texts.get('say.certNamedCa'))
+  await issue(context, options, { folder, files, subject: { kind, name }, ca })
 }
 
 interface MemberOptions extends MakeOptions {
@@ -211,16 +221,24 @@ async function member(context: Context, options: MemberOptions, folder: string, 
 async function issue(
   context: Context,
   options: MakeOptions,
-  wantedPair: { readonly folder: string; readonly files: FilePair; readonly subject: Subject },
+  wantedPair: {
+    readonly folder: string
+    readonly files: FilePair
+    readonly subject: Subject
+    /** Where a copy of the authority's certificate goes. */
+    readonly ca?: string
+  },
 ): Promise<void> {
-  const { folder, files, subject } = wantedPair
+  const { ca, folder, files, subject } = wantedPair
   const days = daysOf(options)
   if (!options.force) mustBeNew([files.cert, files.key], 'CERT_EXISTS')
   const authority = await openAuthority(folder)
   const pair = await authority.issue(subject, { nowMs: context.io.now(), days })
   writePair(files, pair)
+  if (ca !== undefined) writeWhole(ca, readGiven(folder, certificateFiles(folder).authority.cert), 0o644)
   warnOfShort(context, { file: files.cert, pem: pair.cert, days })
-  context.out.data({ name: subject.name, ...files }, () => {
+  context.out.data({ name: subject.name, ...files, ca }, () => {
+    if (ca !== undefined) context.out.line(ca)
     context.out.line(files.cert)
     context.out.line(files.key)
   })

@@ -11,7 +11,7 @@ export const certificatesEn = {
   'help.cert.client': 'Create a certificate for a client, with its role',
   'help.cert.member': 'Create a certificate for a member that was added later or has a new address',
   'help.cert.renew':
-    'Renew the certificates; the private keys do not change. Alone: all that tranca init has made, on the machine where it ran',
+    'Renew the certificates; the private keys do not change. Alone: those of this member or, with an offline authority, all that tranca init has made',
   'help.cert.show':
     'Show whose certificates these are and when they end; exit code 1 if one is not valid now',
   'say.certInit': '{members} members of {cluster} have certificates now. The authority is {ca}.',
@@ -24,6 +24,39 @@ export const certificatesEn = {
     '{file} ends on {until}, with its authority. Before that day, create a new authority in another folder: tranca cert init.',
   'cause.AUTHORITY_DAMAGED':
     '{file} is damaged, or comes from a later version of Tranca. Copy this file from another member.',
+  'option.certOut': 'folder for all that the client needs: its certificate, its key and ca.crt',
+  'option.renewDue':
+    'renew only what is due, and follow a change of authority; a timer runs this on each member',
+  'option.authorityWait': 'how long to wait for the other members',
+  'option.authorityForce': 'also if clients still use the old authority; they cannot connect again',
+  'help.cert.authority': 'Change the authority of the cluster, without an outage',
+  'help.cert.authority.begin': 'Create a new authority; all members accept both',
+  'help.cert.authority.finish': 'Give the members new certificates, and drop the old authority',
+  'say.certNamedCa': 'With --out, a client cannot be named ca: its certificate would replace ca.crt.',
+  'say.renewDueAlone': '--due works without a folder, files or --days.',
+  'say.authorityWaiting': 'Waiting for {names}. Each member looks once a minute.',
+  'say.authorityBegun':
+    '{names} accept the old and the new authority now.\n1. Give each client with a certificate new files, and restart it:\n   tranca cert client {certs} NAME --role ROLE --out NAME --force\n2. Give {ca} to clients with a token, and to browsers.\n3. Then: tranca cert authority finish',
+  'say.authorityClients': 'These clients still use the old authority: {names}.',
+  'say.authorityAsk': 'Clients without the new {ca} will refuse the members. Drop the old authority?',
+  'say.authorityFinished': 'All members have new certificates, and have dropped the old authority.',
+  'say.authorityNoChange': 'No change of authority is under way: all members use the same one.',
+  'say.authorityRecovery':
+    'IMPORTANT: a recovery file from before a change has the old authority.\nWrite a new one: tranca backup --recovery-file FILE',
+  'cause.CERT_NOT_ACCEPTED':
+    '{ca} does not accept the authority in {folder}, so nothing was renewed. If the authority has changed, name the folder of the new one: tranca cert renew FOLDER FILE...',
+  'cause.AUTHORITY_NOT_KEPT':
+    '{file} is absent, or only root may see it. Run the command as root on a member. If the authority of this cluster is kept offline, see docs/security.md.',
+  'cause.AUTHORITY_MEMBERS_ABSENT':
+    'Nothing was changed, because these members cannot follow: {names}. Each member must run, and so must its tranca-renew.timer. Remove or replace a member that is lost.',
+  'cause.AUTHORITY_MEMBERS_BEHIND':
+    'Nothing was changed, because these members do not answer or lack the new authority: {names}. Start them, and run again: tranca cert authority begin',
+  'cause.AUTHORITY_CLIENTS_BEHIND':
+    'Nothing was changed, because these clients still use the old authority: {names}. Give them new files (tranca cert client), and let them connect. With --force, they are shut out.',
+  'cause.AUTHORITY_WAITING':
+    'These members have not followed yet: {names}. The cluster works meanwhile. Run this command again to wait longer, or look there: systemctl status tranca-renew',
+  'cause.lastVoter.hardlock':
+    'Nobody else could lead then: the other members prove no hardlock, or are drained. See tranca hardlock status. First: tranca undrain NAME, or plug in a hardlock.',
 } as const
 
 export const certificatesPtBr: Readonly<Record<keyof typeof certificatesEn, string>> = {
@@ -40,7 +73,7 @@ export const certificatesPtBr: Readonly<Record<keyof typeof certificatesEn, stri
   'help.cert.client': 'Cria um certificado para um cliente, com o papel dele',
   'help.cert.member': 'Cria um certificado para um membro que entrou depois ou mudou de endereço',
   'help.cert.renew':
-    'Renova os certificados; as chaves privadas não mudam. Sozinho: todos os que o tranca init criou, na máquina em que ele foi executado',
+    'Renova os certificados; as chaves privadas não mudam. Sozinho: os deste membro ou, com uma autoridade offline, todos os que o tranca init criou',
   'help.cert.show':
     'Mostra de quem são os certificados e até quando valem; código de saída 1 se algum não vale agora',
   'say.certInit': '{members} membros de {cluster} agora têm certificado. A autoridade é {ca}.',
@@ -53,4 +86,38 @@ export const certificatesPtBr: Readonly<Record<keyof typeof certificatesEn, stri
     '{file} vence em {until}, junto com a autoridade. Antes desse dia, crie uma nova autoridade em outra pasta: tranca cert init.',
   'cause.AUTHORITY_DAMAGED':
     '{file} está danificado ou é de uma versão mais nova do Tranca. Copie esse arquivo de outro membro.',
+  'option.certOut': 'pasta para tudo de que o cliente precisa: o certificado, a chave e o ca.crt',
+  'option.renewDue':
+    'renova só o que está perto de vencer e acompanha uma troca de autoridade; um timer executa isso em cada membro',
+  'option.authorityWait': 'quanto tempo esperar pelos outros membros',
+  'option.authorityForce':
+    'mesmo que haja clientes com a autoridade antiga; eles não conseguirão se conectar de novo',
+  'help.cert.authority': 'Troca a autoridade certificadora do cluster, sem parada',
+  'help.cert.authority.begin': 'Cria uma nova autoridade; todos os membros aceitam as duas',
+  'help.cert.authority.finish': 'Dá novos certificados aos membros e descarta a autoridade antiga',
+  'say.certNamedCa': 'Com --out, um cliente não pode se chamar ca: o certificado dele substituiria o ca.crt.',
+  'say.renewDueAlone': '--due funciona sem pasta, arquivos ou --days.',
+  'say.authorityWaiting': 'Aguardando {names}. Cada membro verifica uma vez por minuto.',
+  'say.authorityBegun':
+    '{names} agora aceitam a autoridade antiga e a nova.\n1. Dê arquivos novos a cada cliente com certificado e reinicie-o:\n   tranca cert client {certs} NOME --role PAPEL --out NOME --force\n2. Dê {ca} aos clientes com token e aos navegadores.\n3. Depois: tranca cert authority finish',
+  'say.authorityClients': 'Estes clientes ainda usam a autoridade antiga: {names}.',
+  'say.authorityAsk': 'Os clientes sem o novo {ca} vão recusar os membros. Descartar a autoridade antiga?',
+  'say.authorityFinished': 'Todos os membros têm certificados novos e descartaram a autoridade antiga.',
+  'say.authorityNoChange': 'Nenhuma troca de autoridade está em andamento: todos os membros usam a mesma.',
+  'say.authorityRecovery':
+    'IMPORTANTE: um arquivo de recuperação anterior à troca tem a autoridade antiga.\nGrave um novo: tranca backup --recovery-file ARQUIVO',
+  'cause.CERT_NOT_ACCEPTED':
+    '{ca} não aceita a autoridade de {folder}, por isso nada foi renovado. Se a autoridade mudou, informe a pasta da nova: tranca cert renew PASTA ARQUIVO...',
+  'cause.AUTHORITY_NOT_KEPT':
+    '{file} não existe, ou só o root pode vê-lo. Execute o comando como root em um membro. Se a autoridade deste cluster fica offline, veja docs/pt-BR/seguranca.md.',
+  'cause.AUTHORITY_MEMBERS_ABSENT':
+    'Nada foi alterado, porque estes membros não podem acompanhar: {names}. Cada membro precisa estar em execução, assim como o tranca-renew.timer dele. Remova ou substitua um membro perdido.',
+  'cause.AUTHORITY_MEMBERS_BEHIND':
+    'Nada foi alterado, porque estes membros não respondem ou não têm a nova autoridade: {names}. Inicie-os e execute de novo: tranca cert authority begin',
+  'cause.AUTHORITY_CLIENTS_BEHIND':
+    'Nada foi alterado, porque estes clientes ainda usam a autoridade antiga: {names}. Dê arquivos novos a eles (tranca cert client) e deixe que se conectem. Com --force, eles ficam sem acesso.',
+  'cause.AUTHORITY_WAITING':
+    'Estes membros ainda não acompanharam: {names}. Enquanto isso, o cluster funciona. Execute este comando de novo para esperar mais, ou verifique neles: systemctl status tranca-renew',
+  'cause.lastVoter.hardlock':
+    'Ninguém mais poderia liderar: os outros membros não comprovam um hardlock ou estão drenados. Veja tranca hardlock status. Antes: tranca undrain NOME, ou conecte um hardlock.',
 }

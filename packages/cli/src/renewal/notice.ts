@@ -1,0 +1,94 @@
+import {
+  createPublicKey,
+  generateKeyPairSync,
+  privateDecrypt,
+  publicEncrypt,
+  sign,
+  verify,
+} from 'node:crypto'
+import { existsSync, readFileSync } from 'node:fs'
+import { certificateFiles, fingerprintOf, memberFiles, writeWhole } from '@tranca/certificates'
+import type { KeptAuthority } from '../authority-folder.ts'
+import { rewriteFile } from '../given-files.ts'
+
+/**
+ * What the renewal on one machine says to the others. Its node shows it to anybody who may read the status, and cannot
+ * change it: it is signed with the key of the authority, which only root has.
+ */
+export interface Notice {
+  /** Fingerprint of the authority. */
+  readonly current: string
+  /** The public key for which a new authority's key is encrypted. Its private key never leaves the machine. */
+  readonly exchangeKey: string
+  /** Certificate of the authority that follows. */
+  readonly next?: string | undefined
+  readonly isSwitched?: boolean | undefined
+  /** The key of `next`, encrypted for each member. */
+  readonly offers?: readonly string[] | undefined
+}
+
+/** RSA-OAEP with this size takes 318 bytes; an authority's key has 241. */
+const EXCHANGE_KEY_BITS = 3_072
+const oaepHash = 'sha256'
+
+/** Writes the notice of this machine, if it has changed. */
+export function publishNotice(config: string, kept: KeptAuthority): void {
+  const { current, isSwitched, next, offers } = kept
+  const exchangeKey = createPublicKey(ownKey(config)).export({ type: 'spki', format: 'pem' }).toString()
+  const notice: Notice = {
+    current: fingerprintOf(current.cert),
+    exchangeKey,
+    next: next?.cert,
+    isSwitched,
+    offers,
+  }
+  const body = JSON.stringify(notice)
+  const file = memberFiles(config).notice
+  const isThere = existsSync(file)
+  if (isThere && JSON.stringify(readNotice(readFileSync(file, 'utf8'), kept)) === body) return
+  const signature = sign('sha256', Buffer.from(body), current.key).toString('base64')
+  const text = `${JSON.stringify({ version: 1, body, signature })}\n`
+  if (isThere) rewriteFile(file, text)
+  else writeWhole(file, text, 0o644)
+}
+
+/** Undefined unless an authority that this member keeps has signed it. */
+export function readNotice(text: string | undefined, { current, next }: KeptAuthority): Notice | undefined {
+  try {
+    const { version, body, signature } = JSON.parse(text ?? '')
+    const isSignedBy = (cert: string) =>
+      verify('sha256', Buffer.from(body), cert, Buffer.from(signature, 'base64'))
+    const isGood =
+      version === 1 && (isSignedBy(current.cert) || (next !== undefined && isSignedBy(next.cert)))
+    return isGood ? (JSON.parse(body) as Notice) : undefined
+  } catch {
+    return undefined
+  }
+}
+
+/** Encrypts the key of a new authority for the machine of this notice. */
+export function offerFor({ exchangeKey }: Notice, key: string): string {
+  return publicEncrypt({ key: exchangeKey, oaepHash }, Buffer.from(key)).toString('base64')
+}
+
+/** The key that was encrypted for this machine, if there is one. */
+export function openOffer(config: string, offers: readonly string[]): string | undefined {
+  const key = ownKey(config)
+  for (const offer of offers) {
+    try {
+      return privateDecrypt({ key, oaepHash }, Buffer.from(offer, 'base64')).toString()
+    } catch {
+      // It is for another member.
+    }
+  }
+  return undefined
+}
+
+function ownKey(config: string): string {
+  const file = certificateFiles(memberFiles(config).certs).exchange
+  if (!existsSync(file)) {
+    const { privateKey } = generateKeyPairSync('rsa', { modulusLength: EXCHANGE_KEY_BITS })
+    writeWhole(file, privateKey.export({ type: 'pkcs8', format: 'pem' }).toString(), 0o600)
+  }
+  return readFileSync(file, 'utf8')
+}

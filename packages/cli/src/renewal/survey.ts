@@ -1,0 +1,39 @@
+import { join } from 'node:path'
+import { openAdmin, type ResultOf, TrancaError } from '@tranca/client'
+import type { Context } from '../context.ts'
+import { factsOf } from '../doctor/facts.ts'
+import { usage } from '../errors.ts'
+import { installedConnection } from '../installed.ts'
+import { networkOptions } from '../network-options.ts'
+
+export interface MemberReport {
+  readonly name: string
+  /** Undefined: the member does not answer, or its version does not know the question. */
+  readonly certificates: ResultOf<'node.certificates'>['certificates'] | undefined
+}
+
+/** Asks each member about its certificates, as the administrator of this machine. Empty: no member answers. */
+export async function survey({ client }: Context, config: string): Promise<MemberReport[]> {
+  const file = join(config, 'connection.json')
+  const connection = installedConnection({ TRANCA_CONNECTION: file })
+  if (connection === undefined) throw usage(`${file}: absent; expected the file that tranca init has written`)
+  const admin = openAdmin(connection.addresses, { ...networkOptions(connection.tls ?? {}, {}), client })
+  try {
+    const reports = await admin.statusOfAll()
+    const ask = async (id: number): Promise<MemberReport['certificates']> => {
+      const address = reports.find((report) => report.ok && report.status.node === id)?.address
+      try {
+        return address === undefined
+          ? undefined
+          : (await admin.ask(address, 'node.certificates')).certificates
+      } catch (error) {
+        if (error instanceof TrancaError) return undefined
+        throw error
+      }
+    }
+    const members = factsOf(reports)?.best.members ?? []
+    return await Promise.all(members.map(async ({ id, name }) => ({ name, certificates: await ask(id) })))
+  } finally {
+    await admin.close()
+  }
+}
