@@ -67,6 +67,7 @@ export const lanes = {
     files: [
       'cli/cluster',
       'cli/security',
+      'cli/renewal',
       'cli/members',
       'node/cluster',
       'cli/snapshot-streams',

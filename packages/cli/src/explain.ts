@@ -120,6 +120,7 @@ export function variantOf(code: string, detail: Readonly<Record<string, unknown>
     return detail.namespace === '' ? 'denied.all' : 'denied.namespace'
   // No rule of the administrator: the contract's limit for one machine.
   if (code === 'overMax' && 'tried' in detail && detail.rule === undefined) return 'overMax.host'
+  if (code === 'lastVoter' && detail.othersLack === 'hardlock') return 'lastVoter.hardlock'
   if (code === 'USAGE' && 'lines' in detail) return 'USAGE.lines'
   if (code === 'memberExists' && detail.name === '') return 'memberExists.gone'
   if (code === 'unknownMember' && 'names' in detail) return 'unknownMember.named'

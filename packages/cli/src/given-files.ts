@@ -1,4 +1,4 @@
-import { chownSync, existsSync, realpathSync, statSync } from 'node:fs'
+import { existsSync, realpathSync, statSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { writeWhole } from '@tranca/certificates'
 import { FileError, readText, tidyPem } from '@tranca/tool/saved-file'
@@ -35,7 +35,8 @@ export function given<T>(what: string, read: () => T): T {
 /** A file that somebody else reads, such as the node as its own user: rights and owner stay, and it is whole at any time. */
 export function rewriteFile(file: string, text: string): void {
   const path = realpathSync(file)
+  // On Windows, a new file would get the rights of its folder, and the service could no longer read it.
+  if (process.platform === 'win32') return writeFileSync(path, text, { flush: true })
   const { gid, mode, uid } = statSync(path)
-  writeWhole(path, text, mode & 0o777)
-  if (process.getuid?.() === 0) chownSync(path, uid, gid)
+  writeWhole(path, text, mode & 0o777, process.getuid?.() === 0 ? { uid, gid } : undefined)
 }

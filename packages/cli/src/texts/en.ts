@@ -521,7 +521,7 @@ export const en = {
   'history.leader.handedOver.asked': 'leadership goes to {name}: an administrator asked for it',
   'history.leader.handedOver.drained': 'leadership goes to {name}: the leader is drained',
   'history.leader.handedOver.stopping': 'leadership goes to {name}: the leader stops',
-  'history.leader.handedOver.hardlock': 'leadership goes to {name}: the leader lost its hardlock',
+  'history.leader.handedOver.hardlock': 'leadership goes to {name}: the leader has no hardlock',
   'history.leader.handedOver.address': 'leadership goes to {name}: the leader lost the virtual address',
   'history.leader.handedOver.disk': 'leadership goes to {name}: the disk of the leader is full',
   'history.leader.planned': '{name} is planned to lead from {moment} on',

@@ -532,7 +532,7 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'history.leader.handedOver.asked': 'a liderança passa para {name}: um administrador pediu',
   'history.leader.handedOver.drained': 'a liderança passa para {name}: o líder foi drenado',
   'history.leader.handedOver.stopping': 'a liderança passa para {name}: o líder está parando',
-  'history.leader.handedOver.hardlock': 'a liderança passa para {name}: o líder perdeu o hardlock',
+  'history.leader.handedOver.hardlock': 'a liderança passa para {name}: o líder está sem hardlock',
   'history.leader.handedOver.address': 'a liderança passa para {name}: o líder perdeu o endereço virtual',
   'history.leader.handedOver.disk': 'a liderança passa para {name}: o disco do líder está cheio',
   'history.leader.planned': 'está planejado que {name} lidere a partir de {moment}',
