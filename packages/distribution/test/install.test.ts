@@ -37,7 +37,7 @@ t.test('what an interrupted installation has left, the next one mends', { skip }
     unpacked: { 'node.exe': 'new', node_modules: { new: '' }, 'tranca.cmd': '' },
   })
   const [source, target] = [join(dir, 'unpacked'), join(dir, 'old')]
-  const body = script.replace(/\$user = [\s\S]*?\n}\n/, windows).replace(/\$path = [\s\S]*$/, '')
+  const body = script.replace(/\$user = [\s\S]*?\n}\n/, windows).replace(/\$variables = [\s\S]*$/, '')
   const install = (from: string, breaks = '') => {
     writeFileSync(join(from, 'install.ps1'), body)
     const env = { ...process.env, STATE: join(dir, 'state'), TARGET: target, BREAKS: breaks }
@@ -54,5 +54,29 @@ t.test('what an interrupted installation has left, the next one mends', { skip }
   t.notOk(['.new', '.stopped', 'node_modules/old', 'half'].some((name) => existsSync(join(target, name))))
   t.same(install(target), { status: 0, stderr: '', state: 'Running' }, 'from its own folder')
   t.ok(existsSync(join(target, 'node_modules/new')))
+  t.end()
+})
+
+/** The registry value `Path` of the machine, which Windows expands unless it is told not to. */
+const registry = `
+function Get-Item {
+  [pscustomobject]@{} | Add-Member -PassThru ScriptMethod GetValue {
+    if ($args[2] -eq 'DoNotExpandEnvironmentNames') { $env:STORED } else { [Environment]::ExpandEnvironmentVariables($env:STORED) }
+  }
+}
+function Set-ItemProperty($Path, $Name, $Type, $Value) { Write-Output "$Name $Type $Value" }
+$Target = 'C:\\Programs\\Tranca'
+`
+
+t.test("the machine's Path keeps its variables, and gets the folder once", { skip }, (t) => {
+  const body = /\$variables = [\s\S]*?\n}\n/.exec(script)![0]
+  const file = join(t.testdir({ 'path.ps1': registry + body }), 'path.ps1')
+  const written = (stored: string) => {
+    const env = { ...process.env, STORED: stored, SystemRoot: 'C:\\Windows', ProgramFiles: 'C:\\Programs' }
+    const { stdout, stderr } = spawnSync('pwsh', ['-NoProfile', '-File', file], { env, encoding: 'utf8' })
+    return (stdout + stderr).trim()
+  }
+  t.equal(written('%SystemRoot%\\system32;'), 'Path ExpandString %SystemRoot%\\system32;C:\\Programs\\Tranca')
+  t.equal(written('%SystemRoot%;%ProgramFiles%\\tranca\\'), '')
   t.end()
 })

@@ -56,9 +56,14 @@ if ($PSScriptRoot.TrimEnd('\', '/') -ne $Target) {
   Remove-Item -Force $stopped
 }
 
-$path = [Environment]::GetEnvironmentVariable('Path', 'Machine')
-if (($path -split ';') -notcontains $Target) {
-  [Environment]::SetEnvironmentVariable('Path', "$path;$Target", 'Machine')
+# Through the registry: [Environment] would replace entries such as %SystemRoot% by their values, permanently.
+$variables = 'HKLM:\SYSTEM\CurrentControlSet\Control\Session Manager\Environment'
+$path = (Get-Item $variables).GetValue('Path', '', 'DoNotExpandEnvironmentNames')
+$folders = $path -split ';' | ForEach-Object { [Environment]::ExpandEnvironmentVariables($_).TrimEnd('\') }
+if ($folders -notcontains $Target) {
+  Set-ItemProperty $variables -Name 'Path' -Type ExpandString -Value "$($path.TrimEnd(';'));$Target".TrimStart(';')
+  # Removing a variable that does not exist changes nothing, but tells open programs to read the variables again.
+  [Environment]::SetEnvironmentVariable('TRANCA_PATH_CHANGED', [NullString]::Value, 'Machine')
 }
 $env:Path = "$env:Path;$Target"
 Write-Output "Tranca is in $Target. A new window knows the command: tranca --help"
