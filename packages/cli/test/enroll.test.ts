@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import t from 'tap'
 import { parse } from 'yaml'
 import { run } from '../src/run.ts'
-import { withDevice } from '../src/written-devices.ts'
+import { isSame, withDevice } from '../src/written-devices.ts'
 import { memoryIo } from './kit.ts'
 
 const head = `# of the company
@@ -37,7 +37,7 @@ t.test('the device is added, and a file that the node cannot read stays as it is
   const slips: [text: string, complaint: RegExp][] = [
     ['cluster: [erp\nid: 1', /n1\.yml:\d/],
     ['', /n1\.yml/],
-    [`${head}hardlock: soft\n`, /hardlock: .*expected object/],
+    [`${head}hardlock: soft\n`, /hardlock: .*expected a group of/],
     [`${head}hardlock: { devices: soft }\n`, /hardlock\.devices/],
     [`${head}hardlock: { devices: [{ driver: dongle }] }\n`, /hardlock\.devices\.0/],
   ]
@@ -70,5 +70,22 @@ t.test('a new device takes the place of the one that is gone, so the order of us
   t.same(withDevice([own], other, ['c']).devices, [own, other], 'another folder was not looked at')
   const renewed = { driver: 'tpm', serial: 'tpm-2', path: '/dev/tpmrm0', cloneFile: 'b' }
   t.same(withDevice([tpm], renewed, ['tpm-2']), { devices: [renewed], gone: ['tpm-1'] })
+  t.end()
+})
+
+t.test("a TPM without a clone file is written once, and an owner's password joins what is there", (t) => {
+  const [bare, dongle] = [{ driver: 'tpm' }, { driver: 'yubikey-hmac' }]
+  const withFile = { driver: 'tpm', serial: 'tpm-1', path: '/dev/tpmrm0', cloneFile: 'a' }
+  const password = { ownerPasswordFile: 'owner' }
+  t.strictSame(withDevice([dongle], bare, []), { devices: [dongle, bare], gone: [] })
+  t.strictSame(
+    [bare, withFile, { ...bare, ...password }, dongle].map((each) => isSame(each, bare)),
+    [true, true, true, false],
+  )
+  t.equal(isSame(withFile, { ...bare, ...password }), false)
+  for (const entry of [bare, withFile]) {
+    const devices = [{ ...withFile, ...password }, dongle]
+    t.strictSame(withDevice([withFile, dongle], { ...entry, ...password }, ['tpm-1']), { devices, gone: [] })
+  }
   t.end()
 })

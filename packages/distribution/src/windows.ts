@@ -9,8 +9,15 @@ import { zip } from './zip.ts'
 
 const files = join(import.meta.dirname, '../../files/windows')
 
+/** With it, koffi calls the TPM Base Services. */
+export const KOFFI_NATIVE = '@koromix/koffi-win32-x64'
+
 /** Native programs that npm has in a package for each system, and installs only on it. */
-const natives = ['@node-rs/argon2-win32-x64-msvc', '@msgpackr-extract/msgpackr-extract-win32-x64']
+const natives = [
+  '@node-rs/argon2-win32-x64-msvc',
+  '@msgpackr-extract/msgpackr-extract-win32-x64',
+  KOFFI_NATIVE,
+]
 
 /** Undefined if it can be made here; else what is missing. */
 export function whyNoWindows(): string | undefined {
@@ -51,7 +58,7 @@ export function makeWindowsPackage(
 }
 
 /** From the registry, with the version and the sum of package-lock.json. */
-function addNative(home: string, work: string, name: string, to: string): void {
+export function addNative(home: string, work: string, name: string, to: string): void {
   const { packages } = JSON.parse(readFileSync(join(home, 'package-lock.json'), 'utf8')) as {
     packages: Record<string, { version: string; integrity: string }>
   }
