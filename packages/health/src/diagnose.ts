@@ -3,7 +3,7 @@ import type { Finding } from './finding.ts'
 import { checkCertificates } from './rules/certificates.ts'
 import * as cluster from './rules/cluster.ts'
 import { checkHealth } from './rules/complaints.ts'
-import { checkHardlocks } from './rules/hardlocks.ts'
+import { checkClones, checkHardlocks } from './rules/hardlocks.ts'
 import { checkLicense, checkProducts, checkValidation } from './rules/licenses.ts'
 import * as machines from './rules/machines.ts'
 import { checkCounters, checkGaps, checkStoppedNumbers } from './rules/numbers.ts'
@@ -27,6 +27,7 @@ const checks: readonly (readonly [Topic, (facts: Facts) => Finding[]])[] = [
   ['cluster', checkVirtualAddress],
   ['cluster', checkHttp],
   ['cluster', checkHardlocks],
+  ['cluster', checkClones],
   ['license', checkLicense],
   ['license', checkValidation],
   ['products', checkProducts],

@@ -431,6 +431,21 @@ t.test('what will stop an ERP later is a warning now', (t) => {
       { examination: { 2: { disabledUnits: ['tranca.service'] } } },
       ['warn unitDisabled'],
     ],
+    [
+      'an emergency day without a hardlock',
+      { status: { 1: { hardlockAfterEmergency: { devices: [{ serial: '' }], members: [] } } } },
+      ['bad noHardlockTomorrow', 'warn cannotLead'],
+    ],
+    [
+      'an emergency day with one',
+      { status: { 1: { hardlockAfterEmergency: { devices: [], members: [{ id: 2, mayLead: true }] } } } },
+      ['warn oneHardlock'],
+    ],
+    [
+      'a clone of the older kind',
+      { status: { 2: { hardlock: { devices: [{ outdatedClone: true }], members: [] } } } },
+      ['warn hardlockOld'],
+    ],
     ['a member far behind', { members: { 2: { lag: 10_001 } } }, ['warn lagging']],
     [
       'invited, and not joined',

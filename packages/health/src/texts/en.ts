@@ -109,7 +109,12 @@ export const en = {
   http: 'The HTTP port answers at {names}.',
   httpSilent:
     'The HTTP port of {name}, {address}, does not answer ({reason:said}). Programs that use HTTP get nothing there. Look for "gateway" in its log.',
-  cannotLead: '{name} cannot lead: it has not proved a hardlock of the key. Run: tranca hardlock status',
+  noHardlockTomorrow:
+    'No member has a hardlock that works. When the emergency key ends at midnight, nobody may lead. Run: tranca hardlock status',
+  hardlockOld:
+    'A few power cuts can lock the TPM of {name}, because its clone is of the older kind. Run tranca hardlock tpm request --all --out FILE, send the file to the vendor, and install the answer: tranca key install',
+  cannotLead:
+    '{name} has not proved a hardlock of the key. It cannot lead without an emergency key. Run: tranca hardlock status',
   licenseMissing:
     'No license key is installed. Nobody gets a license until you install the file that the vendor sent: tranca key install FILE',
   validationFails:

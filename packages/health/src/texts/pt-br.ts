@@ -116,7 +116,12 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
   http: 'A porta HTTP responde em {names}.',
   httpSilent:
     'A porta HTTP de {name}, {address}, não responde ({reason:said}). Os programas que usam HTTP não são atendidos ali. Procure "gateway" no log dele.',
-  cannotLead: '{name} não pode liderar: não comprovou um hardlock da chave. Execute: tranca hardlock status',
+  noHardlockTomorrow:
+    'Nenhum membro tem um hardlock que funcione. Quando a chave de emergência acabar, à meia-noite, ninguém poderá liderar. Execute: tranca hardlock status',
+  hardlockOld:
+    'Algumas quedas de energia podem bloquear o TPM de {name}, porque o clone dele é do tipo antigo. Execute tranca hardlock tpm request --all --out ARQUIVO, envie o arquivo ao fornecedor e instale a resposta: tranca key install',
+  cannotLead:
+    '{name} não comprovou um hardlock da chave. Ele não pode liderar sem uma chave de emergência. Execute: tranca hardlock status',
   licenseMissing:
     'Nenhuma chave de licença está instalada. Ninguém recebe licença até você instalar o arquivo que o fornecedor enviou: tranca key install ARQUIVO',
   validationFails:
