@@ -68,7 +68,11 @@ const admin = {
         throw new Error(`not asked here: ${op}`)
     }
   },
-  statusOfAll: async () => [],
+  statusOfAll: async () => {
+    const members = [{ id: 1, name: 'n1', role: 'voter', alive: true }]
+    return [{ ok: true, address: 'n1', status: { node: 1, name: 'n1', role: 'leader', term: 1, members } }]
+  },
+  ask: async () => ({}),
 } as unknown as Admin
 
 await t.test('with 10,000 connections and 2,000 products, every answer stays small', async (t) => {
@@ -99,7 +103,8 @@ await t.test('with 10,000 connections and 2,000 products, every answer stays sma
   t.match(await ask('products?sort=-queued'), { total: 2_000, rows: { length: 50 } })
 
   // The header is sent every second to everybody who looks.
-  const { attention, figures } = await new Watch(new Readings()).look(admin)
+  const { attention: all, figures } = await new Watch(new Readings()).look(admin)
+  const attention = all.filter(({ topic }) => topic === 'products')
   t.match(figures, { used: 10_000, queued: 20 })
   t.equal(attention.length, 11)
   t.match(attention[0], { level: 'bad', kind: 'full', queued: 1 }, 'the worst ones are named')

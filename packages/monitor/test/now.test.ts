@@ -1,34 +1,9 @@
 import type { NodeReport } from '@tranca/client'
 import t from 'tap'
+import { attentionTo } from '../src/server/attention.ts'
 import { LateMembers } from '../src/server/late-members.ts'
-import { attentionToKey, type Now, Watch } from '../src/server/now.ts'
+import { Watch } from '../src/server/now.ts'
 import type { Readings } from '../src/server/readings.ts'
-
-const dayMs = 24 * 3_600_000
-
-t.test('what people hear of the license, before it is too late', async (t) => {
-  const failure = { cause: 'unreachable', reason: '', nextMs: 0, sinceMs: 0 }
-  const cases: [string, object, string[]][] = [
-    ['far from its end', { state: 'valid', endMs: 90 * dayMs }, []],
-    ['no end', { state: 'valid', endMs: 0 }, []],
-    ['two weeks left', { state: 'valid', endMs: 16 * dayMs }, ['warn validity']],
-    ['contingency: people still get in', { state: 'contingency', endMs: 4 * dayMs }, ['warn validity']],
-    ['an emergency key', { state: 'emergency', endMs: 3 * dayMs }, ['warn validity']],
-    ['nobody gets in', { state: 'expired', endMs: 0 }, ['bad validity']],
-    ['no key', { state: 'unlicensed', endMs: 0 }, ['bad validity']],
-    ['the vendor is out of reach', { state: 'valid', endMs: 0, failure }, ['warn validation']],
-    ['one bad night', { state: 'valid', endMs: 0, failure: { ...failure, sinceMs: 1.5 * dayMs } }, []],
-  ]
-  for (const [what, validity, expected] of cases) {
-    const found = attentionToKey({ validUntil: '2027-01-05', ...validity } as Now['validity'], 2 * dayMs)
-    t.same(
-      found.map(({ level, kind }) => `${level} ${kind}`),
-      expected,
-      what,
-    )
-  }
-  t.same(attentionToKey(undefined, 0), [], 'nothing was read yet')
-})
 
 t.test('a busy member is not gone at once, and one that refuses connections is', async (t) => {
   const members = new LateMembers()
@@ -51,6 +26,7 @@ t.test('while no member answers, the pages still name them', async (t) => {
   const nodes = { get: async () => ({ value: reports, atMs: 0 }) }
   const readings = {
     nodes,
+    machines: { get: async () => ({ value: new Map(), atMs: 0 }) },
     licenses: nothing,
     today: nothing,
     counters: { ...nothing, isOpenTo: async () => true },
@@ -61,14 +37,53 @@ t.test('while no member answers, the pages still name them', async (t) => {
   t.match(await look(), { cluster: 'erp', leader: 'n1', members: [{ name: 'n1', isAlive: true }] })
   reports = [{ address: 'a', ok: false, error: { code: 'unreachable' } }]
   t.match(await look(), { cluster: 'erp', leader: undefined, members: [{ name: 'n1', isAlive: false }] })
+  t.strictSame(
+    (await look()).attention.map(({ kind, member }) => [kind, member]),
+    [
+      ['nobodyAnswers', undefined],
+      ['gone', 'n1'],
+    ],
+  )
   // Nobody looked while another member led.
   t.ok((await look()).withoutLeaderMs > 0)
   reports = [{ address: 'a', ok: true, status: { ...status, term: 5, role: 'follower' } }]
   t.match(await look(), { leader: undefined, withoutLeaderMs: 0 }, 'another outage')
   reports = [{ address: 'a', ok: true, status: { ...status, term: 6, issuedTwice: 2, unsettled: 1 } }]
+  const left = (await look()).attention.filter(({ topic }) => topic === 'numbers')
   const alarms = [
-    { level: 'bad', kind: 'issuedTwice', count: 2 },
     { level: 'bad', kind: 'unsettled', count: 1 },
+    { level: 'bad', kind: 'issuedTwice', count: 2 },
   ]
-  t.strictSame((await look()).attention, alarms, 'what an emergency has left')
+  t.equal(left.length, 2)
+  t.has(left, alarms, 'what an emergency has left, in the fields that programs know')
+})
+
+t.test('a full disk, an ending certificate and an old backup need attention', (t) => {
+  const nowMs = Date.UTC(2026, 11, 18)
+  const members = [1, 2, 3].map((id) => ({ id, name: `n${id}`, role: 'voter', alive: true }))
+  const patients = members.map(({ id, name }) => ({
+    status: { node: id, name, members, version: '1' },
+    health: { leader: id === 1, reasons: [], warnings: ['a soft hardlock is in use'] },
+    examination: {
+      configured: members,
+      settings: {},
+      peers: [],
+      foreignFiles: [],
+      disks: [{ path: '/d', freeBytes: id === 2 ? 1e6 : 1e11, totalFiles: 0 }],
+      certificates: [{ use: 'peer', endMs: nowMs + (id === 3 ? 20 : 300) * 86_400_000 }],
+      backup: { everyHours: 24, lastMs: nowMs - 72 * 3_600_000 },
+    },
+  }))
+  const facts = { patients, silent: [], best: patients[0]!.status, isLed: true, nowMs }
+  const found = attentionTo(facts as never, () => 'em português')
+  t.strictSame(
+    found.map(({ kind, level, member, reasonPtBr }) => [level, kind, member, reasonPtBr]),
+    [
+      ['bad', 'diskFull', 'n2', undefined],
+      ['bad', 'backupOld', 'n1', undefined],
+      ['warn', 'warning', 'n1', 'em português'],
+      ['warn', 'certificateEnds', 'n3', undefined],
+    ],
+  )
+  t.end()
 })

@@ -15,7 +15,7 @@ import {
   useSeconds,
 } from '@tranca/web'
 import { useState } from 'preact/hooks'
-import type { Attention } from '../server/now.ts'
+import type { Attention } from '../server/attention.ts'
 import { base, to, useMonitor } from './context.ts'
 import { type MonitorPage, pages } from './pages.ts'
 import { RefreshButton } from './refresh.tsx'
@@ -237,21 +237,13 @@ function Account({
   )
 }
 
-const numberKinds: ReadonlySet<string> = new Set([
-  'gaps',
-  'inDoubt',
-  'issuedTwice',
-  'moreSequences',
-  'restored',
-  'sequence',
-  'unsettled',
-])
-
 function Menu({ page }: { page: MonitorPage | undefined }) {
   const { texts, format, now } = useMonitor()
   const refused = now?.figures?.refused ?? 0
-  const members = now?.attention.filter((one) => 'member' in one) ?? []
-  const numbers = now?.attention.filter(({ kind, level }) => numberKinds.has(kind) && level !== 'info') ?? []
+  const about = (topic: Attention['topic']) =>
+    now?.attention.filter((one) => one.topic === topic && one.level !== 'info') ?? []
+  const members = about('cluster')
+  const numbers = about('numbers')
   const toneOf = (found: readonly Attention[]) =>
     found.some(({ level }) => level === 'bad') ? 'bad' : 'warn'
   const marks: Partial<Record<MonitorPage['name'], readonly [text: string, tone: string]>> = {

@@ -1,7 +1,7 @@
-import { Empty, Figure, type Format, Icon, type IconName, Panel } from '@tranca/web'
+import { Empty, Figure, Panel } from '@tranca/web'
 import { useState } from 'preact/hooks'
-import type { Attention, Figures } from '../server/now.ts'
-import type { Texts } from '../texts/index.ts'
+import type { Figures } from '../server/now.ts'
+import { AttentionList } from './attention.tsx'
 import { to, useMonitor } from './context.ts'
 import { ExplainDialog } from './explain.tsx'
 import { PageHead } from './page-head.tsx'
@@ -90,120 +90,6 @@ function KeyFigures({ figures }: { figures: Figures | undefined }) {
       />
     </div>
   )
-}
-
-const icons: Readonly<Record<Attention['level'], IconName>> = { bad: 'bad', warn: 'warn', info: 'info' }
-
-function AttentionList({ found }: { found: readonly Attention[] | undefined }) {
-  const { texts, format } = useMonitor()
-  const { overview } = texts
-  return (
-    <Panel
-      title={overview.attention}
-      aside={found && found.length > 0 && <span class="quiet">{found.length}</span>}
-    >
-      {found?.length === 0 && (
-        <Empty title={overview.allWell} isGood>
-          {overview.allWellHint}
-        </Empty>
-      )}
-      <ul class="attention">
-        {found?.map((one) => {
-          const { title, more, href } = wordsOf(one, texts, format)
-          return (
-            <li key={title}>
-              <a href={href}>
-                <Icon name={icons[one.level]} label={overview.levels[one.level]} tone={one.level} />
-                <b>{title}</b>
-                <span class="more">{more}</span>
-              </a>
-            </li>
-          )
-        })}
-      </ul>
-    </Panel>
-  )
-}
-
-/** What a tax authority still has to hear. */
-const openFilings = 'open,exported,rejected,reopened'
-
-interface Entry {
-  readonly title: string
-  readonly more: string
-  readonly href: string
-}
-
-function wordsOf(one: Attention, { attention, cluster, header, states }: Texts, format: Format): Entry {
-  const number = (value: number) => format.number(value)
-  switch (one.kind) {
-    case 'validity': {
-      const { state, level, validUntil } = one
-      const day = format.calendarDay(validUntil)
-      const title = state === 'valid' ? attention.endsSoon(day) : attention.validity(states[state] ?? state)
-      const over = state === 'unlicensed' ? attention.unlicensed : attention.validityOver
-      return { title, more: level === 'bad' ? over : attention.validityUntil(day), href: to('authorization') }
-    }
-    case 'validation':
-      return {
-        title: attention.validation,
-        more: header.failures[one.cause] ?? one.reason,
-        href: to('authorization'),
-      }
-    case 'full':
-    case 'near': {
-      const title = attention.full(`${one.product} ${one.name}`, number(one.used), number(one.total))
-      const more = one.kind === 'full' ? attention.fullHint(one.queued) : attention.nearHint
-      return { title, more, href: to('connections', { productId: one.product }) }
-    }
-    case 'address': {
-      const more = cluster.addresses[one.state] ?? one.state
-      return { title: attention.address(one.address, one.member), more, href: to('cluster') }
-    }
-    case 'inDoubt': {
-      const href = to('numbering', { list: 'doubts' })
-      return { title: attention.inDoubt(one.count), more: attention.inDoubtHint, href }
-    }
-    case 'unsettled':
-    case 'issuedTwice': {
-      const href =
-        one.kind === 'unsettled' ? to('numbering') : to('numbering', { list: 'gaps', reason: 'issued twice' })
-      return { title: attention[one.kind](one.count), more: attention[`${one.kind}Hint`], href }
-    }
-    case 'sequence': {
-      const href = to('numbering', { sort: '-share' })
-      return {
-        title: attention.sequence(one.name, one.percent),
-        more: attention.left(number(one.left)),
-        href,
-      }
-    }
-    case 'gaps': {
-      const { count, overdue, nextMs } = one
-      const title = overdue > 0 ? attention.gapsOverdue(overdue) : attention.gaps(count, format.day(nextMs))
-      return { title, more: attention.gapsHint, href: to('numbering', { list: 'gaps', filing: openFilings }) }
-    }
-    case 'moreProducts':
-      return {
-        title: attention.moreProducts(one.count),
-        more: attention.moreHint,
-        href: to('licenses', { sort: '-percent' }),
-      }
-    case 'moreSequences':
-      return {
-        title: attention.moreSequences(one.count),
-        more: attention.moreHint,
-        href: to('numbering', { sort: '-share' }),
-      }
-    case 'restored':
-      return { title: attention.restored(one.count), more: attention.restoredHint, href: to('cluster') }
-    default:
-      return {
-        title: attention[one.kind](one.member),
-        more: attention[`${one.kind}Hint`],
-        href: to('cluster'),
-      }
-  }
 }
 
 function Refusals({ figures }: { figures: Figures | undefined }) {

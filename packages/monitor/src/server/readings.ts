@@ -1,10 +1,11 @@
 import type { Admin, NodeReport, RequestOf, ResultOf } from '@tranca/client'
+import { examineMembers } from '@tranca/health'
 import type { LicenseKey } from '@tranca/license-key'
-import { gapsDue } from './gap-filing.ts'
 import { graceMs, LateMembers } from './late-members.ts'
 import { type Metric, metricRows } from './lists/named.ts'
 import { siteRows } from './lists/sites.ts'
 import { allCounters, allDoubts, allGaps, allHoldings, mayListHoldings, mayListSequences } from './names.ts'
+import { readGapsDue } from './numbering.ts'
 import { allPages, startingAt } from './pages.ts'
 import { Reading, ReadingFamily } from './reading.ts'
 import { rowId } from './row-id.ts'
@@ -36,6 +37,11 @@ export class Readings {
       this.#late.fill(await admin.statusOfAll({ deadlineMs: graceMs }), performance.now()),
     { restFactor: 0 },
   )
+  /** What the members find out about their machines: disks, certificates, backups. */
+  readonly machines = new Reading(
+    async (admin) => examineMembers(admin, (await this.nodes.get(admin)).value, { deadlineMs: graceMs }),
+    { freshMs: 5_000, restFactor: 0 },
+  )
   readonly key = new Reading(readKey, { freshMs: 10_000 })
   readonly policy = new Reading((admin) => admin.request({ op: 'policy.get' }), { freshMs: 5_000 })
   readonly holdings = new Reading(allHoldings, { right: mayListHoldings })
@@ -46,14 +52,7 @@ export class Readings {
   })
   /** Only those that an authority must hear of: the overview looks at them all the time. */
   readonly due = new Reading(
-    async (admin) => {
-      const { value } = await this.counters.get(admin)
-      const gaps = await allGaps(
-        admin,
-        value.filter(({ mustFile }) => mustFile),
-      )
-      return gapsDue(gaps, Date.now())
-    },
+    async (admin) => readGapsDue(admin, (await this.counters.get(admin)).value, Date.now()),
     { freshMs: 10_000, right: mayListSequences },
   )
   readonly doubts = new Reading(allDoubts, { right: mayListSequences })

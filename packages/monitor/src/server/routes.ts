@@ -1,6 +1,7 @@
 import type { ExtraRoute, GatewayOptions } from '@tranca/gateway'
 import { ticketEn } from '../texts/ticket-en.ts'
 import { ticketPtBr } from '../texts/ticket-pt-br.ts'
+import type { Translate } from './attention.ts'
 import { deedRoutes } from './deeds.ts'
 import { HistoryReader, hoursMax } from './history.ts'
 import { latestConnections } from './latest-connections.ts'
@@ -35,6 +36,8 @@ const periods = ['1', '7', '30', '90'] as const
 export interface MonitorOptions {
   /** Default: the fields of the line as they are. */
   readonly tellHistory?: TellHistory
+  /** Default: what members say stays in English. */
+  readonly translate?: Translate
   /** Whether the cluster reports its use to the vendor, as the configuration says. */
   readonly sendsUsage?: boolean
 }
@@ -61,7 +64,7 @@ function monitorRoutes(
   origins: Reading<RuleOrigins>,
   options: MonitorOptions,
 ): readonly ExtraRoute[] {
-  const watch = new Watch(readings)
+  const watch = new Watch(readings, options.translate)
   const tickets = new Tickets(readings)
   const history = new HistoryReader(readings)
   const recent = new Recent()

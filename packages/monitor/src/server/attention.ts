@@ -1,0 +1,84 @@
+import {
+  diagnose,
+  type Facts,
+  type FindingCode,
+  type Severity,
+  type TopicFinding,
+  urgency,
+} from '@tranca/health'
+
+/** A finding that needs somebody's attention. The page has the words. Its values are also fields of the entry. */
+export interface Attention extends Omit<TopicFinding, 'severity'> {
+  readonly level: Exclude<Severity, 'ok'>
+  readonly kind: string
+  /** The member that it is about. */
+  readonly member?: string
+  /** `values.reason` in Portuguese, if a member said it in English. */
+  readonly reasonPtBr?: string
+}
+
+/** Translates an English sentence of a member. */
+export type Translate = (sentence: string, language: 'pt-BR') => string
+
+/** Programs know these findings by another `kind`. For all others, the kind is the code. */
+const kinds: Partial<Readonly<Record<FindingCode, string>>> = {
+  licenseMissing: 'validity',
+  licenseEnds: 'validity',
+  licenseEnded: 'validity',
+  licenseEmergency: 'validity',
+  licenseRestricted: 'validity',
+  licenseNotValidated: 'validity',
+  validationFails: 'validation',
+  productFull: 'full',
+  productQueued: 'full',
+  productNearlyFull: 'near',
+  memberSilent: 'gone',
+  memberNotJoined: 'gone',
+  addressTrouble: 'address',
+  sequencesHeld: 'restored',
+  sequenceEnds: 'sequence',
+  gapsDue: 'gaps',
+  gapsOverdue: 'gaps',
+}
+
+/** The findings of `tranca doctor` that are not `ok`: the causes of an outage first, then the most urgent. */
+export function attentionTo(facts: Facts, translate: Translate | undefined): Attention[] {
+  const found = diagnose(facts).flatMap(({ severity: level, ...finding }): Attention[] => {
+    if (level === 'ok') return []
+    const { name, reason } = finding.values
+    const member = facts.best.members.find((each) => finding.topic === 'cluster' && each.name === name)?.name
+    const reasonPtBr = typeof reason === 'string' ? translate?.(reason, 'pt-BR') : undefined
+    const kind = kinds[finding.code] ?? finding.code
+    return [
+      {
+        ...finding.values,
+        ...finding,
+        level,
+        kind,
+        ...(member && { member }),
+        ...(reasonPtBr && { reasonPtBr }),
+      },
+    ]
+  })
+  const rank = ({ level, outage }: Attention) => (outage ? -1 : urgency[level])
+  // What several members say alike is one entry.
+  const said = new Set<unknown>()
+  return found
+    .toSorted((one, other) => rank(one) - rank(other))
+    .filter(({ code, values: { reason } }) => {
+      if (code !== 'complaint' && code !== 'warning') return true
+      return !said.has(reason) && said.add(reason)
+    })
+}
+
+/** No member answers: the last known ones are named. */
+export function attentionToSilence(members: readonly { name: string; client: string }[]): Attention[] {
+  const about = { level: 'bad', topic: 'cluster' } as const
+  return [
+    { ...about, kind: 'nobodyAnswers', code: 'nobodyAnswers', values: {}, outage: true },
+    ...members.map(({ name, client }): Attention => {
+      const values = { client, name, reason: 'silent' }
+      return { ...about, kind: 'gone', code: 'memberSilent', values, member: name }
+    }),
+  ]
+}
