@@ -13,6 +13,7 @@ import {
   type Session,
   withSession,
 } from '@tranca/client'
+import { NOBODY_THERE, silenceOf } from '@tranca/health'
 import { printable } from '@tranca/tool'
 import { devConnection } from './connection-file.ts'
 import { parseDuration } from './durations.ts'
@@ -21,7 +22,6 @@ import { installedConnection } from './installed.ts'
 import type { Io } from './io.ts'
 import { type NetworkFlags, type NetworkOptions, networkOptions } from './network-options.ts'
 import { Output, type OutputForm, outputForms } from './output.ts'
-import { NOBODY_THERE, silenceOf } from './silence.ts'
 import { sessionFilePath } from './state-file.ts'
 import type { Texts } from './texts/index.ts'
 

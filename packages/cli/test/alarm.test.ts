@@ -1,13 +1,18 @@
 import { chmodSync, existsSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { createServer as createSecureServer } from 'node:https'
-import type { AddressInfo } from 'node:net'
+import { type AddressInfo, createServer as createPlainServer, type Server, type Socket } from 'node:net'
 import { join } from 'node:path'
+import { createInterface } from 'node:readline'
+import { createServer as createTlsServer } from 'node:tls'
 import { Authority, makeAuthority } from '@tranca/certificates/authority'
 import t from 'tap'
 import { type Memory, newsFor, type Trouble } from '../src/alarm/memory.ts'
 import type { Target } from '../src/alarm/settings.ts'
+import { lookOf, lookOfSilence, withCurrentKeys } from '../src/alarm/troubles.ts'
+import { webhookBody } from '../src/alarm/webhook-body.ts'
 import { run } from '../src/run.ts'
+import { Texts } from '../src/texts/index.ts'
 import { memoryIo } from './kit.ts'
 
 const down: Trouble = { key: 'memberSilent n2', severity: 'bad', text: 'n2 does not answer' }
@@ -53,6 +58,98 @@ t.test('in quiet hours only what is bad is told; the rest waits', async (t) => {
   t.strictSame(days(quiet, both, 21 * 60 + 57), ['', '', '+memberSilent n2 +drained n1', '', ''])
 })
 
+/** Three members; those named in `silent` do not answer, for that reason. n3 has `freeBytes` on its disk. */
+function looking({ silent = {}, freeBytes = 1e11 }: { silent?: Record<string, string>; freeBytes?: number }) {
+  const members = [1, 2, 3].map((id) => ({
+    id,
+    name: `n${id}`,
+    client: `n${id}`,
+    role: 'voter',
+    alive: !silent[`n${id}`],
+  }))
+  const patients = members
+    .filter(({ alive }) => alive)
+    .map(({ id, name }) => ({
+      status: { node: id, name, members },
+      examination: {
+        ...{ configured: members, settings: {}, peers: [], foreignFiles: [], certificates: [] },
+        disks: [{ path: '/d', freeBytes: id === 3 ? freeBytes : 1e11 }],
+        backup: { everyHours: 24, lastMs: 1 },
+      },
+    }))
+  if (patients.length === 0) return lookOfSilence('nobody')
+  const reasons = Object.entries(silent).map(([address, reason]) => ({ address, reason }))
+  const facts = { patients, silent: reasons, best: patients[0]!.status, isLed: patients.length > 1, nowMs: 1 }
+  return lookOf(facts as never, new Texts('en'))
+}
+
+function newsOf(looks: readonly Parameters<typeof looking>[0][], first: Memory = []) {
+  let memory = first
+  return looks.map((each, at) => {
+    const { isUndecided, troubles } = looking(each)
+    const now = { nowMs: at * 60_000, minute: 0, afterMinutes: 0, isUndecided }
+    const news = newsFor({ from: 'warn' } as Target, withCurrentKeys(memory), troubles, now)
+    memory = news.told
+    return [...news.begun.map(({ key }) => `+${key}`), ...news.over.map(({ key }) => `-${key}`)].join(', ')
+  })
+}
+
+t.test('a member that does not answer is one trouble, whatever the reason', async (t) => {
+  const looks = [{ n2: 'no answer in time' }, { n2: 'no node runs there' }, {}].map((silent) => ({ silent }))
+  t.strictSame(newsOf(looks as never), ['+votesNone, +memberSilent n2', '', '-votesNone, -memberSilent n2'])
+})
+
+t.test('a trouble that cannot be seen, or has become worse, is not solved', async (t) => {
+  const low = { freeBytes: 1e9 }
+  t.strictSame(
+    newsOf([
+      low,
+      { silent: { n3: 'x' } },
+      { silent: { n2: 'x', n3: 'x' } },
+      { silent: { n1: 'x', n2: 'x', n3: 'x' } },
+      low,
+    ]),
+    [
+      '+diskLow n3',
+      '+votesNone, +memberSilent n3',
+      '+noLeader, +noMajority, +memberSilent n2',
+      '+silence',
+      '-silence, -noLeader, -noMajority, -memberSilent n2, -memberSilent n3, -votesNone',
+    ],
+  )
+  t.strictSame(newsOf([low, { freeBytes: 1 }, {}]), [
+    '+diskLow n3',
+    '+diskFull n3',
+    '-diskFull n3, -diskLow n3',
+  ])
+  const worse = { ...drained, severity: 'bad' } as const
+  t.strictSame(days({}, [[drained], [drained], [drained], [worse], [worse]]), [
+    '',
+    '',
+    '+drained n1',
+    '+drained n1',
+    '',
+  ])
+})
+
+t.test('the memory of the release before goes on', async (t) => {
+  const keys = [
+    'votesNone',
+    'memberSilent n2 no node runs there',
+    'warning n1 counters held since a restore: 0. Compare',
+  ]
+  const memory = keys.map((key) => ({ ...down, key, sinceMs: 0, isTold: true, isOver: false }))
+  t.strictSame(newsOf([{ silent: { n2: 'no answer in time' } }, {}], memory), [
+    '',
+    '-votesNone, -memberSilent n2',
+  ])
+})
+
+t.test('a name that a user chose calls nobody in a chat', async (t) => {
+  const letter = { subject: 'erp', text: '<!channel> @all', data: {} }
+  t.strictSame(webhookBody('text', letter), { text: 'erp\n‹!channel> @\u200ball' })
+})
+
 const config = `cluster: erp
 id: 1
 data: data
@@ -82,7 +179,7 @@ t.test('by mail and webhook, and again while it does not arrive', async (t) => {
   const settings = `language: pt-BR
 afterMinutes: 0
 sendmail: ${dir}/sendmail
-targets: [{ mail: ti@example.com }, { webhook: 'http://127.0.0.1:${port}/geheim' }]
+targets: [{ mail: ti@example.com }, { webhook: 'http://127.0.0.1:${port}/geheim', format: json }]
 `
   writeFileSync(join(dir, 'alarm.yml'), settings)
   const state = join(dir, 'state.json')
@@ -109,8 +206,8 @@ targets: [{ mail: ti@example.com }, { webhook: 'http://127.0.0.1:${port}/geheim'
   const mails = readFileSync(mailbox, 'utf8')
   t.equal(mails.match(/^To: ti@example\.com$/gm)?.length, 1)
   t.match(mails, /^- Nenhum membro responde: .*127\.0\.0\.1:1/m)
-  const subject = /^Subject: =\?UTF-8\?B\?(.*)\?=$/m.exec(mails)![1]!
-  t.equal(Buffer.from(subject, 'base64').toString(), '[Tranca erp] 1 novos, 0 resolvidos')
+  t.match(mails, /^Subject: \[Tranca erp\] 1 novos, 0 resolvidos$/m)
+  t.notMatch(mails, /^From:/m, 'the mail program knows the sender')
   t.equal(statSync(state).mode & 0o777, 0o600)
 
   t.equal((await raise('--test')).code, 0)
@@ -159,7 +256,29 @@ t.test('by https with an authority of your own, and by a command', async (t) => 
   t.match(stranger.err, /127\.0\.0\.1:\d+: .*certificate/, 'nobody knows its authority')
   t.notMatch(stranger.err, /geheim/)
   t.match(await test(`ca: ca.crt\n${webhook}`), { code: 0 })
-  t.match(JSON.parse(bodies[0]!), { text: /erp/ })
+  t.match(JSON.parse(bodies[0]!), { text: /erp.*\nNew:\n- This is a test/ })
+  const fields = async (format: string) => {
+    await test(`ca: ca.crt\n${webhook.replace(' }', `, format: ${format} }`)}`)
+    return Object.keys(JSON.parse(bodies.at(-1)!))
+  }
+  t.strictSame(Object.keys(JSON.parse(bodies[0]!)), ['text'], 'Google Chat refuses any other field')
+  t.strictSame(
+    await fields('json'),
+    ['text', 'cluster', 'begun', 'over'],
+    'the test has the form of a real alarm',
+  )
+  t.strictSame(await fields('teams'), ['type', 'attachments'])
+  const proxy = createServer().on('connect', ({ headers }, socket) => {
+    if (headers['proxy-authorization'] !== `Basic ${btoa('ana:geheim')}`)
+      return socket.end('HTTP/1.1 407 No\r\n\r\n')
+    socket.write('HTTP/1.1 200 OK\r\n\r\n')
+    server.emit('connection', socket)
+  })
+  await new Promise<void>((resolve) => proxy.listen(0, '127.0.0.1', resolve))
+  t.teardown(() => proxy.close())
+  const proxied = `ca: ca.crt\nproxy: http://127.0.0.1:${(proxy.address() as AddressInfo).port}\n${webhook}`
+  t.match(await test(proxied), { code: 1, err: /the proxy refuses with status 407/ })
+  t.match(await test(`${proxied}\nproxyLogin: ana:geheim`), { code: 0 })
   t.match(await test(`ca: none.crt\n${webhook}`), { code: 2, err: /none\.crt/ })
   t.match(await test(`targets: [{ command: [sh, -c, 'cat > "$0"', '${heard}'] }]`), { code: 0 })
   t.match(readFileSync(heard, 'utf8'), /erp/)
@@ -170,6 +289,71 @@ t.test('by https with an authority of your own, and by a command', async (t) => 
   t.match(await test('targets: [{ command: [/none/such] }]'), { code: 1, err: /none\/such/ })
 })
 
+/** A mail server that knows one login, and no STARTTLS. It quotes a wrong login, as a careless server might. */
+function speakSmtp(socket: Socket, heard: string[]): void {
+  let isData = false
+  const answerTo = (line: string): string | undefined => {
+    if (isData) {
+      isData = line !== '.'
+      return isData ? undefined : '250 taken'
+    }
+    if (line.startsWith('EHLO')) return '250-test\r\n250 AUTH PLAIN'
+    if (line.startsWith('AUTH'))
+      return line.endsWith(btoa('\0ana@example.com\0right')) ? '235 ok' : `535 ${atob(line.slice(11))}`
+    isData = line === 'DATA'
+    return isData ? '354 go on' : line === 'STARTTLS' ? '502 unknown' : '250 ok'
+  }
+  socket.write('220 test\r\n')
+  createInterface({ input: socket })
+    .on('error', () => {})
+    .on('line', (line) => {
+      heard.push(line)
+      const answer = answerTo(line)
+      if (answer !== undefined) socket.write(`${answer}\r\n`)
+    })
+}
+
+t.test('by SMTP, with TLS unless the settings say otherwise', async (t) => {
+  const validity = { nowMs: Date.now(), days: 2 }
+  const pair = await makeAuthority('erp', validity)
+  const authority = await Authority.open(pair)
+  const own = await authority.issue({ kind: 'member', name: 'mail', id: 1, hosts: ['127.0.0.1'] }, validity)
+  const heard: string[] = []
+  const listen = async (server: Server) => {
+    await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
+    t.teardown(() => server.close())
+    return `127.0.0.1:${(server.address() as AddressInfo).port}`
+  }
+  const plain = await listen(createPlainServer((socket) => speakSmtp(socket, heard)))
+  const secure = await listen(createTlsServer(own, (socket) => speakSmtp(socket, heard)))
+  const dir = t.testdir({ 'n1.yml': config, 'ca.crt': pair.cert })
+  const test = async (smtp: string, more = '') => {
+    heard.length = 0
+    writeFileSync(join(dir, 'alarm.yml'), `smtp: { ${smtp} }\ntargets: [{ mail: ti@example.com }]\n${more}`)
+    const io = memoryIo({}, () => 0)
+    const files = ['--config', join(dir, 'alarm.yml'), '--node', join(dir, 'n1.yml')]
+    return { code: await run(['alarm', '--test', ...files], io), err: io.err(), heard: heard.join('\n') }
+  }
+  t.match(await test(`url: 'smtp://${plain}'`), { code: 1, err: /smtp\.tls: false/ })
+  t.match(await test(`url: 'smtp://${plain}', tls: false, from: erp@example.com`), {
+    code: 0,
+    heard: /MAIL FROM:<erp@example.com>\nRCPT TO:<ti@example.com>.*Subject: \[Tranca erp\] Test/s,
+  })
+  const login = (url: string, password: string) =>
+    `url: '${url}', user: ana@example.com, password: ${password}`
+  const unencrypted = await test(login(`smtp://${plain}`, 'right'))
+  t.equal(unencrypted.code, 1)
+  t.notMatch(unencrypted.heard, /AUTH/, 'no password without TLS')
+  t.match(await test(login(`smtps://${secure}`, 'right')), { code: 1, err: /certificate/ })
+  t.match(await test(login(`smtps://${secure}`, 'right'), 'ca: ca.crt'), {
+    code: 0,
+    heard: /MAIL FROM:<ana@example.com>/,
+  })
+  const refused = await test(login(`smtps://${secure}`, 'hidden'), 'ca: ca.crt')
+  t.match(refused, { code: 1, err: /refuses smtp\.user or smtp\.password \(535\)/ })
+  t.notMatch(refused.err, /hidden/)
+})
+
 t.test('a slip in the settings is named', async (t) => {
   const cases: [string, RegExp][] = [
     ['targets: []', /targets: /],
@@ -178,6 +362,14 @@ t.test('a slip in the settings is named', async (t) => {
     ['targets: [{ mail: a@example.com, quiet: 22-7 }]', /quiet: expected two times/],
     ['targets: [{ webhook: "file:///etc/passwd" }]', /webhook/],
     ['targetz: 1', /targetz/],
+    ['targets: [{ mail: a@example.com, format: teams }]', /targets\.0\.format: expected only beside webhook/],
+    ['smtp: { url: "smtp://ana:hidden@mail.test" }', /smtp\.url: expected smtp:/],
+    ['smtp: { url: "smtp://mail.test", user: ana }', /smtp: expected both user and password/],
+    ['smtp: { url: "smtp://mail.test", user: a, password: hidden, tls: false }', /smtp\.tls: expected true/],
+    ['proxy: "http://ana:hidden@proxy.test"', /proxy: expected http:.*proxyLogin/],
+    ['smtp:\n  password: @hidden', /line 2: .*expected YAML/],
+    ['smtp:\n  password: *hidden', /expected YAML/],
+    ['smtp:\n  password: |hidden', /expected YAML/],
   ]
   const dir = t.testdir()
   for (const [text, complaint] of cases) {
@@ -185,6 +377,7 @@ t.test('a slip in the settings is named', async (t) => {
     const io = memoryIo({}, () => 0)
     t.equal(await run(['alarm', '--config', join(dir, 'alarm.yml')], io), 2)
     t.match(io.err(), complaint)
+    t.notMatch(io.err(), /hidden/)
   }
   t.notOk(existsSync(join(dir, 'state.json')))
 })

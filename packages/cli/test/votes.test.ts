@@ -1,7 +1,8 @@
 import type { NodeStatus } from '@tranca/client'
+import { votesOf } from '@tranca/health'
 import t from 'tap'
 import { upgradeOf } from '../src/commands/upgrade-state.ts'
-import { roleIn, votesOf } from '../src/commands/votes.ts'
+import { roleIn } from '../src/commands/votes.ts'
 
 const member = (id: number, more: object = {}) => ({
   id,

@@ -1,29 +1,23 @@
 import { spawn } from 'node:child_process'
-import http from 'node:http'
-import https from 'node:https'
 import { rootCertificates } from 'node:tls'
-import type { Target } from './settings.ts'
+import type { Letter } from './letter.ts'
+import type { AlarmSettings, Smtp, Target } from './settings.ts'
+import { webhookBody } from './webhook-body.ts'
 
 const PATIENCE_MS = 15_000
-
-export interface Letter {
-  readonly subject: string
-  readonly text: string
-  /** For programs that read a webhook. */
-  readonly data: object
-}
-
-export interface Means {
-  readonly sendmail: string
-  /** Authorities (PEM) for webhooks, besides those that everybody knows. */
-  readonly ca?: string | undefined
-}
+/** Google Chat answers with the whole message. */
+const ANSWER_SIZE_MAX = 1 << 20
+const HEADERS = { 'Auto-Submitted': 'auto-generated' }
+/** A mail is made of its text alone. */
+const TEXT_ONLY = { disableFileAccess: true, disableUrlAccess: true }
 
 /** @throws Error without anything secret: the address of a webhook often is */
-export async function deliver(target: Target, letter: Letter, { ca, sendmail }: Means): Promise<void> {
-  if (target.mail !== undefined) await mail(target.mail, letter, sendmail)
-  else if (target.command !== undefined) await run(target.command, letter)
-  else await post(new URL(target.webhook!), letter, ca)
+export async function deliver(target: Target, letter: Letter, settings: AlarmSettings): Promise<void> {
+  const { ca, sendmail, smtp } = settings
+  if (target.command !== undefined) await run(target.command, letter)
+  else if (target.mail === undefined) await post(target, letter, settings)
+  else if (smtp === undefined) await mailByProgram(target.mail, letter, sendmail)
+  else await mailBySmtp(target.mail, letter, smtp, ca)
 }
 
 /** The program reads the message as text, such as one that sends it to a telephone. */
@@ -31,19 +25,52 @@ function run([program = '', ...args]: readonly string[], { subject, text }: Lett
   return feed(program, args, { input: `${subject}\n${text}\n`, about: program })
 }
 
-function mail(to: string, { subject, text }: Letter, sendmail: string): Promise<void> {
-  const lines = [
-    `To: ${to}`,
-    // As RFC 2047 has it: a header is ASCII.
-    `Subject: =?UTF-8?B?${Buffer.from(subject).toString('base64')}?=`,
-    'MIME-Version: 1.0',
-    'Content-Type: text/plain; charset=utf-8',
-    'Content-Transfer-Encoding: 8bit',
-    'Auto-Submitted: auto-generated',
-    '',
-    text,
-  ]
-  return feed(sendmail, ['-t', '-oi'], { input: `${lines.join('\n')}\n`, about: `${to}: ${sendmail}` })
+/** The program adds the sender, as its own configuration says. */
+async function mailByProgram(to: string, { subject, text }: Letter, sendmail: string): Promise<void> {
+  const { createTransport } = await import('nodemailer')
+  const composer = createTransport({ streamTransport: true, buffer: true, newline: 'unix', ...TEXT_ONLY })
+  const { message } = await composer.sendMail({ to, subject, text, headers: HEADERS })
+  await feed(sendmail, ['-t', '-oi'], { input: String(message), about: `${to}: ${sendmail}` })
+}
+
+async function mailBySmtp(
+  to: string,
+  { subject, text }: Letter,
+  smtp: Smtp,
+  ca: string | undefined,
+): Promise<void> {
+  const { createTransport } = await import('nodemailer')
+  const { password, tls, user } = smtp
+  const url = new URL(smtp.url)
+  const secure = url.protocol === 'smtps:'
+  const transport = createTransport({
+    host: url.hostname.replace(/^\[|\]$/g, ''),
+    port: Number(url.port) || (secure ? 465 : 25),
+    secure,
+    requireTLS: tls,
+    ignoreTLS: !tls,
+    ...(ca !== undefined && { tls: { ca: [...rootCertificates, ca] } }),
+    ...(user !== undefined && password !== undefined && { auth: { user, pass: password } }),
+    dnsTimeout: PATIENCE_MS,
+    connectionTimeout: PATIENCE_MS,
+    greetingTimeout: PATIENCE_MS,
+    socketTimeout: PATIENCE_MS,
+    ...TEXT_ONLY,
+  })
+  try {
+    const from = smtp.from ?? (user?.includes('@') ? user : to)
+    await transport.sendMail({ from, to, subject, text, headers: HEADERS })
+  } catch (error) {
+    const { code, message } = error as NodeJS.ErrnoException
+    // A server may quote what it was sent, so only the number of its answer to a login is shown.
+    const status = (error as { responseCode?: number }).responseCode ?? code
+    const hint =
+      code === 'ETLS' && user === undefined ? ' (for a relay without TLS, set smtp.tls: false)' : ''
+    const reason = code === 'EAUTH' ? `the server refuses smtp.user or smtp.password (${status})` : message
+    throw new Error(`${to}: ${url.host}: ${reason}${hint}`)
+  } finally {
+    transport.close()
+  }
 }
 
 function feed(
@@ -69,26 +96,21 @@ function feed(
   })
 }
 
-/** `text` is what Slack, Mattermost, Google Chat and others show. */
-async function post(url: URL, { data, subject, text }: Letter, ca: string | undefined): Promise<void> {
-  const body = JSON.stringify({ text: `${subject}\n${text}`, ...data })
-  const options = {
-    method: 'POST',
-    headers: { 'content-type': 'application/json', 'content-length': Buffer.byteLength(body) },
-    signal: AbortSignal.timeout(PATIENCE_MS),
-    ...(ca !== undefined && { ca: [...rootCertificates, ca] }),
-  }
+async function post(target: Target, letter: Letter, { ca, proxy, proxyLogin }: AlarmSettings): Promise<void> {
+  const { httpFetch } = await import('@tranca/node')
+  const url = new URL(target.webhook!)
   try {
-    const status = await new Promise<number>((resolve, reject) => {
-      const asked = (url.protocol === 'https:' ? https : http).request(url, options, (answer) => {
-        answer.resume()
-        resolve(answer.statusCode ?? 0)
-      })
-      asked.on('error', reject)
-      asked.end(body)
+    const { status } = await httpFetch(url.href, {
+      body: JSON.stringify(webhookBody(target.format ?? 'text', letter)),
+      sizeMax: ANSWER_SIZE_MAX,
+      signal: AbortSignal.timeout(PATIENCE_MS),
+      proxy: { url: proxy, login: proxyLogin, ca },
     })
     if (status < 200 || status > 299) throw new Error(`status ${status}`)
   } catch (error) {
-    throw new Error(`${url.host}: ${(error as Error).message}`)
+    const { message, name } = error as Error
+    throw new Error(
+      `${url.host}: ${name === 'AbortError' ? `no answer within ${PATIENCE_MS / 1_000} s` : message}`,
+    )
   }
 }

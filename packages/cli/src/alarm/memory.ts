@@ -1,3 +1,4 @@
+import type { Topic } from '@tranca/health'
 import type { Target } from './settings.ts'
 
 /** Something that is wrong now. */
@@ -6,6 +7,8 @@ export interface Trouble {
   readonly key: string
   readonly severity: 'warn' | 'bad'
   readonly text: string
+  /** Absent in the memory of an older release. */
+  readonly topic?: Topic
 }
 
 interface Known extends Trouble {
@@ -31,6 +34,8 @@ export interface Now {
   /** Of the day, as people count it. */
   readonly minute: number
   readonly afterMinutes: number
+  /** Whether a trouble that is not found now may still be there. It is then neither new nor over. */
+  readonly isUndecided?: (trouble: Trouble) => boolean
 }
 
 /** Each trouble is told once, when it has lasted a while; and once that it is over. */
@@ -40,10 +45,14 @@ export function newsFor(target: Target, memory: Memory, troubles: readonly Troub
     const known = memory.find(({ key }) => key === trouble.key)
     // The clock may have been ahead when it began.
     const sinceMs = Math.min(known?.sinceMs ?? now.nowMs, now.nowMs)
-    return { ...trouble, sinceMs, isTold: known?.isTold ?? false, isOver: false }
+    // A warning that has become bad is news again.
+    const isTold = known?.isTold === true && (known.severity === 'bad' || trouble.severity === 'warn')
+    return { ...trouble, sinceMs, isTold, isOver: false }
   })
-  const over = memory
-    .filter((known) => known.isTold && heard.every(({ key }) => key !== known.key))
+  const missing = memory.filter((known) => heard.every(({ key }) => key !== known.key))
+  const undecided = missing.filter((known) => !known.isOver && now.isUndecided?.(known))
+  const over = missing
+    .filter((known) => known.isTold && !undecided.includes(known))
     .map((known): Known => ({ ...known, isOver: true }))
   const isQuiet = target.quiet !== undefined && isWithin(now.minute, target.quiet)
   const mayTell = ({ severity }: Trouble) => severity === 'bad' || !isQuiet
@@ -54,9 +63,10 @@ export function newsFor(target: Target, memory: Memory, troubles: readonly Troub
     over: over.filter(mayTell),
     told: [
       ...current.map((known) => (isNew(known) ? { ...known, isTold: true } : known)),
+      ...undecided,
       ...over.filter((known) => !mayTell(known)),
     ],
-    untold: [...current, ...over],
+    untold: [...current, ...undecided, ...over],
   }
 }
 

@@ -1,20 +1,19 @@
 import { readFileSync } from 'node:fs'
-import { hostname } from 'node:os'
 import { writeWhole } from '@tranca/certificates'
+import { type Facts, silenceOf } from '@tranca/health'
 import type { Command } from 'commander'
-import { deliver, type Letter } from '../alarm/deliver.ts'
-import { type Memory, type News, newsFor, type Trouble } from '../alarm/memory.ts'
-import { readSettings, type Target } from '../alarm/settings.ts'
+import { deliver } from '../alarm/deliver.ts'
+import { type Letter, letterOf, testLetter } from '../alarm/letter.ts'
+import { type Memory, newsFor } from '../alarm/memory.ts'
+import type { Target } from '../alarm/settings.ts'
+import { type Look, lookOf, lookOfSilence, withCurrentKeys } from '../alarm/troubles.ts'
 import { type Kit, leaf } from '../command-kit.ts'
 import type { Context } from '../context.ts'
-import { diagnose } from '../doctor/diagnose.ts'
-import { collectFacts, type Facts } from '../doctor/facts.ts'
-import { type Finding, lineOf } from '../doctor/finding.ts'
 import { Exit } from '../errors.ts'
 import { exitCodes } from '../exit-codes.ts'
 import { explain } from '../explain.ts'
+import { gatherFacts } from '../findings.ts'
 import { INSTALLED } from '../installed.ts'
-import { silenceOf } from '../silence.ts'
 import { Texts } from '../texts/index.ts'
 
 interface Options {
@@ -53,6 +52,7 @@ export function addAlarm(kit: Kit, program: Command): void {
 const MINUTES_OF_FORGETFUL = 2
 
 async function raise(context: Context, options: Options): Promise<void> {
+  const { readSettings } = await import('../alarm/settings.ts')
   const settings = readSettings(options.config ?? `${INSTALLED.config}/alarm.yml`)
   const texts = settings.language === undefined ? context.texts : new Texts(settings.language)
   const { loadConfig } = await import('@tranca/node')
@@ -67,13 +67,12 @@ async function raise(context: Context, options: Options): Promise<void> {
     }
   }
   if (options.test) {
-    const words = { cluster: own.cluster, host: hostname() }
-    const letter = { subject: texts.get('alarm.test', words), text: texts.get('alarm.foot', words), data: {} }
+    const letter = testLetter(texts, own.cluster)
     const sent = await Promise.all(settings.targets.map((target) => send(target, letter)))
     if (sent.includes(false)) throw new Exit(exitCodes.refused)
     return context.out.say('say.alarmSent', { count: sent.length })
   }
-  const { isSpeaker, troubles } = await look(context, texts, own.id)
+  const { isSpeaker, isUndecided, troubles } = await look(context, texts, own.id)
   const stateFile = options.state ?? '/var/lib/tranca-alarm/state.json'
   const memories = readMemories(stateFile)
   const nowMs = context.io.now()
@@ -86,12 +85,14 @@ async function raise(context: Context, options: Options): Promise<void> {
     nowMs,
     minute: clock.getHours() * 60 + clock.getMinutes(),
     afterMinutes: trouble === undefined ? settings.afterMinutes : 0,
+    isUndecided,
   }
   let isMissing = false
   const next: Record<string, Memory> = {}
-  for (const target of settings.targets) {
+  // Side by side: a target that does not answer must not use up the time of the others.
+  const tell = async (target: Target) => {
     const name = target.mail ?? target.webhook ?? target.command!.join(' ')
-    const news = newsFor(target, memories[name] ?? [], troubles, now)
+    const news = newsFor(target, withCurrentKeys(memories[name] ?? []), troubles, now)
     const isQuiet = news.begun.length + news.over.length === 0
     // All members keep the same books, and one of them speaks: so each thing is told once, also after a failover.
     const isTold =
@@ -99,6 +100,7 @@ async function raise(context: Context, options: Options): Promise<void> {
     next[name] = isTold ? news.told : news.untold
     isMissing ||= !isTold
   }
+  await Promise.all(settings.targets.map(tell))
   if (trouble !== undefined) throw trouble
   writeWhole(stateFile, JSON.stringify(next), 0o600)
   if (isMissing) throw new Exit(exitCodes.refused)
@@ -109,7 +111,7 @@ async function look(
   context: Context,
   texts: Texts,
   own: number,
-): Promise<{ isSpeaker: boolean; troubles: Trouble[] }> {
+): Promise<Look & { readonly isSpeaker: boolean }> {
   let facts: Facts | undefined
   let reason = ''
   try {
@@ -119,48 +121,15 @@ async function look(
         report.ok ? [] : [`${report.address}: ${texts.phrase(silenceOf(report.error))}`],
       )
       reason = silent.join('; ')
-      return collectFacts(admin, reports, context.io.now())
+      return gatherFacts(admin, reports, context.io.now())
     })
   } catch (error) {
     reason = explain(error, texts).text
   }
-  if (facts === undefined) {
-    const text = texts.get('alarm.silence', { reason })
-    return { isSpeaker: true, troubles: [{ key: 'silence', severity: 'bad', text }] }
-  }
+  if (facts === undefined)
+    return { isSpeaker: true, ...lookOfSilence(texts.get('alarm.silence', { reason })) }
   const speaker = facts.isLed ? facts.best.node : facts.patients[0]?.status.node
-  const troubles = diagnose(facts).flatMap((finding) => troubleOf(finding, texts))
-  return { isSpeaker: speaker === own, troubles }
-}
-
-function troubleOf(finding: Finding, texts: Texts): Trouble[] {
-  const { code, severity, values } = finding
-  if (severity === 'ok') return []
-  const { address, from, name, reason, to, use } = values
-  const same = String(reason ?? '').replace(/\d+/g, '0')
-  const key = [code, name, from, to, address, use, same].filter(Boolean).join(' ')
-  return [{ key, severity, text: lineOf(finding, texts) }]
-}
-
-function letterOf({ begun, over }: News, texts: Texts, cluster: string): Letter {
-  const part = (title: 'alarm.begun' | 'alarm.over', troubles: readonly Trouble[]) =>
-    troubles.length === 0 ? [] : [texts.get(title), ...linesOf(troubles).map((text) => `- ${text}`), '']
-  const foot = texts.get('alarm.foot', { host: hostname() })
-  const brief = ({ key, severity, text }: Trouble) => ({ key, severity, text })
-  return {
-    subject: texts.get('alarm.subject', {
-      cluster,
-      begun: linesOf(begun).length,
-      over: linesOf(over).length,
-    }),
-    text: [...part('alarm.begun', begun), ...part('alarm.over', over), foot].join('\n'),
-    data: { cluster, begun: begun.map(brief), over: over.map(brief) },
-  }
-}
-
-/** What several members say alike is one line. */
-function linesOf(troubles: readonly Trouble[]): string[] {
-  return [...new Set(troubles.map(({ text }) => text))]
+  return { isSpeaker: speaker === own, ...lookOf(facts, texts) }
 }
 
 function troubleOfKeeping(file: string, memories: Readonly<Record<string, Memory>>): Error | undefined {

@@ -1,12 +1,10 @@
+import { checkBeforeStop, diagnose, type Facts, type Finding } from '@tranca/health'
 import type { Command } from 'commander'
 import { type Kit, leaf } from '../command-kit.ts'
 import type { Context } from '../context.ts'
-import { checkBeforeStop } from '../doctor/before-stop.ts'
-import { diagnose } from '../doctor/diagnose.ts'
-import { collectFacts, type Facts } from '../doctor/facts.ts'
-import { type Finding, lineOf } from '../doctor/finding.ts'
 import { Exit, unknownMember } from '../errors.ts'
 import { exitCodes } from '../exit-codes.ts'
+import { findingText, gatherFacts } from '../findings.ts'
 
 export function addDoctor(kit: Kit, program: Command): void {
   leaf(
@@ -40,7 +38,7 @@ export function addDoctor(kit: Kit, program: Command): void {
 export async function examine(context: Context): Promise<Facts> {
   return context.withAdmin(async (admin) => {
     const reports = await admin.statusOfAll()
-    const facts = await collectFacts(admin, reports, context.io.now())
+    const facts = await gatherFacts(admin, reports, context.io.now())
     if (facts !== undefined) return facts
     throw context.nobodyAnswered(reports)
   })
@@ -56,9 +54,15 @@ function memberNamed({ best }: Facts, node: string): { readonly id: number; read
 
 export function show({ out, texts }: Context, findings: readonly Finding[]): void {
   const all = findings.map((finding) => {
-    return { severity: finding.severity, code: finding.code, text: lineOf(finding, texts) }
+    const { code, outage } = finding
+    // Programs know three severities, and a note asks for no work.
+    const severity = finding.severity === 'info' ? 'ok' : finding.severity
+    return { severity, code, text: findingText(finding, texts), ...(outage && { outage }) }
   })
-  const lines = all.filter(({ text }, at) => all.findIndex((other) => other.text === text) === at)
+  const lines = all
+    .filter(({ text }, at) => all.findIndex((other) => other.text === text) === at)
+    // Several members may say the same, and only the leader's trouble stops the service.
+    .map((line) => all.find(({ outage, text }) => outage && text === line.text) ?? line)
   out.data({ findings: lines }, () => {
     const words = lines.map(({ severity }) => out.word(`severity.${severity}`))
     const width = Math.max(...words.map((word) => word.length))

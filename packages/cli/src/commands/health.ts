@@ -1,9 +1,9 @@
 import { TrancaError } from '@tranca/client'
+import { silenceOf } from '@tranca/health'
 import type { Command } from 'commander'
 import { type Kit, leaf } from '../command-kit.ts'
 import { Exit } from '../errors.ts'
 import { exitCodes } from '../exit-codes.ts'
-import { silenceOf } from '../silence.ts'
 
 interface NodeAnswer {
   readonly address: string

@@ -7,14 +7,14 @@ import {
   readAddress,
   wireLimits,
 } from '@tranca/client'
+import { checkBeforeStop, factsOf } from '@tranca/health'
 import type { Command } from 'commander'
 import { group, type Kit, leaf } from '../command-kit.ts'
 import type { Context } from '../context.ts'
-import { checkBeforeStop } from '../doctor/before-stop.ts'
-import { factsOf } from '../doctor/facts.ts'
 import { formatDuration, formatMoment, parseDuration } from '../durations.ts'
 import { CliError, Exit, unknownMember, usage } from '../errors.ts'
 import { exitCodes } from '../exit-codes.ts'
+import { findingText } from '../findings.ts'
 import { mayLead, troubleText } from '../may-lead.ts'
 import { parseComing } from '../moments.ts'
 import { wholeNumber } from '../numbers.ts'
@@ -316,7 +316,7 @@ export function addMember(kit: Kit, program: Command): void {
 
 /** Says why, if the cluster would not continue without the member. */
 async function mayStop(
-  { out }: Context,
+  { out, texts }: Context,
   admin: Admin,
   member: Pick<Member, 'id' | 'name'>,
   options: { readonly isForever?: boolean } = {},
@@ -324,7 +324,7 @@ async function mayStop(
   const facts = factsOf(await admin.statusOfAll())
   const findings = facts === undefined ? [] : checkBeforeStop(facts, member, options)
   const troubles = findings.filter(({ severity }) => severity === 'bad')
-  for (const { code, values } of troubles) out.warn(`doctor.${code}`, values)
+  for (const trouble of troubles) out.warn('say.finding', { text: findingText(trouble, texts) })
   return troubles.length === 0
 }
 

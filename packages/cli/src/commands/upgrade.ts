@@ -1,7 +1,6 @@
+import { checkUpgrade, diagnose } from '@tranca/health'
 import type { Command } from 'commander'
 import { group, type Kit, leaf } from '../command-kit.ts'
-import { diagnose } from '../doctor/diagnose.ts'
-import { checkUpgrade } from '../doctor/upgrade.ts'
 import { Exit } from '../errors.ts'
 import { exitCodes } from '../exit-codes.ts'
 import { version } from '../version.ts'
@@ -26,7 +25,11 @@ export function addUpgrade(kit: Kit, program: Command): void {
     async (context) => {
       const { featureLevel } = await import('@tranca/client')
       const facts = await examine(context)
-      const findings = [...diagnose(facts), ...checkUpgrade(facts, { version, featureLevel })]
+      // How the ERP uses licenses and numbers, or that it has no key yet, is no reason against an upgrade.
+      const relevant = diagnose(facts).filter(
+        ({ code, topic }) => topic === 'cluster' || (topic === 'license' && code !== 'licenseMissing'),
+      )
+      const findings = [...relevant, ...checkUpgrade(facts, { version, featureLevel })]
       show(context, findings)
       if (findings.some(({ severity }) => severity === 'bad')) throw new Exit(exitCodes.refused)
     },

@@ -108,6 +108,7 @@ export const healthEn = {
   'doctor.stopNoMajority':
     'Do not stop {name}: {there} of {all} voters would remain, and {needed} are needed. Away now: {away}.',
   'doctor.stopNoSuccessor': 'Do not stop {name}: nobody else may lead. Look at tranca promote --dry-run',
+  'say.finding': '{text}',
   'say.alarmSent': 'Sent to {count}. Look whether it has arrived.',
   'say.alarmFailed': 'The alarm could not be sent: {reason}',
   'alarm.subject': '[Tranca {cluster}] {begun} new, {over} solved',
@@ -115,6 +116,8 @@ export const healthEn = {
   'alarm.over': 'Solved:',
   'alarm.foot': 'Reported by {host}. All about the cluster: tranca doctor',
   'alarm.test': '[Tranca {cluster}] Test: alarms reach you',
+  'alarm.testLine': 'This is a test. Nothing is wrong.',
+  'alarm.more': 'And {count} more.',
   'alarm.silence': 'No member answers: {reason}',
 } as const
 
@@ -230,6 +233,7 @@ export const healthPtBr: Readonly<Record<keyof typeof healthEn, string>> = {
   'doctor.stopNoMajority':
     'Não pare {name}: restariam {there} de {all} membros com voto, e são necessários {needed}. Fora do ar agora: {away}.',
   'doctor.stopNoSuccessor': 'Não pare {name}: ninguém mais pode liderar. Veja tranca promote --dry-run',
+  'say.finding': '{text}',
   'say.alarmSent': 'Enviado a {count}. Veja se chegou.',
   'say.alarmFailed': 'O alarme não pôde ser enviado: {reason}',
   'alarm.subject': '[Tranca {cluster}] {begun} novos, {over} resolvidos',
@@ -237,5 +241,7 @@ export const healthPtBr: Readonly<Record<keyof typeof healthEn, string>> = {
   'alarm.over': 'Resolvidos:',
   'alarm.foot': 'Avisado por {host}. Tudo sobre o cluster: tranca doctor',
   'alarm.test': '[Tranca {cluster}] Teste: os alarmes chegam a você',
+  'alarm.testLine': 'Isto é um teste. Não há nada de errado.',
+  'alarm.more': 'E mais {count}.',
   'alarm.silence': 'Nenhum membro responde: {reason}',
 }

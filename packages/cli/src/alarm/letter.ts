@@ -1,0 +1,50 @@
+import { hostname } from 'node:os'
+import type { Texts } from '../texts/index.ts'
+import type { News, Trouble } from './memory.ts'
+
+/** Chat services refuse long messages. */
+const LINES_MAX = 15
+const LINE_LENGTH_MAX = 500
+
+export interface Letter {
+  readonly subject: string
+  readonly text: string
+  /** For programs that read a webhook. */
+  readonly data: object
+}
+
+export function letterOf(
+  { begun, over }: Pick<News, 'begun' | 'over'>,
+  texts: Texts,
+  cluster: string,
+): Letter {
+  const part = (title: 'alarm.begun' | 'alarm.over', troubles: readonly Trouble[]) => {
+    const lines = linesOf(troubles)
+    if (lines.length === 0) return []
+    const shown = lines.slice(0, LINES_MAX).map((line) => `- ${line.slice(0, LINE_LENGTH_MAX)}`)
+    const count = lines.length - shown.length
+    return [texts.get(title), ...shown, ...(count > 0 ? [texts.get('alarm.more', { count })] : []), '']
+  }
+  const foot = texts.get('alarm.foot', { host: hostname() })
+  const brief = ({ key, severity, text }: Trouble) => ({ key, severity, text })
+  return {
+    subject: texts.get('alarm.subject', {
+      cluster,
+      begun: linesOf(begun).length,
+      over: linesOf(over).length,
+    }),
+    text: [...part('alarm.begun', begun), ...part('alarm.over', over), foot].join('\n'),
+    data: { cluster, begun: begun.map(brief), over: over.map(brief) },
+  }
+}
+
+/** It has every part of a real alarm, so a receiver that takes the test takes those too. */
+export function testLetter(texts: Texts, cluster: string): Letter {
+  const begun = [{ key: 'test', severity: 'warn', text: texts.get('alarm.testLine') }] as const
+  return { ...letterOf({ begun, over: [] }, texts, cluster), subject: texts.get('alarm.test', { cluster }) }
+}
+
+/** What several members say alike is one line. */
+function linesOf(troubles: readonly Trouble[]): string[] {
+  return [...new Set(troubles.map(({ text }) => text))]
+}

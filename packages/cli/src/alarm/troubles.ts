@@ -1,0 +1,74 @@
+import { diagnose, type Facts, type Finding, type FindingCode, hasOwnRule } from '@tranca/health'
+import { findingText } from '../findings.ts'
+import type { Texts } from '../texts/index.ts'
+import type { Memory, Trouble } from './memory.ts'
+
+/** What one look at the cluster has found. */
+export interface Look {
+  readonly troubles: readonly Trouble[]
+  /** Whether a trouble that is not among them may still be there: this look could not see it, or it has become worse. */
+  isUndecided(trouble: Trouble): boolean
+}
+
+const SILENCE = 'silence'
+
+/** A trouble that has turned into the worse one is not solved. */
+const WORSE: Readonly<Record<string, FindingCode>> = {
+  certificateEnds: 'certificateEnded',
+  descriptorsFew: 'descriptorsFull',
+  diskLow: 'diskFull',
+  gapsDue: 'gapsOverdue',
+  licenseEnds: 'licenseEnded',
+  oneHardlock: 'noHardlock',
+  productFull: 'productQueued',
+}
+
+/** No member answers, so nothing else is known. */
+export function lookOfSilence(text: string): Look {
+  return { troubles: [{ key: SILENCE, severity: 'bad', text }], isUndecided: () => true }
+}
+
+export function lookOf(facts: Facts, texts: Texts): Look {
+  const findings = diagnose(facts)
+  const troubles = findings.flatMap((finding): Trouble[] => {
+    const { severity, topic } = finding
+    if (severity === 'ok' || severity === 'info') return []
+    return [{ key: keyOf(finding), severity, topic, text: findingText(finding, texts) }]
+  })
+  const unseen = facts.best.members
+    .filter(({ id }) => !facts.patients.some(({ status, examination }) => status.node === id && examination))
+    .map(({ name }) => name)
+  const isUndecided = ({ key, topic = 'cluster' }: Trouble): boolean => {
+    const [code = '', first = '', second = ''] = key.split(' ')
+    if (code === SILENCE || code === 'memberSilent') return false
+    if (!facts.isLed || unseen.includes(first) || unseen.includes(second)) return true
+    if (topic === 'numbers' ? !facts.numbering : topic !== 'cluster' && !facts.license) return true
+    return troubles.some((now) => now.key === key.replace(code, WORSE[code] ?? code))
+  }
+  return { troubles, isUndecided }
+}
+
+/** The same for the same trouble, although its figures or the errors of the network change. */
+function keyOf({ code, values }: Finding): string {
+  const { address, from, name, reason, to, unit, use } = values
+  const isPart = code === 'complaint' || code === 'warning' || code === 'licenseRestricted'
+  const said = isPart ? String(reason).replace(/\d+/g, '0') : ''
+  return withoutCauses([code, name, from, to, address, use, unit, said].filter(Boolean).join(' '))
+}
+
+/** Words of a key that say which trouble it is, for the codes whose older keys went on with an error of the network. */
+const WORDS_OF_KEY: Readonly<Record<string, number>> = { memberSilent: 2, unreached: 3, pathBroken: 4 }
+
+function withoutCauses(key: string): string {
+  const words = key.split(' ')
+  // A member that waits for others gives the errors of the network in parentheses.
+  if (words[0] === 'complaint') return key.replace(/ \(.*?\)(?=,|\.|:|$)/g, '')
+  return words.slice(0, WORDS_OF_KEY[words[0]!]).join(' ')
+}
+
+/** The memory of an older release has other keys. Without this, its troubles would be reported as solved, and as new. */
+export function withCurrentKeys(memory: Memory): Memory {
+  return memory
+    .filter(({ key }) => !hasOwnRule(/^(?:complaint|warning) \S+ (.*)/.exec(key)?.[1] ?? ''))
+    .map((known) => ({ ...known, key: withoutCauses(known.key) }))
+}
