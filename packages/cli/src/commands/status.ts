@@ -1,5 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { type Admin, type NodeReport, type NodeStatus, TrancaError } from '@tranca/client'
+import { NOBODY_THERE, silenceOf, type Votes, votesOf } from '@tranca/health'
 import type { LicenseKey } from '@tranca/license-key'
 import type { Command } from 'commander'
 import { type Kit, leaf } from '../command-kit.ts'
@@ -10,10 +11,9 @@ import { exitCodes } from '../exit-codes.ts'
 import { explain } from '../explain.ts'
 import { type MayLead, mayLead, troubleText } from '../may-lead.ts'
 import { withoutEmergency } from '../member-statuses.ts'
-import { NOBODY_THERE, silenceOf } from '../silence.ts'
 import { type UpgradeState, upgradeOf } from './upgrade-state.ts'
 import { sayValidated, sayValidity, type ValidationShown, type ValidityShown } from './validity-line.ts'
-import { roleIn, type Votes, votesOf } from './votes.ts'
+import { roleIn } from './votes.ts'
 
 const LICENSE_TIMEOUT_MS = 2_000
 

@@ -5,7 +5,7 @@ import { monitorOptions, monitorSites, people } from '@tranca/monitor'
 import type { Config } from '@tranca/node'
 import { clientAddresses, gatewayCredentials, logFor } from '@tranca/node/for-gateway'
 import { readPem } from '@tranca/tool/saved-file'
-import { explainIn, tellHistoryIn } from './explain-in.ts'
+import { explainIn, tellHistoryIn, translateIn } from './explain-in.ts'
 
 // What runs in a gateway's thread: see GatewayThread.
 
@@ -28,6 +28,7 @@ async function open() {
     sites: monitorSites,
     ...monitorOptions({
       tellHistory: tellHistoryIn,
+      translate: translateIn,
       sendsUsage: config.license?.validation?.sendUsage ?? false,
     }),
     people,

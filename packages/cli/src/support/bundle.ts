@@ -4,11 +4,10 @@ import { cpus, release, tmpdir, totalmem } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import type { Admin } from '@tranca/client'
+import { collectFacts, diagnose } from '@tranca/health'
 import { readText } from '@tranca/tool/saved-file'
-import { diagnose } from '../doctor/diagnose.ts'
-import { collectFacts } from '../doctor/facts.ts'
-import { lineOf } from '../doctor/finding.ts'
 import { CliError, usage } from '../errors.ts'
+import { findingText } from '../findings.ts'
 import type { Texts } from '../texts/index.ts'
 import { version } from '../version.ts'
 import { conceal } from './conceal.ts'
@@ -29,7 +28,7 @@ export async function partsOfCluster(admin: Admin, nowMs: number, texts: Texts):
   const silent = reports.flatMap((report) =>
     report.ok ? [] : [`${report.address}: ${report.error.message}`],
   )
-  const lines = new Set(findings.map((finding) => `${finding.severity}  ${lineOf(finding, texts)}`))
+  const lines = new Set(findings.map((finding) => `${finding.severity}  ${findingText(finding, texts)}`))
   return {
     'doctor.txt': [...lines, ...silent].join('\n'),
     'cluster.json': JSON.stringify(facts ?? { silent }, null, 1),

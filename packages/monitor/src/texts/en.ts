@@ -173,52 +173,6 @@ export const en: Texts = {
     noKeyHint: 'Install the file that the vendor sent: tranca key install FILE',
     levels: { bad: 'Urgent', warn: 'Attention', info: 'Note' },
   },
-  attention: {
-    validity: (state) => `License: ${state}`,
-    endsSoon: (day) => `The license ends on ${day}`,
-    validation: 'The vendor has not confirmed the license',
-    validityUntil: (day) =>
-      `People get in until ${day}. Ask the vendor to renew it, and install the new key.`,
-    validityOver: 'Nobody else gets in. Install a new key, or an emergency key.',
-    unlicensed: 'No license can be taken. Install the key that the vendor sent.',
-    full: (product, used, total) => `${product}: ${used} of ${total} in use`,
-    fullHint: (queued) =>
-      queued === 0
-        ? 'The next user will be refused.'
-        : `${queued} ${plural(queued, 'request waits', 'requests wait')} for a unit.`,
-    nearHint: 'Nearly full: look who is idle, or reserve units.',
-    gone: (name) => `${name} does not answer`,
-    goneHint: 'The others continue. Check that the machine is on and in the network.',
-    drained: (name) => `${name} is drained`,
-    drainedHint: 'It cannot lead until it returns to service.',
-    lagging: (name) => `${name} is behind`,
-    laggingHint: 'It still receives data from the others. If that takes long, check its disk and network.',
-    cannotLead: (name) => `${name} cannot lead`,
-    cannotLeadHint: 'It has not proved a hardlock of the key.',
-    address: (address, name) => `The address ${address} has a problem at ${name}`,
-    inDoubt: (count) => `${count} ${plural(count, 'number', 'numbers')} in doubt`,
-    inDoubtHint:
-      'The document has left, and nobody has reported the result. Look for it in the ERP or at the tax authority.',
-    unsettled: (count) =>
-      `${count} ${plural(count, 'counter gives', 'counters give')} no numbers since an emergency`,
-    unsettledHint:
-      '“tranca health” names the counter. Find its largest number in the ERP, and set the counter to it.',
-    issuedTwice: (count) =>
-      `${count} ${plural(count, 'number was', 'numbers were')} issued twice in an emergency`,
-    issuedTwiceHint:
-      'Correct the documents in the ERP. “tranca health” says how to end this alarm afterwards.',
-    sequence: (name, percent) => `Sequence ${name} has used ${percent}% of its numbers`,
-    left: (left) => `${left} are left. Agree on a new prefix or series with the vendor of the ERP.`,
-    moreProducts: (count) =>
-      `${count} more ${plural(count, 'product is', 'products are')} full or nearly full`,
-    moreSequences: (count) => `${count} more ${plural(count, 'sequence', 'sequences')} near the end`,
-    moreHint: 'See them all in the list, the fullest first.',
-    gaps: (count, day) => `${count} ${plural(count, 'gap', 'gaps')} to declare by ${day}`,
-    gapsOverdue: (count) => `${count} ${plural(count, 'gap is', 'gaps are')} overdue`,
-    gapsHint: 'Declare the numbers to the tax authority, with the ERP, and note its answer.',
-    restored: (count) => `${count} ${plural(count, 'sequence', 'sequences')} stopped since the restore`,
-    restoredHint: 'Say which number was the last one in use, and they continue.',
-  },
   licenses: {
     find: 'Product or number',
     fills: { all: 'All', full: '100%', near: '90–99%', waiting: 'Waiting' },

@@ -181,55 +181,6 @@ export const ptBr = {
     noKeyHint: 'Instale o arquivo que o fornecedor enviou: tranca key install ARQUIVO',
     levels: { bad: 'Urgente', warn: 'Atenção', info: 'Aviso' },
   },
-  attention: {
-    validity: (state: string) => `Licença: ${state}`,
-    endsSoon: (day: string) => `A licença vence em ${day}`,
-    validation: 'O fornecedor não confirmou a licença',
-    validityUntil: (day: string) =>
-      `As pessoas entram até ${day}. Peça a renovação ao fornecedor e instale a chave nova.`,
-    validityOver: 'Ninguém mais entra. Instale uma chave nova, ou uma chave de emergência.',
-    unlicensed: 'Nenhuma licença pode ser tomada. Instale a chave que o fornecedor enviou.',
-    full: (product: string, used: string, total: string) => `${product}: ${used} de ${total} em uso`,
-    fullHint: (queued: number) =>
-      queued === 0
-        ? 'O próximo usuário será recusado.'
-        : `${queued} ${plural(queued, 'pedido espera', 'pedidos esperam')} por uma unidade.`,
-    nearHint: 'Quase cheio: veja quem está parado, ou reserve unidades.',
-    gone: (name: string) => `${name} não responde`,
-    goneHint: 'Os outros continuam. Veja se a máquina está ligada e na rede.',
-    drained: (name: string) => `${name} está drenado`,
-    drainedHint: 'Ele não pode liderar até voltar ao serviço.',
-    lagging: (name: string) => `${name} está atrasado`,
-    laggingHint: 'Ele ainda recebe dados dos outros. Se demorar, veja o disco e a rede.',
-    cannotLead: (name: string) => `${name} não pode liderar`,
-    cannotLeadHint: 'Ele não comprovou um hardlock da chave.',
-    address: (address: string, name: string) => `O endereço ${address} tem um problema em ${name}`,
-    inDoubt: (count: number) => `${count} ${plural(count, 'número', 'números')} em dúvida`,
-    inDoubtHint: 'O documento saiu, e ninguém disse como terminou. Procure-o no ERP ou na Sefaz.',
-    unsettled: (count: number) =>
-      `${count} ${plural(count, 'contador não emite', 'contadores não emitem')} números desde uma emergência`,
-    unsettledHint:
-      '“tranca health” informa o contador. Procure o maior número dele no ERP e ajuste o contador para esse número.',
-    issuedTwice: (count: number) =>
-      `${count} ${plural(count, 'número foi emitido', 'números foram emitidos')} duas vezes em uma emergência`,
-    issuedTwiceHint:
-      'Corrija os documentos no ERP. “tranca health” informa como encerrar este alarme depois.',
-    sequence: (name: string, percent: number) => `A sequência ${name} usou ${percent}${nb}% dos números`,
-    left: (left: string) => `Restam ${left}. Combine com o fornecedor do ERP um prefixo ou uma série nova.`,
-    moreProducts: (count: number) =>
-      `Mais ${count} ${plural(count, 'produto cheio ou quase cheio', 'produtos cheios ou quase cheios')}`,
-    moreSequences: (count: number) =>
-      `Mais ${count} ${plural(count, 'sequência perto do fim', 'sequências perto do fim')}`,
-    moreHint: 'Veja todos na lista, os mais cheios primeiro.',
-    gaps: (count: number, day: string) =>
-      `${count} ${plural(count, 'lacuna a declarar', 'lacunas a declarar')} até ${day}`,
-    gapsOverdue: (count: number) =>
-      `${count} ${plural(count, 'lacuna venceu', 'lacunas venceram')} sem declaração`,
-    gapsHint: 'Inutilize os números na Sefaz, pelo ERP, e anote a resposta.',
-    restored: (count: number) =>
-      `${count} ${plural(count, 'sequência parada', 'sequências paradas')} desde a restauração`,
-    restoredHint: 'Diga qual foi o último número usado, e elas continuam.',
-  },
   licenses: {
     find: 'Produto ou número',
     fills: { all: 'Todos', full: `100${nb}%`, near: `90–99${nb}%`, waiting: 'Esperando' },
