@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { openAdmin, type ResultOf, TrancaError } from '@tranca/client'
+import { factsOf } from '@tranca/health'
 import type { Context } from '../context.ts'
-import { factsOf } from '../doctor/facts.ts'
 import { usage } from '../errors.ts'
 import { installedConnection } from '../installed.ts'
 import { networkOptions } from '../network-options.ts'
