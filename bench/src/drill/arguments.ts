@@ -59,6 +59,7 @@ twice, and whether the answers were correct.
 Scenarios, or 'all':
 ${scenarioLines.join('\n')}
 
+The installed package on four machines, through a year of events: npm run drill -- production --help (root)
 A separate drill tests the virtual address, also compared with keepalived: npm run drill -- address --help (root)
 Another one cuts the wire between two clusters that share a contract: npm run drill -- sites (root)
 Two servers of the ERP Tryton post invoices under faults: npm run drill -- erp --help

@@ -1,65 +1,70 @@
-import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
+import { spawn, spawnSync } from 'node:child_process'
+import { once } from 'node:events'
 import {
-  copyFileSync,
+  cpSync,
   existsSync,
   mkdirSync,
   readdirSync,
   readFileSync,
   readlinkSync,
-  renameSync,
   rmSync,
-  writeFileSync,
+  symlinkSync,
 } from 'node:fs'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { output } from '../../src/command.ts'
+import { put } from '../../src/image.ts'
+import { execute, type Result } from './shell.ts'
 
-/** Beside Debian's smallest system: what a server has, and what the package recommends. */
-const PACKAGES = [
-  'adduser',
-  'iproute2',
-  'iputils-arping',
-  'libusb-1.0-0',
-  'man-db',
-  'openssh-client',
-  'openssh-server',
-  'procps',
-  'systemd-sysv',
-]
 const START_MS = 60_000
-const HIERARCHIES = ['systemd', 'unified']
+const COMMAND_MS = 300_000
+/** The hierarchies of control groups that systemd uses, on a host that has several. */
+const HIERARCHIES = ['/sys/fs/cgroup/systemd', '/sys/fs/cgroup/unified'].filter(existsSync)
 
-/** A system as `debootstrap` makes it. It is made once, and no machine writes to it. */
-export function freshRoot(folder: string): string {
-  const root = join(folder, 'debian')
-  if (existsSync(root)) return root
-  rmSync(`${root}.new`, { recursive: true, force: true })
-  output('debootstrap', ['--variant=minbase', `--include=${PACKAGES.join(',')}`, 'bookworm', `${root}.new`])
-  // The machines trust each other's root, as an administrator's laptop would be trusted.
-  const ssh = join(`${root}.new`, 'root/.ssh')
-  mkdirSync(ssh, { recursive: true, mode: 0o700 })
-  output('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-f', join(ssh, 'id_ed25519')])
-  writeFileSync(join(ssh, 'authorized_keys'), readFileSync(join(ssh, 'id_ed25519.pub')))
-  writeFileSync(join(ssh, 'config'), 'StrictHostKeyChecking no\nLogLevel ERROR\n')
-  renameSync(`${root}.new`, root)
-  return root
+/** The socket of a machine's TPM. `/dev/tpmrm0` is a link to it. */
+export const TPM_SOCKET = '/run/swtpm.sock'
+
+const networkUnit = (address: string) => `[Unit]
+Before=network-online.target
+[Service]
+Type=oneshot
+RemainAfterExit=yes
+ExecStart=ip address add ${address}/24 dev host0
+ExecStart=ip link set host0 up
+`
+
+/** Only root and the group tss may use it, as with a real device. */
+const tpmUnit = `[Unit]
+Before=network-online.target
+[Service]
+Type=forking
+StateDirectory=tpm
+ExecStartPre=groupadd --force --system tss
+ExecStart=swtpm socket --daemon --tpm2 --tpmstate dir=/var/lib/tpm --server type=unixio,path=${TPM_SOCKET},mode=0660 --flags not-need-init,startup-clear
+ExecStartPost=chgrp tss ${TPM_SOCKET}
+ExecStartPost=ln -s ${TPM_SOCKET} /dev/tpmrm0
+ExecStopPost=rm -f /dev/tpmrm0 ${TPM_SOCKET}
+KillSignal=SIGKILL
+SuccessExitStatus=SIGKILL
+`
+
+export interface Equipment {
+  /** Copied into the home folder of root. */
+  readonly files: readonly string[]
+  /** A new TPM, as the unit `tpm`. */
+  readonly hasTpm?: boolean
 }
 
-/** The machines have no internet. So what these `apt-get install` lines would fetch goes into apt's cache before. */
-export function downloadPackages(root: string, lines: readonly string[]): void {
-  const names = lines.flatMap((line) => line.split(' ').slice(2)).filter((word) => !word.startsWith('-'))
-  copyFileSync('/etc/hosts', join(root, 'etc/hosts'))
-  output('chroot', [root, 'apt-get', 'update'])
-  output('chroot', [root, 'apt-get', 'install', '--yes', '--download-only', ...names])
-  writeFileSync(join(root, 'etc/hosts'), '127.0.0.1 localhost\n')
-}
-
-/** Machines n1, n2, ... with systemd, at 10.0.0.1 and so on, in a network that leads nowhere else. */
+/**
+ * Machines with systemd, in a network that leads nowhere else. n1 is at 10.0.0.1, n2 at 10.0.0.2, and so on; a machine
+ * without a number is at 10.0.0.100.
+ */
 export class Machines {
   readonly #folder: string
   readonly #root: string
   readonly #bridge = `trpkg${process.pid % 100_000}`
-  readonly #machines = new Map<string, { readonly child: ChildProcess; readonly pid: string }>()
+  readonly #running = new Map<string, { readonly ended: Promise<unknown>; pid?: string; stop(): void }>()
+  #removed: Promise<void> | undefined
 
   constructor(folder: string, root: string) {
     this.#folder = folder
@@ -68,21 +73,44 @@ export class Machines {
     output('ip', ['link', 'set', this.#bridge, 'up'])
   }
 
-  /** @param files copied into the home folder of root */
-  async start(name: string, files: readonly string[]): Promise<void> {
+  isOn(name: string): boolean {
+    return this.#running.get(name)?.pid !== undefined
+  }
+
+  /** Where a file of the machine is for this process. A relative path starts in the home folder of root. */
+  path(name: string, file: string): string {
+    return join(this.#folder, name, 'root', file.startsWith('/') ? '' : 'root', file)
+  }
+
+  /** Starts a machine that has never run. */
+  async create(name: string, { files, hasTpm = false }: Equipment): Promise<void> {
     const at = (part: string) => join(this.#folder, name, part)
     for (const part of ['upper', 'work', 'root']) mkdirSync(at(part), { recursive: true })
     const layers = `lowerdir=${this.#root},upperdir=${at('upper')},workdir=${at('work')}`
     output('mount', ['-t', 'overlay', 'overlay', '-o', layers, at('root')])
-    output('cp', [...files, at('root/root')])
-    writeFileSync(at('root/etc/hostname'), `${name}\n`)
-    const groups = HIERARCHIES.map((each) => `/sys/fs/cgroup/${each}`).filter(existsSync)
-    const enter = groups.map(
-      (each) =>
-        `mkdir -p ${each}/${this.#groupOf(name)} && echo $$ > ${each}/${this.#groupOf(name)}/cgroup.procs`,
-    )
-    const boot = ['systemd-nspawn', '--quiet', '--directory', at('root'), '--machine', this.#groupOf(name)]
-    const options = [
+    for (const file of files) cpSync(file, this.path(name, basename(file)), { recursive: true })
+    put(this.path(name, '/etc/hostname'), `${name}\n`)
+    this.addUnit(name, 'network', networkUnit(`10.0.0.${name.replace(/\D/g, '') || '100'}`))
+    if (hasTpm) this.addUnit(name, 'tpm', tpmUnit)
+    await this.powerOn(name)
+  }
+
+  /** The service starts with the machine. */
+  addUnit(name: string, unit: string, text: string): void {
+    const units = this.path(name, '/etc/systemd/system')
+    put(join(units, `${unit}.service`), text)
+    symlinkSync(`../${unit}.service`, join(units, 'multi-user.target.wants', `${unit}.service`))
+  }
+
+  /** Resolves when the machine has its address. Other services may still be starting. */
+  async powerOn(name: string): Promise<void> {
+    if (this.#removed !== undefined) throw new Error('the machines were removed')
+    const enter = this.#groupsOf(name).map((group) => `mkdir -p ${group} && echo $$ > ${group}/cgroup.procs`)
+    const boot = [
+      'systemd-nspawn',
+      '--quiet',
+      `--directory=${this.path(name, '/')}`,
+      `--machine=${this.#bridge}-${name}`,
       '--register=no',
       `--hostname=${name}`,
       '--keep-unit',
@@ -90,75 +118,130 @@ export class Machines {
       '--console=pipe',
       '--boot',
     ]
-    const child = spawn('sh', ['-c', [...enter, 'exec "$@"'].join('; '), 'sh', ...boot, ...options], {
-      stdio: ['ignore', 'ignore', 'ignore'],
+    const child = spawn('sh', ['-c', [...enter, 'exec "$@"'].join('; '), 'sh', ...boot], {
+      stdio: 'ignore',
       detached: true,
     })
-    const pid = await this.#firstProcess(child.pid!)
-    this.#machines.set(name, { child, pid })
+    // With this signal, systemd-nspawn stops its machine.
+    const machine = { ended: once(child, 'exit'), stop: () => void child.kill('SIGTERM') }
+    this.#running.set(name, machine)
+    const pid = await firstProcess(child.pid!)
     if (readlinkSync(`/proc/${pid}/ns/net`) === readlinkSync('/proc/self/ns/net')) {
       throw new Error(`${name} has no network namespace of its own`)
     }
-    const number = name.replace(/\D/g, '') || '100'
-    const ready = `until systemctl is-system-running --wait | grep -qE 'running|degraded'; do sleep 0.2; done
-      ip address add 10.0.0.${number}/24 dev host0 && ip link set host0 up`
-    const { code, text } = this.run(name, ready)
-    if (code !== 0) throw new Error(`${name} does not start: ${text}`)
+    this.#running.set(name, { ...machine, pid, stop: () => process.kill(Number(pid), 'SIGKILL') })
+    await this.succeed(
+      name,
+      'until systemctl is-active --quiet basic.target; do sleep 0.2; done; systemctl start network',
+    )
+    if (existsSync(this.path(name, '/etc/systemd/system/tpm.service')))
+      await this.succeed(name, 'systemctl start tpm')
   }
 
-  /** A line in a login shell of root. */
-  run(
-    name: string,
-    command: string,
-    language = 'C.UTF-8',
-  ): { readonly code: number | null; readonly text: string } {
-    const { pid } = this.#machines.get(name)!
+  /** No process gets a signal first, and no packet leaves. What was written but not synced survives, unlike on a real disk. */
+  async powerOff(name: string): Promise<void> {
+    const machine = this.#running.get(name)
+    if (machine === undefined) return
+    this.#running.delete(name)
+    const { pid } = machine
+    // Deleted, because the namespace of a dead machine can keep its link, and the name of that link, for minutes.
+    if (pid !== undefined) spawnSync('nsenter', ['--target', pid, '--net', 'ip', 'link', 'del', 'host0'])
+    machine.stop()
+    await machine.ended
+    for (const group of this.#groupsOf(name)) removeGroups(group)
+  }
+
+  /** The machine is gone, with its disk and its TPM. */
+  async destroy(name: string): Promise<void> {
+    await this.powerOff(name)
+    spawnSync('umount', ['--lazy', this.path(name, '/')])
+    rmSync(join(this.#folder, name), { recursive: true, force: true })
+  }
+
+  /** A line in a shell of root. */
+  run(name: string, command: string, language = 'C.UTF-8'): Promise<Result> {
+    const pid = this.#running.get(name)?.pid
+    if (pid === undefined) return Promise.resolve({ code: -1, stdout: '', text: `${name} is off` })
     const env = {
       HOME: '/root',
       LANG: language,
       PATH: '/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin',
       TERM: 'dumb',
     }
-    const { status, stderr, stdout } = spawnSync(
-      'nsenter',
-      ['--target', pid, '--all', 'bash', '-c', `cd && { ${command}\n}`],
-      { env, encoding: 'utf8', stdio: ['ignore', 'pipe', 'pipe'], timeout: 300_000 },
-    )
-    return { code: status, text: `${stdout}${stderr}` }
+    const args = ['--target', pid, '--all', 'bash', '-c', `cd && { ${command}\n}`]
+    return execute('nsenter', args, { env, timeout: COMMAND_MS })
   }
 
-  async remove(): Promise<void> {
-    for (const [name, { child, pid }] of this.#machines) {
-      const ended = new Promise((resolve) => child.once('exit', resolve))
-      process.kill(Number(pid), 'SIGKILL')
-      await ended
-      for (const each of HIERARCHIES) removeGroups(`/sys/fs/cgroup/${each}/${this.#groupOf(name)}`)
-    }
-    spawnSync('ip', ['link', 'del', this.#bridge])
-    // Also of a machine that did not start.
+  /** Returns what the line printed. @throws Error with its output if it fails */
+  async succeed(name: string, command: string): Promise<string> {
+    const { code, stdout, text } = await this.run(name, command)
+    if (code !== 0) throw new Error(`${name}: ${command}: exit code ${code}\n${text}`)
+    return stdout
+  }
+
+  remove(): Promise<void> {
+    this.#removed ??= this.#remove()
+    return this.#removed
+  }
+
+  async #remove(): Promise<void> {
     const names = existsSync(this.#folder) ? readdirSync(this.#folder) : []
-    for (const name of names) spawnSync('umount', [join(this.#folder, name, 'root')])
+    await Promise.all(names.map((name) => this.destroy(name)))
+    spawnSync('ip', ['link', 'del', this.#bridge])
     rmSync(this.#folder, { recursive: true, force: true })
   }
 
-  #groupOf(name: string): string {
-    return `${this.#bridge}-${name}`
+  #groupsOf(name: string): string[] {
+    return HIERARCHIES.map((hierarchy) => join(hierarchy, `${this.#bridge}-${name}`))
   }
+}
 
-  /** `systemd-nspawn` has one child, and that is the machine's first process. */
-  async #firstProcess(parent: number): Promise<string> {
-    const untilMs = performance.now() + START_MS
-    while (performance.now() < untilMs) {
-      const comm = existsSync(`/proc/${parent}/comm`) ? readFileSync(`/proc/${parent}/comm`, 'utf8') : ''
-      const children = readFileSync(`/proc/${parent}/task/${parent}/children`, 'utf8').trim()
-      const [first] = children.split(' ')
-      if (comm.startsWith('systemd-nspawn') && first) {
-        if (readFileSync(`/proc/${first}/comm`, 'utf8').trim() === 'systemd') return first
-      }
-      await pause(100)
-    }
-    throw new Error('systemd-nspawn has started no machine')
+/** Runs the work on machines in `folder`, and removes them afterwards, also when this process is interrupted. */
+export async function withMachines<T>(
+  folder: string,
+  root: string,
+  work: (machines: Machines) => Promise<T>,
+): Promise<T> {
+  const machines = new Machines(folder, root)
+  const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
+  const interrupt = () => void machines.remove().finally(() => process.exit(130))
+  for (const signal of signals) process.on(signal, interrupt)
+  try {
+    return await work(machines)
+  } finally {
+    await machines.remove()
+    for (const signal of signals) process.off(signal, interrupt)
   }
+}
+
+/** Says what this computer lacks for machines; undefined: nothing. */
+export function whatIsMissing(programs: readonly string[], group: string): string | undefined {
+  if (process.platform !== 'linux' || process.getuid?.() !== 0) return 'this needs root on Linux'
+  const missing = ['debootstrap', 'ip', 'ssh-keygen', 'strip', 'systemd-nspawn', ...programs].filter(
+    (name) => spawnSync('sh', ['-c', `command -v ${name}`]).status !== 0,
+  )
+  return missing.length === 0
+    ? undefined
+    : `missing: ${missing.join(', ')}: scripts/system-packages.sh ${group}`
+}
+
+/** `systemd-nspawn` has one child, and that is the machine's first process. */
+async function firstProcess(parent: number): Promise<string> {
+  // A process can end between two of these reads.
+  const read = (file: string) => {
+    try {
+      return readFileSync(`/proc/${file}`, 'utf8').trim()
+    } catch {
+      return ''
+    }
+  }
+  const untilMs = performance.now() + START_MS
+  while (performance.now() < untilMs && existsSync(`/proc/${parent}`)) {
+    const [first] = read(`${parent}/task/${parent}/children`).split(' ')
+    if (first && read(`${first}/comm`) === 'systemd') return first
+    await pause(100)
+  }
+  throw new Error('systemd-nspawn has started no machine')
 }
 
 /** A group can be removed when it has no others in it. */

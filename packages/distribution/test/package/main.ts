@@ -1,24 +1,26 @@
 /**
- * `npm run test:package`: makes the packages, lets Debian's own tools judge them, and follows the pages "Install" and "From
- * one machine to three in an hour" literally, in each language, on machines with systemd that have never seen Tranca.
+ * `npm run test:package`: makes the packages, lets Debian's own tools judge them, and follows the pages "Install" and "The
+ * first hour" literally, in each language, on machines with systemd that have never seen Tranca.
  */
 import { spawnSync } from 'node:child_process'
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { dirname, join, resolve } from 'node:path'
+import { dirname, join, relative, resolve } from 'node:path'
 import { runTool } from '@tranca/tool'
 import { stringify } from 'yaml'
 import { makeParts } from '../../src/parts.ts'
 import { debianLines, firstHourPages, installPages } from '../install/pages.ts'
-import { downloadPackages, freshRoot, Machines } from './machines.ts'
-import { missingLine, stepsOf } from './transcript.ts'
+import { Administrator } from '../production/administrator.ts'
+import { type Site, withSite } from '../production/site.ts'
+import { runStep } from './follow.ts'
+import { type Machines, whatIsMissing, withMachines } from './machines.ts'
+import { downloadPackages, freshRoot } from './root.ts'
+import { stepsOf } from './transcript.ts'
 
 const home = join(import.meta.dirname, '../../../../..')
 const pages = [...installPages, ...firstHourPages]
 const files = join(import.meta.dirname, '../../../files')
 const EXPOSURE_MAX = 2.5
-/** A step may come before the cluster has noticed the one before. */
-const PATIENCE_MS = 30_000
 
 const usage = `npm run test:package -- [--packages FOLDER] [PAGE...]
   Needs root, debootstrap, lintian, promtool and systemd-nspawn: scripts/system-packages.sh package
@@ -83,11 +85,11 @@ function judgeAlarms(): void {
 }
 
 /** Each metric that alarms and dashboard name is one that a member has. */
-function compareMetrics(machines: Machines): void {
+async function compareMetrics(machines: Machines): Promise<void> {
   const script = `const {readFileSync: r} = require('fs'), f = (n) => r('/etc/tranca/' + n)
     require('https').get({host: '127.0.0.1', port: 5755, path: '/metrics', ca: f('ca.crt'), cert: f('admin.crt'),
       key: f('admin.key')}, (answer) => answer.pipe(process.stdout))`
-  const { text } = machines.run('n2', `/usr/lib/tranca/bin/node -e "${script}"`)
+  const { text } = await machines.run('n2', `/usr/lib/tranca/bin/node -e "${script}"`)
   const known = new Set(text.match(/^tranca_\w+/gm))
   const used = ['alerts.yml', 'dashboard.json'].flatMap(
     (name) => readFileSync(join(files, 'prometheus', name), 'utf8').match(/tranca_\w+/g) ?? [],
@@ -100,56 +102,41 @@ function compareMetrics(machines: Machines): void {
   )
 }
 
-async function follow(
-  page: string,
-  folder: string,
-  packages: readonly string[],
-  root: string,
-): Promise<void> {
-  const machines = new Machines(folder, root)
-  try {
-    const steps = stepsOf(join(home, page))
-    const language = page.includes('pt-BR') ? 'pt_BR.UTF-8' : 'C.UTF-8'
-    const isInstall = installPages.includes(page)
-    const members = isInstall ? [] : ['n1', 'n2', 'n3']
-    for (const name of new Set([...members, ...steps.map(({ machine }) => machine)])) {
-      await machines.start(name, packages)
-    }
-    for (const step of steps) {
-      const untilMs = performance.now() + PATIENCE_MS
-      let trouble: string | undefined
-      do {
-        const { code, text } = machines.run(step.machine, step.command, language)
-        const missing = missingLine(step, text)
-        trouble =
-          code !== 0 ? `exit code ${code}\n${text}` : missing && `expected: ${missing}\nprinted:\n${text}`
-        // What only looks may be repeated, and nothing else.
-      } while (
-        trouble !== undefined &&
-        /^tranca (doctor|status|health|history|address)/.test(step.command) &&
-        performance.now() < untilMs
-      )
-      check(`${step.place.slice(home.length + 1)}: ${step.machine}: ${step.command}`, trouble)
-      if (trouble !== undefined) return
-    }
-    if (isInstall) {
-      checkVendorUnits(machines)
-      installDebianPackages(machines)
-    } else {
-      compareMetrics(machines)
-      leave(machines)
-    }
-  } finally {
-    await machines.remove()
+async function follow(page: string, machines: Machines, packages: readonly string[]): Promise<void> {
+  const steps = stepsOf(join(home, page))
+  for (const name of new Set(steps.map(({ machine }) => machine)))
+    await machines.create(name, { files: packages })
+  for (const step of steps) {
+    const trouble = await troubleOf(runStep(machines, step))
+    check(`${step.place.slice(home.length + 1)}: ${step.machine}: ${step.command}`, trouble)
+    if (trouble !== undefined) return
   }
+  await checkVendorUnits(machines)
+  await installDebianPackages(machines)
+}
+
+/** The guide, as the production drill follows it. Then the package is removed. */
+async function followGuide(page: string, site: Site, deb: string): Promise<void> {
+  const trouble = await troubleOf(new Administrator(site, deb).install(relative('docs', page)))
+  check(page, trouble && `${trouble}\n${await site.report()}`)
+  if (trouble !== undefined) return
+  await compareMetrics(site.machines)
+  await leave(site.machines)
+}
+
+function troubleOf(work: Promise<unknown>): Promise<string | undefined> {
+  return work.then(
+    () => undefined,
+    (error: Error) => error.message,
+  )
 }
 
 /** The service answers, reaches the signing agent, and cannot read the private key. */
-function checkVendorUnits(machines: Machines): void {
+async function checkVendorUnits(machines: Machines): Promise<void> {
   const node = '/usr/local/lib/tranca-vendor/bin/node'
   const page = `fetch('http://127.0.0.1:8443/portal/main.js').then((answer) => process.exit(answer.ok ? 0 : 1))`
   const socket = `require('net').connect('/run/tranca-sign/sign.sock', () => process.exit(0))`
-  const { code, text } = machines.run(
+  const { code, text } = await machines.run(
     'vendor',
     `set -ex
     trap 'journalctl --no-pager -n 30 -u tranca-sign -u tranca-portal' ERR
@@ -165,34 +152,24 @@ function checkVendorUnits(machines: Machines): void {
 }
 
 /** The lines of all pages that install packages of Debian. */
-function installDebianPackages(machines: Machines): void {
+async function installDebianPackages(machines: Machines): Promise<void> {
   for (const line of debianLines(home)) {
-    const { code, text } = machines.run('vendor', `yes | DEBIAN_FRONTEND=noninteractive ${line}`)
+    const { code, text } = await machines.run('vendor', `yes | DEBIAN_FRONTEND=noninteractive ${line}`)
     check(line, code === 0 ? undefined : text)
   }
 }
 
 /** The package goes, and takes nothing with it that could be needed. */
-function leave(machines: Machines): void {
-  const removal = machines.run(
+async function leave(machines: Machines): Promise<void> {
+  const removal = await machines.run(
     'n3',
     `set -e; man --pager=cat tranca-member | grep -q 'tranca member add'; apt-get purge -y tranca
     ! systemctl is-active tranca; ! command -v tranca; test ! -e /usr/lib/tranca
     test -d /var/lib/tranca/data; test -f /etc/tranca/node.yml`,
   )
   check('the package can be removed, and the data stays', removal.code === 0 ? undefined : removal.text)
-  const rest = machines.run('n1', 'tranca doctor; tranca lock run still-works -- true')
+  const rest = await machines.run('n1', 'tranca doctor; tranca lock run still-works -- true')
   check('the other two go on', rest.code === 0 ? undefined : rest.text)
-}
-
-function whatIsMissing(): string | undefined {
-  if (process.platform !== 'linux' || process.getuid?.() !== 0) return 'this needs root on Linux'
-  const missing = ['debootstrap', 'lintian', 'promtool', 'systemd-nspawn'].filter(
-    (name) => spawnSync('sh', ['-c', `command -v ${name}`]).status !== 0,
-  )
-  return missing.length === 0
-    ? undefined
-    : `missing: ${missing.join(', ')}: scripts/system-packages.sh package`
 }
 
 await runTool({
@@ -201,7 +178,7 @@ await runTool({
   options: { packages: { type: 'string' } },
   takesNames: true,
   async run({ packages }, names) {
-    const reason = whatIsMissing()
+    const reason = whatIsMissing(['lintian', 'promtool'], 'package')
     if (reason !== undefined) {
       console.error(`test:package: ${reason}`)
       return 69
@@ -212,11 +189,17 @@ await runTool({
     judge(folder, made)
     const work = join(home, '.tranca/machines')
     mkdirSync(work, { recursive: true })
-    const root = freshRoot(work)
-    downloadPackages(root, debianLines(home))
+    const root = await freshRoot(work)
+    await downloadPackages(root, debianLines(home))
     for (const page of names.length > 0 ? names : pages) {
       const copied = made.filter((name) => /\.(deb|tar\.gz)$/.test(name)).map((name) => join(folder, name))
-      await follow(page, mkdtempSync(join(work, 'run-')), copied, root)
+      if (firstHourPages.includes(page)) {
+        const deb = copied.find((file) => file.endsWith('.deb'))!
+        await withSite({ folder: work, root, checkout: home }, (site) => followGuide(page, site, deb))
+      } else
+        await withMachines(mkdtempSync(join(work, 'run-')), root, (machines) =>
+          follow(page, machines, copied),
+        )
     }
     console.log(failures === 0 ? 'all passed' : `${failures} failed`)
     return failures === 0 ? 0 : 1

@@ -10,26 +10,46 @@ export interface Step {
 }
 
 const PROMPT = /^\s*root@(\w+):~# (.+)$/
+const PLAIN_PROMPT = /^\s*()[$#] (.+?)(?:\s+# .*)?$/
 
-/** The commands of a page, in its order: lines such as `root@n1:~# tranca status`. What follows one is its output. */
-export function stepsOf(file: string): Step[] {
+/**
+ * The commands of a page, in its order: lines such as `root@n1:~# tranca status`. What follows one is its output.
+ *
+ * @param heading only those between this heading and the next one
+ * @throws Error if there is no command under the heading
+ */
+export function stepsOf(file: string, heading?: string): Step[] {
+  return readSteps(file, PROMPT, heading)
+}
+
+/** The same for lines that begin with `$` or `#`, and name no machine. */
+export function commandsOf(file: string, heading: string): Omit<Step, 'machine'>[] {
+  return readSteps(file, PLAIN_PROMPT, heading)
+}
+
+function readSteps(file: string, prompt: RegExp, heading: string | undefined): Step[] {
   const steps: Step[] = []
   let isInside = false
+  let isCode = false
+  let section: string | undefined
   /** The output of the last command of this block. A block of `$` lines has none. */
   let output: string[] = []
   for (const [at, line] of readFileSync(file, 'utf8').split('\n').entries()) {
     if (/^\s*```/.test(line)) {
       isInside = /^\s*```console/.test(line)
+      isCode = !isCode
       output = []
       continue
     }
-    if (!isInside) continue
-    const [, machine, command] = PROMPT.exec(line) ?? []
+    if (!isCode) section = /^#+ (.+)/.exec(line)?.[1] ?? section
+    if (!isInside || (heading !== undefined && section !== heading)) continue
+    const [, machine, command] = prompt.exec(line) ?? []
     if (machine !== undefined) {
       output = []
       steps.push({ machine, command: command!, output, place: `${file}:${at + 1}` })
     } else if (line.trim() !== '') output.push(line.trim())
   }
+  if (heading !== undefined && steps.length === 0) throw new Error(`${file}: no commands under "${heading}"`)
   return steps
 }
 

@@ -1,0 +1,118 @@
+import { cpSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { basename, join } from 'node:path'
+import { runStep } from '../package/follow.ts'
+import { commandsOf, type Step, stepsOf } from '../package/transcript.ts'
+import { members, membersWithTpm, type Site } from './site.ts'
+
+const docs = join(import.meta.dirname, '../../../../../docs')
+const CLIENT = 'appserver-1'
+/** The files that the guide tells the administrator to keep away from the members. */
+const KEPT = ['erp.recovery', 'erp.tranca']
+
+/**
+ * Types the commands of the pages, and does by hand what they say in prose: carries tokens and files, answers the
+ * question of `restore`, and edits the table of numbers.
+ */
+export class Administrator {
+  readonly deb: string
+  readonly #site: Site
+  /** The last token that was printed for each machine. */
+  readonly #tokens = new Map<string, string>()
+  /** The request for the vendor that has no answer yet. */
+  #request: string | undefined
+
+  constructor(site: Site, deb: string) {
+    this.#site = site
+    this.deb = deb
+  }
+
+  /** From bare machines to working ERPs. */
+  async install(page = 'first-hour.md'): Promise<void> {
+    const { erps, machines, vendor } = this.#site
+    await Promise.all([...members.map((name) => this.#createMachine(name)), erps.install(this.deb)])
+    cpSync(vendor.path('vendor-public.pem'), machines.path('n1', 'vendor-public.pem'))
+    await this.follow(page)
+    await erps.start('n1', CLIENT)
+    await this.#site.untilHealthy()
+  }
+
+  /** Runs the commands of a page, or those under one heading. */
+  async follow(page: string, heading?: string): Promise<void> {
+    const steps = stepsOf(join(docs, page), heading)
+    for (const step of steps) await this.#type(step)
+    for (const machine of new Set(steps.map(({ machine }) => machine))) this.#takeFilesAway(machine)
+  }
+
+  /** A new machine with the package, in place of a lost one. */
+  async replaceMachine(name: string): Promise<void> {
+    await this.#createMachine(name)
+    await this.#site.machines.succeed(name, `apt-get install -y ./${basename(this.deb)}`)
+  }
+
+  bringKeptFiles(machine: string): void {
+    const { machines, safe } = this.#site
+    for (const file of KEPT) cpSync(join(safe, file), machines.path(machine, file))
+  }
+
+  /** Enters the largest number of the ERPs' own records. */
+  async correctNumbers(): Promise<void> {
+    const { erps, machines } = this.#site
+    for (const step of commandsOf(join(docs, 'recovery.md'), 'Correct the numbers')) {
+      const [, edited] = /^vi (\S+)/.exec(step.command) ?? []
+      if (edited === undefined) {
+        await runStep(machines, {
+          ...step,
+          machine: 'n1',
+        })
+        continue
+      }
+      const numbers = erps.records().filter(({ kind }) => kind === 'number')
+      const largest = numbers.reduce((most, { value }) => (value > most ? value : most), '')
+      const file = machines.path('n1', edited)
+      const raise = (value: string) => (value > largest ? value : largest)
+      writeFileSync(file, readFileSync(file, 'utf8').replace(/\b\d{9}\b/, raise))
+    }
+  }
+
+  async #type(step: Step): Promise<void> {
+    const { erps, machines, vendor } = this.#site
+    const { machine } = step
+    let command = step.command.replace(/\bTOKEN\b/, () => this.#tokens.get(machine) ?? 'TOKEN')
+    const [, key] = /^tranca key install (\S+)/.exec(command) ?? []
+    if (key !== undefined && this.#request !== undefined) {
+      cpSync(await vendor.answer(this.#request), machines.path(machine, key))
+      rmSync(this.#request)
+      this.#request = undefined
+    }
+    if (command.startsWith('tranca restore')) {
+      // Without a terminal, the command names the index instead of asking for it.
+      const { text } = await machines.run(machine, command)
+      const [index] = /--index \d+/.exec(text) ?? []
+      if (index === undefined)
+        throw new Error(`${step.place}: ${command}: expected a question for the index\n${text}`)
+      command += ` ${index}`
+    }
+    const printed = await runStep(machines, { ...step, command })
+    for (const [, name, token] of printed.matchAll(/^(\w+), [\d.]+:\s+tranca join (\S+)/gm)) {
+      this.#tokens.set(name!, token!)
+    }
+    const [, request] = /^tranca hardlock tpm request .*--out (\S+)/.exec(command) ?? []
+    if (request !== undefined) this.#request = machines.path(machine, request)
+    if (command.startsWith('tranca cert client') && command.includes(`--out ${CLIENT}`)) {
+      await erps.start(machine, CLIENT)
+      await this.#site.untilServed()
+    }
+  }
+
+  #createMachine(name: string): Promise<void> {
+    return this.#site.machines.create(name, { files: [this.deb], hasTpm: membersWithTpm.includes(name) })
+  }
+
+  #takeFilesAway(machine: string): void {
+    const { machines, safe } = this.#site
+    for (const file of KEPT.filter((each) => existsSync(machines.path(machine, each)))) {
+      cpSync(machines.path(machine, file), join(safe, file))
+      rmSync(machines.path(machine, file))
+    }
+  }
+}

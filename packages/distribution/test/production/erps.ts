@@ -1,0 +1,90 @@
+import { cpSync, existsSync, readFileSync } from 'node:fs'
+import { basename, join } from 'node:path'
+import { put } from '../../src/image.ts'
+import type { Machines } from '../package/machines.ts'
+import { type ErpRecord, parseRecords } from './records.ts'
+
+const home = join(import.meta.dirname, '../../../../..')
+const sources = join(home, 'packages/distribution/test/production/erp')
+const MACHINE = 'erp'
+/** The unpacked package gives the TypeScript ERP its Node and its client. */
+const LIB = '/root/unpacked/usr/lib/tranca'
+
+const programs = {
+  typescript: `${LIB}/bin/node ${LIB}/erp.mjs`,
+  python: 'python3 erp.py',
+  curl: 'bash erp.sh',
+}
+const names = Object.keys(programs)
+const units = names.map((name) => `erp-${name}`).join(' ')
+
+/** It drops packets without an answer, as firewalls between two networks do. */
+const firewall = `table inet erp {
+  chain out {
+    type filter hook output priority 0; policy drop;
+    ip daddr 10.0.0.10 tcp dport { 5555, 8443 } accept
+  }
+}
+`
+
+/** Three ERPs on a machine that reaches only the virtual address. */
+export class Erps {
+  readonly count = names.length
+  readonly #machines: Machines
+
+  constructor(machines: Machines) {
+    this.#machines = machines
+  }
+
+  async install(deb: string): Promise<void> {
+    const machines = this.#machines
+    const python = join(home, 'packages/client-python/tranca')
+    await machines.create(MACHINE, { files: [deb, python, join(sources, 'erp.py'), join(sources, 'erp.sh')] })
+    put(machines.path(MACHINE, 'firewall.nft'), firewall)
+    await machines.succeed(MACHINE, `nft -f firewall.nft && dpkg-deb --extract ${basename(deb)} unpacked`)
+    cpSync(join(import.meta.dirname, 'erp/erp.js'), machines.path(MACHINE, `${LIB}/erp.mjs`))
+    for (const [name, program] of Object.entries(programs)) {
+      const settings = [
+        'WorkingDirectory=/root',
+        `StandardOutput=append:/root/${name}.records`,
+        'StandardError=journal',
+      ]
+      const unit = ['[Service]', `ExecStart=${program}`, 'KillMode=mixed', ...settings, '']
+      machines.addUnit(MACHINE, `erp-${name}`, unit.join('\n'))
+    }
+  }
+
+  /** Starts or restarts the ERPs with these files of a member: `ca.crt`, `appserver-1.crt` and `appserver-1.key`. */
+  async start(member: string, folder: string): Promise<void> {
+    const machines = this.#machines
+    cpSync(machines.path(member, folder), machines.path(MACHINE, 'credentials'), { recursive: true })
+    await machines.succeed(MACHINE, `systemctl daemon-reload && systemctl restart ${units}`)
+    // 28: no answer in time.
+    const { code } = await machines.run(MACHINE, 'curl --silent --max-time 0.5 https://10.0.0.1:8443')
+    if (code !== 28) throw new Error(`the firewall lets the ERPs reach n1: curl ended with ${code}`)
+  }
+
+  records(): ErpRecord[] {
+    return names.flatMap((name) => {
+      const file = this.#machines.path(MACHINE, `${name}.records`)
+      return existsSync(file) ? parseRecords(name, readFileSync(file, 'utf8')) : []
+    })
+  }
+
+  /** The ERPs that have not begun and finished an invoice after this moment. */
+  unserved(sinceMs: number): string[] {
+    const records = this.records().filter(({ atMs }) => atMs > sinceMs)
+    return names.filter((name) => {
+      const kinds = records.filter(({ erp }) => erp === name).map(({ kind }) => kind)
+      return !kinds.includes('license') || kinds.lastIndexOf('number') < kinds.indexOf('license')
+    })
+  }
+
+  /** What a person needs to see after a failure. */
+  async report(): Promise<string> {
+    const errors = "journalctl --no-pager --quiet --lines 20 --unit 'erp-*'"
+    return (
+      await this.#machines.run(MACHINE, `date +%s%3N; tail --lines 4 *.records; ip neighbor; ${errors}`)
+    ).text
+  }
+}

@@ -1,0 +1,65 @@
+/** The .deb of this checkout, and the one of the last release. */
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { makeDebianPackage } from '../../src/debian.ts'
+import { makeImage } from '../../src/image.ts'
+import { findRelease } from '../../src/release.ts'
+import { succeed } from '../package/shell.ts'
+
+/** The release that the act `upgrade` starts from. */
+export const LAST_RELEASE = '9e11c363'
+
+const product = { name: 'tranca', workspace: 'tranca' }
+
+/** Builds only the .deb, into an emptied folder, and returns its path. */
+export async function buildPackage(home: string, folder: string): Promise<string> {
+  rmSync(folder, { recursive: true, force: true })
+  const release = findRelease(home, product)
+  const root = join(folder, 'root')
+  await makeImage(join(root, 'usr'), release)
+  const name = makeDebianPackage(root, folder, release)
+  rmSync(root, { recursive: true })
+  return join(folder, name)
+}
+
+export interface EarlierRelease {
+  readonly deb: string
+  /** Its sources, built: the docs and the vendor's tool. */
+  readonly checkout: string
+}
+
+/** Builds the last release with its own packaging code, once. It gets today's Node and bill of materials. */
+export async function buildLastRelease(home: string): Promise<EarlierRelease> {
+  const folder = join(home, '.tranca/releases', `${LAST_RELEASE}-packages`)
+  if (!existsSync(folder)) {
+    mkdirSync(dirname(folder), { recursive: true })
+    const draft = mkdtempSync(`${folder}-`)
+    try {
+      await buildInto(home, draft)
+      renameSync(draft, folder)
+    } finally {
+      rmSync(draft, { recursive: true, force: true })
+    }
+  }
+  const deb = readdirSync(folder).find((name) => name.endsWith('.deb'))!
+  return { deb: join(folder, deb), checkout: join(folder, 'src') }
+}
+
+async function buildInto(home: string, folder: string): Promise<void> {
+  const cwd = join(folder, 'src')
+  mkdirSync(cwd)
+  await succeed('git', ['archive', '--output', join(folder, 'source.tar'), LAST_RELEASE], { cwd: home })
+  await succeed('tar', ['-xf', '../source.tar'], { cwd })
+  await succeed('npm', ['ci', '--ignore-scripts', '--omit=dev', '--no-audit', '--no-fund'], { cwd })
+  // The compiler and the bundler are those of this checkout, in a folder above.
+  await succeed(join(home, 'node_modules/.bin/tsc'), ['--build', '--noCheck'], { cwd })
+  await succeed(process.execPath, ['scripts/pages.mjs'], { cwd })
+  const code = join(cwd, 'packages/distribution/dist/src')
+  const image = (await import(join(code, 'image.js'))) as { makeImage: typeof makeImage }
+  const debian = (await import(join(code, 'debian.js'))) as { makeDebianPackage: typeof makeDebianPackage }
+  const release = { ...findRelease(home, product), home: cwd }
+  const root = join(folder, 'root')
+  await image.makeImage(join(root, 'usr'), release)
+  debian.makeDebianPackage(root, folder, release)
+  rmSync(root, { recursive: true })
+}
