@@ -10,7 +10,7 @@
 #   cluster, clients, vendor, system    the lanes of these names: npm run test:cluster, ...
 #   drills                              network namespaces, clocks that jump, and a compiler for disks that fail
 #   base                                these five
-#   erp-table, tryton                   the drills erp-table and erp
+#   erp-table, tryton, production       the drills erp-table, erp and production
 #   hardware, browser, install, package npm run test:hardware, ...
 #   windows                             npm run test:windows, and the package for Windows
 #   keepalived, etcd, zookeeper, redis  servers to measure against, and what their load programs are built with
@@ -33,6 +33,7 @@ for group in "$@"; do
   case $group in
     base) groups+=(cluster clients vendor system drills) ;;
     erp-table) groups+=(clients) ;;
+    package) groups+=(production package) ;;
     *) groups+=("$group") ;;
   esac
 done
@@ -84,10 +85,11 @@ for group in "${groups[@]}"; do
     browser) needed+=(chromium:chromium /usr/share/fonts/truetype/liberation/LiberationSans-Regular.ttf:fonts-liberation
         "$(ls /usr/share/fonts/truetype/dejavu/DejaVuSans.ttf 2>/dev/null || echo /none)":fonts-dejavu-core) ;;
     keepalived) needed+=(keepalived:keepalived curl:curl) ;;
-    package)
-      needed+=(debootstrap:debootstrap lintian:lintian systemd-nspawn:systemd-container promtool:prometheus
-        strip:binutils)
+    production)
+      needed+=(debootstrap:debootstrap systemd-nspawn:systemd-container strip:binutils ip:iproute2
+        ssh-keygen:openssh-client)
       ;;
+    package) needed+=(lintian:lintian promtool:prometheus) ;;
     windows)
       needed+=(/usr/lib/wine/wine64:wine64 /usr/share/doc/wine/copyright:wine
         x86_64-w64-mingw32-gcc:gcc-mingw-w64-x86-64-win32)
@@ -102,7 +104,7 @@ for group in "${groups[@]}"; do
       ;;
     redis) needed+=(redis-server:redis-server cc:gcc /usr/include/hiredis/hiredis.h:libhiredis-dev) ;;
     *)
-      echo "system packages: no group is called $group; there are base, hardware, browser, windows, package, cluster, clients, vendor, system, drills, erp-table, tryton, install, keepalived, etcd, zookeeper and redis" >&2
+      echo "system packages: no group is called $group; there are base, hardware, browser, windows, package, production, cluster, clients, vendor, system, drills, erp-table, tryton, install, keepalived, etcd, zookeeper and redis" >&2
       exit 2
       ;;
   esac
