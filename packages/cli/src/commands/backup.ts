@@ -5,6 +5,8 @@ import type { Command } from 'commander'
 import { type Kit, leaf } from '../command-kit.ts'
 import type { Context } from '../context.ts'
 import { usage } from '../errors.ts'
+import { mustBeNew } from '../given-files.ts'
+import { INSTALLED } from '../installed.ts'
 import { sourceData, tellNumbers, tellSources } from './restore-report.ts'
 
 export function addBackup(kit: Kit, program: Command): void {
@@ -17,12 +19,15 @@ export function addBackup(kit: Kit, program: Command): void {
       options: [
         ['--out <file>', 'option.out'],
         ['--member <name>', 'option.backupMember'],
+        ['--recovery-file <file>', 'option.backupRecovery'],
+        ['--dir <folder>', 'option.initDir', INSTALLED.config],
       ],
       shared: 'nodes',
       examples: [
         'tranca backup --out /backup/erp.tranca',
         'tranca backup --out erp-$(date +%F).tranca --member n2',
         'tranca backup --out erp.tranca -o json',
+        'tranca backup --recovery-file erp.recovery',
       ],
       exits: ['ok', 'refused', 'usage', 'unreachable', 'damaged'],
     },
@@ -48,9 +53,25 @@ export function addBackup(kit: Kit, program: Command): void {
   )
 }
 
-async function take(context: Context, options: { out?: string; member?: string }): Promise<void> {
-  const { out, network, client, timeoutMs: deadlineMs } = context
+interface Options {
+  readonly out?: string
+  readonly member?: string
+  readonly recoveryFile?: string
+  readonly dir?: string
+}
+
+async function take(context: Context, options: Options): Promise<void> {
+  const { out, client, timeoutMs: deadlineMs } = context
+  if (options.recoveryFile !== undefined) {
+    const recoveryFile = resolve(options.recoveryFile)
+    mustBeNew([recoveryFile])
+    const { writeRecoveryFile } = await import('../init/recovery-file.ts')
+    await writeRecoveryFile(context, recoveryFile, resolve(options.dir ?? INSTALLED.config))
+    out.say('say.keepRecovery', { file: recoveryFile })
+    if (options.out === undefined) return out.data({ recoveryFile }, () => undefined)
+  }
   if (options.out === undefined) throw usage('--out: missing, the file to write')
+  const { network } = context
   const file = resolve(options.out)
   if (!existsSync(dirname(file))) throw usage(`${dirname(file)}: there is no such directory`)
   const { openAdmin } = await import('@tranca/client')

@@ -1,7 +1,8 @@
 import { isIPv4 } from 'node:net'
-import { isSeq, parse, parseDocument } from 'yaml'
+import { parseAddress, readAddress } from '@tranca/client'
+import { type Document, isSeq, parse, parseDocument } from 'yaml'
 
-export const PORTS = { client: 5555, peer: 5655, admin: 5755 } as const
+export const PORTS = { client: 5555, peer: 5655, admin: 5755, join: 5855 } as const
 
 export interface Place {
   readonly id: number
@@ -25,6 +26,13 @@ export interface ConfigurationOptions {
 
 export function addressOf(host: string, port: number): string {
   return `${host.includes(':') ? `[${host}]` : host}:${port}`
+}
+
+/** Host and port of an address from a configuration that was checked. The host may stand for all addresses. */
+export function listenerOf(address: string): { host: string; port: number } {
+  const read = readAddress(address, { listen: true })
+  if (typeof read === 'string') throw new RangeError(`${address}: expected ${read}`)
+  return read
 }
 
 /** A node's configuration as an administrator reads it. Paths of certificates are relative to its folder. */
@@ -94,4 +102,32 @@ function listenLines({ own, virtualAddress }: ConfigurationOptions): string[] {
     `  peer: ${JSON.stringify(addressOf(host, PORTS.peer))}`,
     `  client: ${JSON.stringify(addressOf(host, PORTS.client))}`,
   ]
+}
+
+/** A member as the configuration and the cluster name it. */
+export interface Member {
+  readonly id: number
+  readonly name: string
+  readonly peer: string
+  readonly client: string
+}
+
+export function memberAt({ host, id, name }: Place): Member {
+  return { id, name, peer: addressOf(host, PORTS.peer), client: addressOf(host, PORTS.client) }
+}
+
+/** The same member on another machine, with the same ports. */
+export function movedTo(host: string, { client, id, name, peer }: Member): Member {
+  const move = (address: string) => addressOf(host, parseAddress(address).port)
+  return { id, name, peer: move(peer), client: move(client) }
+}
+
+/** Replaces the list of members. A member whose address stays keeps its other paths. */
+export function setMembers(document: Document, members: readonly Member[]): void {
+  const before = (document.toJS() as { members?: { id: number; peer: string | string[] }[] }).members ?? []
+  const entries = members.map(({ client, id, name, peer }) => {
+    const paths = before.find((each) => each.id === id && [each.peer].flat()[0] === peer)?.peer
+    return document.createNode({ id, name, peer: paths ?? peer, client }, { flow: true })
+  })
+  document.set('members', document.createNode(entries))
 }

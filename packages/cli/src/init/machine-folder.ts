@@ -33,14 +33,15 @@ export function writeMachineFolder(machine: MachineFolder): void {
     write('admin.key', certificates.admin.key, 0o600)
     write('admin.crt', certificates.admin.cert, 0o644)
   }
-  const tls = {
-    ca: `${installedAt}/ca.crt`,
-    cert: `${installedAt}/admin.crt`,
-    key: `${installedAt}/admin.key`,
-  }
-  const connection: InstalledConnection = { version: 1, addresses, ...(certificates && { tls }) }
-  write('connection.json', `${JSON.stringify(connection, null, 2)}\n`, 0o644)
+  write('connection.json', connectionText(addresses, certificates && installedAt), 0o644)
   write('node.yml', configurationText(configuration), 0o644)
+}
+
+/** @param folder where the administrator's certificate is; undefined without TLS */
+export function connectionText(addresses: readonly string[], folder: string | undefined): string {
+  const tls = { ca: `${folder}/ca.crt`, cert: `${folder}/admin.crt`, key: `${folder}/admin.key` }
+  const connection: InstalledConnection = { version: 1, addresses, ...(folder !== undefined && { tls }) }
+  return `${JSON.stringify(connection, null, 2)}\n`
 }
 
 /** The node reads it as its own user. `scp -p` gives this mode to the folder of the other machine, too. */
@@ -50,13 +51,17 @@ export function makeMachineFolder(folder: string): void {
 
 /** The node reads its private key as its own user. Where that user does not exist, nothing changes. */
 export function giveKeyTo(user: string, folder: string): void {
+  giveTo(user, join(folder, 'node.key'))
+}
+
+export function giveTo(user: string, path: string): void {
   if (process.getuid?.() !== 0) return
   const line = readFileSync('/etc/passwd', 'utf8')
     .split('\n')
     .find((each) => each.startsWith(`${user}:`))
   if (line === undefined) return
   const [, , uid, gid] = line.split(':')
-  chownSync(join(folder, 'node.key'), Number(uid), Number(gid))
+  chownSync(path, Number(uid), Number(gid))
 }
 
 export function clientAddresses(hosts: readonly string[]): string[] {

@@ -17,8 +17,7 @@ export const setupEn = {
   'help.backup': 'Save a running cluster to a file',
   'help.backup.show': 'Check a backup and show what it contains',
   'help.restore': 'Restore a cluster from a backup, or from the data directories that remain',
-  'help.init':
-    'Write the configuration and the certificates of a new cluster, and show what to do on each machine',
+  'help.init': 'Set up a new cluster on this machine, and show what to run on the others',
   'say.restoreFrom':
     'Most recent state of those given: {path}, index {index}. Everything acknowledged after it is lost.',
   'say.restoreNewer':
@@ -34,8 +33,7 @@ export const setupEn = {
     'The clock of this machine is earlier than the last entry of the data ({at}). If the clock is wrong, correct it first: new fencing tokens are calculated from it.',
   'say.restoredKeepOff':
     "Keep the lost machines switched off until you have run 'tranca node repair' on them: together they could serve again from their old data.",
-  'say.restored':
-    'Restored as incarnation {incarnation}, from index {index}. {sessions} sessions ended. The previous data is kept in {setAside}.',
+  'say.restored': 'Restored as incarnation {incarnation}, from index {index}. {sessions} sessions ended.',
   'say.restoredOthers':
     "Now start this node. Then start {others} with empty directories ('tranca node repair' sets the old one aside): they join automatically.",
   'say.restoredHeld':
@@ -57,6 +55,127 @@ export const setupEn = {
     '\nERP servers connect to {address} (interface {interface}). First check it on each machine:\n  tranca address check --config /etc/tranca/node.yml',
   'say.initAddMember':
     '\nWhen it runs, make it a member:\n  tranca member add {name} --id {id} --peer {peer} --client {client}',
+  'option.backupRecovery': 'also write a current recovery file: the configuration and the authority',
+  'option.restoreStart': "start the member, and show a 'tranca join' line for each other machine",
+  'option.restoreRecovery': "on a new machine: the recovery file that 'tranca init' wrote",
+  'option.restoreMembers': 'with --recovery-file: new addresses of members, name=host,...',
+  'option.restoreAddress': 'with --recovery-file: a new virtual address, with its prefix',
+  'option.initStart':
+    "start this member, and show a 'tranca join' line for each other machine (without it: only write a folder for each machine)",
+  'option.initRecovery': 'where to write the recovery file (default: CLUSTER.recovery)',
+  'option.initVendorKey': "the vendor's public key; without it no license key can be installed",
+  'option.initLicense': 'license key to install',
+  'option.initTpm': 'path of the TPM (default: the TPM of this machine, if it has one)',
+  'option.initHttpPort': 'port of the monitor and the HTTP API',
+  'option.initUser': 'administrator who signs in to the monitor',
+  'option.initClient': 'ERP servers: each gets a folder with its certificate, beside the recovery file',
+  'option.initMail': 'send alarms to these mail addresses',
+  'option.initSmtp': 'mail server, such as smtp://mail.example.com:587 (default: sendmail)',
+  'option.initSmtpUser': 'user at the mail server',
+  'option.initSmtpPassword': "file with that user's password (default: ask)",
+  'option.initWebhook': 'send alarms to this address of a chat service',
+  'option.initWebhookFormat': 'text, teams or json',
+  'option.machineData': 'folder for data and backups (default: as on the other members)',
+  'option.inviteServe': 'answer machines that join, until the last token ends',
+  'argument.invited': 'NAME of a lost member, or NAME=HOST for a new member or a new address',
+  'argument.joinToken': "from 'tranca init' or 'tranca member invite' (default: ask)",
+  'help.join': 'Make this machine a member of a cluster, with a token',
+  'help.member.invite': 'Give a token for a machine that replaces a lost member, or is a new one',
+  'say.onlyWith': '{flag}: expected together with {other}',
+  'say.askIntro':
+    'This machine becomes the first member of a new cluster.\nPress Enter to leave out what is optional.',
+  'say.askRequired': 'this answer is required',
+  'say.askAgain': '{why}. Try again.',
+  'say.ask.cluster': 'Name of the cluster, such as erp: ',
+  'say.ask.members': 'All members, such as n1=10.0.0.1,n2=10.0.0.2,n3=10.0.0.3: ',
+  'say.ask.address': 'Free address for ERP servers, such as 10.0.0.10/24 (optional): ',
+  'say.ask.vendorKey': "File with the vendor's public key (optional): ",
+  'say.ask.license': 'File with the license key (optional): ',
+  'say.ask.user': 'User name for the monitor (optional): ',
+  'say.ask.client': 'Names of the ERP servers, with commas (optional): ',
+  'say.ask.mail': 'Mail addresses for alarms, with commas (optional): ',
+  'say.ask.smtp': 'Mail server, such as smtp://mail.example.com:587 (optional): ',
+  'say.ask.smtpUser': 'User at the mail server (optional): ',
+  'say.ask.smtpPassword': 'Password at the mail server: ',
+  'say.ask.webhook': 'Webhook of a chat for alarms (optional): ',
+  'say.ask.token': 'Token: ',
+  'say.initNeedsMembers':
+    "expected --cluster NAME and --members NAME=HOST,...; at a terminal, 'tranca init' asks for them",
+  'say.initStartExcludes':
+    "--add and --insecure are not for a cluster that 'tranca init' starts. To add a machine: tranca member invite NAME=HOST",
+  'say.initPortTaken': '--http-port: {port} is another port of Tranca; expected a free one',
+  'say.noVendorKey': "--vendor-key: {file}: expected the vendor's public key (Ed25519, PEM)",
+  'say.isMemberAlready':
+    "{file} already exists: this machine is a member. If only its data is lost or outdated, run 'tranca node repair --config {file}'",
+  'say.hasDataAlready':
+    '{data} has the data of a member: move it away first, or choose another folder with --data',
+  'say.noInterface':
+    'no interface of this machine is in the network of the virtual address {address}; expected --interface NAME',
+  'say.portInUse': 'another program listens at {address}: stop it first. Nothing was changed',
+  'say.notThisMachine':
+    'this machine cannot listen at {address} ({failure}): run the command on the machine of {name}. Nothing was changed',
+  'say.needsOwnTls':
+    "{file}: tokens and recovery files need 'tls', without 'tls.client' and 'tls.admin'. Set up members of this cluster by hand: docs/members.md",
+  'say.needsAuthority':
+    "{folder}: the authority's key is not here. Bring this folder back from where it is kept, or use a member that has it",
+  'say.startedInBackground':
+    'No service was installed. The member runs as process {pid} until the machine\nstops, and logs to {log}.',
+  'say.initStarted': "{name} runs, as the first member of cluster '{cluster}'.",
+  'say.hasHardlock': '{name} can use as a hardlock: {kinds}.',
+  'say.isWitness': '{name} has no TPM or dongle. If the license needs a hardlock, it is a witness.',
+  'say.initMonitor': 'The monitor is at {url}. Sign in as {name}.',
+  'say.initPassword': 'The password is shown only now: {password}',
+  'say.initClient': 'Copy this folder to the ERP server {name}: {folder}',
+  'say.initNoAlarms': 'Nobody gets alarms yet: see docs/watching.md.',
+  'say.initAlone': 'Add two more machines, so that one may fail:\n  tranca member invite n2=HOST n3=HOST',
+  'say.initLicenseRefused':
+    'The license key was not installed. {why}\nWhen all machines have joined, run: tranca key install FILE',
+  'say.initUnfinished':
+    "All files are written, also {file}. When the member runs,\nfinish with 'tranca user add', 'tranca key install' and 'tranca member invite'.",
+  'say.keepRecovery':
+    '\nIMPORTANT: move {file} to a safe place, away from the members.\nWith a backup, it restores the cluster on new machines. Keep it secret:\nit can create a certificate for anybody.',
+  'say.invited': '\nRun each line on its machine, within one hour. Each works once.',
+  'say.inviteUnknown':
+    "no member is named '{name}' (there are: {names}). For a new member, write {name}=HOST",
+  'say.inviteTwice': "'{name}' is named twice; expected each member once",
+  'say.tokenDamaged':
+    "the token is missing or was not copied whole; expected the word that begins with 'tranca1.'",
+  'say.joinClock':
+    'the clock of this machine shows {here}, and that of the cluster {there}: correct it first. The token is still good',
+  'say.joinedCluster': "{name} has joined cluster '{cluster}', and votes.",
+  'say.recoveryDamaged':
+    "--recovery-file: {file}: damaged, or not a recovery file of this version; expected an exact copy of the file that 'tranca init' wrote",
+  'say.restoreInstalledOnly':
+    '--start and --recovery-file are for a configuration named node.yml, and not for --as-new-cluster',
+  'say.restoreNoPlace':
+    'this machine can listen at the address of no member ({list}); expected the new addresses: --members NAME=HOST,...',
+  'say.restoreDropped':
+    'The configuration does not name {names}: the restored cluster is without them. You can add new members afterwards.',
+  'say.restoredAside': 'The previous data is kept in {setAside}.',
+  'say.restoredRepair': "Now run 'tranca node repair' on {others}, and start them: they join automatically.",
+  'say.restoredHardlock':
+    'The license key lists hardlock {serial} of this machine. Other members with a new TPM need a new key: tranca hardlock tpm request --all --out FILE',
+  'say.restoredNoHardlock':
+    'IMPORTANT: the license key needs a hardlock, and this machine has none of those\nthat it lists ({serials}).\nUntil a member has one, nobody gets a license, and after {minutes} minutes no locks\nor numbers either. A listed dongle or TPM works at once. For new TPMs, let the\nother machines join, send this request to the vendor, and install the answer:\n  tranca hardlock tpm request --all --out request.json\nIf that takes too long, ask the vendor for an emergency key.',
+  'cause.joinTokenUnknown':
+    'The member at {address} does not know this token: it was canceled, or a newer one replaced it. Nothing was changed. For a new one, run on a member: tranca member invite NAME',
+  'cause.joinTokenUsed':
+    'This token was already used, and each works once. Nothing was changed. For a new one, run on a member: tranca member invite NAME',
+  'cause.joinTokenExpired':
+    'This token has expired: each is good for one hour. Nothing was changed. For a new one, run on a member: tranca member invite NAME',
+  'cause.joinAttempts':
+    'The member at {address} has refused too many tokens from this machine. Nothing was changed. Run there: tranca member invite NAME',
+  'cause.joinOtherCluster':
+    'The program at {address} is no member of the cluster that gave this token. The token was not sent, and nothing was changed.',
+  'cause.joinUnreachable':
+    'No answer from {address} ({reason}). Nothing was changed. Open this port between the machines. If that member was restarted, run there again: tranca member invite NAME',
+  'cause.memberRuns':
+    '{name} is running, so no other machine can take its place. Stop it first, or choose a new name: NAME=HOST.',
+  'cause.memberEnded': 'The member is set up, but its process has ended. Its log says why: {log}',
+  'cause.memberWithoutVote':
+    'The member is set up and keeps trying, but does not vote yet. Check that the members reach each other at ports 5555 and 5655, and read its log: {log}',
+  'cause.serviceFailed':
+    'This command failed. Correct the cause (journalctl -u tranca), and run it again:\n  {command}\n{lines}',
 } as const
 
 export const setupPtBr: Readonly<Record<keyof typeof setupEn, string>> = {
@@ -77,8 +196,7 @@ export const setupPtBr: Readonly<Record<keyof typeof setupEn, string>> = {
   'help.backup': 'Salva em um arquivo um cluster em funcionamento',
   'help.backup.show': 'Confere um backup e mostra o que ele contém',
   'help.restore': 'Restaura um cluster a partir de um backup ou dos diretórios de dados que restaram',
-  'help.init':
-    'Grava a configuração e os certificados de um cluster novo e mostra o que fazer em cada máquina',
+  'help.init': 'Prepara um cluster novo nesta máquina e mostra o que executar nas outras',
   'say.restoreFrom':
     'Estado mais recente entre os informados: {path}, índice {index}. Tudo o que foi confirmado depois dele está perdido.',
   'say.restoreNewer':
@@ -95,7 +213,7 @@ export const setupPtBr: Readonly<Record<keyof typeof setupEn, string>> = {
   'say.restoredKeepOff':
     "Mantenha as máquinas perdidas desligadas até executar 'tranca node repair' nelas: juntas, elas podem voltar a atender com os dados antigos.",
   'say.restored':
-    'Restaurado como encarnação {incarnation}, a partir do índice {index}. {sessions} sessões foram encerradas. Os dados anteriores foram guardados em {setAside}.',
+    'Restaurado como encarnação {incarnation}, a partir do índice {index}. {sessions} sessões foram encerradas.',
   'say.restoredOthers':
     "Agora inicie este nó. Depois inicie {others} com diretórios vazios ('tranca node repair' guarda o antigo): eles entram sozinhos.",
   'say.restoredHeld':
@@ -117,4 +235,127 @@ export const setupPtBr: Readonly<Record<keyof typeof setupEn, string>> = {
     '\nOs servidores do ERP conectam em {address} (interface {interface}). Antes, verifique em cada máquina:\n  tranca address check --config /etc/tranca/node.yml',
   'say.initAddMember':
     '\nQuando ele estiver rodando, torne-o membro:\n  tranca member add {name} --id {id} --peer {peer} --client {client}',
+  'option.backupRecovery': 'grava também um arquivo de recuperação atual: a configuração e a autoridade',
+  'option.restoreStart': "inicia o membro e mostra uma linha 'tranca join' para cada outra máquina",
+  'option.restoreRecovery': "em uma máquina nova: o arquivo de recuperação gravado por 'tranca init'",
+  'option.restoreMembers': 'com --recovery-file: novos endereços de membros, nome=host,...',
+  'option.restoreAddress': 'com --recovery-file: um novo endereço virtual, com o prefixo',
+  'option.initStart':
+    "inicia este membro e mostra uma linha 'tranca join' para cada outra máquina (sem ele: só grava uma pasta para cada máquina)",
+  'option.initRecovery': 'onde gravar o arquivo de recuperação (padrão: CLUSTER.recovery)',
+  'option.initVendorKey': 'chave pública do fornecedor; sem ela não se instala chave de licença',
+  'option.initLicense': 'chave de licença a instalar',
+  'option.initTpm': 'caminho do TPM (padrão: o TPM desta máquina, se houver)',
+  'option.initHttpPort': 'porta do monitor e da API HTTP',
+  'option.initUser': 'administrador que entra no monitor',
+  'option.initClient':
+    'servidores do ERP: cada um recebe uma pasta com o seu certificado, ao lado do arquivo de recuperação',
+  'option.initMail': 'envia os alarmes para estes endereços de e-mail',
+  'option.initSmtp': 'servidor de e-mail, como smtp://mail.example.com:587 (padrão: sendmail)',
+  'option.initSmtpUser': 'usuário no servidor de e-mail',
+  'option.initSmtpPassword': 'arquivo com a senha desse usuário (padrão: perguntar)',
+  'option.initWebhook': 'envia os alarmes para este endereço de um serviço de chat',
+  'option.initWebhookFormat': 'text, teams ou json',
+  'option.machineData': 'pasta de dados e backups (padrão: a mesma dos outros membros)',
+  'option.inviteServe': 'atende as máquinas que entram, até o último token vencer',
+  'argument.invited': 'NOME de um membro perdido, ou NOME=HOST para um membro novo ou um endereço novo',
+  'argument.joinToken': "de 'tranca init' ou 'tranca member invite' (padrão: perguntar)",
+  'help.join': 'Torna esta máquina membro de um cluster, com um token',
+  'help.member.invite': 'Gera um token para uma máquina que substitui um membro perdido ou é um membro novo',
+  'say.onlyWith': '{flag}: só pode ser usado com {other}',
+  'say.askIntro':
+    'Esta máquina será o primeiro membro de um cluster novo.\nTecle Enter para pular o que é opcional.',
+  'say.askRequired': 'esta resposta é obrigatória',
+  'say.askAgain': '{why}. Tente de novo.',
+  'say.ask.cluster': 'Nome do cluster, como erp: ',
+  'say.ask.members': 'Todos os membros, como n1=10.0.0.1,n2=10.0.0.2,n3=10.0.0.3: ',
+  'say.ask.address': 'Endereço livre para o ERP, como 10.0.0.10/24 (opcional): ',
+  'say.ask.vendorKey': 'Arquivo com a chave pública do fornecedor (opcional): ',
+  'say.ask.license': 'Arquivo com a chave de licença (opcional): ',
+  'say.ask.user': 'Nome de usuário para o monitor (opcional): ',
+  'say.ask.client': 'Nomes dos servidores do ERP, com vírgulas (opcional): ',
+  'say.ask.mail': 'E-mails para os alarmes, com vírgulas (opcional): ',
+  'say.ask.smtp': 'Servidor de e-mail, como smtp://mail.example.com:587 (opcional): ',
+  'say.ask.smtpUser': 'Usuário no servidor de e-mail (opcional): ',
+  'say.ask.smtpPassword': 'Senha no servidor de e-mail: ',
+  'say.ask.webhook': 'Webhook de um chat para os alarmes (opcional): ',
+  'say.ask.token': 'Token: ',
+  'say.initNeedsMembers':
+    "faltam --cluster NOME e --members NOME=HOST,...; em um terminal, 'tranca init' pergunta por eles",
+  'say.initStartExcludes':
+    "--add e --insecure não servem para um cluster iniciado por 'tranca init'. Para acrescentar uma máquina: tranca member invite NOME=HOST",
+  'say.initPortTaken': '--http-port: {port} é outra porta do Tranca; esperava-se uma porta livre',
+  'say.noVendorKey': '--vendor-key: {file}: esperava-se a chave pública do fornecedor (Ed25519, PEM)',
+  'say.isMemberAlready':
+    "{file} já existe: esta máquina é um membro. Se só os dados dela se perderam ou estão velhos, execute 'tranca node repair --config {file}'",
+  'say.hasDataAlready': '{data} tem os dados de um membro: mova-os antes ou escolha outra pasta com --data',
+  'say.noInterface':
+    'nenhuma interface desta máquina está na rede do endereço virtual {address}; esperava-se --interface NOME',
+  'say.portInUse': 'outro programa escuta em {address}: pare-o antes. Nada foi alterado',
+  'say.notThisMachine':
+    'esta máquina não consegue escutar em {address} ({failure}): execute o comando na máquina de {name}. Nada foi alterado',
+  'say.needsOwnTls':
+    "{file}: tokens e arquivos de recuperação exigem 'tls', sem 'tls.client' e 'tls.admin'. Configure à mão os membros deste cluster: docs/pt-BR/membros.md",
+  'say.needsAuthority':
+    '{folder}: a chave da autoridade não está aqui. Traga esta pasta de onde ela está guardada ou use um membro que a tenha',
+  'say.startedInBackground':
+    'Nenhum serviço foi instalado. O membro roda como processo {pid} até a máquina\nparar, e o log fica em {log}.',
+  'say.initStarted': "{name} está no ar, como primeiro membro do cluster '{cluster}'.",
+  'say.hasHardlock': '{name} pode usar como hardlock: {kinds}.',
+  'say.isWitness': '{name} não tem TPM nem dongle. Se a licença exigir hardlock, será testemunha.',
+  'say.initMonitor': 'O monitor está em {url}. Entre como {name}.',
+  'say.initPassword': 'A senha só é mostrada agora: {password}',
+  'say.initClient': 'Copie esta pasta para o servidor do ERP {name}: {folder}',
+  'say.initNoAlarms': 'Ninguém recebe alarmes ainda: veja docs/pt-BR/observar.md.',
+  'say.initAlone':
+    'Acrescente mais duas máquinas, para que uma possa falhar:\n  tranca member invite n2=HOST n3=HOST',
+  'say.initLicenseRefused':
+    'A chave de licença não foi instalada. {why}\nQuando todas as máquinas tiverem entrado, execute: tranca key install ARQUIVO',
+  'say.initUnfinished':
+    "Todos os arquivos foram gravados, inclusive {file}. Com o membro no ar,\ntermine com 'tranca user add', 'tranca key install' e 'tranca member invite'.",
+  'say.keepRecovery':
+    '\nIMPORTANTE: leve {file} para um lugar seguro, longe dos membros.\nCom um backup, ele restaura o cluster em máquinas novas. Guarde-o em segredo:\ncom ele é possível criar um certificado para qualquer um.',
+  'say.invited': '\nExecute cada linha na sua máquina, em até uma hora. Cada uma vale uma vez.',
+  'say.inviteUnknown':
+    "nenhum membro se chama '{name}' (existem: {names}). Para um membro novo, escreva {name}=HOST",
+  'say.inviteTwice': "'{name}' aparece duas vezes; esperava-se cada membro uma só vez",
+  'say.tokenDamaged':
+    "o token falta ou não foi copiado inteiro; esperava-se a palavra que começa com 'tranca1.'",
+  'say.joinClock':
+    'o relógio desta máquina marca {here}, e o do cluster, {there}: acerte-o antes. O token continua válido',
+  'say.joinedCluster': "{name} entrou no cluster '{cluster}' e já vota.",
+  'say.recoveryDamaged':
+    "--recovery-file: {file}: danificado, ou não é um arquivo de recuperação desta versão; esperava-se uma cópia exata do arquivo gravado por 'tranca init'",
+  'say.restoreInstalledOnly':
+    '--start e --recovery-file servem para uma configuração chamada node.yml, e não para --as-new-cluster',
+  'say.restoreNoPlace':
+    'esta máquina não consegue escutar no endereço de nenhum membro ({list}); informe os endereços novos: --members NOME=HOST,...',
+  'say.restoreDropped':
+    'A configuração não cita {names}: o cluster restaurado fica sem eles. Depois você pode acrescentar membros novos.',
+  'say.restoredAside': 'Os dados anteriores ficam guardados em {setAside}.',
+  'say.restoredRepair':
+    "Agora execute 'tranca node repair' em {others} e inicie-os: eles entram automaticamente.",
+  'say.restoredHardlock':
+    'A chave de licença lista o hardlock {serial} desta máquina. Outros membros com um TPM novo precisam de uma chave nova: tranca hardlock tpm request --all --out ARQUIVO',
+  'say.restoredNoHardlock':
+    'IMPORTANTE: a chave de licença exige hardlock, e esta máquina não tem nenhum dos\nque ela lista ({serials}).\nEnquanto nenhum membro tiver um, ninguém recebe licença e, depois de {minutes} minutos,\nnem travas nem números. Um dongle ou TPM listado funciona na hora. Para TPMs\nnovos, faça as outras máquinas entrarem, envie este pedido ao fornecedor e\ninstale a resposta:\n  tranca hardlock tpm request --all --out request.json\nSe isso demorar demais, peça ao fornecedor uma chave de emergência.',
+  'cause.joinTokenUnknown':
+    'O membro em {address} não conhece este token: ele foi cancelado ou substituído por um mais novo. Nada foi alterado. Para obter outro, execute em um membro: tranca member invite NOME',
+  'cause.joinTokenUsed':
+    'Este token já foi usado, e cada um vale uma só vez. Nada foi alterado. Para obter outro, execute em um membro: tranca member invite NOME',
+  'cause.joinTokenExpired':
+    'Este token venceu: cada um vale por uma hora. Nada foi alterado. Para obter outro, execute em um membro: tranca member invite NOME',
+  'cause.joinAttempts':
+    'O membro em {address} já recusou tokens demais desta máquina. Nada foi alterado. Execute lá: tranca member invite NOME',
+  'cause.joinOtherCluster':
+    'O programa em {address} não é membro do cluster que gerou este token. O token não foi enviado, e nada foi alterado.',
+  'cause.joinUnreachable':
+    'Sem resposta de {address} ({reason}). Nada foi alterado. Abra esta porta entre as máquinas. Se aquele membro foi reiniciado, execute lá de novo: tranca member invite NOME',
+  'cause.memberRuns':
+    '{name} está no ar, e por isso nenhuma outra máquina pode tomar o seu lugar. Pare-o antes ou escolha um nome novo: NOME=HOST.',
+  'cause.memberEnded': 'O membro está configurado, mas o processo dele terminou. O log diz por quê: {log}',
+  'cause.memberWithoutVote':
+    'O membro está configurado e continua tentando, mas ainda não vota. Confira se os membros se alcançam nas portas 5555 e 5655 e leia o log: {log}',
+  'cause.serviceFailed':
+    'Este comando falhou. Corrija a causa (journalctl -u tranca) e execute-o de novo:\n  {command}\n{lines}',
 }

@@ -1,0 +1,25 @@
+import type { Command } from 'commander'
+import { type Kit, leaf } from '../command-kit.ts'
+import { machineOptions } from '../init/options.ts'
+import { INSTALLED } from '../installed.ts'
+import type { JoinOptions } from '../join/join.ts'
+
+export function addJoin(kit: Kit, program: Command): void {
+  leaf(
+    kit,
+    program,
+    {
+      name: 'join',
+      help: 'help.join',
+      args: [['[token]', 'argument.joinToken']],
+      options: [...machineOptions, ['--dir <folder>', 'option.initDir', INSTALLED.config]],
+      shared: 'output',
+      examples: ['tranca join TOKEN', 'tranca join', 'tranca join TOKEN --data /srv/tranca --interface eth1'],
+      exits: ['ok', 'refused', 'usage'],
+    },
+    async (context, options: JoinOptions, token?: string) => {
+      const { joinCluster } = await import('../join/join.ts')
+      await joinCluster(context, options, token)
+    },
+  )
+}

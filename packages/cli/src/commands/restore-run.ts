@@ -1,0 +1,108 @@
+import { hostname } from 'node:os'
+import { basename, dirname, resolve } from 'node:path'
+import type { RestorePlan } from '@tranca/node'
+import { withoutParent } from '../at-rest.ts'
+import type { Context } from '../context.ts'
+import { formatMoment } from '../durations.ts'
+import { usage } from '../errors.ts'
+import { authorityOf } from '../init/cluster-settings.ts'
+import { tellHardlocks } from '../init/hardlocks.ts'
+import { installMachine } from '../init/machine.ts'
+import { type RecoveryOptions, recoveredMachine } from '../init/recovery-file.ts'
+import { startMember } from '../init/service.ts'
+import { INSTALLED } from '../installed.ts'
+import { type Invited, invite, showInvitations } from '../join/invite.ts'
+import { keepingOwner } from '../keep-owner.ts'
+import { wholeNumber } from '../numbers.ts'
+import { sourceData, tellNumbers, tellSources } from './restore-report.ts'
+
+const CONFIG = `${INSTALLED.config}/node.yml`
+
+export interface RestoreOptions extends RecoveryOptions {
+  readonly from?: readonly string[]
+  readonly config?: string
+  readonly start?: boolean
+  readonly index?: string
+  readonly asNewCluster?: string
+  readonly ignore?: string
+}
+
+export async function restore(context: Context, options: RestoreOptions): Promise<void> {
+  const { out } = context
+  const { loadConfig, planRestore, restoreNode } = await import('@tranca/node')
+  if (options.from === undefined) throw usage('--from: missing, a backup or directories of stopped nodes')
+  const file = resolve(options.config ?? CONFIG)
+  const folder = dirname(file)
+  const from = options.from.map((path) => withoutParent(resolve(path)))
+  const isInstalled = options.start === true || options.recoveryFile !== undefined
+  if (isInstalled && (basename(file) !== 'node.yml' || options.asNewCluster !== undefined))
+    throw usage(context.texts.get('say.restoreInstalledOnly'))
+  const recovered = await recoveredMachine(context, options, { folder, from })
+  const config = recovered?.machine.config ?? loadConfig(options.config ?? CONFIG)
+  const plan = await planRestore({
+    config,
+    from,
+    ...(options.asNewCluster !== undefined && { asNewCluster: options.asNewCluster }),
+    ignored: options.ignore?.split(',').map((address) => address.trim()) ?? [],
+  })
+  if (out.form !== 'json') tellPlan(context, plan)
+  if (plan.newer !== undefined) {
+    const { index, path, wallMs } = plan.newer
+    out.warn('say.restoreNewer', { path, index, at: formatMoment(wallMs) })
+  }
+  if (plan.isClockBehind) out.warn('say.restoreClock', { at: formatMoment(plan.chosen.wallMs) })
+  if (options.asNewCluster === undefined && plan.dropped?.length)
+    out.warn('say.restoreDropped', { names: plan.dropped.join(', ') })
+  await agree(context, plan, options.index)
+  const by = `${context.owner}@${hostname()}`
+  const write = () => restoreNode(plan, { config, by })
+  const report = await (recovered
+    ? installMachine(context, recovered.machine, recovered.secrets, write)
+    : keepingOwner(config.data, write))
+  const { incarnation, index, held, sessions, setAside, others } = report
+  out.say('say.restored', { incarnation, index, sessions })
+  if (setAside !== undefined) out.say('say.restoredAside', { setAside })
+  if (others.length > 0 && !options.start) out.say('say.restoredOthers', { others: others.join(', ') })
+  if (others.length > 0 && options.asNewCluster === undefined) out.say('say.restoredKeepOff')
+  if (held > 0) out.say('say.restoredHeld', { held })
+  await tellHardlocks(context, plan.chosen, config)
+  const invitations = options.start ? await start(context, folder, others) : undefined
+  out.data({ ...report, sources: plan.sources.map(sourceData), from: plan.chosen.path, invitations }, () =>
+    showInvitations(context, invitations ?? []),
+  )
+}
+
+/** A cluster whose members do not keep the authority gives no tokens: its members come back with `node repair`. */
+async function start(context: Context, folder: string, others: readonly string[]): Promise<Invited[]> {
+  await startMember(context, folder)
+  if (others.length === 0) return []
+  if (authorityOf(folder) !== undefined)
+    return invite(
+      context,
+      folder,
+      others.map((name) => ({ name })),
+    )
+  context.out.say('say.restoredRepair', { others: others.join(', ') })
+  return []
+}
+
+function tellPlan(context: Context, { sources, chosen }: RestorePlan): void {
+  const { out } = context
+  tellSources(context, sources)
+  tellNumbers(context, chosen)
+  out.say('say.restoreFrom', { path: chosen.path, index: chosen.index })
+  const { committed, index } = chosen
+  const count = index - committed
+  if (count === 1) out.say('say.restoreTailOne', { committed })
+  if (count > 1) out.say('say.restoreTail', { count, committed })
+}
+
+/** The user must type the index, so that nobody restores without reading what will be lost. */
+async function agree(context: Context, { chosen }: RestorePlan, given: string | undefined): Promise<void> {
+  const { io, texts } = context
+  const asked = given ?? (await io.ask?.(texts.get('say.restoreAsk', { index: chosen.index })))
+  if (asked === undefined) throw usage(texts.get('say.restoreNeedIndex', { index: chosen.index }))
+  const index = wholeNumber('--index', asked.trim(), 0, Number.MAX_SAFE_INTEGER)
+  if (index !== chosen.index)
+    throw usage(texts.get('say.restoreOtherIndex', { given: asked, index: chosen.index }))
+}

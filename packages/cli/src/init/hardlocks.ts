@@ -1,0 +1,39 @@
+import { type Driver, HardlockError, softDriver, tpmDriver, yubikeyDriver } from '@tranca/hardlock'
+import type { Config, Source } from '@tranca/node'
+import type { Context } from '../context.ts'
+
+/** Says which hardlocks a new member has. */
+export function tellDevices({ out }: Context, name: string, { hardlock, license }: Config): void {
+  const kinds = hardlock.devices.map(({ driver }) => (driver === 'tpm' ? 'TPM' : 'YubiKey'))
+  if (license === undefined) return
+  out.say(kinds.length === 0 ? 'say.isWitness' : 'say.hasHardlock', { name, kinds: kinds.join(', ') })
+}
+
+/** After a restore: whether this machine has a hardlock that the restored license key lists, and what to do if not. */
+export async function tellHardlocks({ out }: Context, { hardlocks }: Source, config: Config): Promise<void> {
+  if (hardlocks === undefined) return
+  const here: string[] = []
+  for (const device of config.hardlock.devices) here.push(...(await serialsOf(driverOf(device))))
+  const serial = here.find((each) => hardlocks.includes(each))
+  if (serial !== undefined) return out.say('say.restoredHardlock', { serial })
+  out.warn('say.restoredNoHardlock', {
+    serials: hardlocks.join(', '),
+    minutes: config.hardlock.withoutMinutes,
+  })
+}
+
+function driverOf(device: Config['hardlock']['devices'][number]): Driver {
+  if (device.driver === 'tpm') return tpmDriver(device)
+  if (device.driver === 'yubikey-hmac') return yubikeyDriver()
+  return softDriver({ folder: device.folder, permission: () => ({ allowed: true }) })
+}
+
+/** A machine without the driver's libraries or rights has no such device. */
+async function serialsOf(driver: Driver): Promise<string[]> {
+  try {
+    return (await driver.enumerate()).map(({ serial }) => serial)
+  } catch (error) {
+    if (error instanceof HardlockError) return []
+    throw error
+  }
+}

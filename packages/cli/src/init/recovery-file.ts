@@ -1,0 +1,94 @@
+import { createHash } from 'node:crypto'
+import { writeWhole } from '@tranca/certificates'
+import { readText } from '@tranca/tool/saved-file'
+import { z } from 'zod'
+import { membersOfList } from '../certified-members.ts'
+import type { Context } from '../context.ts'
+import { unknownMember, usage } from '../errors.ts'
+import { readClusterSettings, type Secrets, secretsSchema, templateSchema } from './cluster-settings.ts'
+import { type Member, movedTo } from './configuration.ts'
+import { listenFailure, type Machine, mustBeBare, planMachine } from './machine.ts'
+import type { MachineOptions } from './options.ts'
+
+// The recovery file has what a backup lacks: the configuration and the authority. The members come from the backup, so
+// the file stays good when they change.
+
+const KIND = 'tranca recovery file'
+
+const contentSchema = z.object({ template: templateSchema, secrets: secretsSchema })
+const fileSchema = z.object({
+  kind: z.literal(KIND),
+  version: z.literal(1),
+  sha256: z.string(),
+  content: z.unknown(),
+})
+
+export interface RecoveryOptions extends MachineOptions {
+  readonly recoveryFile?: string
+  readonly members?: string
+  readonly address?: string
+}
+
+/** @param folder of a member's configuration */
+export async function writeRecoveryFile(context: Context, file: string, folder: string): Promise<void> {
+  const { template, secrets } = await readClusterSettings(context, folder)
+  const content = { template, secrets }
+  const whole = { kind: KIND, version: 1, sha256: digestOf(content), content }
+  writeWhole(file, `${JSON.stringify(whole, null, 2)}\n`, 0o600)
+}
+
+/**
+ * Plans the member that a restore makes of a new machine. Nothing is written.
+ *
+ * @returns undefined without a recovery file: the machine has its configuration
+ */
+export async function recoveredMachine(
+  context: Context,
+  options: RecoveryOptions,
+  { folder, from }: { readonly folder: string; readonly from: readonly string[] },
+): Promise<{ machine: Machine; secrets: Secrets } | undefined> {
+  const { texts } = context
+  if (options.recoveryFile === undefined) {
+    const flag = (['members', 'address', 'tpm', 'interface', 'data'] as const).find((name) => name in options)
+    if (flag === undefined) return undefined
+    throw usage(texts.get('say.onlyWith', { flag: `--${flag}`, other: '--recovery-file' }))
+  }
+  mustBeBare(context, folder)
+  const { template, secrets } = readRecoveryFile(context, options.recoveryFile)
+  const { furthestOf, readSource } = await import('@tranca/node')
+  const sources = []
+  for (const path of from) sources.push(await readSource(path))
+  const members = withHosts(furthestOf(sources).members, options.members)
+  for (const { id, peer } of members) {
+    if ((await listenFailure(peer)) !== undefined) continue
+    return { machine: await planMachine(context, { ...options, folder, template, members, id }), secrets }
+  }
+  const list = members.map(({ name, peer }) => `${name} ${peer}`).join(', ')
+  throw usage(texts.get('say.restoreNoPlace', { list }))
+}
+
+function readRecoveryFile({ texts }: Context, file: string): z.infer<typeof contentSchema> {
+  const text = readText(file)
+  try {
+    const { content, sha256 } = fileSchema.parse(JSON.parse(text))
+    if (digestOf(content) === sha256) return contentSchema.parse(content)
+  } catch {
+    // The cause is left out: it may quote the key.
+  }
+  throw usage(texts.get('say.recoveryDamaged', { file }))
+}
+
+function digestOf(content: unknown): string {
+  return createHash('sha256').update(JSON.stringify(content)).digest('hex')
+}
+
+/** @param list new hosts by name: `n1=10.1.0.1,n2=10.1.0.2` */
+function withHosts(members: readonly Member[], list: string | undefined): Member[] {
+  const moved = list === undefined ? [] : membersOfList(list)
+  const unknown = moved.find(({ name }) => !members.some((member) => member.name === name))
+  if (unknown !== undefined) throw unknownMember(unknown.name, members)
+  return members.map((member) => {
+    const host = moved.find(({ name }) => name === member.name)?.hosts[0]
+    return host === undefined ? member : movedTo(host, member)
+  })
+}

@@ -1,0 +1,143 @@
+import { execFile, spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { closeSync, existsSync, mkdirSync, openSync, writeFileSync } from 'node:fs'
+import { basename, dirname, join, sep } from 'node:path'
+import { setTimeout as delay } from 'node:timers/promises'
+import { fileURLToPath } from 'node:url'
+import { promisify } from 'node:util'
+import { memberFiles, writeWhole } from '@tranca/certificates'
+import type { NodeStatus } from '@tranca/client'
+import type { Config } from '@tranca/node'
+import { clientAddresses } from '@tranca/node/for-gateway'
+import { Context } from '../context.ts'
+import { CliError } from '../errors.ts'
+import { INSTALLED } from '../installed.ts'
+import { ALARM_FILE } from './cluster-settings.ts'
+import { giveTo } from './machine-folder.ts'
+
+const BIN = fileURLToPath(new URL('../../../bin/tranca.js', import.meta.url))
+const DROP_INS = '/etc/systemd/system/tranca.service.d'
+const START_MS = 120_000
+const POLL_MS = 100
+const LOOK_MS = 2_000
+
+/** The units of the package read only the installed folder. Any other folder never touches the system's services. */
+function hasSystemd(folder: string): boolean {
+  return folder === INSTALLED.config && existsSync('/run/systemd/system')
+}
+
+/** Makes the folders for data and backups, and lets the service write there. */
+export async function allowFolders(folder: string, { backup, data }: Config): Promise<void> {
+  const wanted = [basename(data) === 'data' ? dirname(data) : data, ...(backup ? [backup.directory] : [])]
+  for (const path of wanted) {
+    mkdirSync(dirname(path), { recursive: true })
+    mkdirSync(path, { recursive: true, mode: 0o750 })
+    if (folder === INSTALLED.config) giveTo(INSTALLED.user, path)
+  }
+  const outside = wanted.filter((path) => !`${path}${sep}`.startsWith(`${INSTALLED.data}${sep}`))
+  if (outside.length === 0 || !hasSystemd(folder)) return
+  const lines = outside.map((path) => `ReadWritePaths=${JSON.stringify(path).replaceAll('%', '%%')}\n`)
+  mkdirSync(DROP_INS, { recursive: true })
+  writeWhole(join(DROP_INS, 'folders.conf'), `[Service]\n${lines.join('')}`, 0o644)
+  await runProgram(['systemctl', 'daemon-reload'])
+}
+
+/**
+ * Starts the member of this folder, also at each start of the machine, and waits until it votes in a cluster that has a
+ * leader. Without a service manager it runs in the background.
+ */
+export async function startMember(context: Context, folder: string): Promise<void> {
+  const { loadConfig } = await import('@tranca/node')
+  const file = join(folder, 'node.yml')
+  const config = loadConfig(file)
+  let hasEnded = () => false
+  let log = 'journalctl -u tranca'
+  if (hasSystemd(folder)) {
+    const timers = [
+      'tranca-renew.timer',
+      ...(existsSync(join(folder, ALARM_FILE)) ? ['tranca-alarm.timer'] : []),
+    ]
+    await runProgram(['systemctl', 'enable', '--now', 'tranca.service', ...timers])
+  } else if (process.platform === 'win32' && folder === INSTALLED.config) {
+    log = join(folder, 'logs', 'tranca.log')
+    context.io.stderr.write(await runProgram([process.execPath, BIN, 'service', 'install', '--config', file]))
+  } else {
+    log = join(folder, 'node.log')
+    const user = folder === INSTALLED.config && process.getuid?.() === 0 ? ['--user', INSTALLED.user] : []
+    const child = await inBackground(['node', 'start', '--config', file, ...user], log)
+    writeFileSync(join(folder, 'node.pid'), `${child.pid}\n`)
+    hasEnded = () => (child.exitCode ?? child.signalCode) !== null
+    context.out.say('say.startedInBackground', { pid: child.pid, log })
+  }
+  const votes = ({ leader, node, role }: NodeStatus) =>
+    node === config.id && leader !== undefined && (role === 'leader' || role === 'follower')
+  const untilMs = performance.now() + START_MS
+  await connectedTo(context, folder, config).withAdmin(async (admin) => {
+    for (;;) {
+      const reports = await admin.statusOfAll({ deadlineMs: LOOK_MS })
+      if (reports.some((report) => report.ok && votes(report.status))) return
+      if (hasEnded()) throw new CliError('memberEnded', 'the member has ended', { log })
+      if (performance.now() >= untilMs)
+        throw new CliError('memberWithoutVote', 'the member has no vote', { log })
+      await delay(POLL_MS)
+    }
+  })
+}
+
+/** Runs `tranca` with these arguments beyond the end of this command and of the user's login. */
+export async function startTask(folder: string, name: string, args: readonly string[]): Promise<void> {
+  if (!hasSystemd(folder)) return void (await inBackground(args, join(folder, `${name}.log`)))
+  const properties = [
+    'NoNewPrivileges=yes',
+    'ProtectSystem=strict',
+    'ProtectHome=yes',
+    `ReadWritePaths=${folder}`,
+  ]
+  const options = [
+    '--quiet',
+    '--collect',
+    `--unit=tranca-${name}`,
+    ...properties.map((each) => `--property=${each}`),
+  ]
+  await runProgram(['systemd-run', ...options, process.execPath, BIN, ...args])
+}
+
+/** A call that reaches the cluster of this folder as its administrator, whatever the environment names. */
+export function connectedTo(
+  { io, out, owner, texts, timeoutMs }: Context,
+  folder: string,
+  config: Config,
+): Context {
+  const { admin, ca } = memberFiles(folder)
+  const tls = config.tls && { ca, ...admin }
+  const addresses = clientAddresses(config).join(',')
+  const options = { ...tls, addresses, output: out.form, timeout: `${timeoutMs}ms` }
+  return new Context({ ...io, env: { USER: owner } }, texts, options)
+}
+
+async function inBackground(args: readonly string[], log: string) {
+  const output = openSync(log, 'a', 0o600)
+  try {
+    const child = spawn(process.execPath, [BIN, ...args], {
+      detached: true,
+      stdio: ['ignore', output, output],
+      windowsHide: true,
+    })
+    await once(child, 'spawn')
+    child.unref()
+    return child
+  } finally {
+    closeSync(output)
+  }
+}
+
+/** @returns its messages */
+async function runProgram([program, ...args]: readonly [string, ...string[]]): Promise<string> {
+  try {
+    return (await promisify(execFile)(program, args, { timeout: START_MS })).stderr
+  } catch (error) {
+    const { message, stderr } = error as Error & { stderr?: string }
+    const command = [program, ...args].join(' ')
+    throw new CliError('serviceFailed', message, { command, lines: stderr?.trim() || message })
+  }
+}

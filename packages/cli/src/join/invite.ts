@@ -1,0 +1,141 @@
+import { randomBytes } from 'node:crypto'
+import { join } from 'node:path'
+import { setTimeout as delay } from 'node:timers/promises'
+import { fingerprintOf } from '@tranca/certificates'
+import { type Admin, parseAddress } from '@tranca/client'
+import { readText } from '@tranca/tool/saved-file'
+import { parseDocument } from 'yaml'
+import { signerOf } from '../authority-folder.ts'
+import { checkName, hostList } from '../certified-members.ts'
+import type { Context } from '../context.ts'
+import { factsOf } from '../doctor/facts.ts'
+import { CliError, usage } from '../errors.ts'
+import { rewriteFile } from '../given-files.ts'
+import { readClusterSettings } from '../init/cluster-settings.ts'
+import { type Member, memberAt, movedTo, setMembers } from '../init/configuration.ts'
+import { connectionText } from '../init/machine-folder.ts'
+import { parseUnwritten } from '../init/machine.ts'
+import { connectedTo, startTask } from '../init/service.ts'
+import { addLearner } from '../new-member.ts'
+import { askEndpoint } from './client.ts'
+import { Invitations } from './invitations.ts'
+import { joinLimits } from './messages.ts'
+import { formatToken, type JoinToken, PIN_SIZE, SECRET_SIZE } from './token.ts'
+
+const START_MS = 60_000
+const POLL_MS = 100
+
+/** A member that a machine is to become. With a host: a new member, or one whose new machine has another address. */
+interface Wanted {
+  readonly name: string
+  readonly host?: string | undefined
+}
+
+export interface Invited {
+  readonly name: string
+  readonly host: string
+  readonly token: string
+  readonly endsMs: number
+}
+
+/** Gives a token for each, and returns when this machine accepts them. New members become learners first. */
+export async function invite(
+  context: Context,
+  folder: string,
+  wanted: readonly Wanted[],
+): Promise<Invited[]> {
+  const { config, secrets } = await readClusterSettings(context, folder)
+  const members = await connectedTo(context, folder, config).withAdmin((admin) =>
+    membersWith(context, admin, { folder, self: config.id, wanted }),
+  )
+  const host = parseAddress(members.find(({ id }) => id === config.id)!.peer).host
+  const pin = fingerprintOf(signerOf(secrets.authority).cert).slice(0, 2 * PIN_SIZE)
+  const endsMs = context.io.now() + joinLimits.tokenMs
+  const invitations = new Invitations(folder)
+  const given = wanted.map(({ name }) => {
+    const { id, peer } = members.find((member) => member.name === name)!
+    const token = { host, pin, secret: randomBytes(SECRET_SIZE).toString('hex'), endsMs }
+    invitations.add(token.secret, { id, members, endsMs, isUsed: false })
+    return { name, host: parseAddress(peer).host, token }
+  })
+  await openEndpoint(folder, given[0]!.token)
+  return given.map(({ token, ...member }) => ({ ...member, token: formatToken(token), endsMs }))
+}
+
+export function showInvitations({ out }: Context, invitations: readonly Invited[]): void {
+  if (invitations.length > 0) out.say('say.invited')
+  for (const { host, name, token } of invitations) out.raw(`${name}, ${host}:\n  tranca join ${token}\n`)
+}
+
+/** The members as they will be. The files of this machine name them from now on. */
+async function membersWith(
+  { texts }: Context,
+  admin: Admin,
+  { folder, self, wanted }: { folder: string; self: number; wanted: readonly Wanted[] },
+): Promise<Member[]> {
+  const listed = await admin.request({ op: 'member.list' })
+  const running = factsOf(await admin.statusOfAll())?.best.members.filter(({ alive }) => alive) ?? []
+  const members: Member[] = listed.members.map(({ id, name, peer, client }) => ({ id, name, peer, client }))
+  const known = members.length
+  for (const { host, name } of wanted) {
+    const at = members.findIndex((member) => member.name === name)
+    const member = members[at]
+    if (member?.id === self || running.some((each) => each.name === name))
+      throw new CliError('memberRuns', `${name} runs`, { name })
+    if (host === undefined) {
+      if (member !== undefined) continue
+      throw usage(
+        texts.get('say.inviteUnknown', { name, names: members.map((each) => each.name).join(', ') }),
+      )
+    }
+    if (member !== undefined) members[at] = movedTo(host, member)
+    else members.push(memberAt({ id: Math.max(...members.map(({ id }) => id)) + 1, name, host }))
+  }
+  const file = join(folder, 'node.yml')
+  const document = parseDocument(readText(file, { comments: true }))
+  // Before the cluster changes: two members at one address are refused here.
+  setMembers(document, members)
+  await parseUnwritten(document.toString(), file)
+  for (const [at, { name, peer, client }] of members.entries())
+    if (at >= known) members[at] = { id: await addLearner(admin, { name, peer, client }), name, peer, client }
+  if (wanted.some(({ host }) => host !== undefined)) {
+    setMembers(document, members)
+    rewriteFile(file, document.toString({ lineWidth: 0 }))
+    rewriteFile(
+      join(folder, 'connection.json'),
+      connectionText(
+        members.map(({ client }) => client),
+        folder,
+      ),
+    )
+  }
+  return members
+}
+
+/** Starts the endpoint, unless the one of an earlier invitation still runs. */
+async function openEndpoint(folder: string, token: JoinToken): Promise<void> {
+  const untilMs = performance.now() + START_MS
+  for (let isStarted = false; ; isStarted = true) {
+    try {
+      return void (await askEndpoint(token, 'preview'))
+    } catch (error) {
+      const isClosed = error instanceof CliError && error.detail.reason === 'ECONNREFUSED'
+      if (!isClosed || performance.now() >= untilMs) throw error
+    }
+    if (!isStarted)
+      await startTask(folder, 'invite', ['member', 'invite', token.host, '--serve', '--dir', folder])
+    await delay(POLL_MS)
+  }
+}
+
+/** Reads `n2` and `n4=10.0.0.4`. */
+export function wantedOf({ texts }: Context, words: readonly string[]): Wanted[] {
+  const items = words.flatMap((word) => word.split(','))
+  const wanted = items.map((item) => {
+    const [name = '', ...rest] = item.split('=')
+    return { name: checkName('<members>', name), host: hostList('<members>', rest.join('='))[0] }
+  })
+  const twice = wanted.find(({ name }, at) => wanted.findIndex((each) => each.name === name) !== at)
+  if (twice !== undefined) throw usage(texts.get('say.inviteTwice', { name: twice.name }))
+  return wanted
+}
