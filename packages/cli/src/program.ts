@@ -18,6 +18,7 @@ import { addHealth } from './commands/health.ts'
 import { addHistory } from './commands/history.ts'
 import { addHost } from './commands/host.ts'
 import { addInit } from './commands/init.ts'
+import { addJoin } from './commands/join.ts'
 import { addKey } from './commands/key.ts'
 import { addLicense } from './commands/license.ts'
 import { addLock } from './commands/lock.ts'
@@ -93,6 +94,7 @@ export function createProgram(io: Io, options: ProgramOptions = {}): Command {
   program.commandsGroup(texts.get('group.nodes'))
   addDev(kit, program)
   addInit(kit, program)
+  addJoin(kit, program)
   addNode(kit, program)
   addService(kit, program)
   addGateway(kit, program)

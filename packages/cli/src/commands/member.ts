@@ -17,8 +17,10 @@ import { exitCodes } from '../exit-codes.ts'
 import { findingText } from '../findings.ts'
 import { mayLead, troubleText } from '../may-lead.ts'
 import { parseComing } from '../moments.ts'
+import { addLearner } from '../new-member.ts'
 import { wholeNumber } from '../numbers.ts'
 import { repeated } from '../repeated.ts'
+import { addInvite } from './invite.ts'
 import { addMove } from './renumber.ts'
 import { obstacleOf, showSuccessors } from './successors.ts'
 
@@ -236,21 +238,9 @@ export function addMember(kit: Kit, program: Command): void {
       mustBeAddress('--peer', options.peer)
       mustBeAddress('--client', options.client)
       await context.withAdmin(async (admin) => {
-        const { members } = await admin.request({ op: 'member.list' })
-        const free = Math.max(0, ...members.map((each) => each.id)) + 1
         const wanted = wholeNumber('--id', options.id, 1, wireLimits.memberIdMax)
         const { peer, client } = options
-        const request = { op: 'member.add', name, peer, client } as const
-        const id = await admin.request({ ...request, id: wanted ?? free }).then(
-          () => wanted ?? free,
-          async (error: unknown) => {
-            // Ids of members that were removed are not used again: the cluster says which one is next.
-            const nextId = nextIdAfter(error)
-            if (wanted !== undefined || nextId === undefined) throw error
-            await admin.request({ ...request, id: nextId })
-            return nextId
-          },
-        )
+        const id = await addLearner(admin, { name, peer, client }, wanted)
         const said = { id, name, peer, client }
         context.out.data(said, () => context.out.say('say.added', { node: name, id }))
       })
@@ -311,6 +301,7 @@ export function addMember(kit: Kit, program: Command): void {
       })
     },
   )
+  addInvite(kit, member)
   addMove(kit, member)
 }
 
@@ -376,13 +367,6 @@ async function awaitLeader(
 
 function byTerm(one: { readonly term: number }, other: { readonly term: number }): number {
   return other.term - one.term
-}
-
-/** The id that the cluster offers when the one that was asked for belonged to a member that is gone. */
-function nextIdAfter(error: unknown): number | undefined {
-  if (!(error instanceof RefusedError) || error.code !== 'memberExists') return undefined
-  const { name, nextId } = error.detail
-  return name === '' && typeof nextId === 'number' ? nextId : undefined
 }
 
 /** The leader refuses a member without a proof; why it has none, that member knows. */
