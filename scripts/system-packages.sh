@@ -92,7 +92,7 @@ for group in "${groups[@]}"; do
     package) needed+=(lintian:lintian promtool:prometheus) ;;
     windows)
       needed+=(/usr/lib/wine/wine64:wine64 /usr/share/doc/wine/copyright:wine
-        x86_64-w64-mingw32-gcc:gcc-mingw-w64-x86-64-win32)
+        x86_64-w64-mingw32-gcc:gcc-mingw-w64-x86-64-win32 swtpm:swtpm)
       ;;
     etcd)
       needed+=(etcd:etcd-server go:golang-go

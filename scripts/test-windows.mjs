@@ -21,6 +21,7 @@ import { join } from 'node:path'
 import { build } from 'esbuild'
 import { fetchNodeForWindows } from './node-for-windows.mjs'
 import { foreground, home, prepare, say } from './prepare.mjs'
+import { startWindowsTpm } from './windows-tpm.mjs'
 
 const wine = '/usr/lib/wine/wine64'
 const folder = join(home, '.tranca', 'windows')
@@ -35,6 +36,7 @@ const failureLines = 60
 
 const rooms = ['storage', 'protocol', 'ledger', 'raft-ts', 'license-key', 'client', 'node', 'cli']
 const shortForm = ['storage/dist/test/system-disk', 'cli/dist/test/windows-member']
+const tpmFile = 'cli/dist/test/windows-tpm'
 /** What these files try is not there. */
 const notThere = {
   'node/dist/test/descriptors': 'limits of a process, as Linux tells them',
@@ -49,6 +51,7 @@ const node = join(folder, 'node.exe')
 await prepareFolder()
 const files = testFiles()
 if (files.length === 0) say(`test:windows: no test file has ${words.join(' or ')} in its path`)
+const tpm = files.includes(tpmFile) ? await startWindowsTpm(folder) : {}
 let isGood = files.length > 0
 const work = async () => {
   for (let file = files.shift(); file !== undefined; file = files.shift())
@@ -89,7 +92,7 @@ async function prepareFolder() {
     platform: 'node',
     format: 'esm',
     outExtension: { '.js': '.mjs' },
-    external: ['classic-level', 'node-hid', 'msgpackr-extract', '@node-rs/argon2'],
+    external: ['classic-level', 'node-hid', 'msgpackr-extract', '@node-rs/argon2', 'koffi'],
     banner: {
       js: "import { createRequire as requireFrom } from 'node:module'; const require = requireFrom(import.meta.url);",
     },
@@ -127,7 +130,12 @@ async function runFile(file) {
   const program = join('packages', `${file}.test.js`)
   const child = spawn(wine, [node, program], {
     cwd: home,
-    env: { TAP_TIMEOUT: '600', ...env, TRANCA_MAIN: join(folder, 'tranca/dist/src/main.mjs') },
+    env: {
+      TAP_TIMEOUT: '600',
+      ...env,
+      ...(file === tpmFile && tpm),
+      TRANCA_MAIN: join(folder, 'tranca/dist/src/main.mjs'),
+    },
     stdio: ['ignore', output, output],
     timeout: fileSeconds * 1_000,
     killSignal: 'SIGKILL',

@@ -1,6 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
 import {
   generateKeyPair,
   parseKeyFile,
@@ -158,6 +159,20 @@ t.test('tranca-vendor works alone on its file, and then as a client of the servi
   )
   const hardlocked = keyOf((await vendor(['renew', '--installation', 'padaria'], env)).stdout)
   t.match(hardlocked, { hardlock: { original: 'soft-n1', softUntil: '2027-06-30' } })
+  const request = fileURLToPath(
+    new URL('../../../hardlock/testdata/releases/9e11c363/n1.request', import.meta.url),
+  )
+  const term = ['--signed-by', 'Ana', '--document', '123', '--file', request]
+  const answer = ['hardlock', 'answer', '--request', request, ...term]
+  const answered = keyOf((await vendor([...answer, '--installation', 'padaria'], env)).stdout)
+  const withTpm = { hardlock: { devices: [{ serial: 'soft-n1' }, { serial: /^tpm-/, tpmClone: /^.{400}/ }] } }
+  t.match(answered, { ...withTpm, validUntil: (hardlocked as { validUntil: string }).validUntil })
+  writeFileSync(file('other.json'), JSON.stringify({ ...order, installationId: 'with-tpm' }))
+  const ordered = keyOf((await vendor([...answer, '--order', file('other.json')], env)).stdout)
+  t.match(ordered, {
+    installationId: 'with-tpm',
+    hardlock: { original: /^tpm-/, devices: [{ tpmClone: /^.{400}/ }] },
+  })
   const nowhere = { ...env, TRANCA_VENDOR_SERVICE: 'http://127.0.0.1:1' }
   t.match(await vendor(['list'], nowhere), { code: 9, stderr: /does not answer/ })
 })
