@@ -28,11 +28,15 @@ export async function examineMembers(
 ): Promise<MemberFacts> {
   const answered = reports.flatMap((report) => (report.ok ? [report] : []))
   const examined = answered.map(async ({ address, status }) => {
-    const [health, machine] = await Promise.all([
+    const [health, machine, security] = await Promise.all([
       answerOf(admin.ask(address, 'health', options)),
       answerOf(admin.ask(address, 'node.examine', options)),
+      answerOf(admin.ask(address, 'node.certificates', options)),
     ])
-    return [status.node, { health: health?.health, examination: machine?.examination }] as const
+    return [
+      status.node,
+      { health: health?.health, examination: machine?.examination, certificates: security?.certificates },
+    ] as const
   })
   return new Map(await Promise.all(examined))
 }

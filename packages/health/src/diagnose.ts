@@ -1,6 +1,6 @@
 import type { Facts } from './facts.ts'
 import type { Finding } from './finding.ts'
-import { checkCertificates } from './rules/certificates.ts'
+import { checkAuthority, checkCertificates, checkClientCertificates } from './rules/certificates.ts'
 import * as cluster from './rules/cluster.ts'
 import { checkHealth } from './rules/complaints.ts'
 import { checkClones, checkHardlocks } from './rules/hardlocks.ts'
@@ -39,6 +39,8 @@ const checks: readonly (readonly [Topic, (facts: Facts) => Finding[]])[] = [
   ['cluster', cluster.checkSettings],
   ['cluster', cluster.checkClocks],
   ['cluster', checkCertificates],
+  ['cluster', checkClientCertificates],
+  ['cluster', checkAuthority],
   ['cluster', machines.checkUnits],
   ['cluster', machines.checkFiles],
   ['cluster', machines.checkDisks],

@@ -9,6 +9,8 @@ export interface Patient {
   readonly health?: NodeHealth | undefined
   /** Absent: the node is of a version that does not know the question, or fell silent. */
   readonly examination?: Examination | undefined
+  /** Absent for the same reasons. */
+  readonly certificates?: ResultOf<'node.certificates'>['certificates'] | undefined
 }
 
 /** Everything that the checks look at. */

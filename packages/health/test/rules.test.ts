@@ -27,6 +27,7 @@ function cluster(
     readonly status?: Readonly<Record<number, Change<NodeStatus>>>
     readonly examination?: Readonly<Record<number, Change<Examination>>>
     readonly health?: Readonly<Record<number, { reasons?: string[]; warnings?: string[]; leader?: boolean }>>
+    readonly certificates?: Readonly<Record<number, object>>
     readonly away?: readonly number[]
     readonly license?: object
   } = {},
@@ -82,7 +83,8 @@ function cluster(
       warnings: [],
       ...change.health?.[id],
     }
-    return { status, examination, health }
+    const certificates = { clients: [], authorities: [], issuer: '', ...change.certificates?.[id] }
+    return { status, examination, health, certificates }
   })
   const silent = away.map((id) => ({ address: `n${id}:5555`, reason: 'refused' }))
   const license =
@@ -459,6 +461,45 @@ t.test('what will stop an ERP later is a warning now', (t) => {
     ['an invoice on its way', { status: { 1: { inDoubt: 1 } } }, ['info inDoubt']],
   ]
   for (const [what, change, expected] of cases) t.strictSame(troubles(cluster(change)), expected, what)
+  t.end()
+})
+
+t.test('certificates of clients, of the authority, and of members that renew their own', (t) => {
+  const inDays = (days: number) => nowMs + days * DAY_MS
+  const client = (days: number, seenMs: number, isConnected = false, name = 'erp-1') => ({
+    name,
+    role: name === 'admin' ? 'admin' : 'client',
+    endMs: inDays(days),
+    seenMs,
+    isConnected,
+  })
+  const seen = (first: object[], second: object[] = []) =>
+    troubles(cluster({ certificates: { 1: { clients: first }, 2: { clients: second } } }))
+  t.strictSame(
+    seen([client(20, 1, true)], [client(20, 2, true)]),
+    ['warn clientCertificateEnds'],
+    'once for all members',
+  )
+  t.strictSame(seen([client(3, 1)]), ['bad clientCertificateEnds'])
+  t.strictSame(seen([client(-1, 1)]), ['outage clientCertificateEnded'])
+  t.strictSame(seen([client(3, 1)], [client(300, 2)]), [], 'it has a new one')
+  t.strictSame(
+    seen([client(3, 1, true)], [client(300, 2)]),
+    ['bad clientCertificateEnds'],
+    'a process still uses the old one',
+  )
+  const ending = { certificates: [{ use: 'peer', endMs: inDays(20) }] }
+  const renewing = { renewal: '', clients: [client(20, 1, true, 'admin')] }
+  t.strictSame(troubles(cluster({ examination: { 1: ending, 2: ending }, certificates: { 1: renewing } })), [
+    'warn certificateNotRenewed',
+    'warn certificateEnds',
+  ])
+  const accepting = (...days: number[]) =>
+    troubles(cluster({ certificates: { 1: { authorities: days.map((each) => ({ endMs: inDays(each) })) } } }))
+  t.strictSame(
+    [accepting(100), accepting(10), accepting(10, 3_000)],
+    [['warn authorityEnds'], ['bad authorityEnds'], []],
+  )
   t.end()
 })
 

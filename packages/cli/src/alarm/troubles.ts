@@ -15,6 +15,8 @@ const SILENCE = 'silence'
 /** A trouble that has turned into the worse one is not solved. */
 const WORSE: Readonly<Record<string, FindingCode>> = {
   certificateEnds: 'certificateEnded',
+  certificateNotRenewed: 'certificateEnded',
+  clientCertificateEnds: 'clientCertificateEnded',
   descriptorsFew: 'descriptorsFull',
   diskLow: 'diskFull',
   gapsDue: 'gapsOverdue',

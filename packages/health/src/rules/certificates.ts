@@ -1,22 +1,75 @@
-import { examined, type Facts } from '../facts.ts'
-import { bad, type Finding, ok, warn } from '../finding.ts'
+import type { Facts } from '../facts.ts'
+import { bad, type Finding, ok, outage, warn } from '../finding.ts'
+import { worst } from './worst.ts'
 
 const DAY_MS = 86_400_000
 const CERTIFICATE_WARN_MS = 30 * DAY_MS
 const CERTIFICATE_BAD_MS = 7 * DAY_MS
+/** A change of authority needs a new certificate at every client, which takes time. */
+const AUTHORITY_WARN_MS = 180 * DAY_MS
 
-export function checkCertificates(facts: Facts): Finding[] {
-  const all = examined(facts).flatMap(({ name, certificates }) =>
-    certificates.map(({ use, endMs }) => ({ name, use, endMs, leftMs: endMs - facts.nowMs })),
+export function checkCertificates({ nowMs, patients }: Facts): Finding[] {
+  const all = patients.flatMap(({ status: { name }, examination, certificates }) =>
+    (examination?.certificates ?? []).map(({ use, endMs }) => ({
+      values: { endMs, name, use },
+      leftMs: endMs - nowMs,
+      // A certificate of another authority, which the member shows to clients, is not renewed with its own.
+      renewsItself: certificates?.renewal !== undefined && endMs === ownEndMs(examination?.certificates),
+    })),
   )
   const ending = all.filter(({ leftMs }) => leftMs < CERTIFICATE_WARN_MS)
   if (ending.length > 0) {
-    return ending.map(({ endMs, leftMs, name, use }) => {
-      const values = { endMs, name, use }
+    return ending.map(({ leftMs, renewsItself, values }) => {
       if (leftMs <= 0) return bad('certificateEnded', values)
-      return (leftMs < CERTIFICATE_BAD_MS ? bad : warn)('certificateEnds', values)
+      return (leftMs < CERTIFICATE_BAD_MS ? bad : warn)(
+        renewsItself ? 'certificateNotRenewed' : 'certificateEnds',
+        values,
+      )
     })
   }
-  const first = Math.min(...all.map(({ endMs }) => endMs))
-  return all.length === 0 ? [] : [ok('certificates', { endMs: first })]
+  const endMs = Math.min(...all.map(({ values }) => values.endMs))
+  return all.length === 0 ? [] : [ok('certificates', { endMs })]
+}
+
+function ownEndMs(
+  certificates: readonly { readonly use: string; readonly endMs: number }[] = [],
+): number | undefined {
+  return certificates.find(({ use }) => use === 'peer')?.endMs
+}
+
+/** For each client, the certificates of its open connections count, and the one that it used last at any member. */
+export function checkClientCertificates({ nowMs, patients }: Facts): Finding[] {
+  const seen = patients
+    .flatMap(({ certificates }) =>
+      (certificates?.clients ?? [])
+        // A member that renews its own certificate renews that of its administrator with it.
+        .filter(
+          ({ name, role }) => name !== 'admin' || role !== 'admin' || certificates?.renewal === undefined,
+        ),
+    )
+    .toSorted((one, other) => one.seenMs - other.seenMs)
+  const last = new Map(seen.map((client) => [`${client.role} ${client.name}`, client]))
+  const ending = [...seen.filter(({ isConnected }) => isConnected), ...last.values()]
+    .filter(({ endMs }) => endMs - nowMs < CERTIFICATE_WARN_MS)
+    .toSorted((one, other) => one.endMs - other.endMs)
+  const found = ending
+    .filter(
+      (client) => ending.find(({ name, role }) => name === client.name && role === client.role) === client,
+    )
+    .map(({ endMs, name, role }) => {
+      const values = { endMs, name, role }
+      if (endMs <= nowMs) return outage('clientCertificateEnded', values)
+      return (endMs - nowMs < CERTIFICATE_BAD_MS ? bad : warn)('clientCertificateEnds', values)
+    })
+  return worst(found, 'moreClientCertificates')
+}
+
+/** During a change of authority, the members accept two. The newer one counts. */
+export function checkAuthority({ nowMs, patients }: Facts): Finding[] {
+  const ends = patients
+    .flatMap(({ certificates }) => certificates?.authorities ?? [])
+    .map(({ endMs }) => endMs)
+  const endMs = Math.max(...ends)
+  if (ends.length === 0 || endMs - nowMs >= AUTHORITY_WARN_MS) return []
+  return [(endMs - nowMs < CERTIFICATE_WARN_MS ? bad : warn)('authorityEnds', { endMs })]
 }

@@ -56,6 +56,16 @@ export const en = {
   certificateEnds: 'A certificate of {name} ({use}) ends at {endMs:moment}. Renew it: tranca cert renew',
   certificateEnded:
     'A certificate of {name} ({use}) ended at {endMs:moment}. Renew it now: tranca cert renew',
+  certificateNotRenewed:
+    'A certificate of {name} ({use}) ends at {endMs:moment}, and the member has not renewed it yet. Find out why, on that machine: journalctl -u tranca-renew',
+  clientCertificateEnds:
+    'The certificate of the client {name} ends at {endMs:moment}. Make a new one, and copy it to that client: tranca cert client /etc/tranca/certs {name} --role {role} --out {name} --force',
+  clientCertificateEnded:
+    'The certificate of the client {name} ended at {endMs:moment}. It cannot connect until it has a new one: tranca cert client /etc/tranca/certs {name} --role {role} --out {name} --force',
+  moreClientCertificates:
+    '{count:number} more {count:client needs|clients need} a new certificate. They are named when the first ones have theirs.',
+  authorityEnds:
+    'The authority of the cluster ends at {endMs:moment}. No certificate is valid after that. Begin a new one: tranca cert authority begin',
   foreignFiles: '{name} runs as {user}, and {file} belongs to another user. Run: chown -R {user} {directory}',
   disks: 'The disks have room: at least {free} GB.',
   diskLow: '{name} has only {free} GB free at {path}. Make room, or use a larger disk.',

@@ -62,6 +62,16 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
   certificateEnds: 'Um certificado de {name} ({use}) vence em {endMs:moment}. Renove: tranca cert renew',
   certificateEnded:
     'Um certificado de {name} ({use}) venceu em {endMs:moment}. Renove agora: tranca cert renew',
+  certificateNotRenewed:
+    'Um certificado de {name} ({use}) vence em {endMs:moment}, e o membro ainda não o renovou. Descubra o motivo, nessa máquina: journalctl -u tranca-renew',
+  clientCertificateEnds:
+    'O certificado do cliente {name} vence em {endMs:moment}. Crie um novo e copie-o para esse cliente: tranca cert client /etc/tranca/certs {name} --role {role} --out {name} --force',
+  clientCertificateEnded:
+    'O certificado do cliente {name} venceu em {endMs:moment}. Ele não consegue se conectar até receber um novo: tranca cert client /etc/tranca/certs {name} --role {role} --out {name} --force',
+  moreClientCertificates:
+    'Mais {count:number} {count:cliente precisa|clientes precisam} de um certificado novo. Os nomes aparecem quando os primeiros tiverem os seus.',
+  authorityEnds:
+    'A autoridade do cluster vence em {endMs:moment}. Depois disso, nenhum certificado vale. Comece uma nova: tranca cert authority begin',
   foreignFiles: '{name} roda como {user}, e {file} é de outro usuário. Execute: chown -R {user} {directory}',
   disks: 'Os discos têm espaço: pelo menos {free} GB.',
   diskLow: '{name} tem só {free} GB livres em {path}. Libere espaço ou use um disco maior.',
