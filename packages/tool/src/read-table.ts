@@ -136,14 +136,17 @@ export function decodeText(bytes: Uint8Array): string {
 }
 
 /**
- * The first cell of each line of a list, which has no titles that would show its separator.
+ * The lines of a list that may have no titles. Its separator is the one that most lines have first.
  *
  * @throws TableError
  */
-export function readFirstColumn(text: string): string[] {
-  const list = text.replace(/^\uFEFF?sep=.[\r\n]/, '\n')
-  const found = /[;,\t]/.exec(list.replace(/^ *"(?:[^"]|""){0,1000}"/gm, ''))?.[0]
-  const { rows, openQuote } = parseRows(list, separators.find((each) => each === found) ?? ',')
+export function readList(text: string): string[][] {
+  const list = text.replace(/^\uFEFF?sep=.(?=[\r\n])/, '')
+  const firsts = list
+    .split(/[\r\n]+/, TITLE_LINES_MAX)
+    .map((line) => /[;,\t]/.exec(line.replace(/^ *"(?:[^"]|""){0,999}"/, ''))?.[0])
+  const count = (separator: Separator) => firsts.filter((first) => first === separator).length
+  const { rows, openQuote } = parseRows(list, separators.toSorted((a, b) => count(b) - count(a))[0]!)
   if (openQuote !== undefined) throw new TableError('quote', openQuote, '')
-  return rows.map(({ cells }) => asTyped(cells[0]!)).filter((cell) => cell !== '')
+  return rows.map(({ cells }) => cells.map(asTyped))
 }

@@ -5,7 +5,7 @@ import t from 'tap'
 import { stringify } from 'yaml'
 import { z } from 'zod'
 import { Random } from '../src/random.ts'
-import { readFirstColumn, readTable } from '../src/read-table.ts'
+import { readList, readTable } from '../src/read-table.ts'
 import { FileError, readPem, readSecret, readText } from '../src/saved/file.ts'
 import { readSettings, readYaml } from '../src/saved/settings.ts'
 import { decodeSaved, readUpload, TABLE_LIMITS } from '../src/saved/text.ts'
@@ -117,7 +117,10 @@ t.test('a table in any ordinary form gives the same cells', async (t) => {
     ({ line }) => line,
   )
   t.strictSame(lines, [2, 5], 'lines count as in an editor')
-  t.strictSame(readFirstColumn('sep=;\r\n"Silva, Ana";x\r\n\r\nbia;y,z\r\n'), ['Silva, Ana', 'bia'])
+  t.strictSame(readList('sep=;\r\n"Silva, Ana";x\r\n\r\nbia;y,z\r\n'), [
+    ['Silva, Ana', 'x'],
+    ['bia', 'y,z'],
+  ])
 })
 
 t.test('a secret in any ordinary form is what a person would type', async (t) => {

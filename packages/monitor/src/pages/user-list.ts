@@ -1,15 +1,23 @@
-import { readFirstColumn, TableError } from '@tranca/tool/read-table'
+import { readList, TableError } from '@tranca/tool/read-table'
 
 /**
- * The first cell of each line, once each. A title that says what the column is names nobody.
+ * The logins of a list, once each: its first column, or the one with the title `login`. Titles, and the lines above them, name
+ * nobody.
  *
  * @returns `openQuote`: the line of a quote that is not closed; then there are no users
  */
 export function usersOf(text: string): { readonly users: readonly string[]; readonly openQuote?: number } {
   try {
-    const cells = readFirstColumn(text).map((cell) => cell.normalize('NFC'))
-    const isTitle = /^(user|usu[aá]rio|login|nome|name)$/i.test(cells[0] ?? '')
-    return { users: [...new Set(isTitle ? cells.slice(1) : cells)] }
+    const rows = readList(text)
+    // Titles have no empty cell, so only the first of the widest lines can be the titles.
+    const widths = rows.slice(0, 20).map((cells) => cells.filter((cell) => cell !== '').length)
+    const at = widths.indexOf(Math.max(...widths))
+    const titles = rows[at] ?? []
+    const login = titles.findIndex((title) => title.toLowerCase() === 'login')
+    const isTitle = (cell = '') => /^(user|usu[aá]rio|login|nome|name)$/i.test(cell.normalize('NFC'))
+    const from = login >= 0 || isTitle(titles[0]) ? at + 1 : isTitle(rows[0]?.[0]) ? 1 : 0
+    const users = rows.slice(from).map((cells) => (cells[Math.max(login, 0)] ?? '').normalize('NFC'))
+    return { users: [...new Set(users)].filter((user) => user !== '') }
   } catch (error) {
     if (error instanceof TableError) return { users: [], openQuote: error.line }
     throw error

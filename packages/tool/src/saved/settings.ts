@@ -72,7 +72,7 @@ function problemOf(issue: Issue, found: unknown): FileProblem {
   }
   switch (issue.code) {
     case 'invalid_type': {
-      if (found === undefined) return { code: 'missing' }
+      if (found === undefined || (found === null && issue.path.length > 0)) return { code: 'missing' }
       const expected = issue.expected === 'record' ? 'object' : issue.expected
       return { code: types.find((type) => type === expected) ?? 'invalid' }
     }
