@@ -231,9 +231,10 @@ t.test('files that would fill the memory are refused with a heap of 256 MB', asy
   const aliases = Array.from({ length: 20 }, (_, at) => `a${at + 1}: &a${at + 1} [${`*a${at},`.repeat(9)}]`)
   const cases = [
     ['tooManyValues', `a0: &a0 [x]\n${aliases.join('\n')}`],
-    ['tooDeep', '['.repeat(300_000)],
+    ['tooDeep', '['.repeat(150_000)],
     ['tooDeep', '- '.repeat(150_000)],
-    ['tooManyTokens', `[${'1,'.repeat(500_000)}]`],
+    ['tooManyValues', `[${'1,'.repeat(500_000)}]`],
+    ['tooManyTokens', '\n'.repeat(1_000_000)],
     ['syntax', `[${','.repeat(200_000)}]`],
   ] as const
   const files = cases.map(([, text], at) => {

@@ -629,7 +629,7 @@ export const en: Texts = {
     noProduct: 'The contract has no named products.',
     import: 'Import',
     importTitle: 'Give units to many users',
-    importHint: 'One login in each line, or a CSV file: the first column counts.',
+    importHint: 'One login in each line, or a CSV file: the column Login counts, or else the first one.',
     importQuote: (line: number) => `Line ${line}: a quote is missing.`,
     importFile: 'Choose a file',
     importList: 'Logins',

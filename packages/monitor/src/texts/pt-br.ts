@@ -650,7 +650,7 @@ export const ptBr = {
     noProduct: 'O contrato não tem produtos nominais.',
     import: 'Importar',
     importTitle: 'Dar unidades a muitos usuários',
-    importHint: 'Um login por linha, ou um arquivo CSV: vale a primeira coluna.',
+    importHint: 'Um login por linha, ou um arquivo CSV: vale a coluna Login ou, sem ela, a primeira.',
     importQuote: (line: number) => `Linha ${line}: faltam aspas.`,
     importFile: 'Escolher arquivo',
     importList: 'Logins',

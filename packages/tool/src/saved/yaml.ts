@@ -1,6 +1,6 @@
 import {
   Composer,
-  type CST,
+  CST,
   type Document,
   isAlias,
   isCollection,
@@ -37,8 +37,7 @@ export function parseYaml(text: string, file: string): Parsed {
   const refuse: Refuse = (offset, problem) => {
     throw new FileError(file, [{ ...problem, line: lineAt(offset) }])
   }
-  if (hasTooManyTokens(source))
-    throw new FileError(file, [{ code: 'tooManyTokens', values: { limit: TOKENS_MAX } }])
+  checkTokens(source, file)
   const [first, second] = compose(tokensOf(source, lines, refuse), source.length)
   const document = first!
   const [broken] = document.errors
@@ -65,12 +64,20 @@ export function parseYaml(text: string, file: string): Parsed {
   }
 }
 
-function hasTooManyTokens(source: string): boolean {
-  if (source.length < TOKENS_MAX / 2) return false
-  let count = 0
-  for (const _ of new Lexer().lex(source)) if (++count > TOKENS_MAX) return true
-  return false
+/** The lexer is many times faster than the parser, and keeps nothing. */
+function checkTokens(source: string, file: string): void {
+  if (source.length < VALUES_MAX) return
+  let tokens = 0
+  let values = 0
+  for (const lexeme of new Lexer().lex(source)) {
+    if (++tokens > TOKENS_MAX)
+      throw new FileError(file, [{ code: 'tooManyTokens', values: { limit: TOKENS_MAX } }])
+    if (valueStarts.has(lexeme[0]!) && ++values > VALUES_MAX) throw new FileError(file, [tooManyValues])
+  }
 }
+
+const valueStarts = new Set([CST.SCALAR, '"', "'", '[', '{'])
+const tooManyValues: FileProblem = { code: 'tooManyValues', values: { limit: VALUES_MAX } }
 
 /** The first two documents. */
 function compose(tokens: Iterable<CST.Token>, length: number): (Document.Parsed | undefined)[] {
@@ -132,7 +139,7 @@ function checkNodes(document: Document, lineAt: (offset: number) => number, refu
       extent.depth = Math.max(extent.depth, depth + 1)
       const at = startOf(child) ?? offset
       if (extent.depth > DEPTH_MAX) refuse(at, tooDeep)
-      if (extent.count > VALUES_MAX) refuse(at, { code: 'tooManyValues', values: { limit: VALUES_MAX } })
+      if (extent.count > VALUES_MAX) refuse(at, tooManyValues)
     }
     if (isSeq(node)) for (const item of node.items) add(item)
     if (isMap(node)) {
