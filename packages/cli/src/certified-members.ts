@@ -1,8 +1,7 @@
 import { isIPv6 } from 'node:net'
 import { isHost, parseAddress } from '@tranca/client'
-import { parse } from 'yaml'
 import { usage } from './errors.ts'
-import { readGiven } from './given-files.ts'
+import { given } from './given-files.ts'
 
 /** A member that needs a certificate. */
 export interface CertifiedMember {
@@ -27,12 +26,8 @@ const NAME = /^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$/
  */
 export async function membersOfConfig(file: string): Promise<CertifiedCluster> {
   const { configSchema } = await import('@tranca/node')
-  let raw: unknown
-  try {
-    raw = parse(readGiven('--config', file))
-  } catch (error) {
-    throw usage(`--config: ${file}: ${(error as Error).message}`)
-  }
+  const { readYaml } = await import('@tranca/tool/settings')
+  const raw = given('--config', () => readYaml(file)).value
   const found = configSchema
     .pick({ cluster: true, members: true, virtualAddress: true })
     .strip()

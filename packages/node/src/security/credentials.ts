@@ -1,13 +1,16 @@
 import { constants, X509Certificate } from 'node:crypto'
-import { readFileSync, statSync } from 'node:fs'
+import { statSync } from 'node:fs'
 import { createSecureContext, type SecureContext, type SecureContextOptions } from 'node:tls'
 import { certificatesIn, fingerprintOf, issuerOf } from '@tranca/certificates'
 import { userName } from '@tranca/storage'
+import { readPem } from '@tranca/tool/saved-file'
 import type { Logger } from 'pino'
 import { type Identity, identityOf, type ShownCertificate } from '../environment/identity.ts'
 import { NodeError } from '../errors.ts'
 import { limits } from '../limits.ts'
-import { readSecret } from './secret-file.ts'
+
+/** The bundle of all public authorities has a quarter of a megabyte. */
+const CERTIFICATES_SIZE_MAX = 16 * 1024 * 1024
 
 /** Files in PEM, by absolute path. Each of `ca` and `cert` may hold several certificates. */
 export interface CredentialFiles {
@@ -167,9 +170,9 @@ function stampOf(files: CredentialFiles): string {
 }
 
 function load(field: string, files: CredentialFiles): Loaded {
-  const ca = read(field, 'ca', files.ca, readText)
-  const cert = read(field, 'cert', files.cert, readText)
-  const key = read(field, 'key', files.key, readSecret)
+  const ca = read(field, 'ca', files.ca, readCertificates)
+  const cert = read(field, 'cert', files.cert, readCertificates)
+  const key = read(field, 'key', files.key, (file) => readPem(file, { ownerOnly: true }))
   try {
     const certificate = new X509Certificate(cert)
     const options: SecureContextOptions = {
@@ -198,24 +201,25 @@ function load(field: string, files: CredentialFiles): Loaded {
   }
 }
 
-function readText(file: string): string {
-  const text = readFileSync(file, 'utf8')
-  if (!text.includes('-----BEGIN CERTIFICATE-----')) throw new Error('the file has no certificate (PEM)')
+function readCertificates(file: string): string {
+  const text = readPem(file, { sizeMax: CERTIFICATES_SIZE_MAX })
+  if (!text.includes('-----BEGIN CERTIFICATE-----'))
+    throw new Error(`${file}: the file has no certificate (PEM)`)
   return text
 }
 
 /** Files that root has copied are the usual case. */
-function whyUnread(cause: unknown, file: string): string {
-  const { code, message } = cause as NodeJS.ErrnoException
-  if (code !== 'EACCES') return message
+function whyUnread(error: unknown, file: string): string {
+  const { cause, message } = error as Error
+  if ((cause as NodeJS.ErrnoException | undefined)?.code !== 'EACCES') return message
   const user = userName()
-  return `user ${user} runs the node, but may not read the file: 'chown ${user} ${file}'`
+  return `${file}: user ${user} runs the node, but may not read the file: 'chown ${user} ${file}'`
 }
 
 function read(field: string, name: string, file: string, reader: (file: string) => string): string {
   try {
     return reader(file)
   } catch (cause) {
-    throw new NodeError('CONFIG_INVALID', `${field}.${name}: ${file}: ${whyUnread(cause, file)}`, { cause })
+    throw new NodeError('CONFIG_INVALID', `${field}.${name}: ${whyUnread(cause, file)}`, { cause })
   }
 }
