@@ -1,5 +1,6 @@
 import t from 'tap'
 import { signalsFor } from '../src/io.ts'
+import { renewalTask } from '../src/renewal/windows-task.ts'
 import { run } from '../src/run.ts'
 import { firewallRule, installation, runsWith, stateIn } from '../src/windows/service.ts'
 import { memoryIo } from './kit.ts'
@@ -75,3 +76,10 @@ await t.test(
     t.match(io.err(), /systemctl enable --now tranca/)
   },
 )
+
+await t.test('the task that renews certificates quotes its paths, also the root of a drive', async (t) => {
+  const lineFor = (config: string) => renewalTask('tranca', plan.command.slice(0, 2), config).at(-1)
+  const program = String.raw`"C:\Program Files\Tranca\node.exe" "C:\Tranca\main.js" cert renew --due --dir`
+  t.equal(lineFor('D:\\My Tranca'), `${program} "D:\\My Tranca"`)
+  t.equal(lineFor('D:\\'), `${program} "D:\\."`)
+})
