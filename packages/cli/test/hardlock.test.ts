@@ -83,6 +83,15 @@ await t.test('a member without its hardlock is not made the leader, and the reas
   const health = await tranca(['health'], here)
   t.match(health, { code: 0, stderr: /Warning of .*hardlock/ }, 'the others are there')
 
+  t.equal((await tranca(['drain', other], here)).code, 0)
+  t.match(await tranca(['drain', leader], here), { code: 1, stderr: /other members prove no hardlock/ })
+  t.notMatch(
+    (await tranca(['history'], here)).stdout,
+    new RegExp(`${leader} was drained`),
+    'nothing is stored',
+  )
+  t.equal((await tranca(['undrain', other], here)).code, 0)
+
   renameSync(`${file}.away`, file)
   await until('it is back', async () => (await members()).every(([, may]) => may))
   t.match(await tranca(['promote', victim], here), { code: 0 })
