@@ -1,11 +1,15 @@
 import { existsSync, mkdirSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
+import { memberFiles } from '@tranca/certificates'
 import { readAddress } from '@tranca/client'
 import type { Command } from 'commander'
+import { readKeptAuthority } from '../authority-folder.ts'
 import { group, type Kit, leaf } from '../command-kit.ts'
 import type { Context } from '../context.ts'
 import { usage } from '../errors.ts'
+import { publishNotice } from '../renewal/notice.ts'
+import { renewalTask, renewalTaskRemoval } from '../renewal/windows-task.ts'
 import {
   firewallRule,
   installation,
@@ -98,7 +102,13 @@ async function install(
   const former = await runWindows(['sc', 'qc', name, '8192']).catch(() => '')
   const isThere = runsWith(former, config)
   for (const folder of plan.folders) mkdirSync(folder, { recursive: true })
-  for (const command of installation(plan, isThere)) await runWindows(command)
+  const home = dirname(config)
+  const kept = readKeptAuthority(home)
+  // The notice must exist before the service can get the right to read it.
+  if (kept !== undefined) publishNotice(home, kept)
+  const files = [...plan.files, ...(kept === undefined ? [] : [memberFiles(home).notice])]
+  for (const command of installation({ ...plan, files }, isThere)) await runWindows(command)
+  if (kept !== undefined) await runWindows(renewalTask(name, plan.command.slice(0, 2), home))
   if (!isThere || (await stateOf(name)) === 'stopped') await runWindows(['sc', 'start', name])
   context.out.say('say.serviceInstalled', { name, file: plan.logFile })
   context.out.say('say.serviceFirewall', { command: firewallRule(plan) })
@@ -114,6 +124,8 @@ async function remove(context: Context, options: Options): Promise<void> {
     }
   }
   await runWindows(['sc', 'delete', name])
+  // A member whose authority is offline has no such task.
+  await runWindows(renewalTaskRemoval(name)).catch(() => '')
   context.out.say('say.serviceRemoved', { name })
 }
 
