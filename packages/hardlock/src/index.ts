@@ -21,19 +21,19 @@ export { type Leading, Prover, type Question } from './proof/prover.ts'
 export { AnswerKey, isAnswer, makeVerifier } from './proof/verifier.ts'
 export { type SoftPermission, softDriver } from './soft/driver.ts'
 export { formatToken, parseToken, type SoftToken } from './soft/token.ts'
+export { clusterTermText, termDeclarations } from './term.ts'
 export {
   type CloneFile,
   type ClusterRequest,
-  formatClusterRequest,
-  packClone,
-  parseClusterRequest,
   formatCloneFile,
   formatCloneRequest,
+  formatClusterRequest,
   makeCloneFile,
+  packClone,
   parseCloneFile,
   parseCloneRequest,
+  parseClusterRequest,
 } from './tpm/clone-file.ts'
-export { clusterTermText, termDeclarations } from './term.ts'
 export { CloneError, openTpmHardlock, tpmDriver, tpmRequest } from './tpm/driver.ts'
 export { MACHINE_TPM } from './tpm/transport.ts'
 export { yubikeyDriver } from './yubikey/driver.ts'

@@ -10,15 +10,15 @@ import {
   formatClusterRequest,
   makeCloneFile,
   packClone,
-  parseClusterRequest,
   parseCloneFile,
   parseCloneRequest,
+  parseClusterRequest,
 } from '../src/tpm/clone-file.ts'
 import { CloneError, openTpmHardlock, tpmDriver, tpmRequest } from '../src/tpm/driver.ts'
 import { causeOf } from '../src/tpm/response-codes.ts'
-import { wrapSecret } from '../src/tpm/wrap.ts'
 import { Tpm } from '../src/tpm/tpm.ts'
 import { openTpm } from '../src/tpm/transport.ts'
+import { wrapSecret } from '../src/tpm/wrap.ts'
 import { conformance, failsWith, hmac } from './kit/conformance.ts'
 import { lackOfTpm, SoftwareTpm } from './kit/software-tpm.ts'
 

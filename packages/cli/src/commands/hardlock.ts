@@ -5,9 +5,9 @@ import {
   type FoundDevice,
   HardlockError,
   isAnswer,
+  MACHINE_TPM,
   softDriver,
   tpmDriver,
-  MACHINE_TPM,
   yubikeyDriver,
 } from '@tranca/hardlock'
 import { type HardlockConsent, isTpmSerial, parseKeyFile } from '@tranca/license-key'
@@ -18,11 +18,11 @@ import type { Context } from '../context.ts'
 import { Exit, usage } from '../errors.ts'
 import { exitCodes } from '../exit-codes.ts'
 import { rewriteFile } from '../given-files.ts'
-import { mayLead, mayLeadText } from '../may-lead.ts'
-import { isSame, type WrittenDevice, withDevice } from '../written-devices.ts'
 import { refused } from '../hardlock-refusal.ts'
 import { tpmEntry } from '../machine-hardlocks.ts'
+import { mayLead, mayLeadText } from '../may-lead.ts'
 import { statusOfMembers, withoutEmergency } from '../member-statuses.ts'
+import { isSame, type WrittenDevice, withDevice } from '../written-devices.ts'
 import { requestAllTpms, requestOwnTpm } from './hardlock-request.ts'
 
 interface Places {

@@ -1,5 +1,5 @@
-import { HardlockError } from '../errors.ts'
 import { CLONES_MAX, isId } from '@tranca/license-key'
+import { HardlockError } from '../errors.ts'
 import type { CloneRequest, Secret } from '../hardlock.ts'
 import { mustHaveBoth } from '../programmed.ts'
 import { keyObjectOf, pointOf, serialOf } from './keys.ts'

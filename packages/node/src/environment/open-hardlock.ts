@@ -2,8 +2,8 @@ import {
   type Driver,
   type Hardlock,
   HardlockError,
-  softDriver,
   openTpmHardlock,
+  softDriver,
   yubikeyDriver,
 } from '@tranca/hardlock'
 
