@@ -170,6 +170,19 @@ await t.test('a request that waits keeps its place over broken connections', asy
   t.match(await third, { status: 200 })
 })
 
+await t.test('a caller ends its wait by the key of its request', async (t) => {
+  const place = await startPlace(t)
+  const erp = await new Erp(place).open()
+  const waiter = { 'tranca-owner': 'second', 'idempotency-key': crypto.randomUUID() }
+  const cancel = async () => (await erp.ask('DELETE', `/v1/requests/${waiter['idempotency-key']}`)).body
+  t.strictSame(await cancel(), { canceled: false }, 'it has not arrived')
+  await erp.ask('POST', '/v1/locks', { names: ['A'] }, { 'tranca-owner': 'first' })
+  const waiting = erp.ask('POST', '/v1/locks', { names: ['A'], waitMs: -1 }, waiter)
+  while (!(await cancel()).canceled) await new Promise((resolve) => setTimeout(resolve, 10))
+  t.equal((await waiting).body.type, 'canceled')
+  t.strictSame(await cancel(), { canceled: false }, 'it has its answer')
+})
+
 await t.test(
   'a dead user loses its locks: by its lease, or because the keeper does not name it',
   async (t) => {

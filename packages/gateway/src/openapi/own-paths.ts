@@ -15,6 +15,13 @@ interface OwnPath {
 const refused = { $ref: '#/components/responses/Problem' }
 const session = { $ref: '#/components/parameters/Session' }
 const sessionInPath = { name: 'session', in: 'path', required: true, schema: { type: 'string' } }
+const requestInPath = {
+  name: 'request',
+  in: 'path',
+  required: true,
+  description: 'Its `Idempotency-Key`.',
+  schema: { type: 'string', format: 'uuid' },
+}
 
 const json = (schema: object, example?: object) => ({
   content: { 'application/json': { schema, ...(example && { example }) } },
@@ -115,16 +122,7 @@ export const ownPaths: readonly OwnPath[] = [
     operationId: 'request.get.http',
     tags: ['session'],
     summary: 'Waits for a command that was answered with 202',
-    parameters: [
-      {
-        name: 'request',
-        in: 'path',
-        required: true,
-        description: 'Its `Idempotency-Key`.',
-        schema: { type: 'string', format: 'uuid' },
-      },
-      session,
-    ],
+    parameters: [requestInPath, session],
     responses: {
       '200': {
         description: 'Its state.',
@@ -140,6 +138,17 @@ export const ownPaths: readonly OwnPath[] = [
       '4XX': refused,
       '5XX': refused,
     },
+  },
+  {
+    method: 'DELETE',
+    path: '/v1/requests/{request}',
+    operationId: 'request.cancel.http',
+    tags: ['session'],
+    summary: 'Ends the wait of a command, which is then refused with `canceled`',
+    description:
+      '`canceled: false`: the command does not wait. It has not arrived yet, or it has its answer. Read that answer, and give back what it grants.',
+    parameters: [requestInPath, session],
+    ...answers(json(object({ canceled: { type: 'boolean' } }, ['canceled']))),
   },
   {
     method: 'GET',

@@ -148,7 +148,7 @@ const none: ReadonlySet<OperationName> = new Set([
   'session.call',
   'session.close',
   'session.renew',
-  // Its callers know no ids: a wait ends with its time, or with its owner.
+  // Its callers know no ids: `DELETE /v1/requests/{request}` ends a wait.
   'request.cancel',
 ])
 

@@ -77,6 +77,16 @@ export function addSessionRoutes(router: Router, callers: Callers, emergency: Em
     const request = readUuid(parameters.get('request')!, 'request')
     await awaitRequest(exchange, await callers.of(exchange), session, request)
   })
+  router.add('DELETE', '/v1/requests/{request}', async (exchange, parameters) => {
+    const session = mustHaveSession(exchange)
+    const request = readUuid(parameters.get('request')!, 'request')
+    const { admin } = await callers.of(exchange)
+    const { signal } = exchange
+    const asked = { op: 'request.get', session: session.session, key: session.key, request } as const
+    const { id } = await admin.request(asked, { signal })
+    if (id === undefined) return exchange.send(200, { canceled: false })
+    exchange.send(200, await admin.call(session, { op: 'request.cancel', request: id }, { signal }))
+  })
 }
 
 /** Of a session that begins without the cluster. The cluster will not know it, so the program begins another one then. */
@@ -110,7 +120,8 @@ async function awaitRequest(
   const heard = stayAlive(exchange, caller, session)
   for (;;) {
     const { session: id, key } = session
-    const found = await caller.admin.request({ op: 'request.get', session: id, key, request }, { signal })
+    const asked = { op: 'request.get', session: id, key, request } as const
+    const { id: _, ...found } = await caller.admin.request(asked, { signal })
     if (found.state !== 'waiting' || performance.now() >= untilMs) {
       told(exchange, session, { heard })
       exchange.send(found.state === 'waiting' ? 202 : 200, toJson(found))

@@ -33,7 +33,7 @@ export const requestGet: Read<'request.get'> = ({ sessions }, { session: id, req
   const found = session.requests.get(hexOf(request))
   if (found === undefined) return { ok: true, value: { state: 'unknown' } }
   const answer = session.answers.get(found)
-  if (answer === undefined) return { ok: true, value: { state: 'waiting' } }
+  if (answer === undefined) return { ok: true, value: { state: 'waiting', id: found } }
   const { result } = answer
   return {
     ok: true,

@@ -1,7 +1,7 @@
 import { limits } from '../limits.ts'
 import { operation } from '../operation.ts'
 import { dictionary, free } from '../schema/free.ts'
-import { bytes, oneOf, word } from '../schema/scalars.ts'
+import { bytes, count, oneOf, word } from '../schema/scalars.ts'
 import { optional, told } from '../schema/schema.ts'
 import { sessionId } from './shapes.ts'
 
@@ -25,6 +25,7 @@ export const requestGet = operation({
     ),
     result: optional(dictionary(free), 'The result of the command, or the detail of the refusal.'),
     cause: optional(word, 'Cause of the refusal.'),
+    id: optional(count, 'Only while it waits: its id for `request.cancel`.'),
   },
   example: {
     session: 18,
