@@ -62,6 +62,13 @@ export class Driver {
     })
   }
 
+  /** Asks as a caller that may leave. `cancel` resolves when the driver has passed the cancellation to its client. */
+  begin(op: string, fields: object): { readonly outcome: Promise<Outcome>; cancel(): Promise<Outcome> } {
+    const outcome = this.ask(op, { ...fields, cancelable: true })
+    const request = this.#lastId
+    return { outcome, cancel: () => this.ask('cancel', { request }) }
+  }
+
   /** Stops all its processes, as a machine that sleeps would. */
   pause(): void {
     this.#signal('SIGSTOP')

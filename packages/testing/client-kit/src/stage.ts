@@ -29,6 +29,7 @@ export class Unsupported extends Error {
 
 const spec = { kind: 'fast', digits: 'decimal', width: 6, start: '000001' }
 const defaultTtlMs = 10_000
+const lookMs = 10
 
 /** Where a client connects, and what it must be able to do there. */
 export interface Place {
@@ -98,13 +99,42 @@ export class Steps {
   }
 }
 
+/** What a scenario needs to run with either protocol. */
+export interface AnyStage extends Steps {
+  /** Somebody else takes a lock. */
+  readonly take: (name: string) => Promise<void>
+  readonly whenWaiting: (name: string) => Promise<void>
+  /** Requests of this operation are done, and then call `until`. Their answers leave when its result resolves. */
+  readonly holdAnswers: (op: string, until: () => Promise<void>) => void
+  /** How many signs of life the client has sent. */
+  readonly renewals: () => number
+  /** Ends the session of the client behind its back. */
+  readonly endSession: () => Promise<void>
+}
+
 /** The client and a cluster that misbehaves, for the binary protocol. */
-export class Stage extends Steps {
+export class Stage extends Steps implements AnyStage {
   readonly cluster: KitCluster
 
   constructor(cluster: KitCluster, driver: Driver, { isParallel }: Pick<Scenario, 'isParallel'>) {
     super(driver, { addresses: cluster.addresses, namespace: 'kit', isParallel })
     this.cluster = cluster
+  }
+
+  readonly take = async (name: string): Promise<void> => this.cluster.take(name)
+
+  readonly whenWaiting = async (name: string): Promise<void> => {
+    while (this.cluster.waitersOf(name) === 0) await after(lookMs)
+  }
+
+  readonly holdAnswers = (held: string, until: () => Promise<void>): void => {
+    this.cluster.conduct = ({ op }) => (op === held ? { until } : undefined)
+  }
+
+  readonly renewals = (): number => this.cluster.arrived.filter(({ op }) => op === 'session.get').length
+
+  readonly endSession = async (): Promise<void> => {
+    for (const session of this.cluster.sessions) this.cluster.expire(session)
   }
 }
 

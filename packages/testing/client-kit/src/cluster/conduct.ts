@@ -29,4 +29,6 @@ export interface Conduct {
   readonly isNewer?: boolean
   /** The answer leaves later. */
   readonly delayMs?: number
+  /** Called when the request is done. The answer leaves when the result resolves. */
+  readonly until?: () => Promise<void>
 }

@@ -152,6 +152,14 @@ export class KitCluster {
     return [...this.#ledger.rows()].filter(({ key }) => key.startsWith('a/')).length
   }
 
+  /** How many requests wait for a lock. */
+  waitersOf(name: string): number {
+    const found = this.#ledger.query({ op: 'lock.get', namespace: 'kit', name } as never, {
+      namespace: 'kit',
+    })
+    return (found as { value: ResultOf<'lock.get'> }).value.queue.length
+  }
+
   /** Somebody else takes a lock. */
   take(lock: string): void {
     this.#other({
@@ -324,9 +332,10 @@ export class KitCluster {
     let bytes = Buffer.from(this.#writer.take())
     if (conduct.isNewer) bytes = Buffer.concat([strangeFrames(), withMore(bytes), strangeFrames()])
     if (conduct.times !== undefined) bytes = Buffer.concat(Array(conduct.times).fill(bytes))
-    const { cutAt, delayMs } = conduct
+    const { cutAt, delayMs, until } = conduct
     if (cutAt !== undefined) line.cut(bytes.subarray(0, cutAt))
     else if (delayMs !== undefined) setTimeout(() => line.write(bytes), delayMs)
+    else if (until !== undefined) void until().then(() => line.write(bytes))
     else line.write(bytes)
   }
 

@@ -1,13 +1,13 @@
 import { randomUUID } from 'node:crypto'
 import type { Driver } from '../driver.ts'
-import { after, type Scenario, Steps } from '../stage.ts'
+import { type AnyStage, after, type Scenario, Steps } from '../stage.ts'
 import type { RudeGateways } from './rude-gateways.ts'
 
 const lookMs = 50
 const otherTtlMs = 120_000
 
 /** A client that speaks HTTP, and gateways that misbehave. Each scenario has a namespace of its own. */
-export class HttpStage extends Steps {
+export class HttpStage extends Steps implements AnyStage {
   readonly gateways: RudeGateways
   readonly #namespace: string
   /** The session of somebody else. */
@@ -39,7 +39,12 @@ export class HttpStage extends Steps {
     while ((await this.#look(name)).queue.length === 0) await after(lookMs)
   }
 
-  /** Ends the session of the client behind its back. */
+  readonly holdAnswers = (op: string, until: () => Promise<void>): void => {
+    this.gateways.conduct = ({ what }) => (what === `POST /v1/ops/${op}` ? { until } : undefined)
+  }
+
+  readonly renewals = (): number => this.gateways.arrived.filter(({ what }) => what.endsWith('/alive')).length
+
   readonly endSession = async (): Promise<void> => {
     const session = this.gateways.arrived.find((arrived) => arrived.session !== undefined)?.session
     await this.#send('DELETE', `/v1/sessions/${session}`, {})

@@ -31,6 +31,8 @@ export interface HttpConduct {
   readonly cutAt?: number
   /** The answer leaves later. */
   readonly delayMs?: number
+  /** Called when the request is done. The answer leaves when the result resolves. */
+  readonly until?: () => Promise<void>
   /** If the cluster has no answer after this time: 202, or the connection ends if `cutAt` is there. */
   readonly holdMs?: number
   /** The answer of something that stands before the gateway. Nothing reaches the cluster. */
@@ -111,6 +113,7 @@ export class RudeGateways {
     const conduct = this.conduct(arrived) ?? {}
     const answer = conduct.instead ?? (await this.#answerOf(asked, body, conduct))
     if (conduct.delayMs !== undefined) await new Promise((resolve) => setTimeout(resolve, conduct.delayMs))
+    await conduct.until?.()
     if (conduct.isSilent) return
     if (conduct.cutAt !== undefined || answer === undefined) cut(socket, answer, conduct.cutAt ?? 0)
     else response.writeHead(answer.status, answer.headers).end(answer.body)

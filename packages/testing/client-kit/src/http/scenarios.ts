@@ -1,4 +1,5 @@
 import { told } from '../driver.ts'
+import { application } from '../scenarios/application.ts'
 import { after, type Scenario, times, Unexpected } from '../stage.ts'
 import type { HttpStage } from './http-stage.ts'
 import type { HttpArrived, HttpConduct, RudeGateways } from './rude-gateways.ts'
@@ -335,4 +336,5 @@ export const httpScenarios: readonly Scenario<HttpStage>[] = [
       return `5 numbers in ${tookMs} ms beside ${waits} that wait`
     },
   },
+  ...application,
 ]

@@ -1,5 +1,6 @@
 import type { Scenario } from '../stage.ts'
 import { answers } from './answers.ts'
+import { application } from './application.ts'
 import { breaks } from './breaks.ts'
 import { greeting } from './greeting.ts'
 import { leaders } from './leaders.ts'
@@ -13,4 +14,5 @@ export const scenarios: readonly Scenario[] = [
   ...leaders,
   ...sessions,
   ...parallel,
+  ...application,
 ]
