@@ -1,7 +1,10 @@
 import type { OperationName, RequestOf, ResultOf } from './operations.ts'
 
 export interface CallOptions {
-  /** Gives up. A wait in a queue of the cluster is canceled, and a grant that was already on its way is released. */
+  /**
+   * Gives up. A wait in a queue of the cluster is canceled, and a grant that was already on its way is released. A call that
+   * cannot be undone, such as `next` or `depart`, gives up only before it is sent.
+   */
   readonly signal?: AbortSignal | undefined
   /** Gives up after this time, in the same way. It counts from the call, connected or not. */
   readonly deadlineMs?: number | undefined

@@ -250,9 +250,6 @@ export class Owner {
   /**
    * Reserves a code (`MayIUseCode`): true if this owner now has it, false if another owner has it.
    *
-   * If the call is aborted, it is not known whether the code was reserved; {@link releaseCode} makes sure that it is
-   * not.
-   *
    * @throws RefusedError `codesExceeded` and others
    */
   async reserveCode(code: string, options: CallOptions = {}): Promise<boolean> {

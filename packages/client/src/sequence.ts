@@ -78,20 +78,21 @@ export class Reservation implements SequenceNumber {
   }
 
   /**
-   * The number has been used. Calling it again is harmless.
+   * The number has been used. Calling it again is harmless. Like `link` and `rollback`, it waits for its answer
+   * in spite of a signal or a deadline.
    *
    * @throws RefusedError `reservationLost` if it came too late: another client may already have the number
    */
-  confirm(options: CallOptions = {}): Promise<void> {
-    return this.#end({ op: 'sequence.confirm', ...this.#number() }, options)
+  confirm(_options: CallOptions = {}): Promise<void> {
+    return this.#end({ op: 'sequence.confirm', ...this.#number() })
   }
 
   /**
    * The number of a chained sequence has been used, and this is the hash of its document: the next one gets it. See
    * `Owner.chain`.
    */
-  link(hash: string, options: CallOptions = {}): Promise<void> {
-    return this.#end({ op: 'sequence.link', ...this.#number(), hash }, options)
+  link(hash: string, _options: CallOptions = {}): Promise<void> {
+    return this.#end({ op: 'sequence.link', ...this.#number(), hash })
   }
 
   /**
@@ -106,7 +107,7 @@ export class Reservation implements SequenceNumber {
   ): Promise<void> {
     const { evidence, database } = options
     const why = { ...(evidence !== undefined && { evidence }), ...(database !== undefined && { database }) }
-    return this.#end({ op: 'sequence.rollback', ...this.#number(), ...why }, options)
+    return this.#end({ op: 'sequence.rollback', ...this.#number(), ...why })
   }
 
   #number() {
@@ -114,13 +115,13 @@ export class Reservation implements SequenceNumber {
     return { owner, name, scope: { ...scope, period: this.period }, value: this.value, id: this.id }
   }
 
-  #end(
-    request: RequestOf<'sequence.confirm' | 'sequence.link' | 'sequence.rollback'>,
-    options: CallOptions,
-  ): Promise<void> {
+  /**
+   * It takes no signal and no deadline. The number is on a document or not, whether the caller still waits or not: the
+   * cluster must hear which, and the caller must hear the answer.
+   */
+  #end(request: RequestOf<'sequence.confirm' | 'sequence.link' | 'sequence.rollback'>): Promise<void> {
     // A number in doubt is still open: the next call may bring the evidence, or confirm it.
-    const ended = this.#ending.once(() => this.#caller.call(request, {}, () => undefined))
-    return this.#caller.within(ended, request.op, options)
+    return this.#ending.once(() => this.#caller.call(request, {}, () => undefined))
   }
 }
 

@@ -1,7 +1,7 @@
 import { EventEmitter } from 'node:events'
 import { limits, nodeCauses, type ServerEvent } from '@tranca/protocol'
 import { bounded } from './bounded.ts'
-import { callTrouble } from './call-options.ts'
+import { callTrouble, withoutPastWait } from './call-options.ts'
 import type { Caller, CallOptions } from './caller.ts'
 import { Numbers, type NumbersOptions } from './database/numbers.ts'
 import { Deadline } from './deadline.ts'
@@ -34,7 +34,7 @@ import { resolveSessionOptions, type SessionOptions, type SessionSettings } from
 import { Owner } from './owner.ts'
 import { Pending, type Settle, unheard } from './requests.ts'
 import { traced } from './tracing.ts'
-import { givesBack, mayWait, undoOf } from './undo.ts'
+import { givesBack, isFinal, mayWait, undoOf } from './undo.ts'
 
 export interface SessionEvents {
   /** The connection is gone. Nothing is lost yet: requests wait, and everything held stays held. */
@@ -211,7 +211,7 @@ export class Session extends EventEmitter<SessionEvents> implements Caller {
    *
    * @throws RefusedError with the cause as `code`
    * @throws InvalidRequestError, QueueFullError: nothing was sent
-   * @throws AbortedError, DeadlineError: the request may have been executed, unless it could be withdrawn
+   * @throws AbortedError, DeadlineError: a grant is given back; another command may have been executed
    * @throws SessionLostError, ClosedError
    */
   request<N extends OperationName>(request: RequestOf<N>, options: CallOptions = {}): Promise<ResultOf<N>> {
@@ -240,7 +240,7 @@ export class Session extends EventEmitter<SessionEvents> implements Caller {
     }
     return new Promise((resolve, reject) => {
       const settle = traced(this.#settings.tracer, request.op, { resolve, reject })
-      const pending = this.#add(request, settle, finish)
+      const pending = this.#add(withoutPastWait(request), settle, finish)
       if (pending === undefined) return
       if (signal !== undefined || options.deadlineMs !== undefined) {
         pending.watch(options, this.#settings.clock, this.#onGiveUp, this.#describe)
@@ -343,7 +343,7 @@ export class Session extends EventEmitter<SessionEvents> implements Caller {
 
   /** The caller goes away. What was already sent stays in the table, so that a grant on its way can be released. */
   #giveUp(pending: Pending, error: Error): void {
-    if (pending.abandoned) return
+    if (pending.abandoned || (pending.sentMs >= 0 && isFinal(pending.request))) return
     pending.abandoned = true
     pending.reject(error)
     if (pending.sentMs < 0) {

@@ -43,7 +43,9 @@ function undoOfPart(
     case 'sequence.reserve': {
       const { value, period, id } = result as ResultOf<'sequence.reserve'>
       const scope = { ...part.scope, period }
-      return [{ op: 'sequence.rollback', owner, name: part.name, scope, value, id }]
+      const { database } = part as { readonly database?: number }
+      const evidence = database === undefined ? {} : { database }
+      return [{ op: 'sequence.rollback', owner, name: part.name, scope, value, id, ...evidence }]
     }
     case 'sequence.next':
       return []
@@ -68,6 +70,26 @@ export const givesBack: ReadonlySet<string> = new Set<OperationName>([
   'sequence.link',
   'sequence.rollback',
 ])
+
+/** Nothing takes these back. */
+const final: ReadonlySet<string> = new Set<OperationName>([
+  'code.reserve',
+  'license.leaseTake',
+  'lock.downgrade',
+  'sequence.confirm',
+  'sequence.depart',
+  'sequence.ensureAtLeast',
+  'sequence.gap',
+  'sequence.link',
+  'sequence.next',
+  'sequence.rollback',
+  'sequence.set',
+])
+
+/** Whether the caller must wait for the answer once the request is sent, because an error would hide its effect. */
+export function isFinal(request: AnyRequest): boolean {
+  return request.op === 'bundle' ? request.parts.some(({ op }) => final.has(op)) : final.has(request.op)
+}
 
 /** Whether the request may stay in a queue of the cluster, so that leaving the queue needs a message. */
 export function mayWait(request: AnyRequest): boolean {

@@ -60,7 +60,7 @@ t.test('a deadline that no timer can keep is refused, and not kept at once', asy
   const session = openSession({ ...kit.reach, namespace: 'test' })
   const { addresses, ...reach } = kit.reach
   const admin = openAdmin(addresses, reach)
-  const wrong = [Number.NaN, -1, 2 ** 31, Number.POSITIVE_INFINITY].map((deadlineMs) => ({ deadlineMs }))
+  const wrong = [Number.NaN, 2 ** 31, Number.POSITIVE_INFINITY].map((deadlineMs) => ({ deadlineMs }))
   const noSignal = { signal: {} as AbortSignal }
   for (const options of [...wrong, noSignal] satisfies CallOptions[]) {
     const calls: (() => Promise<unknown>)[] = [
@@ -72,6 +72,7 @@ t.test('a deadline that no timer can keep is refused, and not kept at once', asy
     ]
     for (const call of calls) await t.rejects(kit.world.until(call()), InvalidRequestError)
   }
+  await t.rejects(session.owner('u').lock('a', { deadlineMs: -1 }), { code: 'deadline' })
   t.equal(session.outstandingCount, 0, 'nothing of them is left')
 })
 

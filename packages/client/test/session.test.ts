@@ -634,6 +634,21 @@ await t.test('an aborted reservation of a number goes back', async (t) => {
   t.equal(again.value, '000001')
 })
 
+await t.test('what cannot be undone reports its answer, in spite of a signal or a deadline', async (t) => {
+  const kit = fakeCluster()
+  const user = (await open(kit)).owner('u')
+  const abort = new AbortController()
+  const sent = [user.sequence('f').next({ signal: abort.signal }), user.sequence('f').next({ deadlineMs: 0 })]
+  abort.abort()
+  const [first, second] = await kit.world.until(Promise.all(sent))
+  t.equal(Number(second!.value), Number(first!.value) + 1)
+  t.equal((await failure(user.sequence('f').next({ signal: abort.signal }))).code, 'aborted')
+  const third = await kit.world.until(user.sequence('f').next())
+  t.equal(Number(third.value), Number(second!.value) + 1, 'the aborted call was not sent')
+  const number = await kit.world.until(user.sequence('s').reserve())
+  await t.resolves(kit.world.until(number.confirm({ signal: abort.signal, deadlineMs: -1 })))
+})
+
 await t.test('what was never sent leaves no trace when it is aborted', async (t) => {
   const kit = fakeCluster()
   const session = await open(kit)
@@ -725,7 +740,7 @@ await t.test('a call with wrong options cannot end the program later', async (t)
   const kit = fakeCluster()
   const session = await open(kit)
   const lock = await kit.world.until(session.owner('u').lock('a'))
-  t.match(await failure(lock.release({ deadlineMs: -1 })), InvalidRequestError)
+  t.match(await failure(lock.release({ deadlineMs: Number.NaN })), InvalidRequestError)
   // The release has no answer yet, and fails with the session.
   await kit.world.until(session.close({ deadlineMs: -1 }))
   await new Promise((resolve) => setImmediate(resolve))

@@ -49,6 +49,7 @@ export interface NumbersPorts {
  * confirmed and an uncommitted one returns. See {@link NumberTable} for the reason.
  */
 export class Numbers {
+  readonly #caller: Caller
   readonly #table: NumberTable
   readonly #query: Query
   readonly #onError: (error: unknown) => void
@@ -56,6 +57,7 @@ export class Numbers {
 
   private constructor({ caller, clock }: NumbersPorts, table: NumberTable, options: NumbersOptions) {
     const { query, onError = () => undefined } = options
+    this.#caller = caller
     this.#table = table
     this.#query = query
     this.#onError = onError
@@ -152,7 +154,7 @@ export class Numbers {
         return number
       }
       // Emergency mode, or a cluster before its restore, has used it; or this process slept and was shut out.
-      await report(number, outcome, database)
+      await report(this.#caller, number, outcome, database)
     }
     const problem = `${SKIPS_MAX} numbers in a row of ${sequence.name} are on documents already`
     throw new TrancaError('database', `${problem}: set the counter with tranca sequence set`)
@@ -176,7 +178,7 @@ export class Numbers {
   async #report(number: Reservation, found: Promise<Outcome>): Promise<Settlement> {
     try {
       const outcome = await found
-      await report(number, outcome, this.#table.id)
+      await report(this.#caller, number, outcome, this.#table.id)
       return outcome === 'used' ? 'confirmed' : 'returned'
     } catch (error) {
       this.#onError(error)

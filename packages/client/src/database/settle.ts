@@ -1,3 +1,4 @@
+import type { Caller } from '../caller.ts'
 import { RefusedError } from '../errors.ts'
 import type { Reservation } from '../sequence.ts'
 import type { NumberRow, Outcome } from './table.ts'
@@ -14,10 +15,16 @@ export function rowOf({ row, value, id }: Reservation): NumberRow {
 }
 
 /** Reports to the cluster what the database has recorded. */
-export async function report(number: Reservation, outcome: Outcome, database: number): Promise<void> {
+export async function report(
+  caller: Caller,
+  number: Reservation,
+  outcome: Outcome,
+  database: number,
+): Promise<void> {
   try {
-    if (outcome !== 'aborted') await number.confirm({ deadlineMs: ANSWER_MS })
-    else await number.rollback({ database, deadlineMs: ANSWER_MS })
+    const options = { deadlineMs: ANSWER_MS }
+    if (outcome !== 'aborted') await caller.within(number.confirm(), 'sequence.confirm', options)
+    else await caller.within(number.rollback({ database }), 'sequence.rollback', options)
   } catch (error) {
     if (!(error instanceof RefusedError && settledBefore.has(error.code))) throw error
   }

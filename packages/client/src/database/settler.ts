@@ -78,7 +78,7 @@ export class Settler {
     const { caller, table } = this.#parts
     const number = new NumberInDoubt(caller, new Sequence(caller, OWNER, found.name, found.scope), found)
     try {
-      await report(number, await table.decide(this.#query, rowOf(number)), table.id)
+      await report(caller, number, await table.decide(this.#query, rowOf(number)), table.id)
       return true
     } catch (error) {
       this.#fail(error)
