@@ -2,6 +2,9 @@
 
 import json
 import os
+import queue
+import signal
+import socket
 import sys
 import threading
 
@@ -11,18 +14,46 @@ import tranca
 
 client = None
 writing = threading.Lock()
+lost = threading.Event()
+# Signals arrive in the main thread, so it runs the requests that may be canceled.
+cancelable = queue.SimpleQueue()
+signaled = queue.SimpleQueue()
+
+
+class TimeLimit(Exception):
+    """As a task queue raises it from a signal handler."""
+
+
+def on_signal(*_: object) -> None:
+    signaled.put(True)
+    raise TimeLimit
+
+
+def spin() -> None:
+    while not lost.is_set():
+        pass
 
 
 def perform(op, **fields):
     global client
     if op == "open":
         addresses, namespace = fields.pop("addresses"), fields.pop("namespace")
-        client = tranca.connect(addresses, namespace, client=fields["client"], ttl_ms=fields["ttlMs"])
+        terms = {"client": fields["client"], "ttl_ms": fields["ttlMs"], "on_lost": lambda _: lost.set()}
+        client = tranca.connect(addresses, namespace, **terms)
         return {"parallel": True, "session": client.session}
-    if op == "close":
+    if op == "cancel":
+        signal.pthread_kill(threading.main_thread().ident, signal.SIGUSR1)
+        signaled.get()
+    elif op == "busy":
+        for _ in range(2):
+            threading.Thread(target=spin, daemon=True).start()
+    elif op == "whenLost":
+        lost.wait()
+    elif op == "close":
         client.close()
-        return {}
-    return client.request(op, **fields)
+    else:
+        return client.request(op, **fields)
+    return {}
 
 
 def answer(request):
@@ -31,11 +62,26 @@ def answer(request):
         outcome = {"ok": perform(**request)}
     except tranca.Refused as error:
         outcome = {"refused": error.cause, "detail": error.detail}
+    except TimeLimit as error:
+        outcome = {"ok": error.tranca_result} if hasattr(error, "tranca_result") else {"failed": "canceled"}
     except Exception as error:
         outcome = {"failed": error.code if isinstance(error, tranca.SessionLost) else repr(error)}
     with writing:
         print(json.dumps({"id": identity, **outcome}), flush=True)
 
 
-for line in sys.stdin:
-    threading.Thread(target=answer, args=(json.loads(line),), daemon=True).start()
+def read() -> None:
+    for line in sys.stdin:
+        request = json.loads(line)
+        if request.pop("cancelable", False):
+            cancelable.put(request)
+        else:
+            threading.Thread(target=answer, args=(request,), daemon=True).start()
+    cancelable.put(None)
+
+
+socket.setdefaulttimeout(0.000001)
+signal.signal(signal.SIGUSR1, on_signal)
+threading.Thread(target=read, daemon=True).start()
+for one in iter(cancelable.get, None):
+    answer(one)

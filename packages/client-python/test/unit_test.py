@@ -4,6 +4,7 @@ import contextlib
 import glob
 import json
 import os
+import pickle
 import re
 import sqlite3
 import subprocess
@@ -351,6 +352,72 @@ class AgainstACluster(unittest.TestCase):
         with mock.patch.object(_session.Pending, "wait", interrupted), self.assertRaises(KeyboardInterrupt):
             self.tranca.owner("one").lock("both")
         self.tranca.owner("other").lock("both", wait_ms=0).release()
+
+    @contextlib.contextmanager
+    def time_limit(self):
+        """The exception comes when the cluster has done the request."""
+        wait = _session.Pending.wait
+
+        def interrupted(pending):
+            wait(pending)
+            raise TimeoutError
+
+        with mock.patch.object(_session.Pending, "wait", interrupted), self.assertRaises(TimeoutError) as caught:
+            yield caught
+
+    def test_a_time_limit_leaves_only_what_was_held_before(self) -> None:
+        one, other = self.tranca.owner("one"), self.tranca.owner("other")
+        one.reserve_code("old")
+        for code in ("old", "new"):
+            with self.time_limit():
+                one.reserve_code(code)
+        self.refused("codeHeld", other.reserve_code, "old")
+        other.reserve_code("new")
+        with self.time_limit():
+            one.license(int(os.environ["TRANCA_PRODUCT"]), user="late", group="late")
+        # A read may overtake the check-in, but a command cannot.
+        other.release_codes()
+        self.assertEqual(self.tranca.request("session.get", session=self.tranca.session)["grants"], 0)
+
+        one.lock("twice")
+        inner = one.lock("twice")
+        with self.time_limit():
+            inner.release()
+        inner.release()
+        self.refused("held", other.lock, "twice", wait_ms=0)
+
+    def test_a_time_limit_does_not_hide_what_was_done(self) -> None:
+        one = self.tranca.owner("one")
+        number = one.reserve("limited", spec=tranca.spec(width=2))
+        with self.time_limit():
+            number.depart("key")
+        with self.time_limit():
+            number.confirm()
+        self.assertEqual((number.has_departed, number.is_settled), (True, True))
+        with self.time_limit() as caught:
+            one.next("limited log", spec=tranca.spec("fast", width=2))
+        self.assertEqual(caught.exception.tranca_result["first"], "01")
+
+    def test_a_deadline_that_has_passed_is_no_wait(self) -> None:
+        self.tranca.owner("one").lock("past")
+        for wait_ms in (-20, -1.0, -0.3):
+            self.refused("held", self.tranca.owner("other").lock, "past", wait_ms=wait_ms)
+        self.refused("timeout", self.tranca.owner("other").lock, "past", wait_ms=0.3)
+
+    def test_a_backdated_document_has_its_period(self) -> None:
+        one = self.tranca.owner("one")
+        number = one.reserve("yearly", "01", "01  ", spec=tranca.spec(width=2, reset="year"), period="2020")
+        number.depart("key")
+        self.assertEqual([(it.text, it.period) for it in one.in_doubt("yearly", "01", "01  ")], [("01", "2020")])
+        self.assertEqual(one.in_doubt("yearly", "01", "01", period="2021"), [])
+        spec = tranca.spec("fast", width=2, reset="year")
+        self.assertEqual([one.next("yearly log", spec=spec, period=year) for year in ("2020", "2021", "2020")], ["01", "01", "02"])
+
+    def test_errors_can_go_to_another_process(self) -> None:
+        errors = [tranca.Refused("lock.acquire", "held", {"name": "a"}), tranca.SessionLost("why"), tranca.Closed()]
+        for error in [*errors, tranca.Unreachable("why"), tranca.TrancaError("code", "why")]:
+            copy = pickle.loads(pickle.dumps(error))
+            self.assertEqual((type(copy), str(copy), vars(copy)), (type(error), str(error), vars(error)))
 
     def test_a_wait_that_is_interrupted_leaves_the_queue(self):
         one, other = self.tranca.owner("one"), self.tranca.owner("other")

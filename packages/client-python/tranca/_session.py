@@ -5,17 +5,20 @@ request stays there until its answer has come; after a break the session is resu
 these requests are sent again, in order, under their ids and with the same bytes (docs/protocol.md, "Exactly once").
 """
 
+import math
 import os
 import selectors
 import socket
 import threading
 import time
+from typing import Callable, Optional
 
 from . import _contract
+from ._codes import Codes
 from ._line import EVENT, OK, PING, PONG, REFUSED, frame
 from ._msgpack import pack
 from ._search import Search
-from ._undo import ALWAYS_FIT, may_wait, undo_of
+from ._undo import ALWAYS_FIT, FINAL, may_wait, undo_of
 from .errors import Closed, Refused, SessionLost, TrancaError, Unreachable
 
 OUTSTANDING_MAX = 32_768
@@ -34,7 +37,7 @@ MOVED = ("notLeader", "noLeader", "draining", "uncertain")
 class Pending:
     """One request from its call to its answer."""
 
-    __slots__ = ("operation", "fields", "body", "sent", "reissues", "abandoned", "result", "error", "_done")
+    __slots__ = ("operation", "fields", "body", "identity", "sent", "reissues", "abandoned", "undo", "result", "error", "_done")
 
     def __init__(self, operation, fields):
         self.operation = operation
@@ -45,9 +48,13 @@ class Pending:
         size, size_max = len(self.body[1]), _contract.LIMITS["frameSizeMax"] - HEAD_SIZE_MAX
         if size > size_max:
             raise ValueError(f"{operation} with {size} bytes, expected at most {size_max}")
+        # None until it is in the table.
+        self.identity = None
         self.sent = None
         self.reissues = 0
         self.abandoned = False
+        # The requests that give back what the answer has granted.
+        self.undo = []
         self.result = None
         self.error = None
         self._done = threading.Event()
@@ -69,13 +76,25 @@ class Pending:
         self.error = error
         self._done.set()
 
-    def wait(self):
+    def wait_for_answer(self) -> None:
         # In pieces: elsewhere than on Linux a wait without end cannot be interrupted by Ctrl-C.
         while not self._done.wait(1.0):
             pass
+
+    def wait(self):
+        self.wait_for_answer()
         if self.error is not None:
             raise self.error.with_traceback(None)
         return self.result
+
+
+def _with_whole_wait(fields: dict) -> dict:
+    """A wait that is computed from a deadline has a fraction, and is negative when the deadline has passed. Only the whole
+    number -1 is the protocol's wait without end."""
+    wait = fields.get("waitMs")
+    if not isinstance(wait, (int, float)) or (isinstance(wait, int) and wait == -1):
+        return fields
+    return {**fields, "waitMs": -1 if wait == math.inf else math.ceil(max(wait, 0))}
 
 
 class Session:
@@ -105,6 +124,7 @@ class Session:
         self._ended = threading.Event()
         # All below belongs to the session's thread.
         self._acks = []
+        self._codes = Codes()
         self._line = None
         self._search = None
         self._binding = None
@@ -123,8 +143,8 @@ class Session:
         self._wake_in.setblocking(False)
         self._wake_out.setblocking(False)
         self._opened = Pending("session.open", self._terms)
-        threading.Thread(target=self._run, name="tranca-session", daemon=True).start()
         try:
+            threading.Thread(target=self._run, name="tranca-session", daemon=True).start()
             self._opened.wait()
         except BaseException:
             self._end(Closed())
@@ -132,18 +152,25 @@ class Session:
 
     # -- for callers -----------------------------------------------------------------------------------------
 
-    def request(self, operation, fields):
-        """The namespace is that of the session, if no other is named."""
+    def request(self, operation, fields, on_done: Optional[Callable[[], None]] = None):
+        """The namespace is that of the session, if no other is named.
+
+        A signal handler or a library may raise any exception in the wait. `on_done` is called if the command takes effect
+        for good, also when the caller leaves with such an exception."""
         if operation not in _contract.OPERATIONS:
             raise ValueError(f"{operation!r} is no operation of the protocol")
         if "namespace" in _contract.OPERATIONS[operation].request.fields:
             fields = {"namespace": self._terms["namespace"], **fields}
-        pending = Pending(operation, fields)
-        identity = self._add(pending)
+        pending = Pending(operation, _with_whole_wait(fields))
         try:
-            return pending.wait()
-        except (KeyboardInterrupt, SystemExit):
-            self._abandon(identity, pending)
+            self._add(pending)
+            result = pending.wait()
+            if on_done is not None:
+                on_done()
+            return result
+        except BaseException as error:
+            if self._leave(pending, error) and on_done is not None:
+                on_done()
             raise
 
     def send(self, operation: str, fields: dict, wait_s: float) -> None:
@@ -205,22 +232,44 @@ class Session:
             if len(self._table) >= most:
                 raise TrancaError("outstandingExceeded", f"{most} requests wait for their answers")
             self._last_id += 1
-            identity = self._last_id
-            self._table[identity] = pending
-            self._unsent.append(identity)
+            pending.identity = self._last_id
+            self._unsent.append(pending.identity)
+            self._table[pending.identity] = pending
         self._wake()
-        return identity
 
-    def _abandon(self, identity, pending):
-        """The caller goes. The request stays, so that what it grants can be given back."""
+    def _leave(self, pending: Pending, error: BaseException) -> bool:
+        """The caller goes with this error. True: the command has taken effect, or goes on without its caller."""
+        gives_back = pending.operation in ALWAYS_FIT
+        with self._lock:
+            if pending.identity is None or pending.error is not None:
+                return False
+            if pending.sent is None and not gives_back:
+                self._table.pop(pending.identity, None)
+                return False
+        self._wake()
+        if pending.operation in FINAL:
+            # A second exception ends this wait.
+            pending.wait_for_answer()
+            if pending.result is not None:
+                vars(error)["tranca_result"] = pending.result
+            return pending.result is not None
+        if pending.operation == "code.reserve":
+            # A code has no count: a release that came after the caller's next reservation would take that one away.
+            pending.wait_for_answer()
+        if not gives_back:
+            self._abandon(pending)
+        return gives_back
+
+    def _abandon(self, pending):
+        """The request stays, so that what it grants can be given back."""
         with self._lock:
             pending.abandoned = True
-            result = pending.result
-        if result is not None:
+            is_answered = pending.result is not None
+        if is_answered:
             # The answer came in the same moment.
-            self._forget(undo_of(pending.operation, pending.fields, result))
+            self._forget(pending.undo)
         elif may_wait(pending.operation, pending.fields):
-            self._forget([("request.cancel", {"request": identity})])
+            self._forget([("request.cancel", {"request": pending.identity})])
 
     def _forget(self, requests):
         """Asks without waiting for the answers."""
@@ -395,11 +444,13 @@ class Session:
             self._write(identity)
 
     def _write(self, identity):
-        pending = self._table.get(identity)
-        if pending is None or self._line is None:
-            return
+        # Under the lock, because a caller that leaves takes a request out until it is sent.
+        with self._lock:
+            pending = self._table.get(identity)
+            if pending is None or self._line is None:
+                return
+            pending.sent = time.monotonic()
         acks, self._acks = self._acks, []
-        pending.sent = time.monotonic()
         self._send(pending.frame(identity, acks))
 
     def _watch_silence(self):
@@ -441,11 +492,15 @@ class Session:
             return
         self._proven = max(self._proven, pending.sent)
         result = _contract.OPERATIONS[pending.operation].result.read(row)
+        undo = undo_of(pending.operation, pending.fields, result)
+        if pending.operation == "code.reserve" and not self._codes.has(pending.fields["owner"], pending.fields["code"]):
+            undo = [("code.release", pending.fields)]
+        self._codes.learn(pending.operation, pending.fields)
         with self._lock:
-            pending.result = result
+            pending.result, pending.undo = result, undo
             is_abandoned = pending.abandoned
         if is_abandoned:
-            self._forget(undo_of(pending.operation, pending.fields, result))
+            self._forget(undo)
         pending.settle(result)
 
     def _answered(self, identity):
@@ -505,7 +560,10 @@ class Session:
         pending.reissues += 1
         with self._lock:
             del self._table[identity]
+            if pending.abandoned:
+                return
             self._last_id += 1
+            pending.identity = self._last_id
             self._table[self._last_id] = pending
             self._unsent.append(self._last_id)
 

@@ -20,7 +20,7 @@ def undo_of(operation, fields, result):
     if operation == "sequence.reserve":
         scope = {**fields["scope"], "period": result["period"]}
         number = {"owner": owner, "name": fields["name"], "scope": scope, "value": result["value"], "id": result["id"]}
-        return [("sequence.rollback", number)]
+        return [("sequence.rollback", {**number, "database": fields.get("database")})]
     return []
 
 
@@ -40,6 +40,22 @@ ALWAYS_FIT = frozenset(
         "sequence.rollback",
         "session.close",
         "session.get",
+    )
+)
+
+# Nothing takes these back, so their caller must hear the answer.
+FINAL = frozenset(
+    (
+        "license.leaseTake",
+        "lock.downgrade",
+        "sequence.confirm",
+        "sequence.depart",
+        "sequence.ensureAtLeast",
+        "sequence.gap",
+        "sequence.link",
+        "sequence.next",
+        "sequence.rollback",
+        "sequence.set",
     )
 )
 

@@ -8,6 +8,14 @@ class TrancaError(Exception):
         super().__init__(message)
         self.code = code
 
+    def __reduce__(self) -> tuple:
+        # The default calls the class with `args`, which holds only the message. Pools of processes pickle errors.
+        return _restore, (type(self), self.args), self.__dict__
+
+
+def _restore(kind: type[TrancaError], args: tuple) -> TrancaError:
+    return kind.__new__(kind, *args)
+
 
 class Refused(TrancaError):
     """An expected refusal of the cluster, such as `held` or `exhausted`; `detail` says more. Nothing was changed."""

@@ -37,8 +37,10 @@ class Held:
         """Gives it back. A second call does nothing, nor does one after the client was closed. SessionLost: it may have
         been somebody else's by now."""
         if not self._is_released:
-            _give_back(self._session, *self._release())
-            self._is_released = True
+            _give_back(self._session, *self._release(), self._on_released)
+
+    def _on_released(self) -> None:
+        self._is_released = True
 
     def _release(self):
         raise NotImplementedError
@@ -93,6 +95,7 @@ class Number:
         self.value = result["value"]
         self.text = result["prefix"] + result["value"]
         self.id = result["id"]
+        self.period = result["period"]
         self.reissued = result.get("reissued", False)
         self.document = result.get("document", "")
         self.previous = result.get("previous")
@@ -121,8 +124,15 @@ class Number:
     def depart(self, document=""):
         """Call it before the document with the number is sent. From then on the number does not return by itself: confirm
         it, or roll it back with evidence. Refused `reservationLost`: do not send the document."""
-        self._session.request("sequence.depart", {**self._fields, "document": document})
+        self._session.request("sequence.depart", {**self._fields, "document": document}, self._on_departed)
+
+    def _on_departed(self) -> None:
         self._has_departed = True
+
+    @property
+    def has_departed(self) -> bool:
+        """The cluster has recorded `depart`."""
+        return self._has_departed
 
     def confirm(self):
         """It is used for good: after the COMMIT of whatever carries it."""
@@ -142,7 +152,9 @@ class Number:
         self._settle("sequence.rollback", evidence=evidence)
 
     def _settle(self, operation, **more):
-        self._session.request(operation, {**self._fields, **more})
+        self._session.request(operation, {**self._fields, **more}, self._on_settled)
+
+    def _on_settled(self) -> None:
         self._is_settled = True
 
 
@@ -232,7 +244,7 @@ class Owner:
         return Number(self._session, self.name, name, scope, self._session.request("sequence.reserve", fields))
 
     @contextmanager
-    def chain(self, name, company="", branch="", spec=None, seed=None, ttl_ms=None, wait_ms=WAIT_FOREVER):
+    def chain(self, name, company="", branch="", spec=None, seed=None, ttl_ms=None, wait_ms=WAIT_FOREVER, period=None):
         """The next number of a chained sequence, where each document has the hash of the one before. Others wait in a queue,
         also programs in other languages, until the block ends. The block makes the document and calls `number.link(hash)`:
 
@@ -244,15 +256,15 @@ class Owner:
         After an error the number goes to the next one, unless the document was sent (`depart`): then somebody has
         to settle it first, and the next ones are refused `chainOpen`. Refused `timeout` when the wait is over."""
         with self.lock(f"sequence {name}", wait_ms=wait_ms, company=company, branch=branch):
-            with self.reserve(name, company, branch, spec, seed, ttl_ms) as number:
+            with self.reserve(name, company, branch, spec, seed, ttl_ms, period) as number:
                 yield number
                 if not number.is_settled:
                     raise ValueError(f"number {number.text} has no hash: call link(hash) before the block ends")
 
-    def in_doubt(self, name, company="", branch=""):
+    def in_doubt(self, name, company="", branch="", period=None):
         """Numbers whose documents were sent, also those of processes that are gone: ask the receiver of each
-        `document`, then `confirm()` or `rollback(evidence)`."""
-        found, after, sequence = [], None, self.sequence(name, company, branch)
+        `document`, then `confirm()` or `rollback(evidence)`. Without a `period`, it finds those of all periods."""
+        found, after, sequence = [], None, self.sequence(name, company, branch, period=period)
         while True:
             page = self._session.request("sequence.inDoubt", {"prefix": name, "limit": 1000, "after": after})
             for one in page["numbers"]:
@@ -264,21 +276,21 @@ class Owner:
             if after is None:
                 return found
 
-    def next(self, name, company="", branch="", spec=None, seed=None):
+    def next(self, name, company="", branch="", spec=None, seed=None, period=None):
         """The next number of a fast sequence, with its prefix, for good."""
-        number = self.block(name, 1, company, branch, spec, seed)
+        number = self.block(name, 1, company, branch, spec, seed, period)
         return number["prefix"] + number["first"]
 
-    def block(self, name, count, company="", branch="", spec=None, seed=None):
+    def block(self, name, count, company="", branch="", spec=None, seed=None, period=None):
         """Several numbers in one step: {first, last, count, prefix, period}."""
-        fields = {"owner": self.name, "name": name, "scope": {"company": company, "branch": branch}}
+        fields = {"owner": self.name, "name": name, "scope": {"company": company, "branch": branch, "period": period}}
         fields.update(count=count, spec=spec, seedIfAbsent=seed)
         return self._session.request("sequence.next", fields)
 
 
-def _give_back(session, operation, fields):
+def _give_back(session, operation, fields, on_done=None):
     try:
-        session.request(operation, fields)
+        session.request(operation, fields, on_done)
     except Closed:
         pass  # That has given back everything.
 
