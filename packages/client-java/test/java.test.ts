@@ -96,7 +96,7 @@ t.test('the client reads the golden vectors, and does what its pages say', { ski
 })
 
 t.test('the client passes the client kit', { skip }, async (t) => {
-  const command = ['java', ...quick, ...classPath, 'tranca.Driver'].join(' ')
+  const command = ['java', ...quick, '-Dfile.encoding=US-ASCII', ...classPath, 'tranca.Driver'].join(' ')
   for (const { scenario, verdict, seen } of await runClient(command, { jobs: 2 })) {
     t.equal(verdict, 'passed', `${scenario.name}: ${scenario.expects}; seen: ${seen}`)
   }

@@ -5,7 +5,11 @@ import static org.junit.Assert.assertFalse;
 import static org.junit.Assert.assertThrows;
 import static org.junit.Assert.assertTrue;
 
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.ObjectInputStream;
+import java.io.ObjectOutputStream;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
@@ -253,6 +257,54 @@ public final class ClientTest {
     assertTrue(Thread.interrupted());
     connect();
     tranca.owner("next").lock(Duration.ZERO, "closed").close();
+  }
+
+  @Test
+  public void aThreadThatWasInterruptedHearsWhatWasDone() {
+    Owner one = tranca.owner("one");
+    Sequence sequence = Sequence.named("interrupted").gapless(2);
+    ReservedNumber sent = one.reserve(sequence);
+    ReservedNumber dropped = one.reserve(sequence);
+    Thread.currentThread().interrupt();
+    sent.depart("key");
+    sent.confirm();
+    dropped.close();
+    assertEquals("aborted", assertThrows(TrancaException.class, () -> one.reserve(sequence)).code());
+    assertTrue(Thread.interrupted());
+    assertEquals(List.of(), one.inDoubt(sequence));
+    assertEquals("02", one.reserve(sequence).text());
+  }
+
+  @Test(timeout = 300_000)
+  public void aDeadlineThatHasPassedIsNoWait() {
+    tranca.owner("one").lock("past");
+    tranca.owner("one").permits("past", 1, 1, Duration.ZERO);
+    for (Duration wait : List.of(Duration.ofMillis(-1), Duration.ofMillis(-20), Duration.ofNanos(-1))) {
+      refused("held", () -> tranca.owner("other").lock(wait, "past"));
+      refused("noPermits", () -> tranca.owner("other").permits("past", 1, 1, wait));
+    }
+  }
+
+  @Test
+  public void aBackdatedDocumentHasItsPeriod() {
+    Owner one = tranca.owner("one");
+    Sequence yearly = Sequence.named("yearly");
+    Map<String, ?> spec = Map.of("kind", "gapless", "digits", "decimal", "width", 2, "start", "01", "reset", "year");
+    one.reserve(yearly.spec(spec).period("2020")).depart("key");
+    ReservedNumber second = one.reserve(yearly.period("2020"), Duration.ofMinutes(5));
+    assertEquals(List.of("02", "2020", "01"), List.of(second.text(), second.period(), one.reserve(yearly).text()));
+    assertEquals("2020", one.inDoubt(yearly).get(0).period());
+    assertEquals(List.of(), one.inDoubt(yearly.period("2021")));
+  }
+
+  @Test
+  public void aRefusalKeepsItsDetailOnTheWayToAnotherProcess() throws Exception {
+    tranca.owner("one").lock("far");
+    RefusedException refusal = assertThrows(RefusedException.class, () -> tranca.owner("other").lock(Duration.ZERO, "far"));
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    new ObjectOutputStream(bytes).writeObject(refusal);
+    Object copy = new ObjectInputStream(new ByteArrayInputStream(bytes.toByteArray())).readObject();
+    assertEquals(refusal.detail(), ((RefusedException) copy).detail());
   }
 
   @Test

@@ -10,17 +10,26 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.Semaphore;
 
 /** This client as a driver of the client kit (packages/testing/client-kit/README.md). */
 public final class Driver {
   private static final Gson JSON =
       new GsonBuilder().setObjectToNumberStrategy(ToNumberPolicy.LONG_OR_DOUBLE).serializeNulls().create();
+  private static final Map<Object, Thread> CANCELABLE = new ConcurrentHashMap<>();
+  private static final CompletableFuture<Void> LOST = new CompletableFuture<>();
   private static Tranca client;
 
   private Driver() {}
 
   public static void main(String[] args) throws IOException {
+    // Turkish letters and Arabic digits.
+    Locale.setDefault(Locale.forLanguageTag("tr-TR-u-nu-arab"));
     BufferedReader lines = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
     for (String line = lines.readLine(); line != null; line = lines.readLine()) {
       Map<String, Object> request = Fields.of(JSON.fromJson(line, Map.class));
@@ -30,6 +39,7 @@ public final class Driver {
 
   private static void answer(Map<String, Object> request) {
     Map<String, Object> answer = new HashMap<>(Map.of("id", request.remove("id")));
+    if (request.remove("cancelable") != null) CANCELABLE.put(answer.get("id"), Thread.currentThread());
     try {
       answer.put("ok", perform((String) request.remove("op"), request));
     } catch (RefusedException error) {
@@ -38,7 +48,8 @@ public final class Driver {
     } catch (SessionLostException error) {
       answer.put("failed", error.code());
     } catch (RuntimeException error) {
-      answer.put("failed", error.toString());
+      boolean isCanceled = error instanceof TrancaException && ((TrancaException) error).code().equals("aborted");
+      answer.put("failed", isCanceled ? "canceled" : error.toString());
     }
     synchronized (System.out) {
       System.out.println(JSON.toJson(answer));
@@ -53,8 +64,18 @@ public final class Driver {
             .namespace((String) fields.get("namespace"))
             .client((String) fields.get("client"))
             .timeToLive(Duration.ofMillis((Long) fields.get("ttlMs")))
+            .onLost(error -> LOST.complete(null))
             .connect();
         return Map.of("parallel", true, "session", client.session());
+      case "cancel":
+        CANCELABLE.get(fields.get("request")).interrupt();
+        return Map.of();
+      case "busy":
+        for (int count = 0; count < 1_000; count++) ForkJoinPool.commonPool().execute(new Semaphore(0)::acquireUninterruptibly);
+        return Map.of();
+      case "whenLost":
+        LOST.join();
+        return Map.of();
       case "close":
         client.close();
         return Map.of();

@@ -9,7 +9,10 @@ import java.util.Objects;
 
 /** Everything that one user or thread holds. Closing it gives all of it back in one step. */
 public final class Owner implements AutoCloseable {
-  /** For a wait that ends only with the grant, or with the session. */
+  /**
+   * For a wait that ends only with the grant, or with the session. Only this object means that: any other negative duration comes
+   * from a deadline that has passed, and is no wait.
+   */
   public static final Duration FOREVER = Duration.ofMillis(-1);
 
   private static final int PAGE = 1_000;
@@ -66,13 +69,18 @@ public final class Owner implements AutoCloseable {
     return withoutBlankEnds((String) part).equals(withoutBlankEnds((String) other));
   }
 
+  private static long msOf(Duration wait) {
+    if (wait == FOREVER || wait.getSeconds() >= Long.MAX_VALUE / 1_000) return -1;
+    return wait.isNegative() ? 0 : wait.plusNanos(999_999).toMillis();
+  }
+
   private Lock lock(String mode, Duration wait, String... names) {
     List<Object> locks = new ArrayList<>();
     for (String one : names) {
       locks.add(Map.of("name", Objects.requireNonNull(one, "lock: null, expected a name"), "mode", mode));
     }
     Map<String, Object> result =
-        session.request("lock.acquire", Map.of("owner", name, "locks", locks, "waitMs", wait.toMillis()));
+        session.request("lock.acquire", Map.of("owner", name, "locks", locks, "waitMs", msOf(wait)));
     Map<String, Object> held = fields("names", List.of(names));
     held.put("token", result.get("token"));
     return new Lock(session, held, result);
@@ -99,7 +107,7 @@ public final class Owner implements AutoCloseable {
     held.put("permits", permits);
     Map<String, Object> asked = new HashMap<>(held);
     asked.put("total", total);
-    asked.put("waitMs", wait.toMillis());
+    asked.put("waitMs", msOf(wait));
     return new Permits(session, held, session.request("semaphore.acquire", asked));
   }
 
@@ -130,7 +138,18 @@ public final class Owner implements AutoCloseable {
 
   /** A number of a gapless sequence, without a database. For a number in a table, {@link Numbers} is the safe way. */
   public ReservedNumber reserve(Sequence sequence) {
-    Map<String, Object> result = session.request("sequence.reserve", fields(sequence));
+    return reserve(sequence, fields(sequence));
+  }
+
+  /** @param ttl after this time the number returns, whatever the definition of the sequence says */
+  public ReservedNumber reserve(Sequence sequence, Duration ttl) {
+    Map<String, Object> asked = fields(sequence);
+    asked.put("ttlMs", ttl.toMillis());
+    return reserve(sequence, asked);
+  }
+
+  private ReservedNumber reserve(Sequence sequence, Map<String, Object> asked) {
+    Map<String, Object> result = session.request("sequence.reserve", asked);
     Map<String, Object> scope = sequence.scopeIn(result.get("period"));
     return new ReservedNumber(session, name, (String) sequence.fields.get("name"), scope, result);
   }
@@ -161,11 +180,12 @@ public final class Owner implements AutoCloseable {
 
   /**
    * Numbers whose documents were sent, also those of processes that are gone. Ask the receiver of each
-   * document, then confirm the number, or roll it back with evidence.
+   * document, then confirm the number, or roll it back with evidence. Without a period, it finds those of all periods.
    */
   public List<ReservedNumber> inDoubt(Sequence sequence) {
     Map<String, Object> wanted = Fields.of(sequence.fields.get("scope"));
     String sequenceName = (String) sequence.fields.get("name");
+    Object period = wanted.get("period");
     List<ReservedNumber> found = new ArrayList<>();
     Map<String, Object> asked = new HashMap<>(Map.of("prefix", sequenceName, "limit", PAGE));
     do {
@@ -175,7 +195,8 @@ public final class Owner implements AutoCloseable {
         Map<String, Object> scope = Fields.of(number.get("scope"));
         boolean isOfSequence = number.get("name").equals(sequenceName)
             && isSame(scope.get("company"), wanted.get("company"))
-            && isSame(scope.get("branch"), wanted.get("branch"));
+            && isSame(scope.get("branch"), wanted.get("branch"))
+            && (period == null || period.equals("") || period.equals(scope.get("period")));
         if (isOfSequence) found.add(new ReservedNumber(session, name, sequenceName, scope, number));
       }
       asked.put("after", page.get("next"));

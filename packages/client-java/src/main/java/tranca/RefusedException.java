@@ -5,7 +5,9 @@ import java.util.Map;
 /** An expected refusal of the cluster, such as `held` or `exhausted`. Nothing was changed. */
 public final class RefusedException extends TrancaException {
   private static final long serialVersionUID = 1;
-  private final transient Map<String, Object> detail;
+  /** Its maps and lists are those of java.util, which are serializable. */
+  @SuppressWarnings("serial")
+  private final Map<String, Object> detail;
 
   RefusedException(String operation, String cause, Map<String, Object> detail) {
     super(cause, operation + " was refused: " + cause + (detail.isEmpty() ? "" : " " + detail));
@@ -14,6 +16,7 @@ public final class RefusedException extends TrancaException {
 
   /** More about the cause, with the fields of docs/protocol.md: the holders, the rule, the field that is wrong. */
   public Map<String, Object> detail() {
-    return detail;
+    // Version 0.1.0 did not serialize it.
+    return detail == null ? Map.of() : detail;
   }
 }

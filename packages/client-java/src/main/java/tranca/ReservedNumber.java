@@ -42,6 +42,11 @@ public final class ReservedNumber implements AutoCloseable {
     return (String) fields.get("value");
   }
 
+  /** The year, month or day of its counter; empty if the numbers never begin again. */
+  public String period() {
+    return (String) Fields.of(fields.get("scope")).get("period");
+  }
+
   /** Somebody had it before, and did not use it. */
   public boolean isReissued() {
     return isReissued;

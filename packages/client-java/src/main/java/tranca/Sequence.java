@@ -31,6 +31,11 @@ public final class Sequence {
     return scoped("branch", branch);
   }
 
+  /** For a backdated document: `2025`, `2025-12` or `2025-12-31`, as the sequence begins again. Default: the current period. */
+  public Sequence period(String period) {
+    return scoped("period", period);
+  }
+
   /** Every number is used, or its gap is on record: for reserve. From 1 on, with so many digits. */
   public Sequence gapless(int width) {
     return spec(Map.of("kind", "gapless", "digits", "decimal", "width", width, "start", first(width)));

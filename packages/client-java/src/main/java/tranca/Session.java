@@ -115,17 +115,16 @@ final class Session implements Line.Receiver {
 
   // -- for callers ---------------------------------------------------------------------------------------------
 
-  /** The namespace is that of the session, if no other is named. */
+  /**
+   * The namespace is that of the session, if no other is named. An interrupt ends a read, and a request whose grant can be given
+   * back. Any other command waits for its answer, and leaves the interrupt for the caller.
+   */
   Map<String, Object> request(String operation, Map<String, ?> fields) {
-    Map<String, Object> whole = new HashMap<>(fields);
-    if (Contract.PROTOCOL.operation(operation).request.has("namespace")) {
-      whole.putIfAbsent("namespace", terms.get("namespace"));
-    }
-    Pending pending = new Pending(operation, whole);
-    // The thread may not have run since this process stood still.
-    if (number != 0 && remainingNs() == 0) post(this::isInTime);
-    if (!post(() -> add(pending))) throw end.get();
-    return await(pending);
+    Pending pending = pendingOf(operation, fields);
+    boolean isFinal = Undo.isFinal(pending);
+    if (!isFinal && Thread.currentThread().isInterrupted()) throw aborted(pending);
+    submit(pending);
+    return isFinal ? join(pending) : await(pending);
   }
 
   /**
@@ -134,25 +133,61 @@ final class Session implements Line.Receiver {
    */
   void giveBack(String operation, Map<String, ?> fields) {
     try {
-      request(operation, fields);
+      Pending pending = pendingOf(operation, fields);
+      submit(pending);
+      await(pending);
     } catch (TrancaException error) {
       if (!Set.of("closed", "aborted").contains(error.code())) throw error;
     }
+  }
+
+  private Pending pendingOf(String operation, Map<String, ?> fields) {
+    Map<String, Object> whole = new HashMap<>(fields);
+    if (Contract.PROTOCOL.operation(operation).request.has("namespace")) {
+      whole.putIfAbsent("namespace", terms.get("namespace"));
+    }
+    // Its deadline has passed. Only -1 is the protocol's wait without end.
+    Object waitMs = whole.get("waitMs");
+    if (waitMs instanceof Number && ((Number) waitMs).longValue() < -1) whole.put("waitMs", 0);
+    return new Pending(operation, whole);
+  }
+
+  private void submit(Pending pending) {
+    // The thread may not have run since this process stood still.
+    if (number != 0 && remainingNs() == 0) post(this::isInTime);
+    if (!post(() -> add(pending))) throw end.get();
   }
 
   private Map<String, Object> await(Pending pending) {
     try {
       return pending.answer.get();
     } catch (ExecutionException error) {
-      // The exception was made by another thread: this one's stack is what helps.
-      RuntimeException cause = (RuntimeException) error.getCause();
-      cause.setStackTrace(new Throwable().getStackTrace());
-      throw cause;
+      throw causeOf(error);
     } catch (InterruptedException error) {
       post(() -> abandon(pending));
       Thread.currentThread().interrupt();
-      throw new TrancaException("aborted", pending.operation.name + ": the thread was interrupted");
+      throw aborted(pending);
     }
+  }
+
+  /** An interrupt does not end this wait. The end of the session does. */
+  private static Map<String, Object> join(Pending pending) {
+    try {
+      return pending.answer.join();
+    } catch (CompletionException error) {
+      throw causeOf(error);
+    }
+  }
+
+  /** The exception was made by another thread: this one's stack is what helps. */
+  private static RuntimeException causeOf(Exception wrapper) {
+    RuntimeException cause = (RuntimeException) wrapper.getCause();
+    cause.setStackTrace(new Throwable().getStackTrace());
+    return cause;
+  }
+
+  private static TrancaException aborted(Pending pending) {
+    return new TrancaException("aborted", pending.operation.name + ": the thread was interrupted");
   }
 
   long number() {
@@ -508,6 +543,8 @@ final class Session implements Line.Receiver {
       // It was never acknowledged and has no answer: so it was not done, and a later one was.
       pending.reissues++;
       table.remove(id);
+      // The cancellation has named the old id.
+      if (pending.isAbandoned && Undo.mayWait(pending)) return;
       table.put(++lastId, pending);
       unsent.add(lastId);
     } else {

@@ -25,7 +25,19 @@ final class Undo {
       "session.close",
       "session.get");
 
+  /** {@link #of} takes these back. */
+  private static final Set<String> GRANTS = Set.of(
+      "license.borrow", "license.checkout", "license.lease", "lock.acquire", "semaphore.acquire", "sequence.reserve");
+
   private Undo() {}
+
+  /** Whether an error would hide an effect that nothing takes back, so that the caller must wait for the answer. */
+  static boolean isFinal(Pending pending) {
+    if (!pending.operation.isCommand) return false;
+    if (!pending.operation.name.equals("bundle")) return !GRANTS.contains(pending.operation.name);
+    List<?> parts = (List<?>) pending.fields.getOrDefault("parts", List.of());
+    return parts.stream().anyMatch(part -> "sequence.next".equals(Fields.of(part).get("op")));
+  }
 
   /** Nothing that the caller may also hold by an earlier request is given back. */
   static List<Pending> of(String operation, Map<String, Object> fields, Map<String, Object> result) {
