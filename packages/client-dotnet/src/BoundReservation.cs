@@ -32,11 +32,11 @@ namespace Tranca
         internal async Task ReportAsync(Outcome outcome, long database)
         {
             var report = outcome == Outcome.Aborted
-                ? caller.CommandAsync(path + "/rollback", owner, new { database }, HttpMethod.Put)
-                : caller.CommandAsync(path + "/confirm", owner, null, HttpMethod.Put);
+                ? Request.Command(path + "/rollback", owner, new { database }, HttpMethod.Put)
+                : Request.Command(path + "/confirm", owner, null, HttpMethod.Put);
             try
             {
-                await report.ConfigureAwait(false);
+                await caller.SendAsync(report).ConfigureAwait(false);
             }
             catch (RefusedException refusal) when (refusal.Code == "notReserved" || refusal.Code == "reservationLost")
             {

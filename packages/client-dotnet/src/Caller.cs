@@ -6,6 +6,7 @@ using System.Linq;
 using System.Net;
 using System.Net.Http;
 using System.Net.Http.Headers;
+using System.Net.Sockets;
 using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
@@ -25,12 +26,13 @@ namespace Tranca
         private const int HeldAnswerMs = 35000;
         private const int PauseMinMs = 50;
         private const int PauseMaxMs = 1000;
-        /// <summary>Text that looks like a date stays text.</summary>
-        private static readonly JsonSerializerSettings Plain =
-            new JsonSerializerSettings { DateParseHandling = DateParseHandling.None };
 
         private readonly HttpClient http;
         private readonly Uri[] gateways;
+        /// <summary>For each gateway; null where only <see cref="http"/> reaches it.</summary>
+        private readonly BlockingHttp[] blocking;
+        private readonly string language;
+        private readonly string token;
         private readonly long ttlMs;
         private readonly Stopwatch clock = Stopwatch.StartNew();
         private int current;
@@ -43,7 +45,7 @@ namespace Tranca
 
         internal string Session { get; set; }
 
-        /// <summary>Called once.</summary>
+        /// <summary>Called once. It must not wait.</summary>
         internal Action OnLost { private get; set; }
 
         internal TimeSpan Remaining =>
@@ -54,53 +56,65 @@ namespace Tranca
         /// <summary>The session was lost or closed.</summary>
         internal bool HasEnded => isLost || isClosed;
 
-        private long LeftMs => Interlocked.Read(ref untilMs) - clock.ElapsedMilliseconds;
+        /// <summary>Even <see cref="Send"/> may wait for the thread pool.</summary>
+        internal bool NeedsPool => blocking.Contains(null);
+
+        internal long LeftMs => Interlocked.Read(ref untilMs) - clock.ElapsedMilliseconds;
 
         internal Caller(Uri[] gateways, ClientOptions options)
         {
             this.gateways = gateways;
             ttlMs = (long)options.TimeToLive.TotalMilliseconds;
             untilMs = (long)options.Patience.TotalMilliseconds;
+            language = options.Language;
+            token = options.Token;
             // .NET Framework opens two connections to a server: two requests that wait would hold up all others.
-            http = options.Handler == null
-                ? new HttpClient(new HttpClientHandler { MaxConnectionsPerServer = int.MaxValue })
-                : new HttpClient(options.Handler, false);
-            http.Timeout = Timeout.InfiniteTimeSpan;
-            var headers = http.DefaultRequestHeaders;
-            headers.ExpectContinue = false;
-            // Events would come as a stream without an end.
-            headers.Accept.ParseAdd("application/json");
-            headers.AcceptLanguage.ParseAdd(options.Language);
-            if (options.Token != null) headers.Authorization = new AuthenticationHeaderValue("Bearer", options.Token);
+            var handler = options.Handler ?? new HttpClientHandler { MaxConnectionsPerServer = int.MaxValue };
+            blocking = gateways.Select(gateway => BlockingHttp.For(gateway, handler)).ToArray();
+            http = new HttpClient(handler, options.Handler == null) { Timeout = Timeout.InfiniteTimeSpan };
         }
 
-        internal Task<JObject> CommandAsync(string path, string owner, object body, HttpMethod method = null)
+        /// <summary>After a cancellation nobody knows what became of the request: so only a read may have one.</summary>
+        internal Task<JObject> SendAsync(Request request, CancellationToken cancellation = default(CancellationToken))
         {
-            return SendAsync(method ?? HttpMethod.Post, path, body, owner, Guid.NewGuid().ToString());
+            return SendAsync(request, false, cancellation);
         }
 
-        internal async Task<JObject> SendAsync(
-            HttpMethod method, string path, object body = null, string owner = null, string key = null)
+        /// <summary>Does all the work on the calling thread.</summary>
+        internal JObject Send(Request request)
         {
-            var fields = body == null ? null : JObject.FromObject(body);
-            // Once, so that a request that is sent again has the same bytes.
-            var text = fields?.ToString(Formatting.None);
-            var waits = path.StartsWith("/v1/events", StringComparison.Ordinal) || ((long?)fields?["waitMs"] ?? 0) != 0;
+            return SendAsync(request, true, CancellationToken.None).GetAwaiter().GetResult();
+        }
+
+        /// <summary>If it <paramref name="blocks"/>, it awaits only tasks that are complete.</summary>
+        private async Task<JObject> SendAsync(Request request, bool blocks, CancellationToken cancellation)
+        {
+            var endMs = clock.ElapsedMilliseconds + request.PatienceMs;
+            Func<long> leftMs = () => Math.Max(0, Math.Min(LeftMs, endMs - clock.ElapsedMilliseconds));
             var pauseMs = PauseMinMs;
             var said = "no gateway has answered";
-            while (!isLost && !isClosed && LeftMs > 0)
+            while (!HasEnded && leftMs() > 0)
             {
+                cancellation.ThrowIfCancellationRequested();
                 var used = current;
-                var gateway = gateways[(used & int.MaxValue) % gateways.Length];
+                var place = (used & int.MaxValue) % gateways.Length;
+                var gateway = gateways[place];
                 var retryMs = 0;
                 try
                 {
-                    using (var limit = new CancellationTokenSource(LimitMs(waits)))
-                    using (var answer = await AskAsync(gateway, method, path, text, owner, key, limit).ConfigureAwait(false))
+                    // A gateway that hangs is left before the session ends.
+                    var answerMs = request.Waits ? HeldAnswerMs : Math.Min(AnswerMs, ttlMs / 6);
+                    var limitMs = (int)Math.Max(1, Math.Min(answerMs, leftMs()));
+                    var sentMs = clock.ElapsedMilliseconds;
+                    var asking = blocks
+                        ? Task.FromResult(Ask(place, request, limitMs))
+                        : AskAsync(gateway, request, limitMs, cancellation);
+                    using (var answer = await asking.ConfigureAwait(false))
                     {
+                        Learn(answer, sentMs);
                         said = gateway + " was heard too late";
                         // This process may have stood still since: what the answer grants may be somebody else's by now.
-                        if (answer.StatusCode == HttpStatusCode.Accepted || LeftMs <= 0) continue;
+                        if (answer.StatusCode == HttpStatusCode.Accepted || isLost || LeftMs <= 0) continue;
                         var read = IsPassing(answer.StatusCode) ? null : await ReadAsync(answer).ConfigureAwait(false);
                         if (read != null) return read;
                         said = gateway + " answered " + (int)answer.StatusCode;
@@ -109,41 +123,64 @@ namespace Tranca
                 }
                 catch (Exception error) when (IsBreak(error))
                 {
+                    cancellation.ThrowIfCancellationRequested();
                     said = gateway + ": " + (error.InnerException ?? error).Message;
                 }
                 // Others may have left this gateway already.
                 Interlocked.CompareExchange(ref current, used + 1, used);
-                var leftMs = Math.Max(0, LeftMs);
-                await Task.Delay((int)Math.Min(Math.Max(pauseMs, retryMs), leftMs)).ConfigureAwait(false);
+                var delayMs = (int)Math.Min(Math.Max(pauseMs, retryMs), leftMs());
+                if (blocks) Thread.Sleep(delayMs);
+                else await Task.Delay(delayMs, cancellation).ConfigureAwait(false);
                 pauseMs = Math.Min(2 * pauseMs, PauseMaxMs);
             }
             if (isClosed) throw new TrancaException("closed", "The program has closed the client.");
-            if (Session == null) throw new TrancaException("unreachable", said);
+            if (Session == null || (!isLost && LeftMs > 0)) throw new TrancaException("unreachable", said);
             throw Lose("The session is no longer sure: " + said);
         }
 
-        /// <summary>A gateway that hangs is left before the session ends.</summary>
-        private int LimitMs(bool waits)
+        private HttpResponseMessage Ask(int place, Request request, int limitMs)
         {
-            var answerMs = waits ? HeldAnswerMs : Math.Min(AnswerMs, ttlMs / 6);
-            return (int)Math.Max(1, Math.Min(answerMs, LeftMs));
+            using (var message = MessageOf(gateways[place], request))
+            {
+                var answer = blocking[place]?.Send(message, request.Body, limitMs);
+                if (answer != null) return answer;
+            }
+            // On the pool, so that the application's handler does not wait for this thread's context.
+            var asking = Task.Run(() => AskAsync(gateways[place], request, limitMs, CancellationToken.None));
+            if (Task.WaitAny(new Task[] { asking }, limitMs) == 0) return asking.GetAwaiter().GetResult();
+            asking.ContinueWith(task => task.Exception, TaskScheduler.Default);
+            throw new IOException("no answer in time");
         }
 
-        private async Task<HttpResponseMessage> AskAsync(
-            Uri gateway, HttpMethod method, string path, string text, string owner, string key, CancellationTokenSource limit)
+        private async Task<HttpResponseMessage> AskAsync(Uri gateway, Request request, int limitMs, CancellationToken cancellation)
         {
-            using (var request = new HttpRequestMessage(method, new Uri(gateway, path)))
+            using (var message = MessageOf(gateway, request))
+            using (var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation))
             {
-                if (text != null) request.Content = new StringContent(text, Encoding.UTF8, "application/json");
-                if (Session != null) request.Headers.Add("Tranca-Session", Session);
-                // Names may have letters that no header takes.
-                if (owner != null) request.Headers.Add("Tranca-Owner", Uri.EscapeDataString(owner));
-                if (key != null) request.Headers.Add("Idempotency-Key", key);
-                var sentMs = clock.ElapsedMilliseconds;
-                var answer = await http.SendAsync(request, limit.Token).ConfigureAwait(false);
-                Learn(answer, sentMs);
-                return answer;
+                limit.CancelAfter(limitMs);
+                return await http.SendAsync(message, limit.Token).ConfigureAwait(false);
             }
+        }
+
+        private HttpRequestMessage MessageOf(Uri gateway, Request request)
+        {
+            var message = new HttpRequestMessage(request.Method, new Uri(gateway, request.Path));
+            if (request.Body != null)
+            {
+                message.Content = new ByteArrayContent(request.Body);
+                message.Content.Headers.ContentType = new MediaTypeHeaderValue("application/json");
+            }
+            var headers = message.Headers;
+            headers.ExpectContinue = false;
+            // Events would come as a stream without an end.
+            headers.Accept.ParseAdd("application/json");
+            headers.AcceptLanguage.ParseAdd(language);
+            if (token != null) headers.Authorization = new AuthenticationHeaderValue("Bearer", token);
+            if (Session != null) headers.Add("Tranca-Session", Session);
+            // Names may have letters that no header takes.
+            if (request.Owner != null) headers.Add("Tranca-Owner", Uri.EscapeDataString(request.Owner));
+            if (request.Key != null) headers.Add("Idempotency-Key", request.Key);
+            return message;
         }
 
         /// <summary>
@@ -178,7 +215,7 @@ namespace Tranca
             JObject said;
             try
             {
-                said = text.Length == 0 ? new JObject() : JsonConvert.DeserializeObject<JObject>(text, Plain);
+                said = text.Length == 0 ? new JObject() : Json.Parse(text);
             }
             catch (JsonException)
             {
@@ -188,12 +225,13 @@ namespace Tranca
             return answer.IsSuccessStatusCode ? said : throw new RefusedException(said);
         }
 
-        private SessionLostException Lose(string message)
+        internal SessionLostException Lose(string message)
         {
             lock (clock)
             {
-                if (!isLost && OnLost != null) Task.Run(OnLost);
+                var wasLost = isLost;
                 isLost = true;
+                if (!wasLost) OnLost?.Invoke();
             }
             return new SessionLostException(message);
         }
@@ -208,7 +246,7 @@ namespace Tranca
         private static bool IsBreak(Exception error)
         {
             return error is HttpRequestException || error is OperationCanceledException || error is IOException
-                || error is WebException || error is ObjectDisposedException;
+                || error is WebException || error is SocketException || error is ObjectDisposedException;
         }
 
         /// <summary>Requests that are on their way end with <c>closed</c>.</summary>
@@ -216,6 +254,7 @@ namespace Tranca
         {
             isClosed = true;
             http.Dispose();
+            foreach (var one in blocking) one?.Dispose();
         }
     }
 }

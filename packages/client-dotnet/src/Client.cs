@@ -24,13 +24,15 @@ namespace Tranca
         private const int CloseMs = 5000;
 
         private readonly Caller caller;
-        private readonly CancellationTokenSource closing = new CancellationTokenSource();
+        private readonly Grants grants;
+        private readonly Keeper keeper;
         private Task ended;
 
-        private Client(Caller caller)
+        private Client(Caller caller, long ttlMs)
         {
             this.caller = caller;
-            caller.OnLost = () => Lost?.Invoke(this, EventArgs.Empty);
+            grants = new Grants(caller);
+            keeper = new Keeper(caller, TimeSpan.FromMilliseconds(ttlMs / 3.0), () => Lost?.Invoke(this, EventArgs.Empty));
         }
 
         /// <summary>Raised once, from a thread of its own, when the session is lost: end the work that rests on its locks.</summary>
@@ -46,7 +48,14 @@ namespace Tranca
         /// <param name="namespace">Names of locks and sequences are apart in each namespace.</param>
         /// <param name="options">Null: the defaults.</param>
         /// <exception cref="TrancaException"><c>unreachable</c>: no gateway has answered in time.</exception>
-        public static async Task<Client> ConnectAsync(string gateways, string @namespace, ClientOptions options = null)
+        public static Task<Client> ConnectAsync(string gateways, string @namespace, ClientOptions options = null)
+        {
+            return ConnectAsync(gateways, @namespace, options, CancellationToken.None);
+        }
+
+        /// <summary>The same, until it is canceled. A session that was opened meanwhile holds nothing, and ends by itself.</summary>
+        public static async Task<Client> ConnectAsync(
+            string gateways, string @namespace, ClientOptions options, CancellationToken cancellationToken)
         {
             options = options ?? new ClientOptions();
             var addresses = gateways.Split(',').Select(address => ReadAddress(address.Trim(), options.Token)).ToArray();
@@ -56,12 +65,20 @@ namespace Tranca
                 var ttlMs = (long)options.TimeToLive.TotalMilliseconds;
                 // The same key each time: a request that is sent again finds the same session.
                 var key = Guid.NewGuid().ToString();
-                var asked = new { @namespace, client = options.Name, type = options.Installation, ttlMs, key };
-                var opened = await caller.SendAsync(HttpMethod.Post, "/v1/sessions", asked).ConfigureAwait(false);
+                var asked = new
+                {
+                    @namespace,
+                    client = options.Name,
+                    type = options.Installation,
+                    ttlMs,
+                    key,
+                    lockDelayMs = (long?)options.LockDelay?.TotalMilliseconds,
+                    codesMax = options.CodesMax,
+                };
+                var opening = new Request(HttpMethod.Post, "/v1/sessions", asked);
+                var opened = await caller.SendAsync(opening, cancellationToken).ConfigureAwait(false);
                 caller.Session = (string)opened["session"];
-                var client = new Client(caller);
-                _ = client.KeepAliveAsync(TimeSpan.FromMilliseconds(ttlMs / 3.0));
-                return client;
+                return new Client(caller, ttlMs);
             }
             catch
             {
@@ -88,7 +105,7 @@ namespace Tranca
         /// <summary>A user or a thread: locks, numbers and licenses are taken through it.</summary>
         public Owner Owner(string name)
         {
-            return new Owner(caller, name);
+            return new Owner(caller, grants, name);
         }
 
         /// <summary>
@@ -106,56 +123,47 @@ namespace Tranca
         /// <summary>Call it once a minute with all users who are still there. The others lose what they hold.</summary>
         public Task KeepOwnersAsync(params string[] alive)
         {
-            return caller.SendAsync(HttpMethod.Put, "/v1/owners", new { alive });
+            return caller.SendAsync(new Request(HttpMethod.Put, "/v1/owners", new { alive }));
         }
 
         /// <summary>Any read of the API, such as <c>/v1/licenses/explain?product=4000</c>.</summary>
         public Task<JObject> GetAsync(string path)
         {
-            return caller.SendAsync(HttpMethod.Get, path);
+            return GetAsync(path, CancellationToken.None);
+        }
+
+        /// <summary>The same, until it is canceled.</summary>
+        public Task<JObject> GetAsync(string path, CancellationToken cancellationToken)
+        {
+            return caller.SendAsync(new Request(HttpMethod.Get, path), cancellationToken);
         }
 
         /// <summary>Ends the session, and gives back everything that it holds.</summary>
         public void Dispose()
         {
-            Task.Run(CloseAsync).GetAwaiter().GetResult();
+            EndAsync(true).GetAwaiter().GetResult();
         }
 
         /// <summary>As <see cref="Dispose"/>, without holding up a thread. A second call waits for the first one.</summary>
         public Task CloseAsync()
         {
-            lock (closing) return ended = ended ?? EndAsync();
+            lock (keeper) return ended = ended ?? EndAsync(false);
         }
 
-        private async Task EndAsync()
+        private async Task EndAsync(bool blocks)
         {
-            closing.Cancel();
-            var ending = caller.SendAsync(HttpMethod.Delete, "/v1/sessions/" + caller.Session);
-            // Without an answer in this time the session ends by itself.
-            await Task.WhenAny(ending, Task.Delay(CloseMs)).ConfigureAwait(false);
-            _ = ending.ContinueWith(task => task.Exception, TaskScheduler.Default);
-            caller.Dispose();
-        }
-
-        private async Task KeepAliveAsync(TimeSpan pause)
-        {
-            var path = "/v1/sessions/" + caller.Session + "/alive";
-            while (!closing.IsCancellationRequested)
+            keeper.Stop();
+            var ending = new Request(HttpMethod.Delete, "/v1/sessions/" + caller.Session) { PatienceMs = CloseMs };
+            try
             {
-                try
-                {
-                    await Task.Delay(pause, closing.Token).ConfigureAwait(false);
-                    await caller.SendAsync(HttpMethod.Put, path).ConfigureAwait(false);
-                }
-                catch (SessionLostException)
-                {
-                    return;
-                }
-                catch (Exception error) when (error is TrancaException || error is OperationCanceledException)
-                {
-                    // Closed, or an odd answer of something between: the next one may be right.
-                }
+                if (blocks) caller.Send(ending);
+                else await caller.SendAsync(ending).ConfigureAwait(false);
             }
+            catch (Exception)
+            {
+                // Without an answer the session ends by itself.
+            }
+            caller.Dispose();
         }
     }
 }

@@ -15,7 +15,13 @@ namespace Tranca
         /// <summary>How long the session lives without a sign of life.</summary>
         public TimeSpan TimeToLive { get; set; } = TimeSpan.FromSeconds(60);
 
-        /// <summary>How long <see cref="Client.ConnectAsync"/> may look for a gateway that answers.</summary>
+        /// <summary>How long the locks of this session stay closed if it is lost. Null: not at all.</summary>
+        public TimeSpan? LockDelay { get; set; }
+
+        /// <summary>How many codes the session may reserve at a time. Null: the cluster's default.</summary>
+        public int? CodesMax { get; set; }
+
+        /// <summary>How long <see cref="Client.ConnectAsync(string, string, ClientOptions)"/> may look for a gateway that answers.</summary>
         public TimeSpan Patience { get; set; } = TimeSpan.FromSeconds(30);
 
         /// <summary>The language of refusals: <c>pt-BR</c> or <c>en</c>.</summary>
@@ -24,7 +30,10 @@ namespace Tranca
         /// <summary>A token of the cluster's configuration.</summary>
         public string Token { get; set; }
 
-        /// <summary>For client certificates, a proxy, or an authority of your own.</summary>
+        /// <summary>
+        /// For client certificates, a proxy, or an authority of your own. With a proxy or a handler class of your own, the renewal
+        /// of the session needs the thread pool.
+        /// </summary>
         public HttpMessageHandler Handler { get; set; }
     }
 }

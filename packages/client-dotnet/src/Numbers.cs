@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Concurrent;
 using System.Collections.Generic;
 using System.Data;
 using System.Data.Common;
@@ -26,6 +27,8 @@ namespace Tranca
 
         private readonly NumberTable table;
         private readonly Settler settler;
+        /// <summary>The transactions that this object has begun and will end.</summary>
+        private readonly IDictionary<DbTransaction, Draws> running = new ConcurrentDictionary<DbTransaction, Draws>();
 
         internal Numbers(Caller caller, NumberTable table, Action<Exception> onError)
         {
@@ -46,7 +49,9 @@ namespace Tranca
             DbConnection connection, Func<DbTransaction, Draw, Task<T>> work, IsolationLevel? isolation = null)
         {
             var transaction = isolation == null ? connection.BeginTransaction() : connection.BeginTransaction(isolation.Value);
-            var draws = new Draws(this, transaction);
+            var draws = running[transaction] = new Draws(this, transaction);
+            Draw draw = (owner, sequence, width, company, branch) =>
+                draws.NextAsync(owner, Sequence.Of(sequence, width, company, branch), CancellationToken.None);
             // After a failed COMMIT only a tombstone decides: the COMMIT may still be on its way.
             var hasEnded = false;
             try
@@ -54,7 +59,7 @@ namespace Tranca
                 T result;
                 try
                 {
-                    result = await work(transaction, draws.NextAsync).ConfigureAwait(false);
+                    result = await work(transaction, draw).ConfigureAwait(false);
                 }
                 catch
                 {
@@ -69,6 +74,7 @@ namespace Tranca
             }
             finally
             {
+                running.Remove(transaction);
                 Succeeds(transaction.Dispose);
                 foreach (var number in draws.Unsettled)
                 {
@@ -96,13 +102,28 @@ namespace Tranca
         /// was drawn after a savepoint is void after a rollback to that savepoint.
         /// </summary>
         /// <exception cref="ArgumentException">The transaction is null, or has ended.</exception>
-        public async Task<DrawnNumber> DrawAsync(
+        public Task<DrawnNumber> DrawAsync(
             DbTransaction transaction, Owner owner, string sequence, int width, string company = "", string branch = "")
         {
+            return DrawAsync(transaction, owner, Sequence.Of(sequence, width, company, branch));
+        }
+
+        /// <summary>
+        /// The same, for any counter and any definition. It also draws in the transaction of <c>TransactionAsync</c>, which then
+        /// settles the number. After a cancellation the number returns.
+        /// </summary>
+        public async Task<DrawnNumber> DrawAsync(
+            DbTransaction transaction, Owner owner, Sequence sequence, CancellationToken cancellationToken = default(CancellationToken))
+        {
+            Draws own;
+            if (transaction != null && running.TryGetValue(transaction, out own))
+            {
+                return await own.NextAsync(owner, sequence, cancellationToken).ConfigureAwait(false);
+            }
             var draws = new Draws(this, transaction);
             try
             {
-                return await draws.NextAsync(owner, sequence, width, company, branch).ConfigureAwait(false);
+                return await draws.NextAsync(owner, sequence, cancellationToken).ConfigureAwait(false);
             }
             catch
             {
@@ -154,9 +175,9 @@ namespace Tranca
                 this.transaction = transaction;
             }
 
-            internal async Task<DrawnNumber> NextAsync(Owner owner, string sequence, int width, string company, string branch)
+            internal async Task<DrawnNumber> NextAsync(Owner owner, Sequence sequence, CancellationToken cancellation)
             {
-                await turn.WaitAsync().ConfigureAwait(false);
+                await turn.WaitAsync(cancellation).ConfigureAwait(false);
                 try
                 {
                     if (isClosed || transaction?.Connection == null)
@@ -165,11 +186,11 @@ namespace Tranca
                     }
                     for (var skips = 0; skips < SkipsMax; skips++)
                     {
-                        var number = await owner.ReserveForAsync(numbers.settler, numbers.Database, sequence, width, company, branch)
+                        var number = await owner.ReserveForAsync(numbers.settler, numbers.Database, sequence, cancellation)
                             .ConfigureAwait(false);
                         if (await TryUseAsync(number).ConfigureAwait(false)) return number;
                     }
-                    var problem = SkipsMax + " numbers in a row of " + sequence + " are on documents already";
+                    var problem = SkipsMax + " numbers in a row of " + sequence.Name + " are on documents already";
                     throw new TrancaException("database", problem + ": set the counter with tranca sequence set");
                 }
                 finally

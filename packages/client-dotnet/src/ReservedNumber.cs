@@ -16,6 +16,18 @@ namespace Tranca
         /// <summary>What is printed: the prefix and the number.</summary>
         public string Text { get; }
 
+        /// <summary>The number without its prefix.</summary>
+        public string Value { get; }
+
+        /// <summary>The year, month or day of its counter; empty if the numbers never begin again.</summary>
+        public string Period { get; }
+
+        /// <summary>The number was issued before and was returned, so larger numbers may be on documents already.</summary>
+        public bool IsReissued { get; }
+
+        /// <summary>Only of a number in doubt: the key that <see cref="DepartAsync"/> got.</summary>
+        public string Document { get; }
+
         /// <summary>Keep it with the document until the number is confirmed: any session can settle the number with it.</summary>
         public string Reservation { get; }
 
@@ -26,7 +38,11 @@ namespace Tranca
         {
             this.caller = caller;
             this.owner = owner;
-            Text = (string)result["prefix"] + (string)result["value"];
+            Value = (string)result["value"];
+            Text = (string)result["prefix"] + Value;
+            Period = (string)(result["period"] ?? result["scope"]?["period"]);
+            IsReissued = (bool?)result["reissued"] ?? false;
+            Document = (string)result["document"];
             Reservation = (string)result["reservation"];
             Previous = (string)result["previous"];
         }
@@ -58,7 +74,7 @@ namespace Tranca
 
         private Task SettleAsync(string verb, object body)
         {
-            return caller.CommandAsync("/v1/reservations/" + Reservation + "/" + verb, owner, body, HttpMethod.Put);
+            return caller.SendAsync(Request.Command("/v1/reservations/" + Reservation + "/" + verb, owner, body, HttpMethod.Put));
         }
     }
 }

@@ -87,7 +87,7 @@ namespace Tranca
             do
             {
                 var after = page == null ? "" : Invariant($"&after={(long)page["next"]}");
-                page = await caller.SendAsync(HttpMethod.Get, path + after).ConfigureAwait(false);
+                page = await caller.SendAsync(new Request(HttpMethod.Get, path + after)).ConfigureAwait(false);
                 foreach (var doubt in page["numbers"])
                 {
                     // A cluster before level 4 ignores the filter.

@@ -5,6 +5,7 @@ using System.Data.Odbc;
 using System.Globalization;
 using System.Linq;
 using System.Reflection;
+using System.Threading;
 using System.Threading.Tasks;
 using System.Transactions;
 using Tranca;
@@ -39,6 +40,7 @@ internal static class Invoices
             await FrameworkAsync();
             await LostHoldersAsync();
             await FailedCommitsAsync();
+            await BackdatedAsync();
             await PruneAsync();
             Console.WriteLine("invoices: " + Scalar("SELECT string_agg(number, ' ' ORDER BY number) FROM invoice"));
         }
@@ -135,6 +137,20 @@ internal static class Invoices
             }));
         }
         await SayAsync("lost answer", last);
+    }
+
+    private static async Task BackdatedAsync()
+    {
+        var maria = tranca.Owner("maria");
+        var yearly = new Sequence("yearly") { Period = "2020", Spec = new { kind = "gapless", width = 6, reset = "year" } };
+        await FailsAsync<OperationCanceledException>(() => numbers.TransactionAsync(connection, async (transaction, draw) =>
+        {
+            await numbers.DrawAsync(transaction, maria, yearly);
+            await numbers.DrawAsync(transaction, maria, yearly, new CancellationToken(true));
+        }));
+        var number = await numbers.TransactionAsync(connection, (transaction, draw) => numbers.DrawAsync(transaction, maria, yearly));
+        var found = await tranca.GetAsync("/v1/sequences/yearly/values/000001?period=2020");
+        Console.WriteLine("after a cancellation: " + number.Text + " of " + number.Period + " " + found["state"]);
     }
 
     /// <summary>The library prunes once a day, so the test calls the table itself.</summary>

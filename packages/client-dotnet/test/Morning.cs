@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Globalization;
 using System.Linq;
+using System.Threading;
 using System.Threading.Tasks;
 using Tranca;
 
@@ -24,6 +25,8 @@ internal static class Morning
             await LocksAsync(maria, joao);
             await EventsAsync(tranca);
             await NumbersAsync(tranca);
+            await PeriodsAsync(tranca);
+            await CanceledAsync(tranca);
             await JointWorkAsync(tranca);
             await ChainAsync(tranca);
             Console.WriteLine("sure: " + (tranca.Remaining > TimeSpan.FromSeconds(10)));
@@ -130,6 +133,41 @@ internal static class Morning
         var state = await tranca.GetAsync("/v1/reservations/" + again.Reservation + "?namespace=" + space);
         Console.WriteLine(again.Text + " " + state["state"]);
         Console.WriteLine(await maria.NextAsync("log", 6) + " " + await maria.NextAsync("log", 6));
+    }
+
+    private static async Task PeriodsAsync(Client tranca)
+    {
+        var maria = tranca.Owner("maria");
+        var spec = new { kind = "gapless", digits = "soma1", width = 6, reset = "year", prefix = "A" };
+        var old = await maria.ReserveAsync(new Sequence("yearly") { Branch = "01  ", Period = "2020", Spec = spec, StartAfter = "000007" });
+        await old.DepartAsync("key");
+        var doubt = (await maria.InDoubtAsync(new Sequence("yearly") { Branch = "01  " })).Single();
+        Console.WriteLine("in doubt: " + doubt.Text + " of " + doubt.Period + ", " + doubt.Document);
+        await doubt.ConfirmAsync();
+        var bare = await maria.ReserveAsync(new Sequence("yearly") { Branch = "01", Period = "2020" });
+        var current = await maria.ReserveAsync("yearly", 6, branch: "01");
+        Console.WriteLine("without the definition: " + bare.Text + " of " + bare.Period + ", " + current.Text);
+        Console.WriteLine((await RefusalAsync(() => Void(maria.ReserveAsync("yearly", 7)))).Problem["field"]);
+        Console.WriteLine("block: " + (await maria.BlockAsync(new Sequence("log"), 10))["last"]);
+    }
+
+    private static async Task CanceledAsync(Client tranca)
+    {
+        var maria = tranca.Owner("maria");
+        var leaving = new CancellationTokenSource();
+        using (var held = await tranca.Owner("ana").LockAsync("left"))
+        {
+            Console.WriteLine("too late: " + (await RefusalAsync(() => maria.LockAsync(TimeSpan.FromMilliseconds(-1.5), "left"))).Code);
+            await held.DowngradeAsync();
+            await (await maria.LockSharedAsync(TimeSpan.Zero, "left")).ReleaseAsync();
+            // The cancellation may overtake the request.
+            Task waiting = maria.LockAsync("left", leaving.Token);
+            leaving.Cancel();
+            var unsent = maria.NextAsync(new Sequence("log"), leaving.Token);
+            await Task.WhenAny(waiting);
+            Console.WriteLine(waiting.Status + " " + unsent.Status + " " + await maria.NextAsync("log", 6));
+        }
+        await (await tranca.Owner("rui").LockAsync(TimeSpan.FromSeconds(30), "left")).ReleaseAsync();
     }
 
     /// <summary>Every number once and none missing, however often a gateway breaks.</summary>

@@ -1,14 +1,16 @@
-import { execFile } from 'node:child_process'
+import { execFile, execFileSync } from 'node:child_process'
 import { randomUUID } from 'node:crypto'
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { type AddressInfo, connect } from 'node:net'
 import { join } from 'node:path'
+import { createServer } from 'node:tls'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import { Postgres } from '@tranca/bench/postgres'
 import { RudeGateways, runHttpClient } from '@tranca/client-kit'
 import { startDevCluster } from '@tranca/dev-cluster'
 import { openGateway } from '@tranca/gateway'
-import t from 'tap'
+import t, { type Test } from 'tap'
 import { compilers } from './compilers.ts'
 
 const room = fileURLToPath(new URL('../../', import.meta.url))
@@ -55,7 +57,7 @@ for (const { name, missing, compile } of compilers) {
     const folder = t.testdir()
     const database = await createDatabase()
     const examples = { 'README.md': 'Example', 'README.pt-BR.md': 'Exemplo' }
-    const sources = ['Entry.cs', 'Driver.cs', 'Morning.cs', 'Invoices.cs'].map((source) =>
+    const sources = ['Entry.cs', 'Driver.cs', 'Morning.cs', 'Invoices.cs', 'Rush.cs'].map((source) =>
       join(room, 'test', source),
     )
     for (const [page, main] of Object.entries(examples)) {
@@ -88,6 +90,7 @@ for (const { name, missing, compile } of compilers) {
         'used by another: 000006 Returned confirmed',
         'refused commit: 000007 Returned free',
         'lost answer: 000007 Confirmed confirmed',
+        'after a cancellation: 000001 of 2020 confirmed',
         'pruned: #database# a2 a3 a4 a5 b1',
         'invoices: 000001 000003 000006 000007',
       ])
@@ -116,6 +119,12 @@ for (const { name, missing, compile } of compilers) {
         'inDoubt',
         '000001 confirmed',
         '000001 000002',
+        'in doubt: A000008 of 2020, key',
+        'without the definition: A000009 of 2020, A000001',
+        'width',
+        'block: 000012',
+        'too late: held',
+        'Canceled Canceled 000013',
         '40 numbers in order: True',
         '9 documents in a chain: True',
         'sure: True',
@@ -128,6 +137,27 @@ for (const { name, missing, compile } of compilers) {
       t.ok(turn > 100, 'many answers were lost')
     })
 
+    t.test('locks are given back, and the session ends, without a free thread of the pool', async (t) => {
+      const gateways = await RudeGateways.start(gateway.url)
+      t.teardown(() => gateways.close())
+      const cuts = [0, 13, 60]
+      const body = '{"counts":[0]}'
+      const chunked = { status: 200, headers: { 'transfer-encoding': 'chunked' }, body }
+      gateways.conduct = (arrived) => {
+        if (arrived.what !== 'POST /v1/ops/lock.release') return undefined
+        if (arrived.body.includes('lock 4')) return { instead: chunked }
+        return cuts.length > 0 ? { cutAt: cuts.shift()! } : undefined
+      }
+      const urls = [gateway.url, gateways.urls.join(), await behindTls(t, gateway.url)]
+      const withTls = command === 'mono' ? [] : ['TLS', 'TLS of a SocketsHttpHandler']
+      t.strictSame((await say('Rush', `rush-${randomUUID()}`, ...urls)).trim().split('\n'), [
+        'using: 50 locks were given back',
+        'using, with a handler class: 50 locks were given back',
+        'full pool: released and closed',
+        ...['cut and chunked answers', ...withTls].map((how) => `full pool, ${how}: released and closed`),
+      ])
+    })
+
     t.test('the client passes the client kit', async (t) => {
       const driver = [command, ...program, 'Driver'].map((word) => `'${word}'`).join(' ')
       for (const { scenario, verdict, seen } of await runHttpClient(driver, gateway.url)) {
@@ -135,6 +165,20 @@ for (const { name, missing, compile } of compilers) {
       }
     })
   })
+}
+
+/** Returns another address of the gateway, with a certificate that no system trusts. */
+async function behindTls(t: Test, url: string): Promise<string> {
+  const kind = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', '-subj', '/CN=rush']
+  const pem = execFileSync('openssl', ['req', '-x509', ...kind, '-keyout', '-'], { stdio: 'pipe' })
+  const server = createServer({ key: pem, cert: pem }, (outer) => {
+    const inner = connect(Number(new URL(url).port), '127.0.0.1')
+    outer.on('error', () => inner.destroy()).pipe(inner)
+    inner.on('error', () => outer.destroy()).pipe(outer)
+  })
+  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
+  t.teardown(() => void server.close())
+  return `https://127.0.0.1:${(server.address() as AddressInfo).port}`
 }
 
 /** Returns the connection string of a new database. */

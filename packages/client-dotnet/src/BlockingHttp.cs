@@ -1,0 +1,153 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using System.Net;
+using System.Net.Http;
+using System.Net.Security;
+using System.Security.Authentication;
+using System.Security.Cryptography.X509Certificates;
+
+namespace Tranca
+{
+    /// <summary>
+    /// Asks one gateway without the thread pool. <see cref="HttpClient"/> cannot do that: even its synchronous <c>Send</c> needs
+    /// the pool to connect and to time out. So a full pool would stop the renewal of the session, and each <c>Dispose</c> on a
+    /// pool thread would wait for another pool thread.
+    /// </summary>
+    internal sealed class BlockingHttp : IDisposable
+    {
+        private const int IdleMax = 16;
+
+        private readonly Func<HttpRequestMessage, Stream, Stream> secure;
+        private readonly Stack<BlockingConnection> idle = new Stack<BlockingConnection>();
+        private bool isDisposed;
+
+        private BlockingHttp(Func<HttpRequestMessage, Stream, Stream> secure)
+        {
+            this.secure = secure;
+        }
+
+        /// <summary>Null: only the handler knows the way, because there is a proxy, or code of the application in between.</summary>
+        internal static BlockingHttp For(Uri gateway, HttpMessageHandler handler)
+        {
+            var isTls = gateway.Scheme == Uri.UriSchemeHttps;
+#if NET
+            if (handler is SocketsHttpHandler sockets)
+            {
+                var isPlain = sockets.ConnectCallback == null && sockets.PlaintextStreamFilter == null && sockets.Credentials == null;
+                if (!isPlain || (sockets.UseProxy && HasProxy(sockets.Proxy, gateway))) return null;
+                return new BlockingHttp((request, stream) => isTls ? Secure(sockets.SslOptions, gateway, stream) : stream);
+            }
+#else
+            // Mono's TLS reads on the pool. The global callback of .NET Framework must see each certificate.
+            var isOwnTls = Type.GetType("Mono.Runtime") != null || ServicePointManager.ServerCertificateValidationCallback != null;
+            if (isTls && isOwnTls) return null;
+#endif
+            if (handler.GetType() != typeof(HttpClientHandler)) return null;
+            var known = (HttpClientHandler)handler;
+            if (known.Credentials != null || known.UseDefaultCredentials) return null;
+            if (known.UseProxy && HasProxy(known.Proxy, gateway)) return null;
+            if (isTls && known.ClientCertificateOptions != ClientCertificateOption.Manual) return null;
+            return new BlockingHttp((request, stream) => isTls ? Secure(known, request, stream) : stream);
+        }
+
+        /// <summary>Null: a redirection or a failed handshake, with which the handler may know what to do.</summary>
+        internal HttpResponseMessage Send(HttpRequestMessage request, byte[] body, int limitMs)
+        {
+            var connection = Take();
+            try
+            {
+                var answer = connection.Send(request, body, limitMs, stream => secure(request, stream));
+                if (Keep(connection)) connection = null;
+                return (int)answer.StatusCode / 100 == 3 ? null : answer;
+            }
+            catch (AuthenticationException)
+            {
+                return null;
+            }
+            finally
+            {
+                connection?.Dispose();
+            }
+        }
+
+        public void Dispose()
+        {
+            lock (idle)
+            {
+                isDisposed = true;
+                while (idle.Count > 0) idle.Pop().Dispose();
+            }
+        }
+
+        private BlockingConnection Take()
+        {
+            lock (idle)
+            {
+                while (idle.Count > 0)
+                {
+                    var connection = idle.Pop();
+                    if (connection.IsUsable) return connection;
+                    connection.Dispose();
+                }
+            }
+            return new BlockingConnection();
+        }
+
+        private bool Keep(BlockingConnection connection)
+        {
+            lock (idle)
+            {
+                if (isDisposed || idle.Count == IdleMax) return false;
+                idle.Push(connection);
+                return true;
+            }
+        }
+
+        private static bool HasProxy(IWebProxy given, Uri gateway)
+        {
+#if NET
+            var proxy = given ?? HttpClient.DefaultProxy;
+#else
+            var proxy = given ?? WebRequest.DefaultWebProxy;
+#endif
+            return proxy != null && !proxy.IsBypassed(gateway) && (proxy.GetProxy(gateway) ?? gateway) != gateway;
+        }
+
+        private static Stream Secure(HttpClientHandler handler, HttpRequestMessage request, Stream stream)
+        {
+            var check = handler.ServerCertificateCustomValidationCallback;
+            var own = handler.ClientCertificates;
+            var tls = new SslStream(
+                stream,
+                false,
+                (sender, certificate, chain, errors) => check == null
+                    ? errors == SslPolicyErrors.None
+                    : check(request, certificate as X509Certificate2 ?? new X509Certificate2(certificate), chain, errors),
+                (sender, host, local, remote, issuers) => own.OfType<X509Certificate2>().FirstOrDefault(one => one.HasPrivateKey));
+            tls.AuthenticateAsClient(request.RequestUri.IdnHost, own, handler.SslProtocols, handler.CheckCertificateRevocationList);
+            return tls;
+        }
+
+#if NET
+        private static Stream Secure(SslClientAuthenticationOptions given, Uri gateway, Stream stream)
+        {
+            var tls = new SslStream(stream);
+            tls.AuthenticateAsClient(new SslClientAuthenticationOptions
+            {
+                TargetHost = gateway.IdnHost,
+                CertificateChainPolicy = given.CertificateChainPolicy?.Clone(),
+                CertificateRevocationCheckMode = given.CertificateRevocationCheckMode,
+                CipherSuitesPolicy = given.CipherSuitesPolicy,
+                ClientCertificateContext = given.ClientCertificateContext,
+                ClientCertificates = given.ClientCertificates,
+                EnabledSslProtocols = given.EnabledSslProtocols,
+                LocalCertificateSelectionCallback = given.LocalCertificateSelectionCallback,
+                RemoteCertificateValidationCallback = given.RemoteCertificateValidationCallback,
+            });
+            return tls;
+        }
+#endif
+    }
+}

@@ -1,0 +1,100 @@
+using System;
+using System.Net.Http;
+using System.Threading;
+using System.Threading.Tasks;
+using Newtonsoft.Json.Linq;
+
+namespace Tranca
+{
+    /// <summary>Asks for what can be given back, and sees to it that a caller that has left holds nothing.</summary>
+    internal sealed class Grants
+    {
+        private const int PauseMinMs = 20;
+        private const int PauseMaxMs = 2000;
+
+        private readonly Caller caller;
+        private readonly object gate = new object();
+        /// <summary>The releases that nobody waits for. It never fails.</summary>
+        private Task releases = Task.CompletedTask;
+
+        internal Grants(Caller caller)
+        {
+            this.caller = caller;
+        }
+
+        /// <summary><paramref name="undo"/> makes the request that gives a result back.</summary>
+        internal async Task<JObject> TakeAsync(Request request, Func<JObject, Request> undo, CancellationToken cancellation)
+        {
+            await EndsBeforeAsync(Volatile.Read(ref releases), cancellation).ConfigureAwait(false);
+            cancellation.ThrowIfCancellationRequested();
+            var answer = caller.SendAsync(request);
+            if (await EndsBeforeAsync(answer, cancellation).ConfigureAwait(false)) return await answer.ConfigureAwait(false);
+            _ = Quietly(AbandonAsync(request, answer, undo));
+            throw new OperationCanceledException(cancellation);
+        }
+
+        internal Task GiveBackAsync(Request release)
+        {
+            return caller.SendAsync(release);
+        }
+
+        /// <summary>
+        /// Waits for the answer, unless this pool thread would wait for another one. Then later requests for a grant wait for
+        /// it instead, so that this program never finds held what it has given back.
+        /// </summary>
+        internal void GiveBack(Request release)
+        {
+            if (caller.NeedsPool && Thread.CurrentThread.IsThreadPoolThread && !caller.HasEnded)
+            {
+                var sent = Quietly(caller.SendAsync(release));
+                lock (gate) releases = Task.WhenAll(releases, sent);
+            }
+            else
+            {
+                caller.Send(release);
+            }
+        }
+
+        /// <summary>The request goes on without its caller, because only its answer says whether something was granted.</summary>
+        private async Task AbandonAsync(Request request, Task<JObject> answer, Func<JObject, Request> undo)
+        {
+            if (request.Waits) _ = Quietly(LeaveQueueAsync(request, answer));
+            await caller.SendAsync(undo(await answer.ConfigureAwait(false))).ConfigureAwait(false);
+        }
+
+        /// <summary>
+        /// It asks until the request has its answer, because it may overtake the request. An older gateway refuses: then the
+        /// request stays in the queue until its turn.
+        /// </summary>
+        private async Task LeaveQueueAsync(Request request, Task answer)
+        {
+            var cancel = new Request(HttpMethod.Delete, "/v1/requests/" + request.Key);
+            for (var pauseMs = PauseMinMs; !answer.IsCompleted; pauseMs = Math.Min(2 * pauseMs, PauseMaxMs))
+            {
+                await caller.SendAsync(cancel).ConfigureAwait(false);
+                await Task.Delay(pauseMs).ConfigureAwait(false);
+            }
+        }
+
+        private static async Task<bool> EndsBeforeAsync(Task task, CancellationToken cancellation)
+        {
+            var canceled = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
+            using (cancellation.Register(() => canceled.TrySetResult(true)))
+            {
+                return await Task.WhenAny(task, canceled.Task).ConfigureAwait(false) == task;
+            }
+        }
+
+        private static async Task Quietly(Task task)
+        {
+            try
+            {
+                await task.ConfigureAwait(false);
+            }
+            catch (Exception)
+            {
+                // Nobody waits for it. After a refusal nothing is held, and the end of the session gives back everything.
+            }
+        }
+    }
+}

@@ -1,0 +1,181 @@
+using System;
+using System.Collections.Generic;
+using System.Net.Http;
+using System.Threading;
+using System.Threading.Tasks;
+using Newtonsoft.Json.Linq;
+using static System.FormattableString;
+
+namespace Tranca
+{
+    // The numbers that an owner takes.
+
+    public sealed partial class Owner
+    {
+        /// <summary>After this time any client may settle a number. A longer transaction is safe: the database makes the others wait.</summary>
+        private const int DrawTtlMs = 10000;
+        private const int Page = 1000;
+
+        /// <summary>
+        /// A number of a gapless sequence, without a database. The first one who asks defines its width. For a number in a table,
+        /// <see cref="Numbers"/> is the safe way.
+        /// </summary>
+        public Task<ReservedNumber> ReserveAsync(string sequence, int width, string company = "", string branch = "")
+        {
+            return ReserveAsync(Sequence.Of(sequence, width, company, branch));
+        }
+
+        /// <summary>The same, for any counter and any definition.</summary>
+        public async Task<ReservedNumber> ReserveAsync(Sequence sequence, CancellationToken cancellationToken = default(CancellationToken))
+        {
+            var more = new { ttlMs = (long?)sequence.ReservationTime?.TotalMilliseconds };
+            var result = await NumberAsync("reserve", "gapless", sequence, more, cancellationToken).ConfigureAwait(false);
+            return new ReservedNumber(caller, Name, result);
+        }
+
+        /// <summary>The next number of a fast sequence, with its prefix, for good. Numbers that are not used are lost.</summary>
+        public Task<string> NextAsync(string sequence, int width, string company = "", string branch = "")
+        {
+            return NextAsync(Sequence.Of(sequence, width, company, branch));
+        }
+
+        /// <summary>The same, for any counter and any definition. It is canceled only before it is sent.</summary>
+        public async Task<string> NextAsync(Sequence sequence, CancellationToken cancellationToken = default(CancellationToken))
+        {
+            var result = await BlockAsync(sequence, 1, cancellationToken).ConfigureAwait(false);
+            return (string)result["prefix"] + (string)result["first"];
+        }
+
+        /// <summary>Several numbers in one step: <c>first</c>, <c>last</c>, <c>count</c>, <c>prefix</c>, <c>period</c>.</summary>
+        public Task<JObject> BlockAsync(Sequence sequence, int count, CancellationToken cancellationToken = default(CancellationToken))
+        {
+            return NumberAsync("next", "fast", sequence, new { count }, cancellationToken);
+        }
+
+        /// <summary>
+        /// The next number of a chained sequence, where each document has the hash of the one before. Others wait in a queue,
+        /// also programs in other languages, until <paramref name="document"/> has made the document and given its hash. After
+        /// an error the number goes to the next one, unless the document was sent
+        /// (<see cref="ReservedNumber.DepartAsync"/>): then somebody has to settle it first.
+        /// </summary>
+        public Task<ReservedNumber> ChainAsync(
+            string sequence, int width, Func<ReservedNumber, Task<string>> document, string company = "", string branch = "")
+        {
+            return ChainAsync(Sequence.Of(sequence, width, company, branch), document);
+        }
+
+        /// <summary>The same, for any counter and any definition. It can be canceled until the document begins.</summary>
+        public async Task<ReservedNumber> ChainAsync(
+            Sequence sequence, Func<ReservedNumber, Task<string>> document, CancellationToken cancellationToken = default(CancellationToken))
+        {
+            var queue = Scoped("sequence " + sequence.Name, sequence.Company, sequence.Branch);
+            var turn = await LockAsync(queue, cancellationToken).ConfigureAwait(false);
+            try
+            {
+                // The next one in the queue must not come before an abandoned number is back. So this call is not canceled.
+                var number = await ReserveAsync(sequence).ConfigureAwait(false);
+                string hash;
+                try
+                {
+                    cancellationToken.ThrowIfCancellationRequested();
+                    hash = await document(number).ConfigureAwait(false);
+                }
+                catch
+                {
+                    try
+                    {
+                        await number.RollbackAsync().ConfigureAwait(false);
+                    }
+                    catch (TrancaException)
+                    {
+                        // It is in doubt. The caller must see the error of the document.
+                    }
+                    throw;
+                }
+                await number.LinkAsync(hash).ConfigureAwait(false);
+                return number;
+            }
+            finally
+            {
+                await turn.ReleaseAsync().ConfigureAwait(false);
+            }
+        }
+
+        /// <summary>A number that was reserved before, perhaps by a program that is gone.</summary>
+        /// <param name="reservation">What <see cref="ReservedNumber.Reservation"/> was.</param>
+        public ReservedNumber Reservation(string reservation)
+        {
+            return new ReservedNumber(caller, Name, new JObject { ["reservation"] = reservation });
+        }
+
+        /// <summary>
+        /// Numbers whose documents were sent, also those of programs that are gone. Ask the receiver of each document, then
+        /// confirm the number, or roll it back with evidence. Without a period, it finds those of all periods.
+        /// </summary>
+        public async Task<IReadOnlyList<ReservedNumber>> InDoubtAsync(
+            Sequence sequence, CancellationToken cancellationToken = default(CancellationToken))
+        {
+            var path = Invariant($"/v1/ops/sequence.inDoubt?prefix={Uri.EscapeDataString(sequence.Name)}&limit={Page}");
+            var found = new List<ReservedNumber>();
+            long? next = null;
+            do
+            {
+                var read = new Request(HttpMethod.Get, next == null ? path : Invariant($"{path}&after={next}"));
+                var page = await caller.SendAsync(read, cancellationToken).ConfigureAwait(false);
+                foreach (var number in page["numbers"])
+                {
+                    if (Includes(sequence, number)) found.Add(new ReservedNumber(caller, Name, (JObject)number));
+                }
+                next = (long?)page["next"];
+            }
+            while (next != null);
+            return found;
+        }
+
+        /// <summary>A number that goes into doubt, and does not return by itself, if this program is lost.</summary>
+        internal async Task<DrawnNumber> ReserveForAsync(Settler settler, long database, Sequence sequence, CancellationToken cancellation)
+        {
+            var more = new { ttlMs = DrawTtlMs, database };
+            var result = await NumberAsync("reserve", "gapless", sequence, more, cancellation).ConfigureAwait(false);
+            if (result["row"] != null) return new DrawnNumber(settler, new BoundReservation(caller, Name, result), result);
+            await new ReservedNumber(caller, Name, result).RollbackAsync().ConfigureAwait(false);
+            throw new TrancaException("levelTooLow", "Numbers in a transaction need a newer cluster: upgrade its members.");
+        }
+
+        private async Task<JObject> NumberAsync(string verb, string kind, Sequence sequence, object more, CancellationToken cancellation)
+        {
+            var path = "/v1/sequences/" + Uri.EscapeDataString(sequence.Name) + "/" + verb;
+            var asked = Json.From(more);
+            asked["company"] = sequence.Company;
+            asked["branch"] = sequence.Branch;
+            asked["period"] = sequence.Period;
+            asked["seedIfAbsent"] = sequence.StartAfter;
+            var spec = sequence.Spec ?? (sequence.Width == null ? null : new { kind, width = sequence.Width });
+            if (spec != null) asked["spec"] = Json.From(spec);
+            while (true)
+            {
+                try
+                {
+                    return await CommandAsync("sequence." + verb, path, asked, cancellation).ConfigureAwait(false);
+                }
+                catch (RefusedException refusal) when (refusal.Code == "definitionDiffers" && sequence.Spec == null)
+                {
+                    // The caller has named only the width. The other fields are those of the sequence that exists.
+                    var field = (string)refusal.Problem["field"];
+                    if (asked["spec"][field] != null) throw;
+                    asked["spec"][field] = refusal.Problem["have"];
+                }
+            }
+        }
+
+        /// <summary>Blanks at the ends of company and branch do not count, as in the cluster.</summary>
+        private static bool Includes(Sequence sequence, JToken number)
+        {
+            var scope = number["scope"];
+            return (string)number["name"] == sequence.Name
+                && ((string)scope["company"]).Trim(' ') == (sequence.Company ?? "").Trim(' ')
+                && ((string)scope["branch"]).Trim(' ') == (sequence.Branch ?? "").Trim(' ')
+                && (string.IsNullOrEmpty(sequence.Period) || (string)scope["period"] == sequence.Period);
+        }
+    }
+}

@@ -1,0 +1,47 @@
+using System;
+using System.Net.Http;
+using System.Text;
+using Newtonsoft.Json;
+
+namespace Tranca
+{
+    /// <summary>A request to a gateway. It has the same key and the same bytes however often it is sent.</summary>
+    internal sealed class Request
+    {
+        internal HttpMethod Method { get; }
+        internal string Path { get; }
+        internal byte[] Body { get; }
+        internal string Owner { get; private set; }
+
+        /// <summary>Only a command has one. With it the cluster executes the command once.</summary>
+        internal string Key { get; private set; }
+
+        /// <summary>The gateway may hold it open.</summary>
+        internal bool Waits { get; }
+
+        /// <summary>How long it is tried. By default, as long as the session lives.</summary>
+        internal int PatienceMs { get; set; } = int.MaxValue;
+
+        internal Request(HttpMethod method, string path, object body = null)
+        {
+            Method = method;
+            Path = path;
+            var fields = body == null ? null : Json.From(body);
+            var waitMs = (long?)fields?["waitMs"] ?? 0;
+            // Its deadline has passed. Only -1 is the protocol's wait without end.
+            if (waitMs < -1) fields["waitMs"] = waitMs = 0;
+            Body = fields == null ? null : Encoding.UTF8.GetBytes(fields.ToString(Formatting.None));
+            Waits = waitMs != 0 || path.StartsWith("/v1/events", StringComparison.Ordinal);
+        }
+
+        internal static Request Command(string path, string owner, object body, HttpMethod method = null)
+        {
+            return new Request(method ?? HttpMethod.Post, path, body) { Owner = owner, Key = Guid.NewGuid().ToString() };
+        }
+
+        internal static Request Operation(string operation, string owner, object fields)
+        {
+            return Command("/v1/ops/" + operation, owner, fields);
+        }
+    }
+}

@@ -1,0 +1,49 @@
+using System;
+
+namespace Tranca
+{
+    /// <summary>Which counter is meant, and how its sequence is defined if there is none yet. Only the name is required.</summary>
+    /// <example><code>
+    /// var number = await maria.ReserveAsync(new Sequence("nf") { Company = "01", Period = "2025" });
+    /// </code></example>
+    public sealed class Sequence
+    {
+        /// <summary>Names a sequence.</summary>
+        public Sequence(string name)
+        {
+            Name = name ?? throw new ArgumentNullException(nameof(name));
+        }
+
+        /// <summary>The name of the sequence.</summary>
+        public string Name { get; }
+
+        /// <summary>Each company has numbers of its own.</summary>
+        public string Company { get; set; } = "";
+
+        /// <summary>Each branch of the company has numbers of its own.</summary>
+        public string Branch { get; set; } = "";
+
+        /// <summary>For a backdated document: <c>2025</c>, <c>2025-12</c> or <c>2025-12-31</c>. Null: the current period.</summary>
+        public string Period { get; set; }
+
+        /// <summary>A new sequence gets this many decimal digits. One that exists must have this width, and keeps the rest.</summary>
+        public int? Width { get; set; }
+
+        /// <summary>
+        /// In place of <see cref="Width"/>, a whole definition of docs/protocol.md:
+        /// <c>new { kind = "gapless", width = 6, reset = "year" }</c>. Without both, the sequence must exist.
+        /// </summary>
+        public object Spec { get; set; }
+
+        /// <summary>The largest number in use: a counter that is not there yet starts after it.</summary>
+        public string StartAfter { get; set; }
+
+        /// <summary>After this time a reserved number returns. Null: as the definition says. A draw has its own time.</summary>
+        public TimeSpan? ReservationTime { get; set; }
+
+        internal static Sequence Of(string name, int width, string company, string branch)
+        {
+            return new Sequence(name) { Width = width, Company = company, Branch = branch };
+        }
+    }
+}

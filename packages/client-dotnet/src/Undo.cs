@@ -1,0 +1,47 @@
+using System.Linq;
+using System.Net.Http;
+using Newtonsoft.Json.Linq;
+
+namespace Tranca
+{
+    /// <summary>The requests that give back what an operation has granted.</summary>
+    internal static class Undo
+    {
+        internal static bool Exists(string operation)
+        {
+            return operation == "sequence.reserve" || ReleaseOf(operation) != null;
+        }
+
+        internal static Request Of(string operation, string owner, JObject asked, JObject result)
+        {
+            if (operation != "sequence.reserve") return Request.Operation(ReleaseOf(operation), owner, FieldsOf(operation, asked, result));
+            var path = "/v1/reservations/" + (string)result["reservation"] + "/rollback";
+            return Request.Command(path, owner, new { database = (long?)asked["database"] }, HttpMethod.Put);
+        }
+
+        /// <summary>The fields that name a lock, permits or a license that was granted.</summary>
+        internal static JObject FieldsOf(string operation, JObject asked, JObject result)
+        {
+            switch (operation)
+            {
+                case "lock.acquire":
+                    return Json.From(new { names = asked["locks"].Select(one => (string)one["name"]), token = (long)result["token"] });
+                case "semaphore.acquire":
+                    return Json.From(new { name = (string)asked["name"], permits = (int?)asked["permits"] ?? 1 });
+                default:
+                    return Json.From(new { grant = (long)result["grant"] });
+            }
+        }
+
+        private static string ReleaseOf(string operation)
+        {
+            switch (operation)
+            {
+                case "lock.acquire": return "lock.release";
+                case "semaphore.acquire": return "semaphore.release";
+                case "license.checkout": return "license.checkin";
+                default: return null;
+            }
+        }
+    }
+}
