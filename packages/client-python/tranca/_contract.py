@@ -150,7 +150,7 @@ OPERATIONS = {
         202,
         "read",
         Row("session", "key", "request"),
-        Row(("state", OneOf("unknown", "waiting", "done", "refused")), "result", "cause"),
+        Row(("state", OneOf("unknown", "waiting", "done", "refused")), "result", "cause", "id"),
     ),
     "session.get": Operation(
         24,
