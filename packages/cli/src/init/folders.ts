@@ -9,6 +9,9 @@ import { checkName, hostList, membersOfConfig, membersOfList } from '../certifie
 import type { Context } from '../context.ts'
 import { usage } from '../errors.ts'
 import { mustBeNew, readGiven, rewriteFile } from '../given-files.ts'
+import { INSTALLED, installedConnection } from '../installed.ts'
+import { wholeNumber } from '../numbers.ts'
+import { closedFolder, runWindows } from '../windows/service.ts'
 import {
   addressOf,
   type ConfigurationOptions,
@@ -17,6 +20,7 @@ import {
   PORTS,
   withMember,
 } from './configuration.ts'
+import { parseUnwritten } from './machine.ts'
 import {
   type Certificates,
   clientAddresses,
@@ -24,11 +28,7 @@ import {
   makeMachineFolder,
   writeMachineFolder,
 } from './machine-folder.ts'
-import { parseUnwritten } from './machine.ts'
 import { type InitOptions, ownPlace, virtualAddressOf } from './options.ts'
-import { INSTALLED, installedConnection } from '../installed.ts'
-import { wholeNumber } from '../numbers.ts'
-import { closedFolder, runWindows } from '../windows/service.ts'
 
 const isWindows = process.platform === 'win32'
 

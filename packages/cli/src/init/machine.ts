@@ -23,7 +23,7 @@ import { allowFolders } from './service.ts'
 // `init --start`, `join` and `restore --recovery-file` make this machine a member in the same two steps. The plan checks
 // everything and writes nothing; the installation writes.
 
-export interface MachinePlan extends MachineOptions {
+interface MachinePlan extends MachineOptions {
   /** For the configuration and the certificates. */
   readonly folder: string
   readonly template: Template

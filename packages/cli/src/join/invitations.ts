@@ -13,7 +13,7 @@ const schema = z.object({
   isUsed: z.boolean(),
 })
 
-export type Invitation = z.infer<typeof schema>
+type Invitation = z.infer<typeof schema>
 
 /** The invitations that a member has given: one file each, which only root can read. Its name is the hash of the secret. */
 export class Invitations {
