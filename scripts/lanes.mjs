@@ -68,6 +68,8 @@ export const lanes = {
       'cli/cluster',
       'cli/security',
       'cli/renewal',
+      'cli/join',
+      'cli/recovery-file',
       'cli/members',
       'node/cluster',
       'cli/snapshot-streams',
