@@ -196,7 +196,9 @@ t.test('a wrong field is named with its line, in both languages, and no secret i
 t.test('errors of the parser have their line', async (t) => {
   const said = (text: string) => refusal(() => readYaml(saved(text)))
   t.equal(said('a:\n  admin: *:23512'), 'f:2: *:23512 is not an address; for all addresses use 0.0.0.0:23512')
-  t.match(said('a: 1\nb: *.example'), /^f:2: \*\.example refers to no anchor/)
+  t.match(said('a: 1\nb: *.example'), /^f:2: this alias refers to no anchor/)
+  for (const start of ['*', '|', '>', '@', '!a!', '"', '['])
+    t.notMatch(said(`password: ${start}hush`), /hush/)
   t.equal(said('a: 1\nb: 2\na: 3'), 'f:3: a: this field is already in line 1')
   t.equal(said('a:\n\tb: 1'), 'f:2: a tab indents this line; use spaces')
   t.match(said('a: 1\nb: "C:\\dados"'), /^f:2: a backslash/)

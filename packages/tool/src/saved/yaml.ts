@@ -45,8 +45,8 @@ export function parseYaml(text: string, file: string): Parsed {
     const [offset] = broken.pos
     if (broken.code === 'TAB_AS_INDENT') refuse(offset, { code: 'tab' })
     if (broken.code === 'BAD_DQ_ESCAPE') refuse(offset, { code: 'backslash' })
-    // After a colon, the library quotes the file, which may be a secret that was named by mistake.
-    const reason = broken.message.split(': ')[0]!.slice(0, 100)
+    // The library quotes the file after a colon, and in tags. That text may be a secret.
+    const reason = broken.message.split(/: |[!*&]\S/)[0]!.slice(0, 100)
     refuse(offset, { code: 'syntax', values: { column: lines.linePos(offset).col, reason } })
   }
   if (second !== undefined) refuse(second.range[0], { code: 'secondDocument' })
@@ -163,11 +163,9 @@ function checkNodes(document: Document, lineAt: (offset: number) => number, refu
   measure(document.contents)
 }
 
+/** Any other name is not shown, because it may be a password that begins with a star. */
 function unknownAlias(name: string): FileProblem {
-  const alias = `*${name.slice(0, 80)}`
-  return /^:\d+$/.test(name)
-    ? { code: 'starAddress', values: { alias, port: name } }
-    : { code: 'unknownAlias', values: { alias } }
+  return /^:\d{1,5}$/.test(name) ? { code: 'starAddress', values: { port: name } } : { code: 'unknownAlias' }
 }
 
 const startOf = (node: unknown): number | undefined => (isNode(node) ? node.range?.[0] : undefined)
