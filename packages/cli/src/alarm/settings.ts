@@ -1,6 +1,5 @@
-import { readFileSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
-import { LineCounter, parse, YAMLError } from 'yaml'
+import { type Parsed, readYaml } from '@tranca/tool/settings'
 import { z } from 'zod'
 import { usage } from '../errors.ts'
 import { readGiven } from '../given-files.ts'
@@ -102,30 +101,19 @@ export type Target = AlarmSettings['targets'][number]
 
 /** Its `ca` is the text of the file. @throws CliError `USAGE` that names file, field and what was expected */
 export function readSettings(file: string): AlarmSettings {
-  let content: unknown
-  const lineCounter = new LineCounter()
-  try {
-    // Its pretty errors and its warnings quote the line, which may hold a password.
-    content = parse(readFileSync(file, 'utf8'), { lineCounter, logLevel: 'error', prettyErrors: false })
-  } catch (error) {
-    throw usage(`${file}: ${unreadable(error as Error, lineCounter)}`)
-  }
-  const settings = checkSettings(content, file)
+  const { value, lineOf } = readYaml(file)
+  const settings = checkSettings(value, file, lineOf)
   const { ca } = settings
   return ca === undefined ? settings : { ...settings, ca: readGiven('ca', resolve(dirname(file), ca)) }
 }
 
 /** @throws CliError `USAGE` that names source, field and what was expected, and no value */
-export function checkSettings(content: unknown, source: string): AlarmSettings {
+export function checkSettings(content: unknown, source: string, lineOf?: Parsed['lineOf']): AlarmSettings {
   const read = schema.safeParse(content)
   if (read.success) return read.data
-  const complaints = read.error.issues.map(({ message, path }) => `${source}: ${path.join('.')}: ${message}`)
+  const complaints = read.error.issues.map((issue) => {
+    const line = lineOf?.(issue.code === 'unrecognized_keys' ? [...issue.path, issue.keys[0]!] : issue.path)
+    return `${source}${line === undefined ? '' : `:${line}`}: ${issue.path.join('.')}: ${issue.message}`
+  })
   throw usage(complaints.join('\n'))
-}
-
-/** The messages of the parser can contain a value, such as a password that begins with `*` or `|`. */
-function unreadable(error: Error, lines: LineCounter): string {
-  if ('syscall' in error) return error.message
-  const place = error instanceof YAMLError ? `line ${lines.linePos(error.pos[0]).line}: ${error.code}: ` : ''
-  return `${place}expected YAML; put a value with special characters in single quotes`
 }
