@@ -4,6 +4,7 @@ import {
   cpSync,
   existsSync,
   mkdirSync,
+  mkdtempSync,
   readdirSync,
   readFileSync,
   readlinkSync,
@@ -62,7 +63,7 @@ export interface Equipment {
 export class Machines {
   readonly #folder: string
   readonly #root: string
-  readonly #bridge = `trpkg${process.pid % 100_000}`
+  readonly #bridge = bridgeOf(process.pid)
   readonly #running = new Map<string, { readonly ended: Promise<unknown>; pid?: string; stop(): void }>()
   #removed: Promise<void> | undefined
 
@@ -107,6 +108,8 @@ export class Machines {
     if (this.#removed !== undefined) throw new Error('the machines were removed')
     const enter = this.#groupsOf(name).map((group) => `mkdir -p ${group} && echo $$ > ${group}/cgroup.procs`)
     const boot = [
+      // The machine ends with this process, even if this process is killed.
+      ...['setpriv', '--pdeathsig', 'KILL'],
       'systemd-nspawn',
       '--quiet',
       `--directory=${this.path(name, '/')}`,
@@ -194,6 +197,23 @@ export class Machines {
   #groupsOf(name: string): string[] {
     return HIERARCHIES.map((hierarchy) => join(hierarchy, `${this.#bridge}-${name}`))
   }
+}
+
+function bridgeOf(pid: number): string {
+  return `trpkg${pid % 100_000}`
+}
+
+/** A new folder for machines. First it removes the mounts, bridges and files that killed runs have left. */
+export function newRunFolder(parent: string): string {
+  for (const name of readdirSync(parent)) {
+    const pid = Number(/^run-(\d+)-/.exec(name)?.[1] ?? process.pid)
+    if (existsSync(`/proc/${pid}`)) continue
+    const folder = join(parent, name)
+    for (const machine of readdirSync(folder)) spawnSync('umount', ['--lazy', join(folder, machine, 'root')])
+    spawnSync('ip', ['link', 'del', bridgeOf(pid)])
+    rmSync(folder, { recursive: true, force: true })
+  }
+  return mkdtempSync(join(parent, `run-${process.pid}-`))
 }
 
 /** Runs the work on machines in `folder`, and removes them afterwards, also when this process is interrupted. */

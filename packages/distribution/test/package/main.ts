@@ -13,7 +13,7 @@ import { debianLines, firstHourPages, installPages } from '../install/pages.ts'
 import { Administrator } from '../production/administrator.ts'
 import { type Site, withSite } from '../production/site.ts'
 import { runStep } from './follow.ts'
-import { type Machines, whatIsMissing, withMachines } from './machines.ts'
+import { type Machines, newRunFolder, whatIsMissing, withMachines } from './machines.ts'
 import { downloadPackages, freshRoot } from './root.ts'
 import { stepsOf } from './transcript.ts'
 
@@ -196,10 +196,7 @@ await runTool({
       if (firstHourPages.includes(page)) {
         const deb = copied.find((file) => file.endsWith('.deb'))!
         await withSite({ folder: work, root, checkout: home }, (site) => followGuide(page, site, deb))
-      } else
-        await withMachines(mkdtempSync(join(work, 'run-')), root, (machines) =>
-          follow(page, machines, copied),
-        )
+      } else await withMachines(newRunFolder(work), root, (machines) => follow(page, machines, copied))
     }
     console.log(failures === 0 ? 'all passed' : `${failures} failed`)
     return failures === 0 ? 0 : 1

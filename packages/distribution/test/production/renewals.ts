@@ -34,7 +34,7 @@ export async function changeAuthority(site: Site, administrator: Administrator):
   // The members follow by their timers, which would take three minutes.
   for (const name of members) {
     put(
-      machines.path(name, '/run/systemd/system/tranca-renew.timer.d/sooner.conf'),
+      machines.path(name, '/etc/systemd/system/tranca-renew.timer.d/sooner.conf'),
       '[Timer]\nOnUnitInactiveSec=10s\n',
     )
     await machines.succeed(name, 'systemctl daemon-reload')
@@ -43,7 +43,7 @@ export async function changeAuthority(site: Site, administrator: Administrator):
   for (const name of members) {
     if (certificateOf(site, name).verify(old.publicKey))
       throw new Error(`${name} still uses the old authority`)
-    await machines.succeed(name, 'rm -r /run/systemd/system/tranca-renew.timer.d && systemctl daemon-reload')
+    await machines.succeed(name, 'rm -r /etc/systemd/system/tranca-renew.timer.d && systemctl daemon-reload')
   }
   await promote(site)
 }

@@ -1,7 +1,6 @@
-import { mkdtempSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
-import { type Machines, withMachines } from '../package/machines.ts'
+import { type Machines, newRunFolder, withMachines } from '../package/machines.ts'
 import { Erps } from './erps.ts'
 import { type Outage, violations } from './records.ts'
 import { Vendor } from './vendor.ts'
@@ -152,7 +151,7 @@ export function withSite<T>(
   { folder, root, checkout }: { readonly folder: string; readonly root: string; readonly checkout: string },
   work: (site: Site) => Promise<T>,
 ): Promise<T> {
-  const own = mkdtempSync(join(folder, 'run-'))
+  const own = newRunFolder(folder)
   return withMachines(own, root, async (machines) => {
     const vendor = new Vendor(checkout, join(own, 'vendor'))
     await vendor.prepare()
