@@ -20,7 +20,8 @@ export function copyModules(home: string, target: string, machine?: string, work
   const links = new Map(folders.map((folder) => [realpathSync(folder), folder]))
   for (const folder of folders) {
     // koffi calls the TPM of Windows, and nothing else loads it.
-    if (/[/\\](koffi|@koromix)([/\\]|$)/.test(relative(home, folder)) && machine?.startsWith('linux')) continue
+    if (/[/\\](koffi|@koromix)([/\\]|$)/.test(relative(home, folder)) && machine?.startsWith('linux'))
+      continue
     // Native programs in packages of their own, which npm installs for the system that it runs on.
     if (/-linux-(x64|arm64)/.test(folder) && machine?.startsWith('linux') === false) continue
     const owner = [...links].find(([real]) => folder.startsWith(join(real, sep)) && !real.endsWith(home))

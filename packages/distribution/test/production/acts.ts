@@ -1,7 +1,7 @@
 import type { Administrator } from './administrator.ts'
 import { cutAllPower, cutLeaderPower, drain, kill, promote, pullHardlocks } from './faults.ts'
-import { LAST_RELEASE } from './packages.ts'
 import { loseAll, loseOne, loseTwo } from './losses.ts'
+import { LAST_RELEASE } from './packages.ts'
 import { changeAuthority, renewCertificates, renewKey } from './renewals.ts'
 import type { Site } from './site.ts'
 import { upgrade } from './upgrade.ts'
