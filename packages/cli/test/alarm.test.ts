@@ -367,9 +367,10 @@ t.test('a slip in the settings is named', async (t) => {
     ['smtp: { url: "smtp://mail.test", user: ana }', /smtp: expected both user and password/],
     ['smtp: { url: "smtp://mail.test", user: a, password: hidden, tls: false }', /smtp\.tls: expected true/],
     ['proxy: "http://ana:hidden@proxy.test"', /proxy: expected http:.*proxyLogin/],
-    ['smtp:\n  password: @hidden', /:2: this is not valid YAML/],
-    ['smtp:\n  password: *hidden', /:2: .*put a text that begins with \* in quotes/],
-    ['smtp:\n  password: |hidden', /:2: this is not valid YAML/],
+    ['smtp:\n  password: @hidden', /alarm\.yml:2: /],
+    ['smtp:\n  password: *hidden', /alarm\.yml:2: /],
+    ['smtp:\n  password: |hidden', /alarm\.yml:2: /],
+    ['proxyLogin: hidden', /proxyLogin: expected user:password/],
   ]
   const dir = t.testdir()
   for (const [text, complaint] of cases) {

@@ -1,8 +1,7 @@
 import { dirname, resolve } from 'node:path'
-import { type Parsed, readYaml } from '@tranca/tool/settings'
+import { FileError, readPem } from '@tranca/tool/saved-file'
+import { checkSettings as check, readYaml } from '@tranca/tool/settings'
 import { z } from 'zod'
-import { usage } from '../errors.ts'
-import { readGiven } from '../given-files.ts'
 import { languages } from '../texts/index.ts'
 
 const time = /^([01]\d|2[0-3]):[0-5]\d$/
@@ -10,6 +9,7 @@ const quiet = z
   .string()
   .refine((text) => text.split('-').length === 2 && text.split('-').every((each) => time.test(each)), {
     error: "expected two times, such as '22:00-07:00'",
+    params: { 'pt-BR': "esperavam-se dois horários, como '22:00-07:00'" },
   })
 
 /** A server: protocol, host and port. A login does not belong into an address, because messages name the address. */
@@ -29,6 +29,7 @@ const smtp = z
     /** `smtp:` begins TLS with STARTTLS; `smtps:` has it from the start. */
     url: z.string().refine((text) => isServer(text, ['smtp:', 'smtps:']), {
       error: 'expected smtp://host:port or smtps://host:port, without user and password',
+      params: { 'pt-BR': 'esperava-se smtp://host:porta ou smtps://host:porta, sem usuário e senha' },
     }),
     /** Default: the user if that is an address, else the receiver. */
     from: z.email().optional(),
@@ -39,10 +40,12 @@ const smtp = z
   })
   .refine(({ password, user }) => (user === undefined) === (password === undefined), {
     error: 'expected both user and password, or none',
+    params: { 'pt-BR': 'esperavam-se user e password juntos, ou nenhum dos dois' },
   })
   .refine(({ password, tls, url }) => tls || (password === undefined && !url.startsWith('smtps:')), {
     path: ['tls'],
     error: 'expected true with a password or with smtps:',
+    params: { 'pt-BR': 'esperava-se true quando há senha ou smtps:' },
   })
 
 const target = z
@@ -60,11 +63,15 @@ const target = z
   })
   .refine(
     ({ command, mail, webhook }) => [command, mail, webhook].filter((way) => way !== undefined).length === 1,
-    { error: 'expected one of mail, webhook and command' },
+    {
+      error: 'expected one of mail, webhook and command',
+      params: { 'pt-BR': 'esperava-se só um entre mail, webhook e command' },
+    },
   )
   .refine(({ format, webhook }) => format === undefined || webhook !== undefined, {
     path: ['format'],
     error: 'expected only beside webhook',
+    params: { 'pt-BR': 'só vale ao lado de webhook' },
   })
 
 const schema = z
@@ -82,38 +89,51 @@ const schema = z
       .string()
       .refine((text) => isServer(text, ['http:', 'https:']), {
         error: 'expected http://host:port or https://host:port; user and password go into proxyLogin',
+        params: {
+          'pt-BR': 'esperava-se http://host:porta ou https://host:porta; usuário e senha ficam em proxyLogin',
+        },
       })
       .optional(),
     proxyLogin: z
       .string()
-      .regex(/^[^:\p{Cc}]+:\P{Cc}*$/u, { error: 'expected user:password' })
+      .refine((text) => /^[^:\p{Cc}]+:\P{Cc}*$/u.test(text), {
+        error: 'expected user:password',
+        params: { 'pt-BR': 'esperava-se usuário:senha' },
+      })
       .optional(),
     targets: z.array(target).min(1).max(20),
   })
   .refine(({ proxy, proxyLogin }) => proxyLogin === undefined || proxy !== undefined, {
     path: ['proxyLogin'],
     error: 'expected only beside proxy',
+    params: { 'pt-BR': 'só vale ao lado de proxy' },
   })
 
 export type AlarmSettings = z.infer<typeof schema>
 export type Smtp = z.infer<typeof smtp>
 export type Target = AlarmSettings['targets'][number]
 
-/** Its `ca` is the text of the file. @throws CliError `USAGE` that names file, field and what was expected */
+/** Its `ca` is the text of the file. @throws FileError that names line, field and what was expected */
 export function readSettings(file: string): AlarmSettings {
-  const { value, lineOf } = readYaml(file)
-  const settings = checkSettings(value, file, lineOf)
+  const settings = withoutValues(() => check(readYaml(file), file, schema))
   const { ca } = settings
-  return ca === undefined ? settings : { ...settings, ca: readGiven('ca', resolve(dirname(file), ca)) }
+  return ca === undefined ? settings : { ...settings, ca: readPem(resolve(dirname(file), ca)) }
 }
 
-/** @throws CliError `USAGE` that names source, field and what was expected, and no value */
-export function checkSettings(content: unknown, source: string, lineOf?: Parsed['lineOf']): AlarmSettings {
-  const read = schema.safeParse(content)
-  if (read.success) return read.data
-  const complaints = read.error.issues.map((issue) => {
-    const line = lineOf?.(issue.code === 'unrecognized_keys' ? [...issue.path, issue.keys[0]!] : issue.path)
-    return `${source}${line === undefined ? '' : `:${line}`}: ${issue.path.join('.')}: ${issue.message}`
-  })
-  throw usage(complaints.join('\n'))
+/** For settings that are not in a file yet. @throws FileError that names field and what was expected */
+export function checkSettings(value: unknown, source: string): AlarmSettings {
+  return withoutValues(() => check({ value, lineOf: () => undefined }, source, schema))
+}
+
+/** Many values of this file are secrets, and YAML reads a password that begins with `*` as an alias. */
+function withoutValues(read: () => AlarmSettings): AlarmSettings {
+  try {
+    return read()
+  } catch (error) {
+    if (!(error instanceof FileError)) throw error
+    const problems = error.problems.map(({ value: _, ...problem }) =>
+      problem.code === 'unknownAlias' ? { ...problem, values: { alias: '*...' } } : problem,
+    )
+    throw new FileError(error.file, problems)
+  }
 }
