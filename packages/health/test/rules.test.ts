@@ -480,6 +480,7 @@ t.test('certificates of clients, of the authority, and of members that renew the
     ['warn clientCertificateEnds'],
     'once for all members',
   )
+  t.strictSame(seen([client(3, 1, true)]), ['bad clientCertificateEnds'], 'connected, and the last one')
   t.strictSame(seen([client(3, 1)]), ['bad clientCertificateEnds'])
   t.strictSame(seen([client(-1, 1)]), ['outage clientCertificateEnded'])
   t.strictSame(seen([client(3, 1)], [client(300, 2)]), [], 'it has a new one')

@@ -49,7 +49,8 @@ export function checkClientCertificates({ nowMs, patients }: Facts): Finding[] {
     )
     .toSorted((one, other) => one.seenMs - other.seenMs)
   const last = new Map(seen.map((client) => [`${client.role} ${client.name}`, client]))
-  const ending = [...seen.filter(({ isConnected }) => isConnected), ...last.values()]
+  const inUse = new Set([...seen.filter(({ isConnected }) => isConnected), ...last.values()])
+  const ending = [...inUse]
     .filter(({ endMs }) => endMs - nowMs < CERTIFICATE_WARN_MS)
     .toSorted((one, other) => one.endMs - other.endMs)
   const found = ending
