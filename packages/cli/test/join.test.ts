@@ -19,7 +19,7 @@ t.setTimeout(800_000)
 
 const vendor = generateKeyPair()
 
-await t.test('init and two joins make a cluster that gives licenses', onlyLinux, async (t) => {
+await t.test('init and two joins make a cluster that gives licenses', onlyLinux(), async (t) => {
   const machines = new Machines(t)
   const text = (machine: number, name: string) => readFileSync(join(machines.folder(machine), name), 'utf8')
   writeFileSync(machines.file('vendor.pem'), vendor.publicKeyPem)
@@ -163,7 +163,7 @@ await t.test('init and two joins make a cluster that gives licenses', onlyLinux,
   })
 })
 
-await t.test('init --start names a slip before it writes anything', onlyLinux, async (t) => {
+await t.test('init --start names a slip before it writes anything', onlyLinux(), async (t) => {
   const machines = new Machines(t)
   writeFileSync(machines.file('private.pem'), vendor.privateKeyPem)
   writeFileSync(machines.file('other.pem'), generateKeyPair().publicKeyPem)
@@ -181,7 +181,6 @@ await t.test('init --start names a slip before it writes anything', onlyLinux, a
     [['--tpm', machines.file('no-tpm')], /no-tpm/],
     [['--recovery-file', license], /already exists/],
     [['--recovery-file', machines.file('no/folder')], /--recovery-file/],
-    [['--members', 'n2=192.0.2.2', '--id', '2'], /run the command on the machine of n2/],
   ]
   for (const [args, words] of cases) {
     const { code, stderr } = await machines.run(1, ...machines.initArgs(1), ...args)

@@ -17,7 +17,7 @@ t.setTimeout(800_000)
 
 await t.test(
   'a cluster comes back from one machine, and from a backup with the recovery file',
-  onlyLinux,
+  onlyLinux(),
   async (t) => {
     const machines = new Machines(t)
     const [backup, recovery] = [machines.file('erp.tranca'), machines.file('erp.recovery')]
