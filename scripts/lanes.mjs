@@ -55,6 +55,7 @@ export const lanes = {
       'storage/backup',
       'node/floods',
       'vendor/program',
+      'tool/saved-files',
       'hardlock/yubikey',
       'history-checker/brute-force',
       'history-checker/property',

@@ -6,7 +6,9 @@ import { fileURLToPath } from 'node:url'
 import { packageFolders } from '../package-folders.mjs'
 
 // TypeScript 7 has no stable API; the mutants have 5.9.
-const ts = createRequire(new URL('../../packages/testing/mutants/package.json', import.meta.url))('typescript')
+const ts = createRequire(new URL('../../packages/testing/mutants/package.json', import.meta.url))(
+  'typescript',
+)
 
 /** These packages test or show the product. Only the names of their exports are recorded. */
 const notShipped = /^@tranca\/(simulator|observe|client-kit|playground|mutants|distribution|web)\b/

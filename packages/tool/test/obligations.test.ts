@@ -15,7 +15,10 @@ t.test('each rule has tests, and they exist', async (t) => {
   for (const [rule, where] of rules) {
     t.match(where, /\w/, rule)
     for (const [test, folder, file] of where.matchAll(/([\w-]+)\/([\w-]+)/g))
-      t.ok(tests.some((path) => path.endsWith(`/${folder}/test/${file}.test.ts`)), `${rule}: ${test}`)
+      t.ok(
+        tests.some((path) => path.endsWith(`/${folder}/test/${file}.test.ts`)),
+        `${rule}: ${test}`,
+      )
   }
 })
 

@@ -62,17 +62,16 @@ const own = (dependencies: Record<string, string> = {}) =>
     .filter((name) => name.startsWith(SCOPE))
     .map((name) => name.slice(SCOPE.length))
 
-const rooms: Room[] = packageFolders()
-  .map((folder) => {
-    const read = JSON.parse(readFileSync(join(home, folder, 'package.json'), 'utf8'))
-    return {
-      name: basename(folder),
-      folder,
-      group: read.trancaGroup,
-      description: read.description,
-      knows: own(read.dependencies),
-    }
-  })
+const rooms: Room[] = packageFolders().map((folder) => {
+  const read = JSON.parse(readFileSync(join(home, folder, 'package.json'), 'utf8'))
+  return {
+    name: basename(folder),
+    folder,
+    group: read.trancaGroup,
+    description: read.description,
+    knows: own(read.dependencies),
+  }
+})
 
 /** One way around, if there is any: each knows the next, and the last the first. */
 function circle(graph: ReadonlyMap<string, readonly string[]>): string[] {

@@ -27,7 +27,10 @@ await t.test('tables that are to catch a bug exist', async (t) => {
     for (const catcher of catchers) {
       const [room, file] = catcher.startsWith('table:') ? catcher.slice('table:'.length).split('/') : []
       if (room === undefined) continue
-      t.ok(existsSync(join(root, `${packageFolders(root).get(room!)}/test/${file}.test.ts`)), `${id}: ${catcher}`)
+      t.ok(
+        existsSync(join(root, `${packageFolders(root).get(room!)}/test/${file}.test.ts`)),
+        `${id}: ${catcher}`,
+      )
     }
   }
 })

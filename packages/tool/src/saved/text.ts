@@ -6,7 +6,7 @@ export { FileError, type FileProblem }
 export const KIB = 1024
 export const MIB = 1024 * KIB
 /** For settings, keys and certificates. */
-export const SIZE_MAX = MIB
+export const SIZE_MAX = 1024 * KIB
 export const TABLE_LIMITS = { sizeMax: 16 * MIB, linesMax: 250_000 } as const
 
 export interface TextOptions {

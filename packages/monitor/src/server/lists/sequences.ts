@@ -2,7 +2,7 @@ import type { Listing } from '@tranca/web/server'
 import type { Counter, Doubt, Gap } from '../names.ts'
 
 /** How much of its numbers a counter has used, from 0 to 1. */
-export function shareOf({ left, capacity }: Counter): number {
+function shareOf({ left, capacity }: Counter): number {
   return left === undefined || !capacity ? 0 : 1 - left / capacity
 }
 
