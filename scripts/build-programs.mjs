@@ -5,6 +5,7 @@
 import { existsSync, readdirSync, readFileSync, realpathSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { build } from 'esbuild'
+import { bundleCli } from './bundle-cli.mjs'
 import { buildMonitor } from './pages.mjs'
 import { home, say } from './prepare.mjs'
 
@@ -26,6 +27,7 @@ if (given === undefined || !existsSync(join(home, given, 'package.json'))) {
 const folders = withDependencies(join(home, given))
 await Promise.all([...folders].map(translate))
 if (folders.has(join(home, 'packages', 'monitor'))) await buildMonitor()
+if (folders.has(join(home, 'packages', 'cli'))) await bundleCli()
 
 /** npm links the packages of this repository into node_modules. */
 function withDependencies(folder, found = new Set()) {

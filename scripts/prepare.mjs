@@ -64,6 +64,8 @@ async function build() {
   await step('Building', process.execPath, [tsc, '--build'], { shell: false })
   const pages = join(home, 'scripts', 'pages.mjs')
   await step('Making the web pages', process.execPath, [pages], { shell: false })
+  const bundler = join(home, 'scripts', 'bundle-cli.mjs')
+  await step('Bundling the command line', process.execPath, [bundler], { shell: false })
 }
 
 /** Runs a command quietly, with one line that says what goes on; its output is shown only if it fails. */

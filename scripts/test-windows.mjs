@@ -7,7 +7,6 @@
 import { spawn, spawnSync } from 'node:child_process'
 import {
   closeSync,
-  copyFileSync,
   linkSync,
   mkdirSync,
   mkdtempSync,
@@ -18,7 +17,6 @@ import {
 } from 'node:fs'
 import { availableParallelism, tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { build } from 'esbuild'
 import { fetchNodeForWindows } from './node-for-windows.mjs'
 import { foreground, home, prepare, say } from './prepare.mjs'
 import { startWindowsTpm } from './windows-tpm.mjs'
@@ -79,26 +77,11 @@ function prepareWine() {
   process.exit(1)
 }
 
-/** Node for Windows, and the command line as a few files, because Wine opens each one slowly. */
+/** Node for Windows, and the host of the service. */
 async function prepareFolder() {
   rmSync(folder, { recursive: true, force: true })
   mkdirSync(folder, { recursive: true })
   linkSync(await fetchNodeForWindows(), node)
-  await build({
-    entryPoints: [join(home, 'packages/cli/dist/src/main.js')],
-    outdir: join(folder, 'tranca/dist/src'),
-    bundle: true,
-    splitting: true,
-    platform: 'node',
-    format: 'esm',
-    outExtension: { '.js': '.mjs' },
-    external: ['classic-level', 'node-hid', 'msgpackr-extract', '@node-rs/argon2', 'koffi'],
-    banner: {
-      js: "import { createRequire as requireFrom } from 'node:module'; const require = requireFrom(import.meta.url);",
-    },
-    logLevel: 'warning',
-  })
-  copyFileSync(join(home, 'packages/cli/package.json'), join(folder, 'tranca/package.json'))
   const { buildServiceHost } = await import('../packages/distribution/dist/src/windows-host.js')
   buildServiceHost(join(folder, 'tranca-service.exe'))
   const made = spawnSync(wine, ['winecfg.exe', '-v', 'win10'], { env, stdio: 'ignore' })
@@ -134,7 +117,6 @@ async function runFile(file) {
       TAP_TIMEOUT: '600',
       ...env,
       ...(file === tpmFile && tpm),
-      TRANCA_MAIN: join(folder, 'tranca/dist/src/main.mjs'),
     },
     stdio: ['ignore', output, output],
     timeout: fileSeconds * 1_000,

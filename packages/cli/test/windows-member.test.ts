@@ -9,7 +9,7 @@ import t from 'tap'
 t.setTimeout(800_000)
 
 // Wine opens each file slowly. So the command line is in a few files there, and this test loads nothing of it.
-const MAIN = process.env.TRANCA_MAIN ?? fileURLToPath(new URL('../../bin/tranca.js', import.meta.url))
+const MAIN = fileURLToPath(new URL('../../bin/tranca.js', import.meta.url))
 
 await t.test('the service asks a member through its standard input to reload, and to stop', async (t) => {
   const config = join(t.testdir(), 'node.yml')

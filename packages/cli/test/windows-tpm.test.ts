@@ -5,13 +5,15 @@ import { once } from 'node:events'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
+import { fileURLToPath } from 'node:url'
 import { expectedAnswer, makeCloneFile, makeVerifier, packClone, parseClusterRequest } from '@tranca/hardlock'
 import { addDays, dayOf, formatKeyFile, generateKeyPair, signKey } from '@tranca/license-key'
 import t from 'tap'
 
 t.setTimeout(800_000)
 
-const { TRANCA_MAIN: main = '', TRANCA_TBS_PORT } = process.env
+const main = fileURLToPath(new URL('../../bin/tranca.js', import.meta.url))
+const { TRANCA_TBS_PORT } = process.env
 const skip = TRANCA_TBS_PORT === undefined && 'needs Windows with the tbs.dll of npm run test:windows'
 const ADDRESS = '127.0.0.1:31557'
 

@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
 
 /** Debian's Wine, which runs programs for Windows. */
 const WINE = '/usr/lib/wine/wine64'
@@ -21,7 +22,7 @@ exec 3<&-
 exec "$wine" "$node" "$main" "$@"
 `
 
-/** What scripts/test-windows.mjs has made: `node.exe`, and the command line in `tranca`. It has also set up Wine. */
+/** What scripts/test-windows.mjs has made: `node.exe`. It has also set up Wine. */
 function folder(): string | undefined {
   return process.env.TRANCA_WINDOWS
 }
@@ -37,6 +38,6 @@ export async function whyNoWindows(): Promise<string | undefined> {
 /** The beginning of the command line of a member on Windows. */
 export function windowsCommand(): readonly string[] {
   const made = folder()!
-  const programs = [WINE, join(made, 'node.exe'), join(made, 'tranca/dist/src/main.mjs')]
+  const programs = [WINE, join(made, 'node.exe'), fileURLToPath(import.meta.resolve('tranca/bin'))]
   return ['sh', '-c', SCRIPT, 'member', ...programs]
 }

@@ -286,7 +286,8 @@ async function probe(context: Context, options: Places & { license?: string }): 
 async function enroll(context: Context, options: Places & { config?: string }): Promise<void> {
   const { config } = options
   if (config === undefined) throw usage('--config <file>: absent; expected the configuration of the member')
-  const [{ parseConfig }, { parseDocument }] = await Promise.all([import('@tranca/node'), import('yaml')])
+  const { parseConfig } = await import('@tranca/node')
+  const { parseDocument } = await import('../yaml-document.ts')
   const text = readText(config, { comments: true })
   parseConfig(text, config)
   const { entry, present } = await entryFor(options, config)
