@@ -33,6 +33,10 @@ export const lanes = {
     about: 'long runs of models, properties and the simulator; needs only Node',
     files: [
       'simulator/found-seeds',
+      'cli/init',
+      'cli/enroll',
+      'license-key/key-file',
+      'gateway/openapi',
       'simulator/run',
       'simulator/hardlocks',
       'simulator/emergency',

@@ -119,6 +119,8 @@ async function runGroup(group, { jobs = availableParallelism(), node = process.e
     node,
     env: {
       ...process.env,
+      // No test reaches a public host, and Node 20 reads this file at each start.
+      NODE_EXTRA_CA_CERTS: undefined,
       // Scripts that begin with `#!/usr/bin/env node` get the same Node.
       ...(node !== process.execPath && { PATH: `${dirname(node)}${delimiter}${process.env.PATH}` }),
       ...(options.coverage && { NODE_V8_COVERAGE: join(coverageFolder, 'raw') }),
