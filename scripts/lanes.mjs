@@ -33,6 +33,7 @@ export const lanes = {
     about: 'long runs of models, properties and the simulator; needs only Node',
     files: [
       'simulator/found-seeds',
+      'playground/pulled-hardlocks',
       'cli/init',
       'cli/enroll',
       'license-key/key-file',

@@ -1,29 +1,6 @@
 import t from 'tap'
-import { memberIds, Scene } from '../src/scene/cluster.ts'
-
-const minuteMs = 60_000
-
-/** A scene in which the ERP works. */
-async function open(): Promise<Scene> {
-  const scene = new Scene(1, () => undefined)
-  await pass(scene, 5_000)
-  return scene
-}
-
-const pass = (scene: Scene, ms: number) => scene.runTo(scene.nowMs + ms)
-
-t.test('all hardlocks are pulled: work goes on for a quarter of an hour', async (t) => {
-  const scene = await open()
-  for (const id of memberIds) scene.pull(id)
-  await pass(scene, 14 * minuteMs)
-  const { count } = scene.state.erp
-  await pass(scene, 3 * minuteMs)
-  t.ok(scene.state.erp.count > count)
-  t.match(scene.state, { violation: undefined, erp: { isLicensed: true, isRefused: true } })
-  scene.heal()
-  await pass(scene, 10_000)
-  t.match(scene.state, { violation: undefined, erp: { isLicensed: true, isRefused: false } })
-})
+import { memberIds } from '../src/scene/cluster.ts'
+import { minuteMs, open, pass } from './kit.ts'
 
 t.test('the cluster was away for longer than the session: invoices do not wait for the lock', async (t) => {
   const scene = await open()
