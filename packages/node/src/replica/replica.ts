@@ -29,6 +29,7 @@ import { dutyBytes } from './duty-bytes.ts'
 import { EntryReader, execute } from './entry-reader.ts'
 import { Gathering } from './gathering.ts'
 import { ReadQueue } from './read-queue.ts'
+import { RecentMedian } from './recent-median.ts'
 import { Stages } from './stages.ts'
 
 /** A command of a client on its way through the log, and the connection that waits for the answer here. */
@@ -109,8 +110,7 @@ export class Replica {
   ledger: Ledger
   readonly clusterClock: ClusterClock
   readonly stages: Stages
-  /** How long the disk takes for entries; of the last ones, the latest counts most. */
-  syncMs: number | undefined
+  readonly #syncTime = new RecentMedian()
   readonly #clock: Clock
   readonly #dateMs: () => number
   readonly #probe: ReplicaProbe | undefined
@@ -446,6 +446,11 @@ export class Replica {
     if (!this.#reads.serve(this.#applied)) this.schedule()
   }
 
+  /** How long the disk takes for entries. */
+  get syncMs(): number | undefined {
+    return this.#syncTime.ms
+  }
+
   #store(request: StorageAppend): void {
     const startedMs = this.#clock.nowMs()
     const commands = this.#commandsIn(request.entries)
@@ -454,15 +459,11 @@ export class Replica {
       .then(() => {
         if (this.#stopped) return
         this.stages.durable(commands, startedMs)
-        if (request.entries.length > 0) this.#stored(this.#clock.nowMs() - startedMs)
+        if (request.entries.length > 0) this.#syncTime.add(this.#clock.nowMs() - startedMs)
         this.#deliver(request.responses)
         this.#scheduleIfReady()
       })
       .catch((error: unknown) => this.#ports.failed(error as Error))
-  }
-
-  #stored(tookMs: number): void {
-    this.syncMs = (this.syncMs ?? tookMs) * 0.9 + tookMs * 0.1
   }
 
   /** Of ours. */
