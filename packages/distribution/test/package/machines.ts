@@ -87,7 +87,8 @@ export class Machines {
   async create(name: string, { files, hasTpm = false }: Equipment): Promise<void> {
     const at = (part: string) => join(this.#folder, name, part)
     for (const part of ['upper', 'work', 'root']) mkdirSync(at(part), { recursive: true })
-    const layers = `lowerdir=${this.#root},upperdir=${at('upper')},workdir=${at('work')}`
+    // `volatile` leaves out all syncs. Four machines share one disk, and its speed must not decide what `doctor` says.
+    const layers = `lowerdir=${this.#root},upperdir=${at('upper')},workdir=${at('work')},volatile`
     output('mount', ['-t', 'overlay', 'overlay', '-o', layers, at('root')])
     for (const file of files) cpSync(file, this.path(name, basename(file)), { recursive: true })
     put(this.path(name, '/etc/hostname'), `${name}\n`)
