@@ -134,10 +134,9 @@ await t.test('one request for all TPMs, and one key back', { skip: lackOfTpm() ?
       await until(['hardlock', 'status'], /(n\d .*yes.*\n){3}/)
       const log = () => readFileSync(cluster.member('n3').log, 'utf8')
       const before = log().length
-      t.match(
-        await roundTrip('second', '--installation', 'acme'),
-        `Hardlock with a new clone: ${(await serials())[2]}.`,
-      )
+      // Right after a key with new clones, the members have yet to prove them.
+      const [, , third] = await serials()
+      t.match(await roundTrip('second', '--installation', 'acme'), `Hardlock with a new clone: ${third}.`)
       await until(['hardlock', 'status'], /(n\d .*yes.*\n){3}/, () =>
         log().slice(before).includes('hardlock is there'),
       )
