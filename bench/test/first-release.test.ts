@@ -3,6 +3,7 @@ import { execFile } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { setTimeout as pause } from 'node:timers/promises'
 import { pathToFileURL } from 'node:url'
 import { promisify } from 'node:util'
 import type * as Client from '@tranca/client'
@@ -74,12 +75,12 @@ await t.test('a cluster with TLS is killed and starts with this version; its pro
   await lock.release()
   t.ok((await waiting).token > lock.token, 'the request that waited gets the lock')
   t.strictSame(await explain(), before, 'an answer whose fields have moved')
-  const { members } = await admin.request({ op: 'member.list' })
-  t.strictSame(
-    members.map(({ starts }) => starts > 0),
-    [true, true, true],
-    'and the other one',
-  )
+  // The leader replicates each member's start some ticks after it has heard of it.
+  const counted = async () =>
+    (await admin.request({ op: 'member.list' })).members.map(({ starts }) => starts > 0)
+  const untilMs = performance.now() + patience.timeoutMs
+  while ((await counted()).includes(false) && performance.now() < untilMs) await pause(50)
+  t.strictSame(await counted(), [true, true, true], 'and the other one')
   await grant.release()
   t.equal((await (await ana.licensePool(4092, 2)).take('slave-1')).taken, 1)
 
