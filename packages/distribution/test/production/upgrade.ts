@@ -20,7 +20,11 @@ export async function installLastRelease(site: Site, { checkout, deb }: EarlierR
     }),
     erps.install(deb),
   ])
-  for (const step of stepsOf(join(checkout, 'docs/first-hour.md'))) await runStep(machines, step)
+  // That release's doctor judges a disk by a new member's first write, and so fails by chance.
+  const steps = stepsOf(join(checkout, 'docs/first-hour.md')).filter(
+    ({ command }) => command !== 'tranca doctor',
+  )
+  for (const step of steps) await runStep(machines, step)
 
   // That guide ends before HTTP, license and hardlocks. Its administrators took these steps from three other pages.
   await vendor.run('issue', '--order', 'order.json', '--out', 'first.key.json')
