@@ -36,7 +36,17 @@ async function postInvoices(session: Session): Promise<void> {
 
 while (!isStopping) {
   const tls = { ca: read('ca.crt'), cert: read('appserver-1.crt'), key: read('appserver-1.key') }
-  const session = await connect({ addresses: '10.0.0.10:5555', namespace: 'production', client: NAME, tls })
+  const session = await connect({
+    addresses: '10.0.0.10:5555',
+    namespace: 'production',
+    client: NAME,
+    tls,
+  }).catch((error: unknown) => {
+    // A restore on new machines can take longer than one attempt to connect.
+    if (!(error instanceof TrancaError) || error.code !== 'deadline') throw error
+    record('refused', error.code)
+  })
+  if (session === undefined) continue
   await postInvoices(session).catch((error: Error) => record('lost', error.message))
   await session.close()
 }
