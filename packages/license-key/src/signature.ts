@@ -60,6 +60,11 @@ export function keyIdOf(publicKeyPem: string): string {
   return idOf(readPublic(publicKeyPem))
 }
 
+/** The ids of all public keys in a file. */
+export function keyIdsOf(publicKeysPem: string): string[] {
+  return [...new Set(readPublics(publicKeysPem).map(idOf))]
+}
+
 /** The public key that belongs to a private one, PEM. */
 export function publicKeyOf(privateKeyPem: string): string {
   return createPublicKey(readPrivate(privateKeyPem)).export({ type: 'spki', format: 'pem' }).toString()

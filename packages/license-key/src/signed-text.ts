@@ -25,7 +25,7 @@ const checkSignature: Check<string> = (value, field) => {
   return value
 }
 
-const checkKeyId: Check<string> = (value, field) => {
+export const checkKeyId: Check<string> = (value, field) => {
   if (typeof value !== 'string' || !/^[0-9a-f]{16}$/.test(value)) {
     throw new FieldError(field, value, '16 hexadecimal digits in lower case')
   }

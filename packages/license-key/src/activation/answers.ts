@@ -32,7 +32,7 @@ const line = text({ bytesMax: TEXT_BYTES_MAX })
 const checkAnswerShape = record<ActivationAnswer>({
   format: oneOf([1]),
   kind: oneOf(['answer']),
-  to: oneOf(['activate', 'refresh', 'emergency', 'release']),
+  to: oneOf(['activate', 'refresh', 'emergency', 'release', 'confirm']),
   installationId: checkInstallationId,
   nonce: checkNonce,
   answeredAt: instant,
@@ -57,8 +57,10 @@ export const checkAnswer: Check<ActivationAnswer> = (value, field, rules) => {
   const { to, key, refusal } = answer
   const hasKey = key !== undefined
   const wantsKey = refusal === undefined && (to === 'activate' || to === 'emergency')
-  if ((wantsKey && !hasKey) || (hasKey && (refusal !== undefined || to === 'release'))) {
-    const expected = wantsKey ? 'the new key' : 'absent: the request was refused, or is a release'
+  if ((wantsKey && !hasKey) || (hasKey && (refusal !== undefined || to === 'release' || to === 'confirm'))) {
+    const expected = wantsKey
+      ? 'the new key'
+      : 'absent: the request was refused, or is a release or a confirmation'
     throw new FieldError(memberField(field, 'key'), key, expected)
   }
   return answer

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto'
+import { digitsOf } from './crockford.ts'
 import { BRANCHES_MAX } from './limits.ts'
 import type { ActivateRequest, RefreshRequest } from './requests.ts'
 
@@ -9,6 +10,10 @@ export interface Branch {
   /** For people, who must tell two clusters apart: the cluster's name and its members. */
   readonly cluster: string
   readonly at: string
+  /** The last request of this cluster that was refused as a duplicate. */
+  readonly attemptAt?: string
+  /** What the cluster showed at that attempt. It is not that of `nonceHash` if the last answer was lost. */
+  readonly mark?: string
 }
 
 /**
@@ -44,6 +49,21 @@ export function nonceHashOf(nonce: string): string {
   return createHash('sha256').update(nonce).digest('hex')
 }
 
+const MARK_LENGTH = 6
+
+/**
+ * Six characters that tell a cluster from its copy, which has the same name, addresses and identity. They come from the last
+ * answered request, so each refresh changes them.
+ */
+export function markOf(nonceHash: string): string {
+  return digitsOf(Buffer.from(nonceHash, 'hex').subarray(0, MARK_LENGTH))
+}
+
+/** The mark that the cluster of this branch shows. */
+export function markOfBranch({ mark, nonceHash }: Branch): string {
+  return mark ?? markOf(nonceHash)
+}
+
 /** The chain after a granted activation. */
 export function beginChain(request: ActivateRequest, at: string): Chain {
   const { nonce } = request
@@ -64,7 +84,14 @@ export function followChain(chain: Chain, request: RefreshRequest, at: string): 
     branch.nonceHash === nonceHash || branch.nonceHash === lastNonceHash
   if (chain.isDisputed || left.some(continues) || (!continues(head) && left.length >= BRANCHES_MAX)) {
     const other = continues(head) ? (left.at(-1) ?? head) : head
-    return { verdict: 'duplicate', chain: { head, left, isDisputed: true }, other }
+    const asking = [head, ...left].find(continues)
+    const noted = (branch: Branch): Branch =>
+      branch === asking ? { ...branch, attemptAt: at, mark: markOf(lastNonceHash) } : branch
+    return {
+      verdict: 'duplicate',
+      chain: { head: noted(head), left: left.map(noted), isDisputed: true },
+      other,
+    }
   }
   if (nonceHash === head.nonceHash) return { verdict: 'repeated', chain }
   const followed = { head: next, left, isDisputed: false }

@@ -18,12 +18,14 @@ export const activationPaths = {
   refresh: 'v1/refresh',
   emergency: 'v1/emergency',
   release: 'v1/release',
+  confirm: 'v1/confirm',
 } as const
 
 /** Page of the portal for places that no file may leave. After `#` come the id and the code: see `requestLinkOf`. */
 export const REQUEST_CODE_PATH = 'offline'
 
 export { pemOfPublicKey, publicKeyOfPem } from '../public-key.ts'
+export { keyIdsOf } from '../signature.ts'
 export { type ActivationAnswer, checkAnswer } from './answers.ts'
 export {
   type Branch,
@@ -31,6 +33,8 @@ export {
   type Chain,
   type Followed,
   followChain,
+  markOf,
+  markOfBranch,
   nonceHashOf,
   settleChain,
   type Verdict,
@@ -44,7 +48,7 @@ export {
   newInstallationId,
   newOneTimeCode,
 } from './installation-id.ts'
-export { ACTIVATION_SIZE_MAX, BRANCHES_MAX, LENT_ROWS_MAX } from './limits.ts'
+export { ACTIVATION_SIZE_MAX, BRANCHES_MAX, LENT_ROWS_MAX, TRUSTED_KEYS_MAX } from './limits.ts'
 export {
   type ActivationCause,
   type ActivationRefusal,
@@ -64,6 +68,7 @@ export type {
   ActivationKind,
   ActivationMember,
   ActivationRequest,
+  ConfirmRequest,
   EmergencyRequest,
   LentUnits,
   RefreshRequest,

@@ -2,6 +2,8 @@
 export const ACTIVATION_SIZE_MAX = 256 * 1024
 /** Members that a request names. */
 export const MEMBERS_MAX = 16
+/** Keys of the vendor that a request names. */
+export const TRUSTED_KEYS_MAX = 8
 export const COUNTER_MAX = 2 ** 31 - 1
 /** Restored clusters that the service remembers for one installation. One more must be settled by people. */
 export const BRANCHES_MAX = 4

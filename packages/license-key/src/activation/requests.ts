@@ -2,9 +2,10 @@ import { FieldError, memberField } from '../field-error.ts'
 import { PRODUCT_ID_MAX, SERIAL_MAX, TEXT_BYTES_MAX } from '../limits.ts'
 import { checkPublicKey } from '../public-key.ts'
 import { type Check, id, instant, integer, list, oneOf, optional, record, text } from '../shape.ts'
+import { checkKeyId } from '../signed-text.ts'
 import { checkNonce, checkUsage, type UsageDay } from '../validation.ts'
 import { checkInstallationId, checkOneTimeCode } from './installation-id.ts'
-import { COUNTER_MAX, LENT_ROWS_MAX, MEMBERS_MAX } from './limits.ts'
+import { COUNTER_MAX, LENT_ROWS_MAX, MEMBERS_MAX, TRUSTED_KEYS_MAX } from './limits.ts'
 
 /** A member of the cluster, as people find it. */
 export interface ActivationMember {
@@ -31,6 +32,11 @@ interface Common<K extends string> {
   readonly nonce: string
   /** By the calendar of the cluster; nobody decides by it. */
   readonly sentAt: string
+  /**
+   * Ids of the vendor's keys that the cluster accepts: the service signs with one of them. An older service refuses this
+   * field, so the cluster asks it again without, and a request that people carry never has it.
+   */
+  readonly trustedKeys?: readonly string[]
 }
 
 /** Binds an installation id to the cluster's key. The same cluster may ask again: it gets the same answer. */
@@ -77,7 +83,22 @@ export interface EmergencyRequest extends Common<'emergency'>, Placed {
 /** Gives the id up. It is never used again, and its units are free for other installations. */
 export interface ReleaseRequest extends Common<'release'>, Placed {}
 
-export type ActivationRequest = ActivateRequest | RefreshRequest | EmergencyRequest | ReleaseRequest
+/**
+ * Says which license key the cluster has just installed, so that the units it gave up are free for others at once. It has no
+ * place in the chain. If it is lost, the next refresh says the same.
+ */
+export interface ConfirmRequest extends Common<'confirm'> {
+  readonly serial: number
+  /** As in a refresh: that of the request which brought the key. */
+  readonly lastNonceHash: string
+}
+
+export type ActivationRequest =
+  | ActivateRequest
+  | RefreshRequest
+  | EmergencyRequest
+  | ReleaseRequest
+  | ConfirmRequest
 export type ActivationKind = ActivationRequest['kind']
 
 const line = text({ bytesMax: TEXT_BYTES_MAX })
@@ -103,6 +124,7 @@ const common = <const K extends string>(kind: K) => ({
   clusterUuid: uuid,
   nonce: checkNonce,
   sentAt: instant,
+  trustedKeys: optional(list(checkKeyId, { min: 1, max: TRUSTED_KEYS_MAX })),
 })
 
 const checkMember = record<ActivationMember>({
@@ -146,6 +168,11 @@ const checks: { readonly [K in ActivationKind]: Check<Extract<ActivationRequest,
     lastNonceHash: optional(nonceHash),
   }),
   release: record<ReleaseRequest>({ ...common('release'), lastNonceHash: optional(nonceHash) }),
+  confirm: record<ConfirmRequest>({
+    ...common('confirm'),
+    serial: integer({ min: 1, max: SERIAL_MAX }),
+    lastNonceHash: nonceHash,
+  }),
 }
 
 /** Shape of any request; throws a `FieldError`. */

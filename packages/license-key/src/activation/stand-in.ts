@@ -30,7 +30,10 @@ export class StandInService {
   readonly vendor: KeyPair
   readonly installationId = newInstallationId(Buffer.from('an installation'))
   readonly code = newOneTimeCode(Buffer.from('1234567'))
+  /** All but confirmations. */
   readonly requests: ActivationRequest[] = []
+  /** Serials of the keys that the cluster has confirmed. */
+  readonly confirmed: number[] = []
   /** Of refreshes. */
   readonly verdicts: Verdict[] = []
   products: readonly Product[]
@@ -53,7 +56,7 @@ export class StandInService {
     const read = parseRequest(text)
     if (!read.ok) return { status: 400, body: JSON.stringify(read) }
     const request = read.request.body
-    this.requests.push(request)
+    if (request.kind !== 'confirm') this.requests.push(request)
     const publicKey = request.kind === 'activate' ? request.publicKey : this.#bound?.publicKey
     const isSigned = publicKey !== undefined && verifyRequest(read.request, publicKey).ok
     const judged = isSigned ? this.#judge(request) : this.#blocked()
@@ -87,6 +90,10 @@ export class StandInService {
     }
     if (bound === undefined) return this.#blocked()
     if (request.kind === 'emergency') return { key: this.#emergency(), emergencyLeft: 4 }
+    if (request.kind === 'confirm') {
+      if (request.lastNonceHash === bound.chain.head.nonceHash) this.confirmed.push(request.serial)
+      return {}
+    }
     if (request.kind === 'release') {
       this.#isReleased = true
       return {}

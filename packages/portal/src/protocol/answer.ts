@@ -18,6 +18,7 @@ import { announce } from '../rounds/hooks.ts'
 import type { Service } from '../service.ts'
 import { json, type Tx } from '../store/store.ts'
 import { activate } from './activate.ts'
+import { confirm } from './confirm.ts'
 import { blockedBy, endOf, type Found, isRefusedCopy, type Outcome, refused } from './outcome.ts'
 import { refresh } from './refresh.ts'
 
@@ -95,6 +96,8 @@ function work(
       return refresh(service, tx, found, request, isOffline)
     case 'release':
       return giveUp(service, tx, found, request)
+    case 'confirm':
+      return confirm(tx, found, request)
     case 'emergency':
       throw new Error('an emergency has a transaction of its own')
   }

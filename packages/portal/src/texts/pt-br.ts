@@ -1,4 +1,5 @@
 import { causeWords } from '@tranca/web/causes'
+import { activationPtBr } from './activation-pt-br.ts'
 import { deskPtBr } from './desk-pt-br.ts'
 
 const nb = '\u00a0'
@@ -51,6 +52,7 @@ const refusals: Readonly<Record<string, (facts: Facts) => string>> = {
 
 /** As páginas em português. */
 export const ptBr = {
+  ...activationPtBr,
   ...deskPtBr,
   code: 'pt-BR',
   otherCode: 'en',
@@ -285,16 +287,6 @@ export const ptBr = {
     up: 'no ar',
     down: 'fora do ar',
   },
-  newId: {
-    title: (id: string) => `Ative ${id}`,
-    open: 'Abra um terminal em um membro do cluster.',
-    run: 'Cole o comando abaixo.',
-    see: 'Em segundos o cluster recebe a autorização, e daí em diante a renova sozinho.',
-    command: 'Comando',
-    once: 'O código aparece só agora.',
-    until: (moment: string) => `Vale até ${moment}. Se passar, gere outro na página da instalação.`,
-    kept: 'Já copiei',
-  },
   history: {
     title: 'Histórico',
     none: 'Nada aconteceu ainda',
@@ -302,11 +294,6 @@ export const ptBr = {
     at: 'Quando',
     by: 'Quem',
     detail: 'Detalhes',
-  },
-  keyGiven: {
-    save: 'Baixar o arquivo',
-    hint: 'O arquivo contém a chave inteira. Um telefone também a leva pela figura.',
-    picture: 'Código QR com a chave',
   },
   licenses: {
     title: 'Distribuição de licenças',
@@ -452,60 +439,6 @@ export const ptBr = {
       ],
     } as Readonly<Record<string, Advice | undefined>>,
   },
-  emergency: {
-    title: 'Chave de emergência',
-    onlyToday: 'vale só no dia em que é gerada, até 24:00',
-    make: (day: string) => `Gerar para hoje, ${day}`,
-    installation: 'Instalação',
-    what: 'O que aconteceu',
-    situations: {
-      up: {
-        title: 'O cluster está no ar, a licença não',
-        hint: 'Venceu, ou a validação falhou. Instale a chave em um membro; vale para todos.',
-        steps: (file: string) => [
-          'Baixe o arquivo e leve-o a um membro do cluster.',
-          `Rode: tranca key install ${file}`,
-        ],
-      },
-      down: {
-        title: 'O cluster não está no ar',
-        hint: 'O ERP trabalha sem ele. Ponha a chave em cada servidor de aplicação. O que foi usado é acertado quando o cluster voltar.',
-        steps: (file: string) => [
-          'Baixe o arquivo e copie-o para cada servidor de aplicação.',
-          `Aponte a variável TRANCA_EMERGENCY para ele: TRANCA_EMERGENCY=/caminho/${file}`,
-          'Reinicie a aplicação. Quando o cluster voltar, ela volta a ele sozinha.',
-        ],
-      },
-    },
-    reason: 'Motivo',
-    reasonHint: 'Fica registrado com o seu nome. O fornecedor vê.',
-    reasonMissing: 'Diga em uma frase o que aconteceu.',
-    willBe: (number: number, total: number) => `Esta será a ${number}ª de ${total} em três meses.`,
-    noneLeft: (day: string) => `Nenhuma livre até ${day}.`,
-    exists: 'A chave de hoje já existe.',
-    again: 'Gerar de novo hoje devolve a mesma chave e não conta outra vez.',
-    deed: 'Gerar chave de hoje',
-    given: (name: string) => `Chave de hoje para ${name}`,
-    notReader: 'Peça a um técnico ou administrador da empresa.',
-    quota: 'Cota',
-    inThreeMonths: 'em três meses',
-    usedOf: (total: number) => `de ${total} usadas`,
-    left: 'Restam',
-    next: 'A próxima fica livre em',
-    more: 'Precisa de mais?',
-    call: (phone: string) => `Ligue para o fornecedor: ${phone}`,
-    before: 'Geradas antes',
-    noneYet: 'Nenhuma até agora',
-    noneYetHint: 'Quando precisar, ela fica pronta em segundos, também no domingo.',
-    day: 'Dia',
-    who: 'Quem, motivo',
-    state: 'Situação',
-    today: 'vale hoje',
-    over: 'acabou',
-    byPhone: 'por telefone',
-    none: 'Nenhuma instalação ativada',
-    noneHint: 'Uma chave de emergência precisa de uma instalação que já teve autorização.',
-  },
   terms: {
     none: 'Ainda não há termos de uso',
     noneHint: 'Quando o fornecedor publicar, eles aparecem aqui.',
@@ -581,33 +514,6 @@ export const ptBr = {
     send: 'Enviar',
     isSent: 'Pedido enviado.',
     isSentHint: 'A resposta aparece nesta página.',
-  },
-  activation: {
-    none: 'Nenhum id para ativar',
-    noneHint: 'Um administrador da empresa cria o id em Instalações.',
-    guide: 'Passo a passo',
-    reach: (address: string) => `Confira se um membro do cluster alcança ${address} (HTTPS, só de saída).`,
-    run: 'Em um membro do cluster, rode:',
-    code: 'O comando pede o código de uso único, que aparece quando o id é criado. Perdeu? Gere outro.',
-    check: 'Veja o que o cluster recebeu:',
-    checkCommand: 'Conferir sem mudar nada',
-    active: (cluster: string) => `O cluster ${cluster} renova a autorização sozinho, uma vez por dia.`,
-    now: 'Atualizar agora',
-    usage: 'Ver o que é enviado ao fornecedor',
-    trouble: 'Se algo não der certo',
-    answers: [
-      [
-        'O cluster não alcança o portal.',
-        'Ponha o proxy na configuração (https.proxy). Sem internet nenhuma, use a página Sem internet.',
-      ],
-      ['“Código errado ou vencido”', 'O código vale sete dias e uma vez. Gere outro aqui.'],
-      [
-        '“Id já usado por outro cluster”',
-        'Um id pertence a um só cluster. Crie um id novo para este, ou restaure o diretório do antigo.',
-      ],
-      ['“Termos de uso sem aceite”', 'Um administrador da empresa do contrato aceita em Termos de uso.'],
-      ['A máquina queimou.', 'Restaure a cópia de segurança em outra. Não é preciso ativar de novo.'],
-    ] as readonly (readonly [question: string, answer: string])[],
   },
   lent: {
     title: 'Unidades em outras filiais',

@@ -1,0 +1,47 @@
+import type { activationPtBr } from './activation-pt-br.ts'
+
+/** Texts of the page Authorization and its dialogs, in English. */
+export const activationEn: typeof activationPtBr = {
+  refresh: {
+    button: 'Refresh licenses',
+    title: 'Refresh of the licenses',
+    asking: 'Asking the service of the vendor...',
+    same: 'Nothing has changed: the key in force is the latest one.',
+    done: (serial) => `Key ${serial} is in force.`,
+    failed: 'The licenses stay as they are',
+    next: (moment) => `The cluster asks automatically once a day. Next time: ${moment}.`,
+  },
+  authorization: {
+    current: 'Key in force',
+    emergency: 'Emergency key',
+    emergencyTitle: 'Get an emergency key for today?',
+    emergencyWill: 'The license is valid until 24:00 today. The vendor allows five keys in three months.',
+    emergencyNeeds: 'This needs the online service of the vendor. Without it, call the vendor.',
+    emergencyFoot:
+      'Each is valid only on the day on which somebody gets it. The vendor allows five in three months.',
+    emergencyUsed: 'Used',
+    emergencyDays: 'Days',
+    emergencyReason: 'Reason, for the vendor',
+    emergencyDeed: 'Get the key of today',
+    drop: 'You can also drop the key file here.',
+    noKeyHint: 'Choose the file that the vendor has sent.',
+    install: 'Install a key',
+    installTitle: (kind, serial) => `Install ${kind} ${serial}?`,
+    stateAfter: (state) => `The state of the license is then: ${state}.`,
+    refused: 'This key cannot be used',
+    keep: 'Keep the present key',
+    done: (serial) => `Key ${serial} is in force.`,
+    past: 'Keys installed so far',
+    installed: 'Installed',
+    kind: 'Kind',
+    kinds: { license: 'license key', emergency: 'emergency key' },
+    valid: 'Valid',
+    days: (from, to) => `${from} to ${to}`,
+    changes: 'What changed',
+    added: (products) => `New products: ${products}`,
+    removed: (products) => `Products removed: ${products}`,
+    changed: (products) => `Products with other terms: ${products}`,
+    reduced: (product, used, total) => `Product ${product}: ${used} in use, but only ${total} in the new key`,
+    same: 'The same products',
+  },
+}

@@ -1,0 +1,18 @@
+import type { ConfirmRequest } from '@tranca/license-key/activation'
+import type { Tx } from '../store/store.ts'
+import type { Found, Outcome } from './outcome.ts'
+
+/** The cluster has installed a key: what its older keys had beyond that one is free. The request has the right signature. */
+export async function confirm(tx: Tx, { installation }: Found, request: ConfirmRequest): Promise<Outcome> {
+  const { id, state, binding, installed, serial } = installation
+  // Only the cluster that got the last answer speaks for the installation, and only about a key that was signed.
+  const isNewest = state === 'bound' && binding?.chain.head.nonceHash === request.lastNonceHash
+  if (!isNewest || request.serial <= installed || request.serial > serial) return {}
+  await tx.updateTable('installations').set({ installed: request.serial }).where('id', '=', id).execute()
+  await tx
+    .deleteFrom('authorizations')
+    .where('installation', '=', id)
+    .where('serial', '<', request.serial)
+    .execute()
+  return {}
+}

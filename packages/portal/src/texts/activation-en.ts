@@ -1,0 +1,106 @@
+import type { activationPtBr } from './activation-pt-br.ts'
+
+const ordinal = (number: number) => `${number}${['th', 'st', 'nd', 'rd'][number] ?? 'th'}`
+
+/** Texts of the customer's pages for activation and emergency keys, in English. */
+export const activationEn: typeof activationPtBr = {
+  newId: {
+    title: (id) => `Activate ${id}`,
+    open: 'Open a terminal on a member of the cluster.',
+    run: 'Paste the command below.',
+    see: 'Within seconds the cluster has its authorization. From then on it renews it automatically.',
+    command: 'Command',
+    once: 'The code is shown only now.',
+    until: (moment) => `Good until ${moment}. After that, make another one on the page of the installation.`,
+    kept: 'I have copied it',
+  },
+  keyGiven: {
+    save: 'Download the file',
+    hint: 'The file has the whole key. A telephone can carry it, too: scan the picture.',
+    picture: 'QR code with the key',
+  },
+  emergency: {
+    title: 'Emergency key',
+    onlyToday: 'good only on the day on which it is made, until 24:00',
+    make: (day) => `Make one for today, ${day}`,
+    installation: 'Installation',
+    what: 'What has happened',
+    situations: {
+      up: {
+        title: 'The cluster is up, the license is not',
+        hint: 'It has expired, or its validation failed. Install the key on one member; it counts for all.',
+        steps: (file) => [
+          'Download the file and take it to a member of the cluster.',
+          `Run: tranca key install ${file}`,
+        ],
+      },
+      down: {
+        title: 'The cluster is down',
+        hint: 'The ERP works without it. Put the key on each application server. What was used is settled when the cluster is back.',
+        steps: (file) => [
+          'Download the file and copy it to each application server.',
+          `Let the variable TRANCA_EMERGENCY name it: TRANCA_EMERGENCY=/path/${file}`,
+          'Restart the application. When the cluster is back, the application uses it again automatically.',
+        ],
+      },
+    },
+    reason: 'Reason',
+    reasonHint: 'It is recorded with your name. The vendor sees it.',
+    reasonMissing: 'Say in a sentence what has happened.',
+    willBe: (number, total) => `This will be the ${ordinal(number)} of ${total} in three months.`,
+    noneLeft: (day) => `None is free until ${day}.`,
+    exists: "Today's key exists already.",
+    again: 'Making it again today gives the same key and does not count twice.',
+    deed: "Make today's key",
+    given: (name) => `Today's key for ${name}`,
+    notReader: 'Ask a technician or administrator of the company.',
+    quota: 'Quota',
+    inThreeMonths: 'in three months',
+    usedOf: (total) => `of ${total} used`,
+    left: 'Left',
+    next: 'The next one is free on',
+    more: 'Do you need more?',
+    call: (phone) => `Call the vendor: ${phone}`,
+    before: 'Made before',
+    noneYet: 'None so far',
+    noneYetHint: 'When you need one, it is ready within seconds, also on a Sunday.',
+    day: 'Day',
+    who: 'Who, reason',
+    state: 'State',
+    today: 'good today',
+    over: 'over',
+    byPhone: 'by telephone',
+    none: 'No activated installation',
+    noneHint: 'An emergency key needs an installation that has had an authorization.',
+  },
+  activation: {
+    none: 'No id to activate',
+    noneHint: 'An administrator of the company creates the id on the page Installations.',
+    guide: 'Step by step',
+    reach: (address) => `Check that a member of the cluster reaches ${address} (HTTPS, outbound only).`,
+    run: 'On a member of the cluster, run:',
+    code: 'The command asks for the one-time code, which is shown when the id is created. Lost? Make another one.',
+    check: 'See what the cluster got:',
+    checkCommand: 'Look without changing anything',
+    active: (cluster) => `The cluster ${cluster} renews its authorization automatically, once a day.`,
+    now: 'Refresh now',
+    usage: 'See what is sent to the vendor',
+    trouble: 'If something goes wrong',
+    answers: [
+      [
+        'The cluster does not reach the portal.',
+        'Put the proxy into the configuration (https.proxy). Without any internet, use the page Without internet.',
+      ],
+      ['“The code is wrong or too old”', 'The code is good for seven days and once. Make another one here.'],
+      [
+        '“This id belongs to another cluster”',
+        'An id belongs to one cluster only. Create a new id for this one, or restore the directory of the old one.',
+      ],
+      [
+        '“Terms of use not accepted”',
+        'An administrator of the company of the contract accepts them on the page Terms of use.',
+      ],
+      ['The machine has burnt.', 'Restore the backup on another one. You need not activate again.'],
+    ],
+  },
+}
