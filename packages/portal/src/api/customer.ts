@@ -247,6 +247,8 @@ export interface History {
   readonly atMs: number
   readonly by: string
   readonly action: string
+  /** The installation, contract or person that it is about. */
+  readonly target?: string
   readonly detail: Readonly<Record<string, unknown>>
 }
 

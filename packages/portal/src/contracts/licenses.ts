@@ -176,7 +176,7 @@ function usesOf(
   return [type === 'development' ? 'development' : 'production']
 }
 
-async function licensesOf(
+export async function licensesOf(
   service: Service,
   db: Db,
   contract: ContractRow,

@@ -334,7 +334,7 @@ export async function revoke(service: Service, tx: Tx, id: string, reason: strin
 export async function historyOf({ store }: Service, of: 'target' | 'customer', name: string) {
   const lines = await store.db
     .selectFrom('audit')
-    .select(['atMs', 'doneBy as by', 'action', 'detail'])
+    .select(['atMs', 'doneBy as by', 'action', 'target', 'detail'])
     .where(of, '=', name)
     .orderBy('seq', 'desc')
     .limit(historyMax)

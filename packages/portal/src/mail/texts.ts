@@ -3,6 +3,7 @@ import type { Language } from '../api/index.ts'
 /** The letters of the service. `{name}` stands for a value. */
 export type Template =
   | 'invitation'
+  | 'invitationToAccept'
   | 'password'
   | 'eula'
   | 'emergency'
@@ -11,6 +12,8 @@ export type Template =
   | 'duplicate'
   | 'revoked'
   | 'silentUsage'
+  | 'sharesChanged'
+  | 'unconfirmed'
 
 interface Letter {
   readonly subject: string
@@ -27,6 +30,37 @@ const letters: Readonly<Record<Language, Readonly<Record<Template, Letter>>>> = 
 Escolha sua senha em até três dias:
 
 {link}`,
+    },
+    invitationToAccept: {
+      subject: 'Convite para o portal de licenças de {vendor}',
+      text: `Olá, {name}.
+
+{by} convidou você para o portal de licenças de {vendor}, pela empresa {customer}.
+Entre com sua senha para aceitar ou recusar. Até lá, nada muda para você:
+
+{link}`,
+    },
+    sharesChanged: {
+      subject: 'Contrato {contract}: as unidades das suas instalações mudaram',
+      text: `O contrato {contract} mudou, e com ele as unidades destas instalações:
+
+{changes}
+
+Quando um contrato tem menos unidades do que foi distribuído, todas as partes diminuem na mesma proporção.
+Cada cluster recebe a nova parte na próxima atualização. Quem já usa uma unidade continua com ela até sair.
+
+Um administrador pode distribuir as unidades de outra forma no portal: {link}`,
+    },
+    unconfirmed: {
+      subject: '{alias}: a nova autorização foi instalada?',
+      text: `A última autorização que o cluster da instalação {alias} ({installation}) confirmou vale até {until}.
+Existe uma mais nova, válida até {newest}, mas o cluster não informou que a instalou.
+
+Confira em um servidor do cluster:
+
+  tranca key show
+
+Se a validade for {newest}, está tudo certo. Senão, instale a nova autorização ou peça outra no portal: {link}`,
     },
     password: {
       subject: 'Nova senha do portal de licenças',
@@ -104,6 +138,37 @@ Veja com "tranca usage preview" o que seria enviado. Nada foi bloqueado.`,
 Choose your password within three days:
 
 {link}`,
+    },
+    invitationToAccept: {
+      subject: 'An invitation to the license portal of {vendor}',
+      text: `Hello, {name}.
+
+{by} invites you to the license portal of {vendor}, for {customer}.
+Sign in with your password to accept or decline. Until then, nothing changes for you:
+
+{link}`,
+    },
+    sharesChanged: {
+      subject: 'Contract {contract}: the units of your installations have changed',
+      text: `The contract {contract} has changed, and with it the units of these installations:
+
+{changes}
+
+When a contract has fewer units than were distributed, all shares shrink in the same proportion.
+Each cluster gets its new share with its next refresh. Users who have a unit keep it until they leave.
+
+An administrator can distribute the units in another way in the portal: {link}`,
+    },
+    unconfirmed: {
+      subject: '{alias}: is the new authorization installed?',
+      text: `The last authorization that the cluster of the installation {alias} ({installation}) confirmed is valid until {until}.
+There is a newer one, valid until {newest}, but the cluster has not reported it as installed.
+
+Check on a server of the cluster:
+
+  tranca key show
+
+If it shows {newest}, all is well. If not, install the new authorization, or get another one in the portal: {link}`,
     },
     password: {
       subject: 'A new password for the license portal',

@@ -35,6 +35,15 @@ export interface Tables {
     lastSignInMs: number | null
   }
   readonly members: { email: string; customer: string; role: CustomerRole }
+  /** People who become members when they accept. */
+  readonly invitations: {
+    customer: string
+    email: string
+    name: string
+    role: CustomerRole
+    invitedBy: string
+    atMs: number
+  }
   /** Sign-ins, links in letters, and tokens of programs. Only hashes are stored. */
   readonly tokens: {
     hash: string
@@ -78,6 +87,14 @@ export interface Tables {
     units: Json<Readonly<Record<string, number>>>
     /** Of the key file; empty: it came from an older register. */
     signature: Defaulted<string>
+    /** The units that a renewal keeps, after the contract became smaller; null: all. */
+    assured: ColumnType<Readonly<Record<string, number>> | null, string | null | undefined, string | null>
+    /** False: units of homologation, which the contract does not count. */
+    counted: Defaulted<boolean>
+    /** Of the vendor's key that signed it; empty: not known. */
+    keyId: Defaulted<string>
+    /** The hardlocks that it accepts: see `devicesOf`; null: not known. */
+    devices: ColumnType<string | null, string | null | undefined, string | null>
   }
   /** Clusters with an id that only the signing process knows: the store was restored from an older backup. */
   readonly strangers: { installation: string; cluster: string; atMs: number }
@@ -123,6 +140,8 @@ export interface Tables {
   }
   readonly mails: {
     id: Generated<number>
+    /** The same in each attempt to send it. */
+    messageId: Generated<string>
     recipient: string
     template: string
     language: Language
@@ -200,6 +219,8 @@ export interface InstallationTable {
   heardMs: ColumnType<number | null, number | null | undefined, number | null>
   /** The last warning that was mailed about its end, such as `2026-12-24 7`. */
   warned: Defaulted<string>
+  /** The end of the installed authorization for which its people were reminded to install a newer one. */
+  reminded: Defaulted<string>
   hardlock: ColumnType<Hardlock | null, string | null, string | null>
   clones: ColumnType<readonly Clone[], string | undefined, string>
   /** Days on which the desk allowed one more emergency key. */

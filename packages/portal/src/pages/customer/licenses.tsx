@@ -91,7 +91,8 @@ export function LicensesPage({ query }: PageProps) {
   )
 }
 
-function Grid({ licenses }: { licenses: Licenses }) {
+/** @param isStaff the vendor's people look at it */
+export function Grid({ licenses, isStaff = false }: { licenses: Licenses; isStaff?: boolean }) {
   const { texts, format, refresh } = usePortal()
   const words = texts.licenses
   const { columns, rows, contract, version, mayDistribute } = licenses
@@ -146,7 +147,9 @@ function Grid({ licenses }: { licenses: Licenses }) {
               </th>
               {columns.map((column) => (
                 <th role="columnheader" scope="col" class="num" key={`${column.installation} ${column.use}`}>
-                  <a href={to('installations', { id: column.installation })}>{column.alias}</a>
+                  <a href={to(isStaff ? 'desk/installations' : 'installations', { id: column.installation })}>
+                    {column.alias}
+                  </a>
                   <span class="sub">{texts.uses[column.use]}</span>
                 </th>
               ))}
@@ -211,7 +214,7 @@ function Grid({ licenses }: { licenses: Licenses }) {
       <p class="panel-foot">
         {contract.modality === 'legacy'
           ? words.footLegacy
-          : mayDistribute
+          : mayDistribute || isStaff
             ? words.foot
             : words.onlyAdministrator}
       </p>
