@@ -113,8 +113,14 @@ function codeOf(error: unknown): string | undefined {
   return typeof error.code === 'string' ? error.code : undefined
 }
 
+/** Reasons for which the vendor's service gives no usable answer, and the network is not to blame. */
+const SERVICE_REASONS: readonly unknown[] = ['serviceFault', 'tooManyAttempts', 'unknownVendorKey']
+
 /** If one cause has two meanings for people, it has two texts. */
 export function variantOf(code: string, detail: Readonly<Record<string, unknown>>): string {
+  if (code === 'vendorUnreachable' && SERVICE_REASONS.includes(detail.reason))
+    return `${code}.${detail.reason}`
+  if (code === 'keyOtherVendor' && detail.field === 'service.publicKeys') return 'keyOtherVendor.service'
   if (code === 'keyExpired' && 'day' in detail) return 'keyExpired.day'
   if (code === 'denied' && 'namespace' in detail)
     return detail.namespace === '' ? 'denied.all' : 'denied.namespace'

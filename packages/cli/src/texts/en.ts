@@ -1,3 +1,4 @@
+import { activationEn } from './activation.ts'
 import { certificatesEn } from './certificates.ts'
 import { declarationsEn } from './declarations.ts'
 import { hardlockEn } from './hardlock.ts'
@@ -6,6 +7,7 @@ import { setupEn } from './setup.ts'
 
 /** All texts for people, in English. `{name}` stands for a field. The other languages have the same keys. */
 export const en = {
+  ...activationEn,
   ...certificatesEn,
   ...hardlockEn,
   ...healthEn,
@@ -1184,12 +1186,12 @@ export const en = {
   'cause.noVendorService':
     "The leader's configuration names no service of the vendor. Add license.validation.url and restart the node, or carry the request by hand: tranca request --out FILE",
   'cause.notActivated':
-    "This cluster has no installation id yet, or another one. Create an id at the vendor's portal, then: tranca activate TR-...",
+    "This cluster has no installation id yet, or another one. Create an id at the vendor's portal. Then activate in the monitor (Authorization), or with: tranca activate TR-...",
   'cause.vendorRefused': "The vendor's service refuses: {refusal}.",
   'cause.vendorUnreachable':
     "The vendor's service gave no valid answer: {failure} ({reason}). The installed key stays in force. Check the network and the proxy, or carry the request by hand: tranca request --out FILE",
   'cause.noVendorKey':
-    "The leader's configuration does not name the vendor's public key, so no key can be checked. Add license.vendorPublicKey and restart the node.",
+    "The leader's configuration does not name the vendor's public key, so no key can be checked. A new cluster gets it with its activation in the monitor (Authorization). Otherwise add license.vendorPublicKey and restart the node.",
   'cause.noBorrowKey':
     "The leader's configuration does not name the installation's key, so no token can be signed, and nothing was borrowed. Create a key (tranca key borrow-keypair), add license.borrowKey on all members, and restart them.",
   'cause.tokenDamaged':

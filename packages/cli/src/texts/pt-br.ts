@@ -1,3 +1,4 @@
+import { activationPtBr } from './activation.ts'
 import { certificatesPtBr } from './certificates.ts'
 import { declarationsPtBr } from './declarations.ts'
 import type { TextKey } from './en.ts'
@@ -7,6 +8,7 @@ import { setupPtBr } from './setup.ts'
 
 /** Todos os textos, em português do Brasil: as mesmas chaves e os mesmos campos que em inglês. */
 export const ptBr: Readonly<Record<TextKey, string>> = {
+  ...activationPtBr,
   ...certificatesPtBr,
   ...hardlockPtBr,
   ...healthPtBr,
@@ -1198,12 +1200,12 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'cause.noVendorService':
     'A configuração do líder não indica o serviço do fornecedor. Acrescente license.validation.url e reinicie o nó, ou leve o pedido à mão: tranca request --out ARQUIVO',
   'cause.notActivated':
-    'Este cluster ainda não tem id de instalação, ou tem outro. Crie um id no portal do fornecedor e depois: tranca activate TR-...',
+    'Este cluster ainda não tem id de instalação, ou tem outro. Crie um id no portal do fornecedor. Depois ative no monitor (Autorização), ou com: tranca activate TR-...',
   'cause.vendorRefused': 'O serviço do fornecedor recusa: {refusal}.',
   'cause.vendorUnreachable':
     'O serviço do fornecedor não deu uma resposta válida: {failure} ({reason}). A chave instalada continua em vigor. Confira a rede e o proxy, ou leve o pedido à mão: tranca request --out ARQUIVO',
   'cause.noVendorKey':
-    'A configuração do líder não indica a chave pública do fornecedor, por isso nenhuma chave pode ser conferida. Acrescente license.vendorPublicKey e reinicie o nó.',
+    'A configuração do líder não indica a chave pública do fornecedor, por isso nenhuma chave pode ser conferida. Um cluster novo a recebe ao ser ativado no monitor (Autorização). Senão, acrescente license.vendorPublicKey e reinicie o nó.',
   'cause.noBorrowKey':
     'A configuração do líder não indica a chave da instalação, por isso nenhum token pode ser assinado, e nada foi emprestado. Crie uma chave (tranca key borrow-keypair), acrescente license.borrowKey em todos os membros e reinicie-os.',
   'cause.tokenDamaged':
