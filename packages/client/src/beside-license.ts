@@ -1,3 +1,4 @@
+import { isRevocation } from './held-grants.ts'
 import type { Grant } from './license.ts'
 
 /**
@@ -28,6 +29,8 @@ export async function besideLicense<T>(
   const grant = await licensed
   grant.releaseSoon()
   // The session was lost or closed meanwhile: somebody else may already have the unit.
-  grant.signal.throwIfAborted()
+  if (!isRevocation(grant.signal.reason)) {
+    grant.signal.throwIfAborted()
+  }
   return result
 }

@@ -23,6 +23,11 @@ export interface Caller {
   ): Promise<T>
   /** Waits for a promise, but no longer than the options allow; `what` names it in the error. */
   within<T>(promise: Promise<T>, what: string, options: CallOptions): Promise<T>
+  /** Follows a new grant: the signal of the answer also fires when the cluster ends only this grant. */
+  follow?(
+    owner: string,
+    grant: { readonly grant: number; readonly token: number },
+  ): { readonly signal: AbortSignal }
   /** Returns a license when the caller does not wait for the answer. The session reports a failure. */
   giveBack(request: RequestOf<'license.checkin'>): Promise<ResultOf<'license.checkin'>>
 }

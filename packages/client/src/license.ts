@@ -55,10 +55,12 @@ export class Grant {
   readonly unit: number
   readonly token: number
   readonly #caller: Caller
+  readonly #held: { readonly signal: AbortSignal }
   readonly #ending = new Ending<Returned>()
 
   constructor(caller: Caller, owner: string, result: ResultOf<'license.checkout'>) {
     this.#caller = caller
+    this.#held = caller.follow?.(owner, result) ?? caller
     this.owner = owner
     this.grant = result.grant
     this.product = result.product
@@ -68,9 +70,12 @@ export class Grant {
     this.token = result.token
   }
 
-  /** Fires when the session, and with it the license, can no longer be guaranteed. */
+  /**
+   * Fires when the license is lost: with the session, or because the cluster took it back. In the second case the reason has
+   * the code `unknownGrant`, and its `detail.reason` is `forced`, `idle`, `excluded` or `unknown`.
+   */
   get signal(): AbortSignal {
-    return this.#caller.signal
+    return this.#held.signal
   }
 
   /**
@@ -127,10 +132,12 @@ export class Lease {
   readonly units: number
   readonly token: number
   readonly #caller: Caller
+  readonly #held: { readonly signal: AbortSignal }
   readonly #ending = new Ending<Returned>()
 
   constructor(caller: Caller, owner: string, product: number, result: ResultOf<'license.lease'>) {
     this.#caller = caller
+    this.#held = caller.follow?.(owner, result) ?? caller
     this.owner = owner
     this.product = product
     this.grant = result.grant
@@ -139,7 +146,7 @@ export class Lease {
   }
 
   get signal(): AbortSignal {
-    return this.#caller.signal
+    return this.#held.signal
   }
 
   /**

@@ -18,6 +18,7 @@ import {
 } from './errors.ts'
 import { Farewell } from './farewell.ts'
 import { GivingBack } from './giving-back.ts'
+import { HeldGrants } from './held-grants.ts'
 import { LeaderSearch } from './leader-search.ts'
 import { type Answer, hintOf, type LeaderHint, type Link } from './link.ts'
 import { needing } from './needing.ts'
@@ -85,6 +86,7 @@ export class Session extends EventEmitter<SessionEvents> implements Caller {
   readonly #opened: Promise<void>
   readonly #openedSettle: Settle
   readonly #abort = new AbortController()
+  readonly #grants = new HeldGrants(this.#abort.signal)
   /** In the order of their numbers: a Map keeps the order of insertion, and numbers only grow. */
   readonly #outstanding = new Map<number, Pending>()
   readonly #givingBack: GivingBack
@@ -253,6 +255,13 @@ export class Session extends EventEmitter<SessionEvents> implements Caller {
     return bounded(promise, what, options, this.#settings.clock, this.#describe)
   }
 
+  follow(
+    owner: string,
+    grant: { readonly grant: number; readonly token: number },
+  ): { readonly signal: AbortSignal } {
+    return this.#grants.add(owner, grant)
+  }
+
   giveBack(request: RequestOf<'license.checkin'>): Promise<ResultOf<'license.checkin'>> {
     return this.#givingBack.add(request)
   }
@@ -405,6 +414,7 @@ export class Session extends EventEmitter<SessionEvents> implements Caller {
     }
     this.#answered(pending)
     this.#deadline?.prove(pending.sentMs)
+    this.#grants.done(pending.request)
     if (answer.kind === 'unreadable') pending.reject(new BadAnswerError(pending.request.op, answer.detail))
     else if (pending.abandoned) this.#undo(pending, answer.value)
     else pending.resolve(answer.value)
@@ -462,6 +472,7 @@ export class Session extends EventEmitter<SessionEvents> implements Caller {
     this.#answered(pending)
     if (!Object.hasOwn(nodeCauses, answer.cause)) this.#deadline?.prove(pending.sentMs)
     pending.reject(new RefusedError(pending.request.op, answer.cause, answer.detail))
+    if (answer.cause === 'unknownGrant') this.#grants.unknown(pending.request)
   }
 
   /**
@@ -557,6 +568,7 @@ export class Session extends EventEmitter<SessionEvents> implements Caller {
       const { kind, name, owner, reason } = event
       this.#tell('taken', { kind: kind as Taken['kind'], name, owner, reason })
     }
+    if (event.event === 'revoked' && event.session === this.#session) this.#grants.revoked(event)
     if (event.event !== 'sessionLost' || event.session !== this.#session) return
     if (event.reason === 'ended' && !this.#isClosing) {
       this.#lose('expired', 'an administrator ended the session')
@@ -602,6 +614,7 @@ export class Session extends EventEmitter<SessionEvents> implements Caller {
     for (const pending of waiting) pending.reject(needing(pending.request.op, error))
     this.#openedSettle.reject(error)
     this.#abort.abort(error)
+    this.#grants.abortAll(error)
     if (error instanceof ClosedError) this.#tell('closed')
   }
 }

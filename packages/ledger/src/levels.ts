@@ -12,6 +12,9 @@ export const SCOPE_LEVEL = 3
 /** A bundle whose parts would define one sequence in two ways takes nothing. Before, it kept the parts ahead of the refused one. */
 export const BUNDLE_LEVEL = 3
 
+/** A denial keeps all that is needed to repeat its request, and a grant keeps the time of its last renewal. */
+export const SHORTAGE_LEVEL = 4
+
 /** A reservation remembers its prefix, and a number that stalls its counter is set aside. */
 export const SET_ASIDE_LEVEL = 4
 
@@ -20,3 +23,6 @@ export const PADDED_LEVEL = 4
 
 /** In a rule, `*` in a name stands for any text, and a host that is IPv4 written as IPv6 counts as that IPv4 address. */
 export const PATTERN_LEVEL = 4
+
+/** Usage is also kept by feature, and a request for a product can have a business group from the key. */
+export const FEATURE_LEVEL = 4

@@ -85,6 +85,7 @@ export { pemOfPublicKey, publicKeyOfPem } from './public-key.ts'
 export type { BorrowTokenCause, KeyCause, KeyDetail, KeyRefusal } from './refusal.ts'
 export { isProven, proven } from './request-proof.ts'
 export { ID_EXPECTED, isId } from './shape.ts'
+export { isShortage } from './shortage.ts'
 export {
   generateKeyPair,
   KeyMaterialError,

@@ -1,4 +1,5 @@
 import type { CallOptions } from '../caller.ts'
+import { isRevocation } from '../held-grants.ts'
 import type { Grant, GrantStatus, LicenseOptions, Wanted } from '../license.ts'
 import type { Session } from '../session.ts'
 
@@ -24,7 +25,7 @@ export class SteadyGrant {
     // After an outage it is not waited for: the whole program would stand still until somebody returns a unit.
     const { deadlineMs: _, signal: __, waitMs: ___, ...options } = asked.options
     this.#options = options
-    this.#grant = asked.grant
+    if (asked.grant !== undefined) this.#hold(asked.grant)
   }
 
   /** `emergency`: granted without the cluster. */
@@ -57,7 +58,18 @@ export class SteadyGrant {
     if (this.#grant?.signal.aborted === false) return
     const grant = await session.owner(this.owner).license(this.#wanted, this.#options)
     if (this.#ended.signal.aborted) grant.releaseSoon()
-    else this.#grant = grant
+    else this.#hold(grant)
+  }
+
+  /** A license that the cluster took back is not taken anew. */
+  #hold(grant: Grant): void {
+    this.#grant = grant
+    const { signal } = grant
+    const onAbort = (): void => {
+      if (isRevocation(signal.reason)) this.end(signal.reason)
+    }
+    if (signal.aborted) onAbort()
+    else signal.addEventListener('abort', onAbort, { once: true })
   }
 
   end(reason: unknown): void {

@@ -1,5 +1,6 @@
 import type { LedgerCause } from '@tranca/protocol'
 import type { DenialView, LicenseHolder, LicenseRule, LicenseTried } from '../contract.ts'
+import { SHORTAGE_LEVEL } from '../levels.ts'
 import { LICENSE_HOLDERS_SHOWN_MAX } from '../limits.ts'
 import { type Detail, type Refusal, refuse } from '../result.ts'
 import { decidingRule, holdOf, judge } from './judge.ts'
@@ -168,6 +169,7 @@ export function deny(
     host: subject.host,
     units,
     ...(licenses.isStrict && circumstancesOf(detail, self && licenses.core.wallMs - self.sinceMs)),
+    ...(licenses.core.level >= SHORTAGE_LEVEL && restOfRequest(asked)),
   })
   const { publicUrl } = licenses.users.policy.value
   return refuse(cause, {
@@ -175,6 +177,16 @@ export function deny(
     ...(ticket !== undefined && { ticket }),
     ...(ticket !== undefined && publicUrl !== '' && { url: `${publicUrl}/t/${ticket}` }),
   } as Detail)
+}
+
+/** With these fields, `license.explain` can repeat the request of a denial. */
+function restOfRequest(asked: Asked): Pick<DenialView, 'module' | 'callerGroup' | 'priority'> {
+  const { module, callerGroup, priority, subject } = asked
+  return {
+    ...(module !== undefined && { module }),
+    ...(callerGroup !== subject.group && { callerGroup }),
+    ...(priority !== 0 && { priority }),
+  }
 }
 
 /** What an administrator asks later, when the units have gone to others. */

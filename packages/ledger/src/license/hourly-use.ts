@@ -1,9 +1,10 @@
+import { isShortage } from '@tranca/license-key'
 import { HOUR_MS } from './hours.ts'
 import type { Licenses } from './licenses.ts'
 
 const HOURS = 24
 
-/** A product in the hours of one day: the most units in use, and the refusals. Each list has 24 numbers. */
+/** A product in the hours of one day: the most units in use, and the users who lacked one. Each list has 24 numbers. */
 export interface HourlyUse {
   readonly peaks: number[]
   readonly denied: number[]
@@ -28,11 +29,18 @@ export function hourlyUse({ usage, catalog, core }: Licenses, fromMs: number): M
   for (const [hour, rows] of usage.hours()) {
     const at = hour - first
     if (at < 0 || at >= HOURS) continue
+    // A user has a row for each company and installation type.
+    const counted = new Set<string>()
     for (const row of rows) {
       // Product 0 has the peaks of all together.
       if (row.product === 0) continue
       if (row.isPeak) raise(row.product, at, row.peak)
-      for (const count of Object.values(row.denials ?? {})) of(row.product).denied[at]! += count
+      if (row.denials === undefined) continue
+      const { denied } = of(row.product)
+      const user = `${row.product} ${row.user}`
+      if (counted.has(user) || !Object.keys(row.denials).some(isShortage)) continue
+      counted.add(user)
+      denied[at]! += 1
     }
   }
   const now = Math.floor(core.wallMs / HOUR_MS)

@@ -64,6 +64,9 @@ export class Seat implements Row {
   /** Cluster time up to which its use is in the usage log. */
   accruedMs: number
   account: Account | undefined = undefined
+  /** The feature that took the units, for usage; '': none, or it was before all members knew this. */
+  feature = ''
+  featureAccount: Account | undefined = undefined
   dirtyAt = -1
   stored = false
   gone = false
@@ -134,6 +137,7 @@ export class Seat implements Row {
       ...(this.isUnused && { unused: true }),
       ...(this.assignedBy !== '' && { assignedBy: this.assignedBy }),
       ...(this.askedLingerMs !== undefined && { askedLingerMs: this.askedLingerMs }),
+      ...(this.feature !== '' && { feature: this.feature }),
     }
   }
 }
@@ -171,6 +175,8 @@ export class Grant extends Holding implements Row {
   readonly module: number | undefined
   readonly about: About | undefined
   idle: Deadline | undefined = undefined
+  /** Wall clock of the last renewal. */
+  renewedMs: number | undefined = undefined
   /** A lease's holders. */
   taken: Set<string> | undefined = undefined
   previousOfSeat: Grant | undefined = undefined
@@ -235,6 +241,7 @@ export class Grant extends Holding implements Row {
       idleAtMs: this.idle === undefined ? -1 : this.idle.deadlineMs,
       ...(this.module !== undefined && { module: this.module }),
       ...(this.about !== undefined && { about: this.about }),
+      ...(this.renewedMs !== undefined && { renewedMs: this.renewedMs }),
     }
     return this.taken === undefined ? row : { ...row, taken: [...this.taken] }
   }

@@ -108,6 +108,7 @@ function grantView({ core }: Licenses, grant: Grant): GrantView {
     ...grant.about,
     ...(idle === undefined ? {} : { idleLeftMs: idle.deadlineMs - core.timeMs }),
     ...(taken === undefined ? {} : { taken: taken.size }),
+    ...(grant.renewedMs !== undefined && { renewedMs: grant.renewedMs }),
   }
 }
 
@@ -220,7 +221,7 @@ function borrowView({ id, seat, sinceMs, untilWallMs, isReturned }: Borrow): Bor
  * treated as new.
  */
 export const licenseExplain: Read<'license.explain'> = ({ licenses }, read, namespace) => {
-  const { feature, product, user, group, company, host, units = 1, owner = '' } = read
+  const { feature, product, user, group, company, host, units = 1, owner = '', priority = 0 } = read
   const known = read.session === undefined ? undefined : licenses.sessions.table.get(read.session)
   if (read.session !== undefined && known === undefined)
     return refuse('sessionUnknown', { session: read.session })
@@ -232,7 +233,7 @@ export const licenseExplain: Read<'license.explain'> = ({ licenses }, read, name
   if (!isWhole(units, 1, UNITS_MAX)) return invalid('units', units, `1 to ${UNITS_MAX}`)
   const session = known ?? ({ id: 0, namespace, client: '', installation } as Session)
   const asked = askedBy(licenses, session, {
-    ...{ owner, feature, product, user, group, company, host, units, priority: 0 },
+    ...{ owner, feature, product, user, group, company, host, units, priority },
     ...(read.module !== undefined && { module: read.module }),
   })
   if (!asked.ok) return asked

@@ -1,3 +1,4 @@
+import { SHORTAGE_LEVEL } from '../levels.ts'
 import type { SessionCommand } from '../operation.ts'
 import { DONE } from '../result.ts'
 import { type OwnGrant, ownGrant } from './own-grant.ts'
@@ -10,6 +11,10 @@ export const licenseRenew: SessionCommand<'license.renew', OwnGrant> = {
   take({ licenses, core }, _session, _request, { grant }) {
     const idleMs = licenses.grants.idleOf(grant)
     if (idleMs > 0) licenses.grants.armIdle(grant, core.timeMs + idleMs)
+    if (core.level >= SHORTAGE_LEVEL) {
+      grant.renewedMs = core.wallMs
+      core.rows.mark(grant)
+    }
     return DONE
   },
 }

@@ -35,6 +35,7 @@ export const keyShape = rowOf({
   validUntil: text,
   added: list(count),
   removed: list(count),
+  quantities: optional(list(record({ product: count, name: text, from: count, to: count }))),
   body: text,
   signature: optional(text),
   keyId: optional(text),
@@ -55,6 +56,7 @@ export const validityShape = rowOf({
   onlineMs: optional(ms),
   sentDay: optional(count),
   failure: optional(record({ cause: text, reason: text, nextMs: ms, sinceMs: ms })),
+  usageTerms: optional(text),
   restriction: text,
   state: oneOf('unlicensed', 'valid', 'contingency', 'expired', 'restricted', 'emergency'),
   reason: text,
@@ -145,6 +147,7 @@ export const seatShape = rowOf({
   unused: optional(flag),
   assignedBy: optional(text),
   askedLingerMs: optional(ms),
+  feature: optional(text),
 })
 export type SeatRow = TypeOf<typeof seatShape>
 
@@ -178,6 +181,7 @@ export const usageShape = rowOf({
   peak: count,
   peakConnections: count,
   denials: counts,
+  feature: optional(text),
 })
 export type UsageRowValue = TypeOf<typeof usageShape>
 
@@ -199,6 +203,9 @@ export const denialShape = numbered(
     waitedMs: optional(ms),
     rule: optional(rule),
     holders: optional(list(text)),
+    module: optional(count),
+    callerGroup: optional(text),
+    priority: optional(whole),
   }),
 )
 
@@ -219,5 +226,6 @@ export const grantShape = rowOf({
   taken: optional(list(text)),
   module: optional(count),
   about: optional(about),
+  renewedMs: optional(ms),
 })
 export type GrantRow = TypeOf<typeof grantShape>

@@ -174,6 +174,7 @@ export const seatTable: Table<'t', SeatRow> = {
       seat.isLease = row.lease
       seat.isUnused = row.unused === true
       seat.assignedBy = row.assignedBy ?? ''
+      seat.feature = row.feature ?? ''
       seat.askedLingerMs = row.askedLingerMs
       seat.restOrder = row.restOrder
       seat.stored = true
@@ -260,6 +261,7 @@ export const grantTable: Table<'d', GrantRow> = {
       const pool = poolOf(licenses, row.pool)
       const owner = ownerOf(row.session, row.owner)
       const grant = new Grant(owner, Number(key), pool, seats.get(row.seat), fields)
+      grant.renewedMs = row.renewedMs
       if (row.taken !== undefined) grant.taken = new Set(row.taken)
       if (row.idleAtMs >= 0) licenses.grants.armIdle(grant, row.idleAtMs)
       grant.stored = true

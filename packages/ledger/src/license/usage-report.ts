@@ -59,6 +59,15 @@ export function usageReport(
   return found.length > limit ? { rows, next: rows[rows.length - 1]!.key } : { rows }
 }
 
+function refusedUsersOf(
+  byCause: ReadonlyMap<string, ReadonlySet<string>>,
+): Pick<UsageView, 'refusedUsers' | 'refusedUsersByCause'> {
+  return {
+    refusedUsers: new Set([...byCause.values()].flatMap((users) => [...users])).size,
+    refusedUsersByCause: Object.fromEntries([...byCause].map(([cause, users]) => [cause, users.size])),
+  }
+}
+
 interface Sum {
   readonly name: string
   unitMs: number
@@ -66,6 +75,8 @@ interface Sum {
   peak: number
   peakConnections: number
   readonly denials: { [cause: string]: number }
+  /** Refused users, by cause. */
+  refused?: Map<string, Set<string>>
 }
 
 class Sums {
@@ -90,6 +101,8 @@ class Sums {
     }
     for (const [cause, count] of Object.entries(row.denials ?? {})) {
       sum.denials[cause] = (sum.denials[cause] ?? 0) + count
+      sum.refused ??= new Map()
+      sum.refused.set(cause, (sum.refused.get(cause) ?? new Set<string>()).add(row.user))
     }
   }
 
@@ -122,9 +135,9 @@ class Sums {
       .filter(isAfter)
       .sort(isNumeric ? (a, b) => Number(a) - Number(b) : byCodeUnits)
       .map((key) => {
-        const sum = this.#sums.get(key)!
+        const { refused, ...sum } = this.#sums.get(key)!
         const denied = Object.values(sum.denials).reduce((all, count) => all + count, 0)
-        return { key, ...sum, denied }
+        return { key, ...sum, denied, ...(refused && refusedUsersOf(refused)) }
       })
   }
 
@@ -152,6 +165,8 @@ class Sums {
         return hourText(hour)
       case 'companyProduct':
         return `${company}/${product}`
+      case 'feature':
+        return ''
     }
   }
 }

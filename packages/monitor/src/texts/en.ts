@@ -1,4 +1,5 @@
 import { causeWords } from '@tranca/web/causes'
+import { activationEn } from './activation-en.ts'
 import type { Texts } from './pt-br.ts'
 
 const nb = '\u00a0'
@@ -6,6 +7,7 @@ const plural = (count: number, one: string, many: string) => (count === 1 ? one 
 
 /** The pages in English. */
 export const en: Texts = {
+  ...activationEn,
   other: 'Português',
   otherCode: 'pt-BR',
   skip: 'Skip to the content',
@@ -769,48 +771,6 @@ export const en: Texts = {
       'Without rules, units go to those who come first. With rules you reserve, limit, and release idle users.',
     foot: 'Each change is a new version. Below you see who made it, and you can go back.',
     onlyAdmin: 'Only administrators change the rules.',
-  },
-  refresh: {
-    button: 'Refresh licenses',
-    title: 'Refresh of the licenses',
-    asking: 'Asking the service of the vendor...',
-    same: 'Nothing has changed: the key in force is the latest one.',
-    done: (serial) => `Key ${serial} is in force.`,
-    failed: 'The licenses stay as they are',
-    next: (moment) => `The cluster asks automatically once a day. Next time: ${moment}.`,
-  },
-  authorization: {
-    current: 'Key in force',
-    emergency: 'Emergency key',
-    emergencyTitle: 'Get an emergency key for today?',
-    emergencyWill: 'The license is valid until 24:00 today. The vendor allows five keys in three months.',
-    emergencyNeeds: 'This needs the online service of the vendor. Without it, call the vendor.',
-    emergencyFoot:
-      'Each is valid only on the day on which somebody gets it. The vendor allows five in three months.',
-    emergencyUsed: 'Used',
-    emergencyDays: 'Days',
-    emergencyReason: 'Reason, for the vendor',
-    emergencyDeed: 'Get the key of today',
-    drop: 'You can also drop the key file here.',
-    noKeyHint: 'Choose the file that the vendor has sent.',
-    install: 'Install a key',
-    installTitle: (kind, serial) => `Install ${kind} ${serial}?`,
-    stateAfter: (state) => `The state of the license is then: ${state}.`,
-    refused: 'This key cannot be used',
-    keep: 'Keep the present key',
-    done: (serial) => `Key ${serial} is in force.`,
-    past: 'Keys installed so far',
-    installed: 'Installed',
-    kind: 'Kind',
-    kinds: { license: 'license key', emergency: 'emergency key' },
-    valid: 'Valid',
-    days: (from, to) => `${from} to ${to}`,
-    changes: 'What changed',
-    added: (products) => `New products: ${products}`,
-    removed: (products) => `Products removed: ${products}`,
-    changed: (products) => `Products with other terms: ${products}`,
-    reduced: (product, used, total) => `Product ${product}: ${used} in use, but only ${total} in the new key`,
-    same: 'The same products',
   },
   policy: {
     title: 'What people who were refused get to see',

@@ -1,4 +1,5 @@
 import { causeWords } from '@tranca/web/causes'
+import { activationPtBr } from './activation-pt-br.ts'
 
 /** A space that does not break. */
 const nb = '\u00a0'
@@ -6,6 +7,7 @@ const plural = (count: number, one: string, many: string) => (count === 1 ? one 
 
 /** The pages in Brazilian Portuguese. The shape of this object is the shape of every language. */
 export const ptBr = {
+  ...activationPtBr,
   other: 'English',
   otherCode: 'en',
   skip: 'Ir para o conteúdo',
@@ -794,48 +796,6 @@ export const ptBr = {
       'Sem regras, quem chega primeiro usa a unidade. Com elas, você reserva, limita e libera quem está parado.',
     foot: 'Cada mudança é uma versão nova. Abaixo você vê quem mudou, e pode voltar atrás.',
     onlyAdmin: 'Só administradores mudam as regras.',
-  },
-  refresh: {
-    button: 'Atualizar licenças',
-    title: 'Atualização das licenças',
-    asking: 'Consultando o serviço do fornecedor...',
-    same: 'Nada mudou: a chave em vigor é a mais recente.',
-    done: (serial: number) => `A chave ${serial} está em vigor.`,
-    failed: 'As licenças ficam como estão',
-    next: (moment: string) => `O cluster consulta sozinho uma vez por dia. Próxima vez: ${moment}.`,
-  },
-  authorization: {
-    current: 'Chave em vigor',
-    emergency: 'Chave de emergência',
-    emergencyTitle: 'Buscar uma chave de emergência para hoje?',
-    emergencyWill: 'A licença vale até as 24:00 de hoje. O fornecedor permite cinco chaves em três meses.',
-    emergencyNeeds: 'Isto precisa do serviço on-line do fornecedor. Sem ele, ligue para o fornecedor.',
-    emergencyFoot: 'Cada uma vale só no dia em que é buscada. O fornecedor permite cinco em três meses.',
-    emergencyUsed: 'Usadas',
-    emergencyDays: 'Dias',
-    emergencyReason: 'Motivo, para o fornecedor',
-    emergencyDeed: 'Buscar a chave de hoje',
-    drop: 'Você também pode arrastar o arquivo da chave para cá.',
-    noKeyHint: 'Escolha o arquivo que o fornecedor enviou.',
-    install: 'Instalar chave',
-    installTitle: (kind: string, serial: number) => `Instalar a ${kind} ${serial}?`,
-    stateAfter: (state: string) => `Depois disso, a licença fica ${state}.`,
-    refused: 'Esta chave não serve',
-    keep: 'Manter a chave de agora',
-    done: (serial: number) => `A chave ${serial} está em vigor.`,
-    past: 'Chaves instaladas até hoje',
-    installed: 'Instalada',
-    kind: 'Tipo',
-    kinds: { license: 'chave de licença', emergency: 'chave de emergência' },
-    valid: 'Vale',
-    days: (from: string, to: string) => `${from} a ${to}`,
-    changes: 'O que mudou',
-    added: (products: string) => `Novos produtos: ${products}`,
-    removed: (products: string) => `Produtos que saem: ${products}`,
-    changed: (products: string) => `Produtos com outros termos: ${products}`,
-    reduced: (product: number, used: number, total: number) =>
-      `Produto ${product}: ${used} em uso, mas só ${total} na chave nova`,
-    same: 'Os mesmos produtos',
   },
   policy: {
     title: 'O que vê quem foi recusado',

@@ -131,6 +131,9 @@ export class ClientHub implements ConnectionHost {
     if (kind === 'holding.taken') {
       const { session, value = '', name, owner, reason = '' } = event
       this.#bySession.get(session)?.event({ event: 'taken', session, kind: value, name, owner, reason })
+    } else if (kind === 'license.revoked') {
+      const { session, owner, token = 0, reason = '' } = event
+      this.#bySession.get(session)?.event({ event: 'revoked', session, owner, token, reason })
     } else if (kind === 'session.expired' || kind === 'session.closed' || kind === 'session.ended') {
       this.#quota.closed(event.session)
       const connection = this.#bySession.get(event.session)

@@ -11,7 +11,7 @@ export interface UsageReport {
 }
 
 interface ReportOptions {
-  /** With refusals by cause, and with the hours of each day. */
+  /** With refused users by cause, and with the hours of each day. */
   readonly isDetailed: boolean
 }
 
@@ -47,11 +47,13 @@ function dayOf(
   const day = new Date(fromMs).toISOString().slice(0, 10)
   const hasDetails = isDetailed && used.length <= USAGE_HOURLY_ROWS
   const byProduct = hasDetails ? ledger.hourlyUse(fromMs) : undefined
-  return used.map(({ key, unitMs, checkouts, peak, denied, denials: causes }) => {
-    const row = { day, product: Number(key), unitMs, checkouts, peak, denied }
-    const hours = byProduct?.get(row.product)
-    return { ...row, ...(hasDetails && denied > 0 && { causes }), ...(hours && { hours }) }
-  })
+  return used.map(
+    ({ key, unitMs, checkouts, peak, refusedUsers: denied = 0, refusedUsersByCause: causes }) => {
+      const row = { day, product: Number(key), unitMs, checkouts, peak, denied }
+      const hours = byProduct?.get(row.product)
+      return { ...row, ...(hasDetails && causes && { causes }), ...(hours && { hours }) }
+    },
+  )
 }
 
 /** The use of one day, by product: all pages. */

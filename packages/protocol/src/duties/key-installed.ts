@@ -1,6 +1,6 @@
 import { limits } from '../limits.ts'
 import { duty } from '../operation.ts'
-import { keyChanges } from '../operations/license-shapes.ts'
+import { keyChanges, quantities } from '../operations/license-shapes.ts'
 import { askedBy } from '../operations/shapes.ts'
 import { text } from '../schema/scalars.ts'
 import { byDefault } from '../schema/schema.ts'
@@ -17,7 +17,7 @@ export const keyInstalled = duty({
     keyId: byDefault(text({ max: limits.keySignatureMax }), ''),
     by: askedBy,
   },
-  result: keyChanges,
+  result: { ...keyChanges, quantities },
   example: {
     body: '{"format":1,"kind":"license"}',
     signature: 'YvKlc3n5bGFuZQ==',

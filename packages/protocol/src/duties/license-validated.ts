@@ -1,7 +1,7 @@
 import { duty } from '../operation.ts'
 import { validityState } from '../operations/license-shapes.ts'
 import { wallMs } from '../operations/shapes.ts'
-import { count } from '../schema/scalars.ts'
+import { count, word } from '../schema/scalars.ts'
 import { optional, since } from '../schema/schema.ts'
 
 /** An online validation has succeeded. */
@@ -16,6 +16,7 @@ export const licenseValidated = duty({
       optional(count, 'The time in the signed answer of the vendor. It mends a calendar that is days off.'),
     ),
     sentDay: since(3, optional(count, 'First day (since 1970, UTC) whose usage was not sent yet.')),
+    usageTerms: since(4, optional(word, 'As in `license.validity`. Absent: it stays as it is.')),
   },
   result: { validity: validityState },
   example: { wallMs: 1_795_262_400_000 },

@@ -134,6 +134,19 @@ const handOver = event({
   example: { node: 2, address: '10.0.0.2:5555', name: 'n2' },
 })
 
+const revoked = event({
+  code: 10,
+  name: 'revoked',
+  doc: 'The cluster ended a grant of an owner of the session, and its unit may go to somebody else.',
+  fields: {
+    session: sessionId,
+    owner: word,
+    token: told(token, 'Token of the grant.'),
+    reason: told(word, '`forced` by an administrator, `idle`, or `excluded` by a new rule.'),
+  },
+  example: { session: 17, owner: 'u1', token: 44, reason: 'forced' },
+})
+
 export const eventList = [
   leaderChanged,
   watched,
@@ -144,6 +157,7 @@ export const eventList = [
   repeated,
   taken,
   handOver,
+  revoked,
 ] as const
 
 type Listed = (typeof eventList)[number]

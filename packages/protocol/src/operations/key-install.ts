@@ -2,7 +2,7 @@ import { limits } from '../limits.ts'
 import { operation } from '../operation.ts'
 import { boolean, text } from '../schema/scalars.ts'
 import { byDefault, optional, told } from '../schema/schema.ts'
-import { keyChanges } from './license-shapes.ts'
+import { keyChanges, quantities } from './license-shapes.ts'
 import { many, memberId } from './shapes.ts'
 
 /** Installs a license key, or says what it would change. */
@@ -28,6 +28,7 @@ export const keyInstall = operation({
       many(memberId),
       'Members that have a hardlock of this key now. Absent: the key asks for none, or allows soft hardlocks.',
     ),
+    quantities,
   },
   example: { file: '{ "body": {}, "signature": "", "keyId": "" }', dryRun: true },
   exampleResult: {

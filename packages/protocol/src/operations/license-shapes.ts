@@ -45,6 +45,7 @@ export const units = byDefault(
   1,
   'Number of units; for products that count processors, the cores of the host.',
 )
+export const priority = integer(-limits.priorityMax, limits.priorityMax)
 export const checkoutMode = byDefault(
   oneOf('use', 'query'),
   'use',
@@ -145,6 +146,10 @@ export const validityFields = {
     struct({ ...validationFailureFields, sinceMs: told(count, 'The first failure since the last success.') }),
     'Why the last online validation failed; absent: it did not.',
   ),
+  usageTerms: optional(
+    word,
+    'What the accepted terms of use said about usage at the last refresh: `required`, `notRequired`, or `withheld` (required, but `sendUsage` is false). Absent: the vendor has not said it.',
+  ),
 }
 
 export const validity = struct(validityFields)
@@ -205,6 +210,10 @@ export const grantView = struct({
   module: optional(count, 'Module that the application named.'),
   ...aboutFields,
   address: optional(word, 'Address from which the client is connected now.'),
+  renewedMs: optional(
+    count,
+    'Wall clock of the last `license.renew`. Absent: none, or a feature level below 4.',
+  ),
 })
 
 export const denialView = struct({
@@ -226,6 +235,12 @@ export const denialView = struct({
   waitedMs: optional(count, 'How long the request had waited for a unit.'),
   rule: optional(rule, 'The rule that decided.'),
   holders: optional(many(word), 'Some of those who had the units at that time.'),
+  module: optional(
+    count,
+    'Module that the application named. This field and the next two need feature level 4.',
+  ),
+  callerGroup: optional(word, 'Group that the application named, if `group` is another one, from the key.'),
+  priority: optional(priority, 'Absent: 0.'),
 })
 
 export const countsUntilMs = optional(
@@ -257,6 +272,12 @@ export const namedView = struct({
   by: optional(word, 'Who assigned the unit, or the client of the first check-out.'),
 })
 
+/** A result that has `keyChanges` ends with this field: fields are sent by position. */
+export const quantities = optional(
+  many(struct({ product: count, name: word, from: count, to: count })),
+  'Products that have another number of units than before. Absent: none, or a feature level below 4.',
+)
+
 export const keyView = struct({
   kind: oneOf('license', 'emergency'),
   serial: count,
@@ -265,6 +286,7 @@ export const keyView = struct({
   validUntil: word,
   added: many(count),
   removed: many(count),
+  quantities,
 })
 
 /** The changes by an installed key. */

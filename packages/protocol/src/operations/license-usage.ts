@@ -13,15 +13,20 @@ const productSizeMax = 1 + String(limits.productMax).length
 const usage = struct({
   key: told(
     text({ max: limits.nameSizeMax + productSizeMax }),
-    'Number of the product, user, company, or begin of the hour as an ISO instant. For `companyProduct`, the company, a slash and the number of the product: `01/4000`.',
+    'Number of the product, user, company, or begin of the hour as an ISO instant. For `companyProduct`, the company, a slash and the number of the product: `01/4000`. For `feature`, the feature, a slash and the number of the product: `reports/4001`.',
   ),
   name: word,
   unitMs: told(count, 'Units x milliseconds in use.'),
   checkouts: count,
   peak: count,
   peakConnections: count,
-  denied: count,
+  denied: told(count, 'Number of refused attempts.'),
   denials: told(dictionary(count), 'Number of denials by cause.'),
+  refusedUsers: optional(
+    count,
+    'Users who were refused, however often they tried. Requests without a user count as one. Absent: nobody, or an older member.',
+  ),
+  refusedUsersByCause: optional(dictionary(count), 'The same for each cause.'),
 })
 
 /** Use by product, user, company, hour, or company and product. */
@@ -30,14 +35,14 @@ export const licenseUsage = operation({
   name: 'license.usage',
   kind: 'read',
   role: 'monitor',
-  doc: 'Usage by product, user, company, hour, or company and product. It covers whole hours only.',
+  doc: 'Usage by product, user, company, hour, company and product, or feature. It covers whole hours only.',
   fields: {
     fromMs: told(
       count,
       'Wall clock, milliseconds since 1970. Includes hours that begin at this time or later.',
     ),
     toMs: told(count, 'Includes hours that begin before this time.'),
-    by: oneOf('product', 'user', 'company', 'hour', 'companyProduct'),
+    by: oneOf('product', 'user', 'company', 'hour', 'companyProduct', 'feature'),
     after,
     limit,
   },
