@@ -457,6 +457,16 @@ t.test('what will stop an ERP later is a warning now', (t) => {
     ['two weeks of license', { license: { ...valid, endMs: nowMs + 14 * DAY_MS } }, ['warn licenseEnds']],
     ['three weeks of license', { license: { ...valid, endMs: nowMs + 21 * DAY_MS } }, []],
     ['the vendor is out of reach', { license: failing(2) }, ['warn validationFails']],
+    ...(
+      [
+        ['refused', 'revoked', 'warn vendorRefuses'],
+        ['badSignature', 'unknownVendorKey', 'warn vendorKeyUnknown'],
+      ] as const
+    ).map(([cause, reason, finding]): (typeof cases)[number] => [
+      `${reason}, a moment ago`,
+      { license: { ...valid, failure: { cause, reason, sinceMs: nowMs } } },
+      [finding],
+    ]),
     ['one bad night', { license: failing(0.5) }, []],
     ['an invoice on its way', { status: { 1: { inDoubt: 1 } } }, ['info inDoubt']],
   ]

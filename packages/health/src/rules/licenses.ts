@@ -33,11 +33,14 @@ export function checkLicense(facts: Facts): Finding[] {
   }
 }
 
-/** The cluster tries again by itself, so one bad night is no finding. */
+/** The cluster tries again by itself, so one bad night is no finding. A refusal and an unknown key need a person at once. */
 export function checkValidation({ license, nowMs }: Facts): Finding[] {
-  if (license?.failure === undefined || nowMs - license.failure.sinceMs <= DAY_MS) return []
-  const { cause, reason, nextMs } = license.failure
-  return [warn('validationFails', { cause, nextMs, reason })]
+  if (license?.failure === undefined) return []
+  const { cause, reason, nextMs, sinceMs } = license.failure
+  const values = { cause, nextMs, reason }
+  if (cause === 'refused') return [warn('vendorRefuses', values)]
+  if (reason === 'unknownVendorKey') return [warn('vendorKeyUnknown', values)]
+  return nowMs - sinceMs <= DAY_MS ? [] : [warn('validationFails', values)]
 }
 
 export function checkProducts({ products = [] }: Facts): Finding[] {

@@ -128,7 +128,11 @@ export const en = {
   licenseMissing:
     'No license key is installed. Nobody gets a license until you install the file that the vendor sent: tranca key install FILE',
   validationFails:
-    'The online validation of the license has failed for more than a day. The cause: {cause:said} ({reason}). Try it now: tranca key refresh',
+    'The online validation of the license has failed for more than a day. The cause: {cause:said} ({reason:said}). Try it now: tranca key refresh',
+  vendorRefuses:
+    "The vendor does not renew the license: {reason:said}. The installed key works until its end. Look at the vendor's portal, or talk to the vendor.",
+  vendorKeyUnknown:
+    "The vendor signs with a key that this cluster does not know, so the license is not renewed. Add the public key from the vendor's portal to the file of license.vendorPublicKey on each member.",
   productNearlyFull:
     '{product} {name}: {used:number} of {total:number} in use. It is nearly full: look who is idle, or reserve units.',
   productFull: '{product} {name}: {used:number} of {total:number} in use. The next user will be refused.',
@@ -168,6 +172,16 @@ export const wordsEn = {
   badAnswer: 'the answer could not be read',
   badSignature: 'the answer does not come from the vendor',
   otherRequest: 'the answer belongs to another request',
+  serviceFault: 'the fault is at the vendor',
+  duplicate: 'two clusters use this id',
+  blocked: 'the id belongs to another cluster',
+  retired: 'the id was given up',
+  unknownId: 'the id is unknown',
+  codeInvalid: 'the cluster must be activated again',
+  eulaPending: 'the terms of use are not accepted',
+  noContract: 'no contract is in force',
+  unknownInstallation: 'the installation is unknown',
+  unknownSerial: 'the key is unknown',
   silent: 'no answer',
   lost: 'it has no majority',
   taken: 'another machine has it',

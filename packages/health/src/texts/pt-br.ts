@@ -135,7 +135,11 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
   licenseMissing:
     'Nenhuma chave de licença está instalada. Ninguém recebe licença até você instalar o arquivo que o fornecedor enviou: tranca key install ARQUIVO',
   validationFails:
-    'A validação on-line da licença falha há mais de um dia. A causa: {cause:said} ({reason}). Tente agora: tranca key refresh',
+    'A validação on-line da licença falha há mais de um dia. A causa: {cause:said} ({reason:said}). Tente agora: tranca key refresh',
+  vendorRefuses:
+    'O fornecedor não renova a licença: {reason:said}. A chave instalada funciona até vencer. Veja o portal do fornecedor, ou fale com ele.',
+  vendorKeyUnknown:
+    'O fornecedor assina com uma chave que este cluster não conhece, e por isso a licença não é renovada. Acrescente a chave pública do portal do fornecedor ao arquivo de license.vendorPublicKey em cada membro.',
   productNearlyFull:
     '{product} {name}: {used:number} de {total:number} em uso. Está quase cheio: veja quem está parado, ou reserve unidades.',
   productFull: '{product} {name}: {used:number} de {total:number} em uso. O próximo usuário será recusado.',
@@ -174,6 +178,16 @@ export const wordsPtBr: Readonly<Record<keyof typeof wordsEn, string>> = {
   badAnswer: 'a resposta não pôde ser lida',
   badSignature: 'a resposta não é do fornecedor',
   otherRequest: 'a resposta é de outro pedido',
+  serviceFault: 'a falha é do fornecedor',
+  duplicate: 'dois clusters usam este id',
+  blocked: 'o id pertence a outro cluster',
+  retired: 'o id foi devolvido',
+  unknownId: 'o id é desconhecido',
+  codeInvalid: 'o cluster precisa ser ativado de novo',
+  eulaPending: 'os termos de uso não foram aceitos',
+  noContract: 'não há contrato em vigor',
+  unknownInstallation: 'a instalação é desconhecida',
+  unknownSerial: 'a chave é desconhecida',
   silent: 'sem resposta',
   lost: 'ele está sem maioria',
   taken: 'outra máquina o ocupa',
