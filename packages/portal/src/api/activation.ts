@@ -1,0 +1,12 @@
+/** What a cluster must know of this service. */
+export interface VendorServiceAnswer {
+  readonly url: string
+  /** The keys that the service signs with, the newest first: each is the line inside of a PEM file. */
+  readonly publicKeys: readonly string[]
+  /** The same keys, as the text of the file for `license.vendorPublicKey`. */
+  readonly pem: string
+}
+
+export interface ActivationReads {
+  readonly vendorService: { readonly question: Record<never, string>; readonly answer: VendorServiceAnswer }
+}
