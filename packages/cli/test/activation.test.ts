@@ -14,12 +14,14 @@ const { code, installationId, vendor } = service
 const state = t.testdir({ 'vendor.pem': vendor.publicKeyPem })
 const here = { state }
 let isDown = false
+/** Answers in place of the service. */
+let otherwise: ((text: string) => { status: number; body: string }) | undefined
 const server = createServer((request, response) => {
   const chunks: Buffer[] = []
   request.on('data', (chunk: Buffer) => chunks.push(chunk))
   request.on('end', () => {
     if (isDown) return response.destroy()
-    const { status, body } = service.answer(Buffer.concat(chunks).toString())
+    const { status, body } = (otherwise ?? ((text) => service.answer(text)))(Buffer.concat(chunks).toString())
     return response.writeHead(status).end(body)
   })
 })
@@ -67,11 +69,25 @@ await t.test('activate, refresh, and what the commands say', async () => {
     new RegExp(`This cluster is ${installationId} now. Key 1 is installed: valid`),
   )
   service.products = [fullProduct(5)]
-  await expectRun(['key', 'refresh', '--dry-run'], 0, /4000 quantity: 3 -> 5/, /Nothing was changed/)
+  await expectRun(['key', 'refresh', '--dry-run'], 0, /^Full: 3 → 5$/m, /Nothing was changed/)
   await expectRun(['key', 'refresh', '--lang', 'pt-BR'], 0, /Mudam: 4000 Full/, /Próxima atualização: 20/)
   service.refusal = { cause: 'revoked', since: '2026-11-20', reason: 'not paid' }
   await expectRun(['key', 'refresh'], exitCodes.refused, /revoked the installation on 2026-11-20: not paid/)
+  await expectRun(
+    ['key', 'show'],
+    0,
+    /vendor refuses the key since .*: revoked/,
+    /Mark of this cluster: \w{6}\./,
+  )
   service.refusal = undefined
+  otherwise = () => ({ status: 503, body: '{"type":"signingUnavailable","status":503}' })
+  const fault = await expectRun(['key', 'refresh'], exitCodes.unreachable, /vendor's service has a fault/)
+  t.notMatch(fault.stderr, /proxy/)
+  const rotated = new StandInService({ wallMs: Date.now, products: [] })
+  otherwise = (text) => rotated.answer(text)
+  const names = new RegExp(`signs with key ${rotated.vendor.keyId}, which this cluster does not trust`)
+  await expectRun(['key', 'refresh'], exitCodes.unreachable, names)
+  otherwise = undefined
   isDown = true
   await expectRun(['key', 'refresh'], exitCodes.unreachable, /gave no valid answer.*tranca request/)
   isDown = false
@@ -93,7 +109,7 @@ await t.test('the vendor gets what the preview shows, and no more', async () => 
   const preview = await expectRun(['usage', 'preview'], 0)
   const { body } = JSON.parse(preview.stdout) as { body: { nonce: string } }
   await expectRun(['usage', 'send'], 0, /has the use of all past days/)
-  t.same(service.requests.at(-1), body)
+  t.same(service.requests.at(-1), { ...body, trustedKeys: [vendor.keyId] })
   await expectRun(['usage', 'list'], 0)
   await expectRun(['usage', 'list', '--days', '400'], exitCodes.usage, /from 1 to 31/)
 })

@@ -1826,12 +1826,14 @@ OPERATIONS = {
             "activatedMs",
             "counter",
             "isAsking",
+            "mark",
+            ("service", Row("url", "publicKeys")),
         ),
     ),
     "activation.activate": Operation(
         136,
         "admin",
-        Row("installationId", "code"),
+        Row("installationId", "code", ("service", Row("url", "publicKeys"))),
         Row(
             "installed",
             ("kind", OneOf("license", "emergency")),
@@ -1845,6 +1847,7 @@ OPERATIONS = {
             "notice",
             "nextMs",
             "emergencyLeft",
+            ("quantities", ListOf(Row("product", "name", "from", "to"))),
         ),
     ),
     "activation.refresh": Operation(
@@ -1864,6 +1867,7 @@ OPERATIONS = {
             "notice",
             "nextMs",
             "emergencyLeft",
+            ("quantities", ListOf(Row("product", "name", "from", "to"))),
         ),
     ),
     "activation.emergency": Operation(
@@ -1883,6 +1887,7 @@ OPERATIONS = {
             "notice",
             "nextMs",
             "emergencyLeft",
+            ("quantities", ListOf(Row("product", "name", "from", "to"))),
         ),
     ),
     "activation.release": Operation(139, "admin", Row(), Row()),

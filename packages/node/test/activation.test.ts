@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto'
 import { Ledger, type Result, type RowEntry, restored, type Value } from '@tranca/ledger'
-import { formatKeyFile, type LicenseKey, signKey } from '@tranca/license-key'
+import { formatKeyFile, generateKeyPair, type LicenseKey, signKey } from '@tranca/license-key'
+import { markOfBranch, publicKeyOfPem } from '@tranca/license-key/activation'
 import { exampleLicense, fullProduct } from '@tranca/license-key/example'
 import { StandInService } from '@tranca/license-key/stand-in'
 import type { AdminRequest, CommandRequest, DutyRequest, ReadRequest, ResultOf } from '@tranca/protocol'
@@ -17,6 +18,8 @@ import { VirtualClock } from './virtual-clock.ts'
 class Network {
   readonly service: StandInService
   readonly urls: string[] = []
+  /** The service is that of the release before confirmations. */
+  isOld = false
   /** Changes an answer on its way; undefined: it is lost. */
   onTheWay: (answer: FetchAnswer) => FetchAnswer | undefined = (answer) => answer
 
@@ -25,7 +28,10 @@ class Network {
   }
 
   async fetch(url: string, body: string): Promise<FetchAnswer> {
-    this.urls.push(url)
+    const isConfirmation = url.endsWith('/confirm')
+    if (this.isOld && isConfirmation) return { status: 404, body: '{"type":"unknown"}' }
+    if (this.isOld && body.includes('trustedKeys')) return { status: 400, body: '{"type":"invalid"}' }
+    if (!isConfirmation) this.urls.push(url)
     const answer = this.onTheWay(this.service.answer(body))
     if (answer === undefined) throw Object.assign(new Error('cut'), { code: 'ECONNRESET' })
     return answer
@@ -40,7 +46,9 @@ const DAY_MS = 24 * HOUR_MS
 class Cluster {
   readonly clock: VirtualClock
   readonly network: Network
-  readonly vendor: Vendor
+  /** What the configuration names; a change counts from the next `lead`. */
+  vendor: Vendor | undefined
+  hasUrl = true
   readonly lines: { msg: string; [field: string]: unknown }[] = []
   readonly name: string
   ledger: Ledger
@@ -155,7 +163,7 @@ class Cluster {
       timeoutMs: 10_000,
     }
     const context = {
-      config: { cluster: this.name, license: { validation } },
+      config: { cluster: this.name, ...(vendor && { license: this.hasUrl ? { validation } : {} }) },
       environment: {
         clock: { ...bound(clock), wallMs: () => this.wallMs },
         random: (n: number) => randomBytes(1)[0]! % n,
@@ -524,4 +532,187 @@ await t.test('no read shows the private key, and a test cluster from a backup do
   t.equal(service.requests.length, count)
   t.match(rehearsal.validity, { state: /^valid$/ })
   t.equal(rehearsal.read({ op: 'activation.get' }).state, 'copied')
+})
+
+const REFRESH = { op: 'activation.refresh', dryRun: false, sendUsage: false } as const
+
+function answerOf(result: Result): ResultOf<'activation.refresh'> {
+  if (!result.ok) throw new Error(JSON.stringify(result))
+  return result.value as ResultOf<'activation.refresh'>
+}
+
+const causeOf = (result: Result): string => (result.ok ? 'ok' : result.cause)
+
+await t.test('a new key is confirmed at once, and says how the numbers change', async (t) => {
+  const { service, erp } = start()
+  await erp.activate()
+  t.equal(erp.read({ op: 'key.history' }).keys[0]!.quantities, undefined, 'not stored below level 4')
+  erp.apply({ op: 'level.raised', level: 4 })
+  service.products = [{ ...fullProduct(3), distribution: { production: 1, development: 1 } }]
+  const quantities = [{ product: 4_000, name: 'Full', from: 3, to: 2 }]
+  t.strictSame(answerOf(await erp.ask({ ...REFRESH, dryRun: true })).quantities, quantities)
+  t.strictSame(service.confirmed, [1], 'a dry run confirms nothing')
+  const { serial } = answerOf(await erp.ask(REFRESH))
+  t.strictSame(service.confirmed, [1, serial])
+  await erp.ask(REFRESH)
+  const { keys } = erp.copy('restarted').read({ op: 'key.history' })
+  t.strictSame(
+    keys.map((key) => key.quantities),
+    [undefined, quantities, undefined],
+  )
+})
+
+await t.test('requests name the trusted keys, and an older service is asked without them', async (t) => {
+  const { network, service, erp } = start()
+  const next = generateKeyPair()
+  erp.vendor = { ...erp.vendor!, publicKeyPem: service.vendor.publicKeyPem + next.publicKeyPem }
+  erp.lead()
+  network.isOld = true
+  t.equal(answerOf(await erp.activate()).installed, true)
+  t.equal(answerOf(await erp.ask(REFRESH)).installed, true)
+  t.equal(causeOf(await erp.ask({ op: 'activation.emergency', reason: 'Sunday' })), 'ok')
+  network.isOld = false
+  await erp.ask(REFRESH)
+  t.strictSame(
+    service.requests.map(({ trustedKeys }) => trustedKeys),
+    [undefined, undefined, undefined, [service.vendor.keyId, next.keyId]],
+  )
+  t.strictSame(service.verdicts, ['next', 'next'])
+  const carried = await erp.ask({ op: 'activation.request', sendUsage: false })
+  t.equal(!carried.ok || String(carried.value.file).includes('trustedKeys'), false, 'a file suits any portal')
+})
+
+await t.test('the refusal of a manual refresh stays, with its cause, until one succeeds', async (t) => {
+  const { network, service, erp } = start()
+  await erp.activate()
+  const kept = () => erp.validity.failure && [erp.validity.failure.cause, erp.validity.failure.reason]
+  service.refusal = { cause: 'revoked', since: '2026-11-20', reason: 'not paid' }
+  await erp.ask({ ...REFRESH, dryRun: true })
+  t.equal(kept(), undefined)
+  await erp.ask(REFRESH)
+  t.strictSame(kept(), ['refused', 'revoked'])
+  service.refusal = undefined
+  const keyId = generateKeyPair().keyId
+  network.onTheWay = ({ status, body }) => ({ status, body: JSON.stringify({ ...JSON.parse(body), keyId }) })
+  t.match(await erp.ask(REFRESH), { detail: { failure: 'badSignature', reason: 'unknownVendorKey', keyId } })
+  t.strictSame(kept(), ['badSignature', 'unknownVendorKey'])
+  network.onTheWay = () => ({ status: 503, body: '{"type":"signingUnavailable","status":503}' })
+  t.match(await erp.ask(REFRESH), { detail: { failure: 'unreachable', reason: 'serviceFault' } })
+  network.onTheWay = (answer) => answer
+  await erp.ask(REFRESH)
+  t.equal(kept(), undefined)
+})
+
+await t.test('a cluster and its copy show the marks that the service has for them', async (t) => {
+  const { clock, network, service, erp } = start()
+  await erp.activate()
+  const copy = erp.copy('erp')
+  await erp.ask(REFRESH)
+  // The copy does not hear its answer, so it shows an older mark than the service has granted.
+  network.onTheWay = () => undefined
+  await copy.ask(REFRESH)
+  network.onTheWay = (answer) => answer
+  for (const cluster of [erp, copy]) {
+    clock.advance(DAY_MS)
+    t.equal(causeOf(await cluster.ask(REFRESH)), 'vendorRefused')
+  }
+  const marks = [erp, copy].map((cluster) => cluster.read({ op: 'activation.get' }).mark)
+  t.not(marks[0], marks[1])
+  const branches = [...service.chain!.left, service.chain!.head]
+  t.strictSame(branches.map(markOfBranch), marks)
+  const daysAgo = (days: number) => new Date(clock.wallMs() - days * DAY_MS).toISOString().slice(0, 10)
+  t.strictSame(
+    branches.map(({ attemptAt }) => attemptAt),
+    [daysAgo(1), daysAgo(0)],
+  )
+})
+
+/** A cluster whose configuration says nothing about a vendor, and the activation as the monitor sends it. */
+function startBare(level = 4) {
+  const started = start()
+  const { erp, service } = started
+  const configured = erp.vendor
+  erp.vendor = undefined
+  erp.apply({ op: 'level.raised', level })
+  erp.lead()
+  const { code, installationId } = service
+  const offered = { url: 'https://portal.test', publicKeys: [publicKeyOfPem(service.vendor.publicKeyPem)] }
+  const activate = (change: Partial<typeof offered> = {}) =>
+    erp.ask({ op: 'activation.activate', installationId, code, service: { ...offered, ...change } })
+  return { ...started, configured, offered, activate }
+}
+
+await t.test(
+  'a cluster learns its vendor from the activation, and every later leader knows it',
+  async (t) => {
+    const { network, service, erp, offered, activate } = startBare()
+    t.equal(causeOf(await erp.activate()), 'noVendorKey')
+    const wrongKey = publicKeyOfPem(generateKeyPair().publicKeyPem)
+    for (const [change, cause] of [
+      [{ url: 'http://portal.test' }, 'invalid'],
+      [{ url: 'https://ana:secret@portal.test' }, 'invalid'],
+      [{ publicKeys: [] }, 'invalid'],
+      [{ publicKeys: [wrongKey.slice(0, -3)] }, 'invalid'],
+      [{ publicKeys: [wrongKey] }, 'vendorUnreachable'],
+    ] as [Partial<typeof offered>, string][]) {
+      const refused = await activate(change)
+      t.equal(causeOf(refused), cause, JSON.stringify(change))
+      t.notMatch(JSON.stringify(refused), /secret/)
+      t.equal(erp.read({ op: 'activation.get' }).service, undefined, 'a failed attempt leaves no vendor')
+    }
+    t.equal(answerOf(await activate()).validity, 'valid')
+    const later = erp.copy('erp')
+    later.vendor = undefined
+    later.lead()
+    await pass(2 * DAY_MS, later)
+    t.strictSame(service.verdicts, ['next', 'next'])
+    t.equal(network.urls.at(-1), 'https://portal.test/v1/refresh')
+    t.equal(later.validity.state, 'valid')
+    await later.ask({ op: 'activation.release' })
+    t.strictSame(later.read({ op: 'activation.get' }).service, offered, 'also without its id')
+  },
+)
+
+await t.test('an administrator cannot bring a second vendor, and the configuration wins', async (t) => {
+  const own = generateKeyPair()
+  const ownKey = publicKeyOfPem(own.publicKeyPem)
+  const { clock, service, erp, offered, activate } = startBare()
+  const { installationId } = service
+  const selfSigned = formatKeyFile(
+    signKey(exampleLicense({ serial: 99, installationId }, clock.wallMs()), own.privateKeyPem),
+  )
+  const install = { op: 'key.install', file: selfSigned, dryRun: false, force: false } as const
+  await activate()
+  t.equal(causeOf(await activate({ publicKeys: [ownKey] })), 'keyOtherVendor')
+  t.equal(causeOf(await activate({ publicKeys: [ownKey, ...offered.publicKeys] })), 'ok')
+  t.strictSame(erp.read({ op: 'activation.get' }).service, offered)
+  t.equal(causeOf(await erp.ask(install)), 'keyOtherVendor')
+  erp.vendor = { publicKeyPem: own.publicKeyPem, keyId: own.keyId, installationId: undefined }
+  erp.lead()
+  await erp.tick()
+  t.strictSame([erp.validity.state, erp.validity.reason], ['restricted', 'otherVendor'])
+
+  const keyed = startBare()
+  keyed.erp.vendor = keyed.configured
+  keyed.erp.hasUrl = false
+  keyed.erp.lead()
+  t.equal(causeOf(await keyed.activate({ publicKeys: [ownKey] })), 'keyOtherVendor')
+  t.equal(keyed.service.requests.length, 0, 'the code is not spent')
+  t.equal(causeOf(await keyed.activate({ publicKeys: [ownKey, ...keyed.offered.publicKeys] })), 'ok')
+  t.strictSame(keyed.erp.read({ op: 'activation.get' }).service, { url: offered.url, publicKeys: [] })
+  t.equal(causeOf(await keyed.erp.ask(REFRESH)), 'ok')
+  // A member whose configuration lacks the key becomes the leader.
+  keyed.erp.vendor = undefined
+  keyed.erp.lead()
+  t.equal(causeOf(await keyed.activate({ publicKeys: [ownKey] })), 'noVendorKey')
+})
+
+await t.test('below level 4 the text of the portal works only with a configured vendor', async (t) => {
+  const { network, erp, configured, activate } = startBare(3)
+  t.equal(causeOf(await activate()), 'levelTooLow')
+  erp.vendor = configured
+  erp.lead()
+  t.equal(causeOf(await activate()), 'ok')
+  t.strictSame(network.urls, ['https://license.test/tranca/v1/activate'])
+  t.equal(erp.read({ op: 'activation.get' }).service, undefined)
 })

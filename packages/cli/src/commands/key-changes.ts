@@ -22,7 +22,7 @@ export interface KeyNews {
 /** Shows what the key would change: products, products below their use, each field, and the validity. */
 export function sayChanges(context: Context, news: KeyNews): void {
   const { out, texts } = context
-  const { added, removed, changed, reducedBelowUse, validity } = news.preview
+  const { added, removed, changed, reducedBelowUse, validity, quantities = [] } = news.preview
   const names = namesOf(news)
   const listed = (products: readonly number[]) => {
     const shown = products.slice(0, LISTED_MAX).map((id) => `${id} ${names.get(id) ?? ''}`.trim())
@@ -37,6 +37,7 @@ export function sayChanges(context: Context, news: KeyNews): void {
   for (const [key, products] of lines) {
     if (products.length > 0) out.line(texts.get(key, { products: listed(products) }))
   }
+  for (const { name, from, to } of quantities) out.line(texts.get('say.keyQuantity', { name, from, to }))
   for (const { product, installation, used, total } of reducedBelowUse) {
     const values = { product: listed([product]), installation: out.word(installation), used, total }
     out.line(texts.get('say.keyReduced', values))

@@ -10,6 +10,7 @@ import {
   validityAt,
   verifyKey,
 } from '@tranca/license-key'
+import { isInstallationId } from '@tranca/license-key/activation'
 import type { Command } from 'commander'
 import { group, type Kit, leaf } from '../command-kit.ts'
 import { confirm } from '../confirm.ts'
@@ -111,13 +112,17 @@ async function show(context: Context): Promise<void> {
   const { out } = context
   const found = await context.ask({ op: 'key.show' })
   const body = found.body === '' ? undefined : (JSON.parse(found.body) as LicenseKey)
-  out.data({ ...found, body: body ?? null }, () => {
+  // Members of the first release do not know the read, and their keys have no such id.
+  const hasId = isInstallationId(found.validity.installationId)
+  const mark = hasId ? (await context.ask({ op: 'activation.get' })).mark : undefined
+  out.data({ ...found, body: body ?? null, ...(mark && { mark }) }, () => {
     sayValidity(context, found.validity)
     out.line('')
     if (body === undefined) return
     describe(context, body)
     const { emergencies, onlineMs, failure } = found.validity
     sayValidated(context, { onlineMs, failure, toleranceDays: body.onlineValidation?.toleranceDays })
+    if (mark !== undefined) out.line(context.texts.get('say.clusterMark', { mark }))
     if (emergencies.length > 0)
       out.line(context.texts.get('say.emergencies', { days: emergencies.join(', ') }))
   })

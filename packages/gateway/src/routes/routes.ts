@@ -85,8 +85,10 @@ async function askOperation(
   const place = session && !isPlaced && { namespace: await namespaceOf(exchange, caller, session) }
   // Its fields were checked by name and type here; the client checks sizes and ranges before it sends anything.
   const request = { op, ...place, ...body, ...query } as unknown as RequestOf<AdminOperationName>
+  // The leader asks the vendor first. If that takes its whole time, people must hear of the vendor, and not of the cluster.
+  const patience = method === 'POST' && op.startsWith('activation.') && { deadlineMs: limits.holdMs }
   const [answer] = await Promise.all([
-    caller.admin.request(request, { signal: exchange.signal }).catch(inWords(reads?.words)),
+    caller.admin.request(request, { signal: exchange.signal, ...patience }).catch(inWords(reads?.words)),
     session && renew(exchange, caller, session),
   ])
   const isDoubts = op === 'sequence.inDoubt'

@@ -1,3 +1,4 @@
+import type { VendorService } from '@tranca/license-key/activation-text'
 import type { Core } from '../core.ts'
 import type { Row, RowKey } from '../rows.ts'
 
@@ -30,6 +31,8 @@ export interface ActivationRow {
   readonly begun?: (Asking & { readonly installationId: string }) | undefined
   /** A refresh without its answer. */
   readonly asked?: Asking | undefined
+  /** What an activation has said about the vendor, where the configuration does not. */
+  readonly service?: VendorService | undefined
 }
 
 /**
@@ -62,9 +65,10 @@ export class Activation implements Row<'I', ActivationRow> {
     identity: Pick<ActivationRow, 'clusterUuid' | 'seed'>,
     begun: Asking & { readonly installationId: string },
   ): void {
-    const binding = this.#row?.binding
+    const { binding, service } = this.#row ?? {}
     // A test cluster from a backup needs an own identity.
-    const row: ActivationRow = binding?.end === 'copied' ? { ...identity, binding } : (this.#row ?? identity)
+    const row: ActivationRow =
+      binding?.end === 'copied' ? { ...identity, binding, service } : (this.#row ?? identity)
     // Asked again, it is the same request: its answer may have been lost.
     if (row.begun?.installationId === begun.installationId) return
     this.#set({ ...row, begun })
@@ -76,14 +80,18 @@ export class Activation implements Row<'I', ActivationRow> {
   }
 
   /** @returns the id that is new to the cluster, if the answer brought one */
-  answered(nonce: string): string | undefined {
+  answered(nonce: string, service?: VendorService): string | undefined {
     const row = this.#row
     if (row === undefined) return undefined
     const { begun, binding, asked, ...identity } = row
     if (begun?.nonce === nonce) {
       const { installationId } = begun
       const activatedMs = this.#core.wallMs
-      this.#set({ ...identity, binding: { installationId, activatedMs, counter: 0, lastNonce: nonce } })
+      this.#set({
+        ...identity,
+        ...(service && { service }),
+        binding: { installationId, activatedMs, counter: 0, lastNonce: nonce },
+      })
       return installationId
     }
     if (binding !== undefined && asked?.nonce === nonce) {
@@ -95,9 +103,9 @@ export class Activation implements Row<'I', ActivationRow> {
 
   /** This state stops speaking for the installation. */
   end(end: 'released' | 'copied'): void {
-    const { binding, clusterUuid, seed } = this.#row ?? {}
+    const { binding, clusterUuid, seed, service } = this.#row ?? {}
     if (binding === undefined) return
-    this.#set({ clusterUuid: clusterUuid!, seed: seed!, binding: { ...binding, end } })
+    this.#set({ clusterUuid: clusterUuid!, seed: seed!, binding: { ...binding, end }, service })
   }
 
   restore(row: ActivationRow): void {
@@ -115,13 +123,14 @@ export class Activation implements Row<'I', ActivationRow> {
   }
 
   rowValue(): ActivationRow {
-    const { clusterUuid, seed, binding, begun, asked } = this.#row!
+    const { clusterUuid, seed, binding, begun, asked, service } = this.#row!
     return {
       clusterUuid,
       seed,
       ...(binding && { binding }),
       ...(begun && { begun }),
       ...(asked && { asked }),
+      ...(service && { service }),
     }
   }
 }

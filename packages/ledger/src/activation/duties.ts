@@ -1,3 +1,4 @@
+import { markOf, nonceHashOf } from '@tranca/license-key/activation'
 import type { Duty, Read } from '../operation.ts'
 import { DONE } from '../result.ts'
 
@@ -17,9 +18,9 @@ export const activationAsked: Duty<'activation.asked'> = ({ activation }, { nonc
 
 export const activationAnswered: Duty<'activation.answered'> = (
   { activation, history },
-  { nonce, by = '' },
+  { nonce, by = '', service },
 ) => {
-  const name = activation.answered(nonce)
+  const name = activation.answered(nonce, service)
   if (name !== undefined) history.write('license.activated', { name, by })
   return DONE
 }
@@ -39,7 +40,7 @@ export const activationReleased: Duty<'activation.released'> = (
 const LATE_MS = 3 * 86_400_000
 
 export const activationGet: Read<'activation.get'> = ({ activation, licenses }) => {
-  const { binding, begun, asked, clusterUuid = '' } = activation.identity ?? {}
+  const { binding, begun, asked, service, clusterUuid = '' } = activation.identity ?? {}
   const { calendarMs, validatedMs } = licenses.validity.view()
   const isLate = calendarMs - validatedMs >= LATE_MS
   return {
@@ -51,6 +52,8 @@ export const activationGet: Read<'activation.get'> = ({ activation, licenses }) 
       activatedMs: binding?.activatedMs ?? 0,
       counter: binding?.counter ?? 0,
       isAsking: begun !== undefined || asked !== undefined,
+      ...(binding && binding.end === undefined && { mark: markOf(nonceHashOf(binding.lastNonce)) }),
+      ...(service && { service }),
     },
   }
 }

@@ -1,4 +1,4 @@
-import { count, ms, oneOf, optional, record, rowOf, text } from '../row-shape.ts'
+import { count, list, ms, oneOf, optional, record, rowOf, text } from '../row-shape.ts'
 import type { Table } from '../table.ts'
 import type { ActivationRow } from './activation.ts'
 
@@ -19,6 +19,7 @@ export const activationTable: Table<'I', ActivationRow> = {
     ),
     begun: optional(record({ ...asking, installationId: text })),
     asked: optional(record(asking)),
+    service: optional(record({ url: text, publicKeys: list(text) })),
   }),
   rows: ({ activation }) => (activation.identity === undefined ? [] : [activation]),
   restore({ activation }, rows) {

@@ -15,6 +15,7 @@ import type { Licenses } from './licenses.ts'
 import { followMetric } from './metric.ts'
 import { INSTALLATIONS, type Pool } from './pool.ts'
 import { type ProductSpec, specOf } from './product-spec.ts'
+import { QUANTITIES_LEVEL, quantityChanges } from './quantities.ts'
 import { joinQueues, leaveQueues } from './waiting.ts'
 
 // key.installed: the node has checked the whole key file before it proposed this. Whether the key is the right one, and
@@ -64,8 +65,9 @@ function installLicense(licenses: Licenses, key: LicenseKey, file: KeyFile): Ins
   if (now >= dayEndMs(key.validUntil, key.utcOffsetMinutes)) {
     return refuse('keyExpired', { validUntil: key.validUntil, nowMs: now })
   }
-  const changes = replaceCatalog(licenses, key)
-  validity.install(key, file, changes.added, changes.removed)
+  const quantities = licenses.core.level >= QUANTITIES_LEVEL ? quantityChanges(validity.key, key) : {}
+  const changes = { ...replaceCatalog(licenses, key), ...quantities }
+  validity.install(key, file, changes)
   followCalendar(licenses)
   return done(licenses, key, changes, file.by)
 }
@@ -85,11 +87,14 @@ function installEmergency(licenses: Licenses, key: EmergencyKey, file: KeyFile):
   if (days.length >= max && !isSameDay) {
     return refuse('emergencyExceeded', { max, months: 3, days })
   }
-  validity.install(key, file, [], [])
+  validity.install(key, file, { added: [], removed: [] })
   return done(licenses, key, { added: [], removed: [], changed: [], reducedBelowUse: [] }, file.by)
 }
 
-type Changes = Pick<ResultOf<'key.installed'>, 'added' | 'removed' | 'changed' | 'reducedBelowUse'>
+type Changes = Pick<
+  ResultOf<'key.installed'>,
+  'added' | 'removed' | 'changed' | 'reducedBelowUse' | 'quantities'
+>
 
 function done(licenses: Licenses, { kind, serial }: KeyBody, changes: Changes, by = ''): Installed {
   licenses.core.emitReason('license.key', '', '', 0, by, String(serial), kind)

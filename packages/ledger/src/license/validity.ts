@@ -205,7 +205,11 @@ export class Validity implements Row {
   }
 
   /** A key came into force. */
-  install(body: KeyBody, file: KeyFile, added: readonly number[], removed: readonly number[]): void {
+  install(
+    body: KeyBody,
+    file: KeyFile,
+    { added, removed, quantities }: Pick<KeyView, 'added' | 'removed' | 'quantities'>,
+  ): void {
     const core = this.#core
     if (!this.exists) this.tell(core.wallMs)
     const isLicense = body.kind === 'license'
@@ -221,6 +225,7 @@ export class Validity implements Row {
       validUntil: isLicense ? body.validUntil : body.day,
       added,
       removed,
+      ...(quantities && { quantities }),
     }
     const record = new KeyRecord(core.nextOrder(), view, file)
     this.keys.push(record)

@@ -24,7 +24,7 @@ export const activationPaths = {
 /** Page of the portal for places that no file may leave. After `#` come the id and the code: see `requestLinkOf`. */
 export const REQUEST_CODE_PATH = 'offline'
 
-export { pemOfPublicKey, publicKeyOfPem } from '../public-key.ts'
+export { checkPublicKey, pemOfPublicKey, publicKeyOfPem } from '../public-key.ts'
 export { keyIdsOf } from '../signature.ts'
 export { type ActivationAnswer, checkAnswer } from './answers.ts'
 export {

@@ -67,6 +67,11 @@ export class StandInService {
     return { status, body: JSON.stringify(signAnswer(answer, this.vendor.privateKeyPem)) }
   }
 
+  /** Of the cluster that has the id. */
+  get chain(): Chain | undefined {
+    return this.#bound?.chain
+  }
+
   get #today(): string {
     return dayOf(this.#wallMs(), 0)
   }

@@ -1,6 +1,8 @@
 import type { ResultOf } from '@tranca/client'
 import { Dialog, Empty, Notice, Pairs, Panel, Rows, TextField, toast, useAnswer, useLive } from '@tranca/web'
 import { useEffect, useRef, useState } from 'preact/hooks'
+import { ActivateDialog } from './activate.tsx'
+import { AttentionList } from './attention.tsx'
 import { chosenText } from './chosen-text.ts'
 import { useMonitor } from './context.ts'
 import { changesOf } from './key-changes.ts'
@@ -9,12 +11,20 @@ import { RefreshButton } from './refresh.tsx'
 
 type Changes = ResultOf<'key.install'>
 
+/** Findings about why the key is not renewed. */
+const FAILURES: readonly string[] = ['vendorRefuses', 'vendorKeyUnknown', 'validationFails']
+
 /** The license key in force, those before it, and the place to install the next one. */
 export function AuthorizationPage() {
-  const { texts, format, server, me } = useMonitor()
+  const { texts, format, server, me, now } = useMonitor()
   const { value: shown, reload: reloadKey } = useAnswer<ResultOf<'key.show'>>(server, '/v1/ops/key.show')
   const { value: past, reload } = useAnswer<ResultOf<'key.history'>>(server, '/v1/ops/key.history')
+  const { value: identity, reload: reloadIdentity } = useAnswer<ResultOf<'activation.get'>>(
+    server,
+    '/v1/ops/activation.get',
+  )
   const { nowMs } = useLive()
+  const [isActivating, setActivating] = useState(false)
   const [file, setFile] = useState<string>()
   const [isEmergency, setEmergency] = useState(false)
   const input = useRef<HTMLInputElement>(null)
@@ -47,12 +57,30 @@ export function AuthorizationPage() {
       removeEventListener('drop', drop)
     }
   }, [isAdmin])
+  const reloadAll = () => {
+    reload()
+    reloadKey()
+    reloadIdentity()
+  }
+  // A refresh from the head of the page brings a key, too.
+  useEffect(reloadAll, [now?.validity?.serial])
   const validity = shown?.validity
+  const isNew = validity?.serial === 0
+  const failures = now?.attention.filter(({ code }) => FAILURES.includes(code)) ?? []
   return (
     <>
       <PageHead title={texts.pages.authorization}>
         <button
-          class="button main"
+          class={`button ${isNew ? 'main' : ''}`}
+          type="button"
+          disabled={!isAdmin}
+          title={isAdmin ? undefined : texts.notAllowed}
+          onClick={() => setActivating(true)}
+        >
+          {texts.activate.button}
+        </button>
+        <button
+          class="button"
           type="button"
           disabled={!isAdmin}
           title={isAdmin ? undefined : texts.notAllowed}
@@ -79,6 +107,7 @@ export function AuthorizationPage() {
         />
       </PageHead>
       <div class={`stack ${isOver ? 'drop' : ''}`}>
+        {failures.length > 0 && <AttentionList found={failures} />}
         <div class="cols-2">
           <Panel title={words.current} foot={isAdmin ? words.drop : undefined}>
             {validity && validity.serial === 0 ? (
@@ -90,6 +119,15 @@ export function AuthorizationPage() {
                     pairs={[
                       [texts.header.customer, validity.customer],
                       [texts.header.installation, <span class="code">{validity.installationId}</span>],
+                      [
+                        words.mark,
+                        identity?.mark && (
+                          <>
+                            <span class="code">{identity.mark}</span>{' '}
+                            <span class="quiet">{words.markHint}</span>
+                          </>
+                        ),
+                      ],
                       [texts.header.serial, String(validity.serial)],
                       [texts.header.firstDay, format.calendarDay(validity.validFrom)],
                       [texts.header.lastDay, format.calendarDay(validity.validUntil)],
@@ -132,32 +170,37 @@ export function AuthorizationPage() {
               ]}
               rows={past.keys
                 .toReversed()
-                .map(({ kind, serial, installedMs, validFrom, validUntil, added, removed }) => ({
+                .map(({ kind, serial, installedMs, validFrom, validUntil, ...changes }) => ({
                   key: `${kind} ${serial} ${installedMs}`,
                   cells: [
                     format.moment(installedMs, nowMs()),
                     words.kinds[kind],
                     String(serial),
                     words.days(format.calendarDay(validFrom), format.calendarDay(validUntil)),
-                    [
-                      added.length > 0 && words.added(added.join(', ')),
-                      removed.length > 0 && words.removed(removed.join(', ')),
-                    ]
-                      .filter(Boolean)
-                      .join('; ') || words.same,
+                    changesOf(changes, words)
+                      .map(({ text }) => text)
+                      .join('; '),
                   ],
                 }))}
             />
           </Panel>
         )}
       </div>
+      {isActivating && (
+        <ActivateDialog
+          replaces={validity?.installationId ?? ''}
+          onClose={() => {
+            setActivating(false)
+            reloadAll()
+          }}
+        />
+      )}
       {isEmergency && (
         <EmergencyDialog
           onClose={() => setEmergency(false)}
           onDone={() => {
             setEmergency(false)
-            reload()
-            reloadKey()
+            reloadAll()
           }}
         />
       )}
@@ -169,8 +212,7 @@ export function AuthorizationPage() {
           onClose={() => setFile(undefined)}
           onDone={() => {
             setFile(undefined)
-            reload()
-            reloadKey()
+            reloadAll()
           }}
         />
       )}

@@ -2,19 +2,28 @@ import type { ResultOf } from '@tranca/client'
 import type { Consequence } from '@tranca/web'
 import type { Texts } from '../texts/index.ts'
 
-type Changes = Pick<ResultOf<'key.install'>, 'added' | 'removed' | 'changed' | 'reducedBelowUse'>
+type Installed = ResultOf<'key.install'>
+
+/** The history of keys has only a part of what an installation answers. */
+type Changes = Pick<Installed, 'added' | 'removed' | 'quantities'> &
+  Partial<Pick<Installed, 'changed' | 'reducedBelowUse'>>
 
 /** What a new key changes, the worst first. */
 export function changesOf(
-  { added, removed, changed, reducedBelowUse }: Changes,
+  { added, removed, changed = [], reducedBelowUse = [], quantities = [] }: Changes,
   words: Texts['authorization'],
 ): readonly Consequence[] {
+  const names = new Map(quantities.map(({ product, name }) => [product, name]))
   const all: Consequence[] = reducedBelowUse.map(({ product, used, total }) => ({
     tone: 'bad',
-    text: words.reduced(product, used, total),
+    text: words.reduced(names.get(product) ?? words.product(product), used, total),
   }))
   if (removed.length > 0) all.push({ tone: 'warn', text: words.removed(removed.join(', ')) })
-  if (changed.length > 0) all.push({ tone: 'info', text: words.changed(changed.join(', ')) })
-  if (added.length > 0) all.push({ tone: 'ok', text: words.added(added.join(', ')) })
+  for (const { name, from, to } of quantities) {
+    all.push({ tone: to < from ? 'warn' : 'ok', text: `${name}: ${from}\u00a0→\u00a0${to}` })
+  }
+  const others = (products: readonly number[]) => products.filter((product) => !names.has(product)).join(', ')
+  if (others(changed) !== '') all.push({ tone: 'info', text: words.changed(others(changed)) })
+  if (others(added) !== '') all.push({ tone: 'ok', text: words.added(others(added)) })
   return all.length > 0 ? all : [{ tone: 'ok', text: words.same }]
 }

@@ -16,25 +16,31 @@ import {
   readAnswerTo,
   requestCodeOf,
   type SignedRequest,
-  signRequest,
 } from '@tranca/license-key/activation'
+import type { VendorService } from '@tranca/license-key/activation-text'
 import { FieldError } from '@tranca/license-key/shape'
 import type { AdminRequest, DutyRequest, ResultOf } from '@tranca/protocol'
 import type { UsageReport } from '../licenses/usage-report.ts'
-import type { Vendor } from '../licenses/vendor-key.ts'
+import { vendorInForce } from '../licenses/vendor-key.ts'
 import type { VendorLine } from '../licenses/vendor-line.ts'
+import { type Refusal, refuse } from '../members/outcomes.ts'
 import { activateRequestOf, keyPairOf, refreshRequestOf, type Sender, uuidOf } from './identity.ts'
 import { askService, type ServiceAnswer, type ServiceFailure } from './service.ts'
+import {
+  type Configured,
+  knownVendor,
+  offeredVendor,
+  urlsInForce,
+  type VendorChoice,
+} from './vendor-choice.ts'
 
 /** Requests of administrators about the identity of the cluster. */
 export type ActivationAdminRequest = Extract<AdminRequest, { op: `activation.${string}` }>
 
 export interface ActivationDeskOptions {
   readonly ledger: () => Ledger
-  readonly vendor: Vendor | undefined
+  readonly configured: Configured
   readonly line: VendorLine
-  /** Of the service; none: people carry requests and answers. */
-  readonly urls: readonly string[]
   readonly sendsUsage: boolean
   readonly sender: () => Sender
   readonly usage: () => UsageReport
@@ -53,7 +59,14 @@ export interface RefreshOptions {
   readonly urls?: readonly string[]
 }
 
-type Refusal = Extract<Result, { ok: false }>
+/** How an answer is taken. */
+interface Taking {
+  readonly by: string
+  readonly dryRun?: boolean
+  readonly sentDay?: number | undefined
+  /** Kept with an activation. */
+  readonly service?: VendorService | undefined
+}
 
 /** The result for an administrator, and why the service did not help, for the log. */
 export type Outcome = Result & { readonly failure?: Pick<ServiceFailure, 'cause' | 'reason'> }
@@ -70,7 +83,7 @@ export class ActivationDesk {
     this.#options = options
   }
 
-  handle(request: ActivationAdminRequest, by: string): Promise<Result> {
+  handle(request: ActivationAdminRequest, by: string): Promise<Outcome> {
     switch (request.op) {
       case 'activation.activate':
         return this.#inTurn(() => this.#activate(request, by))
@@ -93,7 +106,8 @@ export class ActivationDesk {
   /** Installs the answer to a request that people have carried. */
   installAnswer(file: string, { dryRun, by }: { dryRun: boolean; by: string }): Promise<Result> {
     return this.#inTurn(async () => {
-      const { vendor, ledger } = this.#options
+      const { configured, ledger } = this.#options
+      const vendor = vendorInForce(configured.vendor, ledger())
       const { binding, begun, asked } = ledger().identity ?? {}
       const installationId = begun?.installationId ?? binding?.installationId
       if (vendor === undefined) return refuse('noVendorKey')
@@ -122,10 +136,12 @@ export class ActivationDesk {
     request: Extract<ActivationAdminRequest, { op: 'activation.activate' }>,
     by: string,
   ): Promise<Outcome> {
-    const refused = this.#refusedWithoutAsking()
-    if (refused !== undefined) return refused
+    const { configured, ledger } = this.#options
+    const { service } = request
+    const choice = service === undefined ? this.#vendor() : offeredVendor(configured, ledger(), service)
+    if (!choice.ok) return choice
     const made = await this.#activateRequest(request)
-    return made.ok ? this.#heard(await this.#ask(made.signed), { by }) : made
+    return made.ok ? this.#exchange(made.signed.body, choice, { by, service: choice.toKeep }) : made
   }
 
   /** The request that binds an id to this cluster. It is in the log from then on. */
@@ -136,7 +152,7 @@ export class ActivationDesk {
     readonly installationId: string
     readonly code?: string | undefined
   }): Promise<{ ok: true; signed: SignedRequest } | Refusal> {
-    const { ledger, propose, randomBytes, sender, vendor, wallMs } = this.#options
+    const { configured, ledger, propose, randomBytes, sender, wallMs } = this.#options
     let installationId: string
     let code: string
     try {
@@ -147,10 +163,8 @@ export class ActivationDesk {
       const { field, value, expected } = error
       return refuse('invalid', { field, value, expected })
     }
-    if (vendor === undefined) return refuse('noVendorKey')
-    if (vendor.installationId !== undefined && vendor.installationId !== installationId) {
-      return refuse('keyForOther', { installationId, expected: vendor.installationId })
-    }
+    const expected = configured.vendor?.installationId ?? installationId
+    if (expected !== installationId) return refuse('keyForOther', { installationId, expected })
     const begun = await propose({
       op: 'activation.begun',
       installationId,
@@ -172,27 +186,28 @@ export class ActivationDesk {
   }
 
   async #refresh({ by, dryRun = false, sendUsage, urls }: RefreshOptions): Promise<Outcome> {
-    const refused = this.#refusedWithoutAsking()
-    if (refused !== undefined) return refused
+    const choice = this.#vendor()
+    if (!choice.ok) return choice
     const made = await this.#refreshRequest(sendUsage)
     if (!made.ok) return made
-    return this.#heard(await this.#ask(made.signed, urls), { by, dryRun, sentDay: made.sentDay })
+    const { signed, sentDay } = made
+    return this.#exchange(signed.body, { ...choice, ...(urls && { urls }) }, { by, dryRun, sentDay })
   }
 
   async #emergency(reason: string, by: string): Promise<Outcome> {
-    const refused = this.#refusedWithoutAsking()
-    if (refused !== undefined) return refused
-    const signed = this.#plainRequest({ kind: 'emergency', reason })
-    return signed === undefined ? refuse('notActivated') : this.#heard(await this.#ask(signed), { by })
+    const choice = this.#vendor()
+    if (!choice.ok) return choice
+    const request = this.#plainRequest({ kind: 'emergency', reason })
+    return request === undefined ? refuse('notActivated') : this.#exchange(request, choice, { by })
   }
 
   async #release(by: string): Promise<Outcome> {
-    const refused = this.#refusedWithoutAsking()
-    if (refused !== undefined) return refused
-    const signed = this.#plainRequest({ kind: 'release' })
-    if (signed === undefined) return refuse('notActivated')
-    const read = await this.#ask(signed)
-    const { installationId } = signed.body
+    const choice = this.#vendor()
+    if (!choice.ok) return choice
+    const request = this.#plainRequest({ kind: 'release' })
+    if (request === undefined) return refuse('notActivated')
+    const read = await this.#ask(request, choice)
+    const { installationId } = request
     const isOver = read?.ok && (read.answer.refusal === undefined || read.answer.refusal.cause === 'retired')
     if (!isOver) return refusalOf(read)
     return this.#options.propose({ op: 'activation.released', installationId, by })
@@ -203,13 +218,16 @@ export class ActivationDesk {
     installationId,
     code,
   }: Extract<ActivationAdminRequest, { op: 'activation.request' }>): Promise<Result> {
+    const { configured, ledger } = this.#options
+    const hasVendor = vendorInForce(configured.vendor, ledger()) !== undefined
+    if (installationId !== undefined && !hasVendor) return refuse('noVendorKey')
     const made =
       installationId === undefined
         ? await this.#refreshRequest(sendUsage)
         : await this.#activateRequest({ installationId, code })
     if (!made.ok) return made
     const { signed } = made
-    const [url] = this.#options.urls
+    const [url] = urlsInForce(configured, ledger())
     return {
       ok: true,
       value: {
@@ -220,10 +238,8 @@ export class ActivationDesk {
     }
   }
 
-  #refusedWithoutAsking(): Refusal | undefined {
-    const { urls, vendor } = this.#options
-    if (vendor === undefined) return refuse('noVendorKey')
-    return urls.length === 0 ? refuse('noVendorService') : undefined
+  #vendor(): VendorChoice | Refusal {
+    return knownVendor(this.#options.configured, this.#options.ledger())
   }
 
   /** The pending request, or a new one, which is in the log from then on. */
@@ -257,15 +273,18 @@ export class ActivationDesk {
 
   /** A request without a place in the chain of refreshes: asked twice, it is granted once. */
   #plainRequest(
-    about: { readonly kind: 'release' } | { readonly kind: 'emergency'; readonly reason: string },
-  ): SignedRequest | undefined {
+    about:
+      | { readonly kind: 'release' }
+      | { readonly kind: 'emergency'; readonly reason: string }
+      | { readonly kind: 'confirm'; readonly serial: number },
+  ): ActivationRequest | undefined {
     const { ledger, randomBytes, wallMs } = this.#options
     const { identity } = ledger()
     if (identity?.binding === undefined || !isSpeaking(ledger())) return undefined
     const { clusterUuid, binding } = identity
     const { installationId, lastNonce } = binding
     const sentAt = new Date(wallMs()).toISOString()
-    const body = {
+    return {
       format: 1,
       installationId,
       clusterUuid,
@@ -274,33 +293,44 @@ export class ActivationDesk {
       lastNonceHash: nonceHashOf(lastNonce),
       ...about,
     }
-    return signRequest(body as ActivationRequest, keyPairOf(identity).privateKeyPem)
   }
 
-  #ask(request: SignedRequest, urls = this.#options.urls): Promise<ServiceAnswer | undefined> {
-    const { line, vendor } = this.#options
-    return askService(request, { line, urls, publicKeyPem: vendor!.publicKeyPem })
+  /** The cluster has an identity by now. */
+  #ask(request: ActivationRequest, { vendor, urls }: VendorChoice): Promise<ServiceAnswer | undefined> {
+    const { ledger, line } = this.#options
+    const { privateKeyPem } = keyPairOf(ledger().identity!)
+    return askService(request, { line, urls, publicKeyPem: vendor.publicKeyPem, privateKeyPem })
   }
 
-  async #heard(
-    read: ServiceAnswer | undefined,
-    options: { by: string; dryRun?: boolean; sentDay?: number | undefined },
-  ): Promise<Outcome> {
+  /** Asks, installs the key of the answer, and confirms it: units that this cluster gave up are then free for others. */
+  async #exchange(request: ActivationRequest, choice: VendorChoice, taking: Taking): Promise<Outcome> {
+    const read = await this.#ask(request, choice)
     if (!read?.ok || read.answer.refusal !== undefined) return refusalOf(read)
-    return this.#accept(read.answer, options)
+    const outcome = await this.#accept(read.answer, taking)
+    const key = read.answer.key?.body
+    if (!outcome.ok || taking.dryRun === true || key?.kind !== 'license') return outcome
+    const confirmation = this.#plainRequest({ kind: 'confirm', serial: key.serial })
+    // Its answer does not matter: an older service does not know it, and the next refresh names the key again.
+    if (confirmation !== undefined) await this.#ask(confirmation, { ...choice, urls: [read.url] })
+    return outcome
   }
 
   /** The key first: if this leader ends in between, the next one asks again and gets the same. */
   async #accept(
     answer: ActivationAnswer,
-    { by, dryRun = false, sentDay }: { by: string; dryRun?: boolean; sentDay?: number | undefined },
+    { by, dryRun = false, sentDay, service }: Taking,
   ): Promise<Outcome> {
     const { installKey, propose } = this.#options
-    if (answer.refusal !== undefined) return refusalOf({ ok: true, answer })
+    if (answer.refusal !== undefined) return refusalOf({ ok: true, answer, url: '' })
     const settles = answer.to === 'activate' || answer.to === 'refresh'
     // The key of a new id is accepted only by the cluster that has the id.
     if (answer.to === 'activate' && !dryRun) {
-      const bound = await propose({ op: 'activation.answered', nonce: answer.nonce, by })
+      const bound = await propose({
+        op: 'activation.answered',
+        nonce: answer.nonce,
+        by,
+        ...(service && { service }),
+      })
       if (!bound.ok) return bound
     }
     const file = answer.key === undefined ? undefined : formatKeyFile(answer.key)
@@ -361,16 +391,12 @@ function lentUnits(ledger: Ledger): readonly LentUnits[] {
     .slice(0, LENT_ROWS_MAX)
 }
 
-/** Causes beyond the ledger's own are the node's; the wire knows both. */
-function refuse(cause: string, detail: object = {}): Refusal {
-  return { ok: false, cause: cause as Refusal['cause'], detail: { ...detail } }
-}
-
 function refusalOf(read: ServiceAnswer | undefined): Refusal & Outcome {
   if (read === undefined) return refuse('uncertain')
   if (!read.ok) {
-    const { cause, reason } = read
-    return { ...refuse('vendorUnreachable', { failure: cause, reason }), failure: { cause, reason } }
+    const { cause, reason, keyId } = read
+    const detail = { failure: cause, reason, ...(keyId && { keyId }) }
+    return { ...refuse('vendorUnreachable', detail), failure: { cause, reason } }
   }
   const { cause: refusal = 'retired', ...detail } = read.answer.refusal ?? {}
   return {

@@ -9,9 +9,12 @@ import type { Part } from '../parts/part.ts'
 import { VERSION } from '../version.ts'
 import { type ActivationAdminRequest, ActivationDesk, isSpeaking, type Outcome } from './activation-desk.ts'
 import { dueMs, RefreshSchedule } from './refresh-schedule.ts'
+import { type Configured, urlsInForce } from './vendor-choice.ts'
 
 /** How often the leader looks whether it is time. */
 const LOOK_MS = 1_000
+/** As in the configuration, for a cluster that has none about the vendor. */
+const DEFAULT_HOUR = 3
 const DAY_MS = 86_400_000
 /** So long without a refresh is worth a warning. */
 const LATE_DAYS = 3
@@ -35,7 +38,7 @@ export class Activation implements Part {
   readonly #desk: ActivationDesk
   readonly #line: VendorLine
   readonly #schedule = new RefreshSchedule()
-  readonly #urls: readonly string[]
+  readonly #configured: Configured
   readonly #hour: number
   #lookMs = Number.NEGATIVE_INFINITY
   #isRefreshing = false
@@ -46,15 +49,14 @@ export class Activation implements Part {
     const { config, environment, ledger, members } = context
     const { clock, fetch, random } = environment
     const service = config.license?.validation
-    const { url, alternativeUrl, hour = 0, sendUsage = false, timeoutMs = 10_000 } = service ?? {}
+    const { url, alternativeUrl, hour = DEFAULT_HOUR, sendUsage = false, timeoutMs = 10_000 } = service ?? {}
     this.#hour = hour
-    this.#urls = [url, alternativeUrl].filter((each) => each !== undefined)
+    this.#configured = { vendor, urls: [url, alternativeUrl].filter((each) => each !== undefined) }
     this.#line = new VendorLine({ clock, fetch, proxy: vendor?.proxy, timeoutMs })
     this.#desk = new ActivationDesk({
       ledger,
-      vendor,
+      configured: this.#configured,
       line: this.#line,
-      urls: this.#urls,
       sendsUsage: sendUsage,
       sender: () => ({
         cluster: config.cluster,
@@ -70,9 +72,19 @@ export class Activation implements Part {
   }
 
   async handle(request: ActivationAdminRequest, by: string): Promise<Result> {
-    const result = await this.#desk.handle(request, by)
-    if (!result.ok || request.op !== 'activation.refresh') return result
-    return { ok: true, value: { ...result.value, nextMs: this.#nextMs() } }
+    const outcome = await this.#desk.handle(request, by)
+    if (request.op !== 'activation.refresh') return outcome
+    if (outcome.ok) return { ok: true, value: { ...outcome.value, nextMs: this.#nextMs() } }
+    if (!request.dryRun) await this.#keepRefusal(outcome)
+    return outcome
+  }
+
+  /** What another attempt will not mend stays visible for everybody, also if one person has asked. */
+  async #keepRefusal({ failure }: Outcome): Promise<void> {
+    if (failure?.cause !== 'refused' && failure?.cause !== 'badSignature') return
+    const { calendarMs, failure: before } = this.#validity()
+    const nextMs = before !== undefined && before.nextMs > calendarMs ? before.nextMs : this.#nextMs()
+    await this.#ports.propose({ op: 'license.notValidated', ...failure, nextMs })
   }
 
   installAnswer(file: string, options: { dryRun: boolean; by: string }): Promise<Result> {
@@ -84,10 +96,11 @@ export class Activation implements Part {
     const now = environment.clock.nowMs()
     if (this.#isRefreshing || now - this.#lookMs < LOOK_MS) return
     this.#lookMs = now
-    if (this.#urls.length === 0 || replica()?.isServing !== true || !this.#ports.isCalendarTold()) return
+    const [first, ...others] = urlsInForce(this.#configured, ledger())
+    if (first === undefined || replica()?.isServing !== true || !this.#ports.isCalendarTold()) return
     if (!isSpeaking(ledger()) || !this.#schedule.isDue(this.#times(), now)) return
     this.#isRefreshing = true
-    const url = this.#schedule.urlOf(this.#urls as readonly [string, ...string[]])
+    const url = this.#schedule.urlOf([first, ...others])
     this.#desk
       .refresh({ by: '', urls: [url] })
       .then((outcome) => this.#refreshed(outcome))

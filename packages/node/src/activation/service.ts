@@ -3,8 +3,10 @@ import {
   type ActivationAnswer,
   type ActivationRequest,
   activationPaths,
+  keyIdsOf,
   readAnswerTo,
-  type SignedRequest,
+  signRequest,
+  TRUSTED_KEYS_MAX,
 } from '@tranca/license-key/activation'
 import type { FetchAnswer } from '../environment/fetch.ts'
 import type { ValidationFailure } from '../licenses/validation-desk.ts'
@@ -14,30 +16,48 @@ export interface ServiceFailure {
   readonly ok: false
   readonly cause: ValidationFailure
   readonly reason: string
+  /** For the reason `unknownVendorKey`: the key that has signed. */
+  readonly keyId?: string
 }
 
-/** A signed answer, which may be a refusal. */
-export type ServiceAnswer = { readonly ok: true; readonly answer: ActivationAnswer } | ServiceFailure
+/** A signed answer, which may be a refusal, and the address that gave it. */
+export type ServiceAnswer =
+  | { readonly ok: true; readonly answer: ActivationAnswer; readonly url: string }
+  | ServiceFailure
+
+export interface AskOptions {
+  readonly line: VendorLine
+  readonly urls: readonly string[]
+  /** Of the vendor. */
+  readonly publicKeyPem: string
+  /** Of the cluster. */
+  readonly privateKeyPem: string
+}
 
 /**
- * Sends a signed request to the vendor's service, and reads its answer. Without an answer that counts, the next URL is asked.
- * Undefined: this member stopped asking.
+ * Signs a request, sends it to the vendor's service, and reads its answer. Without an answer that counts, the next URL is
+ * asked. Undefined: this member stopped asking.
  */
 export async function askService(
-  request: SignedRequest,
-  { line, urls, publicKeyPem }: { line: VendorLine; urls: readonly string[]; publicKeyPem: string },
+  request: ActivationRequest,
+  { line, urls, publicKeyPem, privateKeyPem }: AskOptions,
 ): Promise<ServiceAnswer | undefined> {
-  let last: ServiceFailure = { ok: false, cause: 'unreachable', reason: 'no url' }
-  for (const url of urls) {
-    const answer = await line.ask(
-      new URL(activationPaths[request.body.kind], url).href,
-      JSON.stringify(request),
+  const trustedKeys = keyIdsOf(publicKeyPem).slice(0, TRUSTED_KEYS_MAX)
+  const send = (url: string, body: ActivationRequest) =>
+    line.ask(
+      new URL(activationPaths[body.kind], url).href,
+      JSON.stringify(signRequest(body, privateKeyPem)),
       KEY_FILE_SIZE_MAX,
     )
+  let last: ServiceFailure = { ok: false, cause: 'unreachable', reason: 'no url' }
+  for (const url of urls) {
+    let answer = await send(url, { ...request, trustedKeys })
+    // An older service refuses a field that it does not know, before it does anything.
+    if (answer !== undefined && 'status' in answer && answer.status === 400) answer = await send(url, request)
     if (answer === undefined) return undefined
-    const read: ServiceAnswer =
-      'cause' in answer ? { ok: false, ...answer } : readAnswer(answer, request.body, publicKeyPem)
-    if (read.ok) return read
+    const read =
+      'cause' in answer ? { ok: false as const, ...answer } : readAnswer(answer, request, publicKeyPem)
+    if (read.ok) return { ...read, url }
     last = read
   }
   return last
@@ -47,18 +67,36 @@ function readAnswer(
   { status, body }: FetchAnswer,
   request: ActivationRequest,
   publicKeyPem: string,
-): ServiceAnswer {
+): { readonly ok: true; readonly answer: ActivationAnswer } | ServiceFailure {
   try {
     const read = readAnswerTo(request, body, publicKeyPem)
     if (read.ok) return read
     const { cause, detail } = read
     if (cause === 'otherRequest') return { ok: false, cause, reason: detail.field }
-    const isSignature = cause === 'otherKey' || detail.field === 'signature'
-    if (isSignature) return { ok: false, cause: 'badSignature', reason: detail.field }
+    if (cause === 'otherKey') {
+      const { keyId } = JSON.parse(body) as { keyId: string }
+      return { ok: false, cause: 'badSignature', reason: 'unknownVendorKey', keyId }
+    }
+    if (detail.field === 'signature') return { ok: false, cause: 'badSignature', reason: detail.field }
+    const reason = problemOf(status, body)
+    if (reason !== undefined) return { ok: false, cause: 'unreachable', reason }
     return { ok: false, cause: 'badAnswer', reason: `status ${status}, ${detail.field}` }
   } catch (error) {
     // Whatever an answer does to those who read it, it is no good one.
     return { ok: false, cause: 'badAnswer', reason: codeOf(error) }
+  }
+}
+
+/** The service says, without a signature, why it cannot answer now. A proxy has other pages. */
+function problemOf(status: number, body: string): 'serviceFault' | 'tooManyAttempts' | undefined {
+  try {
+    const { type } = JSON.parse(body) as { type?: unknown }
+    if (type === 'tooManyAttempts') return type
+    return status >= 500 && (type === 'signingUnavailable' || type === 'internal')
+      ? 'serviceFault'
+      : undefined
+  } catch {
+    return undefined
   }
 }
 

@@ -58,10 +58,9 @@ export class LicenseDuties implements Part {
     const vendor = this.#vendor
     const medianMs = () => this.#medianMs(replica.confState.voters)
     this.#calendar = new LicenseCalendar({ replica, clock, medianMs })
-    if (vendor === undefined) return
     this.#integrity = new LicenseIntegrity({ replica, ledger, vendor, clock, logger })
     const validation = config.license?.validation
-    if (validation === undefined) return
+    if (vendor === undefined || validation === undefined) return
     this.#validation = new LicenseValidation({
       config: validation,
       cluster: config.cluster,

@@ -2,7 +2,7 @@ import type { Ledger } from '@tranca/ledger'
 import type { Logger } from 'pino'
 import type { Clock } from '../environment/clock.ts'
 import { keyComplaint } from '../licenses/key-integrity.ts'
-import type { Vendor } from '../licenses/vendor-key.ts'
+import { type Vendor, vendorInForce } from '../licenses/vendor-key.ts'
 import type { Replica } from '../replica/replica.ts'
 
 const CHECK_MS = 24 * 3_600_000
@@ -15,7 +15,7 @@ const CHECK_MS = 24 * 3_600_000
 export class LicenseIntegrity {
   readonly #replica: Pick<Replica, 'isServing' | 'leadership' | 'proposeDuty'>
   readonly #ledger: () => Pick<Ledger, 'identity' | 'query' | 'restriction'>
-  readonly #vendor: Vendor
+  readonly #vendor: Vendor | undefined
   readonly #clock: Clock
   readonly #logger: Logger
   #term = -1
@@ -24,7 +24,8 @@ export class LicenseIntegrity {
   constructor(options: {
     replica: Pick<Replica, 'isServing' | 'leadership' | 'proposeDuty'>
     ledger: () => Pick<Ledger, 'identity' | 'query' | 'restriction'>
-    vendor: Vendor
+    /** That of the configuration. */
+    vendor: Vendor | undefined
     clock: Clock
     logger: Logger
   }) {
@@ -47,13 +48,15 @@ export class LicenseIntegrity {
 
   #check(): void {
     const ledger = this.#ledger()
+    const vendor = vendorInForce(this.#vendor, ledger)
+    if (vendor === undefined) return
     const answer = ledger.query({ op: 'key.show' })
     if (!answer.ok) throw new Error(`a read of the ledger was refused: ${answer.cause}`)
     const { serial, validity } = answer.value
     if (serial === 0) return
     const { binding } = ledger.identity ?? {}
     const isReleased = binding?.end === 'released' && binding.installationId === validity.installationId
-    const reason = isReleased ? 'released' : keyComplaint(answer.value, this.#vendor)
+    const reason = isReleased ? 'released' : keyComplaint(answer.value, vendor)
     if (reason !== '') this.#logger.error({ serial, reason }, 'the stored license key fails its check')
     if (reason !== ledger.restriction) this.#replica.proposeDuty({ op: 'license.restrict', reason })
   }

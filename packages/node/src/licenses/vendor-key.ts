@@ -1,5 +1,7 @@
 import { X509Certificate } from 'node:crypto'
+import type { Ledger } from '@tranca/ledger'
 import { keyIdOf } from '@tranca/license-key'
+import { keyIdsOf, pemOfPublicKey } from '@tranca/license-key/activation'
 import { readPem, readSecret } from '@tranca/tool/saved-file'
 import { refuseFile } from '../config/refuse-file.ts'
 import type { Config } from '../config/schema.ts'
@@ -38,6 +40,24 @@ export function readVendor(license: Config['license']): Vendor | undefined {
     // The message never quotes the file: somebody may have put the private key there.
     throw refuseFile('license.vendorPublicKey', file, cause)
   }
+}
+
+/** The vendor that the configuration names; without one, the vendor that the cluster has kept from its activation. */
+export function vendorInForce(
+  configured: Vendor | undefined,
+  { identity }: Pick<Ledger, 'identity'>,
+): Vendor | undefined {
+  const kept = identity?.service?.publicKeys ?? []
+  return configured ?? (kept.length === 0 ? undefined : vendorWith(kept))
+}
+
+/**
+ * @param publicKeys each the line inside of a PEM file
+ * @throws {KeyMaterialError}
+ */
+export function vendorWith(publicKeys: readonly string[]): Vendor {
+  const publicKeyPem = publicKeys.map(pemOfPublicKey).join('')
+  return { publicKeyPem, keyId: keyIdsOf(publicKeyPem)[0]!, installationId: undefined }
 }
 
 function readProxy(validation: NonNullable<Config['license']>['validation']): HttpProxy | undefined {

@@ -10,7 +10,7 @@ import { borrowToken } from '../licenses/borrow-token.ts'
 import { checkKeyFile, type KeyInstallCommand } from '../licenses/key-desk.ts'
 import { lentUnit } from '../licenses/lent-unit.ts'
 import { previewKey } from '../licenses/preview.ts'
-import type { Vendor } from '../licenses/vendor-key.ts'
+import { type Vendor, vendorInForce } from '../licenses/vendor-key.ts'
 import type { Replica } from '../replica/replica.ts'
 import { refuse } from './outcomes.ts'
 
@@ -87,7 +87,8 @@ export class LicenseAdmin {
       return this.#activation.installAnswer(request.file, { dryRun: request.dryRun, by })
     }
     const pause = () => new Promise<void>((resolve) => this.#clock.endOfTurn(resolve))
-    const checked = await checkKeyFile(request.file, this.#vendor, pause)
+    const vendor = vendorInForce(this.#vendor, this.#replica()!.ledger)
+    const checked = await checkKeyFile(request.file, vendor, pause)
     if (!checked.ok) return refuse(checked.cause, checked.detail)
     const { installationId } = JSON.parse(checked.command.body) as KeyBody
     // Such a key runs only on the cluster that has the id: it is no paper that works for whoever has it.

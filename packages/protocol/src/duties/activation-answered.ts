@@ -1,6 +1,8 @@
 import { duty } from '../operation.ts'
+import { vendorService } from '../operations/activation-shapes.ts'
 import { askedBy } from '../operations/shapes.ts'
 import { word } from '../schema/scalars.ts'
+import { optional, since } from '../schema/schema.ts'
 
 /** The service has granted an activation or a refresh. */
 export const activationAnswered = duty({
@@ -8,7 +10,11 @@ export const activationAnswered = duty({
   name: 'activation.answered',
   level: 3,
   doc: 'The service has granted the request with this nonce: an activation binds the id, and a refresh counts.',
-  fields: { nonce: word, by: askedBy },
+  fields: {
+    nonce: word,
+    by: askedBy,
+    service: since(4, optional(vendorService, 'The cluster keeps it, with an activation.')),
+  },
   result: {},
   example: { nonce: '0123456789ABCDEF', by: 'ana' },
   exampleResult: {},

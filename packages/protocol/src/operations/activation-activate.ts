@@ -1,7 +1,7 @@
 import { operation } from '../operation.ts'
 import { text } from '../schema/scalars.ts'
-import { told } from '../schema/schema.ts'
-import { exampleServiceAnswer, installationId, serviceAnswer } from './activation-shapes.ts'
+import { optional, told } from '../schema/schema.ts'
+import { exampleServiceAnswer, installationId, serviceAnswer, vendorService } from './activation-shapes.ts'
 
 /** Binds an installation id to this cluster. */
 export const activationActivate = operation({
@@ -14,6 +14,10 @@ export const activationActivate = operation({
   fields: {
     installationId,
     code: told(text({ min: 1, max: 64 }), 'The one-time code that the portal showed with the id.'),
+    service: optional(
+      vendorService,
+      'For a cluster whose configuration does not name the vendor; it needs feature level 4. What the configuration names always wins. The keys are taken only by a cluster that has no vendor and never had a license key.',
+    ),
   },
   result: serviceAnswer,
   example: { installationId: 'TR-7K2M-9QXA-C4WD-0T6E', code: '4H7K-M2QX' },

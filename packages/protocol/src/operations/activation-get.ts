@@ -1,6 +1,7 @@
 import { operation } from '../operation.ts'
 import { boolean, count, oneOf, word } from '../schema/scalars.ts'
-import { told } from '../schema/schema.ts'
+import { optional, told } from '../schema/schema.ts'
+import { vendorService } from './activation-shapes.ts'
 import { wallMs } from './shapes.ts'
 
 /** The identity of this cluster at the vendor's service. */
@@ -22,6 +23,14 @@ export const activationGet = operation({
     activatedMs: wallMs,
     counter: told(count, 'Refreshes that were answered.'),
     isAsking: told(boolean, 'A request has left, and its answer has not come yet.'),
+    mark: optional(
+      word,
+      'Tells this cluster from a copy of it, as the portal does. Each refresh changes it.',
+    ),
+    service: optional(
+      vendorService,
+      'What the cluster has kept from its activation. The configuration wins over it.',
+    ),
   },
   example: {},
   exampleResult: {

@@ -1,12 +1,25 @@
 import { limits } from '../limits.ts'
 import { boolean, count, text, word } from '../schema/scalars.ts'
+import { list, struct } from '../schema/containers.ts'
 import { optional, told } from '../schema/schema.ts'
-import { keyChanges } from './license-shapes.ts'
+import { keyChanges, quantities } from './license-shapes.ts'
 
 export const installationId = told(
   text({ min: 1, max: limits.installationIdMax }),
   'The id of the installation, `TR-...`.',
 )
+
+/** Keys that a vendor has at one time. */
+const VENDOR_KEYS_MAX = 8
+
+/** The vendor's service, as its portal names it. */
+export const vendorService = struct({
+  url: told(text({ min: 1, max: 512 }), '`https:`, or `http:` to a loopback address.'),
+  publicKeys: told(
+    list(word, { max: VENDOR_KEYS_MAX }),
+    'Public keys of the vendor: each is the line inside of a PEM file.',
+  ),
+})
 
 /** The answer of the vendor's service, and its effect. */
 export const serviceAnswer = {
@@ -19,6 +32,7 @@ export const serviceAnswer = {
   ),
   nextMs: optional(count, 'Time of the next refresh.'),
   emergencyLeft: optional(count, 'Emergency keys that are left in these three months.'),
+  quantities,
 }
 
 export const exampleServiceAnswer = {

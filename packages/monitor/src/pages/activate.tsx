@@ -1,0 +1,77 @@
+import type { ResultOf } from '@tranca/client'
+import { type ActivationText, readActivationText } from '@tranca/license-key/activation-text'
+import { AreaField, type Consequence, Dialog } from '@tranca/web'
+import { useState } from 'preact/hooks'
+import type { Texts } from '../texts/index.ts'
+import { useMonitor } from './context.ts'
+import { changesOf } from './key-changes.ts'
+
+type Answer = ResultOf<'activation.activate'>
+
+/** Far more than an activation text with eight keys has. */
+const TEXT_MAX = 4_000
+
+/**
+ * Binds the cluster to an installation id, with the text that the vendor's portal shows.
+ *
+ * @param replaces the installation of the key in force; empty without a key
+ */
+export function ActivateDialog({ replaces, onClose }: { replaces: string; onClose: () => void }) {
+  const { texts, server } = useMonitor()
+  const words = texts.activate
+  const [text, setText] = useState('')
+  const [isTried, setTried] = useState(false)
+  const [answer, setAnswer] = useState<Answer>()
+  const read = readActivationText(text)
+  const activate = async () => {
+    setTried(true)
+    if (read === undefined) return
+    setAnswer(await server.ask<Answer>('/v1/ops/activation.activate', { method: 'POST', body: read }))
+  }
+  if (answer !== undefined) {
+    return (
+      <Dialog
+        key="done"
+        title={words.done}
+        sub={words.renews}
+        will={changesOf(answer, texts.authorization)}
+        back={texts.close}
+        onClose={onClose}
+      />
+    )
+  }
+  return (
+    <Dialog
+      title={words.title}
+      sub={words.where}
+      will={read && effectsOf(read, replaces, words)}
+      back={texts.cancel}
+      deed={words.button}
+      onDeed={activate}
+      onClose={onClose}
+    >
+      <AreaField
+        label={words.text}
+        class="code"
+        rows={4}
+        spellcheck={false}
+        autocomplete="off"
+        maxLength={TEXT_MAX}
+        value={text}
+        error={isTried && read === undefined ? words.incomplete : undefined}
+        onInput={(event) => setText(event.currentTarget.value)}
+      />
+    </Dialog>
+  )
+}
+
+function effectsOf(
+  { installationId, service }: ActivationText,
+  replaces: string,
+  words: Texts['activate'],
+): Consequence[] {
+  const effects: Consequence[] = [{ tone: 'info', text: words.becomes(installationId) }]
+  if (service !== undefined) effects.push({ tone: 'info', text: words.trusts(service.url) })
+  const isOther = replaces !== '' && replaces !== installationId
+  return isOther ? [{ tone: 'warn', text: words.replaces(replaces) }, ...effects] : effects
+}
