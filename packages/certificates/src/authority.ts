@@ -1,5 +1,6 @@
 import { X509Certificate as NodeCertificate, randomBytes, webcrypto } from 'node:crypto'
 import { isIP } from 'node:net'
+import { say } from './texts.ts'
 // The certificate library finds its parts through it, so it goes first.
 import 'reflect-metadata'
 import {
@@ -91,7 +92,7 @@ export class Authority {
     const plain = readCertificate(cert, 'ca.crt')
     const [, cluster] = /(?:^|, )URI:tranca:\/\/([^/]+)\/authority\//.exec(plain.subjectAltName ?? '') ?? []
     if (cluster === undefined || !plain.ca) {
-      throw unusable('the certificate is not that of an authority made by "tranca cert init"')
+      throw new CertificateError(say('notAuthority'))
     }
     const certificate = new X509Certificate(cert)
     let privateKey: webcrypto.CryptoKey
@@ -100,7 +101,7 @@ export class Authority {
       privateKey = await webcrypto.subtle.importKey('pkcs8', der, KEY_ALGORITHM, false, ['sign'])
     } catch {
       // The cause is left out: it may quote what it could not read.
-      throw unusable("the authority's key cannot be read")
+      throw new CertificateError(say('keyUnreadable'))
     }
     return new Authority(cluster, certificate, privateKey)
   }
@@ -139,12 +140,12 @@ export class Authority {
   ): Promise<string> {
     const old = readCertificate(pem, file)
     if (!old.subjectAltName?.includes(`URI:tranca://${this.cluster}/`) || old.ca) {
-      throw unusable(`${file}: not for a member or client of ${this.cluster}`)
+      throw new CertificateError(say('otherCluster', { file, cluster: this.cluster }))
     }
     const certificate = new X509Certificate(pem)
     const kept = [ExtendedKeyUsageExtension, SubjectAlternativeNameExtension].map((kind) => {
       const extension = certificate.getExtension<Extension>(kind)
-      if (extension === null) throw unusable(`${file}: it does not say what its holder is for`)
+      if (extension === null) throw new CertificateError(say('noPurpose', { file }))
       return extension
     })
     const publicKey = key ?? (await certificate.publicKey.export())
@@ -181,7 +182,7 @@ export class Authority {
     const pem = pemOf(certificate)
     const authorityKey = new NodeCertificate(pemOf(authority)).publicKey
     if (!new NodeCertificate(pem).verify(authorityKey)) {
-      throw unusable("the authority's key is not the one of its certificate")
+      throw new CertificateError(say('otherKey'))
     }
     return pem
   }
@@ -190,15 +191,10 @@ export class Authority {
 /** Nobody accepts a certificate whose authority is not valid. */
 function mustBeValid({ notAfter, notBefore }: X509Certificate, nowMs: number): void {
   const dayOf = (time: Date | number) => new Date(time).toISOString().slice(0, 10)
-  const now = `by the clock of this machine it is ${dayOf(nowMs)}`
-  if (nowMs >= notAfter.getTime()) {
-    throw unusable(
-      `the authority has ended on ${dayOf(notAfter)}, and ${now}: create a new authority in another folder`,
-    )
-  }
-  if (nowMs < notBefore.getTime()) {
-    throw unusable(`the authority is valid from ${dayOf(notBefore)} on, and ${now}: correct the clock`)
-  }
+  const today = dayOf(nowMs)
+  if (nowMs >= notAfter.getTime()) throw new CertificateError(say('ended', { day: dayOf(notAfter), today }))
+  if (nowMs < notBefore.getTime())
+    throw new CertificateError(say('notBegun', { day: dayOf(notBefore), today }))
 }
 
 /** All certificates of a file: an authority and the one that follows it are in one. @throws CertificateError */
@@ -212,7 +208,7 @@ export function readCertificate(pem: string, file: string): NodeCertificate {
   try {
     return new NodeCertificate(pem)
   } catch {
-    throw unusable(`${file}: no certificate in it (PEM)`)
+    throw new CertificateError(say('noCertificate', { file }))
   }
 }
 
@@ -247,8 +243,4 @@ async function keyPem(key: webcrypto.CryptoKey): Promise<string> {
 
 function pemOf(certificate: X509Certificate): string {
   return `${certificate.toString('pem')}\n`
-}
-
-function unusable(message: string): CertificateError {
-  return new CertificateError(message)
 }

@@ -1,11 +1,13 @@
+import { type Sentence, SentenceError } from '@tranca/tool/sentences'
+
 /** A certificate or key that is of no use for a cluster; the message says which, and why. */
-export class CertificateError extends Error {
+export class CertificateError extends SentenceError {
   readonly code = 'CERT_UNUSABLE'
   readonly detail: Readonly<Record<string, unknown>>
 
-  constructor(message: string) {
+  constructor(message: Sentence | string) {
     super(message)
     this.name = 'CertificateError'
-    this.detail = { message }
+    this.detail = { message: this.message }
   }
 }

@@ -1,7 +1,8 @@
 import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import { CliError, usage } from './errors.ts'
+import { CliError, complaint } from './errors.ts'
 import { INSTALLED } from './installed.ts'
+import { say } from './texts/complaints.ts'
 
 /**
  * The directory of a node that somebody means. The packages keep the data beside the backups, in /var/lib/tranca/data: in the
@@ -11,11 +12,11 @@ import { INSTALLED } from './installed.ts'
  */
 export function nodeDirectory(given: string): string {
   const directory = resolve(given)
-  if (!existsSync(directory)) throw usage(`${directory}: there is no such directory`)
+  if (!existsSync(directory)) throw complaint('noDirectory', { directory })
   const found = withoutParent(directory)
   // Whoever reads that all of it is damaged would repair a node that is well.
   if (['superblock', 'log'].some((name) => existsSync(join(found, name)))) return found
-  throw usage(`${directory}: expected the directory of a node, such as ${join(INSTALLED.data, 'data')}`)
+  throw complaint('notNodeDirectory', { directory, example: join(INSTALLED.data, 'data') })
 }
 
 /** The same for a path that may also be a backup, or nothing. */
@@ -47,7 +48,7 @@ export async function readAtRest<T>(
   }
   const first = await look()
   if (first.damage !== undefined && plain(first.damage) !== plain((await look()).damage))
-    throw new CliError('LOCKED', `${directory}: a node uses this directory; expected one of a stopped node`)
+    throw new CliError('LOCKED', say('directoryInUse', { directory }))
   if ('error' in first) throw first.error
   return first.result as T
 }

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs'
 import { certificateFiles, memberFiles, writePair, writeWhole } from '@tranca/certificates'
 import type { Authority, CertifiedKey } from '@tranca/certificates/authority'
 import type { CertifiedMember } from './certified-members.ts'
-import { CliError, usage } from './errors.ts'
+import { CliError, complaint } from './errors.ts'
 import { readGiven } from './given-files.ts'
 
 export const AUTHORITY_DAYS = 3_650
@@ -29,10 +29,8 @@ export async function openAuthority(folder: string): Promise<Authority> {
   const kept = keptIn(folder)
   if (kept !== undefined) return Authority.open(kept.next ?? kept.current)
   const { cert, key } = certificateFiles(folder).authority
-  if (!existsSync(cert))
-    throw usage(`${cert}: absent; expected the folder of the authority: bring it back from where it is kept`)
-  if (!existsSync(key))
-    throw usage(`${key}: absent; expected the key of the authority, from where it is kept`)
+  if (!existsSync(cert)) throw complaint('noAuthority', { cert })
+  if (!existsSync(key)) throw complaint('noAuthorityKey', { key })
   return Authority.open({ cert: readGiven(folder, cert), key: readGiven(folder, key) })
 }
 

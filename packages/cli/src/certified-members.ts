@@ -1,6 +1,7 @@
 import { isIPv6 } from 'node:net'
 import { isHost, parseAddress } from '@tranca/client'
-import { usage } from './errors.ts'
+import { Sentence } from '@tranca/tool/sentences'
+import { complaint, usage } from './errors.ts'
 import { given } from './given-files.ts'
 
 /** A member that needs a certificate. */
@@ -28,13 +29,16 @@ export async function membersOfConfig(file: string): Promise<CertifiedCluster> {
   const { configSchema } = await import('@tranca/node')
   const { readYaml } = await import('@tranca/tool/settings')
   const raw = given('--config', () => readYaml(file)).value
-  const found = configSchema
-    .pick({ cluster: true, members: true, virtualAddress: true })
-    .strip()
-    .safeParse(raw)
+  const schema = configSchema.pick({ cluster: true, members: true, virtualAddress: true }).strip()
+  const found = schema.safeParse(raw)
   if (!found.success) {
-    const complaints = found.error.issues.map((issue) => `${issue.path.join('.')}: ${issue.message}`)
-    throw usage(`--config: ${file}: ${complaints.join('; ')}`)
+    const { locales } = await import('zod')
+    const invalid = new Sentence('CONFIG_INVALID', {}, (language, translate) => {
+      const { issues } =
+        language === 'en' ? found.error : schema.safeParse(raw, { error: locales.ptBR().localeError }).error!
+      return `--config: ${file}: ${issues.map(({ path, message }) => `${path.join('.')}: ${translate(message)}`).join('; ')}`
+    })
+    throw usage(invalid)
   }
   const { cluster, members, virtualAddress } = found.data
   return {
@@ -65,12 +69,12 @@ export function hostList(flag: string, text: string | undefined): string[] {
 /** @throws CliError `USAGE` if it is not allowed in a certificate as the name of a cluster, member or client */
 export function checkName(flag: string, name: string): string {
   if (NAME.test(name)) return name
-  throw usage(`${flag}: ${JSON.stringify(name)}: expected letters, digits, dot, dash or underscore, up to 64`)
+  throw complaint('notName', { flag, name: JSON.stringify(name) })
 }
 
 function checkHost(flag: string, host: string): string {
   if (isHost(host) || isIPv6(host)) return host
-  throw usage(`${flag}: ${JSON.stringify(host)}: expected a host name or an IP address, without a port`)
+  throw complaint('notHost', { flag, host: JSON.stringify(host) })
 }
 
 function hostOf(address: string): string {

@@ -1,7 +1,7 @@
 import { helpTail } from '@tranca/tool/program'
 import { type Command, Option } from 'commander'
 import { type CommonOptions, Context } from './context.ts'
-import { usage } from './errors.ts'
+import { complaint } from './errors.ts'
 import { exitCodes } from './exit-codes.ts'
 import type { Io } from './io.ts'
 import { leavesOf, withExample, withWayOut } from './misuse.ts'
@@ -78,7 +78,7 @@ export function leaf<Options extends object, Args extends readonly unknown[]>(
 function refuseShellPath(option: Option, values: object): void {
   const value: unknown = (values as Readonly<Record<string, unknown>>)[option.attributeName()]
   if (!PATH_OPTION.test(option.flags) || typeof value !== 'string' || !/^[~$]/.test(value)) return
-  throw usage(`${option.long}: ${JSON.stringify(value)}: expected a path that does not begin with ~ or $`)
+  throw complaint('shellPath', { flag: option.long, value: JSON.stringify(value) })
 }
 
 const PATH_OPTION = /[<[](?:file|folder|dir|directory|path)[>\]]/

@@ -17,7 +17,7 @@ import { NOBODY_THERE, silenceOf } from '@tranca/health'
 import { printable } from '@tranca/tool'
 import { devConnection } from './connection-file.ts'
 import { parseDuration } from './durations.ts'
-import { CliError, usage } from './errors.ts'
+import { CliError, complaint } from './errors.ts'
 import { installedConnection } from './installed.ts'
 import type { Io } from './io.ts'
 import { type NetworkFlags, type NetworkOptions, networkOptions } from './network-options.ts'
@@ -193,6 +193,6 @@ function nonEmpty(text: string | undefined): string | undefined {
 function outputForm(text: string | undefined): OutputForm {
   const form = outputForms.find((each) => each === (text ?? 'table'))
   if (form === undefined)
-    throw usage(`'${text}' is not an output format: expected ${outputForms.join(' or ')}`)
+    throw complaint('notFormat', { text, first: outputForms[0], second: outputForms[1] })
   return form
 }

@@ -1,11 +1,11 @@
-import { usage } from './errors.ts'
+import { complaint } from './errors.ts'
 
 const units: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000 }
 
 /** `250ms`, `30s`, `1.5m`, `2h`; a plain number means seconds. Returns whole milliseconds. */
 export function parseDuration(text: string): number {
   const match = /^(\d+(?:\.\d+)?)(ms|s|m|h)?$/.exec(text.trim())
-  if (!match) throw usage(`'${text}' is not a duration: expected a number with ms, s, m or h, such as 30s`)
+  if (!match) throw complaint('notDuration', { text })
   return Math.round(Number(match[1]) * units[match[2] ?? 's']!)
 }
 

@@ -1,12 +1,16 @@
+import { FileError } from '@tranca/tool/saved-text'
+import { type Saying, Sentence, SentenceError } from '@tranca/tool/sentences'
+import { say, type texts } from './texts/complaints.ts'
+
 export { Exit } from '@tranca/tool/program'
 
 /** A wrong call of the program, or a problem on this machine. */
-export class CliError extends Error {
+export class CliError extends SentenceError {
   /** `USAGE`, unless the catalog has a separate text under `cause.CODE`. */
   readonly code: string
   readonly detail: Readonly<Record<string, unknown>>
 
-  constructor(code: string, message: string, detail: Readonly<Record<string, unknown>> = {}) {
+  constructor(code: string, message: Sentence | string, detail: Readonly<Record<string, unknown>> = {}) {
     super(message)
     this.name = 'CliError'
     this.code = code
@@ -14,9 +18,34 @@ export class CliError extends Error {
   }
 }
 
-export function usage(text: string): CliError {
-  const message = readable(text)
-  return new CliError('USAGE', message, { message })
+/** @param text a string is in the user's language already */
+export function usage(text: Sentence | string): CliError {
+  const message = typeof text === 'string' ? readable(text) : text
+  return new CliError('USAGE', message, { message: String(message) })
+}
+
+/** A wrong call, by a code of `texts/complaints.ts`. */
+export const complaint: Saying<typeof texts, CliError> = (code, ...values) => usage(say(code, ...values))
+
+/** The option or file, and why it cannot be used. */
+export function failed(subject: string, error: unknown): CliError {
+  return usage(sentenceOf(error).map((reason) => `${subject}: ${reason}`))
+}
+
+const systemCodes = ['ENOENT', 'EEXIST', 'EACCES', 'EPERM', 'EISDIR', 'ENOTDIR', 'ENOSPC'] as const
+
+/** What any error says. One that only puts a place before the message of its cause has the sentence of the cause. */
+export function sentenceOf(error: unknown): Sentence {
+  const { message, cause, code } = (
+    error instanceof Error ? error : new Error(String(error))
+  ) as NodeJS.ErrnoException
+  if (error instanceof SentenceError && error.sentence !== undefined) return error.sentence
+  if (error instanceof FileError) return new Sentence(error.code, {}, (...how) => error.text(...how))
+  const system = systemCodes.find((each) => each === code && message.startsWith(`${each}: `))
+  if (system !== undefined) return say(system)
+  if (cause instanceof Error && `: ${message}`.endsWith(`: ${cause.message}`))
+    return sentenceOf(cause).map((reason) => message.slice(0, -cause.message.length) + reason)
+  return new Sentence(code ?? '', {}, (_, translate) => translate(readable(message)))
 }
 
 /** Whoever mistypes a name sees the right ones. */

@@ -3,7 +3,7 @@ import { activationCauses, refusalText } from '@tranca/license-key/activation'
 import { printable } from '@tranca/tool'
 import { FileError } from '@tranca/tool/saved-text'
 import { formatDuration, formatMoment } from './durations.ts'
-import { CliError, readable, usage } from './errors.ts'
+import { CliError, failed, sentenceOf } from './errors.ts'
 import { exitCodeFor, exitCodes } from './exit-codes.ts'
 import { isLicenseDetail, licenseFields } from './explain-license.ts'
 import type { Texts, TextValues } from './texts/index.ts'
@@ -37,7 +37,7 @@ export function explain(error: unknown, texts: Texts, reader: 'cli' | 'http' = '
   const message = error instanceof Error ? error.message : String(error)
   const code = codeOf(error)
   const detail = detailOf(error)
-  const values = fields(detail, message, texts)
+  const values = fields(detail, error, texts)
   const variant = code === undefined ? '' : variantOf(code, detail)
   const own = reader === 'http' ? texts.find(`http.${variant}`, values) : undefined
   const known = own ?? serviceText(code, detail, texts) ?? texts.find(`cause.${variant}`, values)
@@ -45,7 +45,7 @@ export function explain(error: unknown, texts: Texts, reader: 'cli' | 'http' = '
   const file = known === undefined ? ofFile(error) : undefined
   if (file !== undefined) return explain(file, texts, reader)
   if (known !== undefined) return { code: code!, exitCode, text: known, detail }
-  if (code !== undefined) return { code, exitCode, text: texts.phrase(readable(message)), detail }
+  if (code !== undefined) return { code, exitCode, text: texts.phrase(sentenceOf(error)), detail }
   if (error instanceof RangeError) {
     // The client, and the cluster's configuration, report an option out of range in this way.
     return { code: 'USAGE', exitCode: exitCodeFor('USAGE', false), text: texts.phrase(message), detail }
@@ -95,7 +95,7 @@ function ofFile(error: unknown): CliError | undefined {
   if (path === '') return undefined
   if (syscall?.startsWith('spawn') && code === 'ENOENT')
     return new CliError('NO_PROGRAM', error.message, { program: path })
-  return usage(`${path}: ${error.message}`)
+  return failed(path, error)
 }
 
 /** The vendor's service refuses for reasons of its own list, which has the texts. */
@@ -142,18 +142,18 @@ function detailOf(error: unknown): Readonly<Record<string, unknown>> {
   return {}
 }
 
-/** Details that are sentences. */
-const PHRASES: ReadonlySet<string> = new Set(['message', 'advice'])
-
-function fields(detail: Readonly<Record<string, unknown>>, message: string, texts: Texts): TextValues {
-  const values: Record<string, string | number> = { message: texts.phrase(message) }
+function fields(detail: Readonly<Record<string, unknown>>, error: unknown, texts: Texts): TextValues {
+  const english = error instanceof Error ? error.message : String(error)
+  const message = texts.language === 'en' ? english : texts.phrase(sentenceOf(error))
+  const values: Record<string, string | number> = { message }
   for (const [name, value] of Object.entries(detail)) {
     if (typeof value === 'number') values[name] = value
-    else if (typeof value === 'string')
-      values[name] = name === 'lines' ? value : printable(PHRASES.has(name) ? texts.phrase(value) : value)
+    else if (typeof value === 'string') values[name] = name === 'lines' ? value : printable(value)
     else if (typeof value === 'boolean') values[name] = String(value)
   }
-  const { nature, expected, why } = detail
+  const { nature, expected, why, advice } = detail
+  if (detail.message === english) values.message = printable(message)
+  if (typeof advice === 'string') values.advice = printable(texts.phrase(advice))
   if (typeof why === 'string') values.why = printable(texts.phrase(why))
   if (typeof expected === 'string') values.expected = printable(texts.phrase(expected))
   if (typeof nature === 'string') {

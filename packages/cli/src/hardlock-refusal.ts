@@ -7,5 +7,5 @@ export function refused(error: unknown): never {
   const { code, message, advice } = error
   // As a rule by the node of this machine, which nobody should stop for a look.
   if (code === 'IN_USE') throw new CliError('hardlockInUse', message, { device: code })
-  throw new CliError('hardlockFailed', message, { device: code, message, advice })
+  throw new CliError('hardlockFailed', error.sentence ?? message, { device: code, message, advice })
 }

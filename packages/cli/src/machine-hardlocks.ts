@@ -1,5 +1,6 @@
 import { resolve } from 'node:path'
 import { HardlockError, MACHINE_TPM, tpmDriver, yubikeyDriver } from '@tranca/hardlock'
+import { say } from '@tranca/hardlock/texts'
 import { refused } from './hardlock-refusal.ts'
 import type { WrittenDevice } from './written-devices.ts'
 
@@ -33,6 +34,6 @@ export async function hardlocksOfMachine({
 /** The entry for a TPM that takes its clone from the license key. @throws CliError if it does not work */
 export async function tpmEntry(path: string, ownerPasswordFile?: string): Promise<WrittenDevice> {
   const found = await tpmDriver({ path, ownerPasswordFile }).enumerate().catch(refused)
-  if (found.length === 0) refused(new HardlockError('NOT_FOUND', `there is no TPM at ${path}`))
+  if (found.length === 0) refused(new HardlockError('NOT_FOUND', say('noTpm', { path })))
   return { driver: 'tpm', ...(path !== MACHINE_TPM && { path: resolve(path) }) }
 }

@@ -1,4 +1,4 @@
-import { usage } from './errors.ts'
+import { complaint } from './errors.ts'
 
 const DAY_MS = 86_400_000
 
@@ -11,7 +11,7 @@ export function parseComing(flag: string, text: string, nowMs: number): number {
   if (clock && next.getTime() <= nowMs) next.setDate(next.getDate() + 1)
   const ms = clock ? next.getTime() : /^\d{4}-/.test(text) ? parseMoment(flag, text, nowMs) : Number.NaN
   if (ms > nowMs) return ms
-  throw usage(`${flag}: '${text}', expected a time to come, such as 02:30 or 2026-11-22T02:30`)
+  throw complaint('notFuture', { flag, text })
 }
 
 /**
@@ -26,7 +26,7 @@ export function parseMoment(flag: string, text: string, nowMs: number): number {
   // Without a zone, a day and an hour is taken as local; a day alone would be taken as UTC.
   const ms = day ? Date.parse(`${text}T00:00`) : instant ? Date.parse(text) : Number.NaN
   if (Number.isNaN(ms)) {
-    throw usage(`${flag}: '${text}', expected a day (2026-11-22), an instant (2026-11-22T08:00) or 24h, 7d`)
+    throw complaint('notMoment', { flag, text })
   }
   return ms
 }

@@ -1,7 +1,7 @@
 import { dirname } from 'node:path'
 import type { ConnectOptions } from '@tranca/client'
 import { isRefusedAs, readPem, readSecret } from '@tranca/tool/saved-file'
-import { usage } from './errors.ts'
+import { complaint } from './errors.ts'
 import { given } from './given-files.ts'
 import { INSTALLED } from './installed.ts'
 
@@ -43,7 +43,7 @@ export function networkOptions(
   const key = file('--key', options.key, variables.key)
   const auth = file('--token-file', options.tokenFile, variables.tokenFile)?.trim()
   const serverName = chosen(options.serverName, variables.serverName)
-  if ((cert === undefined) !== (key === undefined)) throw usage('--cert and --key: one goes with the other')
+  if ((cert === undefined) !== (key === undefined)) throw complaint('certWithKey')
   const hasTls = [ca, cert, serverName].some((each) => each !== undefined)
   return { ...(hasTls && { tls: { ca, cert, key, serverName } }), auth }
 }
@@ -63,7 +63,7 @@ function read(flag: string, file: string): string {
     } catch (error) {
       // What tranca init has written for administrators.
       if (isRefusedAs(error, 'notPermitted') && dirname(file) === INSTALLED.config)
-        throw usage(`${file}: only root may read it: run the command with sudo`)
+        throw complaint('onlyRootReads', { file })
       throw error
     }
   })

@@ -1,4 +1,4 @@
-import { usage } from './errors.ts'
+import { complaint, failed } from './errors.ts'
 import type { Io } from './io.ts'
 
 /** What does not end a member, and does not open a debugger in it. Node's own doing for SIGUSR1 is to open one. */
@@ -41,14 +41,14 @@ export function nodeProcess(io: Io): NodeProcess {
 
 /** From here on this process is that user, with the group of the same name; of root's rights nothing is left. */
 export function becomeUser(name: string): void {
-  if (process.getuid?.() !== 0) throw usage(`--user ${name}: only root can become another user`)
+  if (process.getuid?.() !== 0) throw complaint('onlyRootSwitches', { name })
   try {
     const { initgroups } = process as unknown as { initgroups(user: string, group: string): void }
     initgroups(name, name)
     process.setgid!(name)
     process.setuid!(name)
   } catch (error) {
-    throw usage(`--user ${name}: ${(error as Error).message}`)
+    throw failed(`--user ${name}`, error)
   }
 }
 

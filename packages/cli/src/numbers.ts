@@ -1,4 +1,4 @@
-import { usage } from './errors.ts'
+import { complaint } from './errors.ts'
 
 /** The whole number of an option, within limits; `undefined` if it was not given. */
 export function wholeNumber(
@@ -10,5 +10,5 @@ export function wholeNumber(
   if (text === undefined) return undefined
   const value = /^\d{1,15}$/.test(text) ? Number(text) : Number.NaN
   if (value >= min && value <= max) return value
-  throw usage(`${flag}: '${text}', expected a whole number from ${min} to ${max}`)
+  throw complaint('notWholeNumber', { flag, text, min, max })
 }

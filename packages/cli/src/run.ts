@@ -1,5 +1,5 @@
 import { runProgram } from '@tranca/tool/program'
-import { usage } from './errors.ts'
+import { complaint } from './errors.ts'
 import { exitCodes } from './exit-codes.ts'
 import { explain } from './explain.ts'
 import type { Io } from './io.ts'
@@ -35,7 +35,7 @@ export function run(args: readonly string[], io: Io): Promise<number> {
  */
 function refuseUnreadable(args: readonly string[]): void {
   const unreadable = args.find((arg) => arg.includes('\ufffd'))
-  if (unreadable !== undefined) throw usage(`${JSON.stringify(unreadable)}: expected an argument in UTF-8`)
+  if (unreadable !== undefined) throw complaint('notUtf8', { argument: JSON.stringify(unreadable) })
 }
 
 function wantsJson(args: readonly string[], io: Io): boolean {

@@ -1,8 +1,9 @@
 import t, { type Test } from 'tap'
+import { sentenceOf } from '../src/errors.ts'
 import { checkLookalikes, findCutZeros } from '../src/numbering/lookalikes.ts'
 import { type Counter, planOf, withLibraryCounters } from '../src/numbering/plan.ts'
 import { readNumberingTable } from '../src/numbering/table.ts'
-import { inPortuguese } from '../src/texts/phrases.ts'
+import { Texts } from '../src/texts/index.ts'
 
 const read = (text: string) =>
   readNumberingTable(text).lines.map(({ line, name, company, branch, period, last, width }) => {
@@ -20,8 +21,7 @@ function counters(...texts: string[]): Counter[] {
 /** The refusal has this cause, and a sentence in Portuguese. */
 function refuses(t: Test, work: () => unknown, cause: RegExp): void {
   const error = t.throws(work, cause, String(cause))
-  const message = `a.csv: ${error instanceof Error ? error.message : ''}`
-  t.match(inPortuguese(message), /^a\.csv: (nenhuma )?linha/, message)
+  t.match(new Texts('pt-BR').phrase(sentenceOf(error)), /^(nenhuma )?linha/)
 }
 
 await t.test('counters of the ERP and of other tables', async (t) => {

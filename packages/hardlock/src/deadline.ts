@@ -1,4 +1,5 @@
 import { HardlockError } from './errors.ts'
+import { say } from './texts.ts'
 
 /** A program that stood still for a while finds its timers due before it reads what has arrived: that costs one step. */
 const STEPS = 4
@@ -12,7 +13,7 @@ export async function within<T>(ms: number, what: string, work: Promise<T>): Pro
   const late = new Promise<never>((_, reject) => {
     let left = STEPS
     timer = setInterval(() => {
-      if (--left === 0) reject(new HardlockError('TIMED_OUT', `${what}: no answer within ${ms} ms`))
+      if (--left === 0) reject(new HardlockError('TIMED_OUT', say('noAnswerWithin', { what, ms })))
     }, ms / STEPS)
   })
   try {

@@ -1,3 +1,5 @@
+import { type Sentence, SentenceError } from '@tranca/tool/sentences'
+
 /** Every code of this package, with the advice for an administrator. The codes never change. */
 export const hardlockAdvice = {
   NO_LIBRARY: 'Install the system library that is named (Debian: apt-get install libusb-1.0-0 libudev1)',
@@ -35,11 +37,11 @@ export type HardlockErrorCode = keyof typeof hardlockAdvice
  * A failure of a device or of the path to it. The message names the device. Texts of the system are only its
  * cause.
  */
-export class HardlockError extends Error {
+export class HardlockError extends SentenceError {
   readonly code: HardlockErrorCode
   readonly advice: string
 
-  constructor(code: HardlockErrorCode, message: string, options?: { cause?: unknown }) {
+  constructor(code: HardlockErrorCode, message: Sentence | string, options?: { cause?: unknown }) {
     super(message, options)
     this.name = 'HardlockError'
     this.code = code

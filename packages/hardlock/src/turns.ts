@@ -1,5 +1,6 @@
 import { within } from './deadline.ts'
 import { HardlockError } from './errors.ts'
+import { say } from './texts.ts'
 
 /**
  * Lets only one call at a time reach a device. After a call without an answer in time, the device is unusable
@@ -18,7 +19,7 @@ export class Turns {
   }
 
   take<T>(ms: number, work: () => Promise<T>): Promise<T> {
-    if (this.#closed) return Promise.reject(new HardlockError('CLOSED', `${this.#name} is closed`))
+    if (this.#closed) return Promise.reject(new HardlockError('CLOSED', say('closed', { name: this.#name })))
     const turn = this.#last.then(async () => {
       if (this.#spoiled) throw this.#spoiled
       try {

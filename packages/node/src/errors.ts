@@ -1,3 +1,5 @@
+import { type Sentence, SentenceError } from '@tranca/tool/sentences'
+
 /** Stable codes for errors in a node, in addition to the expected refusals. */
 export type NodeErrorCode =
   | 'CONFIG_INVALID'
@@ -19,10 +21,10 @@ export type NodeErrorCode =
   | 'OUTDATED'
 
 /** An error of the outside world. The message names the object, its value and what was expected. */
-export class NodeError extends Error {
+export class NodeError extends SentenceError {
   readonly code: NodeErrorCode
 
-  constructor(code: NodeErrorCode, message: string, options?: { cause?: unknown }) {
+  constructor(code: NodeErrorCode, message: Sentence | string, options?: { cause?: unknown }) {
     super(message, options)
     this.name = 'NodeError'
     this.code = code

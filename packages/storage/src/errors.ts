@@ -1,3 +1,6 @@
+import { type Sentence, SentenceError } from '@tranca/tool/sentences'
+import { say } from './texts.ts'
+
 /** Every error code of this package. Codes are stable; messages may change. */
 export const storageErrorCodes = [
   // Refusals to open: the directory is not in the expected state.
@@ -30,10 +33,10 @@ export const storageErrorCodes = [
 export type StorageErrorCode = (typeof storageErrorCodes)[number]
 
 /** The disk broke a promise, or a call came too late. */
-export class StorageError extends Error {
+export class StorageError extends SentenceError {
   readonly code: StorageErrorCode
 
-  constructor(code: StorageErrorCode, message: string, options?: { cause?: unknown }) {
+  constructor(code: StorageErrorCode, message: Sentence | string, options?: { cause?: unknown }) {
     super(message, options)
     this.name = new.target.name
     this.code = code
@@ -60,8 +63,8 @@ export class StorageRefusal extends StorageError {
 
   constructor(
     code: StorageErrorCode,
-    text: string,
-    options: RefusalPlace & { cause?: unknown; advice?: string } = {},
+    text: Sentence | string,
+    options: RefusalPlace & { cause?: unknown; advice?: Sentence | string } = {},
   ) {
     const advice = options.advice ?? adviceFor(code)
     const where = [
@@ -70,13 +73,14 @@ export class StorageRefusal extends StorageError {
       options.index === undefined ? undefined : `record ${options.index}`,
     ].filter((part) => part !== undefined)
     const place = where.length === 0 ? '' : ` (${where.join(', ')})`
+    const isOnlyFile = where.length === 1 && options.file !== undefined
     super(
       code,
-      `${text}${place}. ${advice}`,
+      say('refusal', { text, place: isOnlyFile ? say('file', { file: options.file }) : place, advice }),
       options.cause === undefined ? undefined : { cause: options.cause },
     )
-    this.advice = advice
-    this.finding = text
+    this.advice = String(advice)
+    this.finding = String(text)
     this.place = {
       ...(options.file === undefined ? {} : { file: options.file }),
       ...(options.offset === undefined ? {} : { offset: options.offset }),
@@ -85,13 +89,13 @@ export class StorageRefusal extends StorageError {
   }
 }
 
-function adviceFor(code: StorageErrorCode): string {
+function adviceFor(code: StorageErrorCode): Sentence | string {
   switch (code) {
     case 'WRONG_CLUSTER':
     case 'WRONG_NODE':
-      return 'Check the data directory and the ids in the configuration; nothing was changed'
+      return say('checkIds')
     case 'LOCKED':
-      return 'Stop the other process first; nothing was changed'
+      return say('stopOther')
     case 'UNKNOWN_VERSION':
       return 'Use the release that wrote it or a later one; nothing was changed'
     case 'DISK_FULL':

@@ -1,5 +1,7 @@
 import { userInfo } from 'node:os'
+import type { Sentence } from '@tranca/tool/sentences'
 import { errorCode, StorageRefusal } from './errors.ts'
+import { say } from './texts.ts'
 
 /**
  * Finds an error in the chain of causes that says that this user has no permission, and returns a refusal. Nothing is
@@ -10,7 +12,7 @@ import { errorCode, StorageRefusal } from './errors.ts'
 export function permissionRefusal(
   error: unknown,
   directory: string,
-  remedy?: string,
+  remedy?: Sentence,
 ): StorageRefusal | undefined {
   for (let cause = error; cause instanceof Error; cause = cause.cause) {
     if (cause instanceof StorageRefusal) return undefined
@@ -29,7 +31,7 @@ export function permissionRefusal(
       })
     }
     const user = userName()
-    return new StorageRefusal('NOT_PERMITTED', `user ${user} may not read or write`, {
+    return new StorageRefusal('NOT_PERMITTED', say('notPermitted', { user }), {
       file,
       cause: error,
       advice:
@@ -42,7 +44,7 @@ export function permissionRefusal(
 
 /** For commands that replace a directory: as root, they give the new one to the owner of the old one. */
 export function asRootOnly(error: unknown, directory: string): unknown {
-  return permissionRefusal(error, directory, 'Run this command as root; nothing was changed') ?? error
+  return permissionRefusal(error, directory, say('runAsRoot')) ?? error
 }
 
 /** The user of this process: a name, or a number without a name. */

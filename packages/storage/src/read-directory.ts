@@ -7,6 +7,7 @@ import { readLedger } from './ledger-store.ts'
 import { levelStores } from './level-stores.ts'
 import type { Stores } from './stores.ts'
 import { readSuperblock, superblockName } from './superblock.ts'
+import { say } from './texts.ts'
 import type { Entry, LedgerMeta, Row } from './types.ts'
 import { ownerOf } from './wal/layout.ts'
 import { readLog } from './wal/read-log.ts'
@@ -56,7 +57,7 @@ export async function readDirectory(
   const behind = joinLog(log, found.state, checkpoint, logPath, ledgerPath)
   const after = await readSuperblock(disk, directory)
   if (after?.sequence !== found.sequence) {
-    throw new StorageRefusal('LOCKED', 'a process is using the directory', { file: directory })
+    throw new StorageRefusal('LOCKED', say('beingUsed'), { file: directory })
   }
   const { tail, hardState } = log
   const last = behind ? checkpoint.index : tail.last.index

@@ -4,6 +4,7 @@ import { parentOf } from './disk.ts'
 import { errorCode, StorageRefusal } from './errors.ts'
 import type { Stores } from './stores.ts'
 import { readSuperblock, superblockName } from './superblock.ts'
+import { say } from './texts.ts'
 
 /** Where a new directory is made. */
 export interface Replacement {
@@ -194,7 +195,7 @@ export async function refuseIfLocked(disk: Disk, stores: Stores, directory: stri
       await store.close()
     } catch (error) {
       if (errorCode(error) !== 'LOCKED') continue
-      throw new StorageRefusal('LOCKED', 'a process uses the directory', { file: directory, cause: error })
+      throw new StorageRefusal('LOCKED', say('inUse'), { file: directory, cause: error })
     }
   }
 }

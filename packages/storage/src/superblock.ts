@@ -5,6 +5,7 @@ import { parentOf } from './disk.ts'
 import { errorCode, StorageError, StorageRefusal } from './errors.ts'
 import { currentFormat, type Format } from './format.ts'
 import { packer } from './packer.ts'
+import { say } from './texts.ts'
 import type { LogEvidence } from './wal/read-log.ts'
 
 /**
@@ -209,11 +210,11 @@ export function mustBelongTo(
 ): void {
   const file = `${directory}/${superblockName}`
   if (clusterId !== owner.clusterId) {
-    const text = `the directory belongs to cluster ${clusterId}, not to ${owner.clusterId}`
+    const text = say('otherCluster', { found: clusterId, own: owner.clusterId })
     throw new StorageRefusal('WRONG_CLUSTER', text, { file })
   }
   if (nodeId !== owner.nodeId) {
-    const text = `the directory belongs to node ${nodeId}, not to ${owner.nodeId}`
+    const text = say('otherNode', { found: nodeId, own: owner.nodeId })
     throw new StorageRefusal('WRONG_NODE', text, { file })
   }
 }

@@ -4,6 +4,7 @@ import { setTimeout } from 'node:timers/promises'
 import type { Disk, DiskFile } from './disk.ts'
 import { type NameRules, ownNames } from './durable-names.ts'
 import { errorCode, StorageError } from './errors.ts'
+import { say } from './texts.ts'
 
 /**
  * A write that blocked the process for longer than this was slow, so the next ones use a thread. On a busy machine, one
@@ -202,7 +203,7 @@ function wrap(error: unknown, path: string): StorageError {
   const text = error instanceof Error ? error.message : String(error)
   if (code === 'ENOENT') return new StorageError('NOT_FOUND', `${path} does not exist`, { cause: error })
   if (code === 'ENOSPC' || code === 'EDQUOT') {
-    return new StorageError('DISK_FULL', `${path}: the disk is full`, { cause: error })
+    return new StorageError('DISK_FULL', say('diskFull', { path }), { cause: error })
   }
   return new StorageError('IO', `${path}: ${text}`, { cause: error })
 }

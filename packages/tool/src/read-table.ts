@@ -1,5 +1,6 @@
 import { parseRows } from './csv.ts'
 import { decodeSaved, TABLE_LIMITS } from './saved/text.ts'
+import { catalog, SentenceError } from './sentences.ts'
 
 /** One line of a table below its titles. A column that the table does not have is ''. */
 export interface TableRow<Column extends string> {
@@ -20,7 +21,20 @@ export interface TitledTable<Column extends string> {
   readonly rows: readonly (TableRow<Column> & { readonly all: readonly string[] })[]
 }
 
-export class TableError extends Error {
+const { say } = catalog(
+  {
+    titles: 'no line has the titles: expected at least {value}',
+    column: 'line {line}: the column "{value}" is missing',
+    quote: 'line {line}: a quote is missing',
+  },
+  {
+    titles: 'nenhuma linha tem os títulos: esperava-se pelo menos {value}',
+    column: 'linha {line}: falta a coluna "{value}"',
+    quote: 'linha {line}: faltam aspas',
+  },
+)
+
+export class TableError extends SentenceError {
   override readonly name = 'TableError'
 
   /** `titles`: no line has any of them. `column`: this one is missing. `quote`: a quote is not closed. */
@@ -29,12 +43,7 @@ export class TableError extends Error {
   readonly value: string
 
   constructor(problem: TableError['problem'], line: number, value: string) {
-    const said = {
-      titles: `no line has the titles: expected at least ${value}`,
-      column: `line ${line}: the column "${value}" is missing`,
-      quote: `line ${line}: a quote is missing`,
-    }
-    super(said[problem])
+    super(say(problem, { line, value }))
     this.problem = problem
     this.line = line
     this.value = value

@@ -4,7 +4,7 @@ import type { Command } from 'commander'
 import { group, type Kit, leaf } from '../command-kit.ts'
 import type { Context } from '../context.ts'
 import { formatDuration } from '../durations.ts'
-import { Exit, usage } from '../errors.ts'
+import { complaint, Exit } from '../errors.ts'
 import { exitCodes } from '../exit-codes.ts'
 import type { TextKey } from '../texts/index.ts'
 
@@ -65,16 +65,16 @@ export function addAddress(kit: Kit, program: Command): void {
       const { helperCommand } = await import('@tranca/virtual-address')
       const { virtualAddress } = loadConfig(file)
       if (virtualAddress?.mode !== 'kernel') {
-        throw usage(`${file}: virtualAddress: expected an address that this helper sets`)
+        throw complaint('notHelperAddress', { file })
       }
-      if (!fstatSync(0).isSocket()) throw usage('this helper is started by tranca-address.socket')
+      if (!fstatSync(0).isSocket()) throw complaint('helperNeedsSocket')
       // Of the files that are open, Node hands on the first three only: the socket comes as standard input.
       const args = ['-c', 'exec "$0" "$@" 3<&0 0</dev/null', ...helperCommand(addressPlace(virtualAddress))]
       // Becomes the helper: the packages bring a Node that can do this.
       const { execve } = process as unknown as {
         execve?: (file: string, args: string[], env: object) => never
       }
-      if (execve === undefined) throw usage(`Node ${process.version}: expected 22.15 or newer`)
+      if (execve === undefined) throw complaint('nodeTooOld', { version: process.version })
       execve.call(process, '/bin/sh', ['/bin/sh', ...args], process.env)
     },
   )

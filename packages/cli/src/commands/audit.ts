@@ -6,7 +6,7 @@ import { nodeDirectory, readAtRest } from '../at-rest.ts'
 import { type Kit, leaf } from '../command-kit.ts'
 import type { Context } from '../context.ts'
 import { formatMoment } from '../durations.ts'
-import { Exit, usage } from '../errors.ts'
+import { Exit, failed } from '../errors.ts'
 import { exitCodes } from '../exit-codes.ts'
 
 export function addAudit(kit: Kit, program: Command): void {
@@ -47,7 +47,7 @@ function digestOf(file: string): string {
   try {
     return createHash('sha256').update(readFileSync(file)).digest('hex')
   } catch (error) {
-    throw usage(`--report ${file}: ${(error as Error).message}`)
+    throw failed(`--report ${file}`, error)
   }
 }
 

@@ -4,7 +4,7 @@ import type { Admin, NodeReport } from '@tranca/client'
 import type { Command } from 'commander'
 import { type Kit, leaf } from '../command-kit.ts'
 import type { Context } from '../context.ts'
-import { usage } from '../errors.ts'
+import { complaint } from '../errors.ts'
 import { mustBeNew } from '../given-files.ts'
 import { INSTALLED } from '../installed.ts'
 import { sourceData, tellNumbers, tellSources } from './restore-report.ts'
@@ -70,10 +70,10 @@ async function take(context: Context, options: Options): Promise<void> {
     out.say('say.keepRecovery', { file: recoveryFile })
     if (options.out === undefined) return out.data({ recoveryFile }, () => undefined)
   }
-  if (options.out === undefined) throw usage('--out: missing, the file to write')
+  if (options.out === undefined) throw complaint('noOut')
   const { network } = context
   const file = resolve(options.out)
-  if (!existsSync(dirname(file))) throw usage(`${dirname(file)}: there is no such directory`)
+  if (!existsSync(dirname(file))) throw complaint('noDirectory', { directory: dirname(file) })
   const { openAdmin } = await import('@tranca/client')
   const { systemDisk, writeBackup } = await import('@tranca/storage')
   const admin = openAdmin(context.addresses, { ...network, client, deadlineMs })
@@ -110,7 +110,7 @@ async function chooseMember(
   const named = answered.find(({ status }) => status.name === wanted)
   if (wanted !== undefined && named === undefined) {
     const names = answered.map(({ status }) => status.name).join(', ')
-    throw usage(`--member: '${wanted}': expected one of the members that answer: ${names}`)
+    throw complaint('memberSilent', { wanted, names })
   }
   const { address, status } = named ?? [...answered].sort(byFitness)[0]!
   return { name: status.name, address }

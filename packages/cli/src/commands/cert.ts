@@ -14,7 +14,7 @@ import {
 import { group, type Kit, leaf } from '../command-kit.ts'
 import type { Context } from '../context.ts'
 import { formatMoment } from '../durations.ts'
-import { Exit, usage } from '../errors.ts'
+import { complaint, Exit, usage } from '../errors.ts'
 import { exitCodes } from '../exit-codes.ts'
 import { mustBeNew, readGiven } from '../given-files.ts'
 import { wholeNumber } from '../numbers.ts'
@@ -172,12 +172,12 @@ async function init(context: Context, options: InitOptions, folder: string): Pro
 
 async function wanted(options: InitOptions): Promise<CertifiedCluster> {
   if (options.config !== undefined) {
-    if (options.members !== undefined) throw usage('--config and --members: expected one of them')
+    if (options.members !== undefined) throw complaint('oneOfThem', { flags: '--config and --members' })
     const found = await membersOfConfig(options.config)
     return { ...found, cluster: checkName('--cluster', options.cluster ?? found.cluster) }
   }
   if (options.members === undefined || options.cluster === undefined) {
-    throw usage('expected --config FILE, or --cluster NAME and --members NAME=HOST,...')
+    throw complaint('configOrCluster')
   }
   return { cluster: checkName('--cluster', options.cluster), members: membersOfList(options.members) }
 }
@@ -213,7 +213,7 @@ interface MemberOptions extends MakeOptions {
 async function member(context: Context, options: MemberOptions, folder: string, name: string): Promise<void> {
   const id = wholeNumber('--id', options.id, 1, wireLimits.memberIdMax)
   const hosts = hostList('--hosts', options.hosts)
-  if (id === undefined || hosts.length === 0) throw usage('--id and --hosts: both are needed')
+  if (id === undefined || hosts.length === 0) throw complaint('idWithHosts')
   const files = certificateFiles(folder).member(checkName('<name>', name))
   await issue(context, options, { folder, files, subject: { kind: 'member', id, name, hosts } })
 }

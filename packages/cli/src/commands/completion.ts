@@ -1,6 +1,6 @@
 import type { Command } from 'commander'
 import { type Kit, leaf } from '../command-kit.ts'
-import { usage } from '../errors.ts'
+import { complaint } from '../errors.ts'
 
 /** Prints a script that completes the names of commands and options; it is made from the commands themselves. */
 export function addCompletion(kit: Kit, program: Command): void {
@@ -31,7 +31,7 @@ export function addCompletion(kit: Kit, program: Command): void {
         case 'fish':
           return context.out.raw(fish(words))
         default:
-          throw usage(`'${shell}' is not a supported shell: expected bash, zsh or fish`)
+          throw complaint('notShell', { shell })
       }
     },
   )

@@ -4,7 +4,7 @@ import type { Command } from 'commander'
 import { type Kit, leaf } from '../command-kit.ts'
 import { writeDevConnection } from '../connection-file.ts'
 import { DevVendor } from '../dev-vendor.ts'
-import { usage } from '../errors.ts'
+import { complaint } from '../errors.ts'
 import { startDevGateway } from '../gateway/dev-gateway.ts'
 import { wholeNumber } from '../numbers.ts'
 
@@ -157,11 +157,10 @@ export function addDev(kit: Kit, program: Command): void {
 /** Soft hardlocks come with a vendor, who must be the only one. */
 function vendorFor(directory: string, { hardlock, vendorKey }: DevOptions): DevVendor | undefined {
   if (hardlock === undefined) return undefined
-  if (hardlock !== 'soft') throw usage(`--hardlock: ${JSON.stringify(hardlock)}: expected soft`)
+  if (hardlock !== 'soft')
+    throw complaint('expected', { subject: `--hardlock: ${JSON.stringify(hardlock)}`, expected: 'soft' })
   if (vendorKey === undefined) return new DevVendor(directory)
-  throw usage(
-    '--hardlock: expected no --vendor-key beside it: soft hardlocks come with a license key of their own',
-  )
+  throw complaint('softHasKey')
 }
 
 const SUGGESTIONS = [

@@ -1,7 +1,7 @@
 import type { Command } from 'commander'
 import { group, type Kit, leaf } from '../command-kit.ts'
 import type { Context } from '../context.ts'
-import { usage } from '../errors.ts'
+import { complaint } from '../errors.ts'
 import { wholeNumber } from '../numbers.ts'
 
 export interface ForceOptions {
@@ -101,5 +101,5 @@ export function addSessionEnd(kit: Kit, session: Command): void {
 
 function needWhy(reason: string | undefined): string {
   if (reason !== undefined && reason.trim() !== '') return reason
-  throw usage('--reason: missing; the client and the history of the cluster get it')
+  throw complaint('noForceReason')
 }

@@ -1,6 +1,6 @@
 import type { Command } from 'commander'
 import { type Kit, leaf } from '../command-kit.ts'
-import { usage } from '../errors.ts'
+import { complaint } from '../errors.ts'
 
 export function addGateway(kit: Kit, program: Command): void {
   const gateway = leaf(
@@ -23,9 +23,7 @@ export function addGateway(kit: Kit, program: Command): void {
       const { GatewayThread } = await import('../gateway/gateway-thread.ts')
       const config = loadConfig(options.config)
       if (config.listen.http === undefined) {
-        throw usage(
-          `${options.config}: listen.http: expected the address of the gateway, such as 0.0.0.0:8443`,
-        )
+        throw complaint('noGatewayAddress', { config: options.config })
       }
       const asked = new Promise<void>((resolve) => {
         const quiet = io.onSignal(['SIGINT', 'SIGTERM'], () => {

@@ -10,7 +10,7 @@ import {
 } from '@tranca/hardlock'
 import { dayOf } from '@tranca/license-key'
 import type { Context } from '../context.ts'
-import { CliError, usage } from '../errors.ts'
+import { CliError, failed } from '../errors.ts'
 import { refused } from '../hardlock-refusal.ts'
 import { statusOfMembers } from '../member-statuses.ts'
 
@@ -114,6 +114,6 @@ function writeNew(file: string, text: string): void {
   try {
     writeFileSync(file, text, { flag: 'wx' })
   } catch (error) {
-    throw usage(`--out: ${file}: ${(error as Error).message}`)
+    throw failed(`--out: ${file}`, error)
   }
 }

@@ -15,13 +15,14 @@ import { readText } from '@tranca/tool/saved-file'
 import type { Command } from 'commander'
 import { group, type Kit, leaf } from '../command-kit.ts'
 import type { Context } from '../context.ts'
-import { Exit, usage } from '../errors.ts'
+import { complaint, Exit } from '../errors.ts'
 import { exitCodes } from '../exit-codes.ts'
 import { rewriteFile } from '../given-files.ts'
 import { refused } from '../hardlock-refusal.ts'
 import { tpmEntry } from '../machine-hardlocks.ts'
 import { mayLead, mayLeadText } from '../may-lead.ts'
 import { statusOfMembers, withoutEmergency } from '../member-statuses.ts'
+import { say } from '../texts/complaints.ts'
 import { isSame, type WrittenDevice, withDevice } from '../written-devices.ts'
 import { requestAllTpms, requestOwnTpm } from './hardlock-request.ts'
 
@@ -231,15 +232,11 @@ async function choose(
   }
   if (matching.length > 1) {
     const serials = found.map(({ serial }) => serial).join(', ')
-    throw usage(`[serial]: absent; expected one of the devices that are there: ${serials}`)
+    throw complaint('severalDevices', { serials })
   }
-  const tpm = hasClone ? '' : '; a TPM counts with its --clone-file'
+  const absent = options.serial ? say('notThisHardlock', { serial: options.serial }) : say('noHardlock')
   return refused(
-    trouble ??
-      new HardlockError(
-        'NOT_FOUND',
-        `${options.serial ? `hardlock ${options.serial} is not there` : 'no hardlock is there'}${tpm}`,
-      ),
+    trouble ?? new HardlockError('NOT_FOUND', hasClone ? absent : say('needsCloneFile', { absent })),
   )
 }
 
@@ -285,7 +282,7 @@ async function probe(context: Context, options: Places & { license?: string }): 
 /** Writes the device into the member's configuration, once it has answered. The cluster enrolls it when it proves itself. */
 async function enroll(context: Context, options: Places & { config?: string }): Promise<void> {
   const { config } = options
-  if (config === undefined) throw usage('--config <file>: absent; expected the configuration of the member')
+  if (config === undefined) throw complaint('noMemberConfig')
   const { parseConfig } = await import('@tranca/node')
   const { parseDocument } = await import('../yaml-document.ts')
   const text = readText(config, { comments: true })
@@ -375,7 +372,6 @@ async function status(context: Context): Promise<void> {
 function consentIn(file: string): HardlockConsent {
   const parsed = parseKeyFile(readText(file))
   const consent = parsed.ok && parsed.key.body.kind === 'license' ? parsed.key.body.hardlock : undefined
-  if (consent === undefined)
-    throw usage(`--license: ${file}: expected a license key that asks for a hardlock`)
+  if (consent === undefined) throw complaint('keyWithoutHardlock', { file })
   return consent
 }

@@ -4,7 +4,7 @@ import { type Kit, leaf } from '../command-kit.ts'
 import { confirm } from '../confirm.ts'
 import type { Context } from '../context.ts'
 import { formatDuration, formatMoment, parseDuration } from '../durations.ts'
-import { CliError, usage } from '../errors.ts'
+import { CliError, complaint } from '../errors.ts'
 import { wholeNumber } from '../numbers.ts'
 import { collect, rowLimit } from '../pages.ts'
 import { type HolderOptions, holdersWanted, installationOf, productOf } from './license-options.ts'
@@ -207,7 +207,7 @@ async function release(context: Context, options: ReleaseOptions, grantText: str
   const { out, texts } = context
   const grant = wholeNumber('<grant>', grantText, 1, GRANT_MAX)!
   const { reason } = options
-  if (reason === undefined || reason === '') throw usage('--reason: missing; the holder and the log see it')
+  if (reason === undefined || reason === '') throw complaint('noReleaseReason')
   const coolDownMs = parseDuration(options.coolDown ?? '0s')
   await confirm(context, texts.get('say.releaseAsk', { grant }), options.yes)
   const deadlineMs = context.timeoutMs

@@ -5,7 +5,7 @@ import type { Command } from 'commander'
 import { type Kit, leaf } from '../command-kit.ts'
 import type { Context } from '../context.ts'
 import { formatMoment } from '../durations.ts'
-import { CliError, usage } from '../errors.ts'
+import { CliError, complaint, failed } from '../errors.ts'
 import { readGiven } from '../given-files.ts'
 import { parseMoment } from '../moments.ts'
 import { collect, rowLimit } from '../pages.ts'
@@ -127,9 +127,9 @@ async function borrow(
 ): Promise<void> {
   const { out, io, timeoutMs: deadlineMs } = context
   const product = productOf('<product>', productText)
-  if (options.until === undefined) throw usage('--until: missing; say when the unit is free again')
+  if (options.until === undefined) throw complaint('noUntil')
   const until = parseMoment('--until', options.until, io.now())
-  if (until <= io.now()) throw usage(`--until: '${options.until}' is not ahead`)
+  if (until <= io.now()) throw complaint('untilPast', { until: options.until })
   const installation = installationOf(options.installation)
   await mustFit(context, until)
   const { out: file } = options
@@ -158,11 +158,9 @@ async function mustFit(context: Context, until: number): Promise<void> {
   // Where nothing is in force, the cluster says why.
   const isInForce = state === 'valid' || state === 'contingency' || state === 'emergency'
   if (!isInForce || until <= Math.min(endMs, longestMs)) return
-  const [max, why] =
-    endMs < longestMs
-      ? [endMs, 'the license ends then']
-      : [longestMs, `at most ${wireLimits.borrowDaysMax} days`]
-  throw usage(`--until: ${formatMoment(until)} is too late; expected up to ${formatMoment(max)}: ${why}`)
+  const values = { until: formatMoment(until), max: formatMoment(Math.min(endMs, longestMs)) }
+  if (endMs < longestMs) throw complaint('untilAfterLicense', values)
+  throw complaint('untilTooFar', { ...values, days: wireLimits.borrowDaysMax })
 }
 
 /** Issues a lost token again, unchanged. */
@@ -180,7 +178,7 @@ function writeToken(file: string, token: string): void {
   try {
     writeFileSync(file, token, { mode: 0o600, flag: 'wx' })
   } catch (error) {
-    throw usage(`--out: ${file}: ${(error as Error).message}`)
+    throw failed(`--out: ${file}`, error)
   }
 }
 
@@ -231,8 +229,7 @@ const causeOf = {
 
 async function checkToken(context: Context, options: { publicKey?: string }, file: string): Promise<void> {
   const { out, io } = context
-  if (options.publicKey === undefined)
-    throw usage('--public-key: missing; nothing can be believed without it')
+  if (options.publicKey === undefined) throw complaint('noPublicKey')
   const publicKey = readGiven('--public-key', options.publicKey)
   const checked = verifyBorrowToken(readGiven('<file>', file), publicKey, io.now())
   if (!checked.ok) {

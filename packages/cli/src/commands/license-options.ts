@@ -1,6 +1,6 @@
 import { wireLimits } from '@tranca/client'
 import type { LeafSpec } from '../command-kit.ts'
-import { usage } from '../errors.ts'
+import { complaint } from '../errors.ts'
 import { wholeNumber } from '../numbers.ts'
 
 export const installations = ['production', 'homologation', 'development'] as const
@@ -36,13 +36,14 @@ export function installationOf(text: string | undefined): Installation | undefin
   if (text === undefined) return undefined
   const plain = text.normalize('NFD').replace(/\p{M}/gu, '').toLowerCase()
   const found = installations.find((each) => each === plain) ?? spoken[plain]
-  if (found === undefined) throw usage(`--installation: '${text}', expected ${installations.join(', ')}`)
+  if (found === undefined)
+    throw complaint('notAmong', { flag: '--installation', text, allowed: installations.join(', ') })
   return found
 }
 
 export function productOf(flag: string, text: string): number {
   const product = wholeNumber(flag, text, 1, wireLimits.productMax)
-  if (product === undefined) throw usage(`${flag}: missing`)
+  if (product === undefined) throw complaint('missing', { flag })
   return product
 }
 

@@ -4,7 +4,7 @@ import { type Kit, leaf } from '../command-kit.ts'
 import { confirm } from '../confirm.ts'
 import type { Context } from '../context.ts'
 import { formatMoment } from '../durations.ts'
-import { CliError, usage } from '../errors.ts'
+import { CliError, complaint } from '../errors.ts'
 import { ruleText } from '../explain-license.ts'
 import { given } from '../given-files.ts'
 import { wholeNumber } from '../numbers.ts'
@@ -60,7 +60,7 @@ export function addLicenseRules(kit: Kit, license: Command): void {
 async function rules(context: Context, options: RulesOptions, versionText?: string): Promise<void> {
   const { set, restore, versions, dryRun } = options
   if ([versionText, versions, set, restore].filter((each) => each !== undefined).length > 1) {
-    throw usage('[version], --versions, --set, --restore: expected one of them')
+    throw complaint('oneOfThem', { flags: '[version], --versions, --set, --restore' })
   }
   if (set !== undefined) {
     const { readRules } = await import('../rules-file.ts')
@@ -74,7 +74,7 @@ async function rules(context: Context, options: RulesOptions, versionText?: stri
     const wanted = wholeNumber('--restore', restore, 1, VERSION_MAX)!
     return replace(context, options, { rules: (await versionOf(context, wanted)).rules })
   }
-  if (dryRun) throw usage('--dry-run: expected --set or --restore with it')
+  if (dryRun) throw complaint('dryRunAlone')
   if (versions) return list(context)
   const version = wholeNumber('[version]', versionText, 1, VERSION_MAX)
   const found =

@@ -6,7 +6,7 @@ import type { Command } from 'commander'
 import { type Kit, leaf } from '../command-kit.ts'
 import type { Context } from '../context.ts'
 import { formatDuration, parseDuration } from '../durations.ts'
-import { Exit, usage } from '../errors.ts'
+import { complaint, Exit } from '../errors.ts'
 import { exitCodes, SIGNAL_EXIT_BASE } from '../exit-codes.ts'
 import { ProcessGroup } from '../process-group.ts'
 import { lockScopeOptions } from './sequence-options.ts'
@@ -75,7 +75,7 @@ export function addLockRun(kit: Kit, lock: Command): void {
       exits: ['refused', 'usage', 'unreachable', 'timeout', 'lockLost', 'notExecutable', 'notFound', 'child'],
     },
     async (context, options: RunOptions, names: readonly string[]) => {
-      if (kit.afterDashes.length === 0) throw usage('lock run: no command after --')
+      if (kit.afterDashes.length === 0) throw complaint('noCommand')
       throw new Exit(await lockRun(context, options, names, kit.afterDashes))
     },
   )
@@ -96,9 +96,11 @@ async function lockRun(
   // The session counts as lost early enough to end the command before the cluster gives the lock to another client.
   const marginMs = graceMs + SPARE_MS
   if (marginMs * 2 > ttlMs) {
-    throw usage(
-      `--ttl ${formatDuration(ttlMs)}: expected at least ${formatDuration(marginMs * 2)} with --grace ${formatDuration(graceMs)}`,
-    )
+    throw complaint('ttlTooShort', {
+      ttl: formatDuration(ttlMs),
+      min: formatDuration(marginMs * 2),
+      grace: formatDuration(graceMs),
+    })
   }
   const stop = new AbortController()
   let stopSignal: NodeJS.Signals | undefined

@@ -4,7 +4,7 @@ import { group, type Kit, leaf } from '../command-kit.ts'
 import type { Context } from '../context.ts'
 import { DetachableSession } from '../detached.ts'
 import { formatDuration, formatMoment, parseDuration } from '../durations.ts'
-import { CliError, usage } from '../errors.ts'
+import { CliError, complaint } from '../errors.ts'
 import { holdersText } from '../explain.ts'
 import { wholeNumber } from '../numbers.ts'
 import { collect, rowLimit } from '../pages.ts'
@@ -235,7 +235,7 @@ async function release(context: Context, options: ReleaseOptions, plain: readonl
   const names = plain.map((name) => scopedName(name, options))
   if (options.force === true) return takeAway(context, 'lock', options, names)
   if (options.reason !== undefined || options.session !== undefined)
-    throw usage('--reason, --session: only with --force')
+    throw complaint('onlyWith', { flag: '--reason, --session', other: '--force' })
   const { io, out, timeoutMs, sessionFile } = context
   const left = findHeld(context, options, names)
   const { names: held, token } = left.held

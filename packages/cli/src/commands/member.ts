@@ -12,7 +12,7 @@ import type { Command } from 'commander'
 import { group, type Kit, leaf } from '../command-kit.ts'
 import type { Context } from '../context.ts'
 import { formatDuration, formatMoment, parseDuration } from '../durations.ts'
-import { CliError, Exit, unknownMember, usage } from '../errors.ts'
+import { CliError, complaint, Exit, unknownMember, usage } from '../errors.ts'
 import { exitCodes } from '../exit-codes.ts'
 import { findingText } from '../findings.ts'
 import { mayLead, troubleText } from '../may-lead.ts'
@@ -70,7 +70,7 @@ export function addLeadership(kit: Kit, program: Command): void {
         if (!showSuccessors(context, reports, node)) throw new Exit(exitCodes.refused)
         return
       }
-      if (node === undefined) throw usage('[node]: absent; expected the member that is to lead, or --dry-run')
+      if (node === undefined) throw complaint('noLeaderNamed')
       if (options.at !== undefined || options.cancel) return plan(context, options, node)
       await context.withAdmin(async (admin) => {
         const member = await findMember(admin, node)
@@ -140,7 +140,7 @@ export function addLeadership(kit: Kit, program: Command): void {
 
 /** The cluster keeps the plan: this machine may be off by then. */
 async function plan(context: Context, { at, cancel = false }: PromoteOptions, node: string): Promise<void> {
-  if (cancel && at !== undefined) throw usage('--at, --cancel: expected only one of them')
+  if (cancel && at !== undefined) throw complaint('onlyOne', { flags: '--at, --cancel' })
   const atMs = at === undefined ? 0 : parseComing('--at', at, context.io.now())
   await context.withAdmin(async (admin) => {
     const { id, name } = await findMember(admin, node)
@@ -171,7 +171,8 @@ async function showPlans(context: Context): Promise<void> {
 /** Before anybody is asked: a member whose address cannot be read would be a member that nobody reaches. */
 function mustBeAddress(flag: string, text: string): void {
   const read = readAddress(text, {})
-  if (typeof read === 'string') throw usage(`${flag}: ${JSON.stringify(text)}: expected ${read}`)
+  if (typeof read === 'string')
+    throw complaint('expected', { subject: `${flag}: ${JSON.stringify(text)}`, expected: read })
 }
 
 interface AddOptions {

@@ -8,7 +8,7 @@ import { readPem, readText } from '@tranca/tool/saved-file'
 import type { Command } from 'commander'
 import { group, type Kit, leaf } from '../command-kit.ts'
 import type { Context } from '../context.ts'
-import { CliError, unknownMember, usage } from '../errors.ts'
+import { CliError, complaint, unknownMember } from '../errors.ts'
 import { readGiven, rewriteFile } from '../given-files.ts'
 import { isOwn } from '../init/network.ts'
 import { INSTALLED } from '../installed.ts'
@@ -55,8 +55,7 @@ export function addMove(kit: Kit, member: Command): void {
       exits: ['ok', 'refused', 'usage'],
     },
     async (context, { to, config: file = CONFIG, force }: MoveOptions, node: string) => {
-      if (!isHost(to))
-        throw usage(`--to: ${JSON.stringify(to)}: expected an address or a name, without a port`)
+      if (!isHost(to)) throw complaint('toNotHost', { to: JSON.stringify(to) })
       const { hostOf, loadConfig } = await readers()
       const config = loadConfig(file)
       const member =
@@ -108,7 +107,7 @@ export function addCluster(kit: Kit, program: Command): void {
     async (context, { file, config = CONFIG, yes = false, force }: RenumberOptions, given: string[]) => {
       const rules = given.map(parseRule)
       if (file !== undefined) rules.push(...parseRules(readGiven('--file', file)))
-      if (rules.length === 0) throw usage('expected OLD=NEW, such as 10.0.0.0/24=10.1.0.0/24, or --file')
+      if (rules.length === 0) throw complaint('noRule')
       await change(context, { file: config, newHost: newHostBy(rules), isWritten: yes, force })
     },
   )

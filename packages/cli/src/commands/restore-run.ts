@@ -4,7 +4,7 @@ import type { RestorePlan } from '@tranca/node'
 import { withoutParent } from '../at-rest.ts'
 import type { Context } from '../context.ts'
 import { formatMoment } from '../durations.ts'
-import { usage } from '../errors.ts'
+import { complaint, usage } from '../errors.ts'
 import { authorityOf } from '../init/cluster-settings.ts'
 import { tellHardlocks } from '../init/hardlocks.ts'
 import { installMachine } from '../init/machine.ts'
@@ -30,7 +30,7 @@ export interface RestoreOptions extends RecoveryOptions {
 export async function restore(context: Context, options: RestoreOptions): Promise<void> {
   const { out } = context
   const { loadConfig, planRestore, restoreNode } = await import('@tranca/node')
-  if (options.from === undefined) throw usage('--from: missing, a backup or directories of stopped nodes')
+  if (options.from === undefined) throw complaint('noSource')
   const file = resolve(options.config ?? CONFIG)
   const folder = dirname(file)
   const from = options.from.map((path) => withoutParent(resolve(path)))

@@ -1,7 +1,7 @@
 import type { Command } from 'commander'
 import { type Kit, leaf } from '../command-kit.ts'
 import type { Context } from '../context.ts'
-import { usage } from '../errors.ts'
+import { complaint } from '../errors.ts'
 import { findSequence } from '../numbering/find-sequence.ts'
 import { wholeNumber } from '../numbers.ts'
 import { type DefinitionOptions, definitionOptions, specOf } from './sequence-options.ts'
@@ -63,7 +63,7 @@ async function configure(context: Context, options: ConfigureOptions, name: stri
   const hasSettings = Object.keys(settings).length > 0
   const hasForm = [kind, digits, width, start, reset].some((given) => given !== undefined)
   const defines = hasForm || prefix !== undefined || utcOffset !== undefined
-  if (!hasSettings && !defines) throw usage('no setting is named; see tranca sequence configure --help')
+  if (!hasSettings && !defines) throw complaint('noSetting')
   // A wrong option is reported also without a cluster.
   specOf(options, 'gapless')
   await context.withSession(async (session) => {
@@ -84,12 +84,12 @@ function minutesOf(text: string): number {
   const [, sign, hours, minutes = '0'] = /^([+-]?)(\d\d?)(?::([0-5]\d))?$/.exec(text) ?? []
   const total = Number(hours) * 60 + Number(minutes)
   if (total <= UTC_OFFSET_MINUTES_MAX) return sign === '-' ? 0 - total : total
-  throw usage(`--utc-offset: '${text}', expected -14:00 to +14:00`)
+  throw complaint('notOffset', { text })
 }
 
 function yesOrNo(flag: string, text: string | undefined): boolean | undefined {
   if (text === undefined) return undefined
   const isYes = ['yes', 'sim'].includes(text)
   if (isYes || ['no', 'não', 'nao'].includes(text)) return isYes
-  throw usage(`${flag}: '${text}', expected yes or no`)
+  throw complaint('notEither', { flag, text, some: 'yes', last: 'no' })
 }

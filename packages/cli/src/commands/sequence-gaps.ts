@@ -15,7 +15,7 @@ import type { Command } from 'commander'
 import { type Kit, leaf } from '../command-kit.ts'
 import type { Context } from '../context.ts'
 import { formatMoment } from '../durations.ts'
-import { usage } from '../errors.ts'
+import { complaint, usage } from '../errors.ts'
 import { wholeNumber } from '../numbers.ts'
 import { collect, rowLimit } from '../pages.ts'
 import { type ScopeOptions, scopeOf, scopeOptions } from './sequence-options.ts'
@@ -105,7 +105,7 @@ async function gaps(context: Context, options: GapsOptions, name: string): Promi
   const { out, namespace } = context
   const wanted = options.export
   if (wanted !== undefined && !['csv', 'json', 'inutnfe'].includes(wanted)) {
-    throw usage(`--export: '${wanted}', expected csv, json or inutnfe`)
+    throw complaint('notEither', { flag: '--export', text: wanted, some: 'csv, json', last: 'inutnfe' })
   }
   // An incomplete export would be mistaken for a complete one.
   const limit =
@@ -202,10 +202,10 @@ async function file(
   ids: readonly string[],
 ): Promise<void> {
   const state = FILING_STATES.find((each) => each === given)
-  if (state === undefined) throw usage(`--state: '${given}', expected ${FILING_STATES.join(', ')}`)
-  if (state === 'accepted' && protocol === '')
-    throw usage('--protocol: missing; the number that the authority gave')
-  if (state === 'rejected' && code === '') throw usage('--code: missing; the code of the rejection')
+  if (state === undefined)
+    throw complaint('notAmong', { flag: '--state', text: given, allowed: FILING_STATES.join(', ') })
+  if (state === 'accepted' && protocol === '') throw complaint('noProtocol')
+  if (state === 'rejected' && code === '') throw complaint('noRejectionCode')
   const records = ids.map((id) => wholeNumber('<gaps>', id, 1, Number.MAX_SAFE_INTEGER)!)
   await report(context, name, records, { state, protocol, code })
   const { out } = context
@@ -264,7 +264,7 @@ async function exportDeclarations(
     mkdirSync(folder, { recursive: true })
     for (const { id, xml } of written) writeFileSync(join(folder, `${id}.xml`), xml)
   } else if (out.form !== 'json') {
-    if (written.length > 1) throw usage(`${written.length} declarations: name a folder for them with --out`)
+    if (written.length > 1) throw complaint('needsFolder', { count: written.length })
     out.raw(`${written[0]!.xml}\n`)
   }
   await report(context, name, [...new Set(written.flatMap((one) => one.gaps))], { state: 'exported' })
@@ -272,5 +272,5 @@ async function exportDeclarations(
 }
 
 function missing(flag: string): never {
-  throw usage(`${flag}: missing; --export inutnfe needs it`)
+  throw complaint('neededForExport', { flag })
 }

@@ -1,7 +1,9 @@
 import type { SequenceSpec } from '@tranca/client'
+import type { Sentence } from '@tranca/tool/sentences'
 import type { LeafSpec } from '../command-kit.ts'
-import { usage } from '../errors.ts'
+import { complaint } from '../errors.ts'
 import { wholeNumber } from '../numbers.ts'
+import { say } from '../texts/complaints.ts'
 
 export interface ScopeOptions {
   readonly company?: string
@@ -79,5 +81,9 @@ export function specOf(
 function oneOf<const T extends string>(flag: string, text: string, allowed: readonly T[]): T {
   const found = allowed.find((each) => each === text)
   if (found !== undefined) return found
-  throw usage(`${flag}: '${text}', expected ${allowed.join(' or ')}`)
+  const choices = allowed.reduceRight<Sentence | string>(
+    (other, one) => (other ? say('either', { one, other }) : one),
+    '',
+  )
+  throw complaint('notAmong', { flag, text, allowed: choices })
 }

@@ -3,7 +3,7 @@ import { rangesOf } from '@tranca/client/site'
 import type { Command } from 'commander'
 import { type Kit, leaf } from '../command-kit.ts'
 import type { Context } from '../context.ts'
-import { usage } from '../errors.ts'
+import { complaint } from '../errors.ts'
 import {
   type DefinitionOptions,
   definitionOf,
@@ -139,9 +139,9 @@ async function authorize(
   // It may still be yesterday where the sequence is.
   const yesterday = new Date(context.io.now() - 86_400_000).toISOString().slice(0, 10)
   if (validUntil !== undefined && /^\d{4}-\d\d-\d\d$/.test(validUntil) && validUntil < yesterday) {
-    throw usage(`--valid-until: '${validUntil}' is over; expected a day that is still to come`)
+    throw complaint('validityOver', { validUntil })
   }
-  if (options.clear === true && from !== undefined) throw usage(`${from}: not together with --clear`)
+  if (options.clear === true && from !== undefined) throw complaint('notWithClear', { from })
   // The prefix is that of the range.
   const { numberPrefix: _prefix, ...definition } = options
   const { namespace } = context
@@ -199,13 +199,13 @@ function shellWord(word: string): string {
 
 function rangeFrom(options: AuthorizeOptions, from: string | undefined, to: string | undefined): Range {
   const { attachment = '', numberPrefix: prefix = '', site } = options
-  if (from === undefined || to === undefined) throw usage('<from> and <to>: missing')
+  if (from === undefined || to === undefined) throw complaint('missing', { flag: '<from> and <to>' })
   // How long its numbers are good is the matter of the site.
   const { validFrom, validUntil } = {
     ...(site && { validFrom: '0000-01-01', validUntil: FOREVER }),
     ...options,
   }
-  if (validFrom === undefined) throw usage('--valid-from: missing; the first day of the authorization')
-  if (validUntil === undefined) throw usage('--valid-until: missing; the last day of the authorization')
+  if (validFrom === undefined) throw complaint('noFirstDay')
+  if (validUntil === undefined) throw complaint('noLastDay')
   return { prefix, from, to, validFrom, validUntil, attachment, ...(site !== undefined && { site }) }
 }

@@ -3,7 +3,7 @@ import { type Kit, leaf } from '../command-kit.ts'
 import type { Context } from '../context.ts'
 import { DetachableSession } from '../detached.ts'
 import { formatMoment, parseDuration } from '../durations.ts'
-import { CliError, usage } from '../errors.ts'
+import { CliError, complaint } from '../errors.ts'
 import { type DetachedSession, forget, type HeldThing, mustRemember, readSessions } from '../state-file.ts'
 import { type ByIdOptions, settleById } from './sequence-doubt.ts'
 import {
@@ -99,7 +99,8 @@ export function addReservations(kit: Kit, sequence: Command): void {
         exits: ['ok', 'refused', 'usage', 'unreachable', 'timeout'],
       },
       async (context, options: ByIdOptions, name: string, value: string) => {
-        if (options.hash !== undefined && options.id === undefined) throw usage('--hash: only with --id')
+        if (options.hash !== undefined && options.id === undefined)
+          throw complaint('onlyWith', { flag: '--hash', other: '--id' })
         const id = options.id ?? (await endOrDoubt(context, verb, options, name, value))
         if (id !== undefined) await settleById(context, verb, { ...options, id: String(id) }, name, value)
       },

@@ -1,6 +1,6 @@
 import type { Session } from '@tranca/client'
 import type { Context } from '../context.ts'
-import { usage } from '../errors.ts'
+import { complaint } from '../errors.ts'
 import {
   compare,
   listCounters,
@@ -30,13 +30,13 @@ export async function setSequences(
   const reason = needReason(options.reason)
   if (options.file === undefined && options.accept !== true) {
     if (name === undefined || value === undefined)
-      throw usage('<name> and <value>, --file or --accept: missing')
+      throw complaint('missing', { flag: '<name> and <value>, --file or --accept' })
     return setOne(context, options, { name, value, reason })
   }
-  if (value !== undefined) throw usage(`${value}: not together with --file or --accept`)
+  if (value !== undefined) throw complaint('notWithFile', { given: value })
   // `--accept --branch 0101` would release all branches.
   const part = (['company', 'branch', 'period'] as const).find((flag) => options[flag] !== undefined)
-  if (part !== undefined) throw usage(`--${part}: not together with --file or --accept`)
+  if (part !== undefined) throw complaint('notWithFile', { given: `--${part}` })
   const { file } = options
   const table =
     file === undefined ? undefined : readNumberingFile(context, { file, label: `--file ${file}` }, COLUMNS)
@@ -114,5 +114,5 @@ const COLUMNS = ['name', 'company', 'branch', 'period', 'last'] as const
 
 export function needReason(reason: string | undefined): string {
   if (reason !== undefined && reason !== '') return reason
-  throw usage('--reason: missing; it is kept in the gap ledger')
+  throw complaint('noGapReason')
 }

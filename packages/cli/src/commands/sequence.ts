@@ -3,7 +3,7 @@ import type { Command } from 'commander'
 import { group, type Kit, leaf } from '../command-kit.ts'
 import type { Context } from '../context.ts'
 import { formatDuration } from '../durations.ts'
-import { usage } from '../errors.ts'
+import { complaint } from '../errors.ts'
 import { wholeNumber } from '../numbers.ts'
 import { collect, rowLimit } from '../pages.ts'
 import { addConfigure } from './sequence-configure.ts'
@@ -159,11 +159,12 @@ type ListOptions = {
 async function list(context: Context, options: ListOptions): Promise<void> {
   const { out, namespace } = context
   if (options.inDoubt === true) {
-    if (options.held === true || options.export !== undefined) throw usage('--in-doubt: a list of its own')
+    if (options.held === true || options.export !== undefined) throw complaint('inDoubtAlone')
     return listInDoubt(context, options.prefix ?? '', rowLimit(options.limit))
   }
   const isCsv = options.export !== undefined
-  if (isCsv && options.export !== 'csv') throw usage(`--export: '${options.export}', expected csv`)
+  if (isCsv && options.export !== 'csv')
+    throw complaint('notAmong', { flag: '--export', text: options.export, allowed: 'csv' })
   // An incomplete list would be mistaken for a complete one.
   const isWhole = options.limit === undefined && (isCsv || options.held === true)
   const limit = isWhole ? Number.MAX_SAFE_INTEGER : rowLimit(options.limit)

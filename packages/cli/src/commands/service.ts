@@ -7,7 +7,7 @@ import type { Command } from 'commander'
 import { readKeptAuthority } from '../authority-folder.ts'
 import { group, type Kit, leaf } from '../command-kit.ts'
 import type { Context } from '../context.ts'
-import { usage } from '../errors.ts'
+import { complaint } from '../errors.ts'
 import { publishNotice } from '../renewal/notice.ts'
 import { renewalTask, renewalTaskRemoval } from '../renewal/windows-task.ts'
 import {
@@ -119,7 +119,7 @@ async function remove(context: Context, options: Options): Promise<void> {
   if ((await stateOf(name)) !== 'stopped') {
     await runWindows(['sc', 'stop', name])
     for (let waitedMs = 0; (await stateOf(name)) !== 'stopped'; waitedMs += POLL_MS) {
-      if (waitedMs > STOP_MS) throw usage(`${name} does not stop`)
+      if (waitedMs > STOP_MS) throw complaint('doesNotStop', { name })
       await delay(POLL_MS)
     }
   }
@@ -131,10 +131,10 @@ async function remove(context: Context, options: Options): Promise<void> {
 
 function nameOf({ name = NAME }: Options): string {
   if (process.platform !== 'win32') {
-    throw usage('services of Windows only; here systemd runs members: systemctl enable --now tranca')
+    throw complaint('windowsOnly')
   }
   if (/^[A-Za-z][\w-]{0,79}$/.test(name)) return name
-  throw usage(`--name: ${JSON.stringify(name)}: expected up to 80 letters, digits, - and _`)
+  throw complaint('notServiceName', { name: JSON.stringify(name) })
 }
 
 async function stateOf(name: string): Promise<ServiceState> {
@@ -145,7 +145,7 @@ async function planOf(name: string, config: string, logs: string | undefined): P
   const { listenAddresses, loadConfig } = await import('@tranca/node')
   const settings = loadConfig(config)
   const host = join(dirname(process.execPath), 'tranca-service.exe')
-  if (!existsSync(host)) throw usage(`${host} does not exist; the package for Windows brings it`)
+  if (!existsSync(host)) throw complaint('noServiceHost', { host })
   const logFile = join(resolve(logs ?? join(dirname(config), 'logs')), `${name}.log`)
   const { tls, license, hardlock, backup } = settings
   const pairs = [tls, tls?.client, tls?.admin].filter((pair) => pair !== undefined)
@@ -179,6 +179,6 @@ async function planOf(name: string, config: string, logs: string | undefined): P
 /** @throws CliError; the addresses of a configuration that was read have passed before */
 function portOf(address: string): number {
   const read = readAddress(address, { listen: true })
-  if (typeof read === 'string') throw usage(`${address}: expected ${read}`)
+  if (typeof read === 'string') throw complaint('expected', { subject: address, expected: read })
   return read.port
 }

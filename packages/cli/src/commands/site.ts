@@ -3,7 +3,7 @@ import type { Command } from 'commander'
 import { group, type Kit, leaf } from '../command-kit.ts'
 import type { Context } from '../context.ts'
 import { formatMoment } from '../durations.ts'
-import { CliError, usage } from '../errors.ts'
+import { CliError, complaint } from '../errors.ts'
 import { wholeNumber } from '../numbers.ts'
 import { productOf } from './license-options.ts'
 import { addSiteMember } from './site-member.ts'
@@ -163,7 +163,7 @@ async function delegate(context: Context, options: DelegateOptions, name: string
   const { siteUnitsMax } = wireLimits
   const named = wholeNumber('--min', options.min, 0, siteUnitsMax)
   const max = wholeNumber('--max', options.max, 1, siteUnitsMax)
-  if (max === undefined) throw usage('--max: missing')
+  if (max === undefined) throw complaint('missing', { flag: '--max' })
   // Without --min, the site keeps the units that it always has, as far as the new maximum allows.
   const share = (await siteNamed(context, name)).products.find((one) => one.product === product)
   const min = named ?? Math.min(share?.min ?? 0, max)

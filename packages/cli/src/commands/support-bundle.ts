@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import type { Command } from 'commander'
 import { type Kit, leaf } from '../command-kit.ts'
-import { usage } from '../errors.ts'
+import { complaint } from '../errors.ts'
 import { INSTALLED } from '../installed.ts'
 import { type Parts, partsOfCluster, partsOfMachine, writeBundle } from '../support/bundle.ts'
 
@@ -29,7 +29,7 @@ export function addSupportBundle(kit: Kit, program: Command): void {
       const nowMs = context.io.now()
       const moment = new Date(nowMs).toISOString().slice(0, 16).replace(/[-:]/g, '')
       const file = resolve(options.out ?? `tranca-support-${moment}.tar.gz`)
-      if (existsSync(file)) throw usage(`--out: ${file}: expected a new file`)
+      if (existsSync(file)) throw complaint('notNewFile', { file })
       // A cluster that does not answer is a reason to write one.
       const ofCluster = await context
         .withAdmin((admin) => partsOfCluster(admin, nowMs, context.texts))

@@ -5,6 +5,7 @@ import { group, type Kit, leaf } from '../command-kit.ts'
 import type { Context } from '../context.ts'
 import { formatMoment } from '../durations.ts'
 import { usage } from '../errors.ts'
+import { wrongRole } from './role-option.ts'
 
 /** People who sign in to the web pages with a name and a password. */
 export function addUser(kit: Kit, program: Command): void {
@@ -51,10 +52,7 @@ export function addUser(kit: Kit, program: Command): void {
     },
     async (context, options: { role?: string; passwordFile?: string }, name: string) => {
       const role = personRoles.find((each) => each === options.role)
-      if (role === undefined) {
-        const given = options.role === undefined ? 'missing' : `'${options.role}'`
-        throw usage(`--role: ${given}; expected ${personRoles.join(', ')}`)
-      }
+      if (role === undefined) throw wrongRole(options.role, personRoles)
       const { users } = await context.ask({ op: 'user.list' })
       if (users.some((one) => one.name === name)) {
         throw usage(context.texts.get('say.userExists', { name }))

@@ -7,7 +7,7 @@ import { readText } from '@tranca/tool/saved-file'
 import { AUTHORITY_DAYS, authorityRoom, DAYS, openAuthority } from '../authority-folder.ts'
 import { checkName, hostList, membersOfConfig, membersOfList } from '../certified-members.ts'
 import type { Context } from '../context.ts'
-import { usage } from '../errors.ts'
+import { complaint } from '../errors.ts'
 import { mustBeNew, readGiven, rewriteFile } from '../given-files.ts'
 import { INSTALLED, installedConnection } from '../installed.ts'
 import { wholeNumber } from '../numbers.ts'
@@ -54,7 +54,7 @@ export async function writeFolders(context: Context, options: InitOptions): Prom
 /** A new cluster: the folder of this machine, and one for each other machine, to be copied there. */
 async function begin(context: Context, options: InitOptions, folders: Folders): Promise<void> {
   if (options.cluster === undefined || options.members === undefined) {
-    throw usage('expected --cluster NAME and --members NAME=HOST,..., or --add HOST')
+    throw complaint('clusterOrAdd')
   }
   const cluster = checkName('--cluster', options.cluster)
   const members = membersOfList(options.members).map(({ id, name, hosts }) => ({ id, name, host: hosts[0]! }))
@@ -102,9 +102,9 @@ async function begin(context: Context, options: InitOptions, folders: Folders): 
 /** One more member of the cluster of this machine. */
 async function add(context: Context, options: InitOptions, folders: Folders): Promise<void> {
   const [host, second] = hostList('--add', options.add)
-  if (host === undefined) throw usage('--add: expected the host name or IP address of the new machine')
-  if (second !== undefined) throw usage('--add: expected one machine; run the command once for each')
-  if (options.members !== undefined) throw usage('--add, --members: expected only one of them')
+  if (host === undefined) throw complaint('addNoHost')
+  if (second !== undefined) throw complaint('addOneHost')
+  if (options.members !== undefined) throw complaint('onlyOne', { flags: '--add, --members' })
   const { loadConfig, parseConfig } = await import('@tranca/node')
   const file = join(folders.config, 'node.yml')
   const config = loadConfig(file)
@@ -117,14 +117,11 @@ async function add(context: Context, options: InitOptions, folders: Folders): Pr
   )
   const id = wholeNumber('--id', options.id, 1, wireLimits.memberIdMax) ?? nextId(folders, founders, before)
   const member = { id, name: `n${id}`, host }
-  if (known.members.some((each) => each.id === id))
-    throw usage(`--id: ${id} belongs to a member; expected a number that none has had`)
+  if (known.members.some((each) => each.id === id)) throw complaint('idTaken', { id })
   const isSecure = config.tls !== undefined
   // The same command again would make one more member of the same machine.
   if (options.id === undefined && before.includes(addressOf(host, PORTS.client)))
-    throw usage(
-      `--add: ${host} was prepared already: look into ${join(folders.config, 'others')}; expected another machine, or a new --id`,
-    )
+    throw complaint('addedAlready', { host, folder: join(folders.config, 'others') })
   const addresses = [...new Set([...before, ...clientAddresses([host])])]
   const target = folderFor(folders, member.name)
   mustBeNew([join(target, 'node.yml')])
@@ -237,7 +234,7 @@ async function newAuthority(context: Context, cluster: string, folders: Folders)
 
 /** Members on more than one machine speak over a network: in plain text only if somebody says so. */
 function securityOf({ insecure, tls }: InitOptions, members: readonly Place[]): boolean {
-  if (insecure && tls) throw usage('--tls and --insecure: expected one of them')
+  if (insecure && tls) throw complaint('oneOfThem', { flags: '--tls and --insecure' })
   return !insecure && (tls === true || members.some(({ host }) => !isLoopback(addressOf(host, PORTS.client))))
 }
 

@@ -8,7 +8,7 @@ import type { Config } from '@tranca/node'
 import { type Document, parseDocument } from 'yaml'
 import { installCertificates } from '../authority-folder.ts'
 import type { Context } from '../context.ts'
-import { usage } from '../errors.ts'
+import { sentenceOf, usage } from '../errors.ts'
 import { INSTALLED } from '../installed.ts'
 import { keepingOwner } from '../keep-owner.ts'
 import { hardlocksOfMachine } from '../machine-hardlocks.ts'
@@ -116,7 +116,7 @@ export async function parseUnwritten(text: string, file: string): Promise<Config
     return parseConfig(text, file)
   } catch (error) {
     // The place in a file that nobody has seen helps nobody.
-    throw usage((error as Error).message.replace(/^.*?node\.yml(?::\d+)*: /gm, ''))
+    throw usage(sentenceOf(error).map((lines) => lines.replace(/^.*?node\.yml(?::\d+)*: /gm, '')))
   }
 }
 

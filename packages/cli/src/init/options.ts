@@ -1,5 +1,5 @@
 import { networkInterfaces } from 'node:os'
-import { usage } from '../errors.ts'
+import { complaint } from '../errors.ts'
 import { wholeNumber } from '../numbers.ts'
 import type { Place } from './configuration.ts'
 import { interfaceFor, isOwn } from './network.ts'
@@ -45,9 +45,7 @@ export function ownPlace(options: InitOptions, members: readonly Place[]): Place
   const interfaces = networkInterfaces()
   const self = members.find(({ host }) => isOwn(interfaces, host))
   if (self !== undefined) return self
-  throw usage(
-    `--id: absent, and this machine has none of the addresses in --members; expected 1 to ${members.length}`,
-  )
+  throw complaint('noOwnAddress', { count: members.length })
 }
 
 export function virtualAddressOf(options: InitOptions): { address: string; interface: string } | undefined {
@@ -55,15 +53,11 @@ export function virtualAddressOf(options: InitOptions): { address: string; inter
   if (address === undefined) return undefined
   const [host = '', prefix] = address.split('/')
   if (!/^\d+$/.test(prefix ?? '')) {
-    throw usage(
-      `--address: ${JSON.stringify(address)}: expected an address with its prefix, such as 10.0.0.10/24`,
-    )
+    throw complaint('noPrefix', { address: JSON.stringify(address) })
   }
   const device = options.interface ?? interfaceFor(networkInterfaces(), host)
   if (device !== undefined) return { address, interface: device }
-  throw usage(
-    `--address: no interface of this machine is in the network of ${host}; expected --interface NAME`,
-  )
+  throw complaint('noInterface', { host })
 }
 
 /** The items of an option, separated by commas. */

@@ -1,6 +1,6 @@
 import { checkName, membersOfList } from '../certified-members.ts'
 import type { Context } from '../context.ts'
-import { CliError, usage } from '../errors.ts'
+import { CliError, sentenceOf, usage } from '../errors.ts'
 import { readGiven } from '../given-files.ts'
 import { type StartOptions, virtualAddressOf } from './options.ts'
 
@@ -68,7 +68,7 @@ async function answerTo(
       return answer
     } catch (error) {
       if (!(error instanceof CliError) || attempt === ATTEMPTS_MAX) throw error
-      out.warn('say.askAgain', { why: texts.phrase(error.message) })
+      out.warn('say.askAgain', { why: texts.phrase(sentenceOf(error)) })
     }
   }
 }

@@ -1,4 +1,5 @@
 import { readTitledTable, type TitledTable } from '@tranca/tool'
+import { complaint } from '../errors.ts'
 
 // The columns of a table of counters. A table whose titles or cells can be read in two ways is refused.
 
@@ -54,13 +55,13 @@ export function readColumns(text: string, needed: readonly Column[]): Columns {
 function checkTitles(table: TitledTable<Column>, unused: TitledTable<Column>['titles']): void {
   const { line, places } = table
   if (table.titles.some(({ plain }) => plain.startsWith('xf_'))) {
-    throw new Error(`line ${line}: this is SXF, which has single numbers and no counters; export SXE`)
+    throw complaint('notSxe', { line })
   }
   for (const [column, at] of places) {
     const second = unused.find(({ plain }) => (titles[column] as readonly string[]).includes(plain))
     if (second === undefined) continue
     const first = table.titles[at]!.text
-    throw new Error(`line ${line}: "${first}" and "${second.text}" are both the column ${column}; remove one`)
+    throw complaint('columnTwice', { line, first, second: second.text, column })
   }
   const suspects = hints.flatMap(([column, hint]) => {
     const title = places.has(column) ? undefined : unused.find(({ plain }) => hint.test(plain))
@@ -69,7 +70,7 @@ function checkTitles(table: TitledTable<Column>, unused: TitledTable<Column>['ti
   if (suspects.length === 0) return
   const found = suspects.map(({ title }) => title).join(', ')
   const known = suspects.map(({ column }) => column).join(', ')
-  throw new Error(`line ${line}: ${found} would not be used; rename to ${known}, or remove`)
+  throw complaint('columnsUnused', { line, found, known })
 }
 
 /** A separator too many or too few moves cells into other columns: `4,711` without quotes would be 4. */
@@ -81,8 +82,6 @@ function checkCellCounts({ titles: found, places, rows }: TitledTable<Column>): 
     const isSplit =
       all.length > found.length && /^\d{1,3},\d{3}$/.test(all.slice(numberAt, numberAt + 2).join())
     if (all.length >= neededCount && !isSplit && all.slice(count).every((cell) => cell === '')) continue
-    throw new Error(
-      `line ${line}: ${all.length} cells for ${count} titles; look for a separator too many or too few`,
-    )
+    throw complaint('cellCount', { line, cells: all.length, count })
   }
 }

@@ -1,3 +1,4 @@
+import { complaint } from '../errors.ts'
 import type { NumberingLine, NumberingTable, Place } from './table.ts'
 
 // A spreadsheet turns branch 0101 into 101. Such a line would make a new counter, and the real one would stay behind.
@@ -60,9 +61,7 @@ export function checkLookalikes({ lines, present }: NumberingTable, counters: re
       continue
     }
     if (/\p{Cc}/u.test(line.name + line.company + line.branch)) {
-      throw new Error(
-        `line ${line.line}: '${shown(line)}' has a control character, such as a tab or a line break`,
-      )
+      throw complaint('controlCharacter', { line: line.line, counter: shown(line) })
     }
     const sibling = companies.has(companyKey(line)) ? [] : likeCompany.get(looseKey({ ...line, branch: '' }))
     const meant =
@@ -71,17 +70,13 @@ export function checkLookalikes({ lines, present }: NumberingTable, counters: re
     const scoped = likePartial.get(partialKey(line))?.[0]
     const column = missing.find((part) => line[part] === '' && scoped?.[part])
     if (column !== undefined) {
-      throw new Error(
-        `line ${line.line}: the column "${column}" is missing, and the cluster has '${shown(scoped!)}'`,
-      )
+      throw complaint('columnMissing', { line: line.line, column, scoped: shown(scoped!) })
     }
   }
 }
 
 function lookalike(line: NumberingLine, meant: Named): Error {
-  return new Error(
-    `line ${line.line}: '${shown(line)}' looks like '${shown(meant)}' with other zeros or case; format the columns as text, and write them as the ERP does`,
-  )
+  return complaint('lookalike', { line: line.line, counter: shown(line), meant: shown(meant) })
 }
 
 /** The first line whose company or branch may have lost zeros, where no counter of its sequence proves that. */

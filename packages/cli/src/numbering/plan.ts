@@ -1,4 +1,6 @@
 import type { SequenceSpec } from '@tranca/client'
+import { complaint } from '../errors.ts'
+import { say } from '../texts/complaints.ts'
 import { groupBy, loose } from './lookalikes.ts'
 import { checkPeriod } from './period.ts'
 import { checkDistinct, counterKey, type NumberingLine, type NumberingTable, type Place } from './table.ts'
@@ -49,9 +51,7 @@ export function withLibraryCounters(table: NumberingTable, counters: readonly Co
       const [first, second] = [found, other].map(
         ({ name, company, branch }) => `${name} ${company}/${branch}`,
       )
-      throw new Error(
-        `line ${line.line}: '${line.name}' may be '${first}' or '${second}'; give the full name and the company`,
-      )
+      throw complaint('ambiguous', { line: line.line, name: line.name, first, second })
     }
     // A counter with a key of its own has no company.
     const moved = { ...line, name: found.name, company: found.company && (line.company || found.company) }
@@ -83,7 +83,7 @@ export function planOf(
   return lines.map((line) => {
     const spec = specs.get(line.name)!
     const now = lasts.get(counterKey(line))
-    if (now === undefined) checkPeriod(`line ${line.line}: period`, line.period, spec.reset)
+    if (now === undefined) checkPeriod(say('periodOfLine', { line: line.line }), line.period, spec.reset)
     checkFit(line, spec)
     const value = line.last.padStart(spec.width, '0')
     const difference = now === undefined ? 'new' : value > now ? 'forward' : value === now ? 'same' : 'behind'
@@ -101,7 +101,7 @@ function specOf(lines: readonly NumberingLine[], usualWidth: number): SequenceSp
   )
   const word = lines.find(({ last }) => /^[A-Z]+$/.test(last))
   if (word !== undefined && !lines.some(({ last }) => /[A-Z]/.test(last) && /\d/.test(last))) {
-    throw new Error(`line ${word.line}: '${word.last}' is not a number of a sequence`)
+    throw complaint('onlyLetters', { line: word.line, last: word.last })
   }
   // 2026, 2026-11 or 2026-11-21.
   const parts = lines[0]!.period.split('-').filter(Boolean).length
@@ -121,13 +121,13 @@ function checkFit(
 ): void {
   const hasLetters = /[A-Z]/.test(last)
   if (hasLetters && digits === 'decimal') {
-    throw new Error(`line ${line}: '${last}' has letters, and the numbers of '${name}' have none`)
+    throw complaint('hasLetters', { line, last, name })
   }
   // A spreadsheet cuts no zeros from a value with letters.
   if (last.length > width || (hasLetters && last.length < width)) {
-    throw new Error(`line ${line}: '${last}' has ${last.length} digits, and '${name}' has ${width}`)
+    throw complaint('otherWidth', { line, last, length: last.length, name, width })
   }
   if (period === '' && reset !== 'never') {
-    throw new Error(`line ${line}: the period is missing, and other lines of '${name}' have one`)
+    throw complaint('noPeriod', { line, name })
   }
 }

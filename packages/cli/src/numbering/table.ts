@@ -1,5 +1,8 @@
 import type { SequenceSpec } from '@tranca/client'
 import type { TableRow } from '@tranca/tool'
+import type { Sentence } from '@tranca/tool/sentences'
+import { complaint } from '../errors.ts'
+import { say } from '../texts/complaints.ts'
 import { type Column, type Columns, readColumns } from './columns.ts'
 
 export interface Place {
@@ -59,39 +62,37 @@ export function checkDistinct(lines: readonly NumberingLine[]): void {
   for (const one of lines) {
     const key = counterKey(one)
     const before = seen.get(key)
-    if (before !== undefined)
-      throw new Error(`lines ${before} and ${one.line}: the same counter of ${one.name} twice`)
+    if (before !== undefined) throw complaint('counterTwice', { before, line: one.line, name: one.name })
     seen.set(key, one.line)
   }
 }
 
 function lineOf({ line, cells }: TableRow<Column>, { isNext, isErp }: Columns): NumberingLine {
-  const refuse = (cause: string) => new Error(`line ${line}: ${cause}`)
+  const refuse = (cause: Sentence) => complaint('inLine', { line, cause })
   const { last: number, period } = cells
   const size = cells.width.replace(/[.,]0+$/, '')
   // Some systems write an accent as a character of its own: the name would be another one.
   const name = cells.name.normalize('NFC')
-  if (name === '') throw refuse('the name is missing')
+  if (name === '') throw refuse(say('noName'))
   for (const column of ['name', 'company', 'branch', 'period', 'last'] as const) {
     const cell = cells[column]
-    if (NO_VALUE.test(cell))
-      throw refuse(`${quoted(cell)} in the column ${column} stands for a missing value`)
+    if (NO_VALUE.test(cell)) throw refuse(say('noValue', { cell: quoted(cell), column }))
     if (EXPONENT.test(cell)) {
-      throw refuse(`${quoted(cell)} has lost its digits; format the column as text and save again`)
+      throw refuse(say('digitsLost', { cell: quoted(cell) }))
     }
   }
-  if (!/^[0-9A-Z]{1,20}$/.test(number)) throw refuse(`${quoted(number)} is not a number of a sequence`)
-  if (size !== '' && !/^0*([1-9]|1\d|20)$/.test(size)) throw refuse(`width ${quoted(size)}, expected 1 to 20`)
+  if (!/^[0-9A-Z]{1,20}$/.test(number)) throw refuse(say('notNumber', { number: quoted(number) }))
+  if (size !== '' && !/^0*([1-9]|1\d|20)$/.test(size)) throw refuse(say('notWidth', { size: quoted(size) }))
   const digits = (['decimal', 'soma1'] as const).find((one) => one === cells.digits.toLowerCase())
   if (digits === undefined && cells.digits !== '') {
-    throw refuse(`digits ${quoted(cells.digits)}, expected decimal or soma1`)
+    throw refuse(say('notDigits', { digits: quoted(cells.digits) }))
   }
-  if (isNext && /^0+$/.test(number)) throw refuse(`${quoted(number)} cannot be the next number`)
+  if (isNext && /^0+$/.test(number)) throw refuse(say('notNext', { number: quoted(number) }))
   const hasLetters = /[A-Z]/.test(number)
   const shown = hasLetters || /^0./.test(number) ? number.length : undefined
   const place = isErp ? placeOfKey(name, cells) : cells
   if (cells.company !== '' && cells.company !== place.company) {
-    throw refuse(`company ${quoted(cells.company)}, but the key ${quoted(cells.branch)} names another one`)
+    throw refuse(say('otherCompany', { company: quoted(cells.company), branch: quoted(cells.branch) }))
   }
   return {
     line,

@@ -3,7 +3,7 @@ import { printable } from '@tranca/tool'
 import { readText } from '@tranca/tool/saved-file'
 import { TABLE_LIMITS } from '@tranca/tool/saved-text'
 import type { Context } from '../context.ts'
-import { usage } from '../errors.ts'
+import { sentenceOf, usage } from '../errors.ts'
 import { refusedLine } from '../explain.ts'
 import { collect, type Reader } from '../pages.ts'
 import { inBatches } from './batches.ts'
@@ -110,6 +110,6 @@ function about<T>(label: string, work: () => T): T {
   try {
     return work()
   } catch (error) {
-    throw usage(`${label}: ${printable((error as Error).message)}`)
+    throw usage(sentenceOf(error).map((reason) => `${label}: ${printable(reason)}`))
   }
 }

@@ -9,7 +9,7 @@ import {
   memberFiles,
 } from '@tranca/certificates'
 import { authorityRoom, DAYS, type KeptAuthority, signerOf, writeKeptAuthority } from '../authority-folder.ts'
-import { CliError, usage } from '../errors.ts'
+import { CliError, complaint } from '../errors.ts'
 import { readGiven, rewriteFile } from '../given-files.ts'
 import { publishNotice } from './notice.ts'
 
@@ -71,7 +71,7 @@ async function renewPair(
   { days, nowMs, wanted }: Update & { readonly wanted: KeptAuthority },
 ): Promise<boolean> {
   const pem = readGiven('certificate', pair.cert)
-  if (certificatesIn(pem).length === 0) throw usage(`${pair.cert}: no certificate in it (PEM)`)
+  if (certificatesIn(pem).length === 0) throw complaint('noCertificate', { cert: pair.cert })
   const issuer = issuerOf(pem, ours)
   // An administrator has replaced it with a certificate of another authority, and renews it there.
   if (issuer === undefined) return false

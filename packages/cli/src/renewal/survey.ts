@@ -2,7 +2,7 @@ import { join } from 'node:path'
 import { openAdmin, type ResultOf, TrancaError } from '@tranca/client'
 import { factsOf } from '@tranca/health'
 import type { Context } from '../context.ts'
-import { usage } from '../errors.ts'
+import { complaint } from '../errors.ts'
 import { installedConnection } from '../installed.ts'
 import { networkOptions } from '../network-options.ts'
 
@@ -16,7 +16,7 @@ export interface MemberReport {
 export async function survey({ client }: Context, config: string): Promise<MemberReport[]> {
   const file = join(config, 'connection.json')
   const connection = installedConnection({ TRANCA_CONNECTION: file })
-  if (connection === undefined) throw usage(`${file}: absent; expected the file that tranca init has written`)
+  if (connection === undefined) throw complaint('noConnectionFile', { file })
   const admin = openAdmin(connection.addresses, { ...networkOptions(connection.tls ?? {}, {}), client })
   try {
     const reports = await admin.statusOfAll()

@@ -1,5 +1,7 @@
 import { isIP, isIPv4 } from 'node:net'
-import { usage } from '../errors.ts'
+import type { Sentence } from '@tranca/tool/sentences'
+import { complaint } from '../errors.ts'
+import { say } from '../texts/complaints.ts'
 
 /** Old address to new one: of one machine, or of a whole IPv4 network, in which each machine keeps its last part. */
 export interface Rule {
@@ -13,19 +15,18 @@ export type NewHost = (host: string) => string | undefined
 /** Reads `10.0.0.0/24=10.1.0.0/24` or `10.0.0.1=10.1.0.1`; in files, spaces may stand in place of `=`. */
 export function parseRule(text: string): Rule {
   const [from = '', to = '', ...rest] = text.trim().split(/\s*=\s*|\s+/)
-  const complain = (expected: string) => usage(`${JSON.stringify(text)}: expected ${expected}`)
-  if (from === '' || to === '' || rest.length > 0) throw complain('OLD=NEW, such as 10.0.0.0/24=10.1.0.0/24')
+  const complain = (expected: Sentence) => complaint('expected', { subject: JSON.stringify(text), expected })
+  if (from === '' || to === '' || rest.length > 0) throw complain(say('ruleForm'))
   const networks = [from, to].filter((side) => side.includes('/'))
-  if (networks.length === 1) throw complain('a network on both sides, or an address on both sides')
+  if (networks.length === 1) throw complain(say('ruleSides'))
   if (networks.length === 0) {
     const wrong = [from, to].find((side) => !isHost(side))
-    if (wrong !== undefined) throw complain(`an address or a name without a port, in place of ${wrong}`)
+    if (wrong !== undefined) throw complain(say('ruleHost', { wrong }))
     return { from, to }
   }
   const [old, fresh] = [parseNetwork(from), parseNetwork(to)]
-  if (old === undefined || fresh === undefined)
-    throw complain('IPv4 networks such as 10.0.0.0/24; write other addresses one by one')
-  if (old.bits !== fresh.bits) throw complain('two networks of the same size')
+  if (old === undefined || fresh === undefined) throw complain(say('ruleIpv4'))
+  if (old.bits !== fresh.bits) throw complain(say('ruleSizes'))
   return { from, to }
 }
 

@@ -3,7 +3,7 @@ import { writeWhole } from '@tranca/certificates'
 import { isRefusedAs, readText } from '@tranca/tool/saved-file'
 import { Context } from '../context.ts'
 import { parseDuration } from '../durations.ts'
-import { CliError, usage } from '../errors.ts'
+import { CliError, complaint, failed } from '../errors.ts'
 import { INSTALLED } from '../installed.ts'
 
 /** How this site reaches its center: written by `tranca site join`, read by `tranca site run`. */
@@ -62,21 +62,21 @@ export function readSettings(file = SITE_FILE): SiteSettings {
   } catch {
     // The same complaint as about another file.
   }
-  throw usage(`--config: ${file} was not written by 'tranca site join'`)
+  throw complaint('notSiteFile', { file })
 }
 
 export function writeSettings(settings: SiteSettings, file = SITE_FILE): void {
   try {
     writeWhole(file, `${JSON.stringify(settings, null, 2)}\n`, 0o600)
   } catch (error) {
-    throw usage(`--config: ${file}: ${(error as Error).message}`)
+    throw failed(`--config: ${file}`, error)
   }
 }
 
 export function leaseOf({ lease }: SiteSettings): number {
   const leaseMs = parseDuration(lease)
   if (leaseMs >= HOUR_MS && leaseMs <= LEASE_HOURS_MAX * HOUR_MS) return leaseMs
-  throw usage(`--lease: '${lease}': expected 1h to ${LEASE_HOURS_MAX}h`)
+  throw complaint('leaseRange', { lease, max: LEASE_HOURS_MAX })
 }
 
 /** Asks the center as this context asks the cluster of the site. */

@@ -1,6 +1,11 @@
+import { hardlockAdvice } from '@tranca/hardlock'
+import { hardlockTexts } from '@tranca/hardlock/texts'
+import { reports } from '@tranca/node/texts'
+import { catalog, readerOf, type Sentence } from '@tranca/tool/sentences'
 import { en, type TextKey } from './en.ts'
-import { inPortuguese } from './phrases.ts'
+import { hardlockAdvicePtBr } from './hardlock.ts'
 import { ptBr } from './pt-br.ts'
+import { received } from './received.ts'
 
 export type { TextKey } from './en.ts'
 
@@ -10,6 +15,9 @@ export type Language = (typeof languages)[number]
 export const catalogues: Readonly<Record<Language, Readonly<Record<TextKey, string>>>> = { en, 'pt-BR': ptBr }
 
 export type TextValues = Readonly<Record<string, string | number | undefined>>
+
+/** Made at its first use: most calls make no mistake. */
+let read: ReturnType<typeof readerOf> | undefined
 
 /** The texts of one language. */
 export class Texts {
@@ -31,9 +39,14 @@ export class Texts {
     return Object.hasOwn(en, key) ? this.get(key as TextKey, values) : undefined
   }
 
-  /** A sentence in English that was made where no language is known. */
-  phrase(text: string): string {
-    return this.language === 'en' ? text : inPortuguese(text)
+  /** A sentence that was made where no language is known. Finished English that no catalog has stays as it is. */
+  phrase(text: Sentence | string): string {
+    if (this.language === 'en') return String(text)
+    if (typeof text !== 'string') return text.in(this.language, (english) => this.phrase(english))
+    read ??= readerOf(reports, hardlockTexts, catalog(hardlockAdvice, hardlockAdvicePtBr), received)
+    const sentence = read(text)
+    if (sentence !== undefined) return this.phrase(sentence)
+    return text.includes('\n') ? text.replace(/.+/g, (line) => this.phrase(line)) : text
   }
 }
 

@@ -8,6 +8,7 @@ import type { Driver, FoundDevice, Hardlock } from '../hardlock.ts'
 import { limits } from '../limits.ts'
 import { readable } from '../readable.ts'
 import { readHardlockFile } from '../saved-file.ts'
+import { say } from '../texts.ts'
 import { Turns } from '../turns.ts'
 import { parseToken, type SoftToken } from './token.ts'
 
@@ -29,7 +30,7 @@ export function softDriver(options: { folder: string; permission: SoftPermission
   const { folder, permission } = options
   const mustBeAllowed = () => {
     if (permission()?.allowed === true) return
-    throw new HardlockError('NOT_ALLOWED', 'the license key in force does not allow soft hardlocks')
+    throw new HardlockError('NOT_ALLOWED', say('softNotAllowed'))
   }
   return {
     name: NAME,
@@ -44,7 +45,7 @@ export function softDriver(options: { folder: string; permission: SoftPermission
     async open(serial) {
       mustBeAllowed()
       const found = (await this.enumerate()).find((one) => one.serial === serial)
-      if (!found) throw new HardlockError('NOT_FOUND', `no soft hardlock with serial ${serial} in ${folder}`)
+      if (!found) throw new HardlockError('NOT_FOUND', say('noSoft', { serial, folder }))
       const hold = await holdDevice(await realpath(found.place))
       try {
         return open(found, await readToken(found.place), { hold, mustBeAllowed })
@@ -66,9 +67,9 @@ function open(
   const turns = new Turns(name)
   const mustBeThere = async () => {
     const now = await readToken(file).catch((cause: unknown) => {
-      throw new HardlockError('LOST', `${name}: its file ${file} is gone`, { cause })
+      throw new HardlockError('LOST', say('fileGone', { name, file }), { cause })
     })
-    if (now.serial !== token.serial) throw new HardlockError('LOST', `${name}: its file was replaced`)
+    if (now.serial !== token.serial) throw new HardlockError('LOST', say('fileReplaced', { name }))
   }
   return {
     device,
@@ -89,7 +90,7 @@ function open(
 async function filesIn(folder: string): Promise<string[]> {
   const names = await readdir(folder).catch((cause: NodeJS.ErrnoException) => {
     if (cause.code === 'ENOENT') return []
-    throw new HardlockError('NO_PERMISSION', `${folder} cannot be read`, { cause })
+    throw new HardlockError('NO_PERMISSION', say('unreadable', { file: folder }), { cause })
   })
   return names
     .filter((name) => name.endsWith(SUFFIX))
@@ -100,16 +101,13 @@ async function filesIn(folder: string): Promise<string[]> {
 
 async function readToken(file: string): Promise<SoftToken> {
   const { mode, size } = await stat(file).catch((cause: unknown) => {
-    throw new HardlockError('LOST', `${file} is gone`, { cause })
+    throw new HardlockError('LOST', say('gone', { file }), { cause })
   })
   if (process.platform !== 'win32' && (mode & 0o077) !== 0) {
-    throw new HardlockError('NO_PERMISSION', `${file} can be read by others, expected mode 0600`)
+    throw new HardlockError('NO_PERMISSION', say('exposed', { file }))
   }
   if (size > limits.fileSizeMax) {
-    throw new HardlockError(
-      'FILE_DAMAGED',
-      `${file} has ${size} bytes, expected at most ${limits.fileSizeMax}`,
-    )
+    throw new HardlockError('FILE_DAMAGED', say('tooLarge', { file, size, max: limits.fileSizeMax }))
   }
-  return parseToken(readHardlockFile(file, new HardlockError('LOST', `${file} is gone`)), file)
+  return parseToken(readHardlockFile(file, new HardlockError('LOST', say('gone', { file }))), file)
 }

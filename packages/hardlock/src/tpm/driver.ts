@@ -5,6 +5,7 @@ import { type Hold, heldSerial, holdDevice } from '../exclusive.ts'
 import type { CloneRequest, Driver, FoundDevice, Hardlock } from '../hardlock.ts'
 import { limits } from '../limits.ts'
 import { readHardlockFile } from '../saved-file.ts'
+import { say } from '../texts.ts'
 import { Turns } from '../turns.ts'
 import { type CloneFile, parseCloneFile, unpackClone } from './clone-file.ts'
 import { isEarlierSecret, serialOf } from './keys.ts'
@@ -165,15 +166,15 @@ function cloneInFile(
   own: string,
   { path, cloneFile, serial = own }: Parameters<typeof openTpmHardlock>[0],
 ): CloneFile {
-  if (own !== serial) throw new HardlockError('NOT_FOUND', `the TPM at ${path} is ${own}, not ${serial}`)
-  if (cloneFile === undefined) throw new HardlockError('NO_CLONE', `${own} has no secret`)
+  if (own !== serial) throw new HardlockError('NOT_FOUND', say('otherTpm', { path, own, serial }))
+  if (cloneFile === undefined) throw new HardlockError('NO_CLONE', say('noSecret', { name: own }))
   const clone = readCloneFile(cloneFile)
   if (clone.serial === own) return clone
-  throw new HardlockError('WRONG_DEVICE', `${cloneFile} was made for ${clone.serial}, not for ${own}`)
+  throw new HardlockError('WRONG_DEVICE', say('otherClone', { cloneFile, serial: clone.serial, own }))
 }
 
 function readCloneFile(file: string): CloneFile {
-  const absent = new HardlockError('NOT_PROGRAMMED', `${file} is not there: this TPM has no clone file yet`)
+  const absent = new HardlockError('NOT_PROGRAMMED', say('noCloneFile', { file }))
   return parseCloneFile(readHardlockFile(file, absent), file)
 }
 

@@ -1,6 +1,7 @@
 import { promisify } from 'node:util'
 import { HardlockError, type HardlockErrorCode } from '../errors.ts'
 import { limits } from '../limits.ts'
+import { say } from '../texts.ts'
 import { COMMAND_BLOCKED } from './response-codes.ts'
 import type { TpmTransport } from './wire.ts'
 
@@ -43,7 +44,7 @@ export async function openTbs(): Promise<TpmTransport> {
   return {
     freesKeys: true,
     async exchange(command) {
-      if (closing) throw new HardlockError('LOST', `${LIBRARY} is closed`)
+      if (closing) throw new HardlockError('LOST', say('closed', { name: LIBRARY }))
       const answer = Buffer.alloc(limits.tpmResponseSizeMax)
       const size = [answer.length]
       const sent = submit(context, LOCALITY_ZERO, PRIORITY_NORMAL, command, command.length, answer, size)
@@ -74,13 +75,16 @@ async function loadLibrary(): Promise<NonNullable<typeof functions>> {
       close: declare('Tbsip_Context_Close(void *context)'),
     }
   } catch (cause) {
-    throw new HardlockError('NO_LIBRARY', `${LIBRARY} cannot be opened`, { cause })
+    throw new HardlockError('NO_LIBRARY', say('cannotOpen', { path: LIBRARY }), { cause })
   }
 }
 
 function check(name: string, result: number): void {
   if (result === 0) return
   const cause = CAUSES.get(result) ?? 'REFUSED'
-  if (cause === 'NOT_FOUND') throw new HardlockError('NOT_FOUND', `there is no TPM at ${LIBRARY}`)
-  throw new HardlockError(cause, `${LIBRARY} refuses command ${name} with 0x${result.toString(16)}`)
+  if (cause === 'NOT_FOUND') throw new HardlockError('NOT_FOUND', say('noTpm', { path: LIBRARY }))
+  throw new HardlockError(
+    cause,
+    say('commandRefused', { name: LIBRARY, code: name, result: `0x${result.toString(16)}` }),
+  )
 }

@@ -1,6 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import { HardlockError } from '../errors.ts'
 import { limits } from '../limits.ts'
+import { say } from '../texts.ts'
 import { isOurs, storageTemplate } from './keys.ts'
 import { causeOf } from './response-codes.ts'
 import { Reader, sized, type TpmTransport, u8, u16, u32 } from './wire.ts'
@@ -115,12 +116,12 @@ export class Tpm {
     for (let attempt = 0; ; attempt++) {
       const answer = await this.#exchange(command)
       if (answer.length < HEAD_SIZE || answer.readUInt32BE(2) !== answer.length) {
-        throw new HardlockError('GARBLED', `${this.#name}: answer of ${answer.length} bytes`)
+        throw new HardlockError('GARBLED', say('shortAnswer', { name: this.#name, size: answer.length }))
       }
       const result = answer.readUInt32BE(6)
       if (result === 0) return answer
       if (result === NO_ROOM) {
-        const text = `${this.#name} is full of keys of other programs: use /dev/tpmrm0, or restart the machine`
+        const text = say('tpmFull', { name: this.#name })
         throw new HardlockError('IN_USE', text)
       }
       if (!AGAIN.includes(result) || attempt >= limits.tpmRetriesMax) throw this.#refusal(code, result)
@@ -130,7 +131,10 @@ export class Tpm {
 
   #refusal(code: number, result: number): HardlockError {
     const cause = causeOf(result, { asOwner: code === Code.createPrimary, ofClone: code === Code.import })
-    return new HardlockError(cause, `${this.#name} refuses command ${hex(code)} with ${hex(result)}`)
+    return new HardlockError(
+      cause,
+      say('commandRefused', { name: this.#name, code: hex(code), result: hex(result) }),
+    )
   }
 
   #exchange(command: Buffer): Promise<Buffer> {

@@ -2,6 +2,7 @@ import { open, stat } from 'node:fs/promises'
 import { connect } from 'node:net'
 import { HardlockError } from '../errors.ts'
 import { limits } from '../limits.ts'
+import { say } from '../texts.ts'
 import { openTbs } from './tbs.ts'
 import type { TpmTransport } from './wire.ts'
 
@@ -24,10 +25,10 @@ export async function openTpm(path: string): Promise<TpmTransport> {
   } catch (cause) {
     const { code } = cause as NodeJS.ErrnoException
     if (code === 'EACCES' || code === 'EPERM') {
-      throw new HardlockError('NO_PERMISSION', `${path} cannot be opened`, { cause })
+      throw new HardlockError('NO_PERMISSION', say('cannotOpen', { path }), { cause })
     }
-    if (code === 'EBUSY') throw new HardlockError('IN_USE', `${path} is used by another process`, { cause })
-    throw new HardlockError('NOT_FOUND', `there is no TPM at ${path}`, { cause })
+    if (code === 'EBUSY') throw new HardlockError('IN_USE', say('inUse', { path }), { cause })
+    throw new HardlockError('NOT_FOUND', say('noTpm', { path }), { cause })
   }
 }
 
@@ -40,7 +41,7 @@ async function openDevice(path: string): Promise<TpmTransport> {
         const { bytesRead, buffer } = await file.read(Buffer.alloc(limits.tpmResponseSizeMax))
         return buffer.subarray(0, bytesRead)
       } catch (cause) {
-        throw new HardlockError('LOST', `${path} does not answer any more`, { cause })
+        throw new HardlockError('LOST', say('silent', { path }), { cause })
       }
     },
     close: () => file.close(),
@@ -69,7 +70,7 @@ async function openSocket(path: string): Promise<TpmTransport> {
   })
   socket.on('error', () => undefined)
   socket.on('close', () => {
-    lost = new HardlockError('LOST', `${path} does not answer any more`)
+    lost = new HardlockError('LOST', say('silent', { path }))
     waiting?.reject(lost)
   })
   return {

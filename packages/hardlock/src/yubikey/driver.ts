@@ -8,6 +8,7 @@ import type { Driver, FoundDevice, Hardlock, Secret } from '../hardlock.ts'
 import { limits } from '../limits.ts'
 import { mustHaveBoth } from '../programmed.ts'
 import { readable } from '../readable.ts'
+import { say } from '../texts.ts'
 import { Turns } from '../turns.ts'
 import { Key } from './key.ts'
 import { hidBus } from './node-hid-bus.ts'
@@ -26,7 +27,7 @@ export function yubikeyDriver(bus: KeyBus = hidBus()): Driver {
     enumerate: () => enumerate(bus),
     async open(serial) {
       const found = (await enumerate(bus)).find((one) => one.serial === serial)
-      if (!found) throw new HardlockError('NOT_FOUND', `no ${NAME} with serial ${serial} is plugged in`)
+      if (!found) throw new HardlockError('NOT_FOUND', say('notPlugged', { model: NAME, serial }))
       const hold = await holdDevice(found.place)
       const opening = open(bus, found, hold)
       try {
@@ -96,7 +97,7 @@ async function open(bus: KeyBus, device: FoundDevice, hold: Hold): Promise<Hardl
 /** The path may be another key's by now: the serial says whose it is. */
 async function mustBe(device: FoundDevice, key: Key, name: string): Promise<void> {
   const serial = await key.serial()
-  if (String(serial) !== device.serial) throw new HardlockError('LOST', `${name} was replaced by ${serial}`)
+  if (String(serial) !== device.serial) throw new HardlockError('LOST', say('replaced', { name, serial }))
 }
 
 /** Other programs know nothing of our hold, and may ask the key something in the middle of an answer. */

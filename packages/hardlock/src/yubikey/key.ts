@@ -1,6 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import { HardlockError } from '../errors.ts'
 import { limits } from '../limits.ts'
+import { say } from '../texts.ts'
 import {
   Command,
   Flag,
@@ -62,7 +63,7 @@ export class Key {
       if (status.programSequence === ((before + 1) & 0xff)) return
       await pause(limits.pollMs)
     }
-    throw new HardlockError('REFUSED', `${this.#name} did not take the configuration of slot ${slot}`)
+    throw new HardlockError('REFUSED', say('slotNotTaken', { name: this.#name, slot }))
   }
 
   async #ask(command: Command, payload: Uint8Array, size: number): Promise<Buffer> {
@@ -86,7 +87,7 @@ export class Key {
       else if ((flags & Flag.write) === 0) return
       await pause(limits.pollMs)
     }
-    throw new HardlockError('TIMED_OUT', `${this.#name} does not take a request`)
+    throw new HardlockError('TIMED_OUT', say('takesNoRequest', { name: this.#name }))
   }
 
   async #receive(size: number): Promise<Buffer> {
@@ -101,17 +102,17 @@ export class Key {
         await this.#transport.write(resetReport())
         const bytes = parts.bytes(size)
         if (bytes) return bytes
-        throw new HardlockError('GARBLED', `${this.#name}: the checksum of an answer does not fit`)
+        throw new HardlockError('GARBLED', say('badChecksum', { name: this.#name }))
       }
       if ((flags & Flag.touch) !== 0) {
         await this.#transport.write(resetReport())
-        throw new HardlockError('TOUCH_NEEDED', `${this.#name} waits for a finger`)
+        throw new HardlockError('TOUCH_NEEDED', say('needsTouch', { name: this.#name }))
       }
-      if (!parts.isEmpty) throw new HardlockError('GARBLED', `${this.#name}: an answer ended in its middle`)
+      if (!parts.isEmpty) throw new HardlockError('GARBLED', say('answerCut', { name: this.#name }))
       // A key that works shows it in its flags; one that was idle twice has refused.
-      if (flags === 0 && ++idle > 1) throw new HardlockError('REFUSED', `${this.#name} gave no answer`)
+      if (flags === 0 && ++idle > 1) throw new HardlockError('REFUSED', say('noAnswer', { name: this.#name }))
       await pause(flags === 0 ? IDLE_MS : limits.pollMs)
     }
-    throw new HardlockError('TIMED_OUT', `${this.#name} works on an answer and does not end`)
+    throw new HardlockError('TIMED_OUT', say('endless', { name: this.#name }))
   }
 }

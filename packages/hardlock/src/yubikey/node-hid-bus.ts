@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs'
 import { HardlockError } from '../errors.ts'
 import { limits } from '../limits.ts'
+import { say } from '../texts.ts'
 import { REPORT_SIZE } from './reports.ts'
 import type { KeyBus, KeyTransport } from './transport.ts'
 
@@ -25,7 +26,7 @@ export function hidBus(library: () => Promise<NodeHid> = nodeHid): KeyBus {
       const devices = await load()
         .then((hid) => hid.devicesAsync())
         .catch((cause: unknown) => {
-          throw new HardlockError('NO_LIBRARY', 'USB devices cannot be listed; libusb-1.0 may be missing', {
+          throw new HardlockError('NO_LIBRARY', say('noUsb'), {
             cause,
           })
         })
@@ -41,8 +42,8 @@ export function hidBus(library: () => Promise<NodeHid> = nodeHid): KeyBus {
       } catch (cause) {
         const isThere = !path.startsWith('/') || existsSync(path)
         throw isThere
-          ? new HardlockError('NO_PERMISSION', `${path} cannot be opened`, { cause })
-          : new HardlockError('LOST', `${path} is gone`, { cause })
+          ? new HardlockError('NO_PERMISSION', say('cannotOpen', { path }), { cause })
+          : new HardlockError('LOST', say('gone', { file: path }), { cause })
       }
     },
   }
@@ -56,7 +57,7 @@ async function nodeHid(): Promise<NodeHid> {
 function transportOf(device: Awaited<ReturnType<NodeHid['HIDAsync']['open']>>, path: string): KeyTransport {
   // Without a listener an unplug would end the process; what matters is seen by the next call.
   device.on('error', () => undefined)
-  const lost = (cause: unknown) => new HardlockError('LOST', `${path} does not answer any more`, { cause })
+  const lost = (cause: unknown) => new HardlockError('LOST', say('silent', { path }), { cause })
   return {
     async read() {
       const report = await device.getFeatureReport(0, REPORT_SIZE + 1).catch((cause: unknown) => {
@@ -65,7 +66,7 @@ function transportOf(device: Awaited<ReturnType<NodeHid['HIDAsync']['open']>>, p
       // The report's id comes first.
       const bytes = Buffer.from(report)
       if (bytes.length !== REPORT_SIZE + 1) {
-        throw new HardlockError('GARBLED', `${path}: report of ${bytes.length} bytes`)
+        throw new HardlockError('GARBLED', say('shortReport', { path, size: bytes.length }))
       }
       return bytes.subarray(1)
     },

@@ -4,6 +4,7 @@ import { HardlockError } from '../errors.ts'
 import { holdDevice } from '../exclusive.ts'
 import type { FoundDevice, Secret } from '../hardlock.ts'
 import { limits } from '../limits.ts'
+import { say } from '../texts.ts'
 import { hardlockConfiguration } from './configuration.ts'
 import { yubikeyDriver } from './driver.ts'
 import { Key } from './key.ts'
@@ -31,7 +32,7 @@ export async function programKey(
       const key = new Key(transport, name)
       const { isProgrammed } = await key.status()
       if (!overwrite && isProgrammed.slot2) {
-        throw new HardlockError('ALREADY_PROGRAMMED', `${name} has a secret already`)
+        throw new HardlockError('ALREADY_PROGRAMMED', say('hasSecret', { name }))
       }
       await key.configure(1, hardlockConfiguration(secrets.device))
       await key.configure(2, hardlockConfiguration(secrets.family))
@@ -47,7 +48,7 @@ export async function programKey(
       const challenge = randomBytes(limits.challengeSize)
       if ((await hardlock.challenge(challenge, secret)).equals(expectedAnswer(secrets[secret], challenge)))
         continue
-      throw new HardlockError('HALF_PROGRAMMED', `${name} does not answer with the new ${secret} secret`)
+      throw new HardlockError('HALF_PROGRAMMED', say('secretNotTaken', { name, secret }))
     }
   } finally {
     await hardlock.close()

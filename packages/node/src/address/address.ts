@@ -8,6 +8,7 @@ import { FrameKind } from '../peers/frames.ts'
 import type { Hello } from '../peers/greeting.ts'
 import type { PeerHub } from '../peers/peer-hub.ts'
 import type { Leadership, Replica } from '../replica/replica.ts'
+import { english } from '../texts/reports.ts'
 import { decodeAddressMessage, encodeAddressMessage } from './messages.ts'
 
 /** States in which nobody can reach this leader by the address, until somebody does something. */
@@ -167,7 +168,7 @@ export class Address implements Part, Successors {
       this.#others.delete(id)
       return undefined
     }
-    const words = `the configuration of '${name}' has the virtual address ${theirs}, but the one of '${this.#context.name}' has ${own}`
+    const words = english('addressesDiffer', { name, theirs, self: this.#context.name, own })
     this.#others.set(id, words)
     return words
   }
@@ -183,7 +184,7 @@ export class Address implements Part, Successors {
     const found = trouble !== undefined && !this.#context.replica()?.isServing ? [trouble] : []
     if (this.#announceFailure !== undefined) found.push(`${NOT_ANNOUNCED}: ${this.#announceFailure}`)
     if (this.#context.environment.clock.nowMs() - this.#restartedMs > limits.addressHelperMs) return found
-    return [...found, `${HELPER_DIED} (${this.#restarts} since the start of the node)`]
+    return [...found, english('helperDied', { count: this.#restarts })]
   }
 
   status(): object {
@@ -199,10 +200,9 @@ export class Address implements Part, Successors {
     const status = this.#address?.status
     if (status === undefined) return undefined
     const { address, interface: device, reason, state } = status
-    if (state === 'held' && reason !== undefined)
-      return `two machines have the virtual address ${address}: ${reason}`
+    if (state === 'held' && reason !== undefined) return english('addressTwice', { address, reason })
     if (!troubles.has(state)) return undefined
-    return `this machine cannot have the virtual address ${address} at ${device}: ${reason ?? state}`
+    return english('addressRefused', { address, device, reason: reason ?? state })
   }
 
   get #status(): object {

@@ -1,6 +1,7 @@
 import type { Ledger } from '@tranca/ledger'
 import type { NodeContext } from '../parts/context.ts'
 import type { Part } from '../parts/part.ts'
+import { english } from '../texts/reports.ts'
 
 type EmergencyAlarm = ReturnType<Ledger['emergencyAlarms']>[number]
 
@@ -27,13 +28,25 @@ export class EmergencyNumbers implements Part {
     const doubled = alarms.find(({ twice }) => twice !== undefined)
     return [
       stopped &&
-        `counters that are not settled since an emergency: ${unsettled}, such as ${counterOf(stopped)}, which has no number ${JSON.stringify(stopped.value)}: find the largest number in the ERP (tranca sequence set)`,
+        english('unsettled', {
+          count: unsettled,
+          counter: counterOf(stopped),
+          value: JSON.stringify(stopped.value),
+        }),
       doubled &&
-        `numbers issued twice in an emergency: ${issuedTwice}, such as ${doubled.value} of ${counterOf(doubled)}: correct the documents, then file gap record ${doubled.twice?.gap} (tranca sequence file --state used)`,
+        english('issuedTwice', {
+          count: issuedTwice,
+          value: doubled.value,
+          counter: counterOf(doubled),
+          gap: doubled.twice?.gap,
+        }),
     ].filter((warning) => warning !== undefined)
   }
 }
 
 function counterOf({ namespace, name, company, branch }: EmergencyAlarm): string {
-  return `${[name, company, branch].filter((part) => part !== '').join('/')} in ${namespace}`
+  return english('counter', {
+    name: [name, company, branch].filter((part) => part !== '').join('/'),
+    namespace,
+  })
 }

@@ -1,6 +1,7 @@
 import type { Unfiled } from '@tranca/ledger'
 import type { NodeContext } from '../parts/context.ts'
 import type { Part } from '../parts/part.ts'
+import { english } from '../texts/reports.ts'
 
 /** Gaps that must be declared to the tax authority by the 10th of the next month. A late one costs a fine. */
 export class GapsToDeclare implements Part {
@@ -20,9 +21,7 @@ export class GapsToDeclare implements Part {
   warnings(): string[] {
     const { overdue } = this.#unfiled()
     if (overdue === 0) return []
-    return [
-      `gaps that should have been declared to the tax authority: ${overdue} (tranca sequence gaps NAME --export inutnfe)`,
-    ]
+    return [english('gapsOverdue', { overdue })]
   }
 
   #unfiled(): Unfiled {

@@ -1,6 +1,7 @@
 import { limits } from '../limits.ts'
 import type { NodeContext } from '../parts/context.ts'
 import type { Part } from '../parts/part.ts'
+import { english } from '../texts/reports.ts'
 
 /**
  * Numbers whose documents were sent, and nobody has reported the result. They wait for a person or a program, so
@@ -27,9 +28,7 @@ export class NumbersInDoubt implements Part {
   #setAsideWarning(): string[] {
     const count = this.#context.ledger().numbersSetAside
     if (count === 0) return []
-    return [
-      `numbers set aside: ${count}. A program died with them, and nobody could use them since: confirm those that are on a document, roll back the others (tranca sequence list --in-doubt)`,
-    ]
+    return [english('setAside', { count })]
   }
 
   #ageWarning(): string[] {
@@ -37,9 +36,7 @@ export class NumbersInDoubt implements Part {
     if (ageMs < limits.doubtAgeMs) return []
     const hours = Math.floor(ageMs / 3_600_000)
     const { inDoubt } = this.#context.ledger().counts()
-    return [
-      `numbers in doubt: ${inDoubt}, the oldest for ${hours} h: ask whether their documents were accepted (tranca sequence list --in-doubt)`,
-    ]
+    return [english('inDoubt', { inDoubt, hours })]
   }
 
   #oldestAgeMs(): number {

@@ -4,6 +4,7 @@ import type { NodeContext } from '../parts/context.ts'
 import type { Part } from '../parts/part.ts'
 import type { Leadership, ReplicaPorts } from '../replica/replica.ts'
 import { stageNames } from '../replica/stages.ts'
+import { english } from '../texts/reports.ts'
 
 /** The work of the replica for administrators: in the log, in metrics, in status and in health. */
 export class ReplicaReport implements Part, Pick<ReplicaPorts, 'entriesApplied' | 'committed'> {
@@ -115,11 +116,11 @@ export class ReplicaReport implements Part, Pick<ReplicaPorts, 'entriesApplied' 
     const { members, replica, storage } = this.#context
     const complaints: string[] = []
     const running = replica()
-    if (running && !members.leader(running)) complaints.push('no leader is known')
+    if (running && !members.leader(running)) complaints.push(english('noLeader'))
     if (running?.leadership.role === 'leader' && !running.isServing) {
-      complaints.push('this node leads, but has not committed an entry of its term yet')
+      complaints.push(english('notServing'))
     }
-    if (storage.status === 'full') complaints.push('the disk is full')
+    if (storage.status === 'full') complaints.push(english('diskFull'))
     return complaints
   }
 

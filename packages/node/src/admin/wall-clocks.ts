@@ -2,6 +2,7 @@ import { limits } from '../limits.ts'
 import type { NodeContext } from '../parts/context.ts'
 import type { Part } from '../parts/part.ts'
 import { FrameKind } from '../peers/frames.ts'
+import { english } from '../texts/reports.ts'
 
 /**
  * Clocks are told once in so many heartbeats, and the last few are kept. A member that starts knows the other clocks before it
@@ -112,15 +113,13 @@ export class WallClocks implements Part {
   warnings(): string[] {
     const ownMs = this.#ownAheadMs()
     if (Math.abs(ownMs) > limits.clockOffsetMs) {
-      const way = `${secondsOf(ownMs)} ${ownMs > 0 ? 'ahead of' : 'behind'}`
-      return [`the clock of this node is ${way} the clocks of the other members: correct it`]
+      return [english(ownMs > 0 ? 'ownClockAhead' : 'ownClockBehind', { seconds: secondsOf(ownMs) })]
     }
     return this.#offsets()
       .filter(({ aheadMs }) => Math.abs(aheadMs) > limits.clockOffsetMs)
-      .map(({ name, aheadMs }) => {
-        const way = aheadMs > 0 ? 'ahead of' : 'behind'
-        return `the clock of '${name}' is ${secondsOf(aheadMs)} ${way} the clock of this node: correct the wrong one`
-      })
+      .map(({ name, aheadMs }) =>
+        english(aheadMs > 0 ? 'clockAhead' : 'clockBehind', { name, seconds: secondsOf(aheadMs) }),
+      )
   }
 
   status(): object {
@@ -155,6 +154,6 @@ function medianOf(clocks: readonly number[]): number {
   return Math.floor(sorted[Math.floor((sorted.length - 1) / 2)]!)
 }
 
-function secondsOf(ms: number): string {
-  return `${Math.round(Math.abs(ms) / 1_000)} s`
+function secondsOf(ms: number): number {
+  return Math.round(Math.abs(ms) / 1_000)
 }

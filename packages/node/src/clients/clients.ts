@@ -12,6 +12,7 @@ import { receiveRelay } from '../relay/relayed-stream.ts'
 import { Relays } from '../relay/relays.ts'
 import type { Leadership, Replica } from '../replica/replica.ts'
 import type { Security } from '../security/security.ts'
+import { english } from '../texts/reports.ts'
 import { ClientHub } from './client-hub.ts'
 import type { ClientServices } from './client-services.ts'
 import { WatchHub } from './watch-hub.ts'
@@ -142,8 +143,7 @@ export class Clients implements Part {
   warnings(): string[] {
     const { count } = this.#relays
     if (count === 0) return []
-    const who = count === 1 ? '1 client reaches' : `${count} clients reach`
-    return [`${who} this node, but not the leader: this node relays the requests`]
+    return [count === 1 ? english('relaysOne') : english('relays', { count })]
   }
 
   status(): object {

@@ -5,6 +5,7 @@ import { FileError } from '@tranca/tool/saved-file'
 import { checkSettings, type Parsed, parseYaml, readYaml } from '@tranca/tool/settings'
 import { canonical } from '@tranca/virtual-address'
 import { NodeError } from '../errors.ts'
+import { say } from '../texts/errors.ts'
 import { type Config, configSchema } from './schema.ts'
 import { addressPlace, anyAddressFor } from './virtual-address.ts'
 import { windowsTrouble } from './windows-path.ts'
@@ -114,7 +115,7 @@ function refuseContradictions(config: Config, file: string): void {
       if (other !== undefined) {
         throw new NodeError(
           'CONFIG_INVALID',
-          `${file}: members: ${field} ${JSON.stringify(value)} of '${member.name}' is also used by ${other}`,
+          say('usedTwice', { file, field, value: JSON.stringify(value), name: member.name, other }),
         )
       }
       seen.set(value, `'${member.name}' (${field})`)
@@ -140,10 +141,7 @@ function refuseContradictions(config: Config, file: string): void {
     )
   }
   if (config.tls && config.insecure) {
-    throw new NodeError(
-      'CONFIG_INVALID',
-      `${file}: insecure: true, but tls is also configured: expected only one of them`,
-    )
+    throw new NodeError('CONFIG_INVALID', say('insecureWithTls', { file }))
   }
   if (config.tls) return
   const open = Object.entries(listening)

@@ -6,6 +6,7 @@ import {
   softDriver,
   yubikeyDriver,
 } from '@tranca/hardlock'
+import { say } from '@tranca/hardlock/texts'
 
 /** A device as the configuration names it. */
 type DeviceConfig = { readonly serial?: string | undefined } & (
@@ -49,7 +50,7 @@ export const openHardlock: OpenHardlock = async (device, consent) => {
       reason ??= error
     }
   }
-  throw reason ?? new HardlockError('NOT_FOUND', `no hardlock of type ${driver.name} was found`)
+  throw reason ?? new HardlockError('NOT_FOUND', say('noneOfType', { name: driver.name }))
 }
 
 function driverFor(device: Exclude<DeviceConfig, { driver: 'tpm' }>, { allowsSoft }: Consent): Driver {

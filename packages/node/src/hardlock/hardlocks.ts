@@ -12,6 +12,7 @@ import type { Part } from '../parts/part.ts'
 import { FrameKind } from '../peers/frames.ts'
 import type { PeerHub } from '../peers/peer-hub.ts'
 import type { Leadership } from '../replica/replica.ts'
+import { english } from '../texts/reports.ts'
 import { BookKeeper } from './book.ts'
 import { HardlockDuties } from './hardlock-duties.ts'
 import { Meetings } from './meetings.ts'
@@ -223,24 +224,23 @@ export class Hardlocks implements Part {
 
   complaints(): string[] {
     const { isMissing, isOver } = this.#context.ledger().hardlocks
-    if (isOver)
-      return [
-        'no member proves a hardlock: Tranca grants nothing now. Plug one in or install an emergency key',
-      ]
-    return isMissing ? ['no member proves a hardlock: Tranca gives no new licenses. Plug one in'] : []
+    if (isOver) return [english('noHardlockOver')]
+    return isMissing ? [english('noHardlock')] : []
   }
 
   warnings(): string[] {
     const book = this.#keeper.licensed()
-    const emergency = this.#keeper.isEmergency ? ['only an emergency key lets the cluster work today'] : []
+    const emergency = this.#keeper.isEmergency ? [english('emergencyKey')] : []
     const { consent } = book
     if (consent === undefined) return []
     const until = this.#isSoft(this.#own.ready(book)) ? consent.softUntil : undefined
-    const soft =
-      until && `a soft hardlock is in use: it proves nothing, and the license key accepts it until ${until}`
+    const soft = until && english('softHardlock', { until })
     const troubles = this.#usedDevices(book).flatMap(({ device, isOfFamily }) => {
-      if (device.trouble) return [`hardlock: ${device.trouble.message}. ${device.trouble.advice}`]
-      return isOfFamily === false ? [`hardlock ${device.serial} belongs to another customer`] : []
+      if (device.trouble)
+        return [
+          english('hardlockTrouble', { message: device.trouble.message, advice: device.trouble.advice }),
+        ]
+      return isOfFamily === false ? [english('otherCustomer', { serial: device.serial })] : []
     })
     return [emergency, soft ?? [], troubles, this.#copies(book)].flat()
   }
@@ -260,7 +260,7 @@ export class Hardlocks implements Part {
       const serial = this.#reports.of(id)?.proof.serial ?? ''
       const [other] = serial === '' ? [] : this.#rivals(book, id, serial)
       if (other === undefined) return []
-      return [`hardlock ${serial} of ${nameOf(id)} is at ${nameOf(other)}, too: one of them is a copy`]
+      return [english('hardlockCopy', { serial, one: nameOf(id), other: nameOf(other) })]
     })
   }
 

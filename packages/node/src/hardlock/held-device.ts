@@ -6,6 +6,7 @@ import {
   type HardlockErrorCode,
   type Question,
 } from '@tranca/hardlock'
+import { say } from '@tranca/hardlock/texts'
 import type { Clock } from '../environment/clock.ts'
 import { limits } from '../limits.ts'
 
@@ -176,7 +177,7 @@ export class HeldDevice {
     let isLate = false
     const cancel = this.#clock.after(ms, () => {
       isLate = true
-      this.#lost(new HardlockError('TIMED_OUT', `the hardlock did not answer within ${ms} ms`))
+      this.#lost(new HardlockError('TIMED_OUT', say('tooSlow', { ms })))
     })
     this.#isBusy = true
     const end = (then: () => void) => {

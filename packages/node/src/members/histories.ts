@@ -3,6 +3,7 @@ import type { Logger } from 'pino'
 import type { Clock } from '../environment/clock.ts'
 import { limits } from '../limits.ts'
 import type { Accepted, Hello, WholeWelcome } from '../peers/greeting.ts'
+import { english } from '../texts/reports.ts'
 import { forkOf, type LogPoints, type OwnLog, type PointVerdict, pointsOf, verdictOn } from './log-points.ts'
 import type { Mark } from './memory.ts'
 import { contradiction } from './roll-call.ts'
@@ -227,25 +228,18 @@ export class Histories {
   /** Why this node is not ready, in words. */
   get complaints(): readonly string[] {
     const { last } = this.points
-    const forks = [...this.#forks.values()].map(
-      ({ id, index }) =>
-        `two histories: member '${this.#nameOf(id)}' holds other entries from index ${index} or earlier. ` +
-        `The log of this node ends at ${last.index}. Decide which side to keep, and run 'tranca node repair' on the other side`,
+    const forks = [...this.#forks.values()].map(({ id, index }) =>
+      english('fork', { name: this.#nameOf(id), index, last: last.index }),
     )
     const doubts = [...this.#doubts].flatMap(([id, { isActive, words }]) =>
-      isActive
-        ? [
-            `member '${this.#nameOf(id)}' takes part with less than it had: ${words}. This node accepts nothing until a ` +
-              `leader shows all entries up to ${last.index}`,
-          ]
-        : [],
+      isActive ? [english('lostEntries', { name: this.#nameOf(id), words, last: last.index })] : [],
     )
     const told = [...this.#forkedBy]
       .filter((id) => !this.#forks.has(id))
-      .map((id) => `two histories: member '${this.#nameOf(id)}' holds other entries than this node`)
+      .map((id) => english('forkReported', { name: this.#nameOf(id) }))
     const accused = [...this.#accused].map(([by, ids]) => {
       const names = ids.map((id) => `'${this.#nameOf(id)}'`).join(', ')
-      return `member '${this.#nameOf(by)}' accepts nothing: it remembers more than ${names} came back with`
+      return english('acceptsNothing', { name: this.#nameOf(by), names })
     })
     return [...forks, ...told, ...doubts, ...accused]
   }

@@ -3,6 +3,7 @@ import type { NodeContext } from '../parts/context.ts'
 import type { Part } from '../parts/part.ts'
 import { FrameKind } from '../peers/frames.ts'
 import { Digests, type DigestVerdict, decodeDigest, encodeDigest } from '../replica/digests.ts'
+import { english } from '../texts/reports.ts'
 
 /**
  * Compares the ledgers of all members, which must be equal at each index. Each member sends the digest of its
@@ -56,7 +57,7 @@ export class LedgerComparison implements Part {
   complaints(): string[] {
     if (this.#difference === undefined) return []
     const { index, with: member } = this.#difference
-    return [`at index ${index} the ledger of this node differs from the ledger of member ${member}`]
+    return [english('ledgersDiffer', { index, member })]
   }
 
   status(): object {

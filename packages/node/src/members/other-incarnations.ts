@@ -4,6 +4,7 @@ import type { Clock } from '../environment/clock.ts'
 import { NodeError } from '../errors.ts'
 import { limits } from '../limits.ts'
 import type { Hello } from '../peers/greeting.ts'
+import { english } from '../texts/reports.ts'
 
 type Greeted = Pick<Hello, 'id' | 'name' | 'incarnation' | 'standing' | 'takesPart' | 'wall'>
 
@@ -57,11 +58,9 @@ export class OtherIncarnations {
       this.#met.delete(other.id)
       return undefined
     }
-    const lives = `member '${other.name}' belongs to incarnation ${named(other)} of the cluster, this node to ${named(own)}`
+    const lives = english('otherIncarnation', { name: other.name, other: named(other), own: named(own) })
     const isFoundedTwice = relation === 'other' && other.incarnation.startsWith('1-')
-    const words = isFoundedTwice
-      ? `${lives}: one of them began anew with an empty directory. Stop that one, and run 'tranca node repair' there`
-      : lives
+    const words = isFoundedTwice ? english('foundedTwice', { lives }) : lives
     this.#tell(other.id, words)
     if (relation === 'newer') this.#superseded(supersededError(words), other.incarnation)
     else if (relation === 'older') this.#noteService(other)

@@ -4,6 +4,7 @@ import { NodeError } from '../errors.ts'
 import { limits } from '../limits.ts'
 import type { Answer } from '../peers/ask.ts'
 import type { Hello, Memory, Refused } from '../peers/greeting.ts'
+import { english } from '../texts/reports.ts'
 
 /**
  * Checks whether this process is the member of its directory, as far as others report (docs/internals/members.md,
@@ -50,7 +51,7 @@ export class OwnPlace {
 
   /** Refusals that an administrator should know of. */
   get complaints(): string[] {
-    return [...this.#refusals.values()].map(({ by, words }) => `'${by}' refuses this process: ${words}`)
+    return [...this.#refusals.values()].map(({ by, words }) => english('processRefused', { by, words }))
   }
 
   /**

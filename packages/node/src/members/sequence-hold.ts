@@ -1,5 +1,6 @@
 import { duties } from '@tranca/protocol'
 import type { NodeContext } from '../parts/context.ts'
+import { english } from '../texts/reports.ts'
 import type { FeatureLevels } from './feature-levels.ts'
 
 /** An old member that goes on serving greets again and again: it is noted once in this time. */
@@ -61,14 +62,10 @@ export class SequenceHold {
   warnings(): string[] {
     const ledger = this.#context.ledger()
     if (this.pendingMs !== undefined && ledger.level < duties['sequences.held'].level) {
-      return [
-        'members from before the restore have served again: stop the ERP and correct the numbers. The cluster holds its sequences once all members are upgraded',
-      ]
+      return [english('servedAgain')]
     }
     const { held } = ledger.counts()
-    return held === 0
-      ? []
-      : [`counters held since a restore: ${held}. Compare them with the ERP (tranca sequence list --held)`]
+    return held === 0 ? [] : [english('countersHeld', { held })]
   }
 
   #isAfterHold(servedMs: number): boolean {

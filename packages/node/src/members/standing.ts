@@ -2,6 +2,7 @@ import type { Joined } from '@tranca/storage'
 import type { Clock } from '../environment/clock.ts'
 import { limits } from '../limits.ts'
 import type { Hello, Welcome } from '../peers/greeting.ts'
+import { english } from '../texts/reports.ts'
 import type { Electorate } from './electorate.ts'
 import { type LogEnd, reaches } from './log-end.ts'
 import { isFor, type Lack, type OwnState, RollCall, type Standing, type Verdict } from './roll-call.ts'
@@ -66,7 +67,7 @@ export class OwnStanding {
     this.#decide = options.decide
     this.#promoted = options.promoted
     this.#raised = options.raised
-    this.#reason = own.standing === 'joining' ? 'this node rejoins: no vote until it has caught up' : ''
+    this.#reason = own.standing === 'joining' ? english('rejoins') : ''
     this.#roll = new RollCall({ self: options.self, own, electorates: options.electorates })
   }
 
@@ -98,9 +99,7 @@ export class OwnStanding {
   /** Why this node takes no part, or has no vote; undefined when it has one. */
   get complaint(): string | undefined {
     if (!this.#decided) {
-      return this.#standing === 'new'
-        ? 'this node is empty: a new cluster begins when all its founders are connected'
-        : 'this node has no vote until a quorum of members has confirmed it'
+      return this.#standing === 'new' ? english('empty') : english('unconfirmed')
     }
     return this.#standing === 'member' ? undefined : this.#reason
   }

@@ -2,6 +2,7 @@ import type { Cancel } from '../environment/clock.ts'
 import { limits } from '../limits.ts'
 import type { NodeContext } from '../parts/context.ts'
 import type { Part } from '../parts/part.ts'
+import { english } from '../texts/reports.ts'
 import type { Membership } from './membership.ts'
 import type { Lack } from './roll-call.ts'
 
@@ -18,21 +19,19 @@ function waitingWords(lack: Lack, { nameOf, troublesOf }: Names): string[] {
   if (lack.unheard.length > 0) {
     const each = lack.unheard.map((id) => {
       const troubles = troublesOf(id)
-      return troubles.length === 0 ? `'${nameOf(id)}'` : `'${nameOf(id)}' (${troubles.join('; ')})`
+      return troubles.length === 0
+        ? `'${nameOf(id)}'`
+        : english('unheard', { name: nameOf(id), trouble: troubles.join('; ') })
     })
-    words.push(`waits for ${each.join(', ')}`)
+    words.push(english('waits', { members: each.join(', ') }))
   }
   if (lack.empty.length > 0) {
     const each = lack.empty.map((id) => `'${nameOf(id)}'`).join(', ')
-    words.push(
-      `${each} came with an empty directory. If the disk is not mounted, mount it. If the data is lost, run 'tranca node repair' there`,
-    )
+    words.push(english('cameEmpty', { names: each }))
   }
   if (lack.missing !== undefined) {
     const { from, to, by } = lack.missing
-    words.push(
-      `entries ${from} to ${to} are missing: '${nameOf(by)}' knows that they were acknowledged, but no member has them. Bring back the directory that has them, or restore a backup`,
-    )
+    words.push(english('entriesMissing', { from, to, name: nameOf(by) }))
   }
   return words
 }

@@ -1,6 +1,7 @@
 import type { Clock } from '../environment/clock.ts'
 import type { Stream, Transport } from '../environment/transport.ts'
 import { limits } from '../limits.ts'
+import { english } from '../texts/reports.ts'
 import { FrameKind, PeerFrameReader, peerFrame } from './frames.ts'
 import { type Ask, decodeHello, encodeGreeting, type Hello } from './greeting.ts'
 
@@ -34,7 +35,7 @@ export function askWho(
     if (answer) answered(answer)
   }
   const cancel = clock.after(limits.askTimeoutMs, () =>
-    finish({ failure: `no answer within ${limits.askTimeoutMs} ms` }),
+    finish({ failure: english('noAnswerWithin', { ms: limits.askTimeoutMs }) }),
   )
   const stream = transport.dial(address, () => stream.write(peerFrame(FrameKind.ask, encodeGreeting(ask))))
   stream.onData = (chunk) => {
@@ -50,6 +51,6 @@ export function askWho(
       finish({ failure: (error as Error).message })
     }
   }
-  stream.onClose = (code) => finish({ failure: code === '' ? 'closed without an answer' : code })
+  stream.onClose = (code) => finish({ failure: code === '' ? english('closed') : code })
   return () => finish(undefined)
 }

@@ -2,6 +2,7 @@ import { readAddress, limits as wireLimits } from '@tranca/protocol'
 import { Packr } from 'msgpackr'
 import { z } from 'zod'
 import { limits } from '../limits.ts'
+import { english } from '../texts/reports.ts'
 
 /** Messages between members are plain MessagePack. */
 export const packr = new Packr({ useRecords: false, variableMapSize: true })
@@ -153,8 +154,7 @@ export function encodeVersion(): Buffer {
 /** The other member speaks another version of the protocol between members. */
 export class OtherVersionError extends RangeError {
   constructor(version: unknown) {
-    const words = `it speaks version ${version} of the protocol between members, and this node speaks version ${PEER_VERSION}`
-    super(`${words}: both must run consecutive versions of Tranca`)
+    super(english('otherVersion', { version: String(version), own: PEER_VERSION }))
   }
 }
 

@@ -3,6 +3,7 @@ import type { Clock } from '../environment/clock.ts'
 import type { Identity } from '../environment/identity.ts'
 import type { Listener, Stream, Transport } from '../environment/transport.ts'
 import { limits } from '../limits.ts'
+import { english } from '../texts/reports.ts'
 import { type Answer, askWho } from './ask.ts'
 import { type FrameKind, peerFrame } from './frames.ts'
 import {
@@ -230,11 +231,13 @@ export class PeerHub {
     const [address, link] = [this.#book.get(id), this.#links.get(id)]
     if (address === undefined || !link) return undefined
     const trouble = link.troubles.get(address)
-    if (trouble?.isStranger) return `another process answers at ${address} (${trouble.reason})`
+    if (trouble?.isStranger) return english('stranger', { address, reason: trouble.reason })
     const current = this.#runs.of(id)?.address
     const paths = this.#configured.get(id) ?? []
     if (current !== undefined && [current, address].every((one) => paths.includes(one))) return undefined
-    return link.isAccepted && current !== address ? `it answers at ${current}, not at ${address}` : undefined
+    return link.isAccepted && current !== address
+      ? english('answersElsewhere', { current, address })
+      : undefined
   }
 
   /** Asks who answers at an address; nothing changes there. */

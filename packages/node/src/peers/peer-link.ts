@@ -3,6 +3,7 @@ import type { Cancel, Clock } from '../environment/clock.ts'
 import type { Stream, Transport } from '../environment/transport.ts'
 import { limits } from '../limits.ts'
 import { certificateTrouble } from '../security/certificate-trouble.ts'
+import { english } from '../texts/reports.ts'
 import { FrameKind, PeerFrameReader, peerFrame, peerFrames } from './frames.ts'
 import {
   type Accepted,
@@ -283,7 +284,7 @@ export class PeerLink {
       return again(clock.after(Math.min(leftMs, dialMs), () => this.#unanswered(stream, again)))
     }
     if (stream.isReached) this.#slowAnswers++
-    this.#giveUp(stream, `no answer within ${Math.round(waitedMs)} ms`)
+    this.#giveUp(stream, english('noAnswerWithin', { ms: Math.round(waitedMs) }))
   }
 
   /**
@@ -367,9 +368,7 @@ export class PeerLink {
       return this.#dial()
     }
     if (code !== '' || !this.#troubles.has(this.address)) {
-      const silent = this.#greeted
-        ? 'closed after the greeting; its log says why'
-        : 'closed without an answer'
+      const silent = this.#greeted ? english('closedAfterGreeting') : english('closed')
       const reason = code === '' ? silent : certificateTrouble(code, clock.wallMs())
       this.#troubles.set(this.address, { reason, isStranger: false })
     }

@@ -3,6 +3,7 @@ import type { Cancel } from '../environment/clock.ts'
 import { limits } from '../limits.ts'
 import type { NodeContext } from '../parts/context.ts'
 import type { Part, Patiently } from '../parts/part.ts'
+import { english } from '../texts/reports.ts'
 import type { PeerHub } from './peer-hub.ts'
 import { troubleWords } from './trouble-words.ts'
 
@@ -47,20 +48,19 @@ export class Peers implements Part {
       const stranger = this.#hub.strangerAt(voter)
       if (stranger === undefined) return []
       const name = members.find(voter)?.name ?? `member ${voter}`
-      return [`'${name}' is not where the ledger has it: ${stranger}`]
+      return [english('misplaced', { name, stranger })]
     })
   }
 
   /** Nothing is lost yet; but the next cable that fails cuts a member off. */
   warnings(): string[] {
-    const deaf = [...this.#missing].map(
-      ([address, reason]) =>
-        `members cannot reach this node by one of its paths: ${troubleWords(address, reason)}`,
+    const deaf = [...this.#missing].map(([address, reason]) =>
+      english('pathDeaf', { trouble: troubleWords(address, reason) }),
     )
     const broken = this.#paths()
       .filter(({ id, works }) => !works && this.#hub.isConnected(id))
-      .map(
-        ({ name, address, reason }) => `a path to '${name}' does not work: ${troubleWords(address, reason)}`,
+      .map(({ name, address, reason }) =>
+        english('pathBroken', { name, trouble: troubleWords(address, reason) }),
       )
     return [...deaf, ...broken]
   }

@@ -16,6 +16,7 @@ import { limits } from '../limits.ts'
 import type { Part } from '../parts/part.ts'
 import type { Leadership } from '../replica/replica.ts'
 import type { ReceivedSnapshot, SnapshotOffer } from '../replica/storing.ts'
+import { english } from '../texts/reports.ts'
 import { FrameKind, PeerFrameReader, peerFrame } from './frames.ts'
 import { beatFrame, Lifeline, type Rhythm } from './lifeline.ts'
 import type { PeerHub } from './peer-hub.ts'
@@ -93,9 +94,7 @@ export class SnapshotSender implements Part {
   }
 
   complaints(): string[] {
-    return this.inVain.map(
-      (id) => `member ${id} says that it has the whole snapshot of this node, but it does not follow`,
-    )
+    return this.inVain.map((id) => english('snapshotInVain', { id }))
   }
 
   /**

@@ -2,6 +2,7 @@ import { type Disk, writeBackup } from '@tranca/storage'
 import type { Logger } from 'pino'
 import type { Cancel, Clock } from '../environment/clock.ts'
 import { limits } from '../limits.ts'
+import { english } from '../texts/reports.ts'
 import type { OpenBackup } from './backup.ts'
 
 const hourMs = 3_600_000
@@ -69,8 +70,8 @@ export class BackupSchedule {
     if (sinceMs < this.#everyMs * limits.backupOverdue) return undefined
     const hours = Math.floor(sinceMs / hourMs)
     return this.#lastMs === undefined
-      ? `no backup has been written to ${this.#directory} for ${hours} h`
-      : `the last good backup in ${this.#directory} is ${hours} h old`
+      ? english('noBackup', { directory: this.#directory, hours })
+      : english('oldBackup', { directory: this.#directory, hours })
   }
 
   start(): void {

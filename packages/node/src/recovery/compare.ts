@@ -1,4 +1,5 @@
 import { NodeError } from '../errors.ts'
+import { say } from '../texts/errors.ts'
 import type { Source } from './source.ts'
 
 /**
@@ -8,13 +9,18 @@ import type { Source } from './source.ts'
  */
 export function furthestOf(sources: readonly Source[]): Source {
   const [first, ...others] = sources
-  if (first === undefined) throw new NodeError('NO_SOURCE', 'no backup and no directory was given')
+  if (first === undefined) throw new NodeError('NO_SOURCE', say('noSource'))
   for (const other of others) {
     const isSame = other.cluster === first.cluster && other.incarnation === first.incarnation
     if (!isSame) {
       throw new NodeError(
         'SOURCES_DIFFER',
-        `${first.path} is of ${named(first)}, ${other.path} of ${named(other)}: give files of only one`,
+        say('otherIncarnations', {
+          one: first.path,
+          first: named(first),
+          other: other.path,
+          second: named(other),
+        }),
       )
     }
   }
@@ -22,10 +28,7 @@ export function furthestOf(sources: readonly Source[]): Source {
     for (const other of sources.slice(at + 1)) {
       const fork = forkOf(one, other)
       if (fork === undefined) continue
-      throw new NodeError(
-        'SOURCES_DIFFER',
-        `${one.path} and ${other.path} have two histories: they differ at index ${fork}, although both know that this entry is committed. Give only the one that matches the data of the ERP`,
-      )
+      throw new NodeError('SOURCES_DIFFER', say('twoHistories', { one: one.path, other: other.path, fork }))
     }
   }
   return sources.reduce((best, one) => (isBehind(best, one) ? one : best))

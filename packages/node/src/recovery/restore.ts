@@ -13,6 +13,7 @@ import { type Environment, machine, randomHex } from '../environment/environment
 import { tcpTransport } from '../environment/transport.ts'
 import { NodeError } from '../errors.ts'
 import { limits } from '../limits.ts'
+import { say } from '../texts/errors.ts'
 import { furthestOf } from './compare.ts'
 import { livingAt } from './living.ts'
 import { readSource, type Source } from './source.ts'
@@ -84,10 +85,7 @@ function membersAfter(config: Config, chosen: Source): readonly Omit<MemberConfi
   if (members.some((member) => member.id === id)) return members
   if (chosen.cluster === cluster && chosen.members.some((member) => member.id === id))
     return chosen.members.map((recorded) => members.find((member) => member.id === recorded.id) ?? recorded)
-  throw new NodeError(
-    'CONFIG_INVALID',
-    `id: ${id} is not one of the members: the restored node must be one of them`,
-  )
+  throw new NodeError('CONFIG_INVALID', say('notMember', { id }))
 }
 
 /** The directory that the restore sets aside, unless it is one of the sources. */
@@ -103,10 +101,7 @@ function secondOf(wallMs: number, states: readonly Source[]): number {
   const met = states.flatMap(({ supersededBy }) => (supersededBy ? [{ incarnation: supersededBy }] : []))
   if (restoreSecond(wallMs, []) > RESTORE_SECOND_MAX) {
     const year = new Date(wallMs).getUTCFullYear()
-    throw new NodeError(
-      'CONFIG_INVALID',
-      `the clock of this machine shows the year ${year}: correct it before a restore`,
-    )
+    throw new NodeError('CONFIG_INVALID', say('wrongYear', { year }))
   }
   return restoreSecond(wallMs, [...states, ...met])
 }
@@ -184,22 +179,19 @@ function refuseWrongCluster({ config, asNewCluster }: RestoreOptions, chosen: So
     if (chosen.cluster === cluster) return
     throw new NodeError(
       'WRONG_CLUSTER',
-      `${chosen.path} belongs to cluster '${chosen.cluster}', but the configuration is for cluster '${cluster}'. To make a test system from it, use --as-new-cluster ${cluster}`,
+      say('otherCluster', { path: chosen.path, found: chosen.cluster, cluster }),
     )
   }
   if (asNewCluster !== cluster || asNewCluster === chosen.cluster) {
     throw new NodeError(
       'WRONG_CLUSTER',
-      `a test system needs a new cluster name, the same in both places: found --as-new-cluster '${asNewCluster}', 'cluster: ${cluster}' in the configuration, and '${chosen.cluster}' in ${chosen.path}`,
+      say('needsNewName', { asNewCluster, cluster, found: chosen.cluster, path: chosen.path }),
     )
   }
   const theirs = new Set(chosen.members.flatMap(({ peer, client }) => [peer, client]))
   const shared = addressesIn(config).find((one) => theirs.has(one))
   if (shared !== undefined) {
-    throw new NodeError(
-      'WRONG_CLUSTER',
-      `members: ${shared} is an address of cluster '${chosen.cluster}': a test system needs other addresses`,
-    )
+    throw new NodeError('WRONG_CLUSTER', say('sharedAddress', { shared, cluster: chosen.cluster }))
   }
 }
 
@@ -216,8 +208,5 @@ async function refuseWhileAlive(options: RestoreOptions, chosen: Source): Promis
   const { transport = tcpTransport, clock } = environment
   const living = await livingAt(addresses, { transport, clock })
   if (living.length === 0) return
-  throw new NodeError(
-    'MEMBER_ALIVE',
-    `a process answers at ${living.join(' and ')}: stop all members before a restore. If the process is not a member, use --ignore`,
-  )
+  throw new NodeError('MEMBER_ALIVE', say('memberAlive', { addresses: living.join(' and ') }))
 }

@@ -15,6 +15,7 @@ import {
 import { convertEntry } from '../environment/convert-entry.ts'
 import { NodeError } from '../errors.ts'
 import { replay } from '../replica/entry-reader.ts'
+import { say } from '../texts/errors.ts'
 
 /** The content of a backup, or of the directory of a stopped node, with its log applied to the end. */
 export interface Source {
@@ -69,10 +70,7 @@ export async function readNodeDirectory(path: string, disk = systemDisk(), store
   const { clusterId, nodeId, supersededBy, checkpoint, rows, commit } = contents
   const entries = contents.format === 1 ? contents.entries.map(convertEntry) : contents.entries
   if (checkpoint.index === 0) {
-    throw new NodeError(
-      'NO_SOURCE',
-      `${path}: the directory has no data, because it never belonged to a cluster`,
-    )
+    throw new NodeError('NO_SOURCE', say('noData', { path }))
   }
   const about = { path, kind: 'directory' as const, cluster: clusterId, node: nodeId, committed: commit }
   return {

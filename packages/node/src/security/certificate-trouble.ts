@@ -1,3 +1,5 @@
+import { english } from '../texts/reports.ts'
+
 /**
  * Why a certificate was refused, for people. One that is refused for its time may be right, and a clock wrong: then the
  * reason says what this machine's clock shows.
@@ -6,11 +8,9 @@
  * @param wallMs this machine's clock, epoch milliseconds
  */
 export function certificateTrouble(code: string, wallMs: number): string {
-  if (ofNobody.has(code))
-    return `${code}: the certificate is of another authority. One machine makes the certificates of all members: tranca init`
-  const what = timely[code]
-  if (what === undefined) return code
-  return `${code}: the certificate ${what}, or a clock is wrong: here it is ${new Date(wallMs).toISOString()}`
+  if (ofNobody.has(code)) return english('otherAuthority', { code })
+  const isAboutTime = code === 'CERT_NOT_YET_VALID' || code === 'CERT_HAS_EXPIRED'
+  return isAboutTime ? english(code, { code, now: new Date(wallMs).toISOString() }) : code
 }
 
 /** As after an `init` on each machine, which is the usual mistake. */
@@ -20,8 +20,3 @@ const ofNobody: ReadonlySet<string> = new Set([
   'UNABLE_TO_GET_ISSUER_CERT_LOCALLY',
   'UNABLE_TO_VERIFY_LEAF_SIGNATURE',
 ])
-
-const timely: Readonly<Record<string, string>> = {
-  CERT_NOT_YET_VALID: 'is not valid yet',
-  CERT_HAS_EXPIRED: 'has ended',
-}

@@ -1,6 +1,7 @@
 import { Buffer } from 'node:buffer'
 import { crc32 } from 'node:zlib'
 import { StorageError } from '../errors.ts'
+import { say } from '../texts.ts'
 import type { LedgerMeta } from '../types.ts'
 
 /*
@@ -57,5 +58,5 @@ export function frame(kind: FrameKind, body: Uint8Array): Buffer {
 }
 
 export function damagedBackup(text: string, options?: { cause?: unknown }): StorageError {
-  return new StorageError('BACKUP_DAMAGED', `the backup is damaged: ${text}`, options)
+  return new StorageError('BACKUP_DAMAGED', say('backupDamaged', { text }), options)
 }

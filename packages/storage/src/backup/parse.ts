@@ -6,6 +6,7 @@ import { decodeRow, RowHashes } from '../ledger-rows.ts'
 import { defaultLimits } from '../limits.ts'
 import { packer } from '../packer.ts'
 import { ChunkReader } from '../snapshot/stream.ts'
+import { say } from '../texts.ts'
 import type { Entry, EntryType, Row } from '../types.ts'
 import { entryTypes } from '../types.ts'
 import {
@@ -73,14 +74,11 @@ export class BackupParser {
     if (this.#heldSize < preludeSize) return false
     const view = this.#view()
     if (!view.subarray(0, magic.length).equals(magic)) {
-      throw new StorageError('BACKUP_DAMAGED', 'this file is not a backup of Tranca')
+      throw new StorageError('BACKUP_DAMAGED', say('notBackup'))
     }
     const version = view.readUInt32BE(magic.length)
     if (version !== backupVersion) {
-      throw new StorageError(
-        'UNKNOWN_VERSION',
-        `the backup is of format ${version}, expected ${backupVersion}`,
-      )
+      throw new StorageError('UNKNOWN_VERSION', say('backupFormat', { version, backupVersion }))
     }
     this.#hash.update(view.subarray(0, preludeSize))
     this.#drop(view, preludeSize)

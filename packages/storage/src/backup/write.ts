@@ -1,6 +1,7 @@
 import type { Disk } from '../disk.ts'
 import { parentOf } from '../disk.ts'
 import { StorageError } from '../errors.ts'
+import { say } from '../texts.ts'
 import type { BackupHead } from './format.ts'
 import { BackupParser } from './parse.ts'
 import { readBackupFile } from './read.ts'
@@ -22,10 +23,7 @@ export async function writeBackup(
   pieces: AsyncIterable<Uint8Array>,
 ): Promise<WrittenBackup> {
   if (await disk.exists(path)) {
-    throw new StorageError(
-      'BACKUP_EXISTS',
-      `${path} exists already; nothing was written. Choose another name`,
-    )
+    throw new StorageError('BACKUP_EXISTS', say('backupExists', { path }))
   }
   const unfinished = `${path}.part`
   await disk.remove(unfinished)
