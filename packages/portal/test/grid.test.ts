@@ -19,6 +19,8 @@ function row(contracted: number, units: readonly number[]): LicenseRow {
     contracted,
     units,
     bound,
+    installed: units,
+    waiting: bound,
     distributed,
     free,
     homologation: 0,

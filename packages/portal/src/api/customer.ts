@@ -33,9 +33,11 @@ export interface Installation {
   readonly lastRefreshMs?: number
   /** What the last failed attempt was refused for. */
   readonly lastRefusal?: { readonly atMs: number; readonly type: string }
-  /** The last valid day of the authorization. */
+  /** The last valid day of the authorization that its cluster has. */
   readonly validUntil?: string
   readonly serial?: number
+  /** Since then its cluster asks for authorizations and installs none. */
+  readonly missedSinceMs?: number
   /** Units that are distributed to it, of all counted products. */
   readonly units: number
   readonly emergency: EmergencyQuota
@@ -69,11 +71,26 @@ export interface Loss {
   readonly held?: HeldUnits
 }
 
+/** A cluster that is not known to accept the vendor's newest key. */
+export interface LackingCluster {
+  readonly installation: string
+  readonly alias: string
+  readonly customer: string
+  readonly customerName: string
+  /** The keys that it accepts; empty: not known. */
+  readonly keyIds: readonly string[]
+  /** The signing process has none of them. */
+  readonly isCutOff: boolean
+}
+
 export interface Rival {
   /** What `resolveDuplicate` wants. */
   readonly rival: string
   /** Its name and the addresses of its members. */
   readonly cluster: string
+  /** `tranca key show` and the monitor of this cluster show the same. */
+  readonly mark: string
+  /** Its last attempt. */
   readonly lastContactMs: number
 }
 
@@ -91,6 +108,8 @@ export interface NewInstallation {
   readonly codeUntilMs: number
   /** The line for the cluster: `tranca activate TR-...`. */
   readonly command: string
+  /** Units that are distributed to it, of all counted products. */
+  readonly units: number
 }
 
 /** One column of the grid: units of one kind in one installation. */
@@ -106,14 +125,36 @@ export interface LicenseRow {
   readonly name: string
   readonly nature: 'concurrent' | 'onDemand' | 'processing' | 'enabling' | 'named'
   readonly contracted: number
-  /** One value for each column. */
+  /** The share of each column. */
   readonly units: readonly number[]
+  /** What the cluster of each column has now; null: it has no valid authorization. */
+  readonly installed: readonly (number | null)[]
+  /** For each column that gets less than its share at its next refresh: what it gets, and who holds the rest. */
+  readonly waiting: readonly (Waiting | null)[]
+  /** So many were distributed before the contract became smaller. The shares have shrunk in proportion. */
+  readonly reducedFrom?: number
   /** Units that a cluster has by an older authorization, for each column: they are bound until it refreshes, or until the day. */
   readonly bound: readonly ({ readonly units: number; readonly until: string } | null)[]
   readonly distributed: number
   readonly free: number
   /** Homologation gets as many as production, without being counted. */
   readonly homologation: number
+}
+
+export interface Waiting {
+  readonly units: number
+  /** Each of them frees its units with its next refresh, or after the day. */
+  readonly holders: readonly { readonly alias: string; readonly until: string }[]
+}
+
+/** A share that another version of the contract changes. */
+export interface ShareChange {
+  readonly installation: string
+  readonly alias: string
+  readonly product: number
+  readonly name: string
+  readonly from: number
+  readonly to: number
 }
 
 export interface ContractChoice {
@@ -130,6 +171,8 @@ export interface Licenses {
   readonly version: number
   readonly columns: readonly ShareColumn[]
   readonly rows: readonly LicenseRow[]
+  /** Installations of type homologation. They have no column: each gets `homologation` of each row. */
+  readonly homologations: readonly { readonly installation: string; readonly alias: string }[]
   /** Installations that were given up, and whose clusters still have units. */
   readonly gone: readonly (HeldUnits & { readonly installation: string; readonly alias: string })[]
   readonly mayDistribute: boolean
@@ -150,6 +193,8 @@ export interface EulaState {
     readonly by: string
     readonly atMs: number
     readonly choices: Readonly<Record<string, boolean>>
+    /** Size of the company, if the customer has agreed to tell it. */
+    readonly employees?: number
   }
   readonly mayAccept: boolean
   /** Who can accept. */
@@ -213,6 +258,15 @@ export interface Demand {
   readonly days: readonly { readonly day: string; readonly peak: number; readonly denied: number }[]
   /** The day on which the peak passes the contract if its growth goes on; absent: not within a year. */
   readonly fullOn?: string
+  /** The same use by feature, the most used first; empty if no cluster has sent it. */
+  readonly features?: readonly {
+    readonly feature: string
+    readonly name: string
+    readonly unitHours: number
+    readonly checkouts: number
+    readonly peak: number
+    readonly denied: number
+  }[]
 }
 
 export interface EmergencyEntry {
@@ -302,7 +356,11 @@ export interface CustomerReads {
 export interface CustomerDeeds {
   /** `choices`: the optional lines by id. */
   readonly acceptEula: {
-    readonly question: { readonly eula: string; readonly choices: Readonly<Record<string, boolean>> }
+    readonly question: {
+      readonly eula: string
+      readonly choices: Readonly<Record<string, boolean>>
+      readonly employees?: number
+    }
     readonly answer: EulaState
   }
   readonly declineEula: { readonly question: { readonly eula: string }; readonly answer: EulaState }
@@ -322,7 +380,13 @@ export interface CustomerDeeds {
     readonly answer: Licenses
   }
   readonly createInstallation: {
-    readonly question: { readonly contract: string; readonly alias: string; readonly type: InstallationType }
+    readonly question: {
+      readonly contract: string
+      readonly alias: string
+      readonly type: InstallationType
+      /** It gets all units that are not distributed yet. */
+      readonly takesFreeUnits?: boolean
+    }
     readonly answer: NewInstallation
   }
   /** A new one-time code for an id that was not activated yet. */

@@ -1,44 +1,25 @@
+import { holdingOf, usableKeys } from '@tranca/vendor'
+import type { Sharer } from '@tranca/vendor/shares'
 import type { Db } from '../store/store.ts'
+import { sharersOf } from './shares.ts'
 
 /** Units that a cluster may be using, by an authorization that is still valid. */
 export interface Held {
-  readonly installation: string
   readonly units: Readonly<Record<string, number>>
   /** The last day of the authorization that gives most. */
   readonly until: Readonly<Record<string, string>>
 }
 
-/**
- * What the installations of a contract may be using now.
- *
- * An installation has the units of the largest authorization that it may have installed: of the one that it named at its last
- * refresh, and of all later ones. A cluster never installs an older one again. So a smaller share counts only after its cluster
- * said that it has it, and until then nobody else gets the difference: no unit is counted twice, also while a site is offline.
- * The same is true of an id that was given up, unless its units are free already: see `installations/losses.ts`.
- */
+/** What the installations of a contract may be using now. */
 export async function heldBy(db: Db, contract: string, today: string): Promise<ReadonlyMap<string, Held>> {
-  const rows = await db
-    .selectFrom('authorizations')
-    .innerJoin('installations', 'installations.id', 'authorizations.installation')
-    .select(['authorizations.installation', 'authorizations.units', 'authorizations.validUntil'])
-    .where('installations.contract', '=', contract)
-    .where((e) => e.or([e('installations.state', '!=', 'released'), e('installations.freed', '=', '')]))
-    .where('authorizations.validUntil', '>=', today)
-    .whereRef('authorizations.serial', '>=', 'installations.installed')
-    .execute()
-  const held = new Map<
-    string,
-    { installation: string; units: Record<string, number>; until: Record<string, string> }
-  >()
-  for (const { installation, units, validUntil } of rows) {
-    const one = held.get(installation) ?? { installation, units: {}, until: {} }
-    held.set(installation, one)
-    for (const [product, count] of Object.entries(units)) {
-      const before = one.units[product] ?? 0
-      if (count > before) one.until[product] = validUntil
-      else if (count === before && validUntil > (one.until[product] ?? '')) one.until[product] = validUntil
-      one.units[product] = Math.max(before, count)
-    }
+  return new Map((await sharersOf(db, contract)).map((one) => [one.id, heldOf(one, today)]))
+}
+
+export function heldOf(installation: Sharer, today: string): Held {
+  const products = new Set(usableKeys(installation, today).flatMap(({ units }) => Object.keys(units)))
+  const holdings = [...products].map((id) => ({ id, ...holdingOf(installation, Number(id), today) }))
+  return {
+    units: Object.fromEntries(holdings.map(({ id, units }) => [id, units])),
+    until: Object.fromEntries(holdings.map(({ id, until }) => [id, until])),
   }
-  return held
 }

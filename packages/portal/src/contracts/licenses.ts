@@ -1,4 +1,4 @@
-import { dayOf, QUANTITY_MAX } from '@tranca/license-key'
+import { QUANTITY_MAX } from '@tranca/license-key'
 import {
   id as anyId,
   boolean,
@@ -8,19 +8,16 @@ import {
   optional,
   record as shape,
 } from '@tranca/license-key/shape'
-import { productsOf } from '@tranca/vendor'
-import type { ContractChoice, LicenseRow, Licenses, Question, ShareColumn } from '../api/index.ts'
-import { record } from '../audit.ts'
-import { type ContractRow, orderOf } from '../installations/authorize.ts'
-import { heldUnits } from '../installations/losses.ts'
+import type { ContractChoice, Licenses, Question } from '../api/index.ts'
 import { stateOf } from '../installations/state.ts'
 import { refusal, unknown } from '../refusals.ts'
 import type { DeedRoutes, ReadRoutes } from '../routes.ts'
 import { companyOf, type Visit } from '../server/visit.ts'
 import type { Service } from '../service.ts'
 import type { Db } from '../store/store.ts'
-import { catalogOf } from './catalog.ts'
-import { heldBy } from './held.ts'
+import { distribute } from './distribute.ts'
+import { gridOf } from './grid.ts'
+import { type ContractRow, sharedContract } from './shares.ts'
 
 const CELLS_MAX = 10_000
 const unit = integer({ min: 0, max: QUANTITY_MAX })
@@ -88,72 +85,7 @@ class Preview extends Error {
   }
 }
 
-async function distribute(
-  service: Service,
-  tx: Db,
-  contract: ContractRow,
-  { version, cells }: Question<'distribute'>,
-  by: string,
-): Promise<ContractRow> {
-  if (contract.modality === 'legacy') {
-    throw refusal('legacyContract', `the units of contract ${contract.id} cannot be distributed`, {
-      value: contract.id,
-    })
-  }
-  if (contract.version !== version) {
-    const detail = { field: 'version', value: String(version), expected: String(contract.version) }
-    throw refusal('changedMeanwhile', 'somebody has changed the distribution meanwhile', detail)
-  }
-  const installations = await tx
-    .selectFrom('installations')
-    .select(['id', 'type'])
-    .where('contract', '=', contract.id)
-    .where('state', '!=', 'released')
-    .execute()
-  const items = new Map(contract.products.map((item) => [item.id, item]))
-  for (const { installation, use, product, units } of cells) {
-    const found = installations.find(({ id }) => id === installation)
-    if (found === undefined) throw unknown('installation', installation)
-    if (!usesOf(found.type).includes(use)) {
-      throw refusal('wrongState', `${installation} has no ${use}`, {
-        field: 'use',
-        value: use,
-        expected: found.type,
-      })
-    }
-    if (!items.has(product)) throw unknown('product', String(product))
-    await tx
-      .insertInto('shares')
-      .values({ installation, product, production: 0, development: 0, [use]: units })
-      .onConflict((conflict) => conflict.columns(['installation', 'product']).doUpdateSet({ [use]: units }))
-      .execute()
-  }
-  for (const { product, units } of await distributedIn(tx, contract.id)) {
-    const quantity = items.get(product)?.quantity ?? 0
-    // What the contract lost since may stay until somebody changes it; nobody may add to it.
-    if (units <= quantity || !cells.some((cell) => cell.product === product)) continue
-    const detail = {
-      field: `product ${product}`,
-      value: String(units),
-      expected: `at most ${quantity}`,
-      product,
-    }
-    throw refusal('contractExceeded', `product ${product}: ${units} of ${quantity} units`, detail)
-  }
-  const next = { ...contract, version: version + 1 }
-  await tx.updateTable('contracts').set({ version: next.version }).where('id', '=', contract.id).execute()
-  const changes = cells.map(
-    ({ installation, use, product, units }) => `${installation} ${use} ${product}: ${units}`,
-  )
-  await record(
-    tx as never,
-    { by, action: 'distribute', customer: contract.customer, target: contract.id, detail: { changes } },
-    service.now(),
-  )
-  return next
-}
-
-/** Sums of the shares of a contract, by product. */
+/** What was distributed in a contract, by product. It is more than the contract has if that became smaller. */
 export async function distributedIn(
   db: Db,
   contract: string,
@@ -164,16 +96,10 @@ export async function distributedIn(
     .select((e) => ['product', e.fn.sum<string>(e('production', '+', e.ref('development'))).as('units')])
     .where('installations.contract', '=', contract)
     .where('installations.state', '!=', 'released')
+    .where('installations.type', '!=', 'homologation')
     .groupBy('product')
     .execute()
   return rows.map(({ product, units }) => ({ product, units: Number(units) }))
-}
-
-function usesOf(
-  type: 'production' | 'homologation' | 'development' | 'shared',
-): readonly ShareColumn['use'][] {
-  if (type === 'shared') return ['production', 'development']
-  return [type === 'development' ? 'development' : 'production']
 }
 
 export async function licensesOf(
@@ -184,78 +110,13 @@ export async function licensesOf(
   isAdministrator: boolean,
 ): Promise<Licenses> {
   const nowMs = service.now()
-  const { utcOffsetMinutes } = contract
-  const today = dayOf(nowMs, utcOffsetMinutes)
-  const installations = await db
-    .selectFrom('installations')
-    .selectAll()
-    .where('contract', '=', contract.id)
-    .where('state', '!=', 'released')
-    .orderBy('createdMs')
-    .execute()
-  const shares = await db
-    .selectFrom('shares')
-    .innerJoin('installations', 'installations.id', 'shares.installation')
-    .selectAll('shares')
-    .where('installations.contract', '=', contract.id)
-    .execute()
-  const byCell = new Map(shares.map((share) => [`${share.installation} ${share.product}`, share]))
-  const held = await heldBy(db, contract.id, today)
-  const givenUp = await db
-    .selectFrom('installations')
-    .select(['id', 'alias'])
-    .where('contract', '=', contract.id)
-    .where('state', '=', 'released')
-    .where('freed', '=', '')
-    .execute()
-  const gone = givenUp.flatMap(({ id, alias }) => {
-    const units = heldUnits(held.get(id))
-    return units === undefined ? [] : [{ installation: id, alias, ...units }]
-  })
-  const columns = installations.flatMap(({ type, ...row }) =>
-    usesOf(type).map(
-      (use): ShareColumn => ({
-        installation: row.id,
-        alias: row.alias,
-        use,
-        state: stateOf({ type, ...row }, utcOffsetMinutes, nowMs),
-      }),
-    ),
-  )
-  const order = orderOf(contract, { id: contract.customer, name: contract.customer }, 'none')
-  const rows = productsOf(await catalogOf(db), order).map(({ id, name, nature, quantity }): LicenseRow => {
-    const shareOf = ({ installation }: ShareColumn) => byCell.get(`${installation} ${id}`)
-    const units = columns.map((column) => shareOf(column)?.[column.use] ?? 0)
-    const distributed = units.reduce((sum, one) => sum + one, 0)
-    const production = columns.reduce((sum, { use }, at) => sum + (use === 'production' ? units[at]! : 0), 0)
-    const bound = columns.map((column) => {
-      const one = held.get(column.installation)
-      const share = shareOf(column)
-      const has = one?.units[id] ?? 0
-      const isFirst = columns.find(({ installation }) => installation === column.installation) === column
-      return isFirst && has > (share?.production ?? 0) + (share?.development ?? 0)
-        ? { units: has, until: one!.until[id]! }
-        : null
-    })
-    return {
-      product: id,
-      name,
-      nature,
-      contracted: quantity,
-      units,
-      bound,
-      distributed,
-      free: quantity - distributed,
-      homologation: production,
-    }
-  })
   return {
     contracts,
     contract: choiceOf(contract, contracts.find((one) => one.contract === contract.id)?.company ?? ''),
     version: contract.version,
-    columns,
-    rows,
-    gone,
+    ...gridOf(await sharedContract(db, contract, nowMs), (row) =>
+      stateOf(row, contract.utcOffsetMinutes, nowMs),
+    ),
     mayDistribute: isAdministrator && contract.modality === 'current',
   }
 }

@@ -3,6 +3,7 @@ import { record as shape } from '@tranca/license-key/shape'
 import type { Case, CaseKind } from '../api/index.ts'
 import { record } from '../audit.ts'
 import { line, sentence } from '../checks.ts'
+import { sharesByInstallation } from '../contracts/shares.ts'
 import { type Shown, showInstallations } from '../installations/show.ts'
 import { daysUntil } from '../installations/state.ts'
 import { installationsWithUnknownKeys } from '../installations/unknown-keys.ts'
@@ -156,16 +157,13 @@ function caseOf(
 export async function peaksOf({ store, now }: Service): Promise<ReadonlyMap<string, number>> {
   const rows = await store.db
     .selectFrom('usage')
-    .innerJoin('shares', (join) =>
-      join
-        .onRef('shares.installation', '=', 'usage.installation')
-        .onRef('shares.product', '=', 'usage.product'),
-    )
-    .select((e) => ['usage.installation', 'peak', e('production', '+', e.ref('development')).as('units')])
+    .select(['installation', 'product', 'peak'])
     .where('day', '>=', dayOf(now() - 7 * DAY_MS, 0))
     .execute()
+  const shares = await sharesByInstallation(store.db)
   const peaks = new Map<string, number>()
-  for (const { installation, peak, units } of rows) {
+  for (const { installation, product, peak } of rows) {
+    const units = shares.get(installation)?.get(product) ?? 0
     if (units === 0) continue
     peaks.set(installation, Math.max(peaks.get(installation) ?? 0, Math.round((peak * 100) / units)))
   }

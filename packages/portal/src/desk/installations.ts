@@ -1,5 +1,6 @@
 import { addDays, addMonths, dayOf } from '@tranca/license-key'
 import { id as anyId, day, integer, optional, record as shape } from '@tranca/license-key/shape'
+import { devicesOf, hardlockOf, keepsEndFor } from '@tranca/vendor'
 import type { DeskInstallation, Question } from '../api/index.ts'
 import { record } from '../audit.ts'
 import { line, sentence } from '../checks.ts'
@@ -8,11 +9,12 @@ import { newCode } from '../installations/codes.ts'
 import { emergencyFile, emergencyKey, raiseQuota } from '../installations/emergency.ts'
 import { hardlockRows, strikeHardlock } from '../installations/hardlock.ts'
 import { download, historyOf, revoke, settleDuplicate } from '../installations/routes.ts'
-import { showInstallations } from '../installations/show.ts'
+import { type Shown, showInstallations } from '../installations/show.ts'
 import type { InstallationRow } from '../installations/state.ts'
 import { refusal, unknown } from '../refusals.ts'
 import type { DeedRoutes, ReadRoutes } from '../routes.ts'
 import type { Visit } from '../server/visit.ts'
+import type { Service } from '../service.ts'
 import type { Tx } from '../store/store.ts'
 
 /** Of a key for a hardlock. */
@@ -58,7 +60,8 @@ export const deskInstallationDeeds: Pick<
         const detail = { field: 'installation', value: found.state, expected: 'one with a hardlock' }
         throw refusal('wrongState', `${installation} renews itself: tranca key refresh`, detail)
       }
-      const next = monthsAfter(service.now(), found.utcOffsetMinutes, months, found.validUntil)
+      const kept = months === undefined ? await keptEnd(service, found) : undefined
+      const next = kept ?? monthsAfter(service.now(), found.utcOffsetMinutes, months, found.validUntil)
       return download(visit, installation, 'renew', validUntil ?? next)
     },
   },
@@ -180,6 +183,25 @@ export const deskInstallationDeeds: Pick<
       return hardlockRows(row, customerName).find((one) => one.serial === serial)!
     },
   },
+}
+
+/** The end of the last key, if a renewal only brings changed hardlocks. */
+async function keptEnd(
+  { store, now }: Service,
+  { id, utcOffsetMinutes }: Shown,
+): Promise<string | undefined> {
+  const last = await store.db
+    .selectFrom('authorizations')
+    .innerJoin('installations', 'installations.id', 'authorizations.installation')
+    .select(['authorizations.validUntil', 'devices', 'hardlock', 'clones'])
+    .where('installation', '=', id)
+    .orderBy('authorizations.serial', 'desc')
+    .limit(1)
+    .executeTakeFirst()
+  if (last === undefined || last.devices === null) return undefined
+  const { validUntil, devices, hardlock, clones } = last
+  const next = devicesOf(hardlockOf({ ...(hardlock && { hardlock }), clones }, undefined))
+  return keepsEndFor({ validUntil, devices }, next, dayOf(now(), utcOffsetMinutes)) ? validUntil : undefined
 }
 
 async function shown({ service }: Visit, installation: string): Promise<DeskInstallation> {

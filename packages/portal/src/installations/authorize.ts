@@ -1,22 +1,23 @@
-import {
-  addDays,
-  checkNewLicense,
-  dayOf,
-  type KeyFile,
-  type LicenseKey,
-  type Product,
-} from '@tranca/license-key'
-import { hardlockOf, type Order, productsOf, shareOf, termsOf } from '@tranca/vendor'
-import type { Selectable } from 'kysely'
+import { addDays, checkNewLicense, dayOf, type KeyFile, type LicenseKey } from '@tranca/license-key'
+import { devicesOf, hardlockOf, homologationNamespaces, nextKey, termsOf } from '@tranca/vendor'
 import { catalogOf } from '../contracts/catalog.ts'
-import { heldBy } from '../contracts/held.ts'
+import { type ContractRow, orderOf, sharedContract } from '../contracts/shares.ts'
 import { refusal } from '../refusals.ts'
 import type { Service } from '../service.ts'
 import { json, type Tx } from '../store/store.ts'
-import type { Tables } from '../store/tables.ts'
 import type { InstallationRow } from './state.ts'
 
-export type ContractRow = Selectable<Tables['contracts']>
+export { type ContractRow, orderOf }
+
+interface AuthorizeOptions {
+  readonly days: number
+  readonly until?: string
+  readonly reason: string
+  /** The vendor's key that signs; default: the newest. */
+  readonly keyId?: string | undefined
+  /** False: the installation keeps its state until its cluster reports the key. */
+  readonly isAssumed?: boolean
+}
 
 export interface Authorized {
   readonly key: KeyFile & { readonly body: LicenseKey }
@@ -35,7 +36,7 @@ export async function authorize(
   tx: Tx,
   installation: InstallationRow,
   contract: ContractRow,
-  { days, until, reason }: { readonly days: number; readonly until?: string; readonly reason: string },
+  { days, until, reason, keyId, isAssumed = true }: AuthorizeOptions,
 ): Promise<Authorized> {
   const nowMs = service.now()
   const { utcOffsetMinutes } = contract
@@ -53,9 +54,17 @@ export async function authorize(
     .executeTakeFirstOrThrow()
   const catalog = await catalogOf(tx)
   const order = orderOf(contract, customer, installation.id)
-  const { products, waiting } = await shares(tx, installation, contract, productsOf(catalog, order), today)
+  const { delegation, toleranceDays, namespaces } = contract.terms
+  const { products, issued, lowered, waiting } = nextKey(
+    await sharedContract(tx, contract, nowMs),
+    installation.id,
+    {
+      isSite: delegation !== undefined,
+      // Older clusters would show a product without units as if they had its quantity.
+      listsAll: installation.binding?.trust?.isReported === true,
+    },
+  )
   const { serial: signed } = await service.signer.ask('marks', { installation: installation.id })
-  const { delegation, toleranceDays } = contract.terms
   const body = checkNewLicense({
     format: 1,
     kind: 'license',
@@ -70,12 +79,21 @@ export async function authorize(
     ...(delegation && { delegation }),
     products,
     ...termsOf(catalog, order),
+    ...(installation.type === 'homologation' && { namespaces: homologationNamespaces(namespaces) }),
     ...hardlockOf(
       { ...(installation.hardlock && { hardlock: installation.hardlock }), clones: installation.clones },
       undefined,
     ),
   })
-  const key = (await service.signer.ask('key', { body })) as Authorized['key']
+  const key = (await service.signer.ask('key', { body, keyId })) as Authorized['key']
+  for (const { installation, serial, assured } of lowered) {
+    await tx
+      .updateTable('authorizations')
+      .set({ assured: json(assured) })
+      .where('installation', '=', installation)
+      .where('serial', '=', serial)
+      .execute()
+  }
   await tx
     .insertInto('authorizations')
     .values({
@@ -85,93 +103,20 @@ export async function authorize(
       validUntil,
       issuedMs: nowMs,
       reason,
-      units: json(unitsOf(products)),
+      units: json(issued.units),
+      development: json(issued.development),
+      counted: issued.counted,
       signature: key.signature,
+      keyId: key.keyId,
+      devices: devicesOf(body),
     })
     .execute()
   await tx
     .updateTable('installations')
-    .set({ serial: body.serial, validUntil })
+    .set({ serial: body.serial, ...(isAssumed && { inUse: body.serial, validUntil }) })
     .where('id', '=', installation.id)
     .execute()
   return { key, waiting }
-}
-
-/** The products of an installation: its own share, but never what another one may still be using. */
-async function shares(
-  tx: Tx,
-  { id }: InstallationRow,
-  { id: contract, modality, terms }: ContractRow,
-  contracted: readonly Product[],
-  today: string,
-): Promise<{ readonly products: readonly Product[]; readonly waiting: readonly number[] }> {
-  const own = await tx.selectFrom('shares').selectAll().where('installation', '=', id).execute()
-  const held = await heldBy(tx, contract, today)
-  const planned = await plannedOverdrafts(tx, contract)
-  const waiting: number[] = []
-  const products = contracted.flatMap((product) => {
-    // A site may have only the units that the center lends it.
-    if (product.nature === 'enabling' || (product.quantity === 0 && terms.delegation)) return [product]
-    const elsewhere = [...held.values()]
-      .filter(({ installation }) => installation !== id)
-      .reduce((sum, { units }) => sum + (units[product.id] ?? 0), 0)
-    const free = Math.max(0, product.quantity - elsewhere)
-    const all = { production: product.quantity, development: 0, overdraft: product.overdraft ?? 0 }
-    const share = modality === 'legacy' ? all : own.find((each) => each.product === product.id)
-    if (share === undefined) return []
-    const production = Math.min(share.production, free)
-    const development = Math.min(share.development, free - production)
-    if (production + development < share.production + share.development) waiting.push(product.id)
-    const overdraft =
-      modality === 'legacy' || planned.has(product.id)
-        ? Math.min(share.overdraft, product.overdraft ?? 0)
-        : partOf(product, share.production + share.development)
-    return shareOf(product, { products: [{ id: product.id, production, development, overdraft }] })
-  })
-  return { products, waiting }
-}
-
-/** Products whose overdraft the desk has split over installations: then nobody gets another part of it. */
-async function plannedOverdrafts(tx: Tx, contract: string): Promise<ReadonlySet<number>> {
-  const rows = await tx
-    .selectFrom('shares')
-    .innerJoin('installations', 'installations.id', 'shares.installation')
-    .select('product')
-    .distinct()
-    .where('contract', '=', contract)
-    .where('state', '!=', 'released')
-    .where('overdraft', '>', 0)
-    .execute()
-  return new Set(rows.map(({ product }) => product))
-}
-
-/** Customers distribute units only. The overdraft goes along, in the same proportion. */
-function partOf({ overdraft = 0, quantity }: Product, units: number): number {
-  return quantity === 0 ? 0 : Math.min(overdraft, Math.floor((overdraft * units) / quantity))
-}
-
-function unitsOf(products: readonly Product[]): Readonly<Record<string, number>> {
-  return Object.fromEntries(
-    products.filter(({ nature }) => nature !== 'enabling').map(({ id, quantity }) => [id, quantity]),
-  )
-}
-
-/** The contract in the form that `tranca-vendor` works with. */
-export function orderOf(
-  { products, terms, utcOffsetMinutes }: Pick<ContractRow, 'products' | 'terms' | 'utcOffsetMinutes'>,
-  customer: Order['customer'],
-  installationId: string,
-): Order {
-  const { features, namespaces } = terms
-  return {
-    format: 1,
-    customer,
-    installationId,
-    utcOffsetMinutes,
-    products,
-    ...(features && { features }),
-    ...(namespaces && { namespaces }),
-  }
 }
 
 /** The installation and its contract, locked until the end of the transaction. */

@@ -1,5 +1,5 @@
-import { dayOf, type EmergencyKey, formatKeyFile, type KeyFile } from '@tranca/license-key'
-import { emergencyQuota } from '@tranca/vendor'
+import { formatKeyFile, type KeyFile } from '@tranca/license-key'
+import { nextEmergency } from '@tranca/vendor'
 import type { EmergencyQuota, KeyDownload } from '../api/index.ts'
 import { record } from '../audit.ts'
 import { tell } from '../mail/tell.ts'
@@ -8,7 +8,8 @@ import { announce } from '../rounds/hooks.ts'
 import type { Service } from '../service.ts'
 import { json, type Tx } from '../store/store.ts'
 import { lockInstallation } from './authorize.ts'
-import { quotaOf } from './show.ts'
+import { shownQuota } from './show.ts'
+import { signerOf } from './signers.ts'
 
 export interface EmergencyWish {
   readonly installation: string
@@ -16,6 +17,8 @@ export interface EmergencyWish {
   readonly reason: string
   /** How the desk recognized the caller. */
   readonly proof?: string
+  /** The vendor's keys that the cluster names in its request. */
+  readonly trustedKeys?: readonly string[] | undefined
 }
 
 export interface EmergencyGiven {
@@ -49,7 +52,7 @@ export function emergencyFile({
  */
 export async function emergencyKey(
   service: Service,
-  { installation: id, by, reason, proof }: EmergencyWish,
+  { installation: id, by, reason, proof, trustedKeys }: EmergencyWish,
 ): Promise<EmergencyGiven> {
   return service.store.change(async (tx) => {
     const found = await lockInstallation(tx, id)
@@ -67,7 +70,6 @@ export async function emergencyKey(
       })
     }
     const { utcOffsetMinutes } = contract
-    const today = dayOf(service.now(), utcOffsetMinutes)
     const mark = await service.signer.ask('marks', { installation: id })
     const { serial: signed, emergencies: marked } = mark
     const raised = mark.raised.map(({ day }) => day)
@@ -78,29 +80,17 @@ export async function emergencyKey(
       .where('installation', '=', id)
       .execute()
     const emergencies = [...marked, ...stored.filter(({ day }) => !marked.some((one) => one.day === day))]
-    const days = emergencies.map(({ day }) => day)
-    const todays = emergencies.find(({ day }) => day === today)
-    const { used, left, nextDay } = emergencyQuota(days, today, raised)
-    if (todays === undefined && left === 0) {
-      throw refusal('emergencyExceeded', `${id} had ${used} emergency keys in three months`, {
-        next: nextDay,
-        used,
-      })
+    const signedUntilNow = { serial: Math.max(signed, installation.serial), emergencies, raised }
+    const { body, repeated, quota } = nextEmergency(
+      { installationId: id, utcOffsetMinutes, ...signedUntilNow },
+      service.now(),
+    )
+    if (body === undefined) {
+      const { used, nextDay: next } = quota
+      throw refusal('emergencyExceeded', `${id} had ${used} emergency keys in three months`, { next, used })
     }
-    const given = todays ?? {
-      day: today,
-      serial: Math.max(signed, installation.serial) + 1,
-      number: used + 1,
-    }
-    const body: EmergencyKey = {
-      format: 1,
-      kind: 'emergency',
-      installationId: id,
-      utcOffsetMinutes,
-      ...given,
-    }
-    const key = await service.signer.ask('key', { body })
-    const { serial, number } = given
+    const key = await service.signer.ask('key', { body, keyId: await signerOf(service, tx, id, trustedKeys) })
+    const { serial, number, day: today } = body
     await tx
       .insertInto('emergencies')
       .values({
@@ -114,7 +104,7 @@ export async function emergencyKey(
       })
       .onConflict((conflict) => conflict.columns(['installation', 'day']).doNothing())
       .execute()
-    if (todays === undefined) {
+    if (!repeated) {
       await tx.updateTable('installations').set({ serial }).where('id', '=', id).execute()
       const { customer, alias } = installation
       await record(
@@ -132,8 +122,7 @@ export async function emergencyKey(
         number: String(number),
       })
     }
-    const quota = quotaOf(todays === undefined ? [...days, today] : days, today, raised)
-    return { key, day: today, number, quota }
+    return { key, day: today, number, quota: shownQuota(quota) }
   })
 }
 

@@ -1,10 +1,12 @@
 import { randomBytes } from 'node:crypto'
 import { addDays, dayOf, formatKeyFile } from '@tranca/license-key'
 import { ID_RANDOM_BYTES, newInstallationId, settleChain } from '@tranca/license-key/activation'
-import { id as anyId, oneOf, record as shape } from '@tranca/license-key/shape'
-import type { Installation, NewInstallation } from '../api/index.ts'
+import { id as anyId, boolean, oneOf, optional, record as shape } from '@tranca/license-key/shape'
+import type { Installation, NewInstallation, Question } from '../api/index.ts'
 import { record } from '../audit.ts'
 import { line, nothing, sentence } from '../checks.ts'
+import { distributeFreeUnits } from '../contracts/distribute.ts'
+import { sharesByInstallation } from '../contracts/shares.ts'
 import { tell } from '../mail/tell.ts'
 import { refusal, unknown } from '../refusals.ts'
 import { announce } from '../rounds/hooks.ts'
@@ -18,6 +20,7 @@ import { newCode } from './codes.ts'
 import { emergencyFile, emergencyKey } from './emergency.ts'
 import { giveUpLost, lossOf } from './losses.ts'
 import { type Shown, showInstallations } from './show.ts'
+import { signerOf } from './signers.ts'
 import { type InstallationRow, stateOf } from './state.ts'
 
 const historyMax = 200
@@ -89,14 +92,19 @@ export const installationDeeds: Pick<
 > = {
   createInstallation: {
     for: 'administrator',
-    check: shape({ contract: anyId, alias: line, type: oneOf(types) }),
-    answer: async (visit, { contract, alias, type }) => {
+    check: shape<Question<'createInstallation'>>({
+      contract: anyId,
+      alias: line,
+      type: oneOf(types),
+      takesFreeUnits: optional(boolean),
+    }),
+    answer: async (visit, { contract, alias, type, takesFreeUnits = false }) => {
       const { customer } = companyOf(visit)
       const { store, now } = visit.service
       return store.change(async (tx) => {
         const found = await tx
           .selectFrom('contracts')
-          .select(['id', 'validUntil', 'utcOffsetMinutes'])
+          .selectAll()
           .where('id', '=', contract)
           .where('customer', '=', customer)
           .forUpdate()
@@ -115,7 +123,9 @@ export const installationDeeds: Pick<
           by: visit.email,
         })
         await note(visit, tx, 'createInstallation', made.id, { contract, alias, type })
-        return made
+        if (takesFreeUnits)
+          await distributeFreeUnits(visit.service, tx, found, { id: made.id, type }, visit.email)
+        return shownNew(tx, contract, made)
       })
     },
   },
@@ -135,7 +145,7 @@ export const installationDeeds: Pick<
           .where('id', '=', row.id)
           .execute()
         await note(visit, tx, 'newCode', row.id)
-        return shownNew(row.id, code, codeUntilMs)
+        return shownNew(tx, row.contract, { id: row.id, code, codeUntilMs })
       }),
   },
   renameInstallation: {
@@ -178,7 +188,7 @@ export const installationDeeds: Pick<
           .execute()
         const held = await giveUpLost(visit.service, tx, row, of)
         await note(visit, tx, 'moveInstallation', row.id, { to: made.id, heldUntil: held?.until })
-        return made
+        return shownNew(tx, contract, made)
       }),
   },
   releaseInstallation: {
@@ -215,6 +225,8 @@ export const installationDeeds: Pick<
   },
 }
 
+type NewId = Pick<NewInstallation, 'id' | 'code' | 'codeUntilMs'>
+
 /** A new id with its one-time code. The customer's contract must be locked. */
 export async function createInstallation(
   { now }: Service,
@@ -226,7 +238,7 @@ export async function createInstallation(
     readonly type: (typeof types)[number]
     readonly by: string
   },
-): Promise<NewInstallation> {
+): Promise<NewId> {
   const { count } = await tx
     .selectFrom('installations')
     .select((e) => e.fn.countAll<string>().as('count'))
@@ -254,7 +266,7 @@ export async function createInstallation(
       validUntil: null,
     })
     .execute()
-  return shownNew(id, code, codeUntilMs)
+  return { id, code, codeUntilMs }
 }
 
 /** @param keep one of the clusters, by the hash of its last nonce; the others are refused from now on */
@@ -301,6 +313,8 @@ export async function download(
       days,
       reason,
       until: until ?? (last > usual ? last : usual),
+      // A cluster with a hardlock gets to the newest key of the vendor only in this way.
+      keyId: installation.binding === null ? undefined : await signerOf(service, tx, id),
     })
     const { serial, validUntil } = key.body
     await record(
@@ -391,6 +405,12 @@ function wrongState(value: string, expected: string) {
   })
 }
 
-function shownNew(id: string, code: string, codeUntilMs: number): NewInstallation {
-  return { id, code, codeUntilMs, command: `tranca activate ${id} --code ${code}` }
+async function shownNew(
+  tx: Tx,
+  contract: string,
+  { id, code, codeUntilMs }: NewId,
+): Promise<NewInstallation> {
+  const shares = (await sharesByInstallation(tx, [contract])).get(id)?.values() ?? []
+  const units = [...shares].reduce((sum, one) => sum + one, 0)
+  return { id, code, codeUntilMs, command: `tranca activate ${id} --code ${code}`, units }
 }

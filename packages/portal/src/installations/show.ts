@@ -1,9 +1,10 @@
 import { dayOf } from '@tranca/license-key'
-import type { Chain } from '@tranca/license-key/activation'
-import { emergencyQuota } from '@tranca/vendor'
+import { type Chain, markOfBranch } from '@tranca/license-key/activation'
+import { type EmergencyQuota, emergencyQuota } from '@tranca/vendor'
 import type { DeskInstallation, HeldUnits, Installation, Rival } from '../api/index.ts'
 import { catalogOf } from '../contracts/catalog.ts'
 import { heldBy } from '../contracts/held.ts'
+import { sharesByInstallation } from '../contracts/shares.ts'
 import type { Db } from '../store/store.ts'
 import { heldUnits } from './losses.ts'
 import { type InstallationRow, stateOf } from './state.ts'
@@ -31,16 +32,9 @@ export async function showInstallations(
   const ids = rows.map(({ id }) => id)
   if (ids.length === 0) return []
   const isOne = of.customer !== undefined || of.installation !== undefined
-  let shares = db
-    .selectFrom('shares')
-    .select((e) => ['installation', e.fn.sum<string>(e('production', '+', e.ref('development'))).as('units')])
-    .groupBy('installation')
   let emergencies = db.selectFrom('emergencies').select(['installation', 'day'])
-  if (isOne) {
-    shares = shares.where('installation', 'in', ids)
-    emergencies = emergencies.where('installation', 'in', ids)
-  }
-  const units = new Map((await shares.execute()).map((each) => [each.installation, Number(each.units)]))
+  if (isOne) emergencies = emergencies.where('installation', 'in', ids)
+  const shares = await sharesByInstallation(db, isOne ? rows.map(({ contract }) => contract) : undefined)
   const days = new Map<string, string[]>()
   for (const { installation, day } of await emergencies.execute()) {
     days.set(installation, [...(days.get(installation) ?? []), day])
@@ -58,8 +52,8 @@ export async function showInstallations(
     customerName,
     clones: row.clones.length,
     utcOffsetMinutes,
-    units: units.get(row.id) ?? 0,
-    emergency: quotaOf(days.get(row.id) ?? [], dayOf(nowMs, utcOffsetMinutes), row.raised),
+    units: [...(shares.get(row.id)?.values() ?? [])].reduce((sum, units) => sum + units, 0),
+    emergency: shownQuota(emergencyQuota(days.get(row.id) ?? [], dayOf(nowMs, utcOffsetMinutes), row.raised)),
   }))
 }
 
@@ -91,12 +85,7 @@ async function heldAfterAll(
   return held
 }
 
-export function quotaOf(
-  days: readonly string[],
-  today: string,
-  raised: readonly string[],
-): Installation['emergency'] {
-  const { used, left, nextDay } = emergencyQuota(days, today, raised)
+export function shownQuota({ used, left, nextDay }: EmergencyQuota): Installation['emergency'] {
   return { used, left, ...(nextDay !== undefined && { next: nextDay }) }
 }
 
@@ -115,7 +104,8 @@ function shown(
     ...(binding && { cluster: binding.cluster, version: binding.version }),
     ...(lastRefreshMs !== null && { lastRefreshMs }),
     ...(refusal && { lastRefusal: { atMs: refusal.atMs, type: refusal.type } }),
-    ...(validUntil !== null && { validUntil, serial: row.serial }),
+    ...(validUntil !== null && { validUntil, serial: row.inUse || row.serial }),
+    ...(binding?.missedSinceMs !== undefined && { missedSinceMs: binding.missedSinceMs }),
     ...(revoked && { revoked }),
     ...(heardMs !== null && { heardMs }),
     ...(binding && row.state === 'duplicate' && { rivals: rivalsOf(binding.chain) }),
@@ -123,9 +113,10 @@ function shown(
 }
 
 function rivalsOf({ head, left }: Chain): readonly Rival[] {
-  return [...left, head].map(({ nonceHash, cluster, at }) => ({
-    rival: nonceHash,
-    cluster,
-    lastContactMs: Date.parse(at),
+  return [...left, head].map((branch) => ({
+    rival: branch.nonceHash,
+    cluster: branch.cluster,
+    mark: markOfBranch(branch),
+    lastContactMs: Date.parse(branch.attemptAt ?? branch.at),
   }))
 }

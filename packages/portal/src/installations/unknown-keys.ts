@@ -1,6 +1,8 @@
 import { loggerOf } from '@tranca/http/log'
 import { dayOf } from '@tranca/license-key'
-import { heldBy } from '../contracts/held.ts'
+import { sharesOf, totalOf } from '@tranca/vendor/shares'
+import { heldOf } from '../contracts/held.ts'
+import { type StoredContract, sharedContract } from '../contracts/shares.ts'
 import type { Service } from '../service.ts'
 import { type Db, json, type Tx } from '../store/store.ts'
 import { lockInstallation } from './authorize.ts'
@@ -11,7 +13,8 @@ import { lockInstallation } from './authorize.ts'
  * installation, with the units that it had or should have. The row goes when the cluster reports a later key.
  */
 
-const UNKNOWN = 'unknown'
+/** The reason in such a row. */
+export const UNKNOWN = 'unknown'
 /** Questions to the signing process at a time. */
 const CHUNK = 100
 
@@ -84,23 +87,20 @@ async function learn(service: Service, tx: Tx, id: string, issuedMs: number): Pr
       validUntil: contract.validUntil,
       issuedMs,
       reason: UNKNOWN,
-      units: json(await likelyUnits(tx, id, contract.id, today)),
+      units: json(likelyUnits(await sharedContract(tx, contract, issuedMs), id)),
     })
     .execute()
   return true
 }
 
 /** What it had by its last known keys, and at least what it should get. */
-async function likelyUnits(
-  tx: Tx,
-  id: string,
-  contract: string,
-  today: string,
-): Promise<Readonly<Record<string, number>>> {
-  const units: Record<string, number> = { ...(await heldBy(tx, contract, today)).get(id)?.units }
-  const shares = await tx.selectFrom('shares').selectAll().where('installation', '=', id).execute()
-  for (const { product, production, development } of shares) {
-    units[product] = Math.max(units[product] ?? 0, production + development)
+function likelyUnits(contract: StoredContract, id: string): Readonly<Record<string, number>> {
+  const at = contract.installations.findIndex((one) => one.id === id)
+  if (at < 0) return {}
+  const units = { ...heldOf(contract.installations[at]!, contract.today).units }
+  for (const product of contract.products) {
+    const share = totalOf(sharesOf(contract, product)[at]!)
+    if (share > (units[product.id] ?? 0)) units[product.id] = share
   }
   return units
 }

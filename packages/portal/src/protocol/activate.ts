@@ -1,9 +1,12 @@
 import { type ActivateRequest, beginChain } from '@tranca/license-key/activation'
+import { deliveryOf } from '@tranca/vendor'
 import { sql } from 'kysely'
 import { record } from '../audit.ts'
 import { isEulaPending } from '../contracts/eula.ts'
 import { authorize } from '../installations/authorize.ts'
+import { sentKeys } from '../installations/installed.ts'
 import { release } from '../installations/losses.ts'
+import { signersOf } from '../installations/signers.ts'
 import { UNUSED_DAYS } from '../installations/state.ts'
 import { hashOf } from '../people/tokens.ts'
 import { announce } from '../rounds/hooks.ts'
@@ -44,12 +47,18 @@ export async function activate(
   if (await isEulaPending(tx, customer, nowMs, false)) return refused('eulaPending')
   await returnEarlierIds(tx, contract.id, publicKey)
   if (request.replaces !== undefined) await replace(service, tx, found, request.replaces.installationId)
+  const { keyId, trust } = deliveryOf(
+    await signersOf(service),
+    { keys: isAgain ? await sentKeys(tx, id) : [], trust: undefined },
+    { reported: 0, trustedKeys: request.trustedKeys, isCarried: isOffline, nowMs },
+  )
   const next: Binding = {
     ...{ clusterUuid, publicKey, cluster, members, version },
     boundMs: binding?.boundMs ?? nowMs,
     chain: beginChain(request, new Date(nowMs).toISOString()),
     refused: binding?.refused ?? [],
     isCarried: isOffline,
+    trust,
   }
   await tx
     .updateTable('installations')
@@ -57,9 +66,10 @@ export async function activate(
     .where('id', '=', id)
     .execute()
   const { validDays, offlineDays } = contract.terms
-  const { key } = await authorize(service, tx, installation, contract, {
+  const { key } = await authorize(service, tx, { ...installation, binding: next }, contract, {
     days: isOffline ? offlineDays : validDays,
     reason: 'activate',
+    keyId,
   })
   await record(
     tx,

@@ -13,6 +13,7 @@ import { record } from '../audit.ts'
 import { lockInstallation } from '../installations/authorize.ts'
 import { emergencyKey } from '../installations/emergency.ts'
 import { release } from '../installations/losses.ts'
+import { signerOf } from '../installations/signers.ts'
 import { invalid } from '../refusals.ts'
 import { announce } from '../rounds/hooks.ts'
 import type { Service } from '../service.ts'
@@ -41,7 +42,12 @@ export async function answerCluster(service: Service, text: string, isOffline: b
 /** The outcome of a request, signed. */
 export async function signed(
   service: Service,
-  { installationId, kind: to, nonce }: Pick<ActivationRequest, 'installationId' | 'kind' | 'nonce'>,
+  {
+    installationId,
+    kind: to,
+    nonce,
+    trustedKeys,
+  }: Pick<ActivationRequest, 'installationId' | 'kind' | 'nonce' | 'trustedKeys'>,
   outcome: Outcome,
 ): Promise<Answered> {
   const body = {
@@ -52,7 +58,8 @@ export async function signed(
     ...outcome,
   }
   const status = outcome.refusal === undefined ? 200 : activationRefusals[outcome.refusal.cause].status
-  return { status, answer: await service.signer.ask('answer', { body }) }
+  const keyId = outcome.key?.keyId ?? (await signerOf(service, service.store.db, installationId, trustedKeys))
+  return { status, answer: await service.signer.ask('answer', { body, keyId }) }
 }
 
 /** @throws HttpError `invalid` */
@@ -143,6 +150,7 @@ async function emergency(service: Service, found: Found, request: SignedRequest)
       installation: id,
       by: 'cluster',
       reason: body.reason,
+      trustedKeys: body.trustedKeys,
     })
     return { key, emergencyLeft: quota.left }
   } catch (error) {

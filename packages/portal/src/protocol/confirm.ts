@@ -1,5 +1,6 @@
 import type { ConfirmRequest } from '@tranca/license-key/activation'
-import type { Tx } from '../store/store.ts'
+import { keepInstalled } from '../installations/installed.ts'
+import { json, type Tx } from '../store/store.ts'
 import type { Found, Outcome } from './outcome.ts'
 
 /** The cluster has installed a key: what its older keys had beyond that one is free. The request has the right signature. */
@@ -8,11 +9,12 @@ export async function confirm(tx: Tx, { installation }: Found, request: ConfirmR
   // Only the cluster that got the last answer speaks for the installation, and only about a key that was signed.
   const isNewest = state === 'bound' && binding?.chain.head.nonceHash === request.lastNonceHash
   if (!isNewest || request.serial <= installed || request.serial > serial) return {}
-  await tx.updateTable('installations').set({ installed: request.serial }).where('id', '=', id).execute()
+  const { missedSinceMs: _, ...current } = binding
   await tx
-    .deleteFrom('authorizations')
-    .where('installation', '=', id)
-    .where('serial', '<', request.serial)
+    .updateTable('installations')
+    .set({ binding: json(current) })
+    .where('id', '=', id)
     .execute()
+  await keepInstalled(tx, installation, request.serial)
   return {}
 }

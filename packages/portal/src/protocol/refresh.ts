@@ -1,8 +1,11 @@
 import { dayOf } from '@tranca/license-key'
 import { followChain, type RefreshRequest } from '@tranca/license-key/activation'
+import { deliveryOf } from '@tranca/vendor'
 import { record } from '../audit.ts'
 import { isEulaPending } from '../contracts/eula.ts'
 import { authorize } from '../installations/authorize.ts'
+import { keepInstalled, sentKeys } from '../installations/installed.ts'
+import { signersOf } from '../installations/signers.ts'
 import { tell } from '../mail/tell.ts'
 import { announce } from '../rounds/hooks.ts'
 import type { Service } from '../service.ts'
@@ -39,29 +42,30 @@ export async function refresh(
     const since = dayOf(nowMs, contract.utcOffsetMinutes)
     return refused('duplicate', { cluster: request.cluster, other: other!.cluster, since })
   }
-  // A restored service has not heard of the newest keys: the cluster shows which one it has.
-  const installed = Math.max(installation.installed, request.serial)
-  const serial = Math.max(installation.serial, request.serial)
+  const { trustedKeys, serial: reported } = request
+  const { keyId, isAssumed, trust, missedSinceMs } = deliveryOf(
+    await signersOf(service),
+    { keys: await sentKeys(tx, id), trust: before.trust },
+    { reported, trustedKeys, isCarried: isOffline, nowMs },
+  )
+  const next: Binding = { ...binding, trust, missedSinceMs }
   await tx
     .updateTable('installations')
-    .set({ binding: json(binding), installed, serial, lastRefreshMs: nowMs, refusal: null })
+    .set({ binding: json(next), lastRefreshMs: nowMs, refusal: null })
     .where('id', '=', id)
     .execute()
-  // A cluster never installs an older one again.
-  await tx
-    .deleteFrom('authorizations')
-    .where('installation', '=', id)
-    .where('serial', '<', installed)
-    .execute()
+  const serials = await keepInstalled(tx, installation, reported)
   await keepUsage(service, tx, installation, request.usage ?? [])
   if (verdict === 'restored' || verdict === 'behind') {
     await record(tx, { by: 'cluster', action: verdict, customer, target: id, detail: { cluster } }, nowMs)
   }
   if (await isEulaPending(tx, customer, nowMs, true)) return refused('eulaPending')
   const { validDays, offlineDays } = contract.terms
-  const { key } = await authorize(service, tx, { ...installation, serial, installed }, contract, {
+  const { key } = await authorize(service, tx, { ...installation, ...serials, binding: next }, contract, {
     days: isOffline ? offlineDays : validDays,
     reason: 'refresh',
+    keyId,
+    isAssumed,
   })
   return (await isEulaPending(tx, customer, nowMs, false)) ? { key, notice: 'eulaPending' } : { key }
 }

@@ -1,10 +1,12 @@
 import type { Exchange } from '@tranca/http'
 import { checkValidationRequest, dayOf, isProven, type ValidationRequest } from '@tranca/license-key'
+import { judgeValidation } from '@tranca/vendor'
 import { lockInstallation } from '../installations/authorize.ts'
 import { hasUnknownKey } from '../installations/unknown-keys.ts'
 import { refusal } from '../refusals.ts'
 import type { Service } from '../service.ts'
 import type { Tx } from '../store/store.ts'
+import type { Found } from './outcome.ts'
 import { keepUsage } from './usage.ts'
 
 export const VALIDATION_PATH = '/validate'
@@ -17,9 +19,8 @@ const SIZE_MAX = 256 * 1024
 export async function answerValidation(service: Service, exchange: Exchange): Promise<void> {
   if (exchange.method !== 'POST') throw refusal('unknown', 'expected POST')
   const request = checkValidationRequest(await exchange.json(SIZE_MAX), '')
-  const { installationId, serial, nonce } = request
+  const { installationId, serial } = request
   const nowMs = service.now()
-  const refuse = (code: string, message: string) => exchange.send(403, { error: { code, message } })
   const found = await service.store.change(async (tx) => {
     const one = await lockInstallation(tx, installationId)
     if (one === undefined || one.installation.revoked !== null || serial > one.installation.serial) return one
@@ -36,22 +37,27 @@ export async function answerValidation(service: Service, exchange: Exchange): Pr
       await keepUsage(service, tx, one.installation, usage)
     return one
   })
-  if (found === undefined) return refuse('unknownInstallation', `no installation ${installationId}`)
-  const { installation, contract } = found
-  if (serial > installation.serial)
-    return refuse('unknownSerial', `${installationId} never got serial ${serial}`)
-  if (installation.revoked !== null) return refuse('revoked', installation.revoked.reason)
-  const { validUntil } = installation
-  const today = dayOf(nowMs, contract.utcOffsetMinutes)
-  const isOver =
-    (validUntil === null || validUntil < today) &&
-    !(await hasUnknownKey(service.store.db, installationId, today))
-  if (installation.state === 'released' || isOver) {
-    return refuse('ended', `the last license ended on ${validUntil}`)
+  const validated = judgeValidation(found && (await recordOf(service, found, serial)), request, nowMs)
+  if (!validated.ok) return exchange.send(403, { error: { code: validated.code, message: validated.reason } })
+  // The cluster accepts the key that signed its license.
+  const license = await service.store.db
+    .selectFrom('authorizations')
+    .select('keyId')
+    .where('installation', '=', installationId)
+    .where('serial', '=', serial)
+    .executeTakeFirst()
+  exchange.send(200, await service.signer.ask('validation', { body: validated.body, keyId: license?.keyId }))
+}
+
+async function recordOf({ store, now }: Service, { installation, contract }: Found, serial: number) {
+  const { id, state, validUntil, revoked } = installation
+  const today = dayOf(now(), contract.utcOffsetMinutes)
+  const isOver = (validUntil === null || validUntil < today) && !(await hasUnknownKey(store.db, id, today))
+  return {
+    hasSerial: serial <= installation.serial,
+    revoked: revoked ?? undefined,
+    endedOn: state === 'released' || isOver ? (validUntil ?? today) : undefined,
   }
-  const validatedAt = new Date(nowMs).toISOString()
-  const body = { format: 1 as const, kind: 'validation' as const, installationId, serial, nonce, validatedAt }
-  exchange.send(200, await service.signer.ask('validation', { body }))
 }
 
 /** Whether the cluster has the key file. The last key of an older register is believed until it is renewed. */

@@ -1,14 +1,13 @@
+import { isReminderDue, warningDue } from '@tranca/vendor'
 import { currentEula } from '../contracts/eula.ts'
 import { daysUntil } from '../installations/state.ts'
 import { tell } from '../mail/tell.ts'
 import type { Service } from '../service.ts'
 import { announce } from './hooks.ts'
 
-/** Days before the end of an authorization on which its people get a letter. */
-const warnDays = [15, 7, 3, 1, 0] as const
-
-/** Writes to the people of each installation whose authorization ends soon: once for each of these days. */
+/** Writes to the people of each installation whose authorization ends soon: each letter once. */
 export async function warnOfEnds(service: Service): Promise<void> {
+  await remindOfNewerKeys(service)
   const { store, now } = service
   const rows = await store.db
     .selectFrom('installations')
@@ -21,8 +20,7 @@ export async function warnOfEnds(service: Service): Promise<void> {
   for (const { id, validUntil, warned, utcOffsetMinutes } of rows) {
     if (validUntil === null) continue
     const days = Math.max(0, daysUntil(validUntil, utcOffsetMinutes, now()))
-    // The smallest of these days that was reached: after a pause there is one letter, not five.
-    const reached = warnDays.filter((one) => days <= one).at(-1)
+    const reached = warningDue(days)
     const mark = `${validUntil} ${reached}`
     if (reached === undefined || warned === mark) continue
     await store.change(async (tx) => {
@@ -46,6 +44,40 @@ export async function warnOfEnds(service: Service): Promise<void> {
         until: validUntil,
         days,
       })
+    })
+  }
+}
+
+/** The key that a cluster has reported ends soon, and nobody knows whether the newer one was installed. */
+async function remindOfNewerKeys(service: Service): Promise<void> {
+  const { store, now } = service
+  const rows = await store.db
+    .selectFrom('installations')
+    .innerJoin('contracts', 'contracts.id', 'installations.contract')
+    .innerJoin('authorizations', (join) =>
+      join
+        .onRef('authorizations.installation', '=', 'installations.id')
+        .onRef('authorizations.serial', '=', 'installations.installed'),
+    )
+    .select(['installations.id', 'installations.customer', 'alias', 'utcOffsetMinutes'])
+    .select(['authorizations.validUntil as until', 'installations.validUntil as newest'])
+    .where('state', 'in', ['bound', 'duplicate'])
+    .where('revoked', 'is', null)
+    .whereRef('authorizations.validUntil', '!=', 'reminded')
+    .whereRef('authorizations.validUntil', '<', 'installations.validUntil')
+    .execute()
+  for (const { id, customer, alias, utcOffsetMinutes, until, newest } of rows) {
+    const left = (day: string) => daysUntil(day, utcOffsetMinutes, now())
+    if (newest === null || !isReminderDue({ reported: left(until), assumed: left(newest) })) continue
+    await store.change(async (tx) => {
+      const { numUpdatedRows } = await tx
+        .updateTable('installations')
+        .set({ reminded: until })
+        .where('id', '=', id)
+        .where('reminded', '!=', until)
+        .executeTakeFirst()
+      if (numUpdatedRows === 0n) return
+      await tell(service, tx, customer, 'unconfirmed', { installation: id, alias, until, newest })
     })
   }
 }

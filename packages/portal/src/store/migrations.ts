@@ -95,14 +95,19 @@ const steps: Readonly<Record<string, readonly string[]>> = {
   ],
   '0006-shares': [
     `alter table authorizations add column assured jsonb, add column counted boolean not null default true,
+      add column development jsonb not null default '{}',
       add column key_id text not null default '', add column devices text`,
-    `alter table installations add column reminded text not null default ''`,
+    `alter table installations add column reminded text not null default '', add column in_use integer not null default 0`,
   ],
   '0007-invitations': [
     `create table invitations (
       customer text not null references customers, email text not null references people on delete cascade,
       name text not null, role text not null, invited_by text not null, at_ms bigint not null, primary key (customer, email))`,
     `alter table mails add column message_id text not null default gen_random_uuid()::text`,
+  ],
+  '0008-usage-by-feature': [
+    `alter table usage add column features jsonb not null default '{}'`,
+    `alter table acceptances add column employees integer`,
   ],
 }
 

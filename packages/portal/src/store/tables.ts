@@ -1,6 +1,6 @@
 import type { Clone, Delegation, UsageDay } from '@tranca/license-key'
 import type { ActivationMember, Chain, LentUnits } from '@tranca/license-key/activation'
-import type { Hardlock, OrderProduct } from '@tranca/vendor'
+import type { Hardlock, OrderProduct, Trust } from '@tranca/vendor'
 import type { ColumnType, Generated } from 'kysely'
 import type { CustomerRole, DeskRole, Language } from '../api/person.ts'
 
@@ -85,6 +85,8 @@ export interface Tables {
     reason: string
     /** Counted units by product. */
     units: Json<Readonly<Record<string, number>>>
+    /** The part of them that is for development. */
+    development: ColumnType<Readonly<Record<string, number>>, string | undefined, string>
     /** Of the key file; empty: it came from an older register. */
     signature: Defaulted<string>
     /** The units that a renewal keeps, after the contract became smaller; null: all. */
@@ -124,6 +126,8 @@ export interface Tables {
     address: string
     agent: string
     choices: Json<Readonly<Record<string, boolean>>>
+    /** Size of the company, if the customer has agreed to tell it. */
+    employees: number | null
   }
   readonly usage: {
     installation: string
@@ -135,6 +139,7 @@ export interface Tables {
     denied: number
     /** Refusals by cause. */
     causes: Json<Readonly<Record<string, number>>>
+    features: ColumnType<Readonly<Record<string, FeatureUsage>>, string | undefined, string>
     /** Of the day in UTC; null: the cluster has sent only the day. */
     hours: ColumnType<NonNullable<UsageDay['hours']> | null, string | null, string | null>
   }
@@ -192,6 +197,8 @@ export interface Tables {
   }
 }
 
+type FeatureUsage = Pick<UsageDay, 'unitMs' | 'checkouts' | 'peak' | 'denied'>
+
 export interface InstallationTable {
   id: string
   customer: string
@@ -208,6 +215,9 @@ export interface InstallationTable {
   serial: Defaulted<number>
   /** The last one that its cluster said it has. */
   installed: Defaulted<number>
+  /** The one that its cluster has, by its word or as far as the service can tell; 0: the last license. */
+  inUse: Defaulted<number>
+  /** The last day of that one. */
   validUntil: string | null
   lastRefreshMs: number | null
   refusal: ColumnType<{ atMs: number; type: string; cluster: string } | null, string | null, string | null>
@@ -246,6 +256,10 @@ export interface Binding {
   readonly chain: Chain
   /** People carried its last request: nobody expects the next one tomorrow. */
   readonly isCarried?: boolean
+  /** Which of the vendor's keys it accepts. */
+  readonly trust?: Trust
+  /** Since then it asks for authorizations and installs none. */
+  readonly missedSinceMs?: number | undefined
   /** What its sites have from it. */
   readonly lent?: readonly LentUnits[]
   /** Copies that an administrator has refused, by the hash of their last nonce. */

@@ -1,0 +1,109 @@
+import { sharesOf, totalOf } from '@tranca/vendor/shares'
+import type { InstallationType, Question } from '../api/index.ts'
+import { record } from '../audit.ts'
+import { refusal, unknown } from '../refusals.ts'
+import type { Service } from '../service.ts'
+import type { Tx } from '../store/store.ts'
+import { usesOf } from './grid.ts'
+import { type ContractRow, type StoredContract, sharedContract } from './shares.ts'
+
+type Cells = Question<'distribute'>['cells']
+
+/** Changes cells of the grid. The contract must be locked. @returns the contract with its new version */
+export async function distribute(
+  service: Service,
+  tx: Tx,
+  contract: ContractRow,
+  { version, cells }: Pick<Question<'distribute'>, 'version' | 'cells'>,
+  by: string,
+): Promise<ContractRow> {
+  if (contract.modality === 'legacy') {
+    throw refusal('legacyContract', `the units of contract ${contract.id} cannot be distributed`, {
+      value: contract.id,
+    })
+  }
+  if (contract.version !== version) {
+    const detail = { field: 'version', value: String(version), expected: String(contract.version) }
+    throw refusal('changedMeanwhile', 'somebody has changed the distribution meanwhile', detail)
+  }
+  const shared = await sharedContract(tx, contract, service.now())
+  const moves = []
+  for (const product of new Set(cells.map((cell) => cell.product))) {
+    const own = cells.filter((cell) => cell.product === product)
+    moves.push(...(await distributeProduct(tx, shared, product, own)))
+  }
+  const next = { ...contract, version: version + 1 }
+  await tx.updateTable('contracts').set({ version: next.version }).where('id', '=', contract.id).execute()
+  const changes = cells.map(
+    ({ installation, use, product, units }) => `${installation} ${use} ${product}: ${units}`,
+  )
+  const detail = { changes, moves }
+  await record(
+    tx,
+    { by, action: 'distribute', customer: contract.customer, target: contract.id, detail },
+    service.now(),
+  )
+  return next
+}
+
+/** Gives a new installation all units that are not distributed. The contract must be locked. */
+export async function distributeFreeUnits(
+  service: Service,
+  tx: Tx,
+  contract: ContractRow,
+  { id: installation, type }: { readonly id: string; readonly type: InstallationType },
+  by: string,
+): Promise<void> {
+  const [use] = usesOf(type)
+  if (use === undefined || contract.modality === 'legacy') return
+  const shared = await sharedContract(tx, contract, service.now())
+  const cells = shared.products.flatMap((product) => {
+    const units = sharesOf(shared, product).reduce((free, share) => free - totalOf(share), product.quantity)
+    return units === 0 ? [] : [{ installation, use, product: product.id, units }]
+  })
+  if (cells.length > 0) await distribute(service, tx, contract, { version: contract.version, cells }, by)
+}
+
+/** The cells that are not named keep the shares that the grid shows, also if these have shrunk with the contract. */
+async function distributeProduct(tx: Tx, contract: StoredContract, id: number, cells: Cells) {
+  const { installations } = contract
+  const product = contract.products.find((one) => one.id === id)
+  if (product === undefined) throw unknown('product', String(id))
+  const shares = [...sharesOf(contract, product)]
+  const moves = cells.map(({ installation, use, units }) => {
+    const at = installations.findIndex((one) => one.id === installation && one.role !== 'gone')
+    if (at < 0) throw unknown('installation', installation)
+    const { type, alias } = installations[at]!.row
+    if (!usesOf(type).includes(use)) {
+      throw refusal('wrongState', `${installation} has no ${use}`, {
+        field: 'use',
+        value: use,
+        expected: type,
+      })
+    }
+    const from = shares[at]![use]
+    shares[at] = { ...shares[at]!, [use]: units }
+    return { alias, use, product: id, name: product.name, from, to: units }
+  })
+  const sum = shares.reduce((total, share) => total + totalOf(share), 0)
+  if (sum > product.quantity) {
+    const detail = {
+      field: `product ${id}`,
+      value: String(sum),
+      expected: `at most ${product.quantity}`,
+      product: id,
+    }
+    throw refusal('contractExceeded', `product ${id}: ${sum} of ${product.quantity} units`, detail)
+  }
+  for (const [at, { id: installation, role, distributed }] of installations.entries()) {
+    const share = shares[at]!
+    const { production = 0, development = 0 } = distributed.find((one) => one.id === id) ?? {}
+    if (role !== 'counted' || (share.production === production && share.development === development)) continue
+    await tx
+      .insertInto('shares')
+      .values({ installation, product: id, ...share })
+      .onConflict((conflict) => conflict.columns(['installation', 'product']).doUpdateSet(share))
+      .execute()
+  }
+  return moves
+}

@@ -1,0 +1,44 @@
+import type { Db, Tx } from '../store/store.ts'
+import type { InstallationRow } from './state.ts'
+import { UNKNOWN } from './unknown-keys.ts'
+
+/**
+ * The cluster reports the key that it has. State and letters follow this key, and what older keys had beyond it is free: a
+ * cluster never installs an older one again.
+ */
+export async function keepInstalled(
+  tx: Tx,
+  { id, installed: before, serial: issued }: InstallationRow,
+  reported: number,
+): Promise<Pick<InstallationRow, 'installed' | 'serial'>> {
+  // A restored service has not heard of the newest keys.
+  const serials = { installed: Math.max(before, reported), serial: Math.max(issued, reported) }
+  const key = await tx
+    .selectFrom('authorizations')
+    .select(['serial as inUse', 'validUntil'])
+    .where('installation', '=', id)
+    .where('serial', '=', reported)
+    .where('reason', '!=', UNKNOWN)
+    .executeTakeFirst()
+  await tx
+    .updateTable('installations')
+    .set({ ...serials, ...key })
+    .where('id', '=', id)
+    .execute()
+  await tx
+    .deleteFrom('authorizations')
+    .where('installation', '=', id)
+    .where('serial', '<', serials.installed)
+    .execute()
+  return serials
+}
+
+/** The keys that went to the cluster of an installation. */
+export async function sentKeys(db: Db, installation: string) {
+  const rows = await db
+    .selectFrom('authorizations')
+    .select(['serial', 'keyId', 'issuedMs', 'reason'])
+    .where('installation', '=', installation)
+    .execute()
+  return rows.map((row) => ({ ...row, isAnswer: row.reason === 'activate' || row.reason === 'refresh' }))
+}
