@@ -1,5 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import {
+  chmodSync,
   chownSync,
   closeSync,
   existsSync,
@@ -10,6 +11,7 @@ import {
   readFileSync,
   renameSync,
   rmSync,
+  writeFileSync,
 } from 'node:fs'
 import { connect } from 'node:net'
 import { dirname, join } from 'node:path'
@@ -53,6 +55,29 @@ const ownNames = /^(data\.draft|service\.pid.*|lost\+found)$/
 const START_TRIES = 40
 const PAUSE_MS = 250
 
+/**
+ * Writes a store into a new file, whether its service runs or not. The tables stay as they are, also if this program is newer.
+ *
+ * @throws FieldError | StoreError
+ */
+export async function dumpStore(folder: string, file: string, logger: Logger): Promise<void> {
+  if (!existsSync(join(folder, 'data', 'PG_VERSION')))
+    throw new FieldError('store', folder, 'the folder of a store')
+  if (existsSync(file)) throw new FieldError('file', file, 'a new file')
+  const draft = `${file}.draft`
+  rmSync(draft, { force: true })
+  writeFileSync(draft, '', { mode: 0o600 })
+  let server: PrivateServer | undefined
+  try {
+    server = await startPrivateServer(folder, { isGuest: true, logger })
+    await server.dump(draft)
+    renameFor(draft, file)
+  } finally {
+    rmSync(draft, { force: true })
+    await server?.close()
+  }
+}
+
 /** Starts the server of a folder; a new folder gets an empty store. @throws FieldError | StoreError */
 export async function startPrivateServer(
   folder: string,
@@ -68,6 +93,7 @@ export async function startPrivateServer(
   }
   const programs = programsFor(folder, data)
   const who = userFor(folder)
+  makeParents(folder)
   mkdirSync(folder, { recursive: true, mode: 0o700 })
   if (who.uid !== undefined) chownSync(folder, who.uid, who.gid!)
   const client = ['-h', folder, '-U', user]
@@ -99,6 +125,15 @@ export async function startPrivateServer(
     lock.release()
     throw error
   }
+}
+
+/** PostgreSQL may run as another user, who must pass through the folders above the store. */
+function makeParents(folder: string): void {
+  const parent = dirname(folder)
+  if (existsSync(parent)) return
+  makeParents(parent)
+  mkdirSync(parent, { recursive: true })
+  chmodSync(parent, 0o755)
 }
 
 interface Parts {
