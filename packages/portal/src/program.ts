@@ -10,8 +10,9 @@ import { checkAudit, record } from './audit.ts'
 import { address } from './checks.ts'
 import { readConfig } from './config.ts'
 import { importRegister } from './desk/import-register.ts'
-import { sendLink } from './people/routes.ts'
+import { resetSecondFactor, sendLink } from './people/members.ts'
 import { openService, startPortal } from './portal.ts'
+import { dumpStore } from './store/private-server.ts'
 import { isServerAddress, restoreStore } from './store/store.ts'
 
 const configOption = ['--config <file>', 'the configuration', 'portal.yml'] as const
@@ -71,11 +72,13 @@ function createProgram(io: ProgramIo, untilStopped: () => Promise<void>): Comman
     .helpOption('-h, --help', help)
     .argument('<email>', 'the address of the person')
     .argument('<name>', 'the name of the person')
+    .option('--reset-second-factor', 'the person has lost the telephone')
     .option(...configOption)
-    .action(async (given: string, name: string, { config }: { config: string }) => {
-      const service = await openService(readConfig(config), log)
+    .action(async (given: string, name: string, options: { config: string; resetSecondFactor?: true }) => {
+      const person = { email: address(given, 'email'), name, isReset: options.resetSecondFactor === true }
+      const service = await openService(readConfig(options.config), log)
       try {
-        const link = await makeSupervisor(service, address(given, 'email'), name)
+        const link = await makeSupervisor(service, person)
         io.stdout.write(`${link}\n`)
       } finally {
         await service.close()
@@ -100,6 +103,21 @@ function createProgram(io: ProgramIo, untilStopped: () => Promise<void>): Comman
       }
     })
   program
+    .command('backup')
+    .description('Writes the store into a file now, for example before an upgrade. The service may run.')
+    .helpOption('-h, --help', help)
+    .argument('<file>', 'a new file')
+    .option(...configOption)
+    .action(async (file: string, { config }: { config: string }) => {
+      const { store: place } = readConfig(config)
+      if (isServerAddress(place)) {
+        // The address may have a password.
+        throw new FieldError('store', 'postgres://...', 'a folder: back up a given server with pg_dump')
+      }
+      await dumpStore(place, resolve(file), log)
+      io.stdout.write(`${resolve(file)}\n`)
+    })
+  program
     .command('restore')
     .description(
       'Makes the store again from a backup, in a new folder. Serial numbers and emergency keys go on where they were.',
@@ -110,14 +128,23 @@ function createProgram(io: ProgramIo, untilStopped: () => Promise<void>): Comman
     .action(async (backup: string, { config }: { config: string }) => {
       const { store: place } = readConfig(config)
       if (isServerAddress(place))
-        throw new FieldError('store', place, 'a folder: a given server is restored by its own means')
+        throw new FieldError(
+          'store',
+          'postgres://...',
+          'a folder: a given server is restored by its own means',
+        )
       if (existsSync(place)) throw new FieldError('store', place, 'a new folder: move the old one away first')
       const store = await restoreStore(place, resolve(backup))
+      // The backup has the sign-ins, links and tokens of people who were removed since.
+      await store.db.deleteFrom('tokens').execute()
       const { isWhole, lines } = await checkAudit(store.db)
       await store.close()
       io.stderr.write(`${place} is restored, with ${lines} lines of audit\n`)
       io.stderr.write(
         'Start the service. If clusters got keys after this backup, the page Today of the desk says which ones.\n',
+      )
+      io.stderr.write(
+        'All sign-ins have ended. Remove again the people who were removed after this backup.\n',
       )
       if (!isWhole) io.stderr.write(`warning: line ${lines + 1} of the audit is not as it was written\n`)
     })
@@ -125,6 +152,7 @@ function createProgram(io: ProgramIo, untilStopped: () => Promise<void>): Comman
     'tranca-portal supervisor renata@vendor.example "Renata Prado"',
     'tranca-portal serve --config portal.yml',
     'tranca-portal import tranca-register.json',
+    'tranca-portal backup before-upgrade.dump',
     'tranca-portal restore backups/store-2026-12-01T03-00-00Z.dump',
   ]
   program.addHelpText('after', () => helpTail(['Examples:', examples]))
@@ -134,7 +162,10 @@ function createProgram(io: ProgramIo, untilStopped: () => Promise<void>): Comman
 type Opened = Awaited<ReturnType<typeof openService>>
 
 /** @returns the link to choose a password */
-async function makeSupervisor(service: Omit<Opened, 'close'>, email: string, name: string): Promise<string> {
+async function makeSupervisor(
+  service: Omit<Opened, 'close'>,
+  { email, name, isReset }: { readonly email: string; readonly name: string; readonly isReset: boolean },
+): Promise<string> {
   return service.store.change(async (tx) => {
     const { language } = service.settings
     await tx
@@ -142,6 +173,10 @@ async function makeSupervisor(service: Omit<Opened, 'close'>, email: string, nam
       .values({ email, name, language, desk: 'supervisor', lastSignInMs: null })
       .onConflict((conflict) => conflict.column('email').doUpdateSet({ name, desk: 'supervisor' }))
       .execute()
+    if (isReset) {
+      await resetSecondFactor(tx, email)
+      await record(tx, { by: 'service', action: 'resetSecondFactor', target: email }, service.now())
+    }
     await record(
       tx,
       { by: 'service', action: 'setDeskPerson', target: email, detail: { role: 'supervisor' } },

@@ -16,18 +16,19 @@ t.test('a table has one line for each product', async (t) => {
       {
         contract: 'C-1',
         customer: { id: 'acme', name: 'Acme; filhos' },
-        company: { taxId: '12.345/0001', name: 'Acme; filhos' },
+        company: { taxId: '12.345/0001' },
         validUntil: '2027-03-31',
         products: [{ id: 10, quantity: 60 }, { id: 70 }],
       },
       {
         contract: 'C-2',
-        customer: { id: 'other', name: 'other' },
-        company: { taxId: '99', name: 'other' },
+        customer: { id: 'other' },
+        company: { taxId: '99' },
         validUntil: '2027-12-31',
         products: [{ id: 10, quantity: 5, overdraft: 2 }],
       },
     ],
+    lines: [[2, 3], [5]],
   })
 })
 
@@ -44,6 +45,10 @@ t.test('what cannot be read is named', async (t) => {
     [head, { line: 2, problem: 'empty' }],
     [`${head}\nC-1;acme;;1;2027-12-31;ten;5;`, { line: 2, problem: 'number', value: 'ten' }],
     [`${head}\nC-1;acme;;1;2027-12-31;;5;`, { line: 2, problem: 'number' }],
+    [
+      `${head}\nC-1;a;;1;2027-12-31;10;5;\nC-1;a;;1;2028-12-31;11;5;`,
+      { line: 3, problem: 'differs', value: 'validUntil' },
+    ],
     [`${head}\nC-1;"acme;;1`, { problem: 'table' }],
   ] as const
   for (const [text, expected] of cases) t.match(readContracts(text), expected, JSON.stringify(text))

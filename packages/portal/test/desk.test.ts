@@ -4,6 +4,8 @@ import { fieldCatalog, sampleCatalog } from '@tranca/vendor'
 import t from 'tap'
 import type { Case, HardlockRow } from '../src/api/index.ts'
 import { TestCluster } from './kit/cluster.ts'
+import { contractCases } from './kit/contract-cases.ts'
+import { peopleCases } from './kit/people-cases.ts'
 import { customer, DAY_MS, openHands } from './kit/service.ts'
 
 const hands = await openHands()
@@ -211,3 +213,6 @@ t.test('an old contract is shown, and not distributed', async (t) => {
   hands.nowMs += 70 * DAY_MS
   t.match(await whole.refresh(), { refusal: { cause: 'ended', since: '2027-01-31' } })
 })
+
+t.test('contracts', (t) => contractCases(t, hands))
+t.test('people', (t) => peopleCases(t, hands))

@@ -1,5 +1,5 @@
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
-import { chmodSync, mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { chmodSync, mkdtempSync, readdirSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -63,7 +63,7 @@ t.test('the service, as the vendor starts it, also after a kill', async (t) => {
     'url: http://localhost',
     'vendor: Example ERP',
     "phone: '4003-0000'",
-    'store: store',
+    'store: var/lib/store',
     'signing: sign.sock',
     `mail: ${mail}`,
     'backup: { folder: backups }',
@@ -75,6 +75,8 @@ t.test('the service, as the vendor starts it, also after a kill', async (t) => {
 
   const made = run([portal, 'supervisor', 'renata@vendor.example', 'Renata Prado'])
   t.equal(made.status, 0, made.stderr)
+  const modes = ['var', 'var/lib', 'var/lib/store'].map((path) => statSync(join(folder, path)).mode & 0o777)
+  t.strictSame(modes, [0o755, 0o755, 0o700], 'PostgreSQL can reach its folder')
   const token = new URL(made.stdout).searchParams.get('token')!
 
   let { child, line } = await start([portal, 'serve'])
@@ -94,7 +96,7 @@ t.test('the service, as the vendor starts it, also after a kill', async (t) => {
     const companies = [{ taxId: `${number}`, name: `Company ${number}` }]
     await browser.do('createCustomer', { id: `C-${number}`, name: `Customer ${number}`, companies })
   }
-  const companies = [{ taxId: 'last', name: 'Last' }]
+  const companies = [{ taxId: 'last-1', name: 'Last' }]
   const last = browser.do('createCustomer', { id: 'C-last', name: 'Last', companies }).catch(() => undefined)
   child.kill('SIGKILL')
   await last
@@ -104,20 +106,30 @@ t.test('the service, as the vendor starts it, also after a kill', async (t) => {
   t.match(await browser.ask('auditCheck', {}), { isWhole: true })
 
   t.match(run([portal, 'serve']), { status: 2, stderr: /process \d+ has it; stop the service first/ })
-  t.match(run([portal, 'supervisor', 'ivo@vendor.example', 'Ivo']), { status: 0 }, 'beside the service')
+  // These commands work beside the service.
+  t.equal(run([portal, 'backup', 'now.dump']).status, 0)
+  t.equal(statSync(join(folder, 'now.dump')).mode & 0o777, 0o600)
+  t.equal(run([portal, 'supervisor', email, 'Renata Prado', '--reset-second-factor']).status, 0)
+  await t.rejects(browser.ask('me', {}), { code: 'unauthenticated' })
+  t.equal((await browser.at(line).do('signIn', { email, password })).secondFactor, 'needed')
   const stopped = new Promise((resolve) => child.once('exit', resolve))
   // The letter of the invitation leaves within a second after the start.
   t.match(await letter, /To: renata@vendor\.example/)
   child.kill('SIGTERM')
   t.equal(await stopped, 0)
 
-  const [backup] = readdirSync(join(folder, 'backups'))
-  const restore = [portal, 'restore', join('backups', backup!)]
+  t.match(readdirSync(join(folder, 'backups'))[0], /^store-.*\.dump$/)
+  const restore = [portal, 'restore', 'now.dump']
   t.match(run(restore), { status: 2, stderr: /move the old one away first/ })
-  renameSync(join(folder, 'store'), join(folder, 'damaged'))
+  renameSync(join(folder, 'var/lib/store'), join(folder, 'damaged'))
   t.match(run([portal, 'restore', 'portal.yml']), { status: 3, stderr: /not appear to be a valid archive/ })
   t.match(run(restore), {
     status: 0,
     stderr: /store is restored, with \d+ lines of audit\nStart the service/,
   })
+  ;({ child, line } = await start([portal, 'serve']))
+  await t.rejects(browser.at(line).ask('me', {}), { code: 'unauthenticated' }, 'the backup had this sign-in')
+  const ended = new Promise((resolve) => child.once('exit', resolve))
+  child.kill('SIGTERM')
+  await ended
 })

@@ -43,6 +43,8 @@ export class Server {
   /** Proves that a change comes from this page: see `GET /v1/me`. */
   page = ''
   language: Language = 'pt-BR'
+  /** More headers for every request. */
+  headers: Readonly<Record<string, string>> = {}
   /** How many changes this page has made: lists then show where each row belongs now. */
   changes = 0
   /** Called when the sign-in has ended. */
@@ -72,6 +74,7 @@ export class Server {
     const request = {
       method,
       headers: {
+        ...this.headers,
         accept: 'application/json',
         'accept-language': this.language,
         ...(isChange && { 'tranca-page': this.page }),

@@ -7,6 +7,8 @@ import type {
   Installation,
   InstallationState,
   KeyDownload,
+  LicenseRow,
+  Licenses,
   PortalPerson,
 } from './customer.ts'
 import type { DeskRole } from './person.ts'
@@ -123,6 +125,20 @@ export interface CustomerCase extends CustomerRow {
   readonly history: readonly History[]
 }
 
+/** A contract with the distribution of its units. */
+export interface ContractDetails extends DeskContract {
+  readonly taxId: string
+  readonly salesman: string
+  readonly licenses: Licenses
+  readonly history: readonly History[]
+}
+
+export interface CatalogEntry {
+  readonly id: number
+  readonly name: string
+  readonly nature: LicenseRow['nature']
+}
+
 /** One difference between the register and an import. */
 export interface ContractChange {
   readonly contract: string
@@ -130,13 +146,23 @@ export interface ContractChange {
   readonly changes: readonly { readonly field: string; readonly from?: string; readonly to?: string }[]
   /** Products of which more is distributed than the new contract has. */
   readonly over: readonly number[]
+  /** The installations that would get other units; absent: none. */
+  readonly shares?: readonly {
+    readonly installation: string
+    readonly alias: string
+    readonly product: number
+    readonly name: string
+    readonly from: number
+    readonly to: number
+  }[]
 }
 
 /** The contract as an ERP exports it: see docs/vendor-service.md. */
 export interface ImportedContract {
   readonly contract: string
-  readonly customer: { readonly id: string; readonly name: string }
-  readonly company: { readonly taxId: string; readonly name: string }
+  /** Without a name, a known customer or company keeps its name. */
+  readonly customer: { readonly id: string; readonly name?: string }
+  readonly company: { readonly taxId: string; readonly name?: string }
   readonly modality?: 'current' | 'legacy'
   readonly validUntil: string
   readonly utcOffsetMinutes?: number
@@ -178,6 +204,12 @@ export interface DeskReads {
     readonly answer: { readonly products: readonly Demand[] }
   }
   readonly customer: { readonly question: { readonly customer: string }; readonly answer: CustomerCase }
+  readonly contract: { readonly question: { readonly contract: string }; readonly answer: ContractDetails }
+  /** The products of the catalog in force. */
+  readonly products: {
+    readonly question: Nothing
+    readonly answer: { readonly products: readonly CatalogEntry[] }
+  }
   /** The signed term that a customer sent, with its file in base64. `request` is the number of the request. */
   readonly signedTerm: {
     readonly question: { readonly request: string }
@@ -248,8 +280,18 @@ export interface DeskDeeds {
     }
     readonly answer: PortalPerson
   }
+  /** For somebody who has left a customer; also for its last administrator. `proof` says who asked. */
+  readonly removeCustomerPerson: {
+    readonly question: { readonly customer: string; readonly email: string; readonly proof: string }
+    readonly answer: undefined
+  }
   readonly importContracts: {
-    readonly question: { readonly contracts: readonly ImportedContract[]; readonly preview?: boolean }
+    readonly question: {
+      readonly contracts: readonly ImportedContract[]
+      readonly preview?: boolean
+      /** A product without `overdraft` keeps the one that it has. */
+      readonly keepOverdraft?: boolean
+    }
     readonly answer: { readonly changes: readonly ContractChange[] }
   }
   readonly revoke: {
@@ -362,7 +404,7 @@ export interface DeskDeeds {
     readonly answer: HardlockRow
   }
   readonly retryMail: { readonly question: { readonly id: number }; readonly answer: undefined }
-  /** For somebody who has lost the telephone: the next sign-in needs the password only, and then a new second factor. */
+  /** For somebody who has lost the telephone: all sign-ins end, and the next one sets up a new second factor. */
   readonly resetSecondFactor: {
     readonly question: { readonly email: string; readonly proof: string }
     readonly answer: undefined

@@ -7,18 +7,23 @@
  * // A page, with the server of `@tranca/web`:
  * const answer = await server.ask<Answer<'licenses'>>('/v1/portal/licenses?contract=C-1')
  *
+ * A request is about the company that its header `Tranca-Company` names (the tax id, URL-encoded); a list also takes the query
+ * `company`. Without them, it is about the company of the last `switchCompany`.
+ *
  * Refusals are problem documents (RFC 9457). Their `type` is one of `RefusalType`; `field`, `value` and `expected` say what is
  * wrong. Times are epoch milliseconds, days are `YYYY-MM-DD`. This file holds types only.
  */
+import type { ActivationReads } from './activation.ts'
 import type { CustomerDeeds, CustomerLists, CustomerReads } from './customer.ts'
 import type { DeskDeeds, DeskLists, DeskReads } from './desk.ts'
 import type { PersonDeeds, PersonReads } from './person.ts'
 
+export type * from './activation.ts'
 export type * from './customer.ts'
 export type * from './desk.ts'
 export type * from './person.ts'
 
-export interface Reads extends PersonReads, CustomerReads, DeskReads {}
+export interface Reads extends PersonReads, CustomerReads, DeskReads, ActivationReads {}
 export interface Deeds extends PersonDeeds, CustomerDeeds, DeskDeeds {}
 export interface Lists extends CustomerLists, DeskLists {}
 

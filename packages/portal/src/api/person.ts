@@ -19,6 +19,15 @@ export interface CompanyChoice {
   readonly contractsAt: readonly string[]
 }
 
+/** A customer asks the person to join it. */
+export interface Invitation {
+  readonly customer: string
+  readonly customerName: string
+  readonly role: CustomerRole
+  /** The name of the person who invites. */
+  readonly by: string
+}
+
 export interface Me {
   readonly email: string
   readonly name: string
@@ -32,6 +41,7 @@ export interface Me {
   readonly companies: readonly CompanyChoice[]
   /** The company whose pages are shown; absent: none was chosen yet. */
   readonly company?: CompanyChoice
+  readonly invitations: readonly Invitation[]
   /** The terms of use wait for an answer of this customer. */
   readonly eulaPending: boolean
 }
@@ -48,6 +58,10 @@ export interface PersonDeeds {
   }
   readonly signOut: { readonly question: Record<never, string>; readonly answer: undefined }
   readonly switchCompany: { readonly question: { readonly taxId: string }; readonly answer: Me }
+  readonly answerInvitation: {
+    readonly question: { readonly customer: string; readonly accept: boolean }
+    readonly answer: undefined
+  }
   readonly chooseLanguage: { readonly question: { readonly language: Language }; readonly answer: undefined }
   /** `uri` is `otpauth://...`, `qr` the same as an SVG. It counts after `confirmSecondFactor`. */
   readonly beginSecondFactor: {

@@ -65,7 +65,7 @@ export const requestReads: Pick<ReadRoutes, 'requests' | 'term' | 'signedTerm'> 
 
 export const requestDeeds: Pick<DeedRoutes, 'sendRequest' | 'sendTerm'> = {
   sendRequest: {
-    for: 'reader',
+    for: 'technical',
     check: shape({ kind: oneOf(['units', 'contact']), text: sentence }),
     answer: (visit, { kind, text }) => send(visit, { kind, text, detail: {}, file: null }),
   },

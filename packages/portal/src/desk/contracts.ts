@@ -1,5 +1,5 @@
+import { isDeepStrictEqual } from 'node:util'
 import {
-  checkCustomer,
   checkProductId,
   type Delegation,
   PRODUCTS_MAX,
@@ -11,24 +11,26 @@ import {
   id as anyId,
   boolean,
   day,
+  FieldError,
   integer,
   list,
   oneOf,
   optional,
   record as shape,
 } from '@tranca/license-key/shape'
-import { checkOrder } from '@tranca/vendor'
-import type { ContractChange, DeskContract, ImportedContract, Question } from '../api/index.ts'
-import { type Deed, record } from '../audit.ts'
+import { checkOrder, type OrderProduct } from '@tranca/vendor'
+import type { ContractChange, ImportedContract, Question } from '../api/index.ts'
+import { record } from '../audit.ts'
 import { line } from '../checks.ts'
 import { catalogOf } from '../contracts/catalog.ts'
-import { choiceOf, distributedIn } from '../contracts/licenses.ts'
+import { distributedIn } from '../contracts/licenses.ts'
 import { type ContractRow, orderOf } from '../installations/authorize.ts'
-import { invalid } from '../refusals.ts'
+import { invalidField } from '../refusals.ts'
 import type { DeedRoutes } from '../routes.ts'
 import type { Service } from '../service.ts'
-import { json, type Tx } from '../store/store.ts'
+import { type Db, json, type Tx } from '../store/store.ts'
 import type { ContractTerms } from '../store/tables.ts'
+import { checkTaxId, findCompany } from './tax-id.ts'
 
 const CONTRACTS_MAX = 10_000
 const amount = integer({ min: 0, max: QUANTITY_MAX })
@@ -39,8 +41,8 @@ const termsDefault: ContractTerms = { validDays: 30, offlineDays: 90, toleranceD
 
 const checkImported = shape<ImportedContract>({
   contract: anyId,
-  customer: checkCustomer,
-  company: shape<ImportedContract['company']>({ taxId: line, name: line }),
+  customer: shape<ImportedContract['customer']>({ id: anyId, name: optional(line) }),
+  company: shape<ImportedContract['company']>({ taxId: line, name: optional(line) }),
   modality: optional(oneOf(['current', 'legacy'])),
   validUntil: day,
   utcOffsetMinutes: optional(integer({ min: UTC_OFFSET_MINUTES_MIN, max: UTC_OFFSET_MINUTES_MAX })),
@@ -55,7 +57,7 @@ const checkImported = shape<ImportedContract>({
   ),
 })
 
-export const contractDeeds: Pick<DeedRoutes, 'importContracts'> = {
+export const importActions: Pick<DeedRoutes, 'importContracts'> = {
   importContracts: {
     for: 'desk.clerk',
     check: shape<Question<'importContracts'>>({
@@ -66,130 +68,192 @@ export const contractDeeds: Pick<DeedRoutes, 'importContracts'> = {
         of: 'contract',
       }),
       preview: optional(boolean),
+      keepOverdraft: optional(boolean),
     }),
-    answer: async ({ service, email }, { contracts, preview = false }) => ({
-      changes: await importContracts(service, contracts, { by: email, isPreview: preview }),
-    }),
+    answer: async ({ service, email }, { contracts, preview = false, keepOverdraft = false }) => {
+      // An export has no field for the limits that an order has set.
+      const kept: Kept[] = ['limitPerHost', 'capacity', ...(keepOverdraft ? (['overdraft'] as const) : [])]
+      return { changes: await importContracts(service, contracts, { by: email, isPreview: preview, kept }) }
+    },
   },
 }
 
-/** Makes the contracts as the vendor's ERP says they are. Contracts that it does not name stay. */
+type Kept = 'limitPerHost' | 'capacity' | 'overdraft'
+
+interface ImportOptions {
+  readonly by: string
+  readonly isPreview: boolean
+  /** Fields of a product that keep their stored value if the import does not have them. */
+  readonly kept?: readonly Kept[]
+  /** The contract is that of a site, which may have no units of its own. */
+  readonly delegation?: Delegation | undefined
+}
+
+/**
+ * Makes the contracts as the vendor's ERP says they are. Contracts and fields that it does not name stay. A preview is the same
+ * import, rolled back.
+ *
+ * @throws HttpError `invalid`; its field begins with `contracts[N]`
+ */
 export async function importContracts(
   service: Service,
   contracts: readonly ImportedContract[],
-  {
-    by,
-    isPreview,
-    delegation,
-  }: {
-    readonly by: string
-    readonly isPreview: boolean
-    /** The contract is that of a site, which may have no units of its own. */
-    readonly delegation?: Delegation | undefined
-  },
+  options: ImportOptions,
 ): Promise<readonly ContractChange[]> {
-  return service.store.change(async (tx) => {
-    const changes: ContractChange[] = []
-    const deeds: Deed[] = []
-    const check = checkOrder(await catalogOf(tx))
-    // All imports lock in the same order, and the audit comes last: nobody waits for each other.
-    const owners = await mergedCustomers(tx)
-    const sorted = [...contracts.entries()].sort(([, one], [, other]) =>
-      one.contract < other.contract ? -1 : 1,
-    )
-    for (const [at, given] of sorted) {
-      const wanted = { ...given, customer: owners.get(given.customer.id) ?? given.customer }
-      const before = await tx
-        .selectFrom('contracts')
-        .selectAll()
-        .where('id', '=', wanted.contract)
-        .forUpdate()
-        .executeTakeFirst()
-      if (before !== undefined && before.customer !== wanted.customer.id) {
-        throw invalid(
-          `contracts[${at}].customer.id`,
-          wanted.customer.id,
-          `${before.customer}, whose contract it is`,
-        )
-      }
-      const after = rowOf(wanted, before)
-      const order = orderOf(after, wanted.customer, 'any')
-      check({ ...order, ...(delegation && { delegation }) }, `contracts[${at}]`)
-      const differences = before === undefined ? [] : differencesOf(before, after)
-      const distributed = await distributedIn(tx, wanted.contract)
-      const over = distributed.flatMap(({ product, units }) =>
-        units > (after.products.find(({ id }) => id === product)?.quantity ?? 0) ? [product] : [],
-      )
-      const kind = before === undefined ? 'new' : differences.length === 0 ? 'same' : 'changed'
-      changes.push({ contract: wanted.contract, kind, changes: differences, over })
-      if (isPreview || kind === 'same') continue
-      await write(service, tx, wanted, after)
-      const detail = { changes: differences.map(({ field, to = '' }) => `${field}: ${to}`) }
-      deeds.push({ by, action: 'importContract', customer: after.customer, target: after.id, detail })
-    }
-    for (const deed of deeds) await record(tx, deed, service.now())
-    return changes
-  })
+  let changes: readonly ContractChange[] = []
+  await service.store
+    .change(async (tx) => {
+      changes = await importAll(service, tx, contracts, options)
+      if (options.isPreview) throw rollback
+    })
+    .catch((error: unknown) => {
+      if (error !== rollback) throw error
+    })
+  return changes
 }
 
-/** Who has the contracts of a customer that was merged into another one: the vendor's ERP may still know both. */
-async function mergedCustomers(tx: Tx): Promise<ReadonlyMap<string, ImportedContract['customer']>> {
-  const rows = await tx
-    .selectFrom('customers as old')
-    .innerJoin('customers as kept', 'kept.id', 'old.mergedInto')
-    .select(['old.id as old', 'kept.id', 'kept.name'])
-    .execute()
-  return new Map(rows.map(({ old, ...kept }) => [old, kept]))
-}
+const rollback = new Error('only a preview')
 
-function rowOf(wanted: ImportedContract, before: ContractRow | undefined): ContractRow {
-  const { contract, customer, company, products, validUntil } = wanted
-  return {
-    id: contract,
-    customer: customer.id,
-    taxId: company.taxId,
-    modality: wanted.modality ?? before?.modality ?? 'current',
-    validUntil,
-    utcOffsetMinutes: wanted.utcOffsetMinutes ?? before?.utcOffsetMinutes ?? OFFSET_DEFAULT,
-    salesman: wanted.salesman ?? before?.salesman ?? '',
-    products,
-    terms: before?.terms ?? termsDefault,
-    version: (before?.version ?? 0) + 1,
-  }
-}
-
-async function write(
+async function importAll(
   service: Service,
   tx: Tx,
-  { customer, company }: ImportedContract,
-  row: ContractRow,
-): Promise<void> {
-  const { salesman } = row
+  contracts: readonly ImportedContract[],
+  options: ImportOptions,
+): Promise<readonly ContractChange[]> {
+  const check = checkOrder(await catalogOf(tx))
+  const done: { readonly change: ContractChange; readonly customer: string }[] = []
+  // All imports lock in the same order, and the audit comes last: nobody waits for each other.
+  const sorted = [...contracts.entries()].sort(([, one], [, other]) =>
+    one.contract < other.contract ? -1 : 1,
+  )
+  for (const [at, given] of sorted) {
+    try {
+      const { before, after } = await plan(tx, given, options.kept ?? [])
+      const { contract } = after
+      const delegation = options.delegation ?? contract.terms.delegation
+      const order = orderOf(contract, { id: contract.customer, name: after.customerName }, 'any')
+      check({ ...order, ...(delegation && { delegation }) }, '')
+      done.push({ change: await apply(service, tx, before, after), customer: contract.customer })
+    } catch (error) {
+      if (!(error instanceof FieldError)) throw error
+      throw invalidField(Object.assign(error, { field: `contracts[${at}].${error.field}` }))
+    }
+  }
+  for (const { change, customer } of done) {
+    if (options.isPreview || change.kind === 'same') continue
+    const differences = change.changes
+    const detail = { changes: differences.map(({ field, to = '' }) => `${field}: ${to}`), differences }
+    const entry = { by: options.by, action: 'importContract', customer, target: change.contract, detail }
+    await record(tx, entry, service.now())
+  }
+  return done.map(({ change }) => change)
+}
+
+/** A contract, with the names of its customer and of its company. */
+interface Named {
+  readonly contract: ContractRow
+  readonly customerName: string
+  readonly company: string
+}
+
+/** What the store has of them. */
+type Stored = { readonly [Field in keyof Named]: Named[Field] | undefined }
+
+/** @throws FieldError */
+async function plan(
+  tx: Tx,
+  given: ImportedContract,
+  kept: readonly Kept[],
+): Promise<{ readonly before: Stored; readonly after: Named }> {
+  const stored = await tx
+    .selectFrom('contracts')
+    .selectAll()
+    .where('id', '=', given.contract)
+    .forUpdate()
+    .executeTakeFirst()
+  const customer = await findCustomer(tx, given.customer.id)
+  const id = customer?.id ?? given.customer.id
+  if (stored !== undefined && stored.customer !== id) {
+    throw new FieldError('customer.id', id, `${stored.customer}, whose contract it is`)
+  }
+  const company = await findCompany(tx, given.company.taxId)
+  const taxId = company?.taxId ?? given.company.taxId
+  if (company !== undefined && company.customer !== id) {
+    throw new FieldError('company.taxId', taxId, `a company of ${id}: it is one of ${company.customer}`)
+  }
+  // Orders and registers have no tax id: the customer's code stands in for it.
+  if (company === undefined && taxId !== id) checkTaxId(taxId, 'company.taxId')
+  // The name of a customer that was merged into another one is not the name of that one.
+  const givenName = id === given.customer.id ? given.customer.name : undefined
+  const customerName = givenName ?? customer?.name ?? given.company.name ?? id
+  const contract: ContractRow = {
+    ...stored,
+    id: given.contract,
+    customer: id,
+    taxId,
+    modality: given.modality ?? stored?.modality ?? 'current',
+    validUntil: given.validUntil,
+    utcOffsetMinutes: given.utcOffsetMinutes ?? stored?.utcOffsetMinutes ?? OFFSET_DEFAULT,
+    salesman: given.salesman ?? stored?.salesman ?? '',
+    products: given.products.map((product) => {
+      const old = Object.entries(productOf(stored, product.id) ?? {})
+      return { ...Object.fromEntries(old.filter(([field]) => kept.includes(field as Kept))), ...product }
+    }),
+    terms: stored?.terms ?? termsDefault,
+    version: (stored?.version ?? 0) + 1,
+  }
+  return {
+    before: { contract: stored, customerName: customer?.name, company: company?.name },
+    after: { contract, customerName, company: given.company.name ?? company?.name ?? customerName },
+  }
+}
+
+/** The customer with this code, or the one that it was merged into: the vendor's ERP may still know both. */
+export async function findCustomer(
+  db: Db,
+  code: string,
+): Promise<{ readonly id: string; readonly name: string } | undefined> {
+  return db
+    .selectFrom('customers as given')
+    .innerJoin('customers as kept', (join) =>
+      join.on((e) => e('kept.id', '=', e.fn.coalesce('given.mergedInto', 'given.id'))),
+    )
+    .select(['kept.id', 'kept.name'])
+    .where('given.id', '=', code)
+    .executeTakeFirst()
+}
+
+async function apply(service: Service, tx: Tx, before: Stored, after: Named): Promise<ContractChange> {
+  const { contract } = after
+  const changes = differencesOf(before, after)
+  const over = (await distributedIn(tx, contract.id)).flatMap(({ product, units }) =>
+    units > (productOf(contract, product)?.quantity ?? 0) ? [product] : [],
+  )
+  const hasSameLimits = contract.products.every(({ id, limitPerHost, capacity }) => {
+    const old = productOf(before.contract, id)
+    return old?.limitPerHost === limitPerHost && isDeepStrictEqual(old?.capacity, capacity)
+  })
+  const isSame = changes.length === 0 && hasSameLimits
+  const kind = before.contract === undefined ? 'new' : isSame ? 'same' : 'changed'
+  if (kind !== 'same') await write(service, tx, after)
+  return { contract: contract.id, kind, changes, over }
+}
+
+async function write(service: Service, tx: Tx, { contract, customerName, company }: Named): Promise<void> {
+  const { customer, salesman, taxId } = contract
   await tx
     .insertInto('customers')
-    .values({ id: customer.id, name: customer.name, salesman, createdMs: service.now(), mergedInto: null })
+    .values({ id: customer, name: customerName, salesman, createdMs: service.now(), mergedInto: null })
     .onConflict((conflict) =>
-      conflict.column('id').doUpdateSet({ name: customer.name, ...(salesman && { salesman }) }),
+      conflict.column('id').doUpdateSet({ name: customerName, ...(salesman && { salesman }) }),
     )
     .execute()
-  const owner = await tx
-    .selectFrom('companies')
-    .select('customer')
-    .where('taxId', '=', company.taxId)
-    .executeTakeFirst()
-  if (owner !== undefined && owner.customer !== customer.id) {
-    throw invalid(
-      'company.taxId',
-      company.taxId,
-      `a company of ${customer.id}: it is one of ${owner.customer}`,
-    )
-  }
   await tx
     .insertInto('companies')
-    .values({ ...company, customer: customer.id })
-    .onConflict((conflict) => conflict.column('taxId').doUpdateSet({ name: company.name }))
+    .values({ taxId, name: company, customer })
+    .onConflict((conflict) => conflict.column('taxId').doUpdateSet({ name: company }))
     .execute()
-  const written = { ...row, products: json(row.products), terms: json(row.terms) }
+  const written = { ...contract, products: json(contract.products), terms: json(contract.terms) }
   await tx
     .insertInto('contracts')
     .values(written)
@@ -197,68 +261,33 @@ async function write(
     .execute()
 }
 
-function differencesOf(before: ContractRow, after: ContractRow): ContractChange['changes'] {
-  const fields = ['taxId', 'modality', 'validUntil', 'utcOffsetMinutes', 'salesman'] as const
-  const general = fields.flatMap((field) =>
-    before[field] === after[field] ? [] : [{ field, from: String(before[field]), to: String(after[field]) }],
-  )
-  const text = (row: ContractRow, id: number) => {
-    const found = row.products.find((product) => product.id === id)
-    if (found === undefined) return undefined
-    const { quantity = 0, overdraft = 0 } = found
-    return overdraft === 0 ? String(quantity) : `${quantity} + ${overdraft}`
-  }
-  const ids = [...new Set([...before.products, ...after.products].map(({ id }) => id))]
-  const products = ids.flatMap((id) => {
-    const [from, to] = [text(before, id), text(after, id)]
-    if (from === to) return []
-    return [{ field: `product ${id}`, ...(from !== undefined && { from }), ...(to !== undefined && { to }) }]
-  })
-  return [...general, ...products]
+function productOf(contract: ContractRow | undefined, id: number): OrderProduct | undefined {
+  return contract?.products.find((product) => product.id === id)
 }
 
-/** Without a customer: all contracts. */
-export async function deskContracts(service: Service, customer?: string): Promise<readonly DeskContract[]> {
-  const { db } = service.store
-  let query = db
-    .selectFrom('contracts')
-    .innerJoin('customers', 'customers.id', 'contracts.customer')
-    .innerJoin('companies', 'companies.taxId', 'contracts.taxId')
-    .selectAll('contracts')
-    .select(['customers.name as customerName', 'companies.name as company'])
-    .orderBy('contracts.id')
-  if (customer !== undefined) query = query.where('contracts.customer', '=', customer)
-  const rows = await query.execute()
-  const shares = await db
-    .selectFrom('shares')
-    .innerJoin('installations', 'installations.id', 'shares.installation')
-    .select((e) => [
-      'contract',
-      'product',
-      e.fn.sum<string>(e('production', '+', e.ref('development'))).as('units'),
-    ])
-    .where('installations.state', '!=', 'released')
-    .groupBy(['contract', 'product'])
-    .execute()
-  const byContract = new Map<string, { product: number; units: number }[]>()
-  for (const { contract, product, units } of shares) {
-    const list = byContract.get(contract) ?? []
-    byContract.set(contract, list)
-    list.push({ product, units: Number(units) })
+/** Of a new contract, these are all its values that are not defaults. */
+function differencesOf(before: Stored, after: Named): ContractChange['changes'] {
+  const [old, next] = [fieldsOf(before), fieldsOf(after)]
+  const defaults: Readonly<Record<string, string>> = {
+    modality: 'current',
+    utcOffsetMinutes: String(OFFSET_DEFAULT),
+    salesman: '',
   }
-  return rows.map((row) => {
-    const own = byContract.get(row.id) ?? []
-    const quantities = new Map(row.products.map(({ id, quantity = 0 }) => [id, quantity]))
-    return {
-      ...choiceOf(row, row.company),
-      customer: row.customer,
-      customerName: row.customerName,
-      products: row.products,
-      contracted: [...quantities.values()].reduce((sum, one) => sum + one, 0),
-      distributed: own.reduce((sum, { units }) => sum + units, 0),
-      over: own
-        .filter(({ product, units }) => units > (quantities.get(product) ?? 0))
-        .map(({ product }) => product),
-    }
+  return [...new Set([...next.keys(), ...old.keys()])].flatMap((field) => {
+    const [from, to] = [old.get(field), next.get(field)]
+    if ((from ?? defaults[field]) === to) return []
+    return [{ field, ...(from !== undefined && { from }), ...(to !== undefined && { to }) }]
   })
+}
+
+function fieldsOf({ contract, customerName, company }: Stored): ReadonlyMap<string, string | undefined> {
+  const fields = new Map(Object.entries({ customerName, company }))
+  if (contract === undefined) return fields
+  for (const field of ['taxId', 'modality', 'validUntil', 'utcOffsetMinutes', 'salesman'] as const) {
+    fields.set(field, String(contract[field]))
+  }
+  for (const { id, quantity = 0, overdraft = 0 } of contract.products) {
+    fields.set(`product ${id}`, overdraft === 0 ? String(quantity) : `${quantity} + ${overdraft}`)
+  }
+  return fields
 }

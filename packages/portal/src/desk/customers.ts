@@ -2,15 +2,16 @@ import { id as anyId, list, optional, record as shape } from '@tranca/license-ke
 import { sql } from 'kysely'
 import type { CustomerRow, InstallationState, Question } from '../api/index.ts'
 import { record } from '../audit.ts'
-import { address, line, sentence } from '../checks.ts'
+import { line } from '../checks.ts'
 import { currentEula } from '../contracts/eula.ts'
 import { historyOf } from '../installations/routes.ts'
 import { showInstallations } from '../installations/show.ts'
-import { addPerson, peopleOf, personOf } from '../people/routes.ts'
+import { peopleOf } from '../people/members.ts'
 import { invalid, unknown } from '../refusals.ts'
 import type { DeedRoutes, ReadRoutes } from '../routes.ts'
 import type { Service } from '../service.ts'
-import { deskContracts } from './contracts.ts'
+import { deskContracts } from './contract-reads.ts'
+import { checkTaxId, findCompany } from './tax-id.ts'
 
 const COMPANIES_MAX = 1_000
 /** The worst first. */
@@ -45,121 +46,90 @@ export const customerReads: Pick<ReadRoutes, 'customer'> = {
   },
 }
 
-export const customerDeeds: Pick<DeedRoutes, 'createCustomer' | 'mergeCustomers' | 'setFirstAdministrator'> =
-  {
-    createCustomer: {
-      for: 'desk.clerk',
-      check: shape<Question<'createCustomer'>>({
-        id: anyId,
-        name: line,
-        salesman: optional(line),
-        companies: list(shape<{ taxId: string; name: string }>({ taxId: line, name: line }), {
-          min: 1,
-          max: COMPANIES_MAX,
-          unique: ({ taxId }) => taxId,
-          of: 'taxId',
-        }),
+export const customerDeeds: Pick<DeedRoutes, 'createCustomer' | 'mergeCustomers'> = {
+  createCustomer: {
+    for: 'desk.clerk',
+    check: shape<Question<'createCustomer'>>({
+      id: anyId,
+      name: line,
+      salesman: optional(line),
+      companies: list(shape<{ taxId: string; name: string }>({ taxId: line, name: line }), {
+        min: 1,
+        max: COMPANIES_MAX,
+        unique: ({ taxId }) => taxId,
+        of: 'taxId',
       }),
-      answer: async ({ service, email }, { companies, ...customer }) => {
-        await service.store.change(async (tx) => {
-          const known = await tx
-            .selectFrom('customers')
-            .select('id')
-            .where('id', '=', customer.id)
-            .executeTakeFirst()
-          if (known !== undefined) throw invalid('id', customer.id, 'the id of a new customer')
-          await tx
-            .insertInto('customers')
-            .values({ ...customer, createdMs: service.now(), mergedInto: null })
-            .execute()
-          for (const { taxId, name } of companies) {
-            const owner = await tx
-              .selectFrom('companies')
-              .select('customer')
-              .where('taxId', '=', taxId)
-              .executeTakeFirst()
-            if (owner !== undefined)
-              throw invalid('taxId', taxId, `a new company: it is one of ${owner.customer}`)
-            await tx.insertInto('companies').values({ taxId, name, customer: customer.id }).execute()
-          }
-          const deed = { by: email, action: 'createCustomer', customer: customer.id, target: customer.id }
-          await record(tx, deed, service.now())
-        })
-        return (await customerRows(service, customer.id))[0]!
-      },
+    }),
+    answer: async ({ service, email }, { companies, ...customer }) => {
+      await service.store.change(async (tx) => {
+        const known = await tx
+          .selectFrom('customers')
+          .select('id')
+          .where('id', '=', customer.id)
+          .executeTakeFirst()
+        if (known !== undefined) throw invalid('id', customer.id, 'the id of a new customer')
+        await tx
+          .insertInto('customers')
+          .values({ ...customer, createdMs: service.now(), mergedInto: null })
+          .execute()
+        for (const { taxId, name } of companies) {
+          const owner = await findCompany(tx, taxId)
+          if (owner !== undefined)
+            throw invalid('taxId', taxId, `a new company: it is one of ${owner.customer}`)
+          checkTaxId(taxId, 'taxId')
+          await tx.insertInto('companies').values({ taxId, name, customer: customer.id }).execute()
+        }
+        const deed = { by: email, action: 'createCustomer', customer: customer.id, target: customer.id }
+        await record(tx, deed, service.now())
+      })
+      return (await customerRows(service, customer.id))[0]!
     },
-    mergeCustomers: {
-      for: 'desk.supervisor',
-      check: shape({ from: anyId, into: anyId }),
-      answer: async ({ service, email }, { from, into }) => {
-        if (from === into) throw invalid('into', into, 'another customer')
-        await service.store.change(async (tx) => {
-          const both = await tx
-            .selectFrom('customers')
-            .select('id')
-            .where('id', 'in', [from, into])
-            .where('mergedInto', 'is', null)
-            .orderBy('id')
-            .forUpdate()
-            .execute()
-          for (const id of [from, into]) if (!both.some((one) => one.id === id)) throw unknown('customer', id)
-          for (const table of ['companies', 'contracts', 'installations', 'requests'] as const) {
-            await tx.updateTable(table).set({ customer: into }).where('customer', '=', from).execute()
-          }
-          // What one of them has accepted holds for both: else its clusters would be refused.
-          await sql`insert into acceptances (eula, customer, email, at_ms, accepted, address, agent, choices)
+  },
+  mergeCustomers: {
+    for: 'desk.supervisor',
+    check: shape({ from: anyId, into: anyId }),
+    answer: async ({ service, email }, { from, into }) => {
+      if (from === into) throw invalid('into', into, 'another customer')
+      await service.store.change(async (tx) => {
+        const both = await tx
+          .selectFrom('customers')
+          .select('id')
+          .where('id', 'in', [from, into])
+          .where('mergedInto', 'is', null)
+          .orderBy('id')
+          .forUpdate()
+          .execute()
+        for (const id of [from, into]) if (!both.some((one) => one.id === id)) throw unknown('customer', id)
+        for (const table of ['companies', 'contracts', 'installations', 'requests'] as const) {
+          await tx.updateTable(table).set({ customer: into }).where('customer', '=', from).execute()
+        }
+        // What one of them has accepted holds for both: else its clusters would be refused.
+        await sql`insert into acceptances (eula, customer, email, at_ms, accepted, address, agent, choices)
           select eula, ${into}, email, at_ms, accepted, address, agent, choices from acceptances
           where customer = ${from} and accepted on conflict do nothing`.execute(tx)
-          // Somebody who belongs to both keeps the role in the one that stays.
-          await sql`insert into members (email, customer, role) select email, ${into}, role from members
+        // Somebody who belongs to both keeps the role in the one that stays.
+        await sql`insert into members (email, customer, role) select email, ${into}, role from members
           where customer = ${from} on conflict do nothing`.execute(tx)
-          await tx.deleteFrom('members').where('customer', '=', from).execute()
-          await tx
-            .updateTable('customers')
-            .set({ mergedInto: into })
-            .where((e) => e.or([e('id', '=', from), e('mergedInto', '=', from)]))
-            .execute()
-          const deed = { by: email, action: 'mergeCustomers', customer: into, target: into, detail: { from } }
-          await record(tx, deed, service.now())
-        })
-        return (await customerRows(service, into))[0]!
-      },
+        await tx.deleteFrom('members').where('customer', '=', from).execute()
+        await sql`insert into invitations (customer, email, name, role, invited_by, at_ms)
+          select ${into}, email, name, role, invited_by, at_ms from invitations
+          where customer = ${from} on conflict do nothing`.execute(tx)
+        await sql`delete from invitations where customer = ${from}
+          or (customer = ${into} and email in (select email from members where customer = ${into}))`.execute(
+          tx,
+        )
+        await tx
+          .updateTable('customers')
+          .set({ mergedInto: into })
+          .where((e) => e.or([e('id', '=', from), e('mergedInto', '=', from)]))
+          .execute()
+        const deed = { by: email, action: 'mergeCustomers', customer: into, target: into, detail: { from } }
+        await record(tx, deed, service.now())
+      })
+      return (await customerRows(service, into))[0]!
     },
-    setFirstAdministrator: {
-      for: 'desk.clerk',
-      check: shape({ customer: anyId, email: address, name: line, proof: sentence }),
-      answer: async (visit, { customer, email, name, proof }) => {
-        const { service } = visit
-        await service.store.change(async (tx) => {
-          const found = await tx
-            .selectFrom('customers')
-            .selectAll()
-            .where('id', '=', customer)
-            .executeTakeFirst()
-          if (found === undefined || found.mergedInto !== null) throw unknown('customer', customer)
-          const by = service.settings.vendor
-          await addPerson(service, tx, {
-            email,
-            name,
-            role: 'administrator',
-            customer,
-            customerName: found.name,
-            by,
-          })
-          const detail = { name, proof }
-          const deed = {
-            by: visit.email,
-            action: 'setFirstAdministrator',
-            customer,
-            target: customer,
-            detail,
-          }
-          await record(tx, { ...deed, detail: { ...detail, email } }, service.now())
-        })
-        return personOf(service.store.db, customer, email)
-      },
-    },
-  }
+  },
+}
 
 /** Without an id: all customers. */
 export async function customerRows(service: Service, id?: string): Promise<readonly CustomerRow[]> {

@@ -11,11 +11,10 @@ import {
 import type { Catalog } from '@tranca/vendor'
 import type { CatalogState, Question } from '../api/index.ts'
 import { checkAudit, record } from '../audit.ts'
-import { address, file, line, nothing, sentence } from '../checks.ts'
+import { file, nothing, sentence } from '../checks.ts'
 import { catalogOf, readCatalog } from '../contracts/catalog.ts'
 import { currentEula } from '../contracts/eula.ts'
-import { sendLink } from '../people/routes.ts'
-import { invalid, refusal, unknown } from '../refusals.ts'
+import { invalid, unknown } from '../refusals.ts'
 import type { DeedRoutes, ReadRoutes } from '../routes.ts'
 import { json } from '../store/store.ts'
 import { customerRows } from './customers.ts'
@@ -114,10 +113,7 @@ export const houseReads: Pick<ReadRoutes, 'catalog' | 'eulas' | 'keys' | 'desk' 
 
 type EulaTexts = Question<'publishEula'>['texts']
 
-export const houseDeeds: Pick<
-  DeedRoutes,
-  'publishCatalog' | 'publishEula' | 'retryMail' | 'resetSecondFactor' | 'setDeskPerson'
-> = {
+export const houseDeeds: Pick<DeedRoutes, 'publishCatalog' | 'publishEula' | 'retryMail'> = {
   publishCatalog: {
     for: 'desk.supervisor',
     check: shape<Question<'publishCatalog'>>({ text: file(CATALOG_SIZE_MAX), preview: optional(boolean) }),
@@ -201,61 +197,6 @@ export const houseDeeds: Pick<
         .where('state', '=', 'failed')
         .executeTakeFirst()
       if (numUpdatedRows === 0n) throw unknown('mail', String(id))
-      return undefined
-    },
-  },
-  resetSecondFactor: {
-    for: 'desk.clerk',
-    check: shape({ email: address, proof: sentence }),
-    answer: async (visit, { email, proof }) => {
-      const { service, person } = visit
-      await service.store.change(async (tx) => {
-        const found = await tx
-          .selectFrom('people')
-          .select('desk')
-          .where('email', '=', email)
-          .executeTakeFirst()
-        if (found === undefined) throw unknown('person', email)
-        if (found.desk !== null && person.desk !== 'supervisor') {
-          const detail = { field: 'role', value: person.desk, expected: 'supervisor' }
-          throw refusal('denied', 'a supervisor does this for people of the desk', detail)
-        }
-        await tx.updateTable('people').set({ totp: '', totpDraft: '' }).where('email', '=', email).execute()
-        const deed = { by: visit.email, action: 'resetSecondFactor', target: email, detail: { proof } }
-        await record(tx, deed, service.now())
-      })
-      return undefined
-    },
-  },
-  setDeskPerson: {
-    for: 'desk.supervisor',
-    check: shape({ email: address, name: line, role: oneOf(['clerk', 'supervisor', 'reader', 'none']) }),
-    answer: async (visit, { email, name, role }) => {
-      const { service } = visit
-      if (email === visit.email && role !== 'supervisor') {
-        throw refusal('lastAdministrator', 'another supervisor changes your role', {
-          field: 'email',
-          value: email,
-        })
-      }
-      await service.store.change(async (tx) => {
-        const desk = role === 'none' ? null : role
-        const before = await tx
-          .selectFrom('people')
-          .select('password')
-          .where('email', '=', email)
-          .executeTakeFirst()
-        await tx
-          .insertInto('people')
-          .values({ email, name, language: service.settings.language, desk, lastSignInMs: null })
-          .onConflict((conflict) => conflict.column('email').doUpdateSet({ desk, name }))
-          .execute()
-        const deed = { by: visit.email, action: 'setDeskPerson', target: email, detail: { role } }
-        await record(tx, deed, service.now())
-        if (before?.password) return
-        const { vendor } = service.settings
-        await sendLink(service, tx, email, 'invitation', { by: visit.person.name, customer: vendor })
-      })
       return undefined
     },
   },

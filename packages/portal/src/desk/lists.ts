@@ -2,7 +2,7 @@ import { hardlockRows } from '../installations/hardlock.ts'
 import { showInstallations } from '../installations/show.ts'
 import type { ListRoutes } from '../routes.ts'
 import { casesOf, peaksOf } from './cases.ts'
-import { deskContracts } from './contracts.ts'
+import { deskContracts } from './contract-reads.ts'
 import { customerRows } from './customers.ts'
 
 const auditMax = 10_000

@@ -6,8 +6,8 @@ import { download } from '../installations/routes.ts'
 import { refusal } from '../refusals.ts'
 import type { DeedRoutes } from '../routes.ts'
 import type { Visit } from '../server/visit.ts'
-import { json, type Tx } from '../store/store.ts'
-import { importContracts } from './contracts.ts'
+import { type Db, json, type Tx } from '../store/store.ts'
+import { findCustomer, importContracts } from './contracts.ts'
 import { monthsAfter } from './installations.ts'
 
 /** Contracts of orders have no end of their own. */
@@ -108,14 +108,16 @@ async function keepContract({ service, email }: Visit, order: Order): Promise<vo
   const { db } = service.store
   const before = await db
     .selectFrom('contracts')
-    .innerJoin('companies', 'companies.taxId', 'contracts.taxId')
-    .select(['contracts.taxId', 'companies.name', 'validUntil', 'terms'])
-    .where('contracts.id', '=', contractId)
+    .select(['taxId', 'validUntil', 'terms'])
+    .where('id', '=', contractId)
     .executeTakeFirst()
-  const company = { taxId: before?.taxId ?? customer.id, name: before?.name ?? customer.name }
+  // An order says what a key has. Names and companies come from the vendor's ERP, so a known customer keeps them.
+  const known = await findCustomer(db, customer.id)
+  const taxId = before?.taxId ?? (known && (await mainCompany(db, known.id))) ?? known?.id ?? customer.id
   const products = order.products.map(({ distribution: _, ...product }) => product)
   const validUntil = before?.validUntil ?? NO_END
-  const contract = { contract: contractId, customer, company, validUntil, utcOffsetMinutes, products }
+  const owner = { customer: known ?? customer, company: { taxId } }
+  const contract = { contract: contractId, ...owner, validUntil, utcOffsetMinutes, products }
   await importContracts(service, [contract], { by: email, isPreview: false, delegation })
   const toleranceDays = order.onlineValidation?.toleranceDays
   const terms = {
@@ -130,6 +132,20 @@ async function keepContract({ service, email }: Visit, order: Order): Promise<vo
     .set({ terms: json(terms) })
     .where('id', '=', contractId)
     .execute()
+}
+
+/** The tax id of the customer's company with the most contracts. */
+async function mainCompany(db: Db, customer: string): Promise<string | undefined> {
+  const found = await db
+    .selectFrom('companies')
+    .leftJoin('contracts', 'contracts.taxId', 'companies.taxId')
+    .select('companies.taxId')
+    .where('companies.customer', '=', customer)
+    .groupBy('companies.taxId')
+    .orderBy((e) => e.fn.count('contracts.id'), 'desc')
+    .orderBy('companies.taxId')
+    .executeTakeFirst()
+  return found?.taxId
 }
 
 /** The installation with a hardlock, and its share of the contract. */
@@ -165,7 +181,7 @@ async function keepInstallation(
       releasedMs: null,
       validUntil: null,
     }
-    const of = { customer: order.customer.id, contract }
+    const of = { customer: (await findCustomer(tx, order.customer.id))?.id ?? order.customer.id, contract }
     await tx
       .insertInto('installations')
       .values({ id, ...of, alias: id, type: 'shared', state: 'bound', ...made })

@@ -18,6 +18,7 @@ export function Companies() {
       setTrouble(error)
     }
   }
+  if (me.companies.length === 0 && me.invitations.length > 0) return null
   if (me.companies.length === 0) return <Empty title={words.none}>{words.noneHint}</Empty>
   return (
     <>

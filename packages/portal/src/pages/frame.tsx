@@ -3,6 +3,7 @@ import { useEffect, useState } from 'preact/hooks'
 import { Account } from './account.tsx'
 import { Companies } from './companies.tsx'
 import { base, listPath, server, to, usePortal } from './context.ts'
+import { Invitations } from './invitations.tsx'
 import { PageHead } from './page-head.tsx'
 import { type PortalPage, pages } from './pages.ts'
 import { useRead } from './use-read.ts'
@@ -37,6 +38,7 @@ export function Frame({ path, query, onLanguage }: FrameProps) {
       <div class="frame">
         <Menu pages={own} page={page} />
         <main class="page" id="page" tabIndex={-1}>
+          <Invitations />
           {page?.area === 'customer' && <Waiting path={path} />}
           {isChoosing ? (
             <>

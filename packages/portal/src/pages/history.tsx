@@ -1,12 +1,22 @@
 import { Empty, Panel, Rows, useLive } from '@tranca/web'
 import type { History } from '../api/index.ts'
 import { usePortal } from './context.ts'
+import { actionText, authorText, detailText } from './history-text.ts'
+import { useProductNames } from './use-product-names.ts'
+
+interface HistoryProps {
+  readonly history: readonly History[]
+  /** The history calls these by their names. */
+  readonly installations?: readonly { readonly installation: string; readonly alias: string }[]
+}
 
 /** What people and clusters did with a thing. */
-export function HistoryPanel({ history }: { history: readonly History[] }) {
+export function HistoryPanel({ history, installations = [] }: HistoryProps) {
   const { texts, format } = usePortal()
   const { nowMs } = useLive()
   const words = texts.history
+  const productName = useProductNames()
+  const aliases = new Map(installations.map(({ installation, alias }) => [installation, alias]))
   return (
     <Panel title={words.title}>
       {history.length === 0 ? (
@@ -20,33 +30,17 @@ export function HistoryPanel({ history }: { history: readonly History[] }) {
             { title: words.by, look: 'half' },
             { title: words.detail, look: 'wrap line' },
           ]}
-          rows={history.map(({ atMs, by, action, detail }, at) => ({
+          rows={history.map(({ atMs, by, ...line }, at) => ({
             key: at,
             cells: [
-              texts.actions[action] ?? action,
+              actionText(line.action, texts),
               <span title={format.exact(atMs)}>{format.moment(atMs, nowMs())}</span>,
-              by,
-              detailText(detail, texts.details),
+              authorText(by, texts),
+              detailText(line, { texts, format, productName, aliases }),
             ],
           }))}
         />
       )}
     </Panel>
   )
-}
-
-/** The details of a line of the audit, in one sentence. */
-export function detailText(
-  detail: Readonly<Record<string, unknown>>,
-  names: Readonly<Record<string, string>>,
-): string {
-  return Object.entries(detail)
-    .filter(([, value]) => value !== undefined && value !== '')
-    .map(([name, value]) => `${names[name] ?? name}: ${textOf(value)}`)
-    .join('; ')
-}
-
-function textOf(value: unknown): string {
-  if (Array.isArray(value)) return value.join(', ')
-  return typeof value === 'object' ? JSON.stringify(value) : String(value)
 }

@@ -1,7 +1,6 @@
 import {
   chosenLanguage,
   chosenTheme,
-  Format,
   followLinks,
   type Language,
   LiveContext,
@@ -16,7 +15,9 @@ import type { Me } from '../api/index.ts'
 import { textsOf } from '../texts/index.ts'
 import { Companies } from './companies.tsx'
 import { base, PortalContext, read, server } from './context.ts'
+import { PortalFormat } from './format.ts'
 import { Frame } from './frame.tsx'
+import { Invitations } from './invitations.tsx'
 import { Lone } from './lone.tsx'
 import { PasswordPage } from './password.tsx'
 import { SecondFactor } from './second-factor.tsx'
@@ -31,11 +32,13 @@ function App() {
   const [beat, setBeat] = useState(0)
   const { path, query } = usePlace(base)
   const texts = textsOf(language)
-  const format = useMemo(() => new Format(language), [language])
+  const format = useMemo(() => new PortalFormat(language), [language])
   server.language = language
   useEffect(() => showLanguage(language), [language])
   const onMe = useCallback((me: Me | null) => {
     server.page = me?.page ?? ''
+    // Another tab may switch the company; this one stays with the company that it shows.
+    server.headers = me?.company ? { 'tranca-company': encodeURIComponent(me.company.taxId) } : {}
     setKnown({ me, heardMs: performance.now() })
   }, [])
   const refresh = useCallback(() => setBeat((count) => count + 1), [])
@@ -47,7 +50,14 @@ function App() {
   const isInside = known?.me !== null
   useEffect(() => {
     // A page that lost the service for a moment stays as it is.
-    if (isInside) read('me', {}).then(onMe, () => setKnown((before) => before ?? { me: null, heardMs: 0 }))
+    if (isInside) {
+      const company = server.headers['tranca-company']
+      read('me', {}).then(
+        // An answer from before a switch of the company must not switch back.
+        (me) => server.headers['tranca-company'] === company && onMe(me),
+        () => setKnown((before) => before ?? { me: null, heardMs: 0 }),
+      )
+    }
   }, [beat])
   const live = useMemo(
     () => ({
@@ -75,6 +85,7 @@ function App() {
           <Frame path={path} query={query} onLanguage={setLanguage} />
         ) : (
           <Lone {...lone} title={texts.companies.choose}>
+            <Invitations />
             <Companies />
           </Lone>
         )}

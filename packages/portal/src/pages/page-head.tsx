@@ -23,9 +23,10 @@ export function PageHead({
 
 /** Exports the whole result of the filters, not only the page. */
 export function ExportLink({ list, query }: { list: string; query: URLSearchParams }) {
-  const { texts } = usePortal()
+  const { texts, me } = usePortal()
   const asked = new URLSearchParams(query)
   for (const name of ['page', 'size']) asked.delete(name)
+  if (me.company !== undefined) asked.set('company', me.company.taxId)
   asked.set('format', 'csv')
   asked.set('zone', Intl.DateTimeFormat().resolvedOptions().timeZone)
   return (

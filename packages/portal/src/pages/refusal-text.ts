@@ -14,5 +14,6 @@ export function refusalText(error: unknown, texts: Texts, format: Format): strin
     next: typeof next === 'string' ? format.calendarDay(next) : '',
     duration: typeof remainingMs === 'number' ? format.duration(remainingMs) : '',
   }
+  if (error.kind === 'invalid' && error.fields.field === 'taxId') return texts.contracts.expected.taxId!
   return texts.refusals[error.kind]?.(facts) ?? error.message
 }

@@ -48,7 +48,8 @@ export const stepAt = (nowMs: number): number => Math.floor(nowMs / STEP_MS)
 /** What an authenticator program reads from the QR code. */
 export function uriOf(secret: string, email: string, vendor: string): string {
   const label = encodeURIComponent(`${vendor}:${email}`)
-  return `otpauth://totp/${label}?${new URLSearchParams({ secret, issuer: vendor })}`
+  // Authenticators show a plus as a plus, so a space must be %20.
+  return `otpauth://totp/${label}?secret=${secret}&issuer=${encodeURIComponent(vendor)}`
 }
 
 function decode(secret: string): Buffer {

@@ -13,9 +13,9 @@ const lifeMs = {
 /** A new token. Only its hash is stored, so a copy of the store opens nothing. */
 export async function giveToken(
   db: Db,
-  of: Pick<Token, 'kind' | 'email' | 'mark'> & { readonly nowMs: number },
+  of: Pick<Token, 'kind' | 'email' | 'mark'> & { readonly nowMs: number; readonly taxId?: string | null },
 ): Promise<{ readonly token: string; readonly page: string }> {
-  const { kind, email, mark, nowMs } = of
+  const { kind, email, mark, nowMs, taxId = null } = of
   const token = randomBytes(24).toString('base64url')
   const page = kind === 'signIn' ? randomBytes(24).toString('base64url') : ''
   await db.deleteFrom('tokens').where('endMs', '<', nowMs).execute()
@@ -26,7 +26,7 @@ export async function giveToken(
       kind,
       email,
       page,
-      taxId: null,
+      taxId,
       mark,
       endMs: nowMs + lifeMs[kind],
       usedMs: nowMs,

@@ -24,7 +24,8 @@ export async function sendMails({ store, now, log }: Service, { transport, from 
     .orderBy('id')
     .limit(batch)
     .execute()
-  for (const { id, recipient, language, template, data, tries } of waiting) {
+  const domain = /@([\w.-]+)>?\s*$/.exec(from)?.[1] ?? 'tranca'
+  for (const { id, messageId, recipient, language, template, data, tries } of waiting) {
     const { subject, text } = compose(language, template as Template, data)
     let change: {
       state: 'sent' | 'waiting' | 'failed'
@@ -35,7 +36,7 @@ export async function sendMails({ store, now, log }: Service, { transport, from 
     }
     try {
       // The id lets mail programs see that two copies are one letter, if this process dies before the next line.
-      await transport.sendMail({ from, to: recipient, subject, text, messageId: `<mail-${id}@tranca>` })
+      await transport.sendMail({ from, to: recipient, subject, text, messageId: `<${messageId}@${domain}>` })
       // A link may open an account: no copy of the store has those that were sent.
       const { link: _, ...kept } = data
       change = { state: 'sent', tries: tries + 1, error: '', data: json(kept) }

@@ -5,7 +5,8 @@ import type { Me } from '../api/index.ts'
 import { record } from '../audit.ts'
 import { address, line } from '../checks.ts'
 import { isEulaPending } from '../contracts/eula.ts'
-import { sendLink } from '../people/routes.ts'
+import { answerInvitation, invitationsOf } from '../people/invitations.ts'
+import { sendLink } from '../people/members.ts'
 import { stepOfCode } from '../people/second-factor.ts'
 import { findToken } from '../people/tokens.ts'
 import { invalid, refusal } from '../refusals.ts'
@@ -85,7 +86,13 @@ export const accountDeeds: Readonly<
     if (found === undefined) throw usedLink()
     const hash = await hashPassword(password)
     return service.store.change(async (tx) => {
-      const { email, mark } = found
+      const { email, mark, taxId } = found
+      // The link of an invitation accepts that invitation, and no other.
+      const company =
+        taxId === null
+          ? undefined
+          : await tx.selectFrom('companies').select('customer').where('taxId', '=', taxId).executeTakeFirst()
+      if (company !== undefined) await answerInvitation(service, tx, { ...company, email, accept: true })
       // Earlier sign-ins and links end: they have the old mark.
       const { numUpdatedRows } = await tx
         .updateTable('people')
@@ -118,6 +125,7 @@ export async function meOf(visit: Visit): Promise<Me> {
     ...(person.desk && { desk: person.desk }),
     companies,
     ...(company && { company }),
+    invitations: await invitationsOf(service.store.db, person.email),
     eulaPending: company !== undefined && (await pending(service, company.customer)),
   }
 }

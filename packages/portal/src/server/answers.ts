@@ -72,6 +72,7 @@ async function sendList(exchange: Exchange, visit: Visit, name: string): Promise
   checkAccess(visit, route.for)
   const { listing } = route
   const query = new URLSearchParams(exchange.query)
+  query.delete('company')
   const { isCsv, zone } = checked(() => takeExport(query))
   const asked = checked(() => readAsked(query, listing))
   const rows = await route.rows(visit)

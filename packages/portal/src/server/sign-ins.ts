@@ -109,7 +109,10 @@ export class SignIns {
       const detail = { field: 'Tranca-Page', value: 'another', expected: 'the `page` of GET /v1/portal/me' }
       throw refusal('denied', 'the request does not come from the page that signed in', detail)
     }
-    return visit
+    // Tabs of a browser share the sign-in, and each one names the company that it shows.
+    const named = program === undefined ? namedCompany(exchange) : undefined
+    if (named === undefined) return visit
+    return { ...visit, company: visit.companies.find(({ taxId }) => taxId === named) }
   }
 
   async #visitOf(exchange: Exchange, kind: Token['kind'], secret: string): Promise<Visit | undefined> {
@@ -161,6 +164,17 @@ export class SignIns {
     const secure = this.#isTls ? '; Secure' : ''
     const value = `${this.#cookie}=${token}; Path=/; Max-Age=${seconds}; HttpOnly; SameSite=Strict${secure}`
     response.setHeader('set-cookie', value)
+  }
+}
+
+/** A link to an export cannot have a header. @throws HttpError `invalid` */
+function namedCompany(exchange: Exchange): string | undefined {
+  const header = exchange.header('tranca-company')
+  if (header === undefined) return exchange.query.get('company') ?? undefined
+  try {
+    return decodeURIComponent(header)
+  } catch {
+    throw invalid('Tranca-Company', header, 'a tax id, URL-encoded')
   }
 }
 

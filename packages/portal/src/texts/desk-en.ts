@@ -1,23 +1,20 @@
 import type { deskPtBr } from './desk-pt-br.ts'
+import { recordsEn } from './records-en.ts'
 
 const plural = (count: number, one: string, many: string) => (count === 1 ? one : many)
-const weekday = new Intl.DateTimeFormat('en', {
-  weekday: 'long',
-  day: 'numeric',
-  month: 'short',
-  year: 'numeric',
-})
+const weekday = new Intl.DateTimeFormat('en', { weekday: 'long' })
 const ordinal = (number: string | number | undefined) =>
   `${number}${['th', 'st', 'nd', 'rd'][Number(number)] ?? 'th'}`
 
 /** The pages of the vendor's desk. */
 export const deskEn: typeof deskPtBr = {
+  ...recordsEn,
   onlySupervisor: 'Only supervisors do this.',
   today: {
     none: 'Nothing waits for you',
     noneHint: 'When a customer needs somebody, the case appears here.',
     count: 'cases',
-    day: (nowMs) => weekday.format(nowMs),
+    weekday: (nowMs) => weekday.format(nowMs),
     figures: {
       duplicate: 'Duplicates',
       stillRunning: 'Given up, still running',
@@ -117,7 +114,7 @@ export const deskEn: typeof deskPtBr = {
     eula: 'Terms of use',
     eulas: { accepted: 'accepted', pending: 'pending', none: 'none' },
     created: (name) => `${name} is registered.`,
-    createdHint: 'Now import the contract, and name the first administrator.',
+    createdHint: 'Now enter or import the contract, and name the first administrator.',
     back: 'All customers',
     about: 'Companies',
     people: 'People in the portal',
@@ -151,10 +148,10 @@ export const deskEn: typeof deskPtBr = {
     legacy: 'old kind: not distributable',
     validUntil: 'Valid until',
     contracted: 'Contracted',
-    distributed: 'Distributed',
-    part: 'Part that is distributed',
     over: 'Above',
-    overOf: (products) => `above the contract: ${products}`,
+    overCount: (count) => `${count} ${plural(count, 'product', 'products')} above`,
+    included: 'included',
+    removed: 'removed',
     product: 'product',
     state: 'State',
     import: 'Import contracts',
@@ -172,11 +169,29 @@ export const deskEn: typeof deskPtBr = {
       column: 'a column is missing',
       number: 'product and quantity are whole numbers',
       empty: 'there are no contracts',
+      differs: 'an earlier line of this contract has another value',
     },
+    inTable: (line, column) => `Line ${line}, column ${column}`,
+    inJson: (number, field) => `Contract ${number} of the file, ${field}`,
+    absent: 'the value is missing.',
+    refused: (value) => `“${value}” is not accepted.`,
+    expected: {
+      contract: 'A contract number has letters, digits, “.”, “_” and “-”, and occurs once.',
+      customer: 'A code has letters, digits, “.”, “_” and “-”. A contract cannot move to another customer.',
+      taxId:
+        'Enter a CNPJ with its check digits, or a foreign tax id. It must not belong to another customer.',
+      validUntil: 'Enter a day, such as 31/03/2027.',
+      modality: 'The modality is current or legacy.',
+      product: 'A product must be in the catalog, and occur once in a contract.',
+      quantity: 'A counted product needs at least 1 unit.',
+    },
+    otherExpected: (expected) => `Expected: ${expected}.`,
     same: (count) => `${count} ${plural(count, 'contract is', 'contracts are')} the same: nothing to import`,
     differences: 'Differences',
     kinds: { new: 'new', changed: 'changes', same: 'same' },
     fields: {
+      customerName: 'customer name',
+      company: 'company',
       taxId: 'tax id',
       modality: 'modality',
       validUntil: 'valid until',
@@ -186,7 +201,7 @@ export const deskEn: typeof deskPtBr = {
     overTitle: (count) =>
       `${count} ${plural(count, 'contract becomes', 'contracts become')} smaller than what is distributed.`,
     overHint:
-      'Clusters go on with what they have. The customer must take units off before changing the distribution.',
+      'The installations share the remaining units in proportion, as shown below. The administrators get an e-mail.',
   },
   deskInstallations: {
     none: 'No installations yet',
@@ -281,7 +296,7 @@ export const deskEn: typeof deskPtBr = {
     steps: (file) => [
       'Download the file and send it to the person, or show the picture.',
       `Cluster up: tranca key install ${file}`,
-      'Cluster down: TRANCA_EMERGENCY on each application server names the file.',
+      'Cluster down: on each application server, save it under the name that TRANCA_EMERGENCY has. No restart is needed.',
     ],
   },
   hardlocks: {
@@ -379,6 +394,7 @@ export const deskEn: typeof deskPtBr = {
     template: 'Subject',
     templates: {
       invitation: 'invitation',
+      invitationToAccept: 'invitation',
       password: 'new password',
       eula: 'copy of the terms',
       emergency: 'emergency key',

@@ -1,4 +1,5 @@
 import type { CaseKind } from '../api/index.ts'
+import { recordsPtBr } from './records-pt-br.ts'
 
 const plural = (count: number, one: string, many: string) => (count === 1 ? one : many)
 
@@ -6,21 +7,17 @@ type Facts = Readonly<Record<string, string | number>>
 type Names = Readonly<Record<string, string>>
 type Will = readonly (readonly [tone: 'ok' | 'info' | 'warn' | 'bad', text: string])[]
 
-const weekday = new Intl.DateTimeFormat('pt-BR', {
-  weekday: 'long',
-  day: 'numeric',
-  month: 'short',
-  year: 'numeric',
-})
+const weekday = new Intl.DateTimeFormat('pt-BR', { weekday: 'long' })
 
 /** As páginas da mesa do fornecedor. */
 export const deskPtBr = {
+  ...recordsPtBr,
   onlySupervisor: 'Só a supervisão faz isto.',
   today: {
     none: 'Nada espera por você',
     noneHint: 'Quando um cliente precisar de alguém, o caso aparece aqui.',
     count: 'casos',
-    day: (nowMs: number) => weekday.format(nowMs),
+    weekday: (nowMs: number) => weekday.format(nowMs),
     figures: {
       duplicate: 'Duplicadas',
       stillRunning: 'Liberadas, ainda em uso',
@@ -119,7 +116,7 @@ export const deskPtBr = {
     eula: 'Termos de uso',
     eulas: { accepted: 'aceitos', pending: 'pendentes', none: 'não há' },
     created: (name: string) => `${name} está no cadastro.`,
-    createdHint: 'Agora importe o contrato, e nomeie o primeiro administrador.',
+    createdHint: 'Agora cadastre ou importe o contrato, e nomeie o primeiro administrador.',
     back: 'Todos os clientes',
     about: 'Empresas',
     people: 'Pessoas no portal',
@@ -152,10 +149,10 @@ export const deskPtBr = {
     legacy: 'antigo: não se distribui',
     validUntil: 'Vale até',
     contracted: 'Contratado',
-    distributed: 'Distribuído',
-    part: 'Parte distribuída',
     over: 'Acima',
-    overOf: (products: string) => `acima do contrato: ${products}`,
+    overCount: (count: number) => `${count} ${plural(count, 'produto', 'produtos')} acima`,
+    included: 'incluído',
+    removed: 'retirado',
     product: 'produto',
     state: 'Situação',
     import: 'Importar contratos',
@@ -173,12 +170,30 @@ export const deskPtBr = {
       column: 'falta a coluna',
       number: 'produto e quantidade são números inteiros',
       empty: 'não há contratos',
+      differs: 'uma linha anterior deste contrato tem outro valor',
     },
+    inTable: (line: number, column: string) => `Linha ${line}, coluna ${column}`,
+    inJson: (number: number, field: string) => `Contrato ${number} do arquivo, ${field}`,
+    absent: 'falta o valor.',
+    refused: (value: string) => `“${value}” não é aceito.`,
+    expected: {
+      contract: 'O número do contrato tem letras, dígitos, “.”, “_” e “-”, e aparece uma vez.',
+      customer: 'O código tem letras, dígitos, “.”, “_” e “-”. Um contrato não pode mudar de cliente.',
+      taxId:
+        'Informe um CNPJ com os dígitos verificadores, ou um número fiscal estrangeiro. Ele não pode ser de outro cliente.',
+      validUntil: 'Informe um dia, como 31/03/2027.',
+      modality: 'A modalidade é current ou legacy.',
+      product: 'O produto precisa estar no catálogo, e aparecer uma vez no contrato.',
+      quantity: 'Um produto contado precisa de pelo menos 1 unidade.',
+    } as Names,
+    otherExpected: (expected: string) => `Esperado: ${expected}.`,
     same: (count: number) =>
       `${count} ${plural(count, 'contrato igual', 'contratos iguais')}: nada a importar`,
     differences: 'Diferenças',
     kinds: { new: 'novo', changed: 'muda', same: 'igual' },
     fields: {
+      customerName: 'nome do cliente',
+      company: 'empresa',
       taxId: 'CNPJ',
       modality: 'modalidade',
       validUntil: 'vale até',
@@ -188,7 +203,7 @@ export const deskPtBr = {
     overTitle: (count: number) =>
       `${count} ${plural(count, 'contrato fica', 'contratos ficam')} menor do que o já distribuído.`,
     overHint:
-      'Os clusters seguem com o que têm. O cliente precisa tirar unidades antes de mudar a distribuição.',
+      'As instalações dividem as unidades restantes na mesma proporção, como abaixo. Os administradores recebem um e-mail.',
   },
   deskInstallations: {
     none: 'Nenhuma instalação ainda',
@@ -284,7 +299,7 @@ export const deskPtBr = {
     steps: (file: string) => [
       'Baixe o arquivo e envie-o à pessoa, ou mostre a figura.',
       `Cluster no ar: tranca key install ${file}`,
-      'Cluster fora do ar: TRANCA_EMERGENCY em cada servidor de aplicação aponta para o arquivo.',
+      'Cluster fora do ar: em cada servidor de aplicação, salve-o com o nome que está em TRANCA_EMERGENCY. Não precisa reiniciar.',
     ],
   },
   hardlocks: {
@@ -390,6 +405,7 @@ export const deskPtBr = {
     template: 'Assunto',
     templates: {
       invitation: 'convite',
+      invitationToAccept: 'convite',
       password: 'nova senha',
       eula: 'cópia dos termos',
       emergency: 'chave de emergência',

@@ -171,7 +171,7 @@ await t.test('a new id comes with its command, and a copied cluster is found', a
   await dialog.getByLabel('Nome').fill('<b>Sul</b>')
   await checkAccess(t, page, 'the dialog of a new id')
   await dialog.getByRole('button', { name: 'Criar o id' }).click()
-  t.match(await dialog.locator('code').innerText(), /^tranca activate TR-\S+ --code \S+$/)
+  t.match(await dialog.locator('code').last().innerText(), /^tranca activate TR-\S+ --code \S+$/)
   await dialog.getByRole('button', { name: 'Já copiei' }).click()
   await page.getByRole('link', { name: '<b>Sul</b>' }).waitFor()
   await page.getByRole('link', { name: 'Nordeste' }).click()

@@ -55,9 +55,9 @@ export async function playScene(names: readonly string[] = []): Promise<Scene> {
   await publish(renata, hands.nowMs)
   const companies = [
     ['serra-azul', 'Alimentos Serra Azul S.A.', '12.345.678/0001-95'],
-    ['rio-claro', 'Metalúrgica Rio Claro Ltda.', '23.456.789/0001-10'],
-    ['aurora', 'Têxtil Aurora Ltda.', '34.567.890/0001-24'],
-    ...names.map((name, at) => [`hostile-${at}`, name, `00.000.00${at}/0001-00`] as const),
+    ['rio-claro', 'Metalúrgica Rio Claro Ltda.', '23.456.789/0001-95'],
+    ['aurora', 'Têxtil Aurora Ltda.', '34.567.890/0001-30'],
+    ...names.map((name, at) => [`hostile-${at}`, name, `PT50000000${at}`] as const),
   ] as const
   await renata.do('importContracts', {
     contracts: companies.map(([id, name, taxId], at) => contractOf(id, name, taxId, at)),

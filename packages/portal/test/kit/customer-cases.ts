@@ -147,7 +147,7 @@ export async function customerCases(t: Test, hands: Hands): Promise<void> {
       code: 'denied',
     })
     await desk.do('resetSecondFactor', { email, proof: 'in person' })
-    t.match(await new Browser(hands.server.url).do('signIn', { email, password }), { secondFactor: 'needed' })
+    t.match(await ivo.do('signIn', { email, password }), { secondFactor: 'needed' })
     await t.rejects(ivo.fetch('list/customers'), { code: 'secondFactorMissing' })
     await desk.do('setDeskPerson', { email, name: 'Ivo', role: 'none' })
     await t.rejects(ivo.fetch('list/customers'), { code: 'denied' })

@@ -27,7 +27,7 @@ export interface Hands {
   readonly hooks: Hook[]
   nowMs: number
   close(): Promise<void>
-  /** Somebody with a password and a second factor. */
+  /** Somebody with a password and a second factor, who accepts all invitations. */
   person(email: string, of?: { readonly desk?: 'clerk' | 'supervisor' | 'reader' }): Promise<Browser>
 }
 
@@ -80,7 +80,12 @@ export async function openHands(opened?: Store, from?: Hands): Promise<Hands> {
         .onConflict((conflict) => conflict.column('email').doUpdateSet(row))
         .execute()
       const browser = new Browser(server.url)
-      await browser.do('signIn', { email, password, code: codeAt(secret, stepAt(hands.nowMs)) })
+      const me = await browser.do('signIn', { email, password, code: codeAt(secret, stepAt(hands.nowMs)) })
+      for (const { customer } of me.invitations)
+        await browser.do('answerInvitation', { customer, accept: true })
+      if (me.invitations.length > 0 && me.company === undefined) {
+        await browser.do('switchCompany', { taxId: (await browser.ask('me', {})).companies[0]!.taxId })
+      }
       return browser
     },
     async close() {
@@ -119,6 +124,7 @@ export class Browser {
   readonly #url: string
   #cookie = ''
   #page = ''
+  #headers: Readonly<Record<string, string>> = {}
 
   constructor(url: string) {
     this.#url = url
@@ -130,6 +136,13 @@ export class Browser {
     again.#cookie = this.#cookie
     again.#page = this.#page
     return again
+  }
+
+  /** Another tab of this browser, which shows this company. */
+  showing(taxId: string): Browser {
+    const tab = this.at(this.#url)
+    tab.#headers = { 'tranca-company': encodeURIComponent(taxId) }
+    return tab
   }
 
   async ask<Name extends keyof Reads>(name: Name, question: Question<Name>): Promise<Answer<Name>> {
@@ -149,7 +162,12 @@ export class Browser {
   ): Promise<unknown> {
     const response = await fetch(`${this.#url}/v1/portal/${path}`, {
       ...init,
-      headers: { 'content-type': 'application/json', 'tranca-page': this.#page, cookie: this.#cookie },
+      headers: {
+        ...this.#headers,
+        'content-type': 'application/json',
+        'tranca-page': this.#page,
+        cookie: this.#cookie,
+      },
     })
     this.#cookie = response.headers.get('set-cookie')?.split(';')[0] ?? this.#cookie
     const text = await response.text()

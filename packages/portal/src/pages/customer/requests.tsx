@@ -12,7 +12,7 @@ const tones = { open: 'info', done: 'ok', refused: 'bad' } as const
 
 /** Orders and questions to the vendor. */
 export function RequestsPage({ query }: PageProps) {
-  const { texts, format } = usePortal()
+  const { texts, format, me } = usePortal()
   const { nowMs } = useLive()
   const words = texts.requests
   const { value, trouble } = useRead('requests', {})
@@ -47,7 +47,15 @@ export function RequestsPage({ query }: PageProps) {
               />
             )}
           </Panel>
-          <Send salesman={value.salesman} text={query.get('text') ?? ''} />
+          {me.company?.role === 'reader' ? (
+            <Panel title={words.ask} foot={texts.access.onlyWriters}>
+              <div class="panel-body">
+                <Pairs pairs={[[words.salesman, value.salesman]]} />
+              </div>
+            </Panel>
+          ) : (
+            <Send salesman={value.salesman} text={query.get('text') ?? ''} />
+          )}
         </div>
       )}
     </>

@@ -1,8 +1,9 @@
 import { Badge, useLive } from '@tranca/web'
 import { usePortal } from '../context.ts'
-import { detailText } from '../history.tsx'
+import { actionText, authorText, detailText } from '../history-text.ts'
 import { ExportLink, PageHead } from '../page-head.tsx'
 import type { PageProps } from '../page-props.ts'
+import { useProductNames } from '../use-product-names.ts'
 import { useRead } from '../use-read.ts'
 import { DeskTable } from './list-page.tsx'
 
@@ -11,6 +12,7 @@ export function AuditPage({ query }: PageProps) {
   const { texts, format } = usePortal()
   const { nowMs } = useLive()
   const words = texts.audit
+  const productName = useProductNames()
   const { value } = useRead('auditCheck', {})
   return (
     <>
@@ -53,8 +55,8 @@ export function AuditPage({ query }: PageProps) {
             title: texts.history.action,
             sorted: true,
             look: 'lead',
-            filter: Object.entries(texts.actions),
-            cell: ({ action }) => texts.actions[action] ?? action,
+            filter: Object.entries({ ...texts.actions, ...texts.auditLines.actions }),
+            cell: ({ action }) => actionText(action, texts),
           },
           {
             name: 'by',
@@ -62,7 +64,7 @@ export function AuditPage({ query }: PageProps) {
             sorted: true,
             filter: 'text',
             look: 'half',
-            cell: ({ by }) => by,
+            cell: ({ by }) => authorText(by, texts),
           },
           {
             name: 'customer',
@@ -84,8 +86,8 @@ export function AuditPage({ query }: PageProps) {
             title: texts.history.detail,
             filter: 'text',
             look: 'wrap line low',
-            cell: ({ detail }) => {
-              const text = detailText(JSON.parse(detail), texts.details)
+            cell: ({ action, detail }) => {
+              const text = detailText({ action, detail: JSON.parse(detail) }, { texts, format, productName })
               return text.length > shownMax ? <span title={text}>{text.slice(0, shownMax)}…</span> : text
             },
           },

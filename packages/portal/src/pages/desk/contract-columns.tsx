@@ -1,10 +1,16 @@
-import { Badge, type Format, Meter, type TableColumn, Two } from '@tranca/web'
+import { Badge, type TableColumn, Two } from '@tranca/web'
 import type { DeskContract } from '../../api/index.ts'
-import type { Texts } from '../../texts/index.ts'
 import { to } from '../context.ts'
+import type { Wording } from '../history-text.ts'
+
+const productsShown = 3
 
 /** What the desk sees of a contract, in every list. */
-export function contractColumns(texts: Texts, format: Format): readonly TableColumn<DeskContract>[] {
+export function contractColumns({
+  texts,
+  format,
+  productName,
+}: Wording): readonly TableColumn<DeskContract>[] {
   const words = texts.contracts
   return [
     {
@@ -13,7 +19,10 @@ export function contractColumns(texts: Texts, format: Format): readonly TableCol
       sorted: true,
       look: 'lead',
       cell: ({ contract, modality }) => (
-        <Two first={contract} second={modality === 'legacy' ? words.legacy : ''} />
+        <Two
+          first={<a href={to('desk/contracts', { id: contract })}>{contract}</a>}
+          second={modality === 'legacy' ? words.legacy : ''}
+        />
       ),
     },
     {
@@ -36,34 +45,26 @@ export function contractColumns(texts: Texts, format: Format): readonly TableCol
       cell: ({ validUntil }) => format.columnDay(validUntil),
     },
     {
-      name: 'contracted',
+      name: 'products',
       title: words.contracted,
-      sorted: true,
-      look: 'num',
-      cell: ({ contracted }) => format.number(contracted),
-    },
-    {
-      name: 'distributed',
-      title: words.distributed,
-      sorted: true,
-      look: 'num',
-      cell: ({ distributed }) => format.number(distributed),
-    },
-    {
-      name: 'part',
-      title: '',
-      heard: words.part,
-      look: 'meter-cell skip-narrow low',
-      cell: ({ contracted, distributed }) => (
-        <Meter isFine used={distributed} total={contracted} label={format.percent(distributed, contracted)} />
-      ),
+      look: 'wrap line',
+      // Users, cores and employees are different units, so there is no sum.
+      cell: ({ products }) => {
+        const shown = products
+          .slice(0, productsShown)
+          .map(({ id, quantity }) =>
+            quantity ? `${productName(id)}: ${format.number(quantity)}` : productName(id),
+          )
+        const more = products.length - shown.length
+        return [...shown, ...(more > 0 ? [texts.customers.andMore(more)] : [])].join('; ')
+      },
     },
     {
       name: 'over',
       title: words.over,
       sorted: true,
       look: 'line',
-      cell: ({ over }) => over.length > 0 && <Badge tone="bad">{words.overOf(over.join(', '))}</Badge>,
+      cell: ({ over }) => over.length > 0 && <Badge tone="bad">{words.overCount(over.length)}</Badge>,
     },
   ]
 }

@@ -17,13 +17,19 @@ const titles = {
 } as const
 type Column = keyof typeof titles
 type Cells = TableRow<Column>['cells']
+/** All lines of a contract must agree on these; after the first line, they may be empty. */
+const shared = ['customer', 'taxId', 'validUntil'] as const
 const needed: readonly Column[] = ['contract', 'customer', 'taxId', 'validUntil', 'product']
 
 export type ReadContracts =
-  | { readonly contracts: readonly ImportedContract[] }
+  | {
+      readonly contracts: readonly ImportedContract[]
+      /** Of a table: for each contract, the line of each product. */
+      readonly lines?: readonly (readonly number[])[]
+    }
   | {
       readonly line: number
-      readonly problem: 'json' | 'table' | 'column' | 'number' | 'empty'
+      readonly problem: 'json' | 'table' | 'column' | 'number' | 'empty' | 'differs'
       readonly value: string
     }
 
@@ -42,34 +48,62 @@ export function readContracts(text: string): ReadContracts {
 }
 
 function fromTable(rows: readonly TableRow<Column>[]): ReadContracts {
-  const contracts = new Map<string, ImportedContract & { readonly products: ContractItem[] }>()
+  const found = new Map<string, { first: Cells; products: ContractItem[]; lines: number[] }>()
   for (const { line, cells } of rows) {
     const { contract, product, quantity, overdraft } = cells
     const wrong = [product, quantity, overdraft].find((value) => !/^\d{0,10}$/.test(value))
     if (wrong !== undefined || product === '') return { line, problem: 'number', value: wrong ?? '' }
-    const known = contracts.get(contract) ?? contractOf(cells)
-    contracts.set(contract, known)
+    const known = found.get(contract) ?? { first: cells, products: [], lines: [] }
+    found.set(contract, known)
+    const other = shared.find((name) => cells[name] !== '' && dayOf(cells[name]) !== dayOf(known.first[name]))
+    if (other !== undefined) return { line, problem: 'differs', value: other }
+    known.lines.push(line)
     known.products.push({
       id: Number(product),
       ...(quantity !== '' && { quantity: Number(quantity) }),
       ...(overdraft !== '' && { overdraft: Number(overdraft) }),
     })
   }
-  if (contracts.size === 0) return { line: 2, problem: 'empty', value: '' }
-  return { contracts: [...contracts.values()] }
+  if (found.size === 0) return { line: 2, problem: 'empty', value: '' }
+  const all = [...found.values()]
+  return {
+    contracts: all.map(({ first, products }) => contractOf(first, products)),
+    lines: all.map(({ lines }) => lines),
+  }
 }
 
-function contractOf(cells: Cells): ImportedContract & { readonly products: ContractItem[] } {
-  const { contract, customer, taxId, company, validUntil, salesman, modality } = cells
-  const name = cells.customerName || company || customer
+/** An absent column or an empty cell changes nothing. */
+function contractOf(cells: Cells, products: readonly ContractItem[]): ImportedContract {
+  const { contract, customer, customerName, taxId, company, validUntil, salesman, modality } = cells
   return {
     contract,
-    customer: { id: customer, name },
-    company: { taxId, name: company || name },
+    customer: { id: customer, ...(customerName !== '' && { name: customerName }) },
+    company: { taxId, ...(company !== '' && { name: company }) },
     validUntil: dayOf(validUntil),
     ...(salesman !== '' && { salesman }),
     ...(modality !== '' && { modality: modality as 'current' | 'legacy' }),
-    products: [],
+    products,
+  }
+}
+
+const columns: ReadonlyMap<string, Column> = new Map([
+  ['customer.id', 'customer'],
+  ['customer.name', 'customerName'],
+  ['company.taxId', 'taxId'],
+  ['company.name', 'company'],
+  ['id', 'product'],
+])
+
+/** Where a field that the server has refused is: `contracts[2].products[0].id`. */
+export function columnOf(
+  field: string,
+): { readonly contract: number; readonly product?: number; readonly column: string } | undefined {
+  const [, contract, product, rest] = /^contracts\[(\d+)\]\.(?:products\[(\d+)\]\.)?(.+)$/.exec(field) ?? []
+  if (rest === undefined) return undefined
+  return {
+    contract: Number(contract),
+    ...(product !== undefined && { product: Number(product) }),
+    column: columns.get(rest) ?? rest,
   }
 }
 

@@ -1,27 +1,48 @@
 import { readUpload, TABLE_LIMITS } from '@tranca/tool/saved-text'
-import { Badge, Dialog, Empty, go, Notice, Rows, SearchField, TextField, toast } from '@tranca/web'
+import { Dialog, Empty, go, Problem, SearchField, TextField, toast } from '@tranca/web'
 import { useState } from 'preact/hooks'
-import type { ContractChange, ImportedContract } from '../../api/index.ts'
+import type { ContractChange, Question } from '../../api/index.ts'
 import { act, to, usePortal } from '../context.ts'
 import { ExportLink, PageHead } from '../page-head.tsx'
 import type { PageProps } from '../page-props.ts'
 import { refusalText } from '../refusal-text.ts'
+import { useProductNames } from '../use-product-names.ts'
+import { ContractPage } from './contract.tsx'
+import { ContractChanges } from './contract-changes.tsx'
 import { contractColumns } from './contract-columns.tsx'
+import { ContractDialog } from './contract-dialog.tsx'
 import { readContracts } from './contract-file.ts'
+import { emptyForm } from './contract-form.ts'
+import { importErrorText } from './import-error.ts'
 import { DeskTable } from './list-page.tsx'
 
-export function ContractsPage({ query: given }: PageProps) {
+export function ContractsPage({ query }: PageProps) {
+  const id = query.get('id')
+  return id === null ? <All query={query} /> : <ContractPage key={id} id={id} />
+}
+
+function All({ query: given }: PageProps) {
   const { texts, format, me } = usePortal()
   const words = texts.contracts
   const query = new URLSearchParams(given)
   query.delete('import')
   const [isImporting, setImporting] = useState(given.has('import'))
+  const [isCreating, setCreating] = useState(false)
+  const productName = useProductNames()
   /** A new list shows what was imported at its place. */
   const [imports, setImports] = useState(0)
   return (
     <>
       <PageHead title={texts.pages.contracts}>
         <ExportLink list="contracts" query={query} />
+        <button
+          class="button"
+          type="button"
+          disabled={me.desk === 'reader'}
+          onClick={() => setCreating(true)}
+        >
+          {texts.contractPage.create}
+        </button>
         <button
           class="button main"
           type="button"
@@ -49,8 +70,16 @@ export function ContractsPage({ query: given }: PageProps) {
             look="find"
           />
         )}
-        columns={contractColumns(texts, format)}
+        columns={contractColumns({ texts, format, productName })}
       />
+      {isCreating && (
+        <ContractDialog
+          form={emptyForm}
+          isNew
+          onSaved={(id) => go(to('desk/contracts', { id }))}
+          onClose={() => setCreating(false)}
+        />
+      )}
       {isImporting && (
         <ImportDialog
           onImport={() => setImports(imports + 1)}
@@ -68,7 +97,7 @@ export function ContractsPage({ query: given }: PageProps) {
 function ImportDialog({ onImport, onClose }: { onImport: () => void; onClose: () => void }) {
   const { texts, format, refresh } = usePortal()
   const words = texts.contracts
-  const [contracts, setContracts] = useState<readonly ImportedContract[]>()
+  const [question, setQuestion] = useState<Question<'importContracts'>>()
   const [changes, setChanges] = useState<readonly ContractChange[]>()
   const [problem, setProblem] = useState<string>()
   const look = async (file: File | undefined) => {
@@ -79,15 +108,19 @@ function ImportDialog({ onImport, onClose }: { onImport: () => void; onClose: ()
       const read = readContracts(await readUpload(file, TABLE_LIMITS))
       if ('problem' in read)
         return setProblem(words.unreadable(read.line, words.problems[read.problem], read.value))
-      const answer = await act('importContracts', { contracts: read.contracts, preview: true })
-      setContracts(read.contracts)
-      setChanges(answer.changes)
+      // In a table, an absent column or an empty cell changes nothing.
+      const asked = { contracts: read.contracts, keepOverdraft: read.lines !== undefined }
+      const answer = await act('importContracts', { ...asked, preview: true }).catch((error: unknown) => {
+        const text = error instanceof Problem ? importErrorText(error.fields, read, texts) : undefined
+        setProblem(text ?? refusalText(error, texts, format))
+      })
+      setQuestion(asked)
+      setChanges(answer?.changes)
     } catch (error) {
       setProblem(refusalText(error, texts, format))
     }
   }
   const news = changes?.filter(({ kind }) => kind !== 'same') ?? []
-  const over = news.filter((one) => one.over.length > 0)
   return (
     <Dialog
       title={words.import}
@@ -97,7 +130,7 @@ function ImportDialog({ onImport, onClose }: { onImport: () => void; onClose: ()
       disabled={news.length === 0}
       onDeed={async () => {
         try {
-          await act('importContracts', { contracts: contracts! })
+          await act('importContracts', question!)
         } catch (error) {
           throw new Error(refusalText(error, texts, format))
         }
@@ -116,40 +149,11 @@ function ImportDialog({ onImport, onClose }: { onImport: () => void; onClose: ()
         error={problem}
         onChange={(event) => void look(event.currentTarget.files?.[0])}
       />
-      {over.length > 0 && (
-        <Notice tone="warn" title={words.overTitle(over.length)}>
-          <p>{words.overHint}</p>
-        </Notice>
-      )}
       {changes !== undefined &&
         (news.length === 0 ? (
           <Empty title={words.same(changes.length)} />
         ) : (
-          <Rows
-            label={words.differences}
-            columns={[
-              { title: words.contract },
-              { title: words.state, look: 'corner' },
-              { title: words.differences, look: 'wrap line' },
-            ]}
-            rows={news.map(({ contract, kind, changes: fields, over: products }) => ({
-              key: contract,
-              look: products.length > 0 ? 'full' : '',
-              cells: [
-                contract,
-                <Badge tone={kind === 'new' ? 'ok' : 'info'}>{words.kinds[kind]}</Badge>,
-                <>
-                  {fields.map(({ field, from, to: after }) => (
-                    <span class="sub" key={field}>
-                      {words.fields[field] ?? field.replace(/^product /, `${words.product} `)}: {from ?? '–'}{' '}
-                      → {after ?? '–'}
-                    </span>
-                  ))}
-                  {products.length > 0 && <span class="sub is-bad">{words.overOf(products.join(', '))}</span>}
-                </>,
-              ],
-            }))}
-          />
+          <ContractChanges changes={news} />
         ))}
     </Dialog>
   )

@@ -8,8 +8,12 @@ import { ExportLink, PageHead } from '../page-head.tsx'
 import type { PageProps } from '../page-props.ts'
 import { StateBadge } from '../states.tsx'
 import { Trouble } from '../trouble.tsx'
+import { useProductNames } from '../use-product-names.ts'
 import { useRead } from '../use-read.ts'
 import { contractColumns } from './contract-columns.tsx'
+import { ContractDialog } from './contract-dialog.tsx'
+import { emptyForm } from './contract-form.ts'
+import { CustomerPeople } from './customer-people.tsx'
 import { DeskTable } from './list-page.tsx'
 
 export function CustomersPage({ query }: PageProps) {
@@ -151,7 +155,8 @@ function One({ id }: { id: string }) {
   const words = texts.customers
   const { value: one, trouble } = useRead('customer', { customer: id })
   const { value: demand } = useRead('customerDemand', { customer: id })
-  const [deed, setDeed] = useState<'administrator' | 'merge'>()
+  const productName = useProductNames()
+  const [deed, setDeed] = useState<'administrator' | 'merge' | 'contract'>()
   if (one === undefined) {
     return (
       <>
@@ -161,7 +166,7 @@ function One({ id }: { id: string }) {
     )
   }
   const close = () => setDeed(undefined)
-  const columns = contractColumns(texts, format).filter(({ name }) => name !== 'customer')
+  const columns = contractColumns({ texts, format, productName }).filter(({ name }) => name !== 'customer')
   return (
     <>
       <PageHead title={one.name} aside={one.id}>
@@ -185,44 +190,28 @@ function One({ id }: { id: string }) {
         >
           {words.administrator}
         </button>
+        <button
+          class="button"
+          type="button"
+          disabled={me.desk === 'reader'}
+          onClick={() => setDeed('contract')}
+        >
+          {texts.contractPage.create}
+        </button>
       </PageHead>
       <div class="stack">
-        <div class="cols-2">
-          <Panel title={words.about}>
-            <div class="panel-body">
-              <Pairs
-                pairs={[
-                  [words.salesman, one.salesman],
-                  [words.eula, words.eulas[one.eula]],
-                  ...one.companies.map(({ taxId, name }) => [taxId, name] as const),
-                ]}
-              />
-            </div>
-          </Panel>
-          <Panel title={words.people}>
-            {one.people.length === 0 ? (
-              <Empty title={words.nobody}>{words.nobodyHint}</Empty>
-            ) : (
-              <Rows
-                label={words.people}
-                columns={[
-                  { title: words.name },
-                  { title: texts.people.role, look: 'corner' },
-                  { title: texts.people.lastSignIn },
-                ]}
-                rows={one.people.map(({ email, name, role, lastSignInMs }) => ({
-                  key: email,
-                  look: 'two',
-                  cells: [
-                    <Two first={name} second={email} />,
-                    texts.roles[role],
-                    lastSignInMs === undefined ? texts.people.never : format.moment(lastSignInMs, nowMs()),
-                  ],
-                }))}
-              />
-            )}
-          </Panel>
-        </div>
+        <Panel title={words.about}>
+          <div class="panel-body">
+            <Pairs
+              pairs={[
+                [words.salesman, one.salesman],
+                [words.eula, words.eulas[one.eula]],
+                ...one.companies.map(({ taxId, name }) => [taxId, name] as const),
+              ]}
+            />
+          </div>
+        </Panel>
+        <CustomerPeople customer={one} />
         <Panel title={texts.pages.contracts}>
           {one.contractList.length === 0 ? (
             <Empty
@@ -282,8 +271,25 @@ function One({ id }: { id: string }) {
           )}
         </Panel>
         {demand && demand.products.length > 0 && <DemandPanel products={mostNeeded(demand.products)} />}
-        <HistoryPanel history={one.history} />
+        <HistoryPanel
+          history={one.history}
+          installations={one.installationList.map(({ id, alias }) => ({ installation: id, alias }))}
+        />
       </div>
+      {deed === 'contract' && (
+        <ContractDialog
+          form={{
+            ...emptyForm,
+            customer: id,
+            customerName: one.name,
+            taxId: one.companies[0]?.taxId ?? '',
+            salesman: one.salesman,
+          }}
+          isNew
+          onSaved={(contract) => go(to('desk/contracts', { id: contract }))}
+          onClose={close}
+        />
+      )}
       {deed === 'administrator' && (
         <AskDialog
           title={words.administratorTitle(one.name)}

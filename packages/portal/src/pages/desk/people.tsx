@@ -6,6 +6,7 @@ import { act, usePortal } from '../context.ts'
 import { PageHead } from '../page-head.tsx'
 import { Trouble } from '../trouble.tsx'
 import { useRead } from '../use-read.ts'
+import { ResetDialog } from './reset-dialog.tsx'
 
 type Person = Answer<'desk'>['people'][number]
 const roles: readonly DeskRole[] = ['clerk', 'supervisor', 'reader']
@@ -16,6 +17,7 @@ export function DeskPeoplePage() {
   const words = texts.deskPeople
   const { value, trouble } = useRead('desk', {})
   const [asked, setAsked] = useState<Person | 'new'>()
+  const [resetting, setResetting] = useState<Person>()
   const isSupervisor = me.desk === 'supervisor'
   const person = asked === 'new' ? undefined : asked
   return (
@@ -46,6 +48,15 @@ export function DeskPeoplePage() {
                     class="button small quiet"
                     type="button"
                     disabled={!isSupervisor || one.email === me.email}
+                    aria-label={`${texts.access.reset} ${one.name}`}
+                    onClick={() => setResetting(one)}
+                  >
+                    {texts.access.reset}
+                  </button>
+                  <button
+                    class="button small quiet"
+                    type="button"
+                    disabled={!isSupervisor || one.email === me.email}
                     aria-label={`${texts.people.deeds.role} ${one.name}`}
                     onClick={() => setAsked(one)}
                   >
@@ -57,6 +68,7 @@ export function DeskPeoplePage() {
           />
         </Panel>
       )}
+      {resetting && <ResetDialog person={resetting} onClose={() => setResetting(undefined)} />}
       {asked && (
         <AskDialog
           title={person === undefined ? words.add : texts.people.roleTitle(person.name)}

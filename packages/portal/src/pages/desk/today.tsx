@@ -29,7 +29,7 @@ export function TodayPage({ query }: PageProps) {
   const { texts, format, me, refresh } = usePortal()
   const { nowMs } = useLive()
   const words = texts.today
-  const [counts, setCounts] = useState<Readonly<Record<string, number>>>({})
+  const [counts, setCounts] = useState<Readonly<Record<string, number>>>()
   const [closing, setClosing] = useState<Case>()
   const [term, setTerm] = useState<string>()
   const mayWork = me.desk !== 'reader'
@@ -49,7 +49,7 @@ export function TodayPage({ query }: PageProps) {
   }
   return (
     <>
-      <PageHead title={texts.pages.today} aside={words.day(nowMs())}>
+      <PageHead title={texts.pages.today} aside={`${words.weekday(nowMs())}, ${format.day(nowMs())}`}>
         <a class="button" href={to('desk/emergencies')}>
           {texts.emergencies.issue}
         </a>
@@ -59,14 +59,14 @@ export function TodayPage({ query }: PageProps) {
       </PageHead>
       <div class="figures four first">
         {(Object.keys(kinds) as CaseKind[]).map((kind) => {
-          const count = counts[kind] ?? 0
+          const count = counts?.[kind] ?? 0
           // These are rare, and the others fill two rows.
           if (['stillRunning', 'heldUnits', 'restored'].includes(kind) && count === 0) return null
           return (
             <Figure
               key={kind}
               label={words.figures[kind]}
-              value={count}
+              value={counts === undefined ? <span class="bone short" /> : count}
               tone={count === 0 ? '' : kinds[kind] === 'bad' ? 'is-bad' : ''}
               href={to('desk/today', kind === chosen ? {} : { kind })}
             />

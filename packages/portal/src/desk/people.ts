@@ -1,0 +1,122 @@
+import { id as anyId, oneOf, record as shape } from '@tranca/license-key/shape'
+import { record } from '../audit.ts'
+import { address, line, sentence } from '../checks.ts'
+import {
+  addMember,
+  lockPeople,
+  personOf,
+  removeMember,
+  resetSecondFactor,
+  sendLink,
+} from '../people/members.ts'
+import { refusal, unknown } from '../refusals.ts'
+import type { DeedRoutes } from '../routes.ts'
+
+/** What the vendor's staff does with the accounts of customers' people, and with its own. */
+export const accountActions: Pick<
+  DeedRoutes,
+  'setFirstAdministrator' | 'removeCustomerPerson' | 'resetSecondFactor' | 'setDeskPerson'
+> = {
+  setFirstAdministrator: {
+    for: 'desk.clerk',
+    check: shape({ customer: anyId, email: address, name: line, proof: sentence }),
+    answer: async ({ service, email: by }, { customer, email, name, proof }) => {
+      await service.store.change(async (tx) => {
+        await lockPeople(tx, customer)
+        const found = await tx
+          .selectFrom('customers')
+          .selectAll()
+          .where('id', '=', customer)
+          .executeTakeFirst()
+        if (found === undefined || found.mergedInto !== null) throw unknown('customer', customer)
+        await addMember(service, tx, { email, name, role: 'administrator', customer })
+        await sendLink(service, tx, email, 'invitation', {
+          by: service.settings.vendor,
+          customer: found.name,
+        })
+        const entry = { by, action: 'setFirstAdministrator', customer, target: customer }
+        await record(tx, { ...entry, detail: { name, proof, email } }, service.now())
+      })
+      return personOf(service.store.db, customer, email)
+    },
+  },
+  removeCustomerPerson: {
+    for: 'desk.clerk',
+    check: shape({ customer: anyId, email: address, proof: sentence }),
+    answer: async ({ service, email: by }, { customer, email, proof }) => {
+      await service.store.change(async (tx) => {
+        await lockPeople(tx, customer)
+        await personOf(tx, customer, email)
+        await removeMember(tx, customer, email)
+        await record(
+          tx,
+          { by, action: 'removePerson', customer, target: email, detail: { proof } },
+          service.now(),
+        )
+      })
+      return undefined
+    },
+  },
+  resetSecondFactor: {
+    for: 'desk.clerk',
+    check: shape({ email: address, proof: sentence }),
+    answer: async ({ service, person, email: by }, { email, proof }) => {
+      await service.store.change(async (tx) => {
+        const found = await tx
+          .selectFrom('people')
+          .select('desk')
+          .where('email', '=', email)
+          .executeTakeFirst()
+        if (found === undefined) throw unknown('person', email)
+        if (found.desk !== null && person.desk !== 'supervisor') {
+          const detail = { field: 'role', value: person.desk, expected: 'supervisor' }
+          throw refusal('denied', 'a supervisor does this for people of the desk', detail)
+        }
+        await resetSecondFactor(tx, email)
+        const memberships = await tx
+          .selectFrom('members')
+          .select('customer')
+          .where('email', '=', email)
+          .execute()
+        // The history of each of the person's customers shows it.
+        for (const { customer } of memberships.length > 0 ? memberships : [{ customer: '' }]) {
+          const entry = { by, action: 'resetSecondFactor', customer, target: email, detail: { proof } }
+          await record(tx, entry, service.now())
+        }
+      })
+      return undefined
+    },
+  },
+  setDeskPerson: {
+    for: 'desk.supervisor',
+    check: shape({ email: address, name: line, role: oneOf(['clerk', 'supervisor', 'reader', 'none']) }),
+    answer: async (visit, { email, name, role }) => {
+      const { service } = visit
+      if (email === visit.email && role !== 'supervisor') {
+        throw refusal('lastAdministrator', 'another supervisor changes your role', {
+          field: 'email',
+          value: email,
+        })
+      }
+      await service.store.change(async (tx) => {
+        const desk = role === 'none' ? null : role
+        const before = await tx
+          .selectFrom('people')
+          .select('password')
+          .where('email', '=', email)
+          .executeTakeFirst()
+        await tx
+          .insertInto('people')
+          .values({ email, name, language: service.settings.language, desk, lastSignInMs: null })
+          .onConflict((conflict) => conflict.column('email').doUpdateSet({ desk, name }))
+          .execute()
+        const deed = { by: visit.email, action: 'setDeskPerson', target: email, detail: { role } }
+        await record(tx, deed, service.now())
+        if (before?.password) return
+        const { vendor } = service.settings
+        await sendLink(service, tx, email, 'invitation', { by: visit.person.name, customer: vendor })
+      })
+      return undefined
+    },
+  },
+}

@@ -1,0 +1,59 @@
+import { Badge, Notice, Rows } from '@tranca/web'
+import type { ContractChange } from '../../api/index.ts'
+import { usePortal } from '../context.ts'
+import { differenceText, shareText } from '../history-text.ts'
+import { useProductNames } from '../use-product-names.ts'
+
+/** The rest is counted: a first import has thousands of contracts. */
+const shownMax = 200
+
+/** What an import or an edit would change. */
+export function ContractChanges({ changes }: { changes: readonly ContractChange[] }) {
+  const { texts, format } = usePortal()
+  const words = texts.contracts
+  const productName = useProductNames()
+  const wording = { texts, format, productName }
+  const over = changes.filter((one) => one.over.length > 0)
+  const shown = [...over, ...changes.filter((one) => one.over.length === 0)].slice(0, shownMax)
+  return (
+    <>
+      {over.length > 0 && (
+        <Notice tone="warn" title={words.overTitle(over.length)}>
+          <p>{words.overHint}</p>
+        </Notice>
+      )}
+      <Rows
+        label={words.differences}
+        columns={[
+          { title: words.contract },
+          { title: words.state, look: 'corner' },
+          { title: words.differences, look: 'wrap line' },
+        ]}
+        rows={shown.map(({ contract, kind, changes: fields, over: products, shares = [] }) => ({
+          key: contract,
+          look: products.length > 0 ? 'full' : '',
+          cells: [
+            contract,
+            <Badge tone={kind === 'new' ? 'ok' : 'info'}>{words.kinds[kind]}</Badge>,
+            <>
+              {fields.map((difference) => (
+                <span class="sub" key={difference.field}>
+                  {differenceText(difference, wording)}
+                </span>
+              ))}
+              {shares.map((share) => (
+                <span
+                  class={`sub ${share.to < share.from ? 'is-bad' : ''}`}
+                  key={`${share.installation} ${share.product}`}
+                >
+                  {shareText(share, wording)}
+                </span>
+              ))}
+            </>,
+          ],
+        }))}
+      />
+      {changes.length > shown.length && <p>{texts.catalog.more(changes.length - shown.length)}</p>}
+    </>
+  )
+}

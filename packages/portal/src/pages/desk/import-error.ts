@@ -1,0 +1,28 @@
+import type { Texts } from '../../texts/index.ts'
+import { columnOf, type ReadContracts } from './contract-file.ts'
+
+/**
+ * What the server has refused of a file, with the line and the column of a table, or the contract and the field of JSON.
+ *
+ * @param refusal the fields of the server's problem document
+ * @returns undefined: the refusal is not about one contract
+ */
+export function importErrorText(
+  refusal: Readonly<Record<string, unknown>>,
+  file: Extract<ReadContracts, { readonly contracts: unknown }>,
+  { contracts: words }: Texts,
+): string | undefined {
+  const field = String(refusal.field)
+  const place = columnOf(field)
+  if (place === undefined) return undefined
+  const { contract, product = 0, column } = place
+  const line = file.lines?.[contract]?.[product]
+  const where =
+    line === undefined
+      ? words.inJson(contract + 1, field.replace(/^[^.]+\./, ''))
+      : words.inTable(line, column)
+  const value = String(refusal.value).replace(/^"(.*)"$/, '$1')
+  const isKnown = Object.hasOwn(words.expected, column)
+  const expected = isKnown ? words.expected[column] : words.otherExpected(String(refusal.expected))
+  return `${where}: ${value === 'absent' || value === '' ? words.absent : words.refused(value)} ${expected}`
+}

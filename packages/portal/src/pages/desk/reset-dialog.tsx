@@ -1,0 +1,34 @@
+import { toast } from '@tranca/web'
+import { AskDialog } from '../ask-dialog.tsx'
+import { act, usePortal } from '../context.ts'
+
+interface ResetDialogProps {
+  readonly person: { readonly email: string; readonly name: string }
+  readonly onClose: () => void
+}
+
+/** Resets the second factor of somebody who has lost the telephone. */
+export function ResetDialog({ person: { email, name }, onClose }: ResetDialogProps) {
+  const { texts, refresh } = usePortal()
+  const { access: words, customers } = texts
+  return (
+    <AskDialog
+      title={words.resetTitle(name)}
+      sub={customers.administratorSub}
+      will={[
+        { tone: 'warn', text: words.resetEnds },
+        { tone: 'info', text: words.resetThen },
+      ]}
+      fields={[{ name: 'proof', label: customers.proof, hint: customers.proofHint }]}
+      deed={words.reset}
+      danger
+      onDeed={async ({ proof = '' }) => {
+        await act('resetSecondFactor', { email, proof })
+        onClose()
+        refresh()
+        toast(words.resetDone(name))
+      }}
+      onClose={onClose}
+    />
+  )
+}
