@@ -7,9 +7,11 @@ import type {
   Installation,
   InstallationState,
   KeyDownload,
+  LackingCluster,
   LicenseRow,
   Licenses,
   PortalPerson,
+  ShareChange,
 } from './customer.ts'
 import type { DeskRole } from './person.ts'
 
@@ -65,6 +67,7 @@ export type CaseKind =
   | 'heldUnits'
   | 'restored'
   | 'refusedActivation'
+  | 'notInstalled'
   | 'expiring'
   | 'noContact'
   | 'emergency'
@@ -147,14 +150,7 @@ export interface ContractChange {
   /** Products of which more is distributed than the new contract has. */
   readonly over: readonly number[]
   /** The installations that would get other units; absent: none. */
-  readonly shares?: readonly {
-    readonly installation: string
-    readonly alias: string
-    readonly product: number
-    readonly name: string
-    readonly from: number
-    readonly to: number
-  }[]
+  readonly shares?: readonly ShareChange[]
 }
 
 /** The contract as an ERP exports it: see docs/vendor-service.md. */
@@ -191,7 +187,8 @@ export interface DeskEula {
 export interface SigningKey {
   readonly keyId: string
   readonly sinceMs: number
-  readonly state: 'signs' | 'retired'
+  /** `earlier`: signs for clusters that lack the newest key. `unknown`: the signing process does not answer. */
+  readonly state: 'signs' | 'earlier' | 'retired' | 'unknown'
   readonly publicKey: string
 }
 
@@ -240,7 +237,13 @@ export interface DeskReads {
   }
   readonly keys: {
     readonly question: Nothing
-    readonly answer: { readonly keys: readonly SigningKey[]; readonly isUp: boolean }
+    readonly answer: {
+      readonly keys: readonly SigningKey[]
+      readonly isUp: boolean
+      /** The first 1,000 clusters that lack the newest key. */
+      readonly lacking: readonly LackingCluster[]
+      readonly lackingCount: number
+    }
   }
   readonly desk: {
     readonly question: Nothing

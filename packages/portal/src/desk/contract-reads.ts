@@ -57,6 +57,7 @@ export async function deskContracts(service: Service, customer?: string): Promis
       e.fn.sum<string>(e('production', '+', e.ref('development'))).as('units'),
     ])
     .where('installations.state', '!=', 'released')
+    .where('installations.type', '!=', 'homologation')
     .groupBy(['contract', 'product'])
     .execute()
   const byContract = new Map<string, { product: number; units: number }[]>()

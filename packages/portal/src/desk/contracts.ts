@@ -24,7 +24,8 @@ import { record } from '../audit.ts'
 import { line } from '../checks.ts'
 import { catalogOf } from '../contracts/catalog.ts'
 import { distributedIn } from '../contracts/licenses.ts'
-import { type ContractRow, orderOf } from '../installations/authorize.ts'
+import { tellOfShares } from '../contracts/share-mail.ts'
+import { type ContractRow, orderOf, sharesAfter } from '../contracts/shares.ts'
 import { invalidField } from '../refusals.ts'
 import type { DeedRoutes } from '../routes.ts'
 import type { Service } from '../service.ts'
@@ -235,8 +236,11 @@ async function apply(service: Service, tx: Tx, before: Stored, after: Named): Pr
   })
   const isSame = changes.length === 0 && hasSameLimits
   const kind = before.contract === undefined ? 'new' : isSame ? 'same' : 'changed'
-  if (kind !== 'same') await write(service, tx, after)
-  return { contract: contract.id, kind, changes, over }
+  if (kind === 'same') return { contract: contract.id, kind, changes, over }
+  const shares = before.contract ? await sharesAfter(tx, before.contract, contract, service.now()) : []
+  await write(service, tx, after)
+  await tellOfShares(service, tx, contract, shares)
+  return { contract: contract.id, kind, changes, over, ...(shares.length > 0 && { shares }) }
 }
 
 async function write(service: Service, tx: Tx, { contract, customerName, company }: Named): Promise<void> {

@@ -1,4 +1,3 @@
-import { keyIdOf } from '@tranca/license-key'
 import {
   id as anyId,
   boolean,
@@ -18,6 +17,7 @@ import { invalid, unknown } from '../refusals.ts'
 import type { DeedRoutes, ReadRoutes } from '../routes.ts'
 import { json } from '../store/store.ts'
 import { customerRows } from './customers.ts'
+import { signingKeysOf } from './keys.ts'
 
 const CATALOG_SIZE_MAX = 900_000
 const EULA_SIZE_MAX = 200_000
@@ -73,28 +73,7 @@ export const houseReads: Pick<ReadRoutes, 'catalog' | 'eulas' | 'keys' | 'desk' 
       return { eulas, pending: isAsked ? customers.filter(({ eula }) => eula === 'pending') : [] }
     },
   },
-  keys: {
-    for: 'desk.reader',
-    check: nothing,
-    answer: async ({ service }) => {
-      const { db } = service.store
-      const signing = await service.signer.ask('keys', {}).catch(() => undefined)
-      for (const publicKey of signing?.publicKeys ?? []) {
-        await db
-          .insertInto('keys')
-          .values({ keyId: keyIdOf(publicKey), publicKey, sinceMs: service.now() })
-          .onConflict((conflict) => conflict.column('keyId').doNothing())
-          .execute()
-      }
-      const current = signing && keyIdOf(signing.publicKeys[0]!)
-      const rows = await db.selectFrom('keys').selectAll().orderBy('sinceMs', 'desc').execute()
-      const keys = rows.map((row) => ({
-        ...row,
-        state: row.keyId === current ? ('signs' as const) : ('retired' as const),
-      }))
-      return { keys, isUp: signing !== undefined }
-    },
-  },
+  keys: { for: 'desk.reader', check: nothing, answer: ({ service }) => signingKeysOf(service) },
   desk: {
     for: 'desk.reader',
     check: nothing,

@@ -13,6 +13,7 @@ const kinds = [
   'heldUnits',
   'restored',
   'refusedActivation',
+  'notInstalled',
   'expiring',
   'noContact',
   'emergency',

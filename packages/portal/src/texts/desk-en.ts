@@ -21,6 +21,7 @@ export const deskEn: typeof deskPtBr = {
       heldUnits: 'Units of lost clusters',
       restored: 'Unknown after a restore',
       refusedActivation: 'Refused clusters',
+      notInstalled: 'Clusters that install no key',
       expiring: 'Ending within 15 days',
       noContact: 'No contact for 3 days',
       emergency: 'Emergencies today',
@@ -34,6 +35,7 @@ export const deskEn: typeof deskPtBr = {
       heldUnits: () => 'units held',
       restored: () => 'restored',
       refusedActivation: () => 'refused',
+      notInstalled: () => 'not installed',
       expiring: ({ days }) =>
         Number(days) < 0
           ? 'expired'
@@ -63,6 +65,8 @@ export const deskEn: typeof deskPtBr = {
         Number(days) < 0
           ? 'The authorization has ended.'
           : 'The authorization ends, and the cluster does not renew it.',
+      notInstalled: ({ days }) =>
+        `For ${days} ${plural(Number(days), 'day', 'days')}, the cluster has asked for authorizations and installed none. See Keys: it may lack the key that signs.`,
       noContact: ({ days }) => `The cluster has not called for ${days} days.`,
       emergency: ({ number, reason }) => `${ordinal(number)} in three months: ${reason}`,
       peak: () => 'Use comes close to what is distributed. Tell the salesman.',
@@ -369,13 +373,18 @@ export const deskEn: typeof deskPtBr = {
   },
   keys: {
     all: 'Keys that sign authorizations',
-    foot: 'To rotate: put the new key into vendorPublicKey of the clusters, beside the old one; then let tranca-vendor sign-agent use the new one.',
+    foot: 'To change the key, start tranca-vendor sign-agent with the new one and --earlier-key. Each cluster gets the newest key that it trusts.',
     none: 'No key so far',
     down: 'The process that signs does not answer.',
     downHint: 'No cluster renews meanwhile. Check tranca-vendor sign-agent on the server.',
     key: 'Key',
     since: 'In use since',
-    states: { signs: 'signs', retired: 'retired' },
+    states: {
+      signs: 'signs',
+      earlier: 'signs for clusters that lack the new key',
+      retired: 'retired',
+      unknown: 'unknown',
+    },
     save: 'Download the public part',
   },
   deskPeople: {
@@ -402,6 +411,8 @@ export const deskEn: typeof deskPtBr = {
       ended: 'authorization ended',
       duplicate: 'duplicate id',
       revoked: 'revocation',
+      sharesChanged: 'units changed',
+      unconfirmed: 'authorization not installed',
       silentUsage: 'no usage sent',
     },
     states: { waiting: 'waiting', sent: 'sent', failed: 'failed' },

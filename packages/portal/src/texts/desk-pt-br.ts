@@ -24,6 +24,7 @@ export const deskPtBr = {
       heldUnits: 'Unidades de clusters perdidos',
       restored: 'Sem registro após restauração',
       refusedActivation: 'Recusas a clusters',
+      notInstalled: 'Clusters que não instalam a chave',
       expiring: 'Vencem em 15 dias',
       noContact: 'Sem contato há 3 dias',
       emergency: 'Emergências hoje',
@@ -37,6 +38,7 @@ export const deskPtBr = {
       heldUnits: () => 'unidades presas',
       restored: () => 'restaurado',
       refusedActivation: () => 'recusada',
+      notInstalled: () => 'não instalada',
       expiring: ({ days }: Facts) =>
         Number(days) < 0
           ? 'vencida'
@@ -64,6 +66,8 @@ export const deskPtBr = {
         `O serviço recusou o cluster: ${causes[cause] ?? cause}.`,
       expiring: ({ days }: Facts) =>
         Number(days) < 0 ? 'A autorização acabou.' : 'A autorização acaba, e o cluster não a renova.',
+      notInstalled: ({ days }: Facts) =>
+        `Há ${days} ${plural(Number(days), 'dia', 'dias')} o cluster pede autorizações e não instala nenhuma. Veja em Chaves se falta nele a chave que assina.`,
       noContact: ({ days }: Facts) => `O cluster não chama há ${days} dias.`,
       emergency: ({ number, reason }: Facts) => `${number}ª em três meses: ${reason}`,
       peak: () => 'O uso chega perto do distribuído. Avise quem vende.',
@@ -380,13 +384,18 @@ export const deskPtBr = {
   },
   keys: {
     all: 'Chaves que assinam autorizações',
-    foot: 'Para trocar: ponha a chave nova em vendorPublicKey dos clusters, ao lado da antiga; depois, passe tranca-vendor sign-agent para a nova.',
+    foot: 'Para trocar a chave, inicie tranca-vendor sign-agent com a nova e --earlier-key. Cada cluster recebe a chave mais nova em que confia.',
     none: 'Nenhuma chave até agora',
     down: 'O processo que assina não responde.',
     downHint: 'Nenhum cluster renova enquanto isso. Confira tranca-vendor sign-agent no servidor.',
     key: 'Chave',
     since: 'Em uso desde',
-    states: { signs: 'assina', retired: 'aposentada' },
+    states: {
+      signs: 'assina',
+      earlier: 'assina para clusters sem a chave nova',
+      retired: 'aposentada',
+      unknown: 'desconhecida',
+    },
     save: 'Baixar a parte pública',
   },
   deskPeople: {
@@ -413,6 +422,8 @@ export const deskPtBr = {
       ended: 'autorização acabou',
       duplicate: 'id em duplicidade',
       revoked: 'revogação',
+      sharesChanged: 'unidades mudaram',
+      unconfirmed: 'autorização não instalada',
       silentUsage: 'uso sem envio',
     } as Names,
     states: { waiting: 'na fila', sent: 'enviado', failed: 'falhou' },

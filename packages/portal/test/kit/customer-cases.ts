@@ -131,7 +131,17 @@ export async function customerCases(t: Test, hands: Hands): Promise<void> {
     }
     const preview = await desk.do('importContracts', { contracts: [contract], preview: true })
     const changes = [{ field: 'product 10', from: '60', to: '50' }]
-    t.same(preview, { changes: [{ contract: 'acme-1', kind: 'changed', changes, over: [10] }] })
+    const product = { product: 10, name: 'Full user' }
+    const shares = [
+      { installation: first, alias: 'Matriz', ...product, from: 40, to: 33 },
+      { installation: second, alias: 'Filial', ...product, from: 20, to: 17 },
+    ]
+    const { shares: found = [], ...change } = preview.changes[0]!
+    t.strictSame(change, { contract: 'acme-1', kind: 'changed', changes, over: [10] })
+    t.strictSame(
+      [...found].sort((one, other) => other.from - one.from),
+      shares,
+    )
     t.equal((await ana.ask('licenses', {})).rows[0]?.contracted, 60)
     const wrong = { ...contract, products: [{ id: 4, quantity: 1 }] }
     await t.rejects(desk.do('importContracts', { contracts: [wrong] }), {

@@ -16,6 +16,7 @@ const kinds: Readonly<Record<CaseKind, Tone>> = {
   heldUnits: 'warn',
   restored: 'bad',
   refusedActivation: 'bad',
+  notInstalled: 'bad',
   expiring: 'warn',
   noContact: 'warn',
   emergency: 'emergency',
@@ -61,7 +62,8 @@ export function TodayPage({ query }: PageProps) {
         {(Object.keys(kinds) as CaseKind[]).map((kind) => {
           const count = counts?.[kind] ?? 0
           // These are rare, and the others fill two rows.
-          if (['stillRunning', 'heldUnits', 'restored'].includes(kind) && count === 0) return null
+          if (['stillRunning', 'heldUnits', 'restored', 'notInstalled'].includes(kind) && count === 0)
+            return null
           return (
             <Figure
               key={kind}
