@@ -120,6 +120,7 @@ const SERVICE_REASONS: readonly unknown[] = ['serviceFault', 'tooManyAttempts', 
 export function variantOf(code: string, detail: Readonly<Record<string, unknown>>): string {
   if (code === 'vendorUnreachable' && SERVICE_REASONS.includes(detail.reason))
     return `${code}.${detail.reason}`
+  if (code === 'invalid' && String(detail.field).startsWith('service.')) return 'invalid.service'
   if (code === 'keyOtherVendor' && detail.field === 'service.publicKeys') return 'keyOtherVendor.service'
   if (code === 'keyExpired' && 'day' in detail) return 'keyExpired.day'
   if (code === 'denied' && 'namespace' in detail)

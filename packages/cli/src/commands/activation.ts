@@ -15,7 +15,7 @@ import { type Kit, leaf } from '../command-kit.ts'
 import { confirm } from '../confirm.ts'
 import type { Context } from '../context.ts'
 import { formatMoment } from '../durations.ts'
-import { usage } from '../errors.ts'
+import { complaint, failed, usage } from '../errors.ts'
 import { sayChanges } from './key-changes.ts'
 
 /** The leader asks the vendor's service before it answers, perhaps at two addresses. */
@@ -148,7 +148,7 @@ function checked<T>(name: string, check: () => T): T {
     return check()
   } catch (error) {
     if (!(error instanceof FieldError)) throw error
-    throw usage(`${name}: ${error.value}: expected ${error.expected}`)
+    throw complaint('expected', { subject: `${name}: ${error.value}`, expected: error.expected })
   }
 }
 
@@ -223,7 +223,7 @@ function writeFile(flag: string, path: string, text: string): void {
   try {
     writeFileSync(path, text, { flag: 'wx', mode: 0o640 })
   } catch (error) {
-    throw usage(`${flag}: ${path}: ${(error as Error).message}`)
+    throw failed(`${flag}: ${path}`, error)
   }
 }
 

@@ -16,7 +16,7 @@ import { group, type Kit, leaf } from '../command-kit.ts'
 import { confirm } from '../confirm.ts'
 import type { Context } from '../context.ts'
 import { formatMoment } from '../durations.ts'
-import { CliError, usage } from '../errors.ts'
+import { CliError, failed } from '../errors.ts'
 import { readGiven } from '../given-files.ts'
 import { addKeyService } from './activation.ts'
 import { sayChanges } from './key-changes.ts'
@@ -264,7 +264,7 @@ async function borrowKeypair(context: Context, options: { out?: string }): Promi
     // Both or none, also on a full disk.
     writePair({ key: privateKeyFile, cert: publicKeyFile }, { key: privateKeyPem, cert: publicKeyPem })
   } catch (error) {
-    throw usage(`--out: ${directory}: ${(error as Error).message}`)
+    throw failed(`--out: ${directory}`, error)
   }
   out.data({ keyId, privateKeyFile, publicKeyFile }, () => {
     out.say('say.borrowKeypair', { keyId, privateKeyFile, publicKeyFile })

@@ -10,6 +10,8 @@ export const activationEn = {
     "The vendor's service has seen too many wrong codes, and refuses for some minutes. Make a new code at the portal, and try again later.",
   'cause.vendorUnreachable.unknownVendorKey':
     "The vendor signs with key {keyId}, which this cluster does not trust. The installed key stays in force. Get the public key from the vendor's portal (Activation), add it to the file of license.vendorPublicKey on each member, and restart one member at a time.",
+  'cause.invalid.service':
+    "The vendor's address or public key in the activation text is not valid ({field}). Copy the whole text from the portal again. The address must begin with https://.",
   'cause.keyOtherVendor.service':
     'This text is from a portal with vendor key {value}, but the cluster trusts only {expected}. Check that it is the portal of your vendor. Only license.vendorPublicKey in the configuration changes which keys the cluster trusts.',
 } as const
@@ -25,6 +27,8 @@ export const activationPtBr: Readonly<Record<keyof typeof activationEn, string>>
     'O serviço do fornecedor recebeu códigos errados demais e recusa por alguns minutos. Gere outro código no portal e tente mais tarde.',
   'cause.vendorUnreachable.unknownVendorKey':
     'O fornecedor assina com a chave {keyId}, em que este cluster não confia. A chave instalada continua em vigor. Baixe a chave pública no portal do fornecedor (Ativação), acrescente-a ao arquivo de license.vendorPublicKey em cada membro e reinicie um membro de cada vez.',
+  'cause.invalid.service':
+    'O endereço ou a chave pública do fornecedor no texto de ativação não é válido ({field}). Copie de novo o texto inteiro do portal. O endereço precisa começar com https://.',
   'cause.keyOtherVendor.service':
     'Este texto é de um portal com a chave de fornecedor {value}, mas o cluster só confia em {expected}. Confira se é o portal do seu fornecedor. Só license.vendorPublicKey, na configuração, muda as chaves em que o cluster confia.',
 }
