@@ -1,4 +1,5 @@
 import type { ResultOf } from '@tranca/client'
+import type { LicenseKey } from '@tranca/license-key'
 import { type ActivationText, readActivationText } from '@tranca/license-key/activation-text'
 import { AreaField, type Consequence, Dialog } from '@tranca/web'
 import { useState } from 'preact/hooks'
@@ -34,7 +35,9 @@ export function ActivateDialog({ replaces, onClose }: { replaces: string; onClos
         key="done"
         title={words.done}
         sub={words.renews}
-        will={changesOf(answer, texts.authorization)}
+        will={
+          hasUnits(answer) ? changesOf(answer, texts.authorization) : [{ tone: 'warn', text: words.noUnits }]
+        }
         back={texts.close}
         onClose={onClose}
       />
@@ -62,6 +65,19 @@ export function ActivateDialog({ replaces, onClose }: { replaces: string; onClos
         onInput={(event) => setText(event.currentTarget.value)}
       />
     </Dialog>
+  )
+}
+
+/** An installation that got no share at the portal has a valid key, and refuses every user. */
+function hasUnits({ file }: Answer): boolean {
+  if (file === undefined) return true
+  const { products, delegation } = (JSON.parse(file) as { body: LicenseKey }).body
+  // A site gets its units from its center.
+  if (delegation !== undefined) return true
+  return products.some(
+    ({ nature, distribution }) =>
+      nature !== 'enabling' &&
+      (distribution === undefined || distribution.production + distribution.development > 0),
   )
 }
 

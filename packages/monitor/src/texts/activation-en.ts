@@ -22,6 +22,7 @@ export const activationEn: typeof activationPtBr = {
       `It gets its licenses from ${url}, unless its configuration names a service. Go on only if this is your vendor.`,
     replaces: (id) => `The licenses of ${id} end in this cluster.`,
     done: 'The cluster is activated',
+    noUnits: "It has no units yet. Distribute them at the vendor's portal, then press Refresh licenses.",
     renews: 'From now on it renews its key automatically, once a day.',
   },
   authorization: {

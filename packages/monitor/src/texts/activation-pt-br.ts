@@ -20,6 +20,8 @@ export const activationPtBr = {
       `Ele recebe as licenças de ${url}, a menos que a configuração indique um serviço. Só continue se este for o seu fornecedor.`,
     replaces: (id: string) => `As licenças de ${id} deixam de valer neste cluster.`,
     done: 'O cluster está ativado',
+    noUnits:
+      'Ele ainda não tem unidades. Distribua-as no portal do fornecedor e depois clique em Atualizar licenças.',
     renews: 'Daqui em diante ele renova a chave sozinho, uma vez por dia.',
   },
   authorization: {

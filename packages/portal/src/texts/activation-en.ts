@@ -6,8 +6,12 @@ const ordinal = (number: number) => `${number}${['th', 'st', 'nd', 'rd'][number]
 export const activationEn: typeof activationPtBr = {
   newId: {
     title: (id) => `Activate ${id}`,
-    open: 'Open a terminal on a member of the cluster.',
-    run: 'Paste the command below.',
+    copy: 'Copy the activation text.',
+    paste: 'In the monitor of the cluster, open Authorization, press Activate and paste the text.',
+    text: 'Activation text',
+    terminal: 'Or in a terminal, with the configuration from the page Activation',
+    noUnits: 'This installation has no units yet.',
+    distribute: 'Give it units on the page Distribution first. Without them it refuses every user.',
     see: 'Within seconds the cluster has its authorization. From then on it renews it automatically.',
     command: 'Command',
     once: 'The code is shown only now.',
@@ -30,17 +34,17 @@ export const activationEn: typeof activationPtBr = {
         title: 'The cluster is up, the license is not',
         hint: 'It has expired, or its validation failed. Install the key on one member; it counts for all.',
         steps: (file) => [
-          'Download the file and take it to a member of the cluster.',
-          `Run: tranca key install ${file}`,
+          'Download the file.',
+          `In the monitor, open Authorization and press Install a key. Or run on a member: tranca key install ${file}`,
         ],
       },
       down: {
         title: 'The cluster is down',
         hint: 'The ERP works without it. Put the key on each application server. What was used is settled when the cluster is back.',
-        steps: (file) => [
-          'Download the file and copy it to each application server.',
-          `Let the variable TRANCA_EMERGENCY name it: TRANCA_EMERGENCY=/path/${file}`,
-          'Restart the application. When the cluster is back, the application uses it again automatically.',
+        steps: () => [
+          'Download the file.',
+          'On each application server, save it under the fixed name that TRANCA_EMERGENCY has there, such as /var/lib/erp/tranca/emergency.json. Replace an older file.',
+          'Restart nothing: running programs find the key by themselves. They go back to the cluster when it answers again.',
         ],
       },
     },
@@ -78,9 +82,17 @@ export const activationEn: typeof activationPtBr = {
     noneHint: 'An administrator of the company creates the id on the page Installations.',
     guide: 'Step by step',
     reach: (address) => `Check that a member of the cluster reaches ${address} (HTTPS, outbound only).`,
-    run: 'On a member of the cluster, run:',
-    code: 'The command asks for the one-time code, which is shown when the id is created. Lost? Make another one.',
-    check: 'See what the cluster got:',
+    distribute: 'Give the installation its units, if it has none yet:',
+    code: 'Copy the activation text. It is shown when the id is created. If you no longer have it, make another code.',
+    configuration: {
+      title: 'Public key and configuration',
+      when: 'An activation in the monitor needs none of this. You need it behind a proxy, without internet, for tranca activate in a terminal, and when the vendor changes its key.',
+      save: (file) =>
+        `Save ${file} beside node.yml on each member (Linux: /etc/tranca). If the file exists, add the new text at its end. ERP programs with emergency mode need the same key.`,
+      download: 'Download the public key',
+      add: 'Add these lines. If there is a section license already, put them into it.',
+      restart: 'Restart one member at a time.',
+    },
     checkCommand: 'Look without changing anything',
     active: (cluster) => `The cluster ${cluster} renews its authorization automatically, once a day.`,
     now: 'Refresh now',
@@ -89,7 +101,7 @@ export const activationEn: typeof activationPtBr = {
     answers: [
       [
         'The cluster does not reach the portal.',
-        'Put the proxy into the configuration (https.proxy). Without any internet, use the page Without internet.',
+        'Set up the configuration as this page shows, and add a line below url, with the same indentation: proxy: http://proxy.example:3128. Without any internet, use the page Without internet.',
       ],
       ['“The code is wrong or too old”', 'The code is good for seven days and once. Make another one here.'],
       [
@@ -99,6 +111,10 @@ export const activationEn: typeof activationPtBr = {
       [
         '“Terms of use not accepted”',
         'An administrator of the company of the contract accepts them on the page Terms of use.',
+      ],
+      [
+        '“The vendor signs with a key that this cluster does not know”',
+        'The vendor has changed its key. Download the public key here, and follow the steps beside it.',
       ],
       ['The machine has burnt.', 'Restore the backup on another one. You need not activate again.'],
     ],

@@ -2,8 +2,12 @@
 export const activationPtBr = {
   newId: {
     title: (id: string) => `Ative ${id}`,
-    open: 'Abra um terminal em um membro do cluster.',
-    run: 'Cole o comando abaixo.',
+    copy: 'Copie o texto de ativação.',
+    paste: 'No monitor do cluster, abra Autorização, clique em Ativar e cole o texto.',
+    text: 'Texto de ativação',
+    terminal: 'Ou em um terminal, com a configuração da página Ativação',
+    noUnits: 'Esta instalação ainda não tem unidades.',
+    distribute: 'Antes, dê unidades a ela na página Distribuição. Sem elas, ela recusa todos os usuários.',
     see: 'Em segundos o cluster recebe a autorização, e daí em diante a renova sozinho.',
     command: 'Comando',
     once: 'O código aparece só agora.',
@@ -26,17 +30,17 @@ export const activationPtBr = {
         title: 'O cluster está no ar, a licença não',
         hint: 'Venceu, ou a validação falhou. Instale a chave em um membro; vale para todos.',
         steps: (file: string) => [
-          'Baixe o arquivo e leve-o a um membro do cluster.',
-          `Rode: tranca key install ${file}`,
+          'Baixe o arquivo.',
+          `No monitor, abra Autorização e clique em Instalar chave. Ou rode em um membro: tranca key install ${file}`,
         ],
       },
       down: {
         title: 'O cluster não está no ar',
         hint: 'O ERP trabalha sem ele. Ponha a chave em cada servidor de aplicação. O que foi usado é acertado quando o cluster voltar.',
-        steps: (file: string) => [
-          'Baixe o arquivo e copie-o para cada servidor de aplicação.',
-          `Aponte a variável TRANCA_EMERGENCY para ele: TRANCA_EMERGENCY=/caminho/${file}`,
-          'Reinicie a aplicação. Quando o cluster voltar, ela volta a ele sozinha.',
+        steps: () => [
+          'Baixe o arquivo.',
+          'Em cada servidor de aplicação, salve-o com o nome fixo que TRANCA_EMERGENCY tem ali, como /var/lib/erp/tranca/emergency.json. Substitua um arquivo mais antigo.',
+          'Não reinicie nada: os programas em execução acham a chave sozinhos. Eles voltam ao cluster quando ele responder de novo.',
         ],
       },
     },
@@ -74,9 +78,17 @@ export const activationPtBr = {
     noneHint: 'Um administrador da empresa cria o id em Instalações.',
     guide: 'Passo a passo',
     reach: (address: string) => `Confira se um membro do cluster alcança ${address} (HTTPS, só de saída).`,
-    run: 'Em um membro do cluster, rode:',
-    code: 'O comando pede o código de uso único, que aparece quando o id é criado. Perdeu? Gere outro.',
-    check: 'Veja o que o cluster recebeu:',
+    distribute: 'Dê unidades à instalação, se ela ainda não tem:',
+    code: 'Copie o texto de ativação. Ele aparece quando o id é criado. Se você não o tem mais, gere outro código.',
+    configuration: {
+      title: 'Chave pública e configuração',
+      when: 'A ativação pelo monitor não precisa de nada disto. Você precisa atrás de um proxy, sem internet, para tranca activate em um terminal e quando o fornecedor troca a chave.',
+      save: (file: string) =>
+        `Salve ${file} ao lado de node.yml em cada membro (Linux: /etc/tranca). Se o arquivo já existe, acrescente o texto novo ao fim dele. Programas do ERP com modo de emergência precisam da mesma chave.`,
+      download: 'Baixar a chave pública',
+      add: 'Acrescente estas linhas. Se já existe uma seção license, ponha-as nela.',
+      restart: 'Reinicie um membro de cada vez.',
+    },
     checkCommand: 'Conferir sem mudar nada',
     active: (cluster: string) => `O cluster ${cluster} renova a autorização sozinho, uma vez por dia.`,
     now: 'Atualizar agora',
@@ -85,7 +97,7 @@ export const activationPtBr = {
     answers: [
       [
         'O cluster não alcança o portal.',
-        'Ponha o proxy na configuração (https.proxy). Sem internet nenhuma, use a página Sem internet.',
+        'Faça a configuração como esta página mostra e acrescente uma linha abaixo de url, com o mesmo recuo: proxy: http://proxy.example:3128. Sem internet nenhuma, use a página Sem internet.',
       ],
       ['“Código errado ou vencido”', 'O código vale sete dias e uma vez. Gere outro aqui.'],
       [
@@ -93,6 +105,10 @@ export const activationPtBr = {
         'Um id pertence a um só cluster. Crie um id novo para este, ou restaure o diretório do antigo.',
       ],
       ['“Termos de uso sem aceite”', 'Um administrador da empresa do contrato aceita em Termos de uso.'],
+      [
+        '“O fornecedor assina com uma chave que este cluster não conhece”',
+        'O fornecedor trocou a chave. Baixe a chave pública aqui e siga os passos ao lado dela.',
+      ],
       ['A máquina queimou.', 'Restaure a cópia de segurança em outra. Não é preciso ativar de novo.'],
     ] as readonly (readonly [question: string, answer: string])[],
   },

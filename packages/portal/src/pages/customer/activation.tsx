@@ -3,14 +3,16 @@ import { useState } from 'preact/hooks'
 import type { Installation, NewInstallation } from '../../api/index.ts'
 import { act, to, usePortal } from '../context.ts'
 import { CopyField } from '../copy-field.tsx'
+import { NewIdDialog } from '../new-id.tsx'
 import { PageHead } from '../page-head.tsx'
 import type { PageProps } from '../page-props.ts'
 import { refusalText } from '../refusal-text.ts'
 import { StateBadge } from '../states.tsx'
 import { Trouble } from '../trouble.tsx'
 import { useRead } from '../use-read.ts'
+import { ConfigurationPanel } from './configuration-panel.tsx'
 
-/** Step by step from an id to a cluster that renews itself, with the exact commands. */
+/** Step by step from an id to a cluster that renews itself. */
 export function ActivationPage({ query }: PageProps) {
   const { texts } = usePortal()
   const words = texts.activation
@@ -38,22 +40,25 @@ export function ActivationPage({ query }: PageProps) {
           </div>
         ) : (
           <div class="cols-wide">
-            <Panel title={words.guide} aside={<StateBadge state={one.state} />}>
-              <div class="panel-body stack">
-                <SelectField
-                  label={texts.emergency.installation}
-                  value={one.id}
-                  onChange={(event) => changeQuery({ id: event.currentTarget.value }, true)}
-                >
-                  {open.map(({ id, alias, type }) => (
-                    <option key={id} value={id}>
-                      {alias}, {texts.types[type]} · {id}
-                    </option>
-                  ))}
-                </SelectField>
-                {one.state === 'created' ? <First key={one.id} one={one} /> : <Again one={one} />}
-              </div>
-            </Panel>
+            <div class="stack">
+              <Panel title={words.guide} aside={<StateBadge state={one.state} />}>
+                <div class="panel-body stack">
+                  <SelectField
+                    label={texts.emergency.installation}
+                    value={one.id}
+                    onChange={(event) => changeQuery({ id: event.currentTarget.value }, true)}
+                  >
+                    {open.map(({ id, alias, type }) => (
+                      <option key={id} value={id}>
+                        {alias}, {texts.types[type]} · {id}
+                      </option>
+                    ))}
+                  </SelectField>
+                  {one.state === 'created' ? <First key={one.id} one={one} /> : <Again one={one} />}
+                </div>
+              </Panel>
+              <ConfigurationPanel />
+            </div>
             <Panel title={words.trouble}>
               <dl class="panel-body answers">
                 {words.answers.map(([question, answer]) => [
@@ -88,36 +93,28 @@ function First({ one }: { one: Installation }) {
     <>
       <ol class="steps">
         <li>
+          <span>
+            {words.distribute} <a href={to('licenses')}>{texts.pages.licenses}</a>
+          </span>
+        </li>
+        <li>
           <span>{words.reach(location.origin)}</span>
         </li>
         <li>
           <div class="stack tight">
-            <span>{words.run}</span>
-            {made === undefined ? (
-              <>
-                <CopyField label={texts.newId.command} text={`tranca activate ${one.id}`} />
-                <p class="small quiet">{words.code}</p>
-                <div>
-                  <button class="button" type="button" disabled={!mayAsk} onClick={() => void renew()}>
-                    {texts.installations.newCode}
-                  </button>
-                </div>
-              </>
-            ) : (
-              <>
-                <CopyField label={texts.newId.command} text={made.command} />
-                <p class="small quiet">{texts.newId.until(format.exact(made.codeUntilMs))}</p>
-              </>
-            )}
+            <span>{words.code}</span>
+            <div>
+              <button class="button main" type="button" disabled={!mayAsk} onClick={() => void renew()}>
+                {texts.installations.newCode}
+              </button>
+            </div>
           </div>
         </li>
         <li>
-          <div class="stack tight">
-            <span>{words.check}</span>
-            <CopyField label={words.checkCommand} text="tranca key refresh --dry-run" />
-          </div>
+          <span>{texts.newId.paste}</span>
         </li>
       </ol>
+      {made && <NewIdDialog made={made} onClose={() => setMade(undefined)} />}
       {problem !== '' && <Notice tone="bad" title={problem} />}
     </>
   )
