@@ -73,6 +73,7 @@ export {
   type Feature,
   type InstallationType,
   installationTypes,
+  isProductGroup,
   type LicenseKey,
   type Module,
   type Nature,
@@ -99,6 +100,7 @@ export {
   verifyValidation,
 } from './signature.ts'
 export { consumerKeyOf, distributionOf, unitsInForce } from './units.ts'
+export { sendsUsage, usageTermsOf } from './usage-terms.ts'
 export {
   checkValidationRequest,
   type ReadValidation,

@@ -100,6 +100,14 @@ export interface Feature {
   readonly assignedOnly?: boolean
 }
 
+/**
+ * A feature whose id begins with `product.` gives its business group to requests that name one of its products. It is an
+ * ordinary feature, so that older clusters can read the key.
+ */
+export function isProductGroup({ id }: Feature): boolean {
+  return id.startsWith('product.')
+}
+
 /** A module of the ERP: applications know its number. */
 export interface Module {
   readonly id: number

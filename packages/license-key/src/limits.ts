@@ -49,6 +49,8 @@ export const USAGE_HOURLY_ROWS = 400
 export const USAGE_DAYS_SENT_MAX = 31
 /** Causes of refusals in one row. */
 export const USAGE_CAUSES_MAX = 32
+/** Features in one row. */
+export const USAGE_FEATURES_MAX = 32
 export const UTC_OFFSET_MINUTES_MIN = -720
 export const UTC_OFFSET_MINUTES_MAX = 840
 

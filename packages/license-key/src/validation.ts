@@ -1,5 +1,5 @@
 import { FieldError } from './field-error.ts'
-import { PRODUCT_ID_MAX, SERIAL_MAX, USAGE_CAUSES_MAX, USAGE_ROWS_MAX } from './limits.ts'
+import { PRODUCT_ID_MAX, SERIAL_MAX, USAGE_CAUSES_MAX, USAGE_FEATURES_MAX, USAGE_ROWS_MAX } from './limits.ts'
 import type { KeyRefusal } from './refusal.ts'
 import { type Check, day, id, instant, integer, list, mapOf, oneOf, optional, record } from './shape.ts'
 
@@ -11,11 +11,14 @@ export interface UsageDay {
   readonly unitMs: number
   readonly checkouts: number
   readonly peak: number
+  /** Users who were refused on that day. Older clusters count each attempt. */
   readonly denied: number
-  /** Refusals by cause, such as `exhausted`; only installations with an identity send them. */
+  /** These users by cause, such as `exhausted`; only installations with an identity send them. */
   readonly causes?: Readonly<Record<string, number>>
-  /** The hours of the day (UTC), 24 numbers each; only installations with an identity send them. */
+  /** The hours of the day (UTC), 24 numbers each; `denied` has the users who lacked a unit. Only installations with an identity send them. */
   readonly hours?: { readonly peaks: readonly number[]; readonly denied: readonly number[] }
+  /** The same use by the id of the feature. Only for a service that has said whether it needs usage: older ones refuse it. */
+  readonly features?: Readonly<Record<string, Pick<UsageDay, 'unitMs' | 'checkouts' | 'peak' | 'denied'>>>
 }
 
 /** The request that a node sends to the vendor once a day. */
@@ -68,15 +71,16 @@ const byHour: Check<readonly number[]> = (value, field) => {
   if (all.length !== HOURS) throw new FieldError(field, value, `${HOURS} numbers, one for each hour`)
   return all
 }
+const amounts = { unitMs: amount, checkouts: amount, peak: amount, denied: amount }
 const checkUsageDay = record<UsageDay>({
   day,
   product: integer({ min: 1, max: PRODUCT_ID_MAX }),
-  unitMs: amount,
-  checkouts: amount,
-  peak: amount,
-  denied: amount,
+  ...amounts,
   causes: optional(mapOf(amount, { max: USAGE_CAUSES_MAX })),
   hours: optional(record<NonNullable<UsageDay['hours']>>({ peaks: byHour, denied: byHour })),
+  features: optional(
+    mapOf(record<Pick<UsageDay, keyof typeof amounts>>(amounts), { max: USAGE_FEATURES_MAX }),
+  ),
 })
 /** The rows of one request. */
 export const checkUsage: Check<readonly UsageDay[]> = list(checkUsageDay, { max: USAGE_ROWS_MAX })

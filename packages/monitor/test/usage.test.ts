@@ -1,5 +1,5 @@
 import t from 'tap'
-import { companyUses } from '../src/server/lists/usage.ts'
+import { companyUses, usageRows } from '../src/server/lists/usage.ts'
 import { type Reports, type Sending, usageDaysOf } from '../src/server/lists/usage-days.ts'
 import type { Grant, Usage } from '../src/server/readings.ts'
 
@@ -33,6 +33,21 @@ t.test('what each company uses of each product', async (t) => {
       ['02', 4000, 0, 1.5],
       ['a/b', 4000, 16, 1.5],
       ['01', 0, 0, 1.5],
+    ],
+  )
+})
+
+t.test('features of one product are shown apart', async (t) => {
+  const rows = ['api/20', 'reports/20', 'reports/21'].map((key) =>
+    row(key, { name: key.endsWith('20') ? 'Web service' : '' }),
+  )
+  const grants = [{ feature: 'reports', product: 20, status: 'inUse', units: 2 } as Grant]
+  t.strictSame(
+    usageRows(rows, 'feature', grants).map(({ name, inUse }) => [name, inUse]),
+    [
+      ['api (Web service)', 0],
+      ['reports (Web service)', 2],
+      ['reports (21)', 0],
     ],
   )
 })
@@ -87,6 +102,21 @@ t.test('whether the vendor has the use of a day', async (t) => {
       ['transmitted', 'transmitted', 'off', 'off', 'off'],
     ],
     ['never turned on', { ...now, sendsUsage: false }, ['off', 'off', 'off', 'off', 'off']],
+    [
+      'the terms require it',
+      { ...now, sendsUsage: undefined, usageTerms: 'required' },
+      ['notSent', 'notSent', 'pending', 'pending', 'today'],
+    ],
+    [
+      'the terms do not',
+      { ...now, sendsUsage: undefined, usageTerms: 'notRequired' },
+      ['off', 'off', 'off', 'off', 'off'],
+    ],
+    [
+      'the terms require it, and the administrator forbids it',
+      { ...now, sendsUsage: false, usageTerms: 'withheld' },
+      ['off', 'off', 'off', 'off', 'off'],
+    ],
     [
       'no license key',
       { calendarMs: 0, validatedMs: 0, sendsUsage: true },

@@ -49,6 +49,7 @@ class Cluster {
   /** What the configuration names; a change counts from the next `lead`. */
   vendor: Vendor | undefined
   hasUrl = true
+  sendUsage: boolean | undefined
   readonly lines: { msg: string; [field: string]: unknown }[] = []
   readonly name: string
   ledger: Ledger
@@ -159,7 +160,7 @@ class Cluster {
       url: 'https://license.test/tranca/',
       alternativeUrl: 'https://other.test/',
       hour: 3,
-      sendUsage: false,
+      sendUsage: this.sendUsage,
       timeoutMs: 10_000,
     }
     const context = {
@@ -255,6 +256,66 @@ await t.test('a cluster activates, and its key renews itself once a day at its h
   t.equal(erp.read({ op: 'activation.get' }).counter, 10)
   const { lines } = erp.read({ op: 'history.list', limit: 100 })
   t.ok(lines.some(({ kind, by }) => kind === 'license.activated' && by === 'ana'))
+})
+
+await t.test(
+  'usage goes to the vendor when the accepted terms require it, unless the configuration decides',
+  async (t) => {
+    const cases = [
+      [4, undefined, true, 'required', true],
+      [4, undefined, false, 'notRequired', false],
+      [4, undefined, undefined, undefined, false],
+      [4, false, true, 'withheld', false],
+      [4, true, false, 'notRequired', true],
+      [3, undefined, true, undefined, false],
+    ] as const
+    for (const [level, configured, needsUsage, usageTerms, isSent] of cases) {
+      const { service, erp: first } = start()
+      service.needsUsage = needsUsage
+      first.apply({ op: 'level.raised', level })
+      first.sendUsage = configured
+      first.lead()
+      await first.activate()
+      first.checkOut('ana')
+      const day = new Date(first.wallMs).toISOString().slice(0, 10)
+      // A restart: only the stored rows know the terms.
+      const erp = first.copy('erp')
+      erp.sendUsage = configured
+      erp.lead()
+      await pass(DAY_MS, erp)
+      const about = `level ${level}, sendUsage ${configured}, terms ${needsUsage}`
+      const sent = service.requests.flatMap((request) => (request.kind === 'refresh' && request.usage) || [])
+      t.strictSame(
+        sent.map((row) => [row.day, row.product, row.checkouts]),
+        isSent ? [[day, 4_000, 1]] : [],
+        about,
+      )
+      t.equal(erp.validity.usageTerms, usageTerms, about)
+      t.equal(
+        erp.lines.some(({ msg }) => msg.includes('sendUsage is false')),
+        usageTerms === 'withheld',
+      )
+    }
+  },
+)
+
+await t.test('usage begins after the terms are accepted, also with refreshes by hand', async (t) => {
+  const { clock, service, erp } = start()
+  erp.apply({ op: 'level.raised', level: 4 })
+  service.needsUsage = false
+  await erp.activate()
+  erp.checkOut('ana')
+  const daysSent = async (needsUsage: boolean): Promise<number | undefined> => {
+    service.needsUsage = needsUsage
+    clock.advance(DAY_MS)
+    erp.apply({ op: 'license.calendar', wallMs: erp.wallMs })
+    await erp.ask({ op: 'activation.refresh', dryRun: false, sendUsage: false })
+    const last = service.requests.at(-1)!
+    return last.kind === 'refresh' ? (last.usage?.length ?? 0) : undefined
+  }
+  const sent = []
+  for (const needsUsage of [false, true, true, false, false]) sent.push(await daysSent(needsUsage))
+  t.strictSame(sent, [0, 0, 1, 1, 0], 'each answer decides about the next request')
 })
 
 await t.test('an id or a code typed wrong is refused before anybody is asked', async (t) => {

@@ -11,6 +11,7 @@ import {
   PRODUCTS_MAX,
   signKey,
   signValidation,
+  USAGE_FEATURES_MAX,
   USAGE_ROWS_MAX,
   type Validation,
   type ValidationRequest,
@@ -355,7 +356,7 @@ await t.test('a day on which all products of the largest key were in use is sent
       const end = begin + asked.limit
       const rows = all.slice(begin, end).map((key) => ({
         ...{ key, name: '', unitMs: 3_600_000, checkouts: 1, peak: 1, peakConnections: 1, denied: 1 },
-        denials: { exhausted: 1 },
+        ...{ denials: { exhausted: 1 }, refusedUsers: 1, refusedUsersByCause: { exhausted: 1 } },
       }))
       return { ok: true, value: { rows, usageDays: 30, ...(end < products && { next: String(end) }) } }
     }
@@ -371,6 +372,33 @@ await t.test('a day on which all products of the largest key were in use is sent
   t.match(report(200), { causes: { exhausted: 1 }, hours: { peaks: [1] } })
   const { causes, hours } = report(PRODUCTS_MAX)
   t.same([causes, hours], [undefined, undefined], 'so many rows go without hours')
+  t.end()
+})
+
+await t.test('features go only to a service that knows them, and never make a request too long', (t) => {
+  const amounts = { unitMs: 3_600_000, checkouts: 1, peak: 1 }
+  const report = (products: number, features: readonly string[], more: { usageTerms?: string }) => {
+    const all = Array.from({ length: products }, (_, at) => String(at + 1))
+    const query = ({ by }: { by: string }) => {
+      const keys = by === 'product' ? all : all.flatMap((id) => features.map((name) => `${name}/${id}`))
+      return {
+        ok: true,
+        value: { rows: keys.map((key) => ({ key, ...amounts, denied: 7, refusedUsers: 2 })) },
+      }
+    }
+    const ledger = { query, hourlyUse: () => new Map() } as unknown as Parameters<typeof usageReport>[0]
+    const since = { validatedMs: 0, calendarMs: 31 * DAY_MS, ...more }
+    const { rows, nextDay } = usageReport(ledger, since, { isDetailed: true })
+    t.ok(JSON.stringify(rows).length < ACTIVATION_SIZE_MAX * 0.9)
+    return { features: rows[0]!.features, nextDay }
+  }
+  const terms = { usageTerms: 'required' }
+  const use = { ...amounts, denied: 2 }
+  t.strictSame(report(11, ['api', 'reports'], terms), { features: { api: use, reports: use }, nextDay: 12 })
+  t.strictSame(report(11, ['api', 'reports'], {}), { features: undefined, nextDay: 31 })
+  const many = Array.from({ length: 50 }, (_, at) => String(at).padEnd(64, 'x'))
+  t.equal(Object.keys(report(1, many, terms).features!).length, USAGE_FEATURES_MAX)
+  t.equal(report(20, many, terms).features, undefined)
   t.end()
 })
 
@@ -445,7 +473,6 @@ await t.test('the address must be encrypted or local, and hold no credentials', 
     everyHours: 24,
     retryMinutes: 60,
     timeoutMs: 10_000,
-    sendUsage: false,
   }
   t.same(parse({ url: full.url }).license?.validation, full)
   for (const url of ['http://127.0.0.1:8080/', 'http://localhost/', 'http://[::1]:80/'])

@@ -15,7 +15,7 @@ type Row = ResultOf<'license.usage'>['rows'][number]
 const HOUR_MS = 3_600_000
 const TOP_DEFAULT = 10
 const TOP_MAX = 10_000
-const views = ['product', 'user', 'company', 'companyProduct', 'hour'] as const
+const views = ['product', 'feature', 'user', 'company', 'companyProduct', 'hour'] as const
 type By = (typeof views)[number]
 
 interface PeriodOptions {

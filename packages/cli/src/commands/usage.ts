@@ -70,8 +70,8 @@ async function list(context: Context, options: { days?: string }): Promise<void>
   if (!Number.isInteger(count) || count < 1 || count > DAYS_MAX) {
     throw usage(`--days: '${options.days}': expected a whole number from 1 to ${DAYS_MAX}`)
   }
-  const rows = await context.withAdmin(async (admin) => {
-    const { calendarMs, sentDay = 0 } = await admin.request({ op: 'license.validity' })
+  const { rows, usageTerms } = await context.withAdmin(async (admin) => {
+    const { calendarMs, sentDay = 0, usageTerms } = await admin.request({ op: 'license.validity' })
     const today = Math.floor(calendarMs / DAY_MS)
     const days = Array.from({ length: count }, (_, back) => today - back)
     const pages = days.map(async (day) => {
@@ -84,7 +84,7 @@ async function list(context: Context, options: { days?: string }): Promise<void>
         day: new Date(span.fromMs).toISOString().slice(0, 10),
       }))
     })
-    return (await Promise.all(pages)).flat()
+    return { rows: (await Promise.all(pages)).flat(), usageTerms }
   })
   out.data(rows, () =>
     out.table(
@@ -94,4 +94,6 @@ async function list(context: Context, options: { days?: string }): Promise<void>
       }),
     ),
   )
+  if (usageTerms === 'required') out.say('say.usageRequired')
+  if (usageTerms === 'withheld') out.warn('say.usageWithheld')
 }

@@ -29,7 +29,7 @@ async function open() {
     ...monitorOptions({
       tellHistory: tellHistoryIn,
       translate: translateIn,
-      sendsUsage: config.license?.validation?.sendUsage ?? false,
+      sendsUsage: config.license?.validation?.sendUsage,
     }),
     people,
     emergency: emergencyOf(config),

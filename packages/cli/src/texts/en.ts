@@ -142,7 +142,7 @@ export const en = {
   'option.licenseCompany': 'company',
   'option.host': 'machine',
   'option.units': 'number of units; for products counted by processor, the number of cores',
-  'option.by': 'group by product, user, company, company and product, or hour',
+  'option.by': 'group by product, feature, user, company, company and product, or hour',
   'option.fromMoment': 'start: a day, an instant, or how long ago (24h, 7d)',
   'option.toMoment': 'end, in the same way (default: now)',
   'option.top': 'number of rows',
@@ -335,7 +335,7 @@ export const en = {
   'help.license.grants': 'List who holds which unit',
   'help.license.explain':
     'Show whether a license would be granted now, and why; the exit code gives the result',
-  'help.license.usage': 'Show the use by product, user, company or hour',
+  'help.license.usage': 'Show the use by product, feature, user, company or hour',
   'help.license.top': 'Show who used the most',
   'help.license.denials': 'Show who was refused and why, latest first',
   'help.license.report': 'Report on a period: units, peaks, use and refusals of each product',
@@ -934,6 +934,7 @@ export const en = {
   'say.emergencyKey':
     'Emergency key {serial} for installation {installationId}, on {day} only ({number} of 5).',
   'say.validated': 'Last online validation: {when}. Allowed without one: {days} days.',
+  'say.processorFeature': 'For a processor license, this machine asks for the feature {feature}.',
   'say.cores': '{cores} ({counted})',
   'say.missingPart':
     'It would be refused: the product counts by {part}, and the request does not contain it.',
@@ -957,6 +958,9 @@ export const en = {
   'say.idReleaseAsk': 'Give {id} up? This cluster gives out no more licenses until it has another key.',
   'say.idReleased':
     '{id} was given up. Its units are free for other installations. The id is never used again.',
+  'say.usageRequired': 'The accepted terms of use require usage: it is sent with each refresh.',
+  'say.usageWithheld':
+    'The terms of use require usage, but it was not sent: at the last refresh,\nlicense.validation.sendUsage was false. Nothing is blocked. After 30 days,\nthe vendor writes to the administrators.',
   'say.usageSent': 'The vendor has the use of all past days now.',
   'say.siteAdded':
     '{site} is a site now. Say what it may have:\n  tranca site delegate {site} --product NUMBER --min 0 --max COUNT\nThen, at the site: tranca site join --center ADDRESS',

@@ -144,7 +144,7 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'option.host': 'máquina',
   'option.units': 'número de unidades; em produtos contados por processador, o número de núcleos',
   'option.by':
-    'agrupa por product (produto), user (usuário), company (empresa), companyProduct (empresa e produto) ou hour (hora)',
+    'agrupa por product (produto), feature (funcionalidade), user (usuário), company (empresa), companyProduct (empresa e produto) ou hour (hora)',
   'option.fromMoment': 'início: um dia, um instante ou há quanto tempo (24h, 7d)',
   'option.toMoment': 'fim, da mesma forma (padrão: agora)',
   'option.top': 'número de linhas',
@@ -345,7 +345,7 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'help.license.grants': 'Lista com quem está cada unidade',
   'help.license.explain':
     'Mostra se uma licença seria concedida agora e por quê; o código de saída dá o resultado',
-  'help.license.usage': 'Mostra o uso por produto, usuário, empresa ou hora',
+  'help.license.usage': 'Mostra o uso por produto, funcionalidade, usuário, empresa ou hora',
   'help.license.top': 'Mostra quem mais usou',
   'help.license.denials': 'Mostra quem foi recusado e por quê, os mais recentes primeiro',
   'help.license.report': 'Gera o relatório de um período: unidades, picos, uso e recusas de cada produto',
@@ -949,6 +949,7 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'say.emergencyKey':
     'Chave de emergência {serial} da instalação {installationId}, válida só em {day} ({number} de 5).',
   'say.validated': 'Última validação on-line: {when}. Tolerância: {days} dias.',
+  'say.processorFeature': 'Licença de processador desta máquina: funcionalidade {feature}.',
   'say.cores': '{cores} ({counted})',
   'say.missingPart': 'Seria recusado: o produto conta por {part}, e o pedido não informa isso.',
   'say.noneYet': 'nenhuma até agora',
@@ -972,6 +973,9 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'say.idReleaseAsk': 'Devolver {id}? Este cluster não concede mais licenças até ter outra chave.',
   'say.idReleased':
     '{id} foi devolvido. Suas unidades estão livres para outras instalações. O id nunca mais é usado.',
+  'say.usageRequired': 'Os termos aceitos exigem o registro de uso: ele é enviado a cada atualização.',
+  'say.usageWithheld':
+    'Os termos exigem o registro de uso, mas ele não foi enviado: na última\natualização, license.validation.sendUsage era false. Nada é bloqueado.\nDepois de 30 dias, o fornecedor escreve aos administradores.',
   'say.usageSent': 'O fornecedor já tem o uso de todos os dias passados.',
   'say.siteAdded':
     '{site} agora é uma filial. Defina o que ela pode ter:\n  tranca site delegate {site} --product NÚMERO --min 0 --max QUANTIDADE\nDepois, na filial: tranca site join --center ENDEREÇO',

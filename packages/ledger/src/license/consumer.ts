@@ -1,6 +1,7 @@
-import type { Module } from '@tranca/license-key'
+import { isProductGroup, type Module } from '@tranca/license-key'
 import type { RequestOf } from '@tranca/protocol'
 import type { Session } from '../graph.ts'
+import { FEATURE_LEVEL } from '../levels.ts'
 import { withoutBlankEnds } from '../names.ts'
 import { type Refusal, refuse } from '../result.ts'
 import type { Licenses } from './licenses.ts'
@@ -27,7 +28,9 @@ export function askedBy(licenses: Licenses, session: Session, request: Asking): 
   }
   const { user, company, host, units, priority, owner, about } = request
   const isGroupFromKey = isStrict && catalog.hasGroups
-  const group = isGroupFromKey ? groupOf(licenses, module, feature) : request.group
+  const group = isGroupFromKey ? groupOf(licenses, module, feature, request.product) : request.group
+  // A request that names a product gets no other one.
+  const mayShare = isGroupFromKey && feature !== ''
   return new Asked(session, owner, pools, {
     subject: licenses.subjectOf({ user, group, company, host }),
     callerGroup: isStrict ? withoutBlankEnds(request.group) : request.group,
@@ -37,12 +40,22 @@ export function askedBy(licenses: Licenses, session: Session, request: Asking): 
     isStrict,
     isAssignedOnly: isStrict && catalog.features.get(feature)?.assignedOnly === true,
     isGroupFromKey,
-    ...(isGroupFromKey && { groupPools: catalog.poolsOfGroup(session.installation, group) }),
+    ...(mayShare && { groupPools: catalog.poolsOfGroup(session.installation, group) }),
     ...(module !== undefined && { module: module.id }),
     ...(isStrict && about !== undefined && { about }),
   })
 }
 
-function groupOf({ catalog }: Licenses, module: Module | undefined, feature: string): string {
-  return module?.group ?? catalog.features.get(feature)?.group ?? ''
+function groupOf(
+  { catalog, core }: Licenses,
+  module: Module | undefined,
+  feature: string,
+  product: number,
+): string {
+  if (feature !== '') return module?.group ?? catalog.features.get(feature)?.group ?? ''
+  if (core.level < FEATURE_LEVEL) return ''
+  for (const each of catalog.features.values()) {
+    if (isProductGroup(each) && each.products.includes(product)) return each.group ?? ''
+  }
+  return ''
 }

@@ -154,7 +154,7 @@ export function deny(
   const cause = as ?? detail.cause
   const { session, subject, owner, units, feature } = asked
   const { installation } = session
-  licenses.usage.denied(licenses.catalog.pool(product, installation), product, subject, cause)
+  licenses.usage.denied(licenses.catalog.pool(product, installation), product, asked, cause)
   const ticket = licenses.denials.add(session, {
     cause,
     feature,

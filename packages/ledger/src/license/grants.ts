@@ -111,7 +111,11 @@ export class Grants {
     core.rows.mark(grant)
     const wanted = this.idleOf(grant)
     if (wanted > 0) this.armIdle(grant, core.timeMs + wanted)
-    if (seat !== undefined) this.#usage.checkedOut(this.#tally.accountOf(seat))
+    if (seat !== undefined) {
+      this.#usage.checkedOut(this.#tally.accountOf(seat))
+      const ofFeature = this.#tally.featureAccountOf(seat, feature)
+      if (ofFeature !== undefined) this.#usage.checkedOut(ofFeature)
+    }
     this.#tally.measure(pool)
     // A second check-out of one consumer that waits shares the unit now.
     if (seat?.key !== undefined) {

@@ -138,6 +138,7 @@ function* runningOf(licenses: Licenses): Generator<Running> {
         product: pool.product,
         user,
         company,
+        feature: seat.feature,
         units: seat.units,
         ms: Math.min(timeMs - seat.accruedMs, longestMs),
       }

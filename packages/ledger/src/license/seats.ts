@@ -47,11 +47,11 @@ export class Seats {
       this.makeRoom(pool, units)
       resting.units = units
       resting.subject = asked.subject
-      this.#tally.occupy(resting)
+      this.#tally.occupy(resting, asked.feature)
       this.#core.rows.mark(resting)
       return resting
     }
-    const seat = this.newSeat(pool, key, asked.subject, units)
+    const seat = this.newSeat(pool, key, asked.subject, units, asked.feature)
     if (pool.spec.nature === 'named') this.assign(seat, asked.session.who)
     return seat
   }
@@ -90,7 +90,7 @@ export class Seats {
     if (seat.state === 'lingering') this.#stopLingering(seat)
   }
 
-  newSeat(pool: Pool, key: string | undefined, subject: Subject, units: number): Seat {
+  newSeat(pool: Pool, key: string | undefined, subject: Subject, units: number, feature = ''): Seat {
     const core = this.#core
     this.makeRoom(pool, units)
     const seat = new Seat(pool, {
@@ -107,7 +107,7 @@ export class Seats {
     pool.addSeat(seat)
     core.rows.mark(pool)
     core.rows.mark(seat)
-    this.#tally.occupy(seat)
+    this.#tally.occupy(seat, feature)
     return seat
   }
 

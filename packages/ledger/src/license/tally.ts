@@ -58,11 +58,21 @@ export class Tally {
     return seat.account
   }
 
+  /** @param feature default: the one that took the seat, for which its time counts */
+  featureAccountOf(seat: Seat, feature = seat.feature): Account | undefined {
+    if (this.#usage.countedFeature(feature) === '') return undefined
+    if (feature !== seat.feature) return this.#usage.featureAccountOf(seat.pool, feature)
+    seat.featureAccount ??= this.#usage.featureAccountOf(seat.pool, feature)
+    return seat.featureAccount
+  }
+
   /** The seat begins to count. */
-  occupy(seat: Seat): void {
+  occupy(seat: Seat, feature: string): void {
     seat.accruedMs = this.#core.timeMs
     seat.sinceMs = this.#core.wallMs
     seat.account = undefined
+    seat.feature = this.#usage.countedFeature(feature)
+    seat.featureAccount = undefined
     this.count(seat, seat.units)
   }
 
@@ -88,6 +98,8 @@ export class Tally {
     pool.used += by
     if (pool.isCounted) this.units += by
     this.accountOf(seat).units += by
+    const ofFeature = this.featureAccountOf(seat)
+    if (ofFeature !== undefined) ofFeature.units += by
     this.#countSubject(pool, seat.subject, by)
     if (by < 0 && pool.ceiling > pool.inForce) pool.ceiling = Math.max(pool.inForce, pool.used)
     if (seat.key !== undefined && pool.queue.size > 0) pool.queue.forgetHolds(seat.key)
@@ -125,6 +137,8 @@ export class Tally {
     const ms = this.#core.timeMs - seat.accruedMs
     if (ms <= 0) return
     this.#usage.accrue(this.accountOf(seat), seat.units, ms)
+    const ofFeature = this.featureAccountOf(seat)
+    if (ofFeature !== undefined) this.#usage.accrue(ofFeature, seat.units, ms)
     seat.accruedMs = this.#core.timeMs
     this.#core.rows.mark(seat)
   }

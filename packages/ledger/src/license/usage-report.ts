@@ -39,10 +39,12 @@ export function usageReport(
 ): { readonly rows: readonly UsageView[]; readonly next?: string } {
   const sums = new Sums(read.by, nameOf)
   const isWanted = (hour: number): boolean => hour * HOUR_MS >= read.fromMs && hour * HOUR_MS < read.toMs
-  for (const [hour, rows] of log.hours()) {
+  const byFeature = read.by === 'feature'
+  for (const [hour, rows] of log.hours({ byFeature })) {
     if (isWanted(hour)) for (const row of rows) sums.addRow(row)
   }
   for (const use of running) {
+    if (byFeature && use.feature === '') continue
     for (let from = nowMs - use.ms; from < nowMs; ) {
       const hour = Math.floor(from / HOUR_MS)
       const to = Math.min(nowMs, (hour + 1) * HOUR_MS)
@@ -145,7 +147,7 @@ class Sums {
     const key = this.#keyOf(use, hour)
     let sum = this.#sums.get(key)
     if (sum === undefined) {
-      const hasProduct = this.#by === 'product' || this.#by === 'companyProduct'
+      const hasProduct = this.#by === 'product' || this.#by === 'companyProduct' || this.#by === 'feature'
       const name = hasProduct ? this.#nameOf(use.product) : key
       sum = { name, unitMs: 0, checkouts: 0, peak: 0, peakConnections: 0, denials: {} }
       this.#sums.set(key, sum)
@@ -153,7 +155,7 @@ class Sums {
     return sum
   }
 
-  #keyOf({ product, user, company }: Consumer & { readonly product: number }, hour: number): string {
+  #keyOf({ product, user, company, feature }: Consumer & { readonly product: number }, hour: number): string {
     switch (this.#by) {
       case 'product':
         return String(product)
@@ -166,7 +168,7 @@ class Sums {
       case 'companyProduct':
         return `${company}/${product}`
       case 'feature':
-        return ''
+        return `${feature}/${product}`
     }
   }
 }

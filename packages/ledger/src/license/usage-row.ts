@@ -5,11 +5,14 @@ import type { UsageRowValue } from './row-shapes.ts'
 export interface Consumer {
   readonly user: string
   readonly company: string
+  /** The use counts for this feature. The company is empty then, and so is the user, except in refusals. */
+  readonly feature?: string | undefined
 }
 
 /**
  * The use of a pool by one consumer in one hour, or the peaks of the pool in that hour. Row
- * `h/<hour>/<pool>/<user>\0<company>`, or without consumer for peaks.
+ * `h/<hour>/<pool>/<user>\0<company>`, or without consumer for peaks. The same use is counted a second time by feature, in
+ * `h/<hour>/<pool>/<user>\0\0<feature>`.
  */
 export class UsageRow implements Row {
   readonly key: string
@@ -17,6 +20,7 @@ export class UsageRow implements Row {
   readonly product: number
   readonly user: string
   readonly company: string
+  readonly feature: string
   readonly isPeak: boolean
   unitMs = 0
   checkouts = 0
@@ -33,6 +37,7 @@ export class UsageRow implements Row {
     this.product = product
     this.user = consumer?.user ?? ''
     this.company = consumer?.company ?? ''
+    this.feature = consumer?.feature ?? ''
     this.isPeak = consumer === undefined
   }
 
@@ -43,6 +48,6 @@ export class UsageRow implements Row {
   rowValue(): UsageRowValue {
     const { product, user, company, isPeak, unitMs, checkouts, peak, peakConnections } = this
     const row = { product, user, company, isPeak, unitMs, checkouts, peak, peakConnections }
-    return { ...row, denials: { ...this.denials } }
+    return { ...row, denials: { ...this.denials }, ...(this.feature !== '' && { feature: this.feature }) }
   }
 }

@@ -1,6 +1,7 @@
 import type { LedgerCause } from '@tranca/protocol'
 import type { Core } from '../core.ts'
 import type { HashTable } from '../hash-table.ts'
+import { FEATURE_LEVEL } from '../levels.ts'
 import { HOUR_MS } from './hours.ts'
 import { type Keeping, keptFromMs } from './keeping.ts'
 import type { PeakMeter } from './peak-meter.ts'
@@ -18,6 +19,12 @@ interface UsedPool {
   readonly accounts: HashTable<Account>
 }
 
+/** What usage needs to know of a refused request. */
+interface Refused {
+  readonly subject: Consumer
+  readonly feature: string
+}
+
 /** What was given in one hour while no member answered. */
 export interface UseAlone {
   readonly hourMs: number
@@ -30,6 +37,7 @@ export interface UseAlone {
 export class Account {
   readonly user: string
   readonly company: string
+  readonly feature: string | undefined
   readonly pool: UsedPool
   readonly key: string
   units = 0
@@ -40,6 +48,7 @@ export class Account {
     this.key = key
     this.user = consumer.user
     this.company = consumer.company
+    this.feature = consumer.feature
   }
 }
 
@@ -69,13 +78,23 @@ export class UsageLog {
   }
 
   accountOf(pool: UsedPool, consumer: Consumer): Account {
-    const key = `${consumer.user}\0${consumer.company}`
+    const key = accountKey(consumer)
     let account = pool.accounts.get(key)
     if (account === undefined) {
       account = new Account(pool, key, consumer)
       pool.accounts.set(key, account)
     }
     return account
+  }
+
+  /** The feature under which use is counted; '': none, or not all members count by features. */
+  countedFeature(feature: string): string {
+    return this.#core.level >= FEATURE_LEVEL ? feature : ''
+  }
+
+  /** The use of a pool by all who asked for a feature. */
+  featureAccountOf(pool: UsedPool, feature: string): Account {
+    return this.accountOf(pool, { user: '', company: '', feature })
   }
 
   /** A check-out of `units` more units. */
@@ -108,9 +127,21 @@ export class UsageLog {
     }
   }
 
-  denied(pool: UsedPool | undefined, product: number, consumer: Consumer, cause: LedgerCause): void {
+  denied(
+    pool: UsedPool | undefined,
+    product: number,
+    { subject, feature }: Refused,
+    cause: LedgerCause,
+  ): void {
+    this.#denied(pool, product, subject, cause)
+    // With the user, because reports count people.
+    if (this.countedFeature(feature) !== '')
+      this.#denied(pool, product, { user: subject.user, company: '', feature }, cause)
+  }
+
+  #denied(pool: UsedPool | undefined, product: number, consumer: Consumer, cause: LedgerCause): void {
     const id = pool?.id ?? `${product}/`
-    const key = `${id}/${consumer.user}\0${consumer.company}`
+    const key = `${id}/${accountKey(consumer)}`
     const row = this.#open(this.hour, product, key, consumer)
     if (row === undefined) return
     row.denials ??= {}
@@ -244,9 +275,13 @@ export class UsageLog {
     for (const rows of this.#hours.values()) yield* rows.values()
   }
 
-  /** Oldest first. */
-  *hours(): Generator<readonly [hour: number, rows: Iterable<UsageRow>]> {
-    for (const hour of this.#order) yield [hour, this.#hours.get(hour)!.values()]
+  /** Oldest first. The rows of features count the same use again, so a reader gets either them or all others. */
+  *hours({ byFeature = false } = {}): Generator<readonly [hour: number, rows: Iterable<UsageRow>]> {
+    for (const hour of this.#order) yield [hour, this.#rowsOf(hour, byFeature)]
+  }
+
+  *#rowsOf(hour: number, byFeature: boolean): Generator<UsageRow> {
+    for (const row of this.#hours.get(hour)!.values()) if ((row.feature !== '') === byFeature) yield row
   }
 
   restore(key: string, fields: UsageRowValue): void {
@@ -269,6 +304,11 @@ export class UsageLog {
     rows.set(row.key, row)
     this.rowCount += 1
   }
+}
+
+/** No name has a NUL, so the key of a feature is never that of a user. */
+function accountKey({ user, company, feature }: Consumer): string {
+  return feature === undefined ? `${user}\0${company}` : `${user}\0\0${feature}`
 }
 
 function consumerKey(account: Account): string {

@@ -11,7 +11,7 @@ import type { LedgerCause, RequestOf, ResultOf } from '@tranca/protocol'
 import type { KeyView } from '../contract.ts'
 import type { Core } from '../core.ts'
 import type { Hardlocks } from '../hardlock/hardlocks.ts'
-import { COUNTING_LEVEL } from '../levels.ts'
+import { COUNTING_LEVEL, FEATURE_LEVEL } from '../levels.ts'
 import type { Row, RowKey } from '../rows.ts'
 import { Calendar } from './calendar.ts'
 import { Deadline } from './deadline.ts'
@@ -69,6 +69,8 @@ export class Validity implements Row {
   #onlineMs = 0
   /** The first day, counted from 1970 in UTC, whose usage the vendor does not have; 0 = none was sent. */
   #sentDay = 0
+  /** What the accepted terms of use said about usage; '' = the vendor has not said it. */
+  #usageTerms = ''
   /** Why the last online validation failed. */
   #failure: Failure | undefined = undefined
   #restriction = ''
@@ -163,7 +165,11 @@ export class Validity implements Row {
   /** The vendor has validated the key, and signed the time. */
   validated(
     wallMs: number,
-    { signedMs, sentDay }: { readonly signedMs?: number; readonly sentDay?: number },
+    {
+      signedMs,
+      sentDay,
+      usageTerms,
+    }: { readonly signedMs?: number; readonly sentDay?: number; readonly usageTerms?: string },
   ): void {
     if (this.#core.level < COUNTING_LEVEL) {
       this.tell(wallMs)
@@ -174,6 +180,7 @@ export class Validity implements Row {
       this.#onlineMs = this.nowMs()
       this.#failure = undefined
       if (sentDay !== undefined) this.#sentDay = sentDay
+      if (usageTerms !== undefined && this.#core.level >= FEATURE_LEVEL) this.#usageTerms = usageTerms
     }
     this.#core.rows.mark(this)
     this.refresh()
@@ -361,6 +368,7 @@ export class Validity implements Row {
       ...(this.#onlineMs > 0 && { onlineMs: this.#onlineMs }),
       ...(this.#sentDay > 0 && { sentDay: this.#sentDay }),
       ...(this.#failure !== undefined && { failure: this.#failure }),
+      ...(this.#usageTerms !== '' && { usageTerms: this.#usageTerms }),
     }
   }
 
@@ -380,6 +388,7 @@ export class Validity implements Row {
       ...(this.#onlineMs > 0 && { onlineMs: this.#onlineMs }),
       ...(this.#sentDay > 0 && { sentDay: this.#sentDay }),
       ...(this.#failure !== undefined && { failure: this.#failure }),
+      ...(this.#usageTerms !== '' && { usageTerms: this.#usageTerms }),
     }
   }
 
@@ -388,6 +397,7 @@ export class Validity implements Row {
     this.#calendar.restore(row)
     this.#onlineMs = row.onlineMs ?? 0
     this.#sentDay = row.sentDay ?? 0
+    this.#usageTerms = row.usageTerms ?? ''
     this.#failure = row.failure
     this.#validatedMs = row.validatedMs
     this.#restriction = row.restriction

@@ -1,7 +1,7 @@
 import { FieldError, memberField } from '../field-error.ts'
 import { checkKeyFile, type KeyFile } from '../key-file.ts'
 import { EMERGENCY_NUMBER_MAX, TEXT_BYTES_MAX } from '../limits.ts'
-import { type Check, day, instant, integer, oneOf, optional, record, text } from '../shape.ts'
+import { boolean, type Check, day, instant, integer, oneOf, optional, record, text } from '../shape.ts'
 import { checkNonce } from '../validation.ts'
 import { checkInstallationId } from './installation-id.ts'
 import { type ActivationCause, type ActivationRefusal, activationCauses } from './refusals.ts'
@@ -25,6 +25,8 @@ export interface ActivationAnswer {
   readonly notice?: ActivationCause
   /** Emergency keys that are left in these three months. */
   readonly emergencyLeft?: number
+  /** Whether the terms that the customer has accepted require usage. Only for a request with `trustedKeys`: older clusters refuse it. */
+  readonly needsUsage?: boolean
 }
 
 const line = text({ bytesMax: TEXT_BYTES_MAX })
@@ -49,6 +51,7 @@ const checkAnswerShape = record<ActivationAnswer>({
   ),
   notice: optional(oneOf(activationCauses)),
   emergencyLeft: optional(integer({ min: 0, max: EMERGENCY_NUMBER_MAX })),
+  needsUsage: optional(boolean),
 })
 
 /** Shape of an answer; throws a `FieldError`. */

@@ -37,6 +37,8 @@ export class StandInService {
   /** Of refreshes. */
   readonly verdicts: Verdict[] = []
   products: readonly Product[]
+  /** What the accepted terms say; undefined: an older service, which does not say it. */
+  needsUsage: boolean | undefined
   validDays = 30
   /** With it, everything is refused so. */
   refusal: ActivationRefusal | undefined
@@ -61,8 +63,19 @@ export class StandInService {
     const isSigned = publicKey !== undefined && verifyRequest(read.request, publicKey).ok
     const judged = isSigned ? this.#judge(request) : this.#blocked()
     const { kind: to, installationId, nonce } = request
+    const { needsUsage } = this
+    const terms = needsUsage !== undefined && request.trustedKeys !== undefined && { needsUsage }
     const answeredAt = new Date(this.#wallMs()).toISOString()
-    const answer = { format: 1, kind: 'answer', to, installationId, nonce, answeredAt, ...judged } as const
+    const answer = {
+      format: 1,
+      kind: 'answer',
+      to,
+      installationId,
+      nonce,
+      answeredAt,
+      ...judged,
+      ...terms,
+    } as const
     const status = judged.refusal === undefined ? 200 : activationRefusals[judged.refusal.cause].status
     return { status, body: JSON.stringify(signAnswer(answer, this.vendor.privateKeyPem)) }
   }

@@ -38,8 +38,8 @@ export interface MonitorOptions {
   readonly tellHistory?: TellHistory
   /** Default: what members say stays in English. */
   readonly translate?: Translate
-  /** Whether the cluster reports its use to the vendor, as the configuration says. */
-  readonly sendsUsage?: boolean
+  /** Whether the cluster reports its use to the vendor, as the configuration says. Default: as the terms say. */
+  readonly sendsUsage?: boolean | undefined
 }
 
 /** What the pages need of a gateway beyond the API for programs. */
@@ -149,7 +149,7 @@ function lists(
   history: HistoryReader,
   {
     tellHistory = ({ kind, name, value }) => [kind, name, value].filter((part) => part !== '').join(' '),
-    sendsUsage = false,
+    sendsUsage,
   }: MonitorOptions,
 ): readonly ExtraRoute[] {
   const peakHours = new Reading(
@@ -203,7 +203,7 @@ function lists(
     listRoute({
       name: 'usage',
       listing: usage,
-      choices: { days: periods, by: ['company', 'user', 'product', 'hour'] },
+      choices: { days: periods, by: ['company', 'user', 'product', 'feature', 'hour'] },
       read: async (admin, { choices: { days, by } }) => {
         const [{ value, atMs }, grants] = await Promise.all([
           readings.usage.get(admin, `${days} ${by}`),

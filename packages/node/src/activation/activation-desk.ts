@@ -1,5 +1,5 @@
 import type { Ledger, Result } from '@tranca/ledger'
-import { formatKeyFile } from '@tranca/license-key'
+import { formatKeyFile, sendsUsage, usageTermsOf } from '@tranca/license-key'
 import {
   type ActivationAnswer,
   type ActivationRequest,
@@ -34,6 +34,9 @@ import {
   type VendorChoice,
 } from './vendor-choice.ts'
 
+/** Below this feature level, the log cannot hold what the terms say about usage. */
+const USAGE_TERMS_LEVEL = 4
+
 /** Requests of administrators about the identity of the cluster. */
 export type ActivationAdminRequest = Extract<AdminRequest, { op: `activation.${string}` }>
 
@@ -41,7 +44,8 @@ export interface ActivationDeskOptions {
   readonly ledger: () => Ledger
   readonly configured: Configured
   readonly line: VendorLine
-  readonly sendsUsage: boolean
+  /** What the configuration says; undefined: the terms of use decide. */
+  readonly sendsUsage: boolean | undefined
   readonly sender: () => Sender
   readonly usage: () => UsageReport
   readonly wallMs: () => number
@@ -244,7 +248,7 @@ export class ActivationDesk {
 
   /** The pending request, or a new one, which is in the log from then on. */
   async #refreshRequest(
-    sendUsage = this.#options.sendsUsage,
+    isUsageAsked = false,
   ): Promise<{ ok: true; signed: SignedRequest<RefreshRequest>; sentDay: number | undefined } | Refusal> {
     const { ledger, propose, randomBytes, sender, usage, wallMs } = this.#options
     if (!isSpeaking(ledger())) return refuse('notActivated')
@@ -256,7 +260,8 @@ export class ActivationDesk {
     if (!asked.ok) return asked
     const { identity } = ledger()
     if (identity?.binding === undefined || identity.asked === undefined) return refuse('uncertain')
-    const report = sendUsage ? usage() : undefined
+    const hasUsage = isUsageAsked || sendsUsage(this.#options.sendsUsage, this.#validity())
+    const report = hasUsage ? usage() : undefined
     const { serial, installationId } = this.#validity()
     const lent = lentUnits(ledger())
     const signed = refreshRequestOf(
@@ -348,7 +353,13 @@ export class ActivationDesk {
       const signedMs = Date.parse(answer.answeredAt)
       const { calendarMs: wallMs } = this.#validity()
       const day = sentDay === undefined ? {} : { sentDay }
-      const validated = await propose({ op: 'license.validated', wallMs, signedMs, ...day })
+      const validated = await propose({
+        op: 'license.validated',
+        wallMs,
+        signedMs,
+        ...day,
+        ...this.#termsOf(answer),
+      })
       if (!validated.ok) return validated
     }
     const { notice, emergencyLeft } = answer
@@ -361,6 +372,12 @@ export class ActivationDesk {
         ...(emergencyLeft !== undefined && { emergencyLeft }),
       },
     }
+  }
+
+  #termsOf({ needsUsage }: ActivationAnswer): { readonly usageTerms?: string } {
+    const { ledger, sendsUsage: configured } = this.#options
+    if (needsUsage === undefined || ledger().level < USAGE_TERMS_LEVEL) return {}
+    return { usageTerms: usageTermsOf(configured, needsUsage) }
   }
 
   #unchanged(): Extract<Result, { ok: true }> {

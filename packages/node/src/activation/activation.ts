@@ -49,7 +49,7 @@ export class Activation implements Part {
     const { config, environment, ledger, members } = context
     const { clock, fetch, random } = environment
     const service = config.license?.validation
-    const { url, alternativeUrl, hour = DEFAULT_HOUR, sendUsage = false, timeoutMs = 10_000 } = service ?? {}
+    const { url, alternativeUrl, hour = DEFAULT_HOUR, sendUsage, timeoutMs = 10_000 } = service ?? {}
     this.#hour = hour
     this.#configured = { vendor, urls: [url, alternativeUrl].filter((each) => each !== undefined) }
     this.#line = new VendorLine({ clock, fetch, proxy: vendor?.proxy, timeoutMs })
@@ -132,6 +132,11 @@ export class Activation implements Part {
       // Nobody loses a unit, but no more are granted until the number fits.
       if (reducedBelowUse.length > 0) {
         logger.warn({ serial, reducedBelowUse }, 'the new license has fewer units than are in use')
+      }
+      if (this.#validity().usageTerms === 'withheld') {
+        logger.warn(
+          'the terms of use require usage, but license.validation.sendUsage is false: none was sent',
+        )
       }
       this.#ports.ended('validated')
       return

@@ -79,8 +79,8 @@ const validation = z
     proxyCa: path.optional(),
     /** File with `user:password` for the proxy, which only the node's user may read. Relative to the configuration file. */
     proxyLoginFile: path.optional(),
-    /** Whether sums of what was used, by product and day, go with it. */
-    sendUsage: z.boolean().default(false),
+    /** Whether sums of what was used, by product and day, go with it. Absent: if the accepted terms of use require them. */
+    sendUsage: z.boolean().optional(),
   })
   // The complaint is about the whole, whose value is not quoted: the address may hold a secret.
   .superRefine(({ url, alternativeUrl, proxy, proxyLoginFile }, context) => {

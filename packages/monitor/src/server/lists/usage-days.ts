@@ -1,5 +1,5 @@
 import type { ResultOf } from '@tranca/client'
-import { USAGE_DAYS_SENT_MAX } from '@tranca/license-key'
+import { sendsUsage, USAGE_DAYS_SENT_MAX } from '@tranca/license-key'
 import type { Listing } from '@tranca/web/server'
 import type { Usage } from '../readings.ts'
 import { unitHoursOf } from './usage.ts'
@@ -7,7 +7,7 @@ import { unitHoursOf } from './usage.ts'
 const dayMs = 24 * 3_600_000
 
 /**
- * What the vendor knows of a day: `today` is not over, `off` is not sent because of the configuration, and `notSent` never
+ * What the vendor knows of a day: `today` is not over, `off` is not sent because of the configuration or the terms, and `notSent` never
  * will be: it was over before the cluster began to send, or has waited for too long.
  */
 export type Sending = 'today' | 'transmitted' | 'pending' | 'refused' | 'off' | 'notSent'
@@ -39,10 +39,10 @@ export const usageDays: Listing<UsageDay> = {
 /** What the cluster knows about its reports to the vendor. */
 export type Reports = Pick<
   ResultOf<'license.validity'>,
-  'calendarMs' | 'validatedMs' | 'sentDay' | 'failure'
+  'calendarMs' | 'validatedMs' | 'sentDay' | 'failure' | 'usageTerms'
 > & {
-  /** The configuration allows them. */
-  readonly sendsUsage: boolean
+  /** What the configuration says; undefined: the terms of use decide. */
+  readonly sendsUsage: boolean | undefined
 }
 
 /** @param hours the use of whole days (UTC), by hour */
@@ -68,9 +68,10 @@ export function usageDaysOf(hours: readonly Usage[], reports: Reports): readonly
 }
 
 /** @param day since 1970 */
-function sendingOf(day: number, { calendarMs, validatedMs, sentDay, failure, sendsUsage }: Reports): Sending {
+function sendingOf(day: number, reports: Reports): Sending {
+  const { calendarMs, validatedMs, sentDay, failure } = reports
   if (sentDay !== undefined && day < sentDay) return 'transmitted'
-  if (!sendsUsage) return 'off'
+  if (!sendsUsage(reports.sendsUsage, reports)) return 'off'
   // Without a license key there is nothing to validate.
   if (calendarMs === 0) return 'notSent'
   const today = Math.floor(calendarMs / dayMs)

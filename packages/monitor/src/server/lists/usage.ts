@@ -2,7 +2,7 @@ import type { Column, Listing } from '@tranca/web/server'
 import type { Grant, Usage, UsageBy } from '../readings.ts'
 import { rowId } from '../row-id.ts'
 
-/** Use by one product, user, company or hour. */
+/** Use by one product, feature, user, company or hour. */
 export interface UsageRow extends Usage {
   readonly id: string
   readonly unitHours: number
@@ -58,14 +58,22 @@ export function usageRows(
   }
   return rows.map((row) => ({
     ...row,
+    ...(by === 'feature' && { name: featureName(row) }),
     id: rowId(row.key),
     inUse: inUse.get(row.key) ?? 0,
     unitHours: unitHoursOf(row),
   }))
 }
 
+/** `reports (Web service)`: a feature has a row for each product that it has used. */
+function featureName({ key, name }: Usage): string {
+  const [feature, product] = key.split('/')
+  return `${feature} (${name || product})`
+}
+
 function keyOf(grant: Grant, by: UsageBy): string {
   if (by === 'hour') return ''
+  if (by === 'feature') return `${grant.feature}/${grant.product}`
   return by === 'companyProduct' ? `${grant.company}/${grant.product}` : String(grant[by])
 }
 
