@@ -64,6 +64,21 @@ class Cores(unittest.TestCase):
                 tranca.count_cores(root)
             self.assertEqual(caught.exception.code, "coresUnknown")
 
+    def test_a_machine_takes_the_kind_that_fits(self):
+        for cores, architecture, kind in (
+            (1, "x86_64", "single"),
+            (1, "aarch64", "single"),
+            (2, "x86_64", "x86"),
+            (8, "AMD64", "x86"),
+            (2, "i686", "x86"),
+            (2, "aarch64", "other"),
+            (16, "ppc64le", "other"),
+        ):
+            self.assertEqual(tranca.processor_feature(cores, architecture), f"processor.{kind}")
+        with self.assertRaises(tranca.TrancaError) as caught:
+            tranca.processor_feature(0)
+        self.assertEqual(caught.exception.code, "invalid")
+
 
 class Pages(unittest.TestCase):
     def test_the_sql_of_the_pages_refuses_who_is_late(self):

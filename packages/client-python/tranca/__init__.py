@@ -13,7 +13,7 @@ from ._settler import DrawnNumber
 from ._table import table_statements
 from .client import Client, connect, tls
 from .connector import Connector
-from .cores import count_cores
+from .cores import count_cores, processor_feature
 from .database import Numbers
 from .errors import Closed, Refused, SessionLost, TrancaError, Unreachable
 from .owner import Grant, Lock, Number, Owner, Permits, spec
@@ -39,6 +39,7 @@ __all__ = [
     "Watch",
     "connect",
     "count_cores",
+    "processor_feature",
     "spec",
     "table_statements",
     "tls",

@@ -1,12 +1,14 @@
 """Counts the cores of this machine, for products that are licensed by cores."""
 
 import os
+import platform
 import re
 
 from .errors import TrancaError
 
 # What containers leave behind. Such a process sees the whole machine, whatever share of it is its own.
 _CONTAINER_MARKS = (".dockerenv", "run/.containerenv", "run/systemd/container")
+_X86 = re.compile(r"x86([-_]64)?|x64|amd64|ia32|i[3-6]86|i86pc", re.IGNORECASE)
 
 
 def count_cores(root="/"):
@@ -36,6 +38,21 @@ def count_cores(root="/"):
     if not cores:
         raise _unknown(f"{folder} shows no processor")
     return len(cores), f"linux: {len(cores)} cores in {len(processors)} processors"
+
+
+def processor_feature(cores: int, architecture: str = "") -> str:
+    """The feature for the kind of processor license that fits a machine: one core, several x86 cores, or several others.
+
+        cores, counted = count_cores()
+        owner.license(processor_feature(cores), host=socket.gethostname(), units=cores, about={"counted": counted})
+
+    `architecture` is as `uname -m` or Windows name it; the default is that of this machine.
+    """
+    if not isinstance(cores, int) or cores < 1:
+        raise TrancaError("invalid", f"cores is {cores!r}, expected a whole number above 0")
+    if cores == 1:
+        return "processor.single"
+    return "processor.x86" if _X86.fullmatch(architecture or platform.machine()) else "processor.other"
 
 
 def _read(folder, name):

@@ -12,6 +12,8 @@ export interface Cores {
 /** What containers leave behind. Such a process sees the whole machine, whatever share of it is its own. */
 const CONTAINER_MARKS = ['.dockerenv', 'run/.containerenv', 'run/systemd/container']
 
+const X86 = /^(x86([-_]64)?|x64|amd64|ia32|i[3-6]86|i86pc)$/i
+
 /**
  * Counts the cores of this machine for products of nature `processing`.
  *
@@ -44,6 +46,30 @@ export function countCores(root = '/'): Cores {
   }
   if (cores.size === 0) throw unknown(`${folder} shows no processor`)
   return { cores: cores.size, counted: `linux: ${cores.size} cores in ${processors.size} processors` }
+}
+
+/**
+ * The feature for the kind of processor license that fits a machine: one core on any platform, several x86 cores, or several
+ * other cores.
+ *
+ * ```ts
+ * const { cores, counted } = countCores()
+ * await owner.license(processorFeature(cores), { host: hostname(), units: cores, about: { counted } })
+ * ```
+ *
+ * @param architecture as Node.js, `uname -m` or Windows name it; default: that of this process
+ * @throws TrancaError `invalid` if `cores` is not a whole number above 0
+ */
+export function processorFeature(
+  cores: number,
+  architecture: string = process.arch,
+): 'processor.single' | 'processor.x86' | 'processor.other' {
+  if (!Number.isSafeInteger(cores) || cores < 1) {
+    const detail = { field: 'cores', value: cores, expected: 'a whole number above 0' }
+    throw new TrancaError('invalid', `cores is ${cores}, expected ${detail.expected}`, { detail })
+  }
+  if (cores === 1) return 'processor.single'
+  return X86.test(architecture) ? 'processor.x86' : 'processor.other'
 }
 
 function unknown(why: string): TrancaError {

@@ -1,5 +1,5 @@
 import t from 'tap'
-import { countCores } from '../src/index.ts'
+import { countCores, processorFeature } from '../src/index.ts'
 
 /** A machine with processors x cores, and threads for each core. */
 function machine(processors: number, cores: number, threads: number): object {
@@ -28,6 +28,23 @@ t.test('cores are physical ones, of all processors', (t) => {
     const found = countCores(t.testdir(machine(processors, cores, threads) as never))
     t.same(found, { cores: wanted, counted: `linux: ${wanted} cores in ${processors} processors` })
   }
+  t.end()
+})
+
+t.test('a machine takes the kind of processor license that fits it', (t) => {
+  const cases = [
+    [1, 'x64', 'processor.single'],
+    [1, 'arm64', 'processor.single'],
+    [2, 'x64', 'processor.x86'],
+    [2, 'ia32', 'processor.x86'],
+    [8, 'AMD64', 'processor.x86'],
+    [8, 'x86_64', 'processor.x86'],
+    [2, 'arm64', 'processor.other'],
+    [16, 's390x', 'processor.other'],
+  ] as const
+  for (const [cores, architecture, feature] of cases) t.equal(processorFeature(cores, architecture), feature)
+  t.equal(processorFeature(4), processorFeature(4, process.arch))
+  for (const cores of [0, 1.5, Number.NaN]) t.throws(() => processorFeature(cores), { code: 'invalid' })
   t.end()
 })
 

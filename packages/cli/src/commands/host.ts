@@ -1,4 +1,4 @@
-import { countCores, TrancaError } from '@tranca/client'
+import { countCores, processorFeature, TrancaError } from '@tranca/client'
 import type { Command } from 'commander'
 import { group, type Kit, leaf } from '../command-kit.ts'
 import { CliError } from '../errors.ts'
@@ -18,7 +18,11 @@ export function addHost(kit: Kit, program: Command): void {
     async ({ out, texts }) => {
       try {
         const found = countCores()
-        out.data(found, () => out.line(texts.get('say.cores', { ...found })))
+        const feature = processorFeature(found.cores)
+        out.data({ ...found, feature }, () => {
+          out.line(texts.get('say.cores', { ...found }))
+          out.say('say.processorFeature', { feature })
+        })
       } catch (error) {
         if (!(error instanceof TrancaError)) throw error
         throw new CliError('coresUnknown', error.message, error.detail)

@@ -1,9 +1,13 @@
 package tranca;
 
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /** Units of a licensed product. */
 public final class License extends Held {
+  private static final Pattern X86 =
+      Pattern.compile("x86([-_]64)?|x64|amd64|ia32|i[3-6]86|i86pc", Pattern.CASE_INSENSITIVE);
+
   private final long product;
   private final String status;
 
@@ -11,6 +15,22 @@ public final class License extends Held {
     super(session, "license.checkin", fields, result);
     product = (Long) result.get("product");
     status = (String) result.get("status");
+  }
+
+  /**
+   * The feature for the kind of processor license that fits this machine: one core, several x86 cores, or several others.
+   *
+   * @param cores physical ones, as `tranca host cores` counts them
+   */
+  public static String processorFeature(int cores) {
+    return processorFeature(cores, System.getProperty("os.arch"));
+  }
+
+  /** The same for another machine; `architecture` is as `uname -m` or Windows name it. */
+  public static String processorFeature(int cores, String architecture) {
+    if (cores < 1) throw new IllegalArgumentException("cores is " + cores + ", expected a whole number above 0");
+    if (cores == 1) return "processor.single";
+    return X86.matcher(architecture).matches() ? "processor.x86" : "processor.other";
   }
 
   /** Which product of the feature's list it is. */
