@@ -1,11 +1,21 @@
-import { id as anyId, boolean, mapOf, oneOf, optional, record as shape } from '@tranca/license-key/shape'
-import type { EulaState, Language } from '../api/index.ts'
+import {
+  id as anyId,
+  boolean,
+  integer,
+  mapOf,
+  oneOf,
+  optional,
+  record as shape,
+} from '@tranca/license-key/shape'
+import type { EulaState, Language, Question } from '../api/index.ts'
 import { record } from '../audit.ts'
 import { write } from '../mail/tell.ts'
-import { refusal, unknown } from '../refusals.ts'
+import { invalid, refusal, unknown } from '../refusals.ts'
 import type { DeedRoutes, ReadRoutes } from '../routes.ts'
 import { companyOf, type Visit } from '../server/visit.ts'
 import { type Db, json } from '../store/store.ts'
+import { textsOf } from '../texts/index.ts'
+import { COMPANY_SIZE, EMPLOYEES_MAX, optionalLines } from './company-size.ts'
 
 /** Refreshes go on for this time after new terms of use are in force. */
 const GRACE_MS = 30 * 86_400_000
@@ -22,13 +32,17 @@ export const eulaReads: Pick<ReadRoutes, 'eula'> = {
 export const eulaDeeds: Pick<DeedRoutes, 'acceptEula' | 'declineEula'> = {
   acceptEula: {
     for: 'administrator',
-    check: shape({ eula: anyId, choices: mapOf(boolean, { max: CHOICES_MAX }) }),
-    answer: (visit, { eula, choices }) => answerEula(visit, eula, true, choices),
+    check: shape<Question<'acceptEula'>>({
+      eula: anyId,
+      choices: mapOf(boolean, { max: CHOICES_MAX }),
+      employees: optional(integer({ min: 1, max: EMPLOYEES_MAX })),
+    }),
+    answer: (visit, question) => answerEula(visit, true, question),
   },
   declineEula: {
     for: 'administrator',
     check: shape({ eula: anyId }),
-    answer: (visit, { eula }) => answerEula(visit, eula, false, {}),
+    answer: (visit, { eula }) => answerEula(visit, false, { eula, choices: {} }),
   },
 }
 
@@ -65,6 +79,31 @@ export async function isEulaPending(
   return acceptance?.accepted !== true
 }
 
+/** Whether the terms that a customer has accepted require usage. Until newer terms are answered, the earlier answer holds. */
+export async function needsUsage(db: Db, customer: string, nowMs: number): Promise<boolean> {
+  const last = await db
+    .selectFrom('acceptances')
+    .innerJoin('eulas', 'eulas.id', 'acceptances.eula')
+    .select(['accepted', 'needsUsage'])
+    .where('customer', '=', customer)
+    .where('fromMs', '<=', nowMs)
+    .orderBy('fromMs', 'desc')
+    .limit(1)
+    .executeTakeFirst()
+  return last?.accepted === true && last.needsUsage
+}
+
+/** The size of the company, while the customer agrees to tell it. */
+export async function employeesOf(db: Db, customer: string): Promise<number | undefined> {
+  const told = await db
+    .selectFrom('acceptances')
+    .select('employees')
+    .where('customer', '=', customer)
+    .where('employees', 'is not', null)
+    .executeTakeFirst()
+  return told?.employees ?? undefined
+}
+
 async function eulaStateOf(visit: Visit, language: Language): Promise<EulaState> {
   const { service, company } = visit
   const { db } = service.store
@@ -93,7 +132,9 @@ async function eulaStateOf(visit: Visit, language: Language): Promise<EulaState>
     .where('eula', '=', eula.id)
     .where('customer', '=', customer)
     .executeTakeFirst()
-  const { accepted, ...given } = acceptance ?? { accepted: false }
+  const { accepted, ...answer } = acceptance ?? { accepted: false }
+  const employees = await employeesOf(db, customer)
+  const given = { ...answer, ...(employees !== undefined && { employees }) }
   return {
     ...state,
     eula: { id: eula.id, version: eula.version, text, mandatory, optional: lines, fromMs: eula.fromMs },
@@ -104,9 +145,8 @@ async function eulaStateOf(visit: Visit, language: Language): Promise<EulaState>
 
 async function answerEula(
   visit: Visit,
-  id: string,
   accepted: boolean,
-  choices: Readonly<Record<string, boolean>>,
+  { eula: id, choices, employees }: Question<'acceptEula'>,
 ): Promise<EulaState> {
   const { service, email, address, agent, person } = visit
   const { store, now } = service
@@ -118,10 +158,24 @@ async function answerEula(
   const eula = await currentEula(store.db, now())
   if (eula?.id !== id) throw unknown('eula', id)
   const text = eula.texts.find(({ language }) => language === person.language) ?? eula.texts[0]!
-  const known = new Set(text.optional.map((line) => line.id))
+  const lines = optionalLines(text.optional, textsOf(person.language).companySize.consent)
+  const known = new Set(lines.map((line) => line.id))
   for (const choice of Object.keys(choices)) if (!known.has(choice)) throw unknown('choice', choice)
+  if (employees !== undefined && choices[COMPANY_SIZE] !== true) {
+    throw invalid('employees', employees, `absent, or the consent in choices.${COMPANY_SIZE}`)
+  }
   await store.change(async (tx) => {
-    const acceptance = { email, atMs: now(), accepted, address, agent, choices: json(choices) }
+    // Only the last answer has the number, and neither audit nor e-mail: withdrawn consent leaves nothing behind.
+    await tx.updateTable('acceptances').set({ employees: null }).where('customer', '=', customer).execute()
+    const acceptance = {
+      email,
+      atMs: now(),
+      accepted,
+      address,
+      agent,
+      choices: json(choices),
+      employees: employees ?? null,
+    }
     await tx
       .insertInto('acceptances')
       .values({ eula: id, customer, ...acceptance })
@@ -130,7 +184,7 @@ async function answerEula(
     const action = accepted ? 'acceptEula' : 'declineEula'
     await record(tx, { by: email, action, customer, target: id, detail: { choices, address } }, now())
     if (!accepted) return
-    const chosen = text.optional.filter((line) => choices[line.id]).map((line) => line.text)
+    const chosen = lines.filter((line) => choices[line.id]).map((line) => line.text)
     await write(service, tx, { email, language: person.language }, 'eula', {
       name: person.name,
       customer: customerName,

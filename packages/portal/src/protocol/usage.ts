@@ -24,9 +24,15 @@ export async function keepUsage(
   const rows = new Map(
     usage
       .filter(({ day, product }) => day >= first && day <= last && known.has(product))
-      .map(({ causes = {}, hours, ...row }) => [
+      .map(({ causes = {}, hours, features = {}, ...row }) => [
         `${row.day} ${row.product}`,
-        { installation: id, ...row, causes: json(causes), hours: hours === undefined ? null : json(hours) },
+        {
+          installation: id,
+          ...row,
+          causes: json(causes),
+          hours: hours === undefined ? null : json(hours),
+          features: json(features),
+        },
       ]),
   )
   if (rows.size === 0) return
@@ -41,6 +47,7 @@ export async function keepUsage(
         denied: e.ref('excluded.denied'),
         causes: e.ref('excluded.causes'),
         hours: e.ref('excluded.hours'),
+        features: e.ref('excluded.features'),
       })),
     )
     .execute()

@@ -1,7 +1,12 @@
 import type { Language } from '@tranca/web'
 import { en } from './en.ts'
-import { ptBr, type Texts } from './pt-br.ts'
+import { ptBr } from './pt-br.ts'
+import { usageEn } from './usage-en.ts'
+import { usagePtBr } from './usage-pt-br.ts'
 
-export type { Texts } from './pt-br.ts'
+const portuguese = { ...ptBr, ...usagePtBr }
+const english: Texts = { ...en, ...usageEn }
 
-export const textsOf = (language: Language): Texts => (language === 'pt-BR' ? ptBr : en)
+export type Texts = typeof portuguese
+
+export const textsOf = (language: Language): Texts => (language === 'pt-BR' ? portuguese : english)

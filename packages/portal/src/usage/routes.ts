@@ -9,6 +9,7 @@ import type { DeedRoutes, ListRoutes, ReadRoutes } from '../routes.ts'
 import { companyOf } from '../server/visit.ts'
 import type { Service } from '../service.ts'
 import { demandOf, type HourUse } from './demand.ts'
+import { featureUses } from './features.ts'
 
 const DAY_MS = 86_400_000
 const HOUR_MS = 3_600_000
@@ -40,7 +41,11 @@ async function demandsOf(service: Service, customer: string, days: number): Prom
     products.set(product, use)
     use.add(row)
   }
-  return [...products.values()].map((use) => use.demand())
+  const catalog = await catalogOf(service.store.db)
+  return [...products.values()].map((use) => {
+    const features = featureUses(use.features, catalog)
+    return { ...use.demand(), ...(features.length > 0 && { features }) }
+  })
 }
 
 /** Adds up the rows of one product. */
@@ -49,12 +54,14 @@ class ProductUse {
   readonly #causes: Record<string, number> = {}
   readonly #days = new Map<string, HourUse>()
   readonly #hours = new Map<string, HourUse>()
+  readonly features: StoredUse['features'][] = []
 
   constructor(of: Pick<Demand, 'product' | 'name' | 'contracted'>) {
     this.#of = of
   }
 
-  add({ day, peak, denied, causes, hours, utcOffsetMinutes }: StoredUse): void {
+  add({ day, peak, denied, causes, hours, features, utcOffsetMinutes }: StoredUse): void {
+    this.features.push(features)
     add(this.#days, day, { day, peak, denied })
     for (const [cause, count] of Object.entries(causes)) {
       this.#causes[cause] = (this.#causes[cause] ?? 0) + count
@@ -128,13 +135,14 @@ export const usageLists: Pick<ListRoutes, 'usage'> = {
     listing,
     rows: async (visit) => {
       const rows = await usageOf(visit.service, companyOf(visit).customer, LISTED_DAYS)
-      return rows.map(({ hours, utcOffsetMinutes, ...row }) => row)
+      return rows.map(({ hours, features, utcOffsetMinutes, ...row }) => row)
     },
   },
 }
 
 interface StoredUse extends UsageRow {
   readonly hours: NonNullable<UsageDay['hours']> | null
+  readonly features: NonNullable<UsageDay['features']>
   readonly utcOffsetMinutes: number
 }
 

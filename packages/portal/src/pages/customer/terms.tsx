@@ -1,6 +1,7 @@
-import { Empty, Notice, Pairs, Panel, toast, useLive } from '@tranca/web'
+import { Empty, Notice, Pairs, Panel, TextField, toast, useLive } from '@tranca/web'
 import { useState } from 'preact/hooks'
 import type { Eula, EulaState } from '../../api/index.ts'
+import { COMPANY_SIZE, optionalLines } from '../../contracts/company-size.ts'
 import { AskDialog } from '../ask-dialog.tsx'
 import { act, read, usePortal } from '../context.ts'
 import { PageHead } from '../page-head.tsx'
@@ -39,10 +40,15 @@ function Terms({ eula, state }: { eula: Eula; state: EulaState }) {
   const [choices, setChoices] = useState<Readonly<Record<string, boolean>>>({ ...acceptance?.choices })
   const [problem, setProblem] = useState('')
   const [isDeclining, setDeclining] = useState(false)
+  const size = texts.companySize
+  const [typed, setTyped] = useState(String(acceptance?.employees ?? ''))
+  const hasSize = choices[COMPANY_SIZE] === true && typed !== ''
+  const isWrong = hasSize && !/^[1-9]\d*$/.test(typed)
   const accept = async () => {
+    if (isWrong) return
     setProblem('')
     try {
-      await act('acceptEula', { eula: eula.id, choices })
+      await act('acceptEula', { eula: eula.id, choices, ...(hasSize && { employees: Number(typed) }) })
       toast(words.accepted, words.mailed(me.email))
       onMe(await read('me', {}))
       refresh()
@@ -97,20 +103,30 @@ function Terms({ eula, state }: { eula: Eula; state: EulaState }) {
               </ul>
             </div>
           )}
-          {eula.optional.length > 0 && (
-            <fieldset class="choices" disabled={!mayAccept}>
-              <legend class="label">{words.optional}</legend>
-              {eula.optional.map(({ id, text }) => (
-                <label class="choice" key={id}>
-                  <input
-                    type="checkbox"
-                    checked={choices[id] === true}
-                    onChange={(event) => setChoices({ ...choices, [id]: event.currentTarget.checked })}
-                  />
-                  <span>{text}</span>
-                </label>
-              ))}
-            </fieldset>
+          <fieldset class="choices" disabled={!mayAccept}>
+            <legend class="label">{words.optional}</legend>
+            {optionalLines(eula.optional, size.consent).map(({ id, text }) => (
+              <label class="choice" key={id}>
+                <input
+                  type="checkbox"
+                  checked={choices[id] === true}
+                  onChange={(event) => setChoices({ ...choices, [id]: event.currentTarget.checked })}
+                />
+                <span>{text}</span>
+              </label>
+            ))}
+          </fieldset>
+          {choices[COMPANY_SIZE] === true && (
+            <TextField
+              label={size.employees}
+              hint={size.hint}
+              inputMode="numeric"
+              maxLength={7}
+              disabled={!mayAccept}
+              value={typed}
+              error={isWrong ? size.noNumber : undefined}
+              onInput={(event) => setTyped(event.currentTarget.value.trim())}
+            />
           )}
           {problem !== '' && <Notice tone="bad" title={problem} />}
           {!mayAccept && <p>{words.whoMay(administrators.join(', '))}</p>}

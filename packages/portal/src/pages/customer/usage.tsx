@@ -3,6 +3,7 @@ import { useMemo, useState } from 'preact/hooks'
 import type { Demand } from '../../api/index.ts'
 import { to, usePortal } from '../context.ts'
 import { DemandPanel, mostNeeded } from '../demand-panel.tsx'
+import { FeaturesPanel } from '../features-panel.tsx'
 import { ExportLink, PageHead } from '../page-head.tsx'
 import type { PageProps } from '../page-props.ts'
 import { Trouble } from '../trouble.tsx'
@@ -51,6 +52,7 @@ export function UsagePage({ query }: PageProps) {
               </div>
             </div>
             <DemandPanel products={products} linkOf={(product) => to('usage', { days, product })} />
+            <FeaturesPanel products={products} />
           </div>
         ))}
     </>
