@@ -10,6 +10,7 @@ import {
   verifyRequest,
 } from '@tranca/license-key/activation'
 import { record } from '../audit.ts'
+import { needsUsage } from '../contracts/eula.ts'
 import { lockInstallation } from '../installations/authorize.ts'
 import { emergencyKey } from '../installations/emergency.ts'
 import { release } from '../installations/losses.ts'
@@ -85,7 +86,10 @@ async function outcomeOf(service: Service, request: SignedRequest, isOffline: bo
     const outcome = strangerIn(found, request) ?? (await work(service, tx, found, request.body, isOffline))
     if (outcome.refusal !== undefined)
       await keepRefusal(service, tx, found, request.body, outcome.refusal.cause)
-    return outcome
+    // Only a cluster that names its trusted keys is new enough to read what the terms say.
+    const isTold = request.body.trustedKeys !== undefined && (kind === 'activate' || kind === 'refresh')
+    if (!isTold || outcome.refusal !== undefined) return outcome
+    return { ...outcome, needsUsage: await needsUsage(tx, found.installation.customer, service.now()) }
   })
 }
 

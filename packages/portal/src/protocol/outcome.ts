@@ -10,6 +10,7 @@ export interface Outcome {
   readonly key?: KeyFile
   readonly notice?: ActivationCause
   readonly emergencyLeft?: number
+  readonly needsUsage?: boolean
 }
 
 export interface Found {
