@@ -647,6 +647,27 @@ await t.test('the key says which namespaces are not production, whatever their s
   t.match(sessions.at(-1), { namespace: 'teste', installation: 'homologation', grants: 1 })
 })
 
+await t.test('a key for homologation has no units of production, in any namespace', async (t) => {
+  const namespaces = [{ namespace: '*', installation: 'homologation' }]
+  const made = new LicenseWorld().raise()
+  made.install(keyBody([{ id: 4000, quantity: 2 }], FEATURES, { namespaces }))
+  const totals = () => [made.view(4000, 'production').total, made.view(4000, 'homologation').total]
+  const erp = made.open('erp', { namespace: 'filial', installation: 'production' })
+  t.strictSame(totals(), [2, 2], 'members of level 3 take * for a name')
+  made.begin()
+  made.ledger.applyDuty({ op: 'level.raised', level: 4 })
+  t.strictSame(totals(), [0, 2])
+  take(erp, 4000, { user: 'ana' })
+  made.failOver()
+  t.strictSame(totals(), [0, 2])
+  const other = made.open('other', { namespace: 'matriz', installation: 'production' })
+  take(other, 4000, { user: 'bia' })
+  t.strictSame([made.used(4000), made.view(4000, 'homologation').used], [0, 2])
+  t.equal(outcome(checkout(other, 4000, { user: 'caio' })), 'exhausted')
+  made.install(keyBody([{ id: 4000, quantity: 2 }], FEATURES, { serial: 2 }))
+  t.strictSame(totals(), [2, 2], 'another key opens production again')
+})
+
 await t.test('units that come back with the calendar come back in one order at all members', async (t) => {
   const ended = [false, true].map((isRestored) => {
     const { world: made, erp } = world([{ id: 4000, quantity: 20 }])

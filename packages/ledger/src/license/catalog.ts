@@ -59,6 +59,11 @@ export class Catalog {
     return this.#namespaces.size > 0
   }
 
+  /** The type of all sessions, if the key binds the namespace `*`: the whole cluster is of this type. */
+  get soleInstallation(): Installation | undefined {
+    return this.#namespaces.get('*')
+  }
+
   /** @param said by the client: it counts only if the key says nothing about namespaces */
   installationOf(namespace: string, said: Installation): Installation {
     return this.bindsNamespaces ? (this.#namespaces.get(namespace) ?? 'production') : said

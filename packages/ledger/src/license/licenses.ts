@@ -24,6 +24,9 @@ import { Tally } from './tally.ts'
 import { UsageLog } from './usage.ts'
 import { Validity } from './validity.ts'
 
+/** From this feature level, a key that binds the namespace `*` gives the whole cluster one installation type. */
+const SOLE_INSTALLATION_LEVEL = 4
+
 /**
  * All licenses. The key lists products (`catalog`). Their units in use are `seats`, and the `tally` counts
  * them. Owners hold `grants`. Each operation has its own file.
@@ -86,7 +89,11 @@ export class Licenses {
 
   /** The installation type of a session. */
   installationOf(namespace: string, said: Installation): Installation {
-    return this.isStrict ? this.catalog.installationOf(namespace, said) : said
+    return this.#soleInstallation ?? (this.isStrict ? this.catalog.installationOf(namespace, said) : said)
+  }
+
+  get #soleInstallation(): Installation | undefined {
+    return this.core.level >= SOLE_INSTALLATION_LEVEL ? this.catalog.soleInstallation : undefined
   }
 
   /** After another key, or when all members know this rule. */
@@ -147,6 +154,11 @@ export class Licenses {
     const spell = (subject: Subject): Subject => this.subjectOf(subject)
     this.seats.respell(pool, spell)
     const rules = pool.listed ? this.book.of(pool.product) : []
+    // A cluster for homologation has no units of production, also none to lend.
+    if ((this.#soleInstallation ?? pool.installation) !== pool.installation) {
+      pool.total = pool.delegated
+      pool.distributed = pool.delegated > 0
+    }
     // Lent units open no overdraft.
     let overdraft = pool.total > pool.delegated ? pool.spec.overdraft : 0
     for (const rule of rules) if (rule.kind === 'overdraft') overdraft = Math.min(overdraft, rule.amount!)
