@@ -29,14 +29,14 @@ function row(contracted: number, units: readonly number[]): LicenseRow {
 
 t.test('the sums of a row follow what is typed', async (t) => {
   const cases = [
-    { typed: {}, distributed: 50, production: 45, changes: 0, problem: undefined },
-    { typed: { 2: '15' }, distributed: 60, production: 55, changes: 1, problem: undefined },
-    { typed: { 2: '16' }, distributed: 61, production: 56, changes: 1, problem: 'over' },
-    { typed: { 0: '', 1: ' 7 ' }, distributed: 12, production: 5, changes: 2, problem: undefined },
-    { typed: { 0: '4O' }, distributed: 10, production: 5, changes: 1, problem: 'noNumber' },
-    { typed: { 0: '-1' }, distributed: 10, production: 5, changes: 1, problem: 'noNumber' },
-    { typed: { 0: '9999999999' }, distributed: 10, production: 5, changes: 1, problem: 'noNumber' },
-    { typed: { 0: '40' }, distributed: 50, production: 45, changes: 0, problem: undefined },
+    { typed: {}, distributed: 50, homologation: 45, changes: 0, problem: undefined },
+    { typed: { 2: '15' }, distributed: 60, homologation: 55, changes: 1, problem: undefined },
+    { typed: { 2: '16' }, distributed: 61, homologation: 56, changes: 1, problem: 'over' },
+    { typed: { 0: '', 1: ' 7 ' }, distributed: 12, homologation: 5, changes: 2, problem: undefined },
+    { typed: { 0: '4O' }, distributed: 10, homologation: 5, changes: 1, problem: 'noNumber' },
+    { typed: { 0: '-1' }, distributed: 10, homologation: 5, changes: 1, problem: 'noNumber' },
+    { typed: { 0: '9999999999' }, distributed: 10, homologation: 5, changes: 1, problem: 'noNumber' },
+    { typed: { 0: '40' }, distributed: 50, homologation: 45, changes: 0, problem: undefined },
   ]
   const given = row(60, [40, 5, 5])
   for (const { typed, ...expected } of cases) {

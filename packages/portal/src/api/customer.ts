@@ -27,6 +27,12 @@ export interface Installation {
   readonly type: InstallationType
   readonly state: InstallationState
   readonly contract: string
+  readonly customer: string
+  readonly customerName: string
+  /** The time zone of its contract. */
+  readonly utcOffsetMinutes: number
+  /** Clones of its hardlock. */
+  readonly clones: number
   /** Absent: it has not been activated. */
   readonly cluster?: string
   readonly version?: string
@@ -224,6 +230,13 @@ export interface UsageRow {
   readonly denied: number
   /** Refusals by cause. */
   readonly causes: Readonly<Record<string, number>>
+  /** Use by feature, if the cluster has sent it. */
+  readonly features?: Readonly<
+    Record<
+      string,
+      { readonly unitMs: number; readonly checkouts: number; readonly peak: number; readonly denied: number }
+    >
+  >
   readonly installation: string
 }
 
@@ -267,6 +280,8 @@ export interface Demand {
     readonly peak: number
     readonly denied: number
   }[]
+  /** Units of the contract that were idle and would serve those who lacked one. Absent: none. */
+  readonly idle?: readonly { readonly product: number; readonly name: string; readonly units: number }[]
 }
 
 export interface EmergencyEntry {
@@ -285,6 +300,8 @@ export interface KeyDownload {
   readonly day?: string
   readonly number?: number
   readonly validUntil?: string
+  /** Products of which it gets less than its share now. */
+  readonly waiting?: readonly number[]
 }
 
 export interface OwnRequest {

@@ -24,7 +24,7 @@ const STRANGER_DAYS = 3
  * when its cause is gone.
  *
  * `facts` by kind: `duplicate` first, second; `stillRunning` cluster, until; `heldUnits` cluster, units, until; `restored`
- * see `restoredCases`; `refusedActivation` cause, cluster; `expiring` days; `noContact` days, cause;
+ * see `restoredCases`; `refusedActivation` cause, cluster; `notInstalled` days; `expiring` days; `noContact` days, cause;
  * `emergency` reason, number; `peak` percent; `mailFailed` to, error; `request` kind, text.
  */
 export async function casesOf(service: Service): Promise<readonly Case[]> {
@@ -78,7 +78,7 @@ export async function casesOf(service: Service): Promise<readonly Case[]> {
 }
 
 function installationCases(one: Shown, peak: number | undefined, nowMs: number): readonly Case[] {
-  const { state, lastRefusal, validUntil, lastRefreshMs, rivals } = one
+  const { state, lastRefusal, validUntil, lastRefreshMs, rivals, missedSinceMs } = one
   if (state === 'revoked') return []
   if (state === 'released') return goneCases(one, nowMs)
   const cases: Case[] = []
@@ -93,6 +93,10 @@ function installationCases(one: Shown, peak: number | undefined, nowMs: number):
     state !== 'duplicate'
   ) {
     cases.push(caseOf('refusedActivation', one, { cause: lastRefusal.type }, lastRefusal.atMs))
+  }
+  if (missedSinceMs !== undefined) {
+    const facts = { days: Math.floor((nowMs - missedSinceMs) / DAY_MS) }
+    cases.push(caseOf('notInstalled', one, facts, missedSinceMs, String(missedSinceMs)))
   }
   const days = validUntil === undefined ? undefined : daysUntil(validUntil, one.utcOffsetMinutes, nowMs)
   if (days !== undefined && days <= EXPIRING_DAYS) {

@@ -1,3 +1,4 @@
+import { sql } from 'kysely'
 import type { Db, Tx } from '../store/store.ts'
 import type { InstallationRow } from './state.ts'
 import { UNKNOWN } from './unknown-keys.ts'
@@ -31,6 +32,26 @@ export async function keepInstalled(
     .where('serial', '<', serials.installed)
     .execute()
   return serials
+}
+
+/** Removes the keys that ended before a day. Those that a cluster may have stay: its next request names one of them. */
+export async function forgetEndedKeys(db: Db, before: string): Promise<void> {
+  const newest = sql<number>`(select max(serial) from authorizations as own where own.installation = installations.id)`
+  await db
+    .deleteFrom('authorizations')
+    .where('validUntil', '<', before)
+    .where(({ not, exists, selectFrom }) =>
+      not(
+        exists(
+          selectFrom('installations')
+            .select('id')
+            .whereRef('id', '=', 'authorizations.installation')
+            .where('state', '!=', 'released')
+            .where((e) => e('authorizations.serial', 'in', [e.ref('installed'), e.ref('inUse'), newest])),
+        ),
+      ),
+    )
+    .execute()
 }
 
 /** The keys that went to the cluster of an installation. */

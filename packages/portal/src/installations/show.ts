@@ -9,9 +9,7 @@ import type { Db } from '../store/store.ts'
 import { heldUnits } from './losses.ts'
 import { type InstallationRow, stateOf } from './state.ts'
 
-export interface Shown extends DeskInstallation {
-  readonly utcOffsetMinutes: number
-}
+export type Shown = DeskInstallation
 
 /** Installations as the pages show them; without a filter: all. */
 export async function showInstallations(
@@ -93,7 +91,7 @@ function shown(
   row: InstallationRow,
   utcOffsetMinutes: number,
   nowMs: number,
-): Omit<Installation, 'units' | 'emergency'> {
+): Omit<Installation, 'units' | 'emergency' | 'customer' | 'customerName' | 'clones' | 'utcOffsetMinutes'> {
   const { binding, refusal, validUntil, lastRefreshMs, revoked, heardMs } = row
   return {
     id: row.id,

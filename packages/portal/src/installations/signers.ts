@@ -25,8 +25,8 @@ export async function signerOf(
 }
 
 /**
- * The vendor's keys that each cluster is known to accept. A cluster with a hardlock never says them: it accepts the key that
- * signed the license that it has reported, or else its last one.
+ * The vendor's keys that each cluster is known to accept. If a cluster has not shown any, as with a hardlock, it is the
+ * key that signed the license that it has reported, or else its last one.
  */
 export async function trustedByInstallation(
   db: Db,
@@ -41,6 +41,7 @@ export async function trustedByInstallation(
         .selectFrom('authorizations as signed')
         .select('signed.keyId')
         .whereRef('signed.installation', '=', 'installations.id')
+        .where('signed.keyId', '!=', '')
         .orderBy((e) => e('signed.serial', '=', e.ref('installations.installed')), 'desc')
         .orderBy('signed.serial', 'desc')
         .limit(1)
@@ -48,5 +49,10 @@ export async function trustedByInstallation(
     ])
     .$if(only !== undefined, (query) => query.where('id', '=', only!))
     .execute()
-  return new Map(rows.map(({ id, binding, keyId }) => [id, binding?.trust?.keyIds ?? (keyId ? [keyId] : [])]))
+  return new Map(
+    rows.map(({ id, binding, keyId }) => {
+      const known = binding?.trust?.keyIds ?? []
+      return [id, known.length > 0 || keyId === null ? known : [keyId]]
+    }),
+  )
 }

@@ -1,8 +1,7 @@
 import { loggerOf } from '@tranca/http/log'
 import { dayOf } from '@tranca/license-key'
-import { sharesOf, totalOf } from '@tranca/vendor/shares'
-import { heldOf } from '../contracts/held.ts'
-import { type StoredContract, sharedContract } from '../contracts/shares.ts'
+import { likelyKey } from '@tranca/vendor'
+import { sharedContract } from '../contracts/shares.ts'
 import type { Service } from '../service.ts'
 import { type Db, json, type Tx } from '../store/store.ts'
 import { lockInstallation } from './authorize.ts'
@@ -77,6 +76,7 @@ async function learn(service: Service, tx: Tx, id: string, issuedMs: number): Pr
   const newEmergencies = emergencies.filter((one) => one.serial > installation.serial)
   if (newEmergencies.length === serial - installation.serial) return false
   const today = dayOf(issuedMs, contract.utcOffsetMinutes)
+  const { units, development, counted } = likelyKey(await sharedContract(tx, contract, issuedMs), id)
   await tx
     .insertInto('authorizations')
     .values({
@@ -87,22 +87,12 @@ async function learn(service: Service, tx: Tx, id: string, issuedMs: number): Pr
       validUntil: contract.validUntil,
       issuedMs,
       reason: UNKNOWN,
-      units: json(likelyUnits(await sharedContract(tx, contract, issuedMs), id)),
+      units: json(units),
+      development: json(development),
+      counted,
     })
     .execute()
   return true
-}
-
-/** What it had by its last known keys, and at least what it should get. */
-function likelyUnits(contract: StoredContract, id: string): Readonly<Record<string, number>> {
-  const at = contract.installations.findIndex((one) => one.id === id)
-  if (at < 0) return {}
-  const units = { ...heldOf(contract.installations[at]!, contract.today).units }
-  for (const product of contract.products) {
-    const share = totalOf(sharesOf(contract, product)[at]!)
-    if (share > (units[product.id] ?? 0)) units[product.id] = share
-  }
-  return units
 }
 
 export interface UnknownKeys {

@@ -126,6 +126,8 @@ A última autorização vale até {until}. Dúvidas: {phone}.`,
       subject: '{alias}: nenhum registro de uso em 30 dias',
       text: `Os termos de uso pedem o envio do registro de uso. A instalação {alias} ({installation}) não envia nada há 30 dias.
 
+Um cluster com id de instalação envia o registro sozinho, a menos que "license.validation.sendUsage" seja false na configuração.
+Versões anteriores e clusters com hardlock precisam de "sendUsage: true".
 Veja com "tranca usage preview" o que seria enviado. Nada foi bloqueado.`,
     },
   },
@@ -234,6 +236,8 @@ The last authorization is valid until {until}. Questions: {phone}.`,
       subject: '{alias}: no usage for 30 days',
       text: `The terms of use ask for the usage log. The installation {alias} ({installation}) has sent nothing for 30 days.
 
+A cluster with an installation id sends it by itself, unless "license.validation.sendUsage" is false in its configuration.
+Older versions, and clusters with a hardlock, need "sendUsage: true".
 "tranca usage preview" shows what would be sent. Nothing was blocked.`,
     },
   },

@@ -18,12 +18,13 @@ export function RivalsPanel({
   const { nowMs } = useLive()
   const words = texts.installations
   return (
-    <Panel title={words.duplicateTitle} foot={foot}>
+    <Panel title={words.duplicateTitle} foot={`${words.markHint} ${foot}`}>
       <Rows
         label={words.duplicateTitle}
         columns={[
           { title: words.cluster },
-          { title: words.lastContact, look: 'num half' },
+          { title: words.mark, look: 'half' },
+          { title: words.lastAttempt, look: 'num half' },
           { title: words.actions, isHidden: true, look: 'line' },
         ]}
         rows={rivals.map((one) => ({
@@ -31,6 +32,7 @@ export function RivalsPanel({
           look: 'two',
           cells: [
             one.cluster,
+            <span class="code">{one.mark}</span>,
             format.moment(one.lastContactMs, nowMs()),
             <div class="row-actions">
               <button class="button small" type="button" disabled={!mayChoose} onClick={() => onKeep(one)}>

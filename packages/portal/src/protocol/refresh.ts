@@ -48,7 +48,11 @@ export async function refresh(
     { keys: await sentKeys(tx, id), trust: before.trust },
     { reported, trustedKeys, isCarried: isOffline, nowMs },
   )
-  const next: Binding = { ...binding, trust, missedSinceMs }
+  const next: Binding = {
+    ...binding,
+    trust,
+    missedSinceMs: missedSinceMs && (before.missedSinceMs ?? missedSinceMs),
+  }
   await tx
     .updateTable('installations')
     .set({ binding: json(next), lastRefreshMs: nowMs, refusal: null })

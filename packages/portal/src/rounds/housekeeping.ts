@@ -1,5 +1,6 @@
 import { mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { forgetEndedKeys } from '../installations/installed.ts'
 import type { Service } from '../service.ts'
 
 const DAY_MS = 86_400_000
@@ -17,7 +18,7 @@ export async function tidy({ store, now }: Service): Promise<void> {
     .where('atMs', '<', now() - LETTERS_DAYS * DAY_MS)
     .execute()
   // Of those that count no more, the audit tells what mattered.
-  await db.deleteFrom('authorizations').where('validUntil', '<', dayBefore(1)).execute()
+  await forgetEndedKeys(db, dayBefore(1))
   for (const table of ['mails', 'deliveries'] as const) {
     await db
       .deleteFrom(table)

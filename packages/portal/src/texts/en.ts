@@ -298,7 +298,19 @@ export const en: Texts = {
     was: (units) => `was ${units}`,
     above: (units) => `${units} above`,
     of: (units, total) => `${units} of ${total}`,
-    bound: (units, until) => `the cluster has ${units} until ${until}`,
+    bound: (units, until) => `${units} reserved until it refreshes, or ${until}`,
+    comes: (has, gets) => `${has} → ${gets} at its next refresh`,
+    waits: (units) => `gets ${units} for now`,
+    waitingTitle: 'Some units wait for another installation',
+    waiting: (alias, name, units, holders) =>
+      `${alias} waits for ${units} of ${name}. They are with ${holders}.`,
+    holder: (alias, until) => `${alias}, until ${until} at the latest`,
+    waitingHint:
+      'Refresh the cluster that has the units, and then the one that waits. Both also do this by themselves, once a day.',
+    reducedTitle: 'The contract became smaller, and all shares have shrunk in proportion',
+    reduced: (name, from, to) => `${name}: ${from} were distributed, and the contract has ${to}.`,
+    reducedHint:
+      'The table shows what each installation gets. An administrator can distribute the units in another way.',
     gone: (alias, units, until) =>
       `${alias} was given up, and its cluster still has ${units} units until ${until}`,
     goneHint:
@@ -313,10 +325,18 @@ export const en: Texts = {
     save: 'Save',
     saved: 'Distribution saved.',
     savedHint:
-      'It counts at the next refresh of each installation, or now, with tranca key refresh on the cluster.',
+      'It counts at the next refresh of each cluster. To move units now, refresh first the cluster that gives them.',
     foot: 'Production and development together do not pass the contract. Homologation gets as much as production, without being counted.',
     footLegacy: 'Old contract: read only.',
     onlyAdministrator: 'Only administrators of the company distribute units.',
+  },
+  lacking: {
+    title: (count) => `Clusters without the newest key: ${count}`,
+    trusts: 'Accepts',
+    unknown: 'not known yet',
+    earlier: 'renews with an earlier key',
+    cutOff: 'cannot renew',
+    foot: 'Keep the earlier key in the signing process until this list is empty. Clusters with a hardlock get the newest key with their next renewal.',
   },
   installations: {
     all: 'Installations of the company',
@@ -326,14 +346,26 @@ export const en: Texts = {
     name: 'Name',
     nameHint: 'As you call it: Head office, Northeast, Factory.',
     type: 'Type',
-    typeHint: 'One cluster for everything? Choose production and development.',
+    typeHint:
+      'One cluster for everything? Choose production and development. Homologation gets its units automatically.',
+    takes: {
+      all: 'the whole contract',
+      free: 'all that are not distributed',
+      none: 'none yet: I distribute them later',
+    },
+    takesHint: 'You can change this at any time, on the page Distribution.',
+    mark: 'Mark',
+    lastAttempt: 'Last attempt',
+    markHint: 'Each cluster shows its mark in the monitor and in tranca key show.',
+    missed: (moment) => `Since ${moment}, the cluster asks for authorizations and installs none.`,
+    missedHint:
+      'Run tranca key refresh on the cluster: it names the cause. If the vendor has changed its key, get the new one on the page Activation.',
     contract: 'Contract',
     state: 'State',
     cluster: 'Cluster',
     noCluster: 'none yet',
     version: 'Version',
     lastRefresh: 'Last refresh',
-    lastContact: 'Last contact',
     lastRefusal: 'Last refusal',
     never: 'never',
     validUntil: 'Valid until',
@@ -343,7 +375,7 @@ export const en: Texts = {
     left: (count) => `${count} left`,
     actions: 'Actions',
     none: 'No installation yet',
-    noneHint: 'Create an id for each cluster. It comes with the command that activates it.',
+    noneHint: 'Create an id for each cluster. It comes with the text that activates it.',
     foot: 'An id belongs to one cluster only. Another machine, disk or network changes nothing: restore the directory of the cluster.',
     onlyAdministrator: 'Only administrators of the company create and change installations.',
     back: 'All installations',
@@ -359,7 +391,7 @@ export const en: Texts = {
     keep: 'Keep',
     moveTitle: (name) => `Change the id of ${name}?`,
     moveBlocks: (id) => `${id} is blocked permanently. The cluster that uses it stops renewing.`,
-    moveKeeps: 'The units go to the new id. You get the command that activates it.',
+    moveKeeps: 'The units go to the new id. You get the text that activates it.',
     lossNow: (left) =>
       `If the cluster is gone, its units are free at once. Your company may say this ${left} more ${plural(left, 'time', 'times')} in twelve months.`,
     lossLater: (units, until) =>
@@ -389,7 +421,7 @@ export const en: Texts = {
     advice: {
       created: () => [
         'This id waits for its activation.',
-        'Make a code, and paste the command on a member of the cluster.',
+        'Make a code, and paste the activation text in the monitor of the cluster, under Authorization.',
       ],
       late: () => [
         'The cluster has not talked to the portal for more than three days.',
@@ -551,21 +583,22 @@ export const en: Texts = {
     period: 'Period',
     periods: { '30': '30 days', '90': '90 days', '365': '1 year' },
     none: 'There is no usage to show yet',
-    noneHint: 'Clusters send the totals of each day with their refresh. The first day appears tomorrow.',
+    noneHint:
+      'A cluster sends the totals of each past day with its refresh, if the accepted terms of use require it or if license.validation.sendUsage is true. With false it sends nothing.',
     product: 'Product',
     contracted: 'Contracted',
     peak: 'Peak',
-    wanted: 'Peak with refusals',
-    denied: 'Refusals',
+    wanted: 'Peak with refused users',
+    denied: 'Refused users',
     needed: 'Needed',
     ofContract: 'Part of the contract',
     forecast: 'Forecast',
     byProduct: 'By product',
-    foot: '“Needed” are the units that would do in 99% of the hours with use, with each refusal as one more user.',
+    foot: '“Needed” are the units that would do in 99% of the hours with use: the peak, and one for each user who lacked a unit. A refused user counts once a day.',
     weekdays: ['Sundays', 'Mondays', 'Tuesdays', 'Wednesdays', 'Thursdays', 'Fridays', 'Saturdays'],
     shortage: (since, units, day, hour) =>
       `Since ${since}, up to ${units} short on ${day}${hour === undefined ? '' : ` from ${hour}:00`}.`,
-    causes: 'Refusals by cause',
+    causes: 'Refused users by cause',
     causeWords: causeWords.en,
     short: (units) => `${units} short.`,
     full: (day) => `At this pace, full on ${day}.`,
@@ -581,5 +614,7 @@ export const en: Texts = {
     whatIfFoot: 'An estimate from the peaks and refusals of the period.',
     ask: (units) => `Ask for ${units} more`,
     order: (units, name, denied) => `${units} more units of ${name}. ${denied} refusals in the period.`,
+    moveFirst: (units) => `Move idle units first: ${units}.`,
+    move: 'Move idle units',
   },
 }

@@ -315,7 +315,20 @@ export const ptBr = {
     was: (units: string) => `era ${units}`,
     above: (units: string) => `${units} acima`,
     of: (units: string, total: string) => `${units} de ${total}`,
-    bound: (units: string, until: string) => `o cluster tem ${units} até ${until}`,
+    bound: (units: string, until: string) => `${units} reservadas até atualizar, ou até ${until}`,
+    comes: (has: string, gets: string) => `${has} → ${gets} na próxima atualização`,
+    waits: (units: string) => `recebe ${units} por enquanto`,
+    waitingTitle: 'Algumas unidades aguardam outra instalação',
+    waiting: (alias: string, name: string, units: string, holders: string) =>
+      `${alias} aguarda ${units} de ${name}. Elas estão com ${holders}.`,
+    holder: (alias: string, until: string) => `${alias}, no máximo até ${until}`,
+    waitingHint:
+      'Atualize o cluster que tem as unidades e, depois, o que aguarda. Os dois também fazem isso sozinhos, uma vez por dia.',
+    reducedTitle: 'O contrato diminuiu, e todas as partes foram reduzidas na mesma proporção',
+    reduced: (name: string, from: string, to: string) =>
+      `${name}: havia ${from} distribuídas, e o contrato tem ${to}.`,
+    reducedHint:
+      'A tabela mostra o que cada instalação recebe. Um administrador pode distribuir as unidades de outra forma.',
     gone: (alias: string, units: string, until: string) =>
       `${alias} foi devolvida, e o cluster dela ainda tem ${units} unidades até ${until}`,
     goneHint:
@@ -331,10 +344,19 @@ export const ptBr = {
     undo: 'Desfazer',
     save: 'Salvar',
     saved: 'Distribuição salva.',
-    savedHint: 'Vale na próxima atualização de cada instalação, ou já, com tranca key refresh no cluster.',
+    savedHint:
+      'Vale na próxima atualização de cada cluster. Para mover unidades agora, atualize primeiro o cluster que as cede.',
     foot: 'Produção e desenvolvimento somados não passam do contratado. Homologação recebe o mesmo que a produção, sem contar.',
     footLegacy: 'Contrato antigo: só leitura.',
     onlyAdministrator: 'Só administradores da empresa distribuem unidades.',
+  },
+  lacking: {
+    title: (count: string) => `Clusters sem a chave mais nova: ${count}`,
+    trusts: 'Aceita',
+    unknown: 'ainda não se sabe',
+    earlier: 'renova com uma chave anterior',
+    cutOff: 'não consegue renovar',
+    foot: 'Mantenha a chave anterior no processo de assinatura até esta lista ficar vazia. Clusters com hardlock recebem a chave mais nova na próxima renovação.',
   },
   installations: {
     all: 'Instalações da empresa',
@@ -344,14 +366,26 @@ export const ptBr = {
     name: 'Nome',
     nameHint: 'Como vocês a chamam: Matriz, Nordeste, Fábrica.',
     type: 'Tipo',
-    typeHint: 'Um cluster para tudo? Escolha produção e desenvolvimento.',
+    typeHint:
+      'Um cluster para tudo? Escolha produção e desenvolvimento. Homologação recebe as unidades automaticamente.',
+    takes: {
+      all: 'o contrato inteiro',
+      free: 'todas as que não foram distribuídas',
+      none: 'nenhuma ainda: distribuo depois',
+    },
+    takesHint: 'Você pode mudar isso quando quiser, na página Distribuição.',
+    mark: 'Marca',
+    lastAttempt: 'Última tentativa',
+    markHint: 'Cada cluster mostra a sua marca no monitor e em tranca key show.',
+    missed: (moment: string) => `Desde ${moment}, o cluster pede autorizações e não instala nenhuma.`,
+    missedHint:
+      'Execute tranca key refresh no cluster: o comando diz a causa. Se o fornecedor trocou de chave, pegue a nova na página Ativação.',
     contract: 'Contrato',
     state: 'Situação',
     cluster: 'Cluster',
     noCluster: 'nenhum ainda',
     version: 'Versão',
     lastRefresh: 'Última atualização',
-    lastContact: 'Último contato',
     lastRefusal: 'Última recusa',
     never: 'nunca',
     validUntil: 'Vale até',
@@ -361,7 +395,7 @@ export const ptBr = {
     left: (count: number) => `${count} ${plural(count, 'livre', 'livres')}`,
     actions: 'Ações',
     none: 'Nenhuma instalação ainda',
-    noneHint: 'Crie um id para cada cluster. O id vem com o comando que o ativa.',
+    noneHint: 'Crie um id para cada cluster. O id vem com o texto que o ativa.',
     foot: 'Um id pertence a um só cluster. Trocar de máquina, disco ou rede não muda nada: restaure o diretório do cluster.',
     onlyAdministrator: 'Só administradores da empresa criam e mudam instalações.',
     back: 'Todas as instalações',
@@ -377,7 +411,7 @@ export const ptBr = {
     keep: 'Manter',
     moveTitle: (name: string) => `Trocar o id de ${name}?`,
     moveBlocks: (id: string) => `${id} fica bloqueado para sempre. O cluster que o usa para de renovar.`,
-    moveKeeps: 'As unidades passam para o id novo. Você recebe o comando que o ativa.',
+    moveKeeps: 'As unidades passam para o id novo. Você recebe o texto que o ativa.',
     lossNow: (left: number) =>
       `Se o cluster se perdeu, as unidades dele ficam livres já. Sua empresa pode dizer isso mais ${left} ${plural(left, 'vez', 'vezes')} em doze meses.`,
     lossLater: (units: string, until: string) =>
@@ -411,7 +445,7 @@ export const ptBr = {
     advice: {
       created: () => [
         'Este id espera a ativação.',
-        'Gere o código e cole o comando em um membro do cluster.',
+        'Gere o código e cole o texto de ativação no monitor do cluster, em Autorização.',
       ],
       late: () => [
         'O cluster não fala com o portal há mais de três dias.',
@@ -573,17 +607,18 @@ export const ptBr = {
     period: 'Período',
     periods: { '30': '30 dias', '90': '90 dias', '365': '1 ano' },
     none: 'Ainda não há uso para mostrar',
-    noneHint: 'Os clusters enviam os totais de cada dia com a atualização. O primeiro dia aparece amanhã.',
+    noneHint:
+      'O cluster envia os totais de cada dia encerrado na atualização, se os termos de uso aceitos exigirem ou se license.validation.sendUsage for true. Com false, não envia nada.',
     product: 'Produto',
     contracted: 'Contratado',
     peak: 'Pico',
-    wanted: 'Pico com recusas',
-    denied: 'Recusas',
+    wanted: 'Pico com usuários recusados',
+    denied: 'Usuários recusados',
     needed: 'Precisa',
     ofContract: 'Parte do contrato',
     forecast: 'Previsão',
     byProduct: 'Por produto',
-    foot: `“Precisa” são as unidades que bastariam em 99${nb}% das horas com uso, contando cada recusa como mais um usuário.`,
+    foot: `“Precisa” são as unidades que bastariam em 99${nb}% das horas com uso: o pico, mais uma para cada usuário que ficou sem unidade. Um usuário recusado conta uma vez por dia.`,
     weekdays: [
       'aos domingos',
       'às segundas',
@@ -595,7 +630,7 @@ export const ptBr = {
     ] as readonly string[],
     shortage: (since: string, units: string, day: string, hour: number | undefined) =>
       `Desde ${since}, faltam até ${units} ${day}${hour === undefined ? '' : ` a partir das ${hour}h`}.`,
-    causes: 'Recusas por causa',
+    causes: 'Usuários recusados por causa',
     causeWords: causeWords['pt-BR'],
     short: (units: string) => `Faltam ${units}.`,
     full: (day: string) => `No ritmo atual, enche em ${day}.`,
@@ -612,6 +647,8 @@ export const ptBr = {
     ask: (units: string) => `Pedir mais ${units}`,
     order: (units: string, name: string, denied: number) =>
       `Mais ${units} unidades de ${name}. ${denied} recusas no período.`,
+    moveFirst: (units: string) => `Mova primeiro as unidades ociosas: ${units}.`,
+    move: 'Mover unidades ociosas',
   },
 }
 

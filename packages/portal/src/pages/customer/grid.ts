@@ -1,3 +1,4 @@
+import { homologationUnits } from '@tranca/vendor/shares'
 import type { LicenseRow, ShareColumn } from '../../api/index.ts'
 
 /** What was typed into cells, by {@link keyOf}. */
@@ -17,7 +18,7 @@ export function unitsOf(row: LicenseRow, column: ShareColumn, at: number, edits:
 
 export interface RowSums {
   readonly distributed: number
-  readonly production: number
+  readonly homologation: number
   readonly changes: number
   /**
    * Why the row cannot be saved. A row that nobody touched may be above a contract that became smaller: it does not keep others
@@ -31,12 +32,13 @@ export function sumsOf(row: LicenseRow, columns: readonly ShareColumn[], edits: 
   const sum = (of: (column: ShareColumn) => boolean) =>
     units.reduce<number>((total, one, at) => total + (of(columns[at]!) ? (one ?? 0) : 0), 0)
   const distributed = sum(() => true)
+  const production = sum(({ use }) => use === 'production')
   const changes = units.filter((one, at) => one !== row.units[at]).length
   const isNoNumber = units.includes(undefined)
   const isOver = changes > 0 && distributed > row.contracted
   return {
     distributed,
-    production: sum(({ use }) => use === 'production'),
+    homologation: homologationUnits(row.contracted, [{ production, development: distributed - production }]),
     changes,
     ...((isNoNumber || isOver) && { problem: isNoNumber ? 'noNumber' : 'over' }),
   }

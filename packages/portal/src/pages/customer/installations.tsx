@@ -6,6 +6,7 @@ import { act, read, to, usePortal } from '../context.ts'
 import { saveFile } from '../files.ts'
 import { HistoryPanel } from '../history.tsx'
 import { LentPanel } from '../lent-panel.tsx'
+import { MissedNotice } from '../missed-notice.tsx'
 import { NewIdDialog } from '../new-id.tsx'
 import { PageHead } from '../page-head.tsx'
 import type { PageProps } from '../page-props.ts'
@@ -103,6 +104,12 @@ function CreateDialog({ onMade, onClose }: { onMade: (made: NewInstallation) => 
   const words = texts.installations
   const { value, trouble } = useRead('licenses', {})
   if (value === undefined) return trouble === undefined ? null : <Trouble error={trouble} />
+  const isFirst = value.rows.every(({ distributed }) => distributed === 0)
+  const hasFree = value.contracts.length > 1 || value.rows.some(({ free }) => free > 0)
+  const takes = [
+    ['free', isFirst && value.contracts.length === 1 ? words.takes.all : words.takes.free],
+    ['none', words.takes.none],
+  ] as const
   return (
     <AskDialog
       title={words.createTitle}
@@ -126,10 +133,29 @@ function CreateDialog({ onMade, onClose }: { onMade: (made: NewInstallation) => 
               },
             ]
           : []),
+        ...(hasFree
+          ? [
+              {
+                name: 'takes',
+                label: words.units,
+                hint: words.takesHint,
+                value: isFirst ? 'free' : 'none',
+                options: takes,
+              },
+            ]
+          : []),
       ]}
       deed={words.createDeed}
-      onDeed={async ({ alias = '', type, contract = value.contract.contract }) => {
-        onMade(await act('createInstallation', { alias, type: type as InstallationType, contract }))
+      onDeed={async ({ alias = '', type, contract = value.contract.contract, takes }) => {
+        const takesFreeUnits = takes === 'free'
+        onMade(
+          await act('createInstallation', {
+            alias,
+            type: type as InstallationType,
+            contract,
+            takesFreeUnits,
+          }),
+        )
         onClose()
       }}
       onClose={onClose}
@@ -204,13 +230,14 @@ function One({ id }: { id: string }) {
             <p>{words.heldHint}</p>
           </Notice>
         )}
+        <MissedNotice one={one} />
         <Advice one={one} />
         {one.state === 'duplicate' && one.rivals && (
           <RivalsPanel
             rivals={one.rivals}
             foot={isAdministrator ? words.duplicateFoot : words.onlyAdministrator}
             mayChoose={isAdministrator}
-            onKeep={({ rival, cluster }) => setDeed({ keep: rival, cluster })}
+            onKeep={({ rival, cluster, mark }) => setDeed({ keep: rival, cluster: `${cluster}, ${mark}` })}
           />
         )}
         <div class="cols-2">

@@ -8,6 +8,7 @@ import { refusalText } from '../refusal-text.ts'
 import { Trouble } from '../trouble.tsx'
 import { useRead } from '../use-read.ts'
 import { type Edits, keyOf, sumsOf, unitsOf } from './grid.ts'
+import { ShareNotices } from './share-notices.tsx'
 
 /** Units of the contract, product by product, over the installations. */
 export function LicensesPage({ query }: PageProps) {
@@ -70,8 +71,9 @@ export function LicensesPage({ query }: PageProps) {
           </Notice>
         </div>
       ))}
+      {value && <ShareNotices licenses={value} />}
       {value &&
-        (value.columns.length === 0 ? (
+        (value.columns.length + value.homologations.length === 0 ? (
           <div class="panel">
             <Empty
               title={words.none}
@@ -95,7 +97,7 @@ export function LicensesPage({ query }: PageProps) {
 export function Grid({ licenses, isStaff = false }: { licenses: Licenses; isStaff?: boolean }) {
   const { texts, format, refresh } = usePortal()
   const words = texts.licenses
-  const { columns, rows, contract, version, mayDistribute } = licenses
+  const { columns, rows, homologations, contract, version, mayDistribute } = licenses
   const [edits, setEdits] = useState<Edits>(new Map())
   const [trouble, setTrouble] = useState('')
   const [isBusy, setBusy] = useState(false)
@@ -161,7 +163,9 @@ export function Grid({ licenses, isStaff = false }: { licenses: Licenses; isStaf
               </th>
               <th role="columnheader" scope="col" class="num low">
                 {words.homologation}
-                <span class="sub">{words.automatic}</span>
+                <span class="sub">
+                  {[words.automatic, ...homologations.map(({ alias }) => alias)].join(', ')}
+                </span>
               </th>
             </tr>
           </thead>
@@ -284,7 +288,6 @@ function GridRow({
       {columns.map((column, at) => {
         const text = edits.get(keyOf(row, column)) ?? String(row.units[at])
         const isChanged = text.trim() !== String(row.units[at])
-        const bound = row.bound[at]
         return (
           <td
             role="cell"
@@ -311,11 +314,7 @@ function GridRow({
                 />
               </>
             )}
-            {bound && (
-              <span class="sub">
-                {words.bound(format.number(bound.units), format.calendarDay(bound.until))}
-              </span>
-            )}
+            <CellNote row={row} at={at} />
           </td>
         )
       })}
@@ -331,10 +330,29 @@ function GridRow({
         />
       </td>
       <td role="cell" class="num quiet low" data-label={words.homologation}>
-        {format.number(sum.production)}
+        {format.number(sum.homologation)}
       </td>
     </tr>
   )
+}
+
+/** What the cluster of a column has or gets, if that is not its share. */
+function CellNote({ row, at }: { row: LicenseRow; at: number }) {
+  const { texts, format } = usePortal()
+  const words = texts.licenses
+  const [share, installed, waiting, bound] = [
+    row.units[at]!,
+    row.installed[at],
+    row.waiting[at],
+    row.bound[at],
+  ]
+  if (waiting) return <span class="sub">{words.waits(format.number(waiting.units))}</span>
+  if (typeof installed === 'number' && installed !== share) {
+    return <span class="sub">{words.comes(format.number(installed), format.number(share))}</span>
+  }
+  // A cluster that has its share, and has not reported it, still holds the units of its last key.
+  if (!bound) return null
+  return <span class="sub">{words.bound(format.number(bound.units), format.calendarDay(bound.until))}</span>
 }
 
 /** Arrows up and down go to the same column of the next row, as in a sheet. */

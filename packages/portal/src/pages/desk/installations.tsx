@@ -7,6 +7,7 @@ import { CopyField } from '../copy-field.tsx'
 import { HistoryPanel } from '../history.tsx'
 import { KeyGiven } from '../key-given.tsx'
 import { LentPanel } from '../lent-panel.tsx'
+import { MissedNotice } from '../missed-notice.tsx'
 import { ExportLink, PageHead } from '../page-head.tsx'
 import type { PageProps } from '../page-props.ts'
 import { RivalsPanel } from '../rivals-panel.tsx'
@@ -184,6 +185,7 @@ function One({ id }: { id: string }) {
             <p>{one.revoked.reason}</p>
           </Notice>
         )}
+        <MissedNotice one={one} />
         {one.held && (
           <Notice
             tone="warn"

@@ -1,5 +1,6 @@
-import { Badge, Empty, Notice, Panel, Rows } from '@tranca/web'
-import { usePortal } from '../context.ts'
+import { Badge, Empty, Notice, Panel, Rows, Two } from '@tranca/web'
+import type { LackingCluster } from '../../api/index.ts'
+import { to, usePortal } from '../context.ts'
 import { saveFile } from '../files.ts'
 import { PageHead } from '../page-head.tsx'
 import { Trouble } from '../trouble.tsx'
@@ -55,8 +56,39 @@ export function KeysPage() {
               />
             )}
           </Panel>
+          {value.lackingCount > 0 && <Lacking clusters={value.lacking} count={value.lackingCount} />}
         </div>
       )}
     </>
+  )
+}
+
+function Lacking({ clusters, count }: { clusters: readonly LackingCluster[]; count: number }) {
+  const { texts, format } = usePortal()
+  const words = texts.lacking
+  const title = words.title(format.number(count))
+  return (
+    <Panel title={title} foot={words.foot}>
+      <Rows
+        label={title}
+        columns={[
+          { title: texts.installations.about },
+          { title: words.trusts, look: 'half' },
+          { title: texts.installations.state, look: 'corner' },
+        ]}
+        rows={clusters.map(({ installation, alias, customerName, keyIds, isCutOff }) => ({
+          key: installation,
+          look: 'two',
+          cells: [
+            <Two
+              first={<a href={to('desk/installations', { id: installation })}>{alias}</a>}
+              second={customerName}
+            />,
+            keyIds.length === 0 ? words.unknown : <span class="code">{keyIds.join(', ')}</span>,
+            <Badge tone={isCutOff ? 'bad' : 'idle'}>{isCutOff ? words.cutOff : words.earlier}</Badge>,
+          ],
+        }))}
+      />
+    </Panel>
   )
 }

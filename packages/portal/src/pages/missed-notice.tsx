@@ -1,0 +1,14 @@
+import { Notice } from '@tranca/web'
+import type { Installation } from '../api/index.ts'
+import { usePortal } from './context.ts'
+
+/** The cluster asks for authorizations and installs none. */
+export function MissedNotice({ one: { missedSinceMs, state } }: { one: Installation }) {
+  const { texts, format } = usePortal()
+  if (missedSinceMs === undefined || state === 'released') return null
+  return (
+    <Notice tone="bad" title={texts.installations.missed(format.exact(missedSinceMs))}>
+      <p>{texts.installations.missedHint}</p>
+    </Notice>
+  )
+}
