@@ -1,10 +1,18 @@
 import { randomBytes, randomUUID } from 'node:crypto'
-import { generateKeyPair, type KeyFile, type LicenseKey, type UsageDay, verifyKey } from '@tranca/license-key'
+import {
+  distributionOf,
+  generateKeyPair,
+  type KeyFile,
+  type LicenseKey,
+  type UsageDay,
+  verifyKey,
+} from '@tranca/license-key'
 import {
   type ActivationAnswer,
   type ActivationRequest,
   activationPaths,
   formatMessage,
+  keyIdsOf,
   type LentUnits,
   newNonce,
   nonceHashOf,
@@ -31,6 +39,10 @@ export class TestCluster {
   hands: Hands
   readonly installation: string
   ledger: Ledger
+  /** The vendor's public keys in its configuration; default: that of the service. */
+  trusts: string | undefined
+  /** It names these keys in its requests. Older clusters do not. */
+  namesKeys = false
 
   constructor(hands: Hands, name: string, installation: string) {
     this.hands = hands
@@ -53,7 +65,8 @@ export class TestCluster {
   }
 
   units(product: number): number {
-    return this.license.products.find(({ id }) => id === product)?.quantity ?? 0
+    const found = this.license.products.find(({ id }) => id === product)
+    return found === undefined ? 0 : distributionOf(found).production + distributionOf(found).development
   }
 
   activate(
@@ -83,6 +96,14 @@ export class TestCluster {
     return this.#ask(this.refreshRequest(usage))
   }
 
+  confirmRequest(serial: number) {
+    return { ...this.#common('confirm'), ...this.#place, serial }
+  }
+
+  confirm(): Promise<ActivationAnswer> {
+    return this.#ask(this.confirmRequest(this.license.serial))
+  }
+
   emergency(reason: string): Promise<ActivationAnswer> {
     return this.#ask({ ...this.#common('emergency'), ...this.#place, reason })
   }
@@ -108,11 +129,10 @@ export class TestCluster {
 
   /** Installs an answer if it is one to this request. */
   take(request: ActivationRequest, text: string): ActivationAnswer {
-    const read = readAnswerTo(request, text, this.hands.publicKeyPem)
+    const read = readAnswerTo(request, text, this.#trusted)
     if (!read.ok) throw Object.assign(new Error(`${read.cause}: ${text}`), { code: read.cause })
     const { answer } = read
-    if (answer.key !== undefined && !verifyKey(answer.key, this.hands.publicKeyPem).ok)
-      throw new Error('a bad key')
+    if (answer.key !== undefined && !verifyKey(answer.key, this.#trusted).ok) throw new Error('a bad key')
     if (answer.refusal === undefined && (request.kind === 'activate' || request.kind === 'refresh')) {
       this.ledger.lastNonceHash = nonceHashOf(request.nonce)
       this.ledger.counter = request.kind === 'refresh' ? request.counter : 0
@@ -123,6 +143,10 @@ export class TestCluster {
 
   async #ask(request: ActivationRequest): Promise<ActivationAnswer> {
     return this.take(request, await this.send(request))
+  }
+
+  get #trusted(): string {
+    return this.trusts ?? this.hands.publicKeyPem
   }
 
   get #place() {
@@ -137,6 +161,14 @@ export class TestCluster {
     const sentAt = new Date(this.hands.nowMs).toISOString()
     const { clusterUuid } = this.ledger
     const nonce = newNonce(randomBytes(16))
-    return { format: 1 as const, kind, installationId: this.installation, clusterUuid, nonce, sentAt }
+    return {
+      format: 1 as const,
+      kind,
+      installationId: this.installation,
+      clusterUuid,
+      nonce,
+      sentAt,
+      ...(this.namesKeys && { trustedKeys: keyIdsOf(this.#trusted) }),
+    }
   }
 }

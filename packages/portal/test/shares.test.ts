@@ -1,0 +1,294 @@
+import { distributionOf, generateKeyPair, type KeyFile, type LicenseKey } from '@tranca/license-key'
+import { markOf } from '@tranca/license-key/activation'
+import { addDevice, type Register } from '@tranca/vendor'
+import { type Signer, Signing } from '@tranca/vendor/signing'
+import t from 'tap'
+import type { InstallationType } from '../src/api/index.ts'
+import { casesOf } from '../src/desk/cases.ts'
+import { compose, type Template } from '../src/mail/texts.ts'
+import { warnOfEnds } from '../src/rounds/warnings.ts'
+import { json } from '../src/store/store.ts'
+import { TestCluster } from './kit/cluster.ts'
+import { type Browser, customer, DAY_MS, openHands } from './kit/service.ts'
+
+t.setTimeout(800_000)
+const hands = await openHands()
+t.teardown(() => hands.close())
+const { service } = hands
+const { db } = service.store
+const signInDesk = () => hands.person('renata@vendor.example', { desk: 'supervisor' })
+
+/** A customer with 20 units of Full user. */
+class Customer {
+  readonly id: string
+  readonly contract: string
+  readonly admin: Browser
+
+  constructor(id: string, admin: Browser) {
+    this.id = id
+    this.contract = `${id}-1`
+    this.admin = admin
+  }
+
+  static async open(id: string, desk: Browser): Promise<Customer> {
+    const made = new Customer(id, await customer(hands, id))
+    await desk.do('importContracts', { contracts: [made.terms(20)] })
+    return made
+  }
+
+  terms(quantity: number) {
+    const { id, contract } = this
+    const company = { taxId: `${id}-0001`, name: id }
+    const products = [{ id: 10, quantity }, { id: 70 }]
+    return { contract, customer: { id, name: `${id} S.A.` }, company, validUntil: '2027-11-30', products }
+  }
+
+  async distribute(...shares: readonly (readonly [TestCluster, number])[]) {
+    const { version } = await this.admin.ask('licenses', {})
+    const cells = shares.map(([{ installation }, units]) => ({
+      installation,
+      use: 'production' as const,
+      product: 10,
+      units,
+    }))
+    return this.admin.do('distribute', { contract: this.contract, version, cells })
+  }
+
+  async activate(
+    alias: string,
+    units: number,
+    { type = 'production', namesKeys = true, trusts }: ClusterOptions = {},
+  ) {
+    // Installations are in the order of their creation.
+    hands.nowMs += 1
+    const { id, code } = await this.admin.do('createInstallation', { contract: this.contract, alias, type })
+    const cluster = Object.assign(new TestCluster(hands, alias, id), { namesKeys, trusts })
+    if (units > 0) await this.distribute([cluster, units])
+    await cluster.activate(code)
+    return cluster
+  }
+
+  async row() {
+    return (await this.admin.ask('licenses', {})).rows[0]!
+  }
+}
+
+interface ClusterOptions {
+  readonly type?: InstallationType
+  readonly namesKeys?: boolean
+  readonly trusts?: string
+}
+
+async function renewed(cluster: TestCluster): Promise<number> {
+  await cluster.refresh()
+  if (cluster.namesKeys) await cluster.confirm()
+  return cluster.units(10)
+}
+
+async function letters(template: Template, { id }: Customer): Promise<readonly string[]> {
+  const own = db.selectFrom('mails').select('data').where('recipient', '=', `admin@${id}.example`)
+  const rows = await own.where('template', '=', template).orderBy('id').execute()
+  return rows.map(({ data }) => compose('en', template, data).text)
+}
+
+const desk = await signInDesk()
+
+await t.test('a contract that goes from 20 to 10 leaves 6 and 4, and says so', async (t) => {
+  const acme = await Customer.open('smaller', desk)
+  const [busy, idle] = [await acme.activate('Matriz', 12), await acme.activate('Filial', 8)]
+  await desk.do('importContracts', { contracts: [acme.terms(10)], preview: true })
+  t.strictSame(await letters('sharesChanged', acme), [], 'a preview writes to nobody')
+  await desk.do('importContracts', { contracts: [acme.terms(10)] })
+  const { units, installed, reducedFrom, free } = await acme.row()
+  t.strictSame(
+    { units, installed, reducedFrom, free },
+    { units: [6, 4], installed: [12, 8], reducedFrom: 20, free: 0 },
+  )
+  t.strictSame(
+    (await acme.admin.ask('installations', {})).installations.map(({ units }) => units),
+    [6, 4],
+  )
+  const [letter, ...more] = await letters('sharesChanged', acme)
+  t.match(letter, /Matriz, Full user: 12 → 6\n {2}Filial, Full user: 8 → 4\n/)
+  t.equal(more.length, 0)
+  t.strictSame([await renewed(busy), await renewed(idle)], [6, 4])
+  await desk.do('importContracts', { contracts: [acme.terms(20)] })
+  t.strictSame([await renewed(idle), await renewed(busy)], [8, 12], 'the right import undoes a wrong one')
+  await desk.do('importContracts', { contracts: [acme.terms(10)] })
+  await t.rejects(acme.distribute([busy, 7]), { code: 'contractExceeded', value: '11' })
+  t.strictSame(
+    (await acme.distribute([idle, 1])).rows[0]!.units,
+    [6, 1],
+    'other cells stay as they are shown',
+  )
+})
+
+await t.test(
+  'units move with one refresh of each cluster, and the grid says for whom they wait',
+  async (t) => {
+    const acme = await Customer.open('moving', desk)
+    const [taker, giver] = [await acme.activate('Matriz', 12), await acme.activate('Filial', 8)]
+    const { rows } = await acme.distribute([taker, 16], [giver, 4])
+    const holders = [{ alias: 'Filial', until: giver.license.validUntil }]
+    t.strictSame(rows[0]!.waiting, [{ units: 12, holders }, null])
+    t.equal(await renewed(giver), 4)
+    const { waiting, installed } = await acme.row()
+    t.strictSame({ waiting, installed }, { waiting: [null, null], installed: [12, 4] })
+    t.equal(await renewed(taker), 16)
+  },
+)
+
+await t.test('homologation gets as much as production, and takes nothing from it', async (t) => {
+  const acme = await Customer.open('testing', desk)
+  await acme.activate('Matriz', 15)
+  const test = await acme.activate('Homologação', 0, { type: 'homologation' })
+  t.equal(test.units(10), 15)
+  t.strictSame(test.license.namespaces?.[0], { namespace: '*', installation: 'homologation' })
+  const { columns, homologations, rows } = await acme.admin.ask('licenses', {})
+  t.strictSame(
+    columns.map(({ alias }) => alias),
+    ['Matriz'],
+  )
+  t.strictSame(homologations, [{ installation: test.installation, alias: 'Homologação' }])
+  t.strictSame([rows[0]!.homologation, rows[0]!.free], [15, 5])
+  await t.rejects(acme.distribute([test, 5]), { code: 'wrongState', expected: 'homologation' })
+  t.equal((await acme.activate('Filial', 5)).units(10), 5)
+  t.equal(await renewed(test), 20)
+})
+
+await t.test(
+  'the first installation can take the whole contract; others hear that nothing is distributed',
+  async (t) => {
+    const acme = await Customer.open('first', desk)
+    const wish = { contract: acme.contract, alias: 'Matriz', type: 'shared', takesFreeUnits: true } as const
+    const { id, code, units } = await acme.admin.do('createInstallation', wish)
+    const cluster = new TestCluster(hands, 'Matriz', id)
+    await cluster.activate(code)
+    t.strictSame([units, cluster.units(10)], [20, 20])
+    t.equal((await acme.admin.do('createInstallation', wish)).units, 0)
+    const listed = ({ license }: TestCluster) =>
+      license.products.filter(({ id }) => id === 10).map(distributionOf)
+    t.strictSame(listed(await acme.activate('Filial', 0)), [{ production: 0, development: 0 }])
+    t.strictSame(
+      listed(await acme.activate('Antiga', 0, { namesKeys: false })),
+      [],
+      'older clusters get the keys that they know',
+    )
+  },
+)
+
+await t.test('an original and its copy have different marks, and each its last attempt', async (t) => {
+  const acme = await Customer.open('cloned', desk)
+  const original = await acme.activate('Matriz', 20)
+  const copy = original.copy('Matriz')
+  for (const cluster of [original, copy, original, copy, original]) {
+    hands.nowMs += 1_000
+    await cluster.refresh()
+  }
+  const { rivals = [] } = await acme.admin.ask('installation', { installation: original.installation })
+  t.strictSame(
+    rivals.map(({ mark, lastContactMs }) => [mark, lastContactMs]),
+    [
+      [markOf(original.ledger.lastNonceHash), hands.nowMs],
+      [markOf(copy.ledger.lastNonceHash), hands.nowMs - 1_000],
+    ],
+  )
+})
+
+await t.test('a renewal that only brings a hardlock keeps the end', async (t) => {
+  const installation = 'locked'
+  const order = {
+    ...{ format: 1, customer: { id: 'C-9', name: 'Locked' }, installationId: installation },
+    ...{ utcOffsetMinutes: -180, products: [{ id: 10, quantity: 5 }] },
+  }
+  t.equal((await desk.do('issueOrder', { order })).validUntil, '2027-03-31')
+  const { register } = await desk.do('openHardlock', { installation })
+  const device = { kind: 'dongle', serial: '123', use: 'member' } as const
+  const begun = addDevice({
+    register: register as Register,
+    installationId: installation,
+    nowMs: hands.nowMs,
+    device,
+  })
+  const hardlock = json(begun.ok && begun.register.installations[0]!.hardlock)
+  await db.updateTable('installations').set({ hardlock }).where('id', '=', installation).execute()
+  const { text, validUntil } = await desk.do('renew', { installation })
+  t.strictSame(
+    [validUntil, ((JSON.parse(text) as KeyFile).body as LicenseKey).hardlockId],
+    ['2027-03-31', '123'],
+  )
+  t.equal((await desk.do('renew', { installation })).validUntil, '2027-07-31', 'the next one adds time')
+})
+
+await t.test("the vendor's key changes, and some clusters lack the new one", async (t) => {
+  const [old, next] = [generateKeyPair(), generateKeyPair()]
+  const signWith = (...pairs: readonly (typeof old)[]) => {
+    const privateKeys = pairs.map(({ privateKeyPem }) => privateKeyPem)
+    const signing = new Signing({ privateKeys, marks: hands.marks, now: service.now })
+    const ask: Signer['ask'] = (name, question) => signing.answer(name, question)
+    service.signer.ask = ask
+  }
+  signWith(old)
+  const acme = await Customer.open('rotated', desk)
+  const ready = await acme.activate('ready', 5, { trusts: old.publicKeyPem + next.publicKeyPem })
+  const lacking = await acme.activate('lacking', 5, { trusts: old.publicKeyPem })
+  const older = await acme.activate('older', 5, { trusts: old.publicKeyPem, namesKeys: false })
+  const listed = async (by: Browser) =>
+    (await by.ask('keys', {})).lacking.flatMap(({ customer, alias, isCutOff }) =>
+      customer === acme.id ? [[alias, isCutOff]] : [],
+    )
+  signWith(next, old)
+  for (const cluster of [ready, lacking]) await renewed(cluster)
+  const offered = older.refreshRequest()
+  t.equal(
+    (JSON.parse(await older.send(offered)) as KeyFile).keyId,
+    next.keyId,
+    'an older cluster is offered the new key',
+  )
+  older.take(offered, await older.send(offered))
+  t.strictSame(
+    [ready, lacking, older].map(({ ledger }) => ledger.key?.keyId),
+    [next.keyId, old.keyId, old.keyId],
+  )
+  for (const cluster of [lacking, older]) t.equal((await cluster.emergency('storm')).key?.keyId, old.keyId)
+  t.strictSame(await listed(desk), [
+    ['lacking', false],
+    ['older', false],
+  ])
+
+  signWith(next)
+  const { validUntil } = lacking.license
+  const requests = [lacking, older].map((cluster) => [cluster, cluster.refreshRequest()] as const)
+  for (const days of [1, 1, 15, 15]) {
+    hands.nowMs += days * DAY_MS
+    for (const [cluster, request] of requests) await cluster.send(request)
+    await renewed(ready)
+    await warnOfEnds(service)
+  }
+  const { installations } = await (await hands.person('admin@rotated.example')).ask('installations', {})
+  t.strictSame(
+    installations.map((one) => [one.state, one.validUntil]),
+    [
+      ['active', ready.license.validUntil],
+      ['expired', validUntil],
+      ['expired', validUntil],
+    ],
+  )
+  t.strictSame([(await letters('ending', acme)).length, (await letters('ended', acme)).length], [2, 2])
+  const cases = (await casesOf(service)).filter(({ kind }) => kind === 'notInstalled')
+  t.strictSame(
+    cases.map(({ alias, facts }) => [alias, facts.days]),
+    [
+      ['lacking', 31],
+      ['older', 31],
+    ],
+  )
+  const again = await signInDesk()
+  t.strictSame(await listed(again), [
+    ['lacking', true],
+    ['older', true],
+  ])
+
+  service.signer.ask = () => Promise.reject(new Error('the signing process is down'))
+  t.strictSame(new Set((await again.ask('keys', {})).keys.map(({ state }) => state)), new Set(['unknown']))
+})

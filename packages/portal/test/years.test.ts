@@ -1,0 +1,18 @@
+// The rules of the vendor's service, played for years. TRANCA_SEED=N plays other worlds, and TRANCA_SEEDS=N more of them.
+import t from 'tap'
+import { RulesVendor } from './years/rules-vendor.ts'
+import { World } from './years/world.ts'
+
+const FIRST_SEED = Number(process.env.TRANCA_SEED ?? 1)
+const SEEDS = Number(process.env.TRANCA_SEEDS ?? 4)
+const DAYS = 3 * 365
+
+await t.test('customers get the units that they paid for, and the portal tells the truth', async (t) => {
+  const seen = new Map<string, number>()
+  for (let seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
+    const world = new World(new RulesVendor(), seed)
+    await t.resolves(world.play(DAYS), `seed ${seed}`)
+    for (const [event, count] of Object.entries(world.seen)) seen.set(event, (seen.get(event) ?? 0) + count)
+  }
+  for (const [event, count] of seen) t.ok(count >= 10, `${event}: ${count}`)
+})

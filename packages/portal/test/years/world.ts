@@ -1,0 +1,317 @@
+import assert from 'node:assert/strict'
+import { addDays, type Distribution } from '@tranca/license-key'
+import { FIRST_DAY, type Key, type Shown, TYPES, type Vendor } from './vendor.ts'
+
+/** `older` clusters name no trusted keys and confirm nothing. People carry the requests of `carried` ones. */
+const KINDS = ['current', 'older', 'carried'] as const
+const USES = ['production', 'development'] as const
+const NONE: Distribution = { production: 0, development: 0 }
+
+/** What is really true of a cluster. */
+interface Cluster {
+  readonly kind: (typeof KINDS)[number]
+  trusts: number[]
+  awayUntil: string
+  key?: Key
+  /** When its key was signed, as a count of requests. */
+  keyTime: number
+  /** Keys that were signed for it since, and did not arrive. */
+  missed: Key[]
+  /** Its smallest share since it got its key. */
+  lowest: Distribution
+  /** Its requests have told the service which key it has. */
+  isKnown: boolean
+  letterDay: string
+}
+
+const total = ({ production, development }: Distribution): number => production + development
+const sum = (all: readonly Distribution[]): number => all.reduce((units, one) => units + total(one), 0)
+const unitsOf = ({ production, development }: Distribution): Distribution => ({ production, development })
+
+/** A customer with four clusters, day by day. Each broken promise throws. */
+export class World {
+  /** Every key, letter and page, to compare two services. */
+  readonly transcript: string[] = []
+  /** How often the rarer things happened. */
+  readonly seen = {
+    reductions: 0,
+    waits: 0,
+    restores: 0,
+    earlierKeys: 0,
+    refusedKeys: 0,
+    expiries: 0,
+    settled: 0,
+  }
+  readonly #vendor: Vendor
+  /** Events are this many times as frequent. */
+  readonly #pace: number
+  readonly #clusters: readonly Cluster[]
+  #random: number
+  #today = FIRST_DAY
+  #signers = [0]
+  #wish = { quantity: 20, shares: TYPES.map(() => NONE) }
+  #backup = this.#wish
+  #shown: readonly Shown[] = []
+  #time = 0
+  /** Keys from before the last reduction or restore are the grace: they are valid until they end. */
+  #graceTime = 0
+  #restoreTime = 0
+
+  constructor(vendor: Vendor, seed: number, pace = 1) {
+    this.#vendor = vendor
+    this.#pace = pace
+    this.#random = seed
+    this.#clusters = TYPES.map((_, at) => ({
+      kind: KINDS[at < 2 ? (seed + at) % 2 : (seed + at) % 3]!,
+      ...{ trusts: [0], awayUntil: '', keyTime: 0, missed: [], lowest: NONE, isKnown: false, letterDay: '' },
+    }))
+  }
+
+  async play(days: number): Promise<void> {
+    this.#vendor.setSigners(this.#signers)
+    await this.#vendor.setContract(this.#wish.quantity)
+    await this.#look()
+    await this.#moveUnits()
+    for (const at of TYPES.keys()) await this.#refresh(at, true)
+    await this.#backUp()
+    for (let day = 0; day < days; day++) {
+      if (this.#happens(25)) await this.#changeContract()
+      if (this.#happens(8)) await this.#moveUnits()
+      if (this.#happens(15)) await this.#backUp()
+      if (this.#happens(120) || day === days >> 1) await this.#restore()
+      this.#rotateKeys()
+      for (const at of this.#inAnyOrder()) await this.#live(at)
+      if (this.#happens(50)) await this.#refreshAll()
+      await this.#nextDay()
+    }
+  }
+
+  async #changeContract(): Promise<void> {
+    const quantity = 1 + this.#below(40)
+    if (quantity < this.#wish.quantity) this.#graceTime = this.#time
+    if (quantity < sum(this.#wish.shares)) this.seen.reductions++
+    this.#wish = { ...this.#wish, quantity }
+    await this.#vendor.setContract(quantity)
+    await this.#look()
+  }
+
+  /** An administrator takes units from one cell of the grid, and gives free units to others. */
+  async #moveUnits(): Promise<void> {
+    const shares = this.#shown.map(({ share }) => ({ ...share }))
+    const cell = () => {
+      const at = this.#below(TYPES.length)
+      const use = TYPES[at] === 'shared' ? USES[this.#below(2)]! : USES[TYPES[at] === 'development' ? 1 : 0]
+      return [shares[at]!, use] as const
+    }
+    const [giver, given] = cell()
+    giver[given] = this.#below(giver[given] + 1)
+    for (let time = 0; time < 3; time++) {
+      const [taker, use] = cell()
+      taker[use] += this.#below(this.#wish.quantity - sum(shares) + 1)
+    }
+    this.#wish = { ...this.#wish, shares }
+    await this.#vendor.distribute(shares)
+    await this.#look()
+  }
+
+  async #backUp(): Promise<void> {
+    this.#backup = this.#wish
+    await this.#vendor.backUp()
+  }
+
+  async #restore(): Promise<void> {
+    this.seen.restores++
+    this.#wish = this.#backup
+    this.#graceTime = this.#restoreTime = this.#time
+    for (const cluster of this.#clusters) cluster.isKnown = false
+    await this.#vendor.restore()
+    await this.#look()
+  }
+
+  /** The vendor gets a new key, and drops the earlier one some day, whether or not all clusters have the new one. */
+  #rotateKeys(): void {
+    const [newest = 0] = this.#signers
+    if (this.#happens(60)) this.#signers = this.#signers.length === 1 ? [newest + 1, newest] : [newest]
+    this.#vendor.setSigners(this.#signers)
+    for (const cluster of this.#clusters) if (this.#happens(45)) this.#trustNewest(cluster)
+  }
+
+  #trustNewest(cluster: Cluster): void {
+    cluster.trusts = [...new Set([this.#signers[0]!, ...cluster.trusts])].slice(0, 3)
+  }
+
+  async #live(at: number): Promise<void> {
+    const cluster = this.#clusters[at]!
+    if (this.#happens(60)) cluster.awayUntil = addDays(this.#today, this.#below(50))
+    if (cluster.awayUntil > this.#today || (cluster.kind === 'carried' && !this.#happens(50))) return
+    // A cluster tries again within the day.
+    if (!(await this.#refresh(at)) && cluster.kind !== 'carried') await this.#refresh(at)
+  }
+
+  /** Once all have refreshed, every distributed unit is usable. Older clusters report a key one refresh later. */
+  async #refreshAll(): Promise<void> {
+    this.seen.settled++
+    for (const cluster of this.#clusters) this.#trustNewest(cluster)
+    for (let round = 0; round < 3; round++) {
+      for (const at of this.#inAnyOrder()) {
+        const isDone = (await this.#refresh(at, true)) || (await this.#refresh(at, true))
+        this.#check(isDone, 'a cluster that has the newest key renews')
+      }
+    }
+    const has = this.#clusters.map(({ key }) => unitsOf(key!))
+    this.#same(
+      has,
+      this.#shown.map(({ share }) => share),
+      'each cluster has its share',
+    )
+  }
+
+  /** @returns whether the cluster has installed a key */
+  async #refresh(at: number, isReliable = false): Promise<boolean> {
+    const cluster = this.#clusters[at]!
+    const { kind, trusts, missed } = cluster
+    const key = await this.#vendor.request(at, {
+      reported: cluster.key?.serial ?? 0,
+      trusted: kind === 'current' ? trusts : undefined,
+      isCarried: kind === 'carried',
+    })
+    this.#time++
+    this.transcript.push(
+      `${this.#today} ${at} ${JSON.stringify([key.serial, key.validUntil, key.signer, unitsOf(key)])}`,
+    )
+    this.#checkKey(at, key)
+    const isTrusted = trusts.includes(key.signer)
+    const isInstalled = isTrusted && (isReliable || this.#below(12) > 0)
+    if (isInstalled) {
+      const confirms = kind === 'current' && (isReliable || this.#below(12) > 0)
+      const isKnown = confirms || kind === 'carried' || (kind === 'older' && missed.length === 0)
+      Object.assign(cluster, {
+        key,
+        keyTime: this.#time,
+        missed: [],
+        isKnown,
+        lowest: this.#shown[at]!.share,
+      })
+      await this.#vendor.settle(at, key, confirms)
+    } else {
+      if (!isTrusted) this.seen.refusedKeys++
+      const hasTold = kind === 'current' || (kind === 'older' && missed.length > 0)
+      cluster.isKnown = hasTold && cluster.keyTime > this.#restoreTime
+      missed.push(key)
+    }
+    await this.#look()
+    return isInstalled
+  }
+
+  #checkKey(at: number, key: Key): void {
+    const cluster = this.#clusters[at]!
+    const { quantity } = this.#wish
+    const [has, { share }] = [this.#unitsNow(cluster), this.#shown[at]!]
+    const others = this.#clusters.filter((other) => other !== cluster)
+    const withOthers = (since: number) =>
+      sum([key, ...others.map((one) => (one.keyTime > since ? this.#unitsNow(one) : NONE))])
+    this.#check(withOthers(this.#graceTime) <= quantity, 'keys since the last reduction fit the contract')
+    const signed = cluster.missed.filter(({ validUntil }) => validUntil >= this.#today)
+    const isMore = [has, ...signed].every((one) => total(key) > total(one))
+    const isRestored = this.#clusters.some(({ keyTime }) => keyTime <= this.#restoreTime)
+    this.#check(
+      !isMore || isRestored || withOthers(0) <= quantity,
+      'a larger key fits the contract with all others',
+    )
+    for (const use of USES) {
+      this.#check(key[use] <= share[use], 'a key has no more than the share')
+      this.#check(
+        key[use] >= Math.min(has[use], cluster.lowest[use]),
+        `nobody drops below both shares, in ${use}`,
+      )
+    }
+    if (total(key) < total(share)) this.seen.waits++
+    if (key.signer !== this.#signers[0]) this.seen.earlierKeys++
+    const usable = this.#signers.find((signer) => cluster.trusts.includes(signer))
+    if (usable === undefined) return
+    if (cluster.kind === 'current') this.#same(key.signer, usable, 'the newest trusted key signs')
+    const last = cluster.missed.at(-1)
+    const wasRefused = last?.signer === key.signer && !cluster.trusts.includes(key.signer)
+    this.#check(
+      !wasRefused || isRestored || cluster.kind === 'carried',
+      'a refused key does not sign the next answer',
+    )
+  }
+
+  /** Reads the portal after each change. */
+  async #look(): Promise<void> {
+    this.#shown = await this.#vendor.show()
+    this.transcript.push(JSON.stringify(this.#shown))
+    const { quantity, shares } = this.#wish
+    const usable = Math.min(quantity, sum(shares))
+    this.#same(
+      sum(this.#shown.map(({ share }) => share)),
+      usable,
+      'the shares are all that is distributed and paid',
+    )
+    for (const [at, cluster] of this.#clusters.entries()) {
+      const { share, gets, holders, installed, validUntil = '' } = this.#shown[at]!
+      const lowest = { ...cluster.lowest }
+      for (const use of USES) {
+        const exact = usable === 0 ? 0 : (shares[at]![use] * usable) / sum(shares)
+        this.#check(Math.abs(share[use] - exact) < 1, 'shares shrink in proportion')
+        lowest[use] = Math.min(lowest[use], share[use])
+      }
+      cluster.lowest = lowest
+      this.#same(holders > 0, total(gets) < total(share), 'the portal names those for whom units wait')
+      const { key, isKnown } = cluster
+      if (!isKnown || key === undefined) continue
+      if (key.validUntil < this.#today)
+        this.#check(validUntil < this.#today, 'the portal shows an expired cluster')
+      else
+        this.#same(
+          [validUntil, installed],
+          [key.validUntil, unitsOf(key)],
+          'the portal shows what the cluster has',
+        )
+    }
+  }
+
+  async #nextDay(): Promise<void> {
+    for (const [at, { key, letterDay }] of this.#clusters.entries()) {
+      if (key?.validUntil !== this.#today) continue
+      this.seen.expiries++
+      // A portal that missed the last key has warned of the end of the one before.
+      const { validUntil = this.#today } = this.#shown[at]!
+      const end = validUntil < this.#today ? validUntil : this.#today
+      this.#check(letterDay >= addDays(end, -15), 'nothing expires without a letter')
+    }
+    this.#today = addDays(this.#today, 1)
+    const letters = await this.#vendor.nextDay()
+    for (const at of letters) this.#clusters[at]!.letterDay = this.#today
+    this.transcript.push(`${this.#today} letters ${letters.join()}`)
+    await this.#look()
+  }
+
+  #unitsNow({ key }: Cluster): Distribution {
+    return key !== undefined && key.validUntil >= this.#today ? key : NONE
+  }
+
+  #check(isTrue: boolean, promise: string): void {
+    if (!isTrue) assert.fail(`${this.#today}: ${promise}\n${this.transcript.slice(-4).join('\n')}`)
+  }
+
+  #same<T>(found: T, wanted: T, promise: string): void {
+    assert.deepEqual(found, wanted, `${this.#today}: ${promise}`)
+  }
+
+  #inAnyOrder(): readonly number[] {
+    const left = [...TYPES.keys()]
+    return TYPES.map(() => left.splice(this.#below(left.length), 1)[0]!)
+  }
+
+  /** True about once in so many days. */
+  #happens(days: number): boolean {
+    return this.#below(days) < this.#pace
+  }
+
+  #below(limit: number): number {
+    this.#random = (Math.imul(this.#random, 1_664_525) + 1_013_904_223) >>> 0
+    return Math.floor((this.#random / 2 ** 32) * limit)
+  }
+}
