@@ -15,6 +15,7 @@ const ground = ['errors.ts', 'limits.ts', 'version.ts']
 
 /** Folders of packages/node/src: each may import from those before it. What stands in none of them comes last. */
 const nodeFolders = [
+  'texts',
   'config',
   'environment',
   'security',

@@ -4,7 +4,7 @@ import type { Command } from 'commander'
 import { type Kit, type LeafSpec, leaf } from '../command-kit.ts'
 import type { Context } from '../context.ts'
 import { formatMoment } from '../durations.ts'
-import { usage as wrongUsage } from '../errors.ts'
+import { complaint } from '../errors.ts'
 import { parseMoment } from '../moments.ts'
 import { wholeNumber } from '../numbers.ts'
 import { collect, rowLimit } from '../pages.ts'
@@ -115,7 +115,7 @@ export function addLicenseUsage(kit: Kit, license: Command): void {
 
 function byOf(text: string | undefined, absent: By): By {
   const found = views.find((each) => each === (text ?? absent))
-  if (found === undefined) throw wrongUsage(`--by: '${text}', expected ${views.join(', ')}`)
+  if (found === undefined) throw complaint('notAmong', { flag: '--by', text, allowed: views.join(', ') })
   return found
 }
 
@@ -124,13 +124,13 @@ function periodOf(options: PeriodOptions, nowMs: number): { readonly fromMs: num
   const from = parseMoment('--from', options.from ?? '24h', nowMs)
   const toMs = options.to === undefined ? Math.ceil(nowMs) + 1 : parseMoment('--to', options.to, nowMs)
   const fromMs = Math.max(0, Math.floor(from / HOUR_MS) * HOUR_MS)
-  if (toMs <= fromMs) throw wrongUsage('--to: it is not after --from')
+  if (toMs <= fromMs) throw complaint('toBeforeFrom')
   return { fromMs, toMs }
 }
 
 function exportOf(text: string | undefined): 'csv' | 'json' | undefined {
   if (text === undefined || text === 'csv' || text === 'json') return text
-  throw wrongUsage(`--export: '${text}', expected csv or json`)
+  throw complaint('notEither', { flag: '--export', text, some: 'csv', last: 'json' })
 }
 
 type UsageOptions = PeriodOptions & ExportOptions & { readonly by?: string }

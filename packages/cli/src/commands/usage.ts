@@ -1,7 +1,7 @@
 import type { Command } from 'commander'
 import { group, type Kit, leaf } from '../command-kit.ts'
 import type { Context } from '../context.ts'
-import { usage } from '../errors.ts'
+import { complaint } from '../errors.ts'
 import { deadline } from './activation.ts'
 
 const DAY_MS = 86_400_000
@@ -68,7 +68,7 @@ async function list(context: Context, options: { days?: string }): Promise<void>
   const { out } = context
   const count = Number(options.days ?? 7)
   if (!Number.isInteger(count) || count < 1 || count > DAYS_MAX) {
-    throw usage(`--days: '${options.days}': expected a whole number from 1 to ${DAYS_MAX}`)
+    throw complaint('notDays', { days: options.days, max: DAYS_MAX })
   }
   const { rows, usageTerms } = await context.withAdmin(async (admin) => {
     const { calendarMs, sentDay = 0, usageTerms } = await admin.request({ op: 'license.validity' })

@@ -6,6 +6,7 @@ import type { Vendor } from '../licenses/vendor-key.ts'
 import { VendorLine } from '../licenses/vendor-line.ts'
 import type { NodeContext } from '../parts/context.ts'
 import type { Part } from '../parts/part.ts'
+import { english } from '../texts/reports.ts'
 import { VERSION } from '../version.ts'
 import { type ActivationAdminRequest, ActivationDesk, isSpeaking, type Outcome } from './activation-desk.ts'
 import { dueMs, RefreshSchedule } from './refresh-schedule.ts'
@@ -115,8 +116,8 @@ export class Activation implements Part {
     const { calendarMs, validatedMs, failure } = this.#validity()
     const days = Math.floor((calendarMs - validatedMs) / DAY_MS)
     if (days < LATE_DAYS) return []
-    const why = failure === undefined ? '' : ` (${failure.cause}: ${failure.reason})`
-    return [`license not refreshed for ${days} days${why}: tranca key refresh`]
+    if (failure === undefined) return [english('notRefreshed', { days })]
+    return [english('refreshFails', { days, why: `${failure.cause}: ${failure.reason}` })]
   }
 
   stop(): void {
