@@ -108,9 +108,10 @@ await t.test('the request can be carried as a file, and typed as a code', async 
 await t.test('the vendor gets what the preview shows, and no more', async () => {
   const preview = await expectRun(['usage', 'preview'], 0)
   const { body } = JSON.parse(preview.stdout) as { body: { nonce: string } }
+  service.needsUsage = true
   await expectRun(['usage', 'send'], 0, /has the use of all past days/)
   t.same(service.requests.at(-1), { ...body, trustedKeys: [vendor.keyId] })
-  await expectRun(['usage', 'list'], 0)
+  await expectRun(['usage', 'list'], 0, /terms of use require usage: it is sent with each refresh/)
   await expectRun(['usage', 'list', '--days', '400'], exitCodes.usage, /from 1 to 31/)
 })
 
