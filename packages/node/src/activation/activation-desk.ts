@@ -23,7 +23,7 @@ import type { AdminRequest, DutyRequest, ResultOf } from '@tranca/protocol'
 import type { UsageReport } from '../licenses/usage-report.ts'
 import { vendorInForce } from '../licenses/vendor-key.ts'
 import type { VendorLine } from '../licenses/vendor-line.ts'
-import { type Refusal, refuse } from '../members/outcomes.ts'
+import { type Refusal, refuse } from '../parts/refusal.ts'
 import { activateRequestOf, keyPairOf, refreshRequestOf, type Sender, uuidOf } from './identity.ts'
 import { askService, type ServiceAnswer, type ServiceFailure } from './service.ts'
 import {

@@ -5,7 +5,7 @@ import type { VendorService } from '@tranca/license-key/activation-text'
 import { FieldError } from '@tranca/license-key/shape'
 import { complaintAboutUrl } from '../config/validation-url.ts'
 import { type Vendor, vendorInForce, vendorWith } from '../licenses/vendor-key.ts'
-import { type Refusal, refuse } from '../members/outcomes.ts'
+import { type Refusal, refuse } from '../parts/refusal.ts'
 
 /** From this level on, the ledger keeps the vendor's service. */
 const SERVICE_LEVEL = 4

@@ -1,14 +1,10 @@
 import type { Result } from '@tranca/ledger'
 import { type DutyRequest, levelOf } from '@tranca/protocol'
 import type { Clock } from '../environment/clock.ts'
+import { refuse } from '../parts/refusal.ts'
 import type { Replica } from '../replica/replica.ts'
 
-export type Refusal = Extract<Result, { ok: false }>
-
-/** Causes beyond the ledger's own are the node's; the wire knows both. */
-export function refuse(cause: string, detail: object = {}): Refusal {
-  return { ok: false, cause: cause as Refusal['cause'], detail: { ...detail } }
-}
+export { type Refusal, refuse } from '../parts/refusal.ts'
 
 export const DONE: Result = { ok: true, value: {} }
 
