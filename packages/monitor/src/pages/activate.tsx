@@ -55,7 +55,6 @@ export function ActivateDialog({ replaces, onClose }: { replaces: string; onClos
     >
       <AreaField
         label={words.text}
-        class="code"
         rows={4}
         spellcheck={false}
         autocomplete="off"

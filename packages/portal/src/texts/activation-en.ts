@@ -11,7 +11,8 @@ export const activationEn: typeof activationPtBr = {
     text: 'Activation text',
     terminal: 'Or in a terminal, with the configuration from the page Activation',
     noUnits: 'This installation has no units yet.',
-    distribute: 'Give it units on the page Distribution first. Without them it refuses every user.',
+    distribute:
+      'Copy the text, and give it units on the page Distribution before you activate. Without them it refuses every user.',
     see: 'Within seconds the cluster has its authorization. From then on it renews it automatically.',
     command: 'Command',
     once: 'The code is shown only now.',

@@ -7,7 +7,8 @@ export const activationPtBr = {
     text: 'Texto de ativação',
     terminal: 'Ou em um terminal, com a configuração da página Ativação',
     noUnits: 'Esta instalação ainda não tem unidades.',
-    distribute: 'Antes, dê unidades a ela na página Distribuição. Sem elas, ela recusa todos os usuários.',
+    distribute:
+      'Copie o texto e, antes de ativar, dê unidades a ela na página Distribuição. Sem elas, ela recusa todos os usuários.',
     see: 'Em segundos o cluster recebe a autorização, e daí em diante a renova sozinho.',
     command: 'Comando',
     once: 'O código aparece só agora.',
