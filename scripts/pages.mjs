@@ -1,5 +1,6 @@
 // Makes the static files of the web pages from the compiled ones: one script and one style sheet a page, and nothing from
 // other hosts. `npm run build` and `npm start` call it after the compiler.
+import { execFileSync } from 'node:child_process'
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -18,6 +19,8 @@ const common = {
 
 export async function buildPages() {
   await Promise.all([buildMonitor(), buildRoom('portal', {}), buildPlayground()])
+  // The compiler's server prints a line when it ends, so the output appears only after a failure.
+  execFileSync(process.execPath, [join(home, 'scripts', 'answer-schemas.mjs')], { stdio: 'pipe' })
 }
 
 export async function buildMonitor() {

@@ -13,11 +13,14 @@ const wording = {
 const plain = (text: string) => text.replaceAll('\u00a0', ' ')
 
 await t.test('the details of the audit are words, also those of earlier releases', async (t) => {
-  const moves = [{ alias: 'Matriz', use: 'production', product: 10, name: 'Full user', from: 12, to: 16 }]
+  const moves = [
+    { alias: 'Matriz', use: 'production', product: 10, name: 'Full user', from: 12, to: 16 },
+    { alias: 'Filial', use: 'production', product: 10, name: 'Full user', from: 0, to: 0 },
+  ]
   const differences = [{ field: 'validUntil', from: '2027-03-31', to: '2027-12-31' }, { field: 'product 10' }]
   const cases = [
-    ['distribute', 'C-1', { moves }, 'Matriz, Full user: 12 → 16'],
-    ['distribute', 'C-1', { changes: ['TR-1 production 10: 16'] }, 'Matriz, Full user: 16'],
+    ['distribute', 'C-1', { moves }, 'Matriz: Full user 12 → 16'],
+    ['distribute', 'C-1', { changes: ['TR-1 production 10: 16'] }, 'Matriz: Full user 16'],
     ['importContract', 'C-1', { differences }, 'valid until: 31 Mar 2027 → 31 Dec 2027; Full user: removed'],
     ['importContract', 'C-1', { changes: ['product 10: 50'] }, 'Full user: 50'],
     [

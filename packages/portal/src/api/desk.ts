@@ -38,7 +38,11 @@ export interface ContractItem {
 export interface DeskContract extends ContractChoice {
   readonly customer: string
   readonly customerName: string
-  readonly products: readonly ContractItem[]
+  /** Only an order sets `limitPerHost` and `capacity`. */
+  readonly products: readonly (ContractItem & {
+    readonly limitPerHost?: number
+    readonly capacity?: Readonly<Record<string, number>>
+  })[]
   /** Units of counted products: contracted, distributed. */
   readonly contracted: number
   readonly distributed: number
@@ -122,6 +126,8 @@ export interface AuditRow {
 
 export interface CustomerCase extends CustomerRow {
   readonly companies: readonly { readonly taxId: string; readonly name: string }[]
+  /** The size of the company, if the customer has agreed to tell it. */
+  readonly employees?: number
   readonly contractList: readonly DeskContract[]
   readonly installationList: readonly Installation[]
   readonly people: readonly PortalPerson[]

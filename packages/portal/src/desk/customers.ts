@@ -3,7 +3,7 @@ import { sql } from 'kysely'
 import type { CustomerRow, InstallationState, Question } from '../api/index.ts'
 import { record } from '../audit.ts'
 import { line } from '../checks.ts'
-import { currentEula } from '../contracts/eula.ts'
+import { currentEula, employeesOf } from '../contracts/eula.ts'
 import { historyOf } from '../installations/routes.ts'
 import { showInstallations } from '../installations/show.ts'
 import { peopleOf } from '../people/members.ts'
@@ -34,14 +34,23 @@ export const customerReads: Pick<ReadRoutes, 'customer'> = {
       const { db } = service.store
       const [row] = await customerRows(service, customer)
       if (row === undefined) throw unknown('customer', customer)
-      const [companies, contractList, installationList, people, history] = await Promise.all([
+      const [companies, contractList, installationList, people, history, employees] = await Promise.all([
         db.selectFrom('companies').select(['taxId', 'name']).where('customer', '=', customer).execute(),
         deskContracts(service, customer),
         showInstallations(db, service.now(), { customer }),
         peopleOf(db, customer),
         historyOf(service, 'customer', customer),
+        employeesOf(db, customer),
       ])
-      return { ...row, companies, contractList, installationList, people, history }
+      return {
+        ...row,
+        companies,
+        contractList,
+        installationList,
+        people,
+        history,
+        ...(employees !== undefined && { employees }),
+      }
     },
   },
 }
@@ -104,8 +113,8 @@ export const customerDeeds: Pick<DeedRoutes, 'createCustomer' | 'mergeCustomers'
           await tx.updateTable(table).set({ customer: into }).where('customer', '=', from).execute()
         }
         // What one of them has accepted holds for both: else its clusters would be refused.
-        await sql`insert into acceptances (eula, customer, email, at_ms, accepted, address, agent, choices)
-          select eula, ${into}, email, at_ms, accepted, address, agent, choices from acceptances
+        await sql`insert into acceptances (eula, customer, email, at_ms, accepted, address, agent, choices, employees)
+          select eula, ${into}, email, at_ms, accepted, address, agent, choices, employees from acceptances
           where customer = ${from} and accepted on conflict do nothing`.execute(tx)
         // Somebody who belongs to both keeps the role in the one that stays.
         await sql`insert into members (email, customer, role) select email, ${into}, role from members

@@ -46,8 +46,9 @@ export function authorText(by: string, texts: Texts): string {
 export function detailText(line: Pick<History, 'action' | 'target' | 'detail'>, wording: Wording): string {
   const { action, target = '', detail } = line
   const { texts } = wording
-  const about = personal.has(action) ? target : wording.aliases?.get(target)
-  if (Array.isArray(detail.moves)) return sentences(detail.moves.map((move) => shareText(move, wording)))
+  const alias = 'alias' in detail ? undefined : wording.aliases?.get(target)
+  const about = personal.has(action) ? target : alias
+  if (Array.isArray(detail.moves)) return sharesText(detail.moves, wording)
   if (Array.isArray(detail.differences)) {
     return sentences(detail.differences.map((difference) => differenceText(difference, wording)))
   }
@@ -75,10 +76,16 @@ export function differenceText({ field, from, to }: Difference, wording: Wording
   return `${label}: ${from === undefined ? '' : `${text(from)} → `}${after}`
 }
 
-/** `Head office, Full user: 12 → 6` */
-export function shareText({ alias, use, name, from, to }: Share, { texts, format }: Wording): string {
-  const place = use === 'development' ? `${alias} (${texts.uses.development})` : alias
-  return `${place}, ${name}: ${from === undefined ? '' : `${format.number(from)} → `}${format.number(to)}`
+/** `Head office: Full user 12 → 6, Light user 30 → 15; Factory: Full user 8 → 4` */
+export function sharesText(shares: readonly Share[], { texts, format }: Wording): string {
+  const places = new Map<string, string[]>()
+  for (const { alias, use, name, from, to } of shares) {
+    if (from === to) continue
+    const place = use === 'development' ? `${alias} (${texts.uses.development})` : alias
+    const units = `${from === undefined ? '' : `${format.number(from)} → `}${format.number(to)}`
+    places.set(place, [...(places.get(place) ?? []), `${name} ${units}`])
+  }
+  return sentences([...places].map(([place, products]) => `${place}: ${products.join(', ')}`))
 }
 
 /** The audit is never rewritten, so older lines have their changes as short texts. */
@@ -87,7 +94,7 @@ function changeText(action: string, change: string, wording: Wording): string {
   const [, id, use = '', product, units] = /^(\S+) (production|development) (\d+): (\d+)$/.exec(change) ?? []
   if (id !== undefined) {
     const name = wording.productName(Number(product))
-    return shareText({ alias: wording.aliases?.get(id) ?? id, use, name, to: Number(units) }, wording)
+    return sharesText([{ alias: wording.aliases?.get(id) ?? id, use, name, to: Number(units) }], wording)
   }
   const [, field, to] = /^([^:]+): (.*)$/.exec(change) ?? []
   return field === undefined ? change : differenceText({ field, ...(to && { to }) }, wording)

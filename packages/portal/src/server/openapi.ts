@@ -1,6 +1,7 @@
 import { activationPaths, activationRefusals } from '@tranca/license-key/activation'
 import { type Check, schemaOf } from '@tranca/license-key/shape'
 import { deeds, lists, reads } from './all-routes.ts'
+import { answerSchemas } from './answer-schemas.ts'
 import type { Access } from './visit.ts'
 
 type Json = Readonly<Record<string, unknown>>
@@ -20,10 +21,10 @@ const account: Readonly<Record<string, readonly string[]>> = {
   setPassword: ['token', 'password'],
 }
 
-const texts = (names: readonly string[]): Json => ({
+const texts = (names: readonly string[], optional: readonly string[] = []): Json => ({
   type: 'object',
   required: names,
-  properties: Object.fromEntries(names.map((name) => [name, { type: 'string' }])),
+  properties: Object.fromEntries([...names, ...optional].map((name) => [name, { type: 'string' }])),
 })
 
 const signed: Json = {
@@ -32,23 +33,38 @@ const signed: Json = {
   properties: { body: { type: 'object' }, signature: { type: 'string' }, keyId: { type: 'string' } },
 }
 
-const answer = (description: string): Json => ({
-  description,
-  content: { 'application/json': { schema: { type: 'object' } } },
-})
-const problem: Json = {
+const company: Json = {
+  name: 'Tranca-Company',
+  in: 'header',
+  description: 'The tax id of the company, URL-encoded. Default: that of the last `switchCompany`.',
+  schema: { type: 'string' },
+}
+
+/** The routes of a customer are about one company. */
+const headersFor = (access: Access): readonly Json[] =>
+  access === 'person' || access.startsWith('desk.') ? [] : [company]
+
+const problem = {
   description: 'Refused. `type` says why; `field`, `value` and `expected` say what is wrong.',
   content: { 'application/problem+json': { schema: { $ref: '#/components/schemas/Problem' } } },
 }
-const responses = { '200': answer('Done: see `packages/portal/src/api`.'), '4XX': problem }
 const bodyOf = (schema: Json): Json => ({ required: true, content: { 'application/json': { schema } } })
 
 /**
- * The service as OpenAPI 3.1: what programs of the vendor, pages and clusters can ask. It is made from the routes, so it
- * cannot be older than they are.
+ * The service as OpenAPI 3.1: what programs of the vendor, pages and clusters can ask. It is made from the routes and from
+ * the types of their answers, so it cannot be older than they are.
  */
 export function openApi(): Json {
   const paths: Record<string, Json> = {}
+  const { answers, named } = answerSchemas()
+  const operation = (operationId: string, tag: string, description: string, answer = operationId) => {
+    const content = {
+      'application/json': { schema: answers[answer] },
+      ...(tag === 'lists' && { 'text/csv': { schema: { type: 'string' } } }),
+    }
+    const responses = { '200': { description: 'Done.', content }, '4XX': problem }
+    return { operationId, tags: [tag], summary: operationId, description, responses }
+  }
   const roles = (access: Access) => `Needs the role \`${access}\`.`
   for (const [name, route] of Object.entries(reads) as [string, Described][]) {
     const { properties = {}, required = [] } = schemaOf(route.check) as {
@@ -59,14 +75,21 @@ export function openApi(): Json {
       ...{ name: field, in: 'query', schema },
       ...(required.includes(field) && { required: true }),
     }))
-    paths[`/v1/portal/${name}`] = { get: { ...operation(name, 'reads', roles(route.for)), parameters } }
+    paths[`/v1/portal/${name}`] = {
+      get: {
+        ...operation(name, 'reads', roles(route.for)),
+        parameters: [...parameters, ...headersFor(route.for)],
+      },
+    }
   }
   for (const [name, route] of Object.entries(deeds) as [string, Described][]) {
     const requestBody = bodyOf({ type: 'object', ...schemaOf(route.check) })
-    paths[`/v1/portal/${name}`] = { post: { ...operation(name, 'deeds', roles(route.for)), requestBody } }
+    paths[`/v1/portal/${name}`] = {
+      post: { ...operation(name, 'deeds', roles(route.for)), parameters: headersFor(route.for), requestBody },
+    }
   }
   for (const [name, fields] of Object.entries(account)) {
-    const requestBody = bodyOf(texts(fields))
+    const requestBody = bodyOf(texts(fields, name === 'signIn' ? ['code'] : []))
     paths[`/v1/portal/${name}`] = {
       post: { ...operation(name, 'account', 'Of the person who asks.'), requestBody },
     }
@@ -81,22 +104,22 @@ export function openApi(): Json {
       schema: { type: 'string' },
     }))
     paths[`/v1/portal/list/${name}`] = {
-      get: { ...operation(`list.${name}`, 'lists', roles(route.for)), parameters },
+      get: {
+        ...operation(`list.${name}`, 'lists', roles(route.for)),
+        parameters: [...parameters, ...headersFor(route.for)],
+      },
     }
   }
   for (const [name, path] of Object.entries(activationPaths)) {
     const about =
       'A request that a cluster has signed. The answer is signed by the vendor, also if it is a refusal.'
+    const { responses, ...rest } = operation(`cluster.${name}`, 'clusters', about, 'cluster')
     const refusals = Object.values(activationRefusals).map(({ status }) => [
       status,
-      answer('A signed refusal.'),
+      { description: 'A signed refusal.', content: { ...responses['200'].content, ...problem.content } },
     ])
-    const own = {
-      ...operation(`cluster.${name}`, 'clusters', about),
-      security: [],
-      requestBody: bodyOf(signed),
-    }
-    paths[`/${path}`] = { post: { ...own, responses: { ...responses, ...Object.fromEntries(refusals) } } }
+    const all = { ...responses, ...Object.fromEntries(refusals) }
+    paths[`/${path}`] = { post: { ...rest, security: [], requestBody: bodyOf(signed), responses: all } }
   }
   return {
     openapi: '3.1.0',
@@ -124,7 +147,7 @@ export function openApi(): Json {
           description: 'With the header `Tranca-Page`.',
         },
       },
-      schemas: { Problem: { ...texts(['type', 'detail']), additionalProperties: true } },
+      schemas: { ...named, Problem: { ...texts(['type', 'detail']), additionalProperties: true } },
     },
   }
 }
@@ -135,8 +158,4 @@ const about: Readonly<Record<string, string>> = {
   lists: 'Lists that are sorted, filtered, and cut into pages.',
   account: 'Signing in.',
   clusters: 'What clusters ask.',
-}
-
-function operation(operationId: string, tag: string, description: string): Json {
-  return { operationId, tags: [tag], summary: operationId, description, responses }
 }

@@ -19,6 +19,7 @@ export const deskPages = [
   'desk/customers',
   'desk/customers?id=serra-azul',
   'desk/contracts',
+  'desk/contracts?id=2026-0417',
   'desk/installations',
   'desk/catalog',
   'desk/terms',

@@ -4,6 +4,7 @@ import { checkAccess, checkWidth, openBrowser, openPage } from '@tranca/web/test
 import type { BrowserContextOptions, Page } from 'playwright-core'
 import t, { type Test } from 'tap'
 import { codeAt, stepAt } from '../../src/people/second-factor.ts'
+import { tryAccounts } from './accounts.ts'
 import { tryDialogs } from './dialogs.ts'
 import { customerPages, deskPages } from './page-names.ts'
 import { emails, password, playScene } from './scene.ts'
@@ -196,6 +197,8 @@ await t.test('the desk imports contracts after it saw the differences, and answe
   const file = dialog.getByLabel('Arquivo')
   await file.setInputFiles(table(['2027-1;novo;Novo Ltda.;1;2027-12-31;dez;5']))
   await dialog.getByText('Linha 2: produto e quantidade são números inteiros (dez).').waitFor()
+  await file.setInputFiles(table(['2027-1;novo;Novo Ltda.;1;2027-12-31;10;5', '2027-1;;;;;999;5']))
+  await dialog.getByText('Linha 3, coluna product: “999” não é aceito.').waitFor()
   await file.setInputFiles(table(['2027-1;novo;Novo Ltda.;1;2027-12-31;10;5']))
   await dialog.getByText('novo', { exact: true }).waitFor()
   await checkAccess(t, page, 'differences of an import')
@@ -214,6 +217,8 @@ await t.test('the desk imports contracts after it saw the differences, and answe
   await go(customer, 'requests')
   await customer.getByText('Proposta enviada por e-mail.').waitFor()
 })
+
+await t.test('contracts and accounts', (t) => tryAccounts(t, { scene, enter, go }))
 
 await t.test('an invited administrator chooses a password, and ties a telephone', async (t) => {
   const { hands, url } = scene

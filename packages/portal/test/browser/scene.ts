@@ -82,7 +82,11 @@ export async function playScene(names: readonly string[] = []): Promise<Scene> {
     contract: string,
     alias: string,
     type: 'production' | 'shared' | 'development',
-  ) => by.do('createInstallation', { contract, alias, type })
+  ) => {
+    // Installations are listed by their age.
+    hands.nowMs += 1
+    return by.do('createInstallation', { contract, alias, type })
+  }
   const main = await create(marcia, '2026-0417', 'Matriz', 'shared')
   const copied = await create(marcia, '2026-0417', 'Nordeste', 'production')
   const late = await create(ivan, '2026-0418', 'Fundição', 'production')

@@ -47,6 +47,8 @@ export async function customerCases(t: Test, hands: Hands): Promise<void> {
   let [first, second] = ['', '']
   await t.test('ids are made with a code, and units are distributed within the contract', async (t) => {
     const main = await ana.do('createInstallation', { contract: 'acme-1', alias: 'Matriz', type: 'shared' })
+    // Installations are listed by their age.
+    hands.nowMs += 1
     const branch = await ana.do('createInstallation', {
       contract: 'acme-1',
       alias: 'Filial',

@@ -9,6 +9,7 @@ import { importContracts } from '../../src/desk/contracts.ts'
 import { type PortalServer, type Service, type Store, startServer } from '../../src/index.ts'
 import { codeAt, stepAt } from '../../src/people/second-factor.ts'
 import type { Hook } from '../../src/service.ts'
+import { checkAnswer } from './answer-check.ts'
 import { openFreshStore } from './fresh-store.ts'
 
 export const DAY_MS = 86_400_000
@@ -174,6 +175,7 @@ export class Browser {
     const answer: unknown = response.headers.get('content-type')?.includes('json') ? JSON.parse(text) : text
     if (!response.ok)
       throw Object.assign(new Error(text), answer, { code: (answer as { type?: string }).type })
+    if (typeof answer !== 'string') checkAnswer(path.replace(/\?.*/, '').replace('/', '.'), answer)
     return answer
   }
 }

@@ -1,7 +1,7 @@
 import { Badge, Notice, Rows } from '@tranca/web'
 import type { ContractChange } from '../../api/index.ts'
 import { usePortal } from '../context.ts'
-import { differenceText, shareText } from '../history-text.ts'
+import { differenceText, sharesText } from '../history-text.ts'
 import { useProductNames } from '../use-product-names.ts'
 
 /** The rest is counted: a first import has thousands of contracts. */
@@ -42,11 +42,8 @@ export function ContractChanges({ changes }: { changes: readonly ContractChange[
                 </span>
               ))}
               {shares.map((share) => (
-                <span
-                  class={`sub ${share.to < share.from ? 'is-bad' : ''}`}
-                  key={`${share.installation} ${share.product}`}
-                >
-                  {shareText(share, wording)}
+                <span class="sub" key={`${share.installation} ${share.product}`}>
+                  {sharesText([share], wording)}
                 </span>
               ))}
             </>,

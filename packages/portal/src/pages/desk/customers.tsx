@@ -3,6 +3,7 @@ import { useState } from 'preact/hooks'
 import { AskDialog } from '../ask-dialog.tsx'
 import { act, to, usePortal } from '../context.ts'
 import { DemandPanel, mostNeeded } from '../demand-panel.tsx'
+import { FeaturesPanel } from '../features-panel.tsx'
 import { HistoryPanel } from '../history.tsx'
 import { ExportLink, PageHead } from '../page-head.tsx'
 import type { PageProps } from '../page-props.ts'
@@ -206,6 +207,9 @@ function One({ id }: { id: string }) {
               pairs={[
                 [words.salesman, one.salesman],
                 [words.eula, words.eulas[one.eula]],
+                ...(one.employees === undefined
+                  ? []
+                  : [[texts.companySize.employees, format.number(one.employees)] as const]),
                 ...one.companies.map(({ taxId, name }) => [taxId, name] as const),
               ]}
             />
@@ -271,6 +275,7 @@ function One({ id }: { id: string }) {
           )}
         </Panel>
         {demand && demand.products.length > 0 && <DemandPanel products={mostNeeded(demand.products)} />}
+        {demand && <FeaturesPanel products={demand.products} />}
         <HistoryPanel
           history={one.history}
           installations={one.installationList.map(({ id, alias }) => ({ installation: id, alias }))}

@@ -1,0 +1,25 @@
+import { readFileSync } from 'node:fs'
+import type { SignedAnswer } from '@tranca/license-key/activation'
+import type { Page } from '@tranca/web/server'
+import type { Answer, Deeds, Lists, Reads } from '../api/index.ts'
+
+type Schema = Readonly<Record<string, unknown>>
+
+/** The answer to a cluster, signed by the vendor. */
+interface ClusterAnswer extends SignedAnswer {}
+
+/** The type of each answer. The build translates it into JSON Schema: see scripts/answer-schemas.mjs. */
+export type Answers = { readonly [Name in keyof Reads | keyof Deeds]: Answer<Name> } & {
+  readonly [Name in keyof Lists as `list.${Name}`]: Page<Lists[Name]> & { readonly atMs: number }
+} & { readonly cluster: ClusterAnswer }
+
+interface AnswerSchemas {
+  /** By the names of `Answers`. */
+  readonly answers: Readonly<Record<string, Schema>>
+  /** What they refer to, as `#/components/schemas/NAME`. */
+  readonly named: Readonly<Record<string, Schema>>
+}
+
+export function answerSchemas(): AnswerSchemas {
+  return JSON.parse(readFileSync(new URL('answer-schemas.json', import.meta.url), 'utf8')) as AnswerSchemas
+}
