@@ -1,5 +1,6 @@
 import { type Admin, type NodeReport, TrancaError } from '@tranca/client'
 import { type Facts, factsOf, type Patient } from './facts.ts'
+import { outlineOf } from './key-outline.ts'
 
 /** A leader that is just going must not keep the rest from being shown. */
 const LICENSE_TIMEOUT_MS = 2_000
@@ -15,10 +16,20 @@ export async function collectFacts(
 ): Promise<Facts | undefined> {
   const facts = factsOf(reports, await examineMembers(admin, reports))
   if (facts === undefined) return undefined
-  const licenses = facts.isLed
-    ? await answerOf(admin.request({ op: 'license.list' }, { deadlineMs: LICENSE_TIMEOUT_MS }))
-    : undefined
-  return { ...facts, license: licenses?.validity, products: licenses?.products, nowMs }
+  const options = { deadlineMs: LICENSE_TIMEOUT_MS }
+  const [licenses, key] = facts.isLed
+    ? await Promise.all([
+        answerOf(admin.request({ op: 'license.list' }, options)),
+        answerOf(admin.request({ op: 'key.show' }, options)),
+      ])
+    : []
+  return {
+    ...facts,
+    license: licenses?.validity,
+    products: licenses?.products,
+    key: key && outlineOf(key.body),
+    nowMs,
+  }
 }
 
 export async function examineMembers(

@@ -4,9 +4,10 @@ import { checkAuthority, checkCertificates, checkClientCertificates } from './ru
 import * as cluster from './rules/cluster.ts'
 import { checkHealth } from './rules/complaints.ts'
 import { checkClones, checkHardlocks } from './rules/hardlocks.ts'
-import { checkLicense, checkProducts, checkValidation } from './rules/licenses.ts'
+import { checkLicense, checkValidation } from './rules/licenses.ts'
 import * as machines from './rules/machines.ts'
 import { checkCounters, checkGaps, checkStoppedNumbers } from './rules/numbers.ts'
+import { checkProducts } from './rules/products.ts'
 import { checkHttp, checkVirtualAddress } from './rules/reach.ts'
 
 /** What a finding is about: the members and their machines, the license key, the use of its units, or numbering. */

@@ -1,4 +1,5 @@
 import type { NodeHealth, NodeReport, NodeStatus, ResultOf } from '@tranca/client'
+import type { KeyOutline } from './key-outline.ts'
 import { silenceOf } from './silence.ts'
 
 export type Examination = ResultOf<'node.examine'>['examination']
@@ -25,6 +26,7 @@ export interface Facts {
   /** Of the license key. Absent: nobody leads, or could say it. */
   readonly license?: ResultOf<'license.validity'> | undefined
   readonly products?: ResultOf<'license.list'>['products'] | undefined
+  readonly key?: KeyOutline | undefined
   /** Absent: nobody leads, or the caller may not see the names of sequences. */
   readonly numbering?: Numbering | undefined
   readonly nowMs: number

@@ -560,7 +560,7 @@ t.test('both catalogs use the same values, and a value stays text', (t) => {
   }
   const values = { product: 10, name: 'A. {used} $&', used: 2, total: 2, queued: 1 }
   t.strictSame(describe({ code: 'productQueued', values }, style('en')), {
-    title: '10 A. {used} $&: 2 of 2 in use',
+    title: 'A. {used} $& (10): 2 of 2 in use',
     advice: '1 request waits for a unit.',
   })
   t.end()

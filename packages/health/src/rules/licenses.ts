@@ -1,11 +1,9 @@
 import { examined, type Facts } from '../facts.ts'
 import { bad, type Finding, info, ok, outage, warn } from '../finding.ts'
-import { worst } from './worst.ts'
 
 const DAY_MS = 86_400_000
 /** That long before its end, the renewal of a key should be on its way. */
 const RENEWAL_MS = 15 * DAY_MS
-const NEARLY_FULL = 0.95
 
 /** When the key ends, the cluster goes on, and nobody gets a license. */
 export function checkLicense(facts: Facts): Finding[] {
@@ -41,15 +39,4 @@ export function checkValidation({ license, nowMs }: Facts): Finding[] {
   if (cause === 'refused') return [warn('vendorRefuses', values)]
   if (reason === 'unknownVendorKey') return [warn('vendorKeyUnknown', values)]
   return nowMs - sinceMs <= DAY_MS ? [] : [warn('validationFails', values)]
-}
-
-export function checkProducts({ products = [] }: Facts): Finding[] {
-  const found = products.flatMap(({ product, name, nature, used, total, queued }) => {
-    // A product that only enables a feature has no units to run out of.
-    if (nature === 'enabling' || total === 0 || used / total < NEARLY_FULL) return []
-    const values = { name, product, queued, total, used }
-    if (used < total) return [info('productNearlyFull', values)]
-    return [queued > 0 ? bad('productQueued', values) : warn('productFull', values)]
-  })
-  return worst(found, 'moreProducts')
 }

@@ -133,11 +133,14 @@ export const en = {
     "The vendor does not renew the license: {reason:said}. The installed key works until its end. Look at the vendor's portal, or talk to the vendor.",
   vendorKeyUnknown:
     "The vendor signs with a key that this cluster does not know, so the license is not renewed. Add the public key from the vendor's portal to the file of license.vendorPublicKey on each member.",
+  noUnits:
+    "This installation has no units yet. Distribute the contract at the vendor's portal, then run: tranca key refresh",
   productNearlyFull:
-    '{product} {name}: {used:number} of {total:number} in use. It is nearly full: look who is idle, or reserve units.',
-  productFull: '{product} {name}: {used:number} of {total:number} in use. The next user will be refused.',
+    '{name} ({product}): {used:number} of {total:number} in use. It is nearly full: look who is idle, or reserve units.',
+  productFull:
+    '{name} ({product}): {used:number} of {total:number} in use. The next user of {features} will be refused.',
   productQueued:
-    '{product} {name}: {used:number} of {total:number} in use. {queued:number} {queued:request waits|requests wait} for a unit.',
+    '{name} ({product}): {used:number} of {total:number} in use. {queued:number} {queued:request waits|requests wait} for a unit.',
   moreProducts:
     '{count:number} more {count:product is|products are} full or nearly full. The list of licenses has them all.',
   sequencesHeld:

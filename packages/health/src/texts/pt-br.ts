@@ -140,11 +140,14 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
     'O fornecedor não renova a licença: {reason:said}. A chave instalada funciona até vencer. Veja o portal do fornecedor, ou fale com ele.',
   vendorKeyUnknown:
     'O fornecedor assina com uma chave que este cluster não conhece, e por isso a licença não é renovada. Acrescente a chave pública do portal do fornecedor ao arquivo de license.vendorPublicKey em cada membro.',
+  noUnits:
+    'Esta instalação ainda não tem unidades. Distribua o contrato no portal do fornecedor e depois execute: tranca key refresh',
   productNearlyFull:
-    '{product} {name}: {used:number} de {total:number} em uso. Está quase cheio: veja quem está parado, ou reserve unidades.',
-  productFull: '{product} {name}: {used:number} de {total:number} em uso. O próximo usuário será recusado.',
+    '{name} ({product}): {used:number} de {total:number} em uso. Está quase cheio: veja quem está parado, ou reserve unidades.',
+  productFull:
+    '{name} ({product}): {used:number} de {total:number} em uso. O próximo usuário de {features} será recusado.',
   productQueued:
-    '{product} {name}: {used:number} de {total:number} em uso. {queued:number} {queued:pedido espera|pedidos esperam} por uma unidade.',
+    '{name} ({product}): {used:number} de {total:number} em uso. {queued:number} {queued:pedido espera|pedidos esperam} por uma unidade.',
   moreProducts:
     'Mais {count:number} {count:produto cheio ou quase cheio|produtos cheios ou quase cheios}. A lista de licenças mostra todos.',
   sequencesHeld:
