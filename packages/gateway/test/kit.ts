@@ -30,17 +30,18 @@ export async function startPlace(
   const [peer, client] = await freePorts(2)
   const address = `127.0.0.1:${client}`
   const members = [{ id: 1, name: 'n1', peer: `127.0.0.1:${peer}`, client: address }]
-  const text = JSON.stringify({
-    cluster: 'test',
-    id: 1,
-    data: 'n1',
-    members,
-    log: { level: 'silent' },
-    ...config,
-  })
+  const text = () =>
+    JSON.stringify({
+      cluster: 'test',
+      id: 1,
+      data: 'n1',
+      members,
+      log: { level: 'silent' },
+      ...config,
+    })
   // The test may have put its own files there.
   const home = existsSync(t.testdirName) ? t.testdirName : t.testdir()
-  const open = () => openNode(parseConfig(text, `${home}/n1.yml`))
+  const open = () => openNode(parseConfig(text(), `${home}/n1.yml`))
   let node = await open()
   t.teardown(() => node.close())
   const gateway = await openGateway({ listen: '127.0.0.1:0', cluster: { nodes: [address] }, ...options })

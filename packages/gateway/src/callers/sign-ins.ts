@@ -50,7 +50,7 @@ export class SignIns {
     if (!isPersonText(name)) throw badField('name', name, `${expected}, or a token`)
     if (!isPersonText(password)) throw badField('password', undefined, expected)
     const person = await this.#mayTry(name, exchange.remote, async () =>
-      this.#people?.check(await this.#admin(), name, password),
+      this.#people?.check(await this.#admin().catch(passwordsNeedTls), name, password),
     )
     return { kind: 'person', person }
   }
@@ -166,6 +166,14 @@ export class SignIns {
     const value = `${this.#cookie}=${id}; Path=/; Max-Age=${seconds}; HttpOnly; SameSite=Strict${secure}`
     response.setHeader('set-cookie', value)
   }
+}
+
+/** Without TLS the gateway has no certificate, so a cluster with tokens lets it neither read a password's hash nor speak for a person. */
+function passwordsNeedTls(error: unknown): never {
+  if (!(error instanceof HttpError) || error.status !== 401) throw error
+  const expected = 'a token: a cluster with tokens takes passwords only with TLS'
+  const detail = { field: 'password', value: 'a password', expected, reason: 'passwordsNeedTls' }
+  throw new HttpError(401, 'unauthenticated', `expected ${expected}`, detail)
 }
 
 /** What the cluster gets to see of it. */
