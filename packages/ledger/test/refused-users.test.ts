@@ -1,0 +1,46 @@
+import t from 'tap'
+import { SHORTAGE_LEVEL } from '../src/levels.ts'
+import { WALL } from './kit.ts'
+import { checkout, keyBody, LicenseWorld, take } from './license-kit.ts'
+
+const modules = [{ id: 3, name: 'Billing', group: 'backoffice', feature: 'erp' }]
+
+function fullWorld(level: number) {
+  const world = new LicenseWorld().raise()
+  world.begin()
+  world.ledger.applyDuty({ op: 'level.raised', level })
+  world.install(
+    keyBody([{ id: 10, quantity: 1, consumerKey: ['user', 'group'] }], { erp: [10] }, { modules }),
+  )
+  const erp = world.open('erp')
+  const { grant } = take(erp, '', { module: 3, user: 'ana' })
+  return { world, erp, grant }
+}
+
+await t.test('usage counts each refused user once, and only a lack of units as demand', async (t) => {
+  const { world, erp } = fullWorld(SHORTAGE_LEVEL)
+  for (const user of ['bia', 'caio', ...Array<string>(7).fill('dora')]) checkout(erp, '', { module: 3, user })
+  checkout(erp, '', { module: 3, user: 'DORA', company: '02' })
+  checkout(erp, 10, { user: 'eva' })
+  world.failOver()
+  const { rows } = world.read({ op: 'license.usage', fromMs: 0, toMs: WALL + 1, by: 'product', limit: 10 })
+  const [{ denied, refusedUsers, refusedUsersByCause }] = rows as [Record<string, unknown>]
+  t.strictSame([denied, refusedUsers, refusedUsersByCause], [11, 4, { exhausted: 3, invalid: 1 }])
+  t.equal(world.ledger.hourlyUse(WALL).get(10)?.denied[0], 3)
+})
+
+await t.test('the whole request and the last renewal are stored, from their level on', async (t) => {
+  const stored = (level: number) => {
+    const { world, erp, grant } = fullWorld(level)
+    checkout(erp, '', { module: 3, user: 'bia', group: '01', priority: -2 })
+    world.checkpoint()
+    world.pass(5_000)
+    erp.do({ op: 'license.renew', owner: 'ana', grant })
+    world.failOver()
+    const [denial] = world.read({ op: 'license.denials', limit: 1 }).denials as [Record<string, unknown>]
+    const [held] = world.read({ op: 'license.grants', limit: 1 }).grants as [Record<string, unknown>]
+    return [denial.module, denial.callerGroup, denial.priority, held.renewedMs]
+  }
+  t.strictSame(stored(SHORTAGE_LEVEL), [3, '01', -2, WALL + 5_000])
+  t.strictSame(stored(SHORTAGE_LEVEL - 1), [undefined, undefined, undefined, undefined])
+})
