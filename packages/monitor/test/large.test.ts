@@ -60,6 +60,8 @@ const admin = {
       }
       case 'license.usage':
         return { rows: [] }
+      case 'license.denials':
+        return { denials: [] }
       case 'key.show':
         return { body: '' }
       case 'sequence.list':

@@ -49,6 +49,56 @@ t.test('a page finds its rows again, whatever their names are', async (t) => {
   t.same([again.total, again.kept.length], [2, 4])
 })
 
+t.test('a site shows the units that it has, and when the first one ends', async (t) => {
+  const unit = (leftMs: number, returned = false) => ({ product: 10, issuedMs: leftMs, leftMs, returned })
+  const answers: Readonly<Record<string, object>> = {
+    'site.units': { site: 'recife', units: [unit(9_000), unit(5_000), unit(0), unit(1_000, true)] },
+    'license.list': { products: [{ product: 10, name: 'Full' }] },
+  }
+  t.intercept(Date, 'now', { value: () => 100_000 })
+  const route = monitorOptions().routes.find(({ path }) => path === '/v1/monitor/site')!
+  const sent: unknown[] = []
+  const admin = { request: async ({ op }: { op: string }) => answers[op] }
+  await route.answer({ send: (_: number, value: unknown) => sent.push(value) } as never, { admin } as never)
+  const products = [{ product: 10, name: 'Full', lent: 2, issuedMs: 9_000, untilMs: 105_000 }]
+  t.strictSame(sent, [{ site: 'recife', products }])
+})
+
+t.test('idle units at a site are offered with the address of the portal', async (t) => {
+  const share = (product: number, min: number, used: number) => ({
+    product,
+    name: 'Full',
+    min,
+    max: 9,
+    lent: 6,
+    used,
+  })
+  const answers: Readonly<Record<string, object>> = {
+    'site.list': {
+      sites: [
+        { site: 'recife', products: [share(10, 6, 2), share(11, 6, 0)] },
+        { site: 'natal', products: [share(10, 2, 4)] },
+      ],
+    },
+    'license.list': { products: [] },
+    'license.grants': { grants: [] },
+    'key.show': { body: '' },
+    'activation.get': { state: 'active', service: { url: 'https://name:secret@vendor.example/v1/' } },
+  }
+  const route = monitorOptions().routes.find(({ path }) => path === '/v1/monitor/remedies')!
+  const sent: unknown[] = []
+  const visit = {
+    query: new URLSearchParams('products=10'),
+    send: (_: number, value: unknown) => sent.push(value),
+  }
+  await route.answer(
+    visit as never,
+    { admin: { request: async ({ op }: { op: string }) => answers[op] } } as never,
+  )
+  const idle = { site: 'recife', product: 10, name: 'Full', max: 9, used: 2, idle: 4 }
+  t.strictSame(sent, [{ holders: [], sites: [idle], shares: [], portal: 'https://vendor.example/portal/' }])
+})
+
 t.test('who was refused asks somebody who can help', async (t) => {
   const ticket = 'K7Q2-M4PX'
   const denial = {

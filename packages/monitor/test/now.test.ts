@@ -29,6 +29,9 @@ t.test('while no member answers, the pages still name them', async (t) => {
     machines: { get: async () => ({ value: new Map(), atMs: 0 }) },
     licenses: nothing,
     today: nothing,
+    refusedToday: nothing,
+    shortages: nothing,
+    key: nothing,
     counters: { ...nothing, isOpenTo: async () => true },
     due: nothing,
   }

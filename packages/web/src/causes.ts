@@ -22,6 +22,7 @@ export const causeWords: { readonly en: Words; readonly 'pt-BR': Words } = {
     unknownProduct: 'unknown product',
     canceled: 'canceled the wait',
     deadlock: 'waits in a circle',
+    invalid: 'incomplete request',
   },
   'pt-BR': {
     exhausted: 'sem unidade livre',
@@ -43,5 +44,6 @@ export const causeWords: { readonly en: Words; readonly 'pt-BR': Words } = {
     unknownProduct: 'produto desconhecido',
     canceled: 'cancelou a espera',
     deadlock: 'espera em círculo',
+    invalid: 'pedido incompleto',
   },
 }

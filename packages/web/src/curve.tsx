@@ -17,6 +17,9 @@ const strokes = [
 const none: readonly number[] = []
 const shortMs = 10 * 60_000
 const shortestS = 60
+const dayS = 86_400
+/** Steps between the labels of a daily curve: shorter ones would repeat a day. */
+const daySteps = [1, 2, 7, 14, 28, 56, 112, 364].map((days) => days * dayS)
 
 /** Minutes do not tell the moments of a short time apart. */
 function momentOf(atMs: number, times: readonly number[], format: Format, isDaily: boolean): string {
@@ -96,13 +99,17 @@ export function Curve({
         hooks: { drawAxes: [(drawn) => drawMarks(drawn, latest.current.marks, token('--ink-3'))] },
         scales: {
           // The first values of a curve stand at its end, not all over it.
-          x: { time: true, range: (_plot, min, max) => [Math.min(min, max - shortestS), max] },
+          x: {
+            time: true,
+            range: (_plot, min, max) => [Math.min(min, max - (isDaily ? 6 * dayS : shortestS)), max],
+          },
           y: { range: (_plot, _min, max) => [0, Math.max(4, Math.ceil(max * 1.05))] },
         },
         axes: [
           {
             ...axis,
             size: 26,
+            ...(isDaily && { incrs: daySteps }),
             values: (_plot, splits) =>
               splits.map((at) => momentOf(at * 1_000, latest.current.times, format, isDaily)),
             space: 96,

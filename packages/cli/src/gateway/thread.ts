@@ -27,6 +27,7 @@ async function open() {
     explain: explainIn,
     sites: monitorSites,
     ...monitorOptions({
+      vendorUrl: config.license?.validation?.url,
       tellHistory: tellHistoryIn,
       translate: translateIn,
       sendsUsage: config.license?.validation?.sendUsage,

@@ -60,6 +60,8 @@ function pageOf({ code, topic, values }: Attention): string {
     case 'productQueued':
     case 'productNearlyFull':
       return to('connections', { productId: Number(values.product) })
+    case 'noUnits':
+      return to('authorization')
     case 'moreProducts':
       return to('licenses', { sort: '-percent' })
     case 'inDoubt':

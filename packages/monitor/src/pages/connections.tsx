@@ -42,7 +42,7 @@ export function ConnectionsPage({ query }: PageProps) {
       sorted: true,
       filter: Object.entries(words.statuses),
       look: 'corner',
-      cell: ({ status, idleLeftMs }) => (
+      cell: ({ status, idleLeftMs, renewedMs }) => (
         <Two
           first={
             <Badge tone="plain" icon={icons[status]}>
@@ -50,9 +50,12 @@ export function ConnectionsPage({ query }: PageProps) {
             </Badge>
           }
           second={
-            idleLeftMs !== undefined &&
-            idleLeftMs < soonMs && (
+            idleLeftMs !== undefined && idleLeftMs < soonMs ? (
               <span class="hide-small">{words.idleLeft(format.duration(idleLeftMs))}</span>
+            ) : (
+              renewedMs !== undefined && (
+                <span class="hide-small">{words.lastActive(format.ago(nowMs() - renewedMs))}</span>
+              )
             )
           }
         />

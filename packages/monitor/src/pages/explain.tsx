@@ -1,44 +1,57 @@
 import type { ResultOf } from '@tranca/client'
-import { type Consequence, Dialog, Notice, TextField, useLive } from '@tranca/web'
-import { useState } from 'preact/hooks'
+import type { LicenseKey } from '@tranca/license-key'
+import { type Consequence, Dialog, Notice, SelectField, TextField, useAnswer, useLive } from '@tranca/web'
+import { useEffect, useMemo, useState } from 'preact/hooks'
+import { type Explained, type ExplainRequest, explainAgain } from '../server/explain-again.ts'
 import { useMonitor } from './context.ts'
-
-interface Asked {
-  readonly feature?: string
-  readonly product?: number
-  readonly user?: string
-  readonly group?: string
-  readonly company?: string
-  readonly host?: string
-}
-
-type Explained = ResultOf<'license.explain'>
 
 const holdersShown = 4
 
-/** Asks what a check-out would get now, and says why. */
-export function ExplainDialog({ asked, onClose }: { asked: Asked; onClose: () => void }) {
+/** Asks what a check-out would get now, and says why. A request that names what it wants is asked at once. */
+export function ExplainDialog({ asked, onClose }: { asked: ExplainRequest; onClose: () => void }) {
   const { texts, server } = useMonitor()
   const words = texts.explain
-  const [what, setWhat] = useState(asked.product ? String(asked.product) : (asked.feature ?? ''))
-  const [who, setWho] = useState({
-    user: asked.user ?? '',
-    group: asked.group ?? '',
-    company: asked.company ?? '',
-    host: asked.host ?? '',
-  })
+  const {
+    feature = '',
+    product = 0,
+    module: askedModule,
+    user = '',
+    group = '',
+    company = '',
+    host = '',
+    ...rest
+  } = asked
+  const body = useAnswer<ResultOf<'key.show'>>(server, '/v1/ops/key.show').value?.body
+  const modules = useMemo(
+    () => (body ? ((JSON.parse(body) as Partial<LicenseKey>).modules ?? []) : []),
+    [body],
+  )
+  const [module, setModule] = useState(String(askedModule ?? ''))
+  const [what, setWhat] = useState(product > 0 ? String(product) : feature)
+  const [who, setWho] = useState({ user, group, company, host })
   const [isMissing, setMissing] = useState(false)
   const [answer, setAnswer] = useState<Explained>()
+  const [trouble, setTrouble] = useState('')
   const ask = async () => {
-    const wanted = what.trim()
-    setMissing(wanted === '')
-    if (wanted === '') return
-    const query = new URLSearchParams({
-      ...(/^\d+$/.test(wanted) ? { product: wanted } : { feature: wanted }),
-      ...who,
-    })
-    setAnswer(await server.ask<Explained>(`/v1/licenses/explain?${query}`))
+    const typed = what.trim()
+    setTrouble('')
+    setMissing(module === '' && typed === '')
+    if (module === '' && typed === '') return
+    const wanted =
+      module !== ''
+        ? { module: Number(module) }
+        : /^\d+$/.test(typed)
+          ? { product: Number(typed) }
+          : { feature: typed }
+    const send = (request: ExplainRequest) => {
+      const query = new URLSearchParams(Object.entries(request).map(([name, value]) => [name, String(value)]))
+      return server.ask<Explained>(`/v1/licenses/explain?${query}`)
+    }
+    setAnswer(await explainAgain(send, { ...rest, ...wanted, ...who }))
   }
+  useEffect(() => {
+    if (module !== '' || what !== '') ask().catch((error: Error) => setTrouble(error.message))
+  }, [])
   const field = (name: keyof typeof who) => (
     <TextField
       label={words[name]}
@@ -56,21 +69,38 @@ export function ExplainDialog({ asked, onClose }: { asked: Asked; onClose: () =>
       onDeed={ask}
       onClose={onClose}
     >
-      <TextField
-        label={words.feature}
-        hint={words.featureHint}
-        value={what}
-        maxLength={255}
-        error={isMissing ? words.missing : undefined}
-        onInput={(event) => setWhat(event.currentTarget.value)}
-      />
+      {answer && <Answer answer={answer} />}
+      {trouble !== '' && <Notice tone="bad" title={trouble} />}
+      {(modules.length > 0 || module !== '') && (
+        <SelectField
+          label={words.module}
+          value={module}
+          onChange={(event) => setModule(event.currentTarget.value)}
+        >
+          <option value="">{words.noModule}</option>
+          {modules.map(({ id, name }) => (
+            <option key={id} value={String(id)}>
+              {name}
+            </option>
+          ))}
+        </SelectField>
+      )}
+      {module === '' && (
+        <TextField
+          label={words.feature}
+          hint={words.featureHint}
+          value={what}
+          maxLength={255}
+          error={isMissing ? words.missing : undefined}
+          onInput={(event) => setWhat(event.currentTarget.value)}
+        />
+      )}
       <div class="cols-2">
         {field('user')}
         {field('group')}
         {field('company')}
         {field('host')}
       </div>
-      {answer && <Answer answer={answer} />}
     </Dialog>
   )
 }
@@ -79,21 +109,25 @@ function Answer({ answer }: { answer: Explained }) {
   const { texts, format } = useMonitor()
   const { nowMs } = useLive()
   const words = texts.explain
-  const { would, cause, tried, holders, place, rule, product } = answer
+  const { would, cause, tried, holders, place, rule, product, field } = answer
   const name = tried.find((one) => one.product === product)?.name ?? ''
   const steps: Consequence[] = tried.map(({ product: id, name: title, used, total, outcome }) => ({
     tone: outcome === 'free' || outcome === 'shared' || outcome === 'reused' ? 'ok' : 'warn',
-    text: `${id} ${title}: ${words.used(format.number(used), format.number(total))}${
-      texts.causes[outcome] && outcome !== 'exhausted' ? `, ${texts.causes[outcome]}` : ''
-    }`,
+    text: `${title === '' ? id : `${title} (${id})`}: ${[
+      outcome !== 'notInContract' && words.used(format.number(used), format.number(total)),
+      outcome !== 'exhausted' && texts.causes[outcome],
+    ]
+      .filter(Boolean)
+      .join(', ')}`,
   }))
   const oldest = holders.toSorted((a, b) => a.sinceMs - b.sinceMs)
   return (
     <div class="stack" aria-live="polite">
       {would === 'grant' ? (
-        <Notice tone="ok" title={words.granted(`${product} ${name}`)} />
+        <Notice tone="ok" title={words.granted(name === '' ? String(product) : `${name} (${product})`)} />
       ) : (
         <Notice tone="warn" title={words.refused(texts.causes[cause] ?? cause)}>
+          {field !== undefined && <p>{words.lacks(words.parts[field] ?? field)}</p>}
           {rule && <p>{words.rule}</p>}
           {place !== undefined && <p>{words.place(place)}</p>}
         </Notice>

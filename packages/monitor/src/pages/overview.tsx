@@ -5,6 +5,7 @@ import { AttentionList } from './attention.tsx'
 import { to, useMonitor } from './context.ts'
 import { ExplainDialog } from './explain.tsx'
 import { PageHead } from './page-head.tsx'
+import { ShortageList } from './shortages.tsx'
 import { UseCurve } from './use-curve.tsx'
 
 export function OverviewPage() {
@@ -22,6 +23,7 @@ export function OverviewPage() {
       </PageHead>
       {isAsking && <ExplainDialog asked={{}} onClose={() => setAsking(false)} />}
       <div class="stack">
+        <ShortageList shortages={now?.shortages} />
         <KeyFigures figures={now?.figures} />
         <div class="cols-2">
           <AttentionList found={now?.attention} />
@@ -40,28 +42,31 @@ function KeyFigures({ figures }: { figures: Figures | undefined }) {
   const { overview, causes } = texts
   const number = (value: number | undefined) =>
     value === undefined ? <span class="bone short" /> : format.number(value)
+  const outside = now?.shortages?.people
+  const fullest = figures?.fullest
   const [most] = Object.entries(figures?.refusedBy ?? {}).toSorted(([, a], [, b]) => b - a)
   return (
     <div class="figures">
       <Figure
-        label={overview.used}
-        href={to('licenses')}
-        value={number(figures?.used)}
-        of={figures && overview.of(format.number(figures.total))}
-        note={figures && overview.products(format.number(figures.products))}
+        label={overview.outside}
+        href={to('refusals')}
+        value={number(outside)}
+        tone={outside ? 'is-bad' : ''}
+        note={outside !== undefined && overview.outsideNote}
       />
       <Figure
-        label={overview.peak}
-        href={to('licenses', { sort: '-peak' })}
-        value={number(figures?.peak)}
-        note={figures && figures.peakHourMs > 0 && overview.peakAt(format.time(figures.peakHourMs))}
+        label={overview.fullest}
+        href={to('licenses')}
+        value={figures && fullest === undefined ? '–' : number(fullest?.used)}
+        of={fullest && overview.of(format.number(fullest.total))}
+        note={fullest?.name}
       />
       <Figure
         label={overview.refused}
         href={to('refusals')}
         value={number(figures?.refused)}
         note={
-          figures &&
+          figures?.refused !== undefined &&
           (most === undefined
             ? overview.noneRefused
             : overview.refusedMost(format.number(most[1]), causes[most[0]] ?? most[0]))
@@ -102,7 +107,11 @@ function Refusals({ figures }: { figures: Figures | undefined }) {
       title={overview.refusedBy}
       aside={all.length > 0 && <a href={to('refusals')}>{overview.seeAll}</a>}
     >
-      {all.length === 0 ? (
+      {figures?.refusedBy === undefined ? (
+        <div class="panel-body">
+          <span class="bone" />
+        </div>
+      ) : all.length === 0 ? (
         <Empty title={overview.noRefusals}>{overview.noRefusalsHint}</Empty>
       ) : (
         <div class="panel-body">

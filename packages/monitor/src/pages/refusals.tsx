@@ -1,5 +1,6 @@
 import { Badge, listWords, Segments, Table, type TableColumn, type Tone, Two, useLive } from '@tranca/web'
 import { useState } from 'preact/hooks'
+import { requestOf } from '../server/explain-again.ts'
 import type { Refusal } from '../server/lists/refusals.ts'
 import { useMonitor } from './context.ts'
 import { ExplainDialog } from './explain.tsx'
@@ -32,10 +33,14 @@ export function RefusalsPage({ query }: PageProps) {
   const ruleText = useRuleText()
   const causeOf = (cause: string) => texts.causes[cause] ?? cause
   /** The rule says more than the holders: they had their units because of it. */
-  const circumstancesOf = ({ waitedMs = 0, rule, holders = [] }: Refusal) => {
+  const circumstancesOf = ({ waitedMs = 0, rule, holders = [], attempts }: Refusal) => {
     const decided = rule && words.rule(ruleText(rule))
     const had = holders.length > 0 ? words.holders(holders.join(', ')) : ''
-    const all = [waitedMs >= 1_000 && words.waited(format.duration(waitedMs)), decided ?? had]
+    const all = [
+      attempts > 1 && words.tried(format.number(attempts)),
+      waitedMs >= 1_000 && words.waited(format.duration(waitedMs)),
+      decided ?? had,
+    ]
     const text = all.filter(Boolean).join(' · ')
     return text && <span title={text}>{text}</span>
   }
@@ -61,11 +66,8 @@ export function RefusalsPage({ query }: PageProps) {
       sorted: true,
       filter: 'text',
       look: 'half',
-      cell: ({ name, product, feature }) => (
-        <Two
-          first={name || feature || String(product)}
-          second={product > 0 ? String(product) : words.feature}
-        />
+      cell: ({ what, featureName, product, feature }) => (
+        <Two first={what} second={featureName || (feature === '' ? String(product) : words.feature)} />
       ),
     },
     {
@@ -145,7 +147,7 @@ export function RefusalsPage({ query }: PageProps) {
         query={query}
         fixed={{ sort: query.get('sort') ?? '-at' }}
         columns={columns}
-        rowKey={({ id }) => id}
+        rowKey={({ firstId }) => firstId}
         rowLook={() => 'two'}
         words={listWords(format, words)}
         bar={(page) => {
@@ -176,7 +178,7 @@ export function RefusalsPage({ query }: PageProps) {
           )
         }}
       />
-      {explained && <ExplainDialog asked={explained} onClose={() => setExplained(undefined)} />}
+      {explained && <ExplainDialog asked={requestOf(explained)} onClose={() => setExplained(undefined)} />}
     </>
   )
 }

@@ -9,7 +9,15 @@ const minuteMs = 60_000
 const coolDowns = [0, 5, 10, 30, 60]
 
 /** Takes a unit back, after it said who is affected. */
-export function ReleaseDialog({ connection, onClose }: { connection: Connection; onClose: () => void }) {
+export function ReleaseDialog({
+  connection,
+  reason: suggested = '',
+  onClose,
+}: {
+  connection: Connection
+  reason?: string
+  onClose: () => void
+}) {
   const { texts, format, server } = useMonitor()
   const { nowMs } = useLive()
   const words = texts.connections
@@ -17,7 +25,7 @@ export function ReleaseDialog({ connection, onClose }: { connection: Connection;
   const user = connection.userName ?? (connection.user || connection.owner)
   const [together, setTogether] = useState<readonly Connection[]>([connection])
   const [queued, setQueued] = useState(0)
-  const [reason, setReason] = useState('')
+  const [reason, setReason] = useState(suggested)
   const [isMissing, setMissing] = useState(false)
   const [minutes, setMinutes] = useState(10)
   useEffect(() => {

@@ -116,12 +116,13 @@ export function SignIn({ texts, onLanguage, onEnter }: SignInProps) {
 
 function troubleOf(error: unknown, { signIn, live, otherCode }: Texts, byToken: boolean) {
   if (!(error instanceof Problem)) return { title: live.lost, text: live.lostHint }
-  const { remainingMs, attemptsLeft } = error.fields
+  const { remainingMs, attemptsLeft, reason } = error.fields
   if (typeof remainingMs === 'number') {
     const format = new Format(otherCode === 'en' ? 'pt-BR' : 'en')
     return { title: signIn.paused(format.duration(remainingMs)) }
   }
   if (error.status !== 401) return { title: error.message }
   if (byToken) return { title: signIn.wrongToken }
+  if (reason === 'passwordsNeedTls') return { title: signIn.needsTls, text: signIn.needsTlsHint }
   return { title: signIn.wrong, ...(typeof attemptsLeft === 'number' && { text: signIn.left(attemptsLeft) }) }
 }

@@ -1,13 +1,72 @@
-import { Dialog, listWords, Table, type TableColumn, Two, toast, useLive } from '@tranca/web'
+import {
+  Dialog,
+  Empty,
+  listWords,
+  Panel,
+  Rows,
+  Table,
+  type TableColumn,
+  Two,
+  toast,
+  useAnswer,
+  useLive,
+} from '@tranca/web'
 import { useState } from 'preact/hooks'
 import type { SiteShare } from '../server/lists/sites.ts'
+import type { OwnSite } from '../server/own-site.ts'
 import { useMonitor } from './context.ts'
 import { ExportLink } from './export-link.tsx'
 import { PageHead } from './page-head.tsx'
 import type { PageProps } from './page-props.ts'
 
+export function SitesPage(props: PageProps) {
+  const { texts, server } = useMonitor()
+  const { value: own, trouble } = useAnswer<OwnSite>(server, '/v1/monitor/site')
+  if (own === undefined ? trouble !== '' : own.site === '') return <CenterPage {...props} />
+  return (
+    <>
+      <PageHead title={texts.pages.sites} />
+      {own && <LentUnits own={own} />}
+    </>
+  )
+}
+
+/** At a site: what its center has lent to it, and until when. */
+function LentUnits({ own: { site, products } }: { own: OwnSite }) {
+  const { texts, format } = useMonitor()
+  const { nowMs } = useLive()
+  const words = texts.sites
+  return (
+    <Panel title={words.own(site)} foot={words.ownFoot}>
+      {products.length === 0 ? (
+        <Empty title={words.ownNone}>{words.ownNoneHint}</Empty>
+      ) : (
+        <Rows
+          label={words.own(site)}
+          columns={[
+            { title: words.product },
+            { title: words.lent, look: 'num' },
+            { title: words.renewed, look: 'num' },
+            { title: words.until, look: 'num' },
+          ]}
+          rows={products.map(({ product, name, lent, issuedMs, untilMs }) => ({
+            key: product,
+            look: 'two',
+            cells: [
+              <Two first={name} second={String(product)} />,
+              format.number(lent),
+              format.moment(issuedMs, nowMs()),
+              format.moment(untilMs, nowMs()),
+            ],
+          }))}
+        />
+      )}
+    </Panel>
+  )
+}
+
 /** Other clusters of the customer, and the units of this contract that they have. */
-export function SitesPage({ query }: PageProps) {
+function CenterPage({ query }: PageProps) {
   const { texts, format, server, me } = useMonitor()
   const { nowMs } = useLive()
   const [asked, setAsked] = useState<SiteShare>()

@@ -3,6 +3,8 @@ import { factsOf } from '@tranca/health'
 import { type Attention, attentionTo, attentionToSilence, type Translate } from './attention.ts'
 import type { Reading } from './reading.ts'
 import type { Product, Readings } from './readings.ts'
+import type { Shortages } from './shortages.ts'
+import { hasUnits } from './supply.ts'
 
 export interface Member {
   readonly id: number
@@ -49,6 +51,8 @@ export interface Now {
     | undefined
   readonly validity: Awaited<ReturnType<Readings['licenses']['get']>>['value']['validity'] | undefined
   readonly figures: Figures | undefined
+  /** Who cannot work. Undefined: not known. */
+  readonly shortages: Shortages | undefined
   /** For the menu: counters of sequences, and gaps that are still to be declared. */
   readonly numbering: { readonly counters: number; readonly gapsDue: number }
   readonly attention: readonly Attention[]
@@ -69,8 +73,11 @@ export interface Figures {
   readonly peak: number
   /** Begin of the hour of the peak. */
   readonly peakHourMs: number
-  readonly refused: number
-  readonly refusedBy: Readonly<Record<string, number>>
+  /** The product of production that has the largest part of its units in use. */
+  readonly fullest: Pick<Product, 'product' | 'name' | 'used' | 'total'> | undefined
+  /** People who were refused today. Absent: not known. */
+  readonly refused?: number
+  readonly refusedBy?: Readonly<Record<string, number>>
 }
 
 /** Follows how long there has been no leader: between two looks, the first one counts. */
@@ -97,11 +104,14 @@ export class Watch {
     const seesNames = readings.counters.isOpenTo(admin)
     const ifSeen = async <T>(reading: Reading<T>) =>
       (await seesNames) ? reading.get(admin).catch(() => undefined) : undefined
-    const [nodes, machines, licenses, today, counters, due] = await Promise.all([
+    const [nodes, machines, licenses, today, refused, shortages, key, counters, due] = await Promise.all([
       readings.nodes.get(admin),
       readings.machines.get(admin),
       readings.licenses.get(admin).catch(() => undefined),
       readings.today.get(admin).catch(() => undefined),
+      readings.refusedToday.get(admin).catch(() => undefined),
+      readings.shortages.get(admin).catch(() => undefined),
+      readings.key.get(admin).catch(() => undefined),
       ifSeen(readings.counters),
       ifSeen(readings.due),
     ])
@@ -135,13 +145,21 @@ export class Watch {
       ...this.#known,
       counts: (leading ?? best) && countsOf((leading ?? best)!),
       validity: licenses?.value.validity,
-      figures: products && figuresOf(products, today?.value),
+      figures: products && { ...figuresOf(products, today?.value), ...refused?.value },
+      shortages: shortages?.value,
       numbering: { counters: counters?.value.length ?? 0, gapsDue: due?.value.count ?? 0 },
       attention:
         facts === undefined
           ? attentionToSilence(members)
           : attentionTo(
-              { ...facts, license: licenses?.value.validity, products, numbering, nowMs: atMs },
+              {
+                ...facts,
+                license: licenses?.value.validity,
+                products,
+                key: key?.value.outline,
+                numbering,
+                nowMs: atMs,
+              },
               this.#translate,
             ),
     }
@@ -188,16 +206,12 @@ function figuresOf(
   all: readonly Product[],
   today: Awaited<ReturnType<Readings['today']['get']>>['value'] | undefined,
 ): Figures {
-  const counted = all.filter(
-    ({ nature, installation }) =>
-      installation === 'production' && nature !== 'enabling' && nature !== 'onDemand',
-  )
+  const counted = all.filter(({ nature, installation }) => installation === 'production' && hasUnits(nature))
   const sum = (of: (product: Product) => number) => counted.reduce((total, product) => total + of(product), 0)
   const peak = today?.hours.toSorted((a, b) => b.peak - a.peak)[0]
-  const refusedBy: Record<string, number> = {}
-  for (const { denials } of today?.hours ?? []) {
-    for (const [cause, count] of Object.entries(denials)) refusedBy[cause] = (refusedBy[cause] ?? 0) + count
-  }
+  const [fullest] = counted
+    .filter(({ total }) => total > 0)
+    .toSorted((a, b) => b.used / b.total - a.used / a.total || b.total - a.total)
   const used = sum((product) => product.used)
   return {
     used,
@@ -207,7 +221,11 @@ function figuresOf(
     queued: all.reduce((total, { queued }) => total + queued, 0),
     peak: Math.max(peak?.peak ?? 0, used),
     peakHourMs: peak === undefined ? 0 : Date.parse(peak.key),
-    refused: Object.values(refusedBy).reduce((total, count) => total + count, 0),
-    refusedBy,
+    fullest: fullest && {
+      product: fullest.product,
+      name: fullest.name,
+      used: fullest.used,
+      total: fullest.total,
+    },
   }
 }

@@ -1,5 +1,5 @@
 import type { Admin, NodeReport, RequestOf, ResultOf } from '@tranca/client'
-import { examineMembers } from '@tranca/health'
+import { examineMembers, type KeyOutline, outlineOf } from '@tranca/health'
 import type { LicenseKey } from '@tranca/license-key'
 import { graceMs, LateMembers } from './late-members.ts'
 import { type Metric, metricRows } from './lists/named.ts'
@@ -9,6 +9,7 @@ import { readGapsDue } from './numbering.ts'
 import { allPages, startingAt } from './pages.ts'
 import { Reading, ReadingFamily } from './reading.ts'
 import { rowId } from './row-id.ts'
+import { recentMs, shortagesOf } from './shortages.ts'
 
 export type Product = ResultOf<'license.list'>['products'][number]
 export type Grant = ResultOf<'license.grants'>['grants'][number]
@@ -17,6 +18,8 @@ export type UsageBy = RequestOf<'license.usage'>['by']
 export type Usage = ResultOf<'license.usage'>['rows'][number]
 
 const pageSize = 1_000
+/** Most of the time, few people were refused a moment ago. */
+const recentPageSize = 200
 const dayMs = 24 * 3_600_000
 
 /** Everything that pages show, each read once for all who look. */
@@ -30,6 +33,19 @@ export class Readings {
   })
   readonly sessions = new Reading((admin) => allSessions(admin))
   readonly denials = new Reading((admin) => allDenials(admin))
+  /** Who cannot work now. */
+  readonly shortages = new Reading(
+    async (admin) => {
+      const [denials, key, licenses] = await Promise.all([
+        denialsSince(admin, Date.now() - recentMs),
+        this.key.get(admin),
+        this.licenses.get(admin),
+      ])
+      const contract = { key: key.value, products: licenses.value.products }
+      return shortagesOf((request) => admin.request({ op: 'license.explain', ...request }), denials, contract)
+    },
+    { freshMs: 2_000 },
+  )
   readonly #late = new LateMembers()
   /** It costs the members next to nothing, and nothing else says that one is gone. */
   readonly nodes = new Reading(
@@ -97,6 +113,21 @@ export class Readings {
   /** Use of today by product, and by hour. */
   readonly today = new Reading((admin) => this.#today(admin), { freshMs: 5_000 })
 
+  /** The people who were refused today: all of them, and by cause. */
+  readonly refusedToday = new Reading(
+    async (admin) => {
+      const { fromMs, hours } = (await this.today.get(admin)).value
+      const isNobody = hours.every(({ denied }) => denied === 0)
+      const users = isNobody ? [] : await allUsage(admin, fromMs, fromMs + dayMs, 'user')
+      const refusedBy: Record<string, number> = {}
+      for (const cause of users.flatMap(({ denials }) => Object.keys(denials))) {
+        refusedBy[cause] = (refusedBy[cause] ?? 0) + 1
+      }
+      return { refused: users.filter(({ denied }) => denied > 0).length, refusedBy }
+    },
+    { freshMs: 5_000 },
+  )
+
   /** Somebody who looks has changed something: each of them shows it from now on. */
   changed(): void {
     for (const one of Object.values(this)) {
@@ -120,13 +151,21 @@ export interface KeyFacts {
   /** Days are those of the contract. */
   readonly utcOffsetMinutes: number
   readonly features: ReadonlyMap<string, string>
+  readonly modules: ReadonlyMap<number, string>
+  readonly outline: KeyOutline
 }
 
 async function readKey(admin: Admin): Promise<KeyFacts> {
   const { body } = await admin.request({ op: 'key.show' })
-  if (body === '') return { utcOffsetMinutes: -new Date().getTimezoneOffset(), features: new Map() }
-  const { utcOffsetMinutes = 0, features = [] } = JSON.parse(body) as Partial<LicenseKey>
-  return { utcOffsetMinutes, features: new Map(features.map(({ id, name }) => [id, name])) }
+  const key: Partial<LicenseKey> =
+    body === '' ? { utcOffsetMinutes: -new Date().getTimezoneOffset() } : JSON.parse(body)
+  const { utcOffsetMinutes = 0, features = [], modules = [] } = key
+  return {
+    utcOffsetMinutes,
+    features: new Map(features.map(({ id, name }) => [id, name])),
+    modules: new Map(modules.map(({ id, name }) => [id, name])),
+    outline: outlineOf(body),
+  }
 }
 
 function startOfDay(atMs: number, utcOffsetMinutes: number): number {
@@ -164,6 +203,14 @@ const allDenials = (admin: Admin) =>
     return { rows: denials, next }
   })
 
+const denialsSince = (admin: Admin, fromMs: number) =>
+  allPages(async (after: number | undefined) => {
+    const limit = after === undefined ? recentPageSize : pageSize
+    const { denials, next } = await admin.request({ op: 'license.denials', limit, ...startingAt(after) })
+    const rows = denials.filter(({ atMs }) => atMs >= fromMs)
+    return { rows, next: rows.length === denials.length ? next : undefined }
+  })
+
 const allNamed = (admin: Admin) =>
   allPages(async (after: string | undefined) => {
     const { named, next } = await admin.request({
@@ -185,7 +232,16 @@ const allHistory = (admin: Admin) =>
     return { rows: lines, next }
   })
 
+/** In these rows `denied` counts people, not attempts. Only a leader of an older version does not know them. */
 export const allUsage = (admin: Admin, fromMs: number, toMs: number, by: UsageBy) =>
-  allPages((after: string | undefined) =>
-    admin.request({ op: 'license.usage', fromMs, toMs, by, limit: pageSize, ...startingAt(after) }),
-  )
+  allPages(async (after: string | undefined) => {
+    const { rows, next } = await admin.request({
+      op: 'license.usage',
+      fromMs,
+      toMs,
+      by,
+      limit: pageSize,
+      ...startingAt(after),
+    })
+    return { rows: rows.map((row): Usage => ({ ...row, denied: row.refusedUsers ?? row.denied })), next }
+  })

@@ -19,10 +19,12 @@ import { sites } from './lists/sites.ts'
 import { companies, companyUses, usage, usageRows } from './lists/usage.ts'
 import { usageDays, usageDaysOf } from './lists/usage-days.ts'
 import { type Told, Watch } from './now.ts'
+import { ownSiteRoute } from './own-site.ts'
 import { pagesId } from './pages-id.ts'
 import { Reading } from './reading.ts'
 import { Readings, type UsageBy } from './readings.ts'
 import { Recent } from './recent.ts'
+import { remediesRoute } from './remedies.ts'
 import { RuleHistory, type RuleOrigins } from './rule-origins.ts'
 import { Tickets } from './tickets.ts'
 
@@ -34,6 +36,8 @@ const askSizeMax = 1_024
 const periods = ['1', '7', '30', '90'] as const
 
 export interface MonitorOptions {
+  /** The vendor's service, as the configuration names it. Default: the one of the activation. */
+  readonly vendorUrl?: string | undefined
   /** Default: the fields of the line as they are. */
   readonly tellHistory?: TellHistory
   /** Default: what members say stays in English. */
@@ -139,6 +143,8 @@ function monitorRoutes(
         visit.send(200, { isAsked })
       },
     },
+    remediesRoute(readings, options.vendorUrl),
+    ownSiteRoute(readings),
     ...deedRoutes,
     ...lists(readings, history, options),
   ]
@@ -193,11 +199,12 @@ function lists(
       name: 'refusals',
       listing: refusals,
       read: async (admin) => {
-        const [denials, licenses] = await Promise.all([
+        const [denials, key, licenses] = await Promise.all([
           readings.denials.get(admin),
+          readings.key.get(admin),
           readings.licenses.get(admin),
         ])
-        return { value: refusalsOf(denials.value, licenses.value.products), atMs: denials.atMs }
+        return { value: refusalsOf(denials.value, licenses.value.products, key.value), atMs: denials.atMs }
       },
     }),
     listRoute({

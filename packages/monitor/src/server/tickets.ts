@@ -1,7 +1,9 @@
 import { type Admin, TrancaError } from '@tranca/client'
 import type { Caller } from '@tranca/gateway'
 import { AttemptCounters } from '@tranca/http'
+import { type Explained, explainAgain, requestOf } from './explain-again.ts'
 import type { Denial, Readings } from './readings.ts'
+import { naturesOf, supplyOf, wantedName, whoOf } from './supply.ts'
 
 /** What somebody who was refused may see, without signing in. */
 export interface Ticket {
@@ -11,12 +13,15 @@ export interface Ticket {
   readonly endMs: number
   /** The time of the server. */
   readonly nowMs: number
+  /** Why the same request would be refused now; if it would not, why it was. */
   readonly cause: string
   /** What was asked for, as people call it. */
   readonly what: string
+  /** 0: it was a module or a feature. */
   readonly product: number
   /** The same request would be granted now. */
   readonly isFree: boolean
+  /** Of all products that can serve the request. */
   readonly used: number
   readonly total: number
   /** Requests that wait before one that would begin to wait now; undefined if nobody can wait for it. */
@@ -56,12 +61,13 @@ export class Tickets {
   async open(admin: Admin, ticket: string, from: string): Promise<Ticket> {
     const readings = this.#readings
     const denial = await this.#find(admin, ticket, from)
-    const [now, policy, key] = await Promise.all([
-      explainAgain(admin, denial),
+    const [now, policy, key, licenses] = await Promise.all([
+      answerNow(admin, denial),
       readings.policy.get(admin),
       readings.key.get(admin),
+      readings.licenses.get(admin),
     ])
-    const tried = now.tried.find(({ product }) => product === (denial.product || product)) ?? now.tried[0]
+    const { used, total } = supplyOf(now, naturesOf(licenses.value.products))
     const shown = policy.value.holders
     const holders = now.holders.toSorted((a, b) => a.sinceMs - b.sinceMs)
     const named = shown === 'names' ? holders.slice(0, holdersShown) : []
@@ -70,17 +76,16 @@ export class Tickets {
       atMs: denial.atMs,
       endMs: denial.atMs + lifeMs,
       nowMs: Date.now(),
-      cause: denial.cause,
-      what:
-        (key.value.features.get(denial.feature) ?? denial.feature) || tried?.name || String(denial.product),
-      product: tried?.product ?? denial.product,
+      cause: now.cause || denial.cause,
+      what: wantedName(denial, key.value) || now.tried[0]?.name || String(denial.product),
+      product: denial.feature === '' ? denial.product : 0,
       isFree: now.would === 'grant',
-      used: tried?.used ?? 0,
-      total: tried?.total ?? 0,
+      used,
+      total,
       ahead: now.place === undefined ? undefined : now.place - 1,
       holders: named.map(({ user, owner, sinceMs }) => ({ name: firstName(user || owner), sinceMs })),
       mayAsk: now.would !== 'grant' && holders.length > 0 && !this.#wasAsked(denial.ticket!),
-      more: shown === 'nothing' ? 0 : Math.max(0, (tried?.used ?? 0) - named.length),
+      more: shown === 'nothing' ? 0 : Math.max(0, used - named.length),
       helpDesk: policy.value.helpDesk,
       telephone: policy.value.telephone,
     }
@@ -99,7 +104,7 @@ export class Tickets {
   ): Promise<boolean> {
     const denial = await this.#find(caller.admin, ticket, from)
     if (this.#wasAsked(denial.ticket!)) return false
-    const { tried } = await explainAgain(caller.admin, denial)
+    const { tried } = await answerNow(caller.admin, denial)
     const products = new Set(tried.map(({ product }) => product))
     const { value } = await this.#readings.grants.get(caller.admin)
     const [holder] = value
@@ -151,15 +156,8 @@ export class Tickets {
   }
 }
 
-/** Applications without users name the owner only. */
-const whoOf = ({ user, owner }: Pick<Denial, 'user' | 'owner'>) => user || owner
-
-function explainAgain(
-  admin: Admin,
-  { feature, product, user, group, company, host, units, installation }: Denial,
-) {
-  const what = feature === '' ? { feature, product } : { feature, product: 0 }
-  return admin.request({ op: 'license.explain', ...what, user, group, company, host, units, installation })
+function answerNow(admin: Admin, denial: Denial): Promise<Explained> {
+  return explainAgain((request) => admin.request({ op: 'license.explain', ...request }), requestOf(denial))
 }
 
 /** The first name is enough to know whom to ask, and no more than that. */

@@ -1,6 +1,7 @@
 import { causeWords } from '@tranca/web/causes'
 import { activationEn } from './activation-en.ts'
 import type { Texts } from './pt-br.ts'
+import { shortageEn } from './shortage-en.ts'
 
 const nb = '\u00a0'
 const plural = (count: number, one: string, many: string) => (count === 1 ? one : many)
@@ -112,6 +113,8 @@ export const en: Texts = {
     wrong: 'The name or the password is wrong.',
     left: (count) => `${count} ${plural(count, 'attempt', 'attempts')} left; then a pause of 15${nb}min.`,
     paused: (duration) => `Too many attempts. Wait ${duration} and try again.`,
+    needsTls: 'This cluster takes no passwords.',
+    needsTlsHint: 'It has tokens and no TLS. Sign in with a token, or set up TLS.',
     token: 'Sign in with a token',
     password2: 'Sign in with name and password',
     tokenField: 'Token',
@@ -139,16 +142,17 @@ export const en: Texts = {
   },
   installations: { production: 'production', homologation: 'homologation', development: 'development' },
   causes: causeWords.en,
+  shortage: shortageEn,
   overview: {
     why: 'Why was this user refused?',
     used: 'Units in use',
+    outside: 'Cannot work now',
+    outsideNote: `refused in the last 15${nb}min`,
+    fullest: 'Fullest product',
     of: (total) => `of ${total}`,
-    products: (count) => `${count} ${count === '1' ? 'product' : 'products'}`,
-    peak: 'Peak today',
-    peakAt: (hour) => `in the hour from ${hour}`,
-    refused: 'Refused today',
+    refused: 'People refused today',
     noneRefused: 'nobody was refused',
-    refusedMost: (count, cause) => `${count} ${cause}`,
+    refusedMost: (count, cause) => `${count}: ${cause}`,
     connections: 'Connections',
     sessions: (count) => `${count} ${count === '1' ? 'application session' : 'application sessions'}`,
     waiting: 'Waiting',
@@ -158,7 +162,7 @@ export const en: Texts = {
     attention: 'Needs attention',
     allWell: 'Nothing needs attention',
     allWellHint: 'What needs somebody appears here, the most urgent first.',
-    refusedBy: 'Refused today, by cause',
+    refusedBy: 'People refused today, by cause',
     seeAll: 'See all',
     noRefusals: 'No refusals today',
     noRefusalsHint: 'When somebody cannot get a license, the cause appears here.',
@@ -172,7 +176,7 @@ export const en: Texts = {
     noCurve: 'No use has been recorded yet',
     noCurveHint: 'The curve begins with the first license in use.',
     noKey: 'No license key is installed',
-    noKeyHint: 'Install the file that the vendor sent: tranca key install FILE',
+    noKeyHint: 'Activate the cluster, or install a key file, on the page Authorization.',
     levels: { bad: 'Urgent', warn: 'Attention', info: 'Note' },
   },
   licenses: {
@@ -208,7 +212,9 @@ export const en: Texts = {
     company: 'Company',
     branch: (branch) => `branch ${branch}`,
     group: (group) => `group ${group}`,
-    module: 'Feature',
+    module: 'Module',
+    active: 'Last activity',
+    lastActive: (ago) => `active ${ago}`,
     product: 'Product',
     unit: (product, unit) => (unit > 0 ? `${product} · unit L${unit}` : String(product)),
     host: 'Machine',
@@ -262,6 +268,8 @@ export const en: Texts = {
     others: 'others',
     explain: 'Explain',
     feature: 'feature',
+    attempts: 'Attempts',
+    tried: (count) => `${count} attempts`,
     waited: (time) => `waited ${time}`,
     rule: ({ kind, subject, amount }) => `rule: ${kind} ${amount} (${subject})`.replace('  ', ' '),
     holders: (users) => `in use by ${users}`,
@@ -272,6 +280,10 @@ export const en: Texts = {
   explain: {
     title: 'Why is this user refused?',
     sub: 'The answer that a request would get now. Nothing changes.',
+    module: 'Module',
+    noModule: 'none: a feature or a product',
+    lacks: (part) => `The request does not name the ${part}, and the product counts by it.`,
+    parts: { module: 'module', user: 'user', group: 'business group', company: 'company', host: 'machine' },
     feature: 'Feature or number of the product',
     featureHint: 'For example fiscal, or 4134.',
     user: 'User',
@@ -287,7 +299,7 @@ export const en: Texts = {
     more: (count) => `and ${count} more`,
     place: (place) => `A request that waits now gets place ${place}.`,
     rule: 'A rule of the administrator decided.',
-    missing: 'Name the feature or the product.',
+    missing: 'Name the module, the feature or the product.',
   },
   history: {
     product: 'Product',
@@ -411,8 +423,12 @@ export const en: Texts = {
       product: 'Product',
       hour: 'Hour',
       day: 'Day',
+      feature: 'Feature',
     },
+    withheld:
+      'The terms of use require the usage log, but license.validation.sendUsage is false, so it is not sent. Nothing is blocked; after 30 days the vendor writes to the administrators.',
     counts: {
+      feature: ['line', 'lines'],
       company: ['company', 'companies'],
       user: ['user', 'users'],
       product: ['product', 'products'],
@@ -444,7 +460,7 @@ export const en: Texts = {
     none: 'No use in this time',
     noneHint: 'Each hour of use appears here, from the first license on.',
     foot: 'Only companies that the ERP names appear. Two units in use for one hour are 2 hours of use.',
-    kept: 'The cluster keeps the use of each hour for as many days as the page Policy says (30 if nobody has changed it). The vendor only gets sums by product.',
+    kept: 'The cluster keeps the use of each hour for as many days as the page Policy says (30 if nobody has changed it). The vendor only gets sums by product and feature.',
   },
   vendor: {
     button: 'Send to the vendor',
@@ -460,7 +476,7 @@ export const en: Texts = {
     nothingHint:
       'Only whole days that the vendor does not have yet are sent. The use of today can go tomorrow.',
     will: (days) =>
-      `The use of ${days} ${plural(days, 'day', 'days')} is sent: sums by product, without names of users or companies.`,
+      `The use of ${days} ${plural(days, 'day', 'days')} is sent: sums by product and feature, without names of users or companies.`,
     also: 'The names and addresses of the members are sent too. The answer may bring a new key, which is installed at once.',
     day: 'Day',
     exact: 'The exact text of the request',
@@ -665,6 +681,12 @@ export const en: Texts = {
     recallWill: 'The site gives back what is free within a minute, and the rest when its users leave.',
     recalled: (site) => `${site} gets no more units of this product.`,
     keep: 'Keep',
+    own: (site) => `This cluster is the site ${site}`,
+    renewed: 'Renewed by the center',
+    ownFoot:
+      'These units come from the center, which renews them while the site reaches it. Without contact they end at the time shown.',
+    ownNone: 'The center has lent no units to this site',
+    ownNoneHint: 'The page Sites of the center shows what this site may have, and its last contact.',
     none: 'There are no sites',
     noneHint: 'A site is a cluster at another place that gets units of this contract: tranca site add NAME.',
     count: ['row', 'rows'],

@@ -1,7 +1,8 @@
 import { causeWords } from '@tranca/web/causes'
 import { activationPtBr } from './activation-pt-br.ts'
 
-/** A space that does not break. */
+/** A space that does not break. */ import { shortagePtBr } from './shortage-pt-br.ts'
+
 const nb = '\u00a0'
 const plural = (count: number, one: string, many: string) => (count === 1 ? one : many)
 
@@ -108,6 +109,8 @@ export const ptBr = {
     password: 'Senha',
     enter: 'Entrar',
     wrong: 'Nome ou senha não conferem.',
+    needsTls: 'Este cluster não aceita senhas.',
+    needsTlsHint: 'Ele usa tokens e não tem TLS. Entre com um token, ou configure o TLS.',
     left: (count: number) =>
       `${plural(count, 'Resta', 'Restam')} ${count} ${plural(count, 'tentativa', 'tentativas')}; depois, uma pausa de 15${nb}min.`,
     paused: (duration: string) => `Muitas tentativas. Espere ${duration} e tente de novo.`,
@@ -147,16 +150,17 @@ export const ptBr = {
     development: 'desenvolvimento',
   } as Readonly<Record<string, string>>,
   causes: causeWords['pt-BR'],
+  shortage: shortagePtBr,
   overview: {
     why: 'Por que este usuário foi recusado?',
     used: 'Unidades em uso',
+    outside: 'Sem conseguir trabalhar',
+    outsideNote: `recusados nos últimos 15${nb}min`,
+    fullest: 'Produto mais cheio',
     of: (total: string) => `de ${total}`,
-    products: (count: string) => `${count} ${count === '1' ? 'produto' : 'produtos'}`,
-    peak: 'Pico de hoje',
-    peakAt: (hour: string) => `na hora das ${hour}`,
-    refused: 'Recusas hoje',
+    refused: 'Pessoas recusadas hoje',
     noneRefused: 'ninguém foi recusado',
-    refusedMost: (count: string, cause: string) => `${count} ${cause}`,
+    refusedMost: (count: string, cause: string) => `${count}: ${cause}`,
     connections: 'Conexões',
     sessions: (count: string) => `${count} ${count === '1' ? 'sessão de aplicação' : 'sessões de aplicação'}`,
     waiting: 'Esperando',
@@ -166,7 +170,7 @@ export const ptBr = {
     attention: 'Precisa de atenção',
     allWell: 'Nada precisa de atenção',
     allWellHint: 'O que precisar de alguém aparece aqui, o mais urgente primeiro.',
-    refusedBy: 'Recusas hoje, por causa',
+    refusedBy: 'Pessoas recusadas hoje, por causa',
     seeAll: 'Ver todas',
     noRefusals: 'Nenhuma recusa hoje',
     noRefusalsHint: 'Quando alguém não consegue uma licença, a causa aparece aqui.',
@@ -180,7 +184,7 @@ export const ptBr = {
     noCurve: 'Ainda não há uso registrado',
     noCurveHint: 'A curva começa com a primeira licença em uso.',
     noKey: 'Nenhuma chave de licença está instalada',
-    noKeyHint: 'Instale o arquivo que o fornecedor enviou: tranca key install ARQUIVO',
+    noKeyHint: 'Ative o cluster, ou instale um arquivo de chave, na página Autorização.',
     levels: { bad: 'Urgente', warn: 'Atenção', info: 'Aviso' },
   },
   licenses: {
@@ -217,7 +221,9 @@ export const ptBr = {
     company: 'Empresa',
     branch: (branch: string) => `filial ${branch}`,
     group: (group: string) => `grupo ${group}`,
-    module: 'Função',
+    module: 'Módulo',
+    active: 'Última atividade',
+    lastActive: (ago: string) => `ativo ${ago}`,
     product: 'Produto',
     unit: (product: number, unit: number) => (unit > 0 ? `${product} · unidade L${unit}` : String(product)),
     host: 'Máquina',
@@ -272,6 +278,8 @@ export const ptBr = {
     others: 'outras',
     explain: 'Explicar',
     feature: 'função',
+    attempts: 'Tentativas',
+    tried: (count: string) => `${count} tentativas`,
     waited: (time: string) => `esperou ${time}`,
     rule: ({ kind, subject, amount }: { kind: string; subject: string; amount: string }) =>
       `regra: ${kind} ${amount} (${subject})`.replace('  ', ' '),
@@ -283,6 +291,16 @@ export const ptBr = {
   explain: {
     title: 'Por que este usuário é recusado?',
     sub: 'A resposta que um pedido teria agora. Nada muda.',
+    module: 'Módulo',
+    noModule: 'nenhum: uma função ou um produto',
+    lacks: (part: string) => `O pedido não informa ${part}, e o produto conta por esse dado.`,
+    parts: {
+      module: 'o módulo',
+      user: 'o usuário',
+      group: 'o grupo de negócio',
+      company: 'a empresa',
+      host: 'a máquina',
+    } as Readonly<Record<string, string>>,
     feature: 'Função ou número do produto',
     featureHint: 'Por exemplo fiscal, ou 4134.',
     user: 'Usuário',
@@ -298,7 +316,7 @@ export const ptBr = {
     more: (count: number) => `e mais ${count}`,
     place: (place: number) => `Quem esperar agora fica em ${place}º lugar.`,
     rule: 'Uma regra do administrador decidiu.',
-    missing: 'Diga a função ou o produto.',
+    missing: 'Diga o módulo, a função ou o produto.',
   },
   history: {
     product: 'Produto',
@@ -425,8 +443,12 @@ export const ptBr = {
       product: 'Produto',
       hour: 'Hora',
       day: 'Dia',
+      feature: 'Funcionalidade',
     },
+    withheld:
+      'Os termos de uso exigem o registro de uso, mas license.validation.sendUsage é false, por isso ele não é enviado. Nada é bloqueado; depois de 30 dias, o fornecedor escreve aos administradores.',
     counts: {
+      feature: ['linha', 'linhas'],
       company: ['empresa', 'empresas'],
       user: ['usuário', 'usuários'],
       product: ['produto', 'produtos'],
@@ -458,7 +480,7 @@ export const ptBr = {
     none: 'Nenhum uso neste período',
     noneHint: 'Cada hora de uso aparece aqui, desde a primeira licença.',
     foot: 'Só aparecem as empresas que o ERP informa. Duas unidades em uso por uma hora são 2 horas de uso.',
-    kept: 'O cluster guarda o uso por hora durante os dias que a página Política diz (30, se ninguém mudou). O fornecedor recebe só somas por produto.',
+    kept: 'O cluster guarda o uso por hora durante os dias que a página Política diz (30, se ninguém mudou). O fornecedor recebe só somas por produto e funcionalidade.',
   },
   vendor: {
     button: 'Enviar ao fornecedor',
@@ -473,7 +495,7 @@ export const ptBr = {
     nothing: 'Não há nada para enviar agora',
     nothingHint: 'Só vão dias completos que o fornecedor ainda não tem. O uso de hoje pode ir amanhã.',
     will: (days: number) =>
-      `Vai o uso de ${days} ${plural(days, 'dia', 'dias')}: somas por produto, sem nomes de usuários ou de empresas.`,
+      `Vai o uso de ${days} ${plural(days, 'dia', 'dias')}: somas por produto e funcionalidade, sem nomes de usuários ou de empresas.`,
     also: 'Vão também os nomes e os endereços dos membros. A resposta pode trazer uma chave nova, que é instalada na hora.',
     day: 'Dia',
     exact: 'O texto exato do pedido',
@@ -689,6 +711,12 @@ export const ptBr = {
     recallWill: 'A filial devolve em um minuto o que está livre, e o resto quando os usuários saírem.',
     recalled: (site: string) => `${site} não recebe mais unidades deste produto.`,
     keep: 'Manter',
+    own: (site: string) => `Este cluster é a filial ${site}`,
+    renewed: 'Renovado pela matriz',
+    ownFoot:
+      'Estas unidades vêm da matriz, que as renova enquanto a filial tem contato com ela. Sem contato, elas acabam no horário indicado.',
+    ownNone: 'A matriz não emprestou unidades a esta filial',
+    ownNoneHint: 'A página Filiais da matriz mostra o que esta filial pode ter, e o último contato.',
     none: 'Não há filiais',
     noneHint:
       'Uma filial é um cluster em outro local que recebe unidades deste contrato: tranca site add NOME.',

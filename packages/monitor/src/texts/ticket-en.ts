@@ -17,6 +17,7 @@ export const ticketEn: TicketTexts = {
     restricted: () => 'The license of the ERP has a problem, and nobody new can enter.',
     metricExceeded: (what) => `The company uses more of ${what} than it has a contract for.`,
     noHardlock: () => 'The license service has a problem, and nobody new can enter.',
+    invalid: (what) => `The ERP's request for ${what} was incomplete.`,
     other: (what) => `The ERP could not get a license of ${what}.`,
   },
   steps: {

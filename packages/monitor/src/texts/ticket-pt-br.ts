@@ -19,6 +19,7 @@ export const ticketPtBr = {
     restricted: () => 'A licença do ERP tem um problema, e ninguém novo pode entrar.',
     metricExceeded: (what: string) => `A empresa passou do que contratou em ${what}.`,
     noHardlock: () => 'O serviço de licenças está com um problema, e ninguém novo pode entrar.',
+    invalid: (what: string) => `O pedido do ERP para ${what} estava incompleto.`,
     other: (what: string) => `O ERP não conseguiu uma licença de ${what}.`,
   } as Readonly<Record<string, (what: string, total: string) => string>> & {
     readonly other: (what: string, total: string) => string

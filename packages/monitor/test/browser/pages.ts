@@ -276,8 +276,7 @@ await t.test('a refusal is explained, to the help desk and to its user', async (
     .first()
     .click()
   const dialog = page.getByRole('dialog')
-  await dialog.getByRole('button', { name: 'Explicar' }).click()
-  await dialog.getByText(/Seria recusado|Agora seria concedida/).waitFor()
+  await dialog.getByText('Seria recusado: sem unidade livre.').waitFor()
   await page.keyboard.press('Escape')
   await dialog.waitFor({ state: 'detached' })
   const ticket = await page.locator('tbody a.code').first().innerText()
@@ -292,6 +291,33 @@ await t.test('a refusal is explained, to the help desk and to its user', async (
   t.match(await user.locator('a[href^="tel:"]').innerText(), /4003-0000/)
   await user.goto(`${scene.gateway.url}/t/0000-0000`)
   await user.getByText('Este ticket não existe').waitFor()
+})
+
+await t.test('the overview leads with who cannot work, and three clicks free a unit', async (t) => {
+  const [session] = scene.sessions
+  const enter = () => session!.owner('urgent').license({ module: 3 }, { user: 'rita.urgente' })
+  await t.rejects(enter(), { code: 'exhausted' })
+  const page = await signIn(t, 'keyUser')
+  const row = page.locator('.shortages li', { hasText: 'rita.urgente' })
+  await row.getByText(/^Billing: 0 livres, \d+ pessoas? recusadas?$/).waitFor()
+  const dialog = page.getByRole('dialog')
+  await row.getByRole('button', { name: /^Pedir mais/ }).click()
+  await dialog.getByText('Copie este texto').waitFor()
+  t.match(await dialog.getByLabel('Pedido ao fornecedor').inputValue(), /de Light user \(11\)/)
+  await dialog.getByRole('button', { name: 'Fechar' }).click()
+  await row.getByRole('button', { name: /^Mover unidades/ }).click()
+  await dialog.getByText('peça ao fornecedor uma chave').waitFor()
+  await dialog.getByRole('button', { name: 'Fechar' }).click()
+
+  await row.getByRole('button', { name: /^Liberar uma unidade/ }).click()
+  const idlest = dialog.getByRole('button', { name: /^Liberar / }).first()
+  await idlest.waitFor()
+  await checkAccess(t, page, 'the dialog of idle holders')
+  await idlest.click()
+  await dialog.getByRole('button', { name: /^Liberar e encerrar/ }).click()
+  await page.getByText(/^Unidade de .* liberada/).waitFor()
+  t.equal((await enter()).status, 'inUse')
+  await row.waitFor({ state: 'detached' })
 })
 
 await t.test('a number in doubt is settled, and a counter moves forward', async (t) => {

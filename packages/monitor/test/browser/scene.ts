@@ -44,6 +44,7 @@ const routines = {
   backoffice: 'MATA410',
   payroll: 'GPEA010',
 } as const
+const modules = { fiscal: 5, backoffice: 3, payroll: 6 } as const
 const features = Object.keys(routines) as (keyof typeof routines)[]
 
 /** The sample catalog is in English; a Brazilian vendor calls its products like this. */
@@ -61,6 +62,9 @@ const portuguese: Readonly<Record<string, string>> = {
   backoffice: 'Compras, estoque e financeiro',
   fiscal: 'Livros fiscais',
   payroll: 'Folha de pagamento',
+  Billing: 'Faturamento',
+  'Fiscal books': 'Livros fiscais',
+  Payroll: 'Folha de pagamento',
 }
 
 /** Of the users `monitor`, `keyUser` and `admin`, who have the role of their name. */
@@ -250,9 +254,10 @@ async function enter(at: number, name: string, sessions: readonly Session[], ran
   }
   const owner = sessions[server]!.owner(`t${4_100 + at}`)
   try {
-    await owner.license(feature, who)
+    const wanted = { module: modules[feature] }
+    await owner.license(wanted, who)
     // One in three opens a second function, which shares the unit.
-    if (at % 3 === 0) await sessions[server]!.owner(`t${4_100 + at}b`).license(feature, who)
+    if (at % 3 === 0) await sessions[server]!.owner(`t${4_100 + at}b`).license(wanted, who)
   } catch (error) {
     if (!(error instanceof RefusedError)) throw error
   }
@@ -277,5 +282,9 @@ function contract(serial: number, language: 'en' | 'pt-BR'): LicenseKey {
       .filter(({ id }) => id in quantities && (serial === 1 || id !== 21))
       .map((product) => ({ ...named(product), quantity: quantities[product.id]! })),
     features: catalog.features.map(named),
+    modules: catalog.modules!.map((module) => ({
+      ...module,
+      name: named({ ...module, id: module.name }).name,
+    })),
   }
 }

@@ -1,9 +1,10 @@
 import type { Listing } from '@tranca/web/server'
 import type { Grant, KeyFacts } from '../readings.ts'
+import { wantedName } from '../supply.ts'
 
 /** One holder of a unit: a connection, for the user. */
 export interface Connection extends Grant {
-  /** As the key calls it. */
+  /** The module, else the feature, as the key calls it. */
   readonly featureName: string
 }
 
@@ -28,6 +29,7 @@ export const connections: Listing<Connection> = {
     host: { of: ({ host }) => host, also: ({ address = '' }) => address },
     client: { of: ({ client }) => client, also: ({ thread = '', session }) => `${thread} ${session}` },
     since: { of: ({ sinceMs }) => sinceMs, kind: 'time' },
+    active: { of: ({ renewedMs }) => renewedMs, kind: 'time' },
     idle: { of: ({ idleLeftMs }) => idleLeftMs, kind: 'duration' },
   },
 }
@@ -45,12 +47,12 @@ let last: {
 
 export function connectionsOf(
   grants: readonly Grant[],
-  { features }: Pick<KeyFacts, 'features'>,
+  { features, modules }: Pick<KeyFacts, 'features' | 'modules'>,
 ): readonly Connection[] {
   if (last.grants !== grants || last.features !== features) {
     const rows = grants.map((grant) => ({
       ...grant,
-      featureName: features.get(grant.feature) ?? grant.feature,
+      featureName: wantedName(grant, { features, modules }),
     }))
     last = { grants, features, rows }
   }

@@ -1,0 +1,100 @@
+import { Icon, Panel } from '@tranca/web'
+import { useState } from 'preact/hooks'
+import type { Shortage, Shortages } from '../server/shortages.ts'
+import { to, useMonitor } from './context.ts'
+import { ExplainDialog } from './explain.tsx'
+import { AskDialog, FreeDialog, MoveDialog } from './remedies.tsx'
+
+type Action = 'free' | 'move' | 'ask' | 'explain'
+
+/** The page on which a cause is mended, if more units do not mend it. */
+const pages: Readonly<Record<string, 'rules' | 'named' | 'demand' | 'authorization' | 'cluster'>> = {
+  overMax: 'rules',
+  excluded: 'rules',
+  reservedForOthers: 'rules',
+  notAssigned: 'named',
+  metricExceeded: 'demand',
+  expired: 'authorization',
+  restricted: 'authorization',
+  notLicensed: 'authorization',
+  noHardlock: 'cluster',
+}
+
+/** Who cannot work, in which module and why, with what helps. Nothing is shown while everybody can work. */
+export function ShortageList({ shortages }: { shortages: Shortages | undefined }) {
+  const { texts } = useMonitor()
+  // A dialog stays open when its row goes away.
+  const [open, setOpen] = useState<{ readonly action: Action; readonly shortage: Shortage }>()
+  const onClose = () => setOpen(undefined)
+  return (
+    <>
+      {shortages !== undefined && shortages.people > 0 && (
+        <Panel
+          title={texts.shortage.title(shortages.people)}
+          aside={<a href={to('refusals')}>{texts.overview.seeAll}</a>}
+        >
+          <ul class="shortages">
+            {shortages.rows.map((shortage) => (
+              <Row
+                key={shortage.id}
+                shortage={shortage}
+                onAction={(action) => setOpen({ action, shortage })}
+              />
+            ))}
+          </ul>
+        </Panel>
+      )}
+      {open?.action === 'free' && <FreeDialog shortage={open.shortage} onClose={onClose} />}
+      {open?.action === 'move' && <MoveDialog shortage={open.shortage} onClose={onClose} />}
+      {open?.action === 'ask' && <AskDialog shortage={open.shortage} onClose={onClose} />}
+      {open?.action === 'explain' && <ExplainDialog asked={open.shortage.request} onClose={onClose} />}
+    </>
+  )
+}
+
+function Row({ shortage, onAction }: { shortage: Shortage; onAction: (action: Action) => void }) {
+  const { texts, format } = useMonitor()
+  const words = texts.shortage
+  const { cause, people, names, free, used, total, products, missing, installation } = shortage
+  const what =
+    installation === 'production' ? shortage.what : `${shortage.what} (${texts.installations[installation]})`
+  const isExhausted = cause === 'exhausted'
+  const why = isExhausted
+    ? words.inUse(format.number(used), format.number(total))
+    : (words.causes[cause] ?? words.cause(texts.causes[cause] ?? cause))
+  const page = pages[cause]
+  const button = (action: Action, label: string, look = '') => (
+    <button
+      class={`button small ${look}`}
+      type="button"
+      aria-label={`${label}: ${what}`}
+      onClick={() => onAction(action)}
+    >
+      {label}
+    </button>
+  )
+  return (
+    <li>
+      <Icon name="bad" tone="bad" />
+      <div>
+        <p class="strong">
+          {what}: {isExhausted && `${words.free(free)}, `}
+          {words.refused(people)}
+        </p>
+        <p class="small">{why}</p>
+        <p class="small quiet names">{words.names(names, people - names.length)}</p>
+      </div>
+      <div class="actions">
+        {isExhausted && button('free', words.freeUnit, 'main')}
+        {products.length > 0 && cause !== 'notInContract' && button('move', words.move)}
+        {missing && button('ask', words.ask(missing.units))}
+        {page !== undefined && (
+          <a class="button small" href={to(page)}>
+            {texts.pages[page]}
+          </a>
+        )}
+        {button('explain', texts.refusals.explain, 'quiet')}
+      </div>
+    </li>
+  )
+}

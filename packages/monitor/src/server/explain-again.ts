@@ -1,0 +1,34 @@
+import type { RequestOf, ResultOf } from '@tranca/client'
+
+// The pages use this file too, so it imports only types.
+
+export type ExplainRequest = Omit<RequestOf<'license.explain'>, 'op'>
+export type Explained = ResultOf<'license.explain'>
+export type Ask = (request: ExplainRequest) => Promise<Explained>
+type Denial = ResultOf<'license.denials'>['denials'][number]
+
+/** The request that was refused. The `product` of a denial is only the one that decided, unless it was asked for. */
+export function requestOf(denial: Denial): ExplainRequest {
+  const { module, feature, product, user, company, host, units, installation, session, owner, priority } =
+    denial
+  const wanted = module !== undefined ? { module } : feature !== '' ? { feature } : { product }
+  const group = denial.callerGroup ?? denial.group
+  const consumer = { user, group, company, host, units, installation, session, owner }
+  return { ...wanted, ...consumer, ...(priority !== undefined && { priority }) }
+}
+
+/** The answer that a request would get now. If its session has ended, a new session asks. */
+export async function explainAgain(ask: Ask, request: ExplainRequest): Promise<Explained> {
+  try {
+    return await ask(request)
+  } catch (error) {
+    // The client names the cause `code`, and a page names it `kind`.
+    const { code, kind } = error as { readonly code?: string; readonly kind?: string }
+    const cause = code ?? kind
+    const { session, ...rest } = request
+    if (session !== undefined && (cause === 'sessionUnknown' || cause === 'denied'))
+      return explainAgain(ask, rest)
+    if (cause !== 'unknownFeature' && cause !== 'notLicensed') throw error
+    return { would: 'refuse', cause, product: 0, status: '', tried: [], holders: [], queued: 0, validity: '' }
+  }
+}

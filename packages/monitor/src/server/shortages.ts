@@ -1,0 +1,170 @@
+import { isShortage } from '@tranca/license-key'
+import { type Ask, type Explained, type ExplainRequest, explainAgain, requestOf } from './explain-again.ts'
+import type { Denial, KeyFacts, Product } from './readings.ts'
+import { hasUnits, naturesOf, type Supply, supplyOf, wantedKey, wantedName, whoOf } from './supply.ts'
+
+/** People who cannot work in one module, for one cause. */
+export interface Shortage extends Supply {
+  readonly id: string
+  /** The module, else the feature or the product. */
+  readonly what: string
+  readonly installation: Denial['installation']
+  /** The cause now: it may be another one than that of the refusal. */
+  readonly cause: string
+  readonly people: number
+  /** Some of the people, the latest first. */
+  readonly names: readonly string[]
+  /** The products of the list that have too few units; a unit of any of them helps. */
+  readonly products: readonly number[]
+  /** The units that would let everybody in who lacks this product, also in other modules. */
+  readonly missing?: { readonly product: number; readonly name: string; readonly units: number }
+  /** The latest request. */
+  readonly request: ExplainRequest
+}
+
+export interface Shortages {
+  /** Each person counts once, in however many modules they were refused. */
+  readonly people: number
+  /** The largest ones, with the most people first. */
+  readonly rows: readonly Shortage[]
+}
+
+/** Somebody who has not tried for this time has gone on to other work. */
+export const recentMs = 15 * 60_000
+/** So many requests are explained one by one. The others share the answer of a request like theirs. */
+const explainedMax = 300
+/** Kinds of requests that are explained beyond those. */
+const kindsMax = 50
+const rowsMax = 6
+const namesMax = 5
+
+interface Case {
+  readonly denial: Denial
+  readonly now: Explained
+}
+
+interface Contract {
+  readonly key: KeyFacts
+  readonly products: readonly Product[]
+}
+
+/**
+ * Who was refused and still cannot work.
+ *
+ * @param denials the recent ones, the latest first
+ */
+export async function shortagesOf(
+  ask: Ask,
+  denials: readonly Denial[],
+  { key, products }: Contract,
+): Promise<Shortages> {
+  const natures = naturesOf(products)
+  const cases = (await explainAll(ask, lastAttempts(denials))).filter((one) => isOutside(one, natures))
+  const groups = [...groupBy(cases, (one) => `${wantedKey(one.denial)} ${causeOf(one)}`)].filter(
+    // One free unit is no relief for three people.
+    ([, group]) =>
+      group.some(({ now }) => now.would !== 'grant') ||
+      unitsOf(group) > supplyOf(group[0]!.now, natures).free,
+  )
+  const outside = groups.flatMap(([, group]) => group).toSorted((a, b) => b.denial.id - a.denial.id)
+  const rows = groups
+    .toSorted(([, a], [, b]) => b.length - a.length)
+    .slice(0, rowsMax)
+    .map(([id, group]): Shortage => {
+      const latest = group[0]!
+      const { denial, now } = latest
+      const missing = missingFor(latest, outside, natures)
+      return {
+        id,
+        what: wantedName(denial, key) || now.tried[0]?.name || String(denial.product),
+        installation: denial.installation,
+        cause: causeOf(latest),
+        people: group.length,
+        names: group.slice(0, namesMax).map((one) => whoOf(one.denial)),
+        ...supplyOf(now, natures),
+        products: shortProducts(latest, natures).map(({ product }) => product),
+        ...(missing && { missing }),
+        request: requestOf(denial),
+      }
+    })
+  return { people: new Set(outside.map(({ denial }) => whoOf(denial))).size, rows }
+}
+
+type Natures = ReturnType<typeof naturesOf>
+
+/** The last attempt of each person for each thing. */
+function lastAttempts(denials: readonly Denial[]): readonly Denial[] {
+  return [...groupBy(denials, (denial) => `${wantedKey(denial)} ${whoOf(denial)}`).values()].map(
+    ([last]) => last!,
+  )
+}
+
+async function explainAll(ask: Ask, denials: readonly Denial[]): Promise<readonly Case[]> {
+  const samples = new Map<string, Promise<Explained>>()
+  const cases = denials.flatMap((denial, at) => {
+    const kind = `${wantedKey(denial)} ${denial.cause}`
+    const isAsked = at < explainedMax || (!samples.has(kind) && samples.size < kindsMax)
+    if (isAsked) samples.set(kind, explainAgain(ask, requestOf(denial)))
+    const answer = samples.get(kind)
+    return answer === undefined ? [] : [answer.then((now) => ({ denial, now }))]
+  })
+  return Promise.all(cases)
+}
+
+/** The person is refused now, or still needs one of the units that were short. */
+function isOutside({ denial, now }: Case, natures: Natures): boolean {
+  if (now.would !== 'grant') return true
+  const hasUnit = now.status === 'waived' || now.tried.some(({ outcome }) => outcome === 'shared')
+  return !hasUnit && isShortage(denial.cause) && hasUnits(natures.get(now.product))
+}
+
+const causeOf = ({ now }: Case): string => (now.would === 'grant' ? 'exhausted' : now.cause)
+
+const unitsOf = (cases: readonly Case[]): number => cases.reduce((sum, { denial }) => sum + denial.units, 0)
+
+/** The products of which more units would help, in the order of the list. */
+function shortProducts(one: Case, natures: Natures): Explained['tried'] {
+  const cause = causeOf(one)
+  if (!isShortage(cause)) return []
+  if (cause === 'notInContract') return one.now.tried
+  return one.now.tried.filter(
+    ({ product, outcome }) =>
+      hasUnits(natures.get(product)) && (isShortage(outcome) || outcome === 'free' || outcome === 'reused'),
+  )
+}
+
+/** A named unit stays with one person, so it is asked for only if the list has nothing else. */
+function productToBuy(one: Case, natures: Natures): Explained['tried'][number] | undefined {
+  const short = shortProducts(one, natures)
+  return short.find(({ product }) => natures.get(product) !== 'named') ?? short[0]
+}
+
+/** A user needs one unit for all modules of a business group. */
+function missingFor(latest: Case, outside: readonly Case[], natures: Natures): Shortage['missing'] {
+  const wanted = productToBuy(latest, natures)
+  // These units are in the contract already.
+  if (wanted === undefined || causeOf(latest) === 'notDistributed') return undefined
+  const lacking = outside.filter(
+    (one) =>
+      one.denial.installation === latest.denial.installation &&
+      productToBuy(one, natures)?.product === wanted.product,
+  )
+  const consumers = groupBy(lacking, ({ denial }) => JSON.stringify([whoOf(denial), denial.group]))
+  const needed = unitsOf([...consumers.values()].map(([last]) => last!))
+  const isReserved = causeOf(latest) === 'reservedForOthers'
+  // The units of one request come from one product, so the rests of the other products do not help.
+  const own = Math.max(0, wanted.total + wanted.overdraft - wanted.used)
+  const free = isReserved ? 0 : latest.now.would === 'grant' ? supplyOf(latest.now, natures).free : own
+  return { product: wanted.product, name: wanted.name, units: Math.max(1, needed - free) }
+}
+
+function groupBy<T>(all: readonly T[], keyOf: (one: T) => string): ReadonlyMap<string, readonly T[]> {
+  const groups = new Map<string, T[]>()
+  for (const one of all) {
+    const key = keyOf(one)
+    const group = groups.get(key)
+    if (group === undefined) groups.set(key, [one])
+    else group.push(one)
+  }
+  return groups
+}

@@ -1,0 +1,52 @@
+import type { Explained } from './explain-again.ts'
+import type { Denial, KeyFacts, Product } from './readings.ts'
+
+/** The units that one request can draw on: those of all products of its list. */
+export interface Supply {
+  readonly used: number
+  readonly total: number
+  readonly free: number
+}
+
+/** With these outcomes a product gives this consumer nothing, however many of its units are free. */
+const closed: ReadonlySet<string> = new Set([
+  'notInContract',
+  'notDistributed',
+  'notAssigned',
+  'excluded',
+  'invalid',
+  'metricExceeded',
+])
+
+export const hasUnits = (nature: Product['nature'] | undefined): boolean =>
+  nature !== undefined && nature !== 'enabling' && nature !== 'onDemand'
+
+export const naturesOf = (products: readonly Product[]): ReadonlyMap<number, Product['nature']> =>
+  new Map(products.map(({ product, nature }) => [product, nature]))
+
+export function supplyOf({ tried }: Explained, natures: ReadonlyMap<number, Product['nature']>): Supply {
+  const supply = { used: 0, total: 0, free: 0 }
+  for (const { product, outcome, used, total, overdraft } of tried) {
+    if (closed.has(outcome) || !hasUnits(natures.get(product))) continue
+    supply.used += used
+    supply.total += total + overdraft
+    supply.free += Math.max(0, total + overdraft - used)
+  }
+  return supply
+}
+
+/** What a request or a grant is for, as the key calls it: its module, else its feature. Empty for a product. */
+export function wantedName(
+  { module, feature }: Pick<Denial, 'module' | 'feature'>,
+  { modules, features }: Pick<KeyFacts, 'modules' | 'features'>,
+): string {
+  return (module === undefined ? undefined : modules.get(module)) ?? features.get(feature) ?? feature
+}
+
+/** Applications without users name the owner only. */
+export const whoOf = ({ user, owner }: Pick<Denial, 'user' | 'owner'>): string => user || owner
+
+/** The same for all attempts to get one thing. */
+export function wantedKey({ installation, module, feature, product }: Denial): string {
+  return JSON.stringify([installation, module ?? (feature || { product })])
+}

@@ -1,0 +1,257 @@
+// A real member, the sample catalog and the monitor's routes: the moment in which licenses are short.
+import { once } from 'node:events'
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { connect, openAdmin, RefusedError, type RequestOf, type Session } from '@tranca/client'
+import { startDevCluster } from '@tranca/dev-cluster'
+import { addDays, dayOf, formatKeyFile, generateKeyPair, type LicenseKey, signKey } from '@tranca/license-key'
+import { Random } from '@tranca/tool'
+import { checkCatalog, sampleCatalog } from '@tranca/vendor'
+import t from 'tap'
+import { explainAgain } from '../src/server/explain-again.ts'
+import type { Refusal } from '../src/server/lists/refusals.ts'
+import { Watch } from '../src/server/now.ts'
+import type { OwnSite } from '../src/server/own-site.ts'
+import { Readings } from '../src/server/readings.ts'
+import type { Remedies } from '../src/server/remedies.ts'
+import { monitorOptions } from '../src/server/routes.ts'
+import type { Ticket } from '../src/server/tickets.ts'
+
+t.setTimeout(300_000)
+const { publicKeyPem, privateKeyPem } = generateKeyPair()
+const cluster = await startDevCluster({
+  directory: t.testdir(),
+  members: 1,
+  ports: 'free',
+  vendorPublicKey: (at) => {
+    writeFileSync(join(at, 'vendor.pem'), publicKeyPem)
+    return join(at, 'vendor.pem')
+  },
+})
+await cluster.whenReady()
+const admin = openAdmin(cluster.addresses, { deadlineMs: 60_000 })
+t.teardown(async () => {
+  await admin.close()
+  await cluster.close()
+})
+const open = () => connect({ addresses: cluster.addresses, namespace: 'erp', client: 'app' })
+const catalog = checkCatalog(JSON.parse(readFileSync(sampleCatalog, 'utf8')), '')
+let serial = 0
+
+async function install(
+  quantities: Readonly<Record<number, number>>,
+  more: Partial<LicenseKey> = {},
+): Promise<void> {
+  const today = dayOf(Date.now(), 0)
+  const key: LicenseKey = {
+    ...{ format: 1, kind: 'license', serial: ++serial, customer: { id: 'C-1', name: 'Example' } },
+    ...{ installationId: 'example', issuedAt: new Date().toISOString(), utcOffsetMinutes: 0 },
+    ...{ validFrom: addDays(today, -1), validUntil: addDays(today, 90) },
+    products: catalog.products.flatMap((one) =>
+      one.id in quantities ? [{ ...one, quantity: quantities[one.id]! }] : [],
+    ),
+    features: catalog.features,
+    modules: catalog.modules!,
+    ...more,
+  }
+  await admin.request({ op: 'key.install', file: formatKeyFile(signKey(key, privateKeyPem)) })
+}
+
+/** Each call has readings of its own, so nothing is a second old. */
+async function get<T>(path: string): Promise<T> {
+  const url = new URL(`http://here/v1/monitor/${path}`)
+  const route = monitorOptions().routes.find((one) => one.path === url.pathname)!
+  let answer: unknown
+  const send = (_status: number, value: unknown) => (answer = value)
+  await route.answer(
+    { query: url.searchParams, language: 'en', remote: 'here', send } as never,
+    { admin } as never,
+  )
+  return answer as T
+}
+
+const look = () => new Watch(new Readings()).look(admin)
+
+async function refusalOf(asked: Promise<unknown>): Promise<RefusedError> {
+  const error = await asked.catch((thrown: unknown) => thrown)
+  if (error instanceof RefusedError) return error
+  throw new Error(`not refused: ${error}`)
+}
+
+await t.test('three people are refused in Billing, and one idle holder makes room', async (t) => {
+  await install({ 11: 2, 30: 1, 10: 12, 51: 20 })
+  const session = await open()
+  t.teardown(() => session.close())
+  const enter = (user: string, module = 3) => session.owner(`t-${user}`).license({ module }, { user })
+  const grants = []
+  for (let at = 0; at < 15; at++) grants.push(await enter(`user${at}`))
+  t.strictSame((await look()).shortages, { people: 0, rows: [] })
+  const tickets: unknown[] = []
+  for (const user of ['ana', 'bia', ...Array<string>(7).fill('caio')]) {
+    tickets.push((await refusalOf(enter(user))).detail.ticket)
+  }
+  await refusalOf(enter('ana', 2))
+  const rows = async () =>
+    (await look()).shortages!.rows.map(({ what, cause, people, free, total, missing }) =>
+      [what, cause, people, free, total, missing?.units, missing?.name].join(' '),
+    )
+  t.strictSame(await rows(), ['Billing exhausted 3 0 15 3 Light user', 'Stock exhausted 1 0 15 3 Light user'])
+  const { shortages, figures } = await look()
+  t.strictSame([shortages!.people, shortages!.rows[0]!.names], [3, ['caio', 'bia', 'ana']])
+  t.strictSame([figures!.refused, figures!.refusedBy], [3, { exhausted: 3 }])
+  t.strictSame(figures!.fullest, { product: 10, name: 'Full user', used: 12, total: 12 })
+
+  const refused = async (query: string) =>
+    (await get<{ rows: Refusal[] }>(`refusals?${query}`)).rows.map(
+      ({ user, what, attempts }) => `${user} ${what} ${attempts}`,
+    )
+  t.strictSame(await refused('sort=user&product=billing'), [
+    'ana Billing 1',
+    'bia Billing 1',
+    'caio Billing 7',
+  ])
+  t.strictSame(await refused(`ticket=${tickets[2]}`), ['caio Billing 7'], 'the ticket of the first attempt')
+  const ticket = async () => {
+    const { what, used, total, isFree, holders, more } = await get<Ticket>(`ticket?ticket=${tickets[0]}`)
+    return [what, used, total, isFree, holders.length + more]
+  }
+  t.strictSame(await ticket(), ['Billing', 15, 15, false, 15])
+
+  // The third one has the named unit, which a release does not free.
+  const idle = grants[7]!
+  for (const grant of grants) if (grant !== idle && grant.product !== 30) await grant.renew()
+  const { holders } = await get<Remedies>(`remedies?products=${shortages!.rows[0]!.products}`)
+  t.strictSame([holders[0]!.user, holders[0]!.featureName, holders.length], ['user7', 'Billing', 5])
+  const told = once(idle.signal, 'abort')
+  await session.request({ op: 'license.forceRelease', grant: holders[0]!.grant, reason: 'idle' })
+  await told
+  t.strictSame(idle.signal.reason.detail, { grant: idle.grant, reason: 'forced' })
+  t.equal(grants.filter(({ signal }) => signal.aborted).length, 1)
+  t.strictSame(await ticket(), ['Billing', 14, 15, true, 14])
+  t.strictSame(await rows(), ['Billing exhausted 3 1 15 2 Light user'], 'one unit is not enough for three')
+  await enter('ana')
+  t.strictSame(await rows(), ['Billing exhausted 2 0 15 2 Light user'])
+  await install({ 11: 4, 30: 1, 10: 12, 51: 20 })
+  t.strictSame((await look()).shortages, { people: 0, rows: [] }, 'the number that was asked for is enough')
+})
+
+await t.test('idle units of the other share are offered, and nothing is to be bought for them', async (t) => {
+  const [product] = catalog.products.filter(({ id }) => id === 50)
+  await install(
+    {},
+    { products: [{ ...product!, quantity: 8, distribution: { production: 0, development: 8 } }] },
+  )
+  const session = await open()
+  t.teardown(() => session.close())
+  await refusalOf(session.owner('db').license('database.server', { host: 'db-1', units: 4 }))
+  const row = (await look()).shortages!.rows.find(({ names }) => names[0] === 'db')!
+  t.strictSame([row.cause, row.products, row.missing], ['notDistributed', [50], undefined])
+  const { shares, portal } = await get<Remedies>('remedies?products=50')
+  t.strictSame(
+    [shares, portal],
+    [[{ product: 50, name: product!.name, installation: 'development', available: 8 }], undefined],
+  )
+  await t.rejects(get('remedies?products=a'), { code: 'invalid', detail: { field: 'products' } })
+  t.strictSame(await get<OwnSite>('site'), { site: '', products: [] })
+})
+
+type Checkout = RequestOf<'license.checkout'>
+
+await t.test('for any request, Explain, the ticket and a real check-out agree', async (t) => {
+  const seed = Number(process.env.TRANCA_SEED ?? 1)
+  const random = new Random(seed)
+  const counting = (id: number, ...consumerKey: string[]) => ({
+    id,
+    name: `P${id}`,
+    nature: 'concurrent',
+    quantity: 2,
+    consumerKey,
+  })
+  await install(
+    {},
+    {
+      products: [
+        counting(1, 'user', 'group'),
+        counting(2, 'user', 'callerGroup'),
+        counting(3, 'session', 'owner'),
+        { ...counting(4, 'user', 'company'), limitPerHost: 1 },
+        { ...counting(5, 'host'), nature: 'processing', quantity: 4 },
+        { ...counting(6, 'user'), nature: 'named', quantity: 1 },
+      ] as LicenseKey['products'],
+      features: [
+        { id: 'a', name: 'A', products: [1, 6, 4] },
+        { id: 'b', name: 'B', products: [2, 1], group: 'x' },
+        { id: 'c', name: 'C', products: [3, 9] },
+      ],
+      modules: [
+        { id: 1, name: 'M1', group: 'x', feature: 'a' },
+        { id: 2, name: 'M2', group: 'y', feature: 'a' },
+        { id: 3, name: 'M3', group: 'y', feature: 'c' },
+      ],
+    },
+  )
+  const sessions = [await open(), await open()]
+  t.teardown(() => Promise.all(sessions.map((session) => session.close())))
+  const rules = [
+    { kind: 'exclude', product: 1, subject: { type: 'user', value: 'eva' } },
+    { kind: 'reserve', product: 2, subject: { type: 'company', value: '01' }, amount: 1 },
+    { kind: 'max', product: 3, subject: { type: 'host', value: 'h1' }, amount: 1 },
+  ] as const
+  await sessions[0]!.request({ op: 'license.rules', version: 1, rules })
+  const wanted = [
+    ...[1, 2, 3, 4].map((module) => ({ module })),
+    ...['a', 'b', 'c'].map((feature) => ({ feature })),
+    ...[1, 2, 3, 4, 5, 9].map((product) => ({ product })),
+  ]
+  const draw = (): Checkout => ({
+    op: 'license.checkout',
+    ...random.pick(wanted),
+    owner: random.pick(['t1', 't2']),
+    user: random.pick(['ana', 'ANA', 'bia', 'caio', 'eva', '']),
+    group: random.pick(['01', '02', '']),
+    company: random.pick(['01', '02', '']),
+    host: random.pick(['h1', 'h2', 'h3', '']),
+    units: random.pick([1, 1, 1, 2]),
+    priority: random.pick([0, 0, 5]),
+  })
+  const held: { session: Session; owner: string; grant: number }[] = []
+  const refused: { session: Session; request: Checkout; ticket: string }[] = []
+  const seen = new Set<string>()
+  const differences: object[] = []
+  const checkOut = async (session: Session, request: Checkout, ticket?: string) => {
+    const { op: _, ...fields } = request
+    const explained = await explainAgain((one) => admin.request({ op: 'license.explain', ...one }), {
+      ...fields,
+      session: session.id,
+    })
+    const page = ticket === undefined ? undefined : await get<Ticket>(`ticket?ticket=${ticket}`)
+    const real = await session.request(request).then(
+      ({ grant, product, status }) => {
+        held.push({ session, owner: request.owner, grant })
+        return { cause: '', said: `${product} ${status}` }
+      },
+      ({ code, detail }: RefusedError) => {
+        if (typeof detail.ticket === 'string') refused.push({ session, request, ticket: detail.ticket })
+        return { cause: code, said: code }
+      },
+    )
+    const said = explained.would === 'grant' ? `${explained.product} ${explained.status}` : explained.cause
+    const shown = page && (page.isFree ? '' : page.cause)
+    if (said !== real.said || (shown !== undefined && shown !== real.cause))
+      differences.push({ request, real, said, shown })
+    if (page !== undefined) seen.add(real.cause || 'granted')
+  }
+  for (let step = 0; step < 250; step++) {
+    await checkOut(random.pick(sessions), draw())
+    if (held.length > 0 && random.chance(0.25)) {
+      const [{ session, owner, grant }] = held.splice(random.below(held.length), 1) as [(typeof held)[number]]
+      await session.request({ op: 'license.checkin', owner, grant })
+    }
+    // An earlier refusal, in today's state.
+    const [again] = refused.splice(random.below(Math.max(1, refused.length)), random.chance(0.7) ? 1 : 0)
+    if (again !== undefined) await checkOut(again.session, again.request, again.ticket)
+  }
+  t.strictSame(differences, [], `seed ${seed}`)
+  const missed = ['granted', 'exhausted', 'invalid', 'notInContract'].filter((one) => !seen.has(one))
+  t.strictSame(missed, [], 'the tickets have met the usual answers')
+})
