@@ -1,11 +1,11 @@
 import type { RequestOf, ResultOf } from '@tranca/client'
+import type { Denial } from './views.ts'
 
 // The pages use this file too, so it imports only types.
 
 export type ExplainRequest = Omit<RequestOf<'license.explain'>, 'op'>
 export type Explained = ResultOf<'license.explain'>
 export type Ask = (request: ExplainRequest) => Promise<Explained>
-type Denial = ResultOf<'license.denials'>['denials'][number]
 
 /** The request that was refused. The `product` of a denial is only the one that decided, unless it was asked for. */
 export function requestOf(denial: Denial): ExplainRequest {

@@ -10,10 +10,10 @@ import { allPages, startingAt } from './pages.ts'
 import { Reading, ReadingFamily } from './reading.ts'
 import { rowId } from './row-id.ts'
 import { recentMs, shortagesOf } from './shortages.ts'
+import type { KeyNames } from './views.ts'
 
-export type Product = ResultOf<'license.list'>['products'][number]
+export type { Denial, Product } from './views.ts'
 export type Grant = ResultOf<'license.grants'>['grants'][number]
-export type Denial = ResultOf<'license.denials'>['denials'][number]
 export type UsageBy = RequestOf<'license.usage'>['by']
 export type Usage = ResultOf<'license.usage'>['rows'][number]
 
@@ -147,11 +147,9 @@ export class Readings {
 }
 
 /** What the pages need of the key. */
-export interface KeyFacts {
+export interface KeyFacts extends KeyNames {
   /** Days are those of the contract. */
   readonly utcOffsetMinutes: number
-  readonly features: ReadonlyMap<string, string>
-  readonly modules: ReadonlyMap<number, string>
   readonly outline: KeyOutline
 }
 

@@ -1,7 +1,7 @@
 import { isShortage } from '@tranca/license-key'
 import { type Ask, type Explained, type ExplainRequest, explainAgain, requestOf } from './explain-again.ts'
-import type { Denial, KeyFacts, Product } from './readings.ts'
 import { hasUnits, naturesOf, type Supply, supplyOf, wantedKey, wantedName, whoOf } from './supply.ts'
+import type { Denial, KeyNames, Product } from './views.ts'
 
 /** People who cannot work in one module, for one cause. */
 export interface Shortage extends Supply {
@@ -44,7 +44,7 @@ interface Case {
 }
 
 interface Contract {
-  readonly key: KeyFacts
+  readonly key: KeyNames
   readonly products: readonly Product[]
 }
 

@@ -1,5 +1,5 @@
 import type { Explained } from './explain-again.ts'
-import type { Denial, KeyFacts, Product } from './readings.ts'
+import type { Denial, KeyNames, Product } from './views.ts'
 
 /** The units that one request can draw on: those of all products of its list. */
 export interface Supply {
@@ -38,7 +38,7 @@ export function supplyOf({ tried }: Explained, natures: ReadonlyMap<number, Prod
 /** What a request or a grant is for, as the key calls it: its module, else its feature. Empty for a product. */
 export function wantedName(
   { module, feature }: Pick<Denial, 'module' | 'feature'>,
-  { modules, features }: Pick<KeyFacts, 'modules' | 'features'>,
+  { modules, features }: KeyNames,
 ): string {
   return (module === undefined ? undefined : modules.get(module)) ?? features.get(feature) ?? feature
 }

@@ -73,7 +73,7 @@ export const en: Texts = {
     firstDay: 'First day',
     lastDay: 'Last day',
     emergencies: 'Emergency keys',
-    emergenciesOf: (count) => `${count} of 5 in the last three months`,
+    emergenciesOf: (count) => `${count} of 5 installed in the last three months`,
   },
   states: {
     valid: 'valid',

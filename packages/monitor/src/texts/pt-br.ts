@@ -73,7 +73,7 @@ export const ptBr = {
     firstDay: 'Primeiro dia',
     lastDay: 'Último dia',
     emergencies: 'Chaves de emergência',
-    emergenciesOf: (count: number) => `${count} de 5 nos últimos três meses`,
+    emergenciesOf: (count: number) => `${count} de 5 instaladas nos últimos três meses`,
   },
   states: {
     valid: 'válida',
