@@ -1120,7 +1120,7 @@ export const en = {
   'cause.notInContract':
     'No installed key contains any of these products: {products}. Ask the vendor for one of them, then: tranca key install.',
   'cause.notDistributed':
-    'The contract has units, but none for this type of installation: {products}. Ask the vendor to distribute them differently.',
+    "The contract has units, but none for this type of installation: {products}. Distribute them at the vendor's portal and run tranca key refresh, or ask the vendor.",
   'cause.notLicensed':
     "No installed key enables '{name}'. To see the installed key: tranca key show. To install one: tranca key install.",
   'cause.noHardlock':

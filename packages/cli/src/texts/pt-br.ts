@@ -1133,7 +1133,7 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'cause.notInContract':
     'Nenhuma chave instalada contém algum destes produtos: {products}. Peça um deles ao fornecedor e depois: tranca key install.',
   'cause.notDistributed':
-    'O contrato tem unidades, mas nenhuma para este tipo de instalação: {products}. Peça ao fornecedor outra distribuição.',
+    'O contrato tem unidades, mas nenhuma para este tipo de instalação: {products}. Distribua-as no portal do fornecedor e execute tranca key refresh, ou peça ao fornecedor.',
   'cause.notLicensed':
     "Nenhuma chave instalada habilita '{name}'. Para ver a chave instalada: tranca key show. Para instalar uma: tranca key install.",
   'cause.noHardlock':

@@ -456,7 +456,7 @@ export const en: Texts = {
       notSent: 'not sent',
     },
     daysFoot:
-      'Days end at midnight UTC. The cluster only remembers up to which day the vendor has the use: all days before it are shown as sent.',
+      'Days end at midnight UTC. The cluster only remembers up to which day the vendor has the use: all days before it are shown as sent. A user who was refused in several hours counts once for each hour.',
     none: 'No use in this time',
     noneHint: 'Each hour of use appears here, from the first license on.',
     foot: 'Only companies that the ERP names appear. Two units in use for one hour are 2 hours of use.',

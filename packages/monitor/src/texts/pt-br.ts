@@ -476,7 +476,7 @@ export const ptBr = {
       notSent: 'não enviado',
     },
     daysFoot:
-      'O dia termina à meia-noite UTC. O cluster só lembra até que dia o fornecedor tem o uso: todos os dias anteriores aparecem como enviados.',
+      'O dia termina à meia-noite UTC. O cluster só lembra até que dia o fornecedor tem o uso: todos os dias anteriores aparecem como enviados. Um usuário recusado em várias horas conta uma vez em cada hora.',
     none: 'Nenhum uso neste período',
     noneHint: 'Cada hora de uso aparece aqui, desde a primeira licença.',
     foot: 'Só aparecem as empresas que o ERP informa. Duas unidades em uso por uma hora são 2 horas de uso.',
