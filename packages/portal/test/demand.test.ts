@@ -1,6 +1,7 @@
 import t from 'tap'
 import type { HourUse } from '../src/usage/demand.ts'
-import { demandOf } from '../src/usage/demand.ts'
+import { demandOf, lackingOf } from '../src/usage/demand.ts'
+import { withIdleUnits } from '../src/usage/idle-units.ts'
 
 const product = { product: 10, name: 'Full', contracted: 60, causes: { exhausted: 15 } }
 /** 4 January 2027 is a Monday. */
@@ -32,6 +33,38 @@ t.test('clusters that send only days', async (t) => {
   const demand = demandOf(product, days, days)
   t.same(demand.shortage, { weekday: 1, units: 3, since: '2027-01-04' })
   t.match(demand, { neededFor99: 63, denied: 6, peak: 60 })
+})
+
+t.test('only a lack of units is demand', async (t) => {
+  t.equal(lackingOf({ denied: 4, causes: { exhausted: 3, invalid: 1 } }), 3)
+  t.equal(lackingOf({ denied: 2, causes: { exhausted: 2, timeout: 1 } }), 2, 'one user with two causes')
+  t.equal(lackingOf({ denied: 2, causes: {} }), 2)
+})
+
+t.test('idle units are offered before new ones, and each of them once', async (t) => {
+  const names = { 10: 'Full', 11: 'Light', 12: 'Fiscal', 30: 'Named' }
+  const catalog = {
+    products: Object.entries(names).map(([id, name]) => ({
+      id: Number(id),
+      name,
+      nature: id === '30' ? 'named' : 'concurrent',
+    })),
+    features: [{ products: [11, 30, 10] }, { products: [12, 11, 30, 10] }],
+  }
+  const contract = { 10: 20, 11: 2, 12: 5, 30: 9 }
+  const contracted = Object.entries(contract).map(([id, quantity]) => ({ id: Number(id), quantity }))
+  const used = (id: keyof typeof names, peak: number, denied: number) => {
+    const days = [{ day: dayAfter(0), peak, denied }]
+    return demandOf({ product: id, name: names[id], contracted: contract[id], causes: {} }, days, days)
+  }
+  const advice = (...demands: ReturnType<typeof used>[]) =>
+    withIdleUnits(demands, contracted, catalog as never).map(({ idle = [] }) =>
+      idle.map(({ units, name }) => `${units} ${name}`).join(),
+    )
+  t.strictSame(advice(used(11, 2, 3), used(10, 12, 0)), ['3 Full', ''], 'Fiscal and Named do not serve all')
+  t.strictSame(advice(used(11, 2, 6), used(12, 5, 6), used(10, 12, 0)), ['6 Full', '2 Full', ''])
+  t.strictSame(advice(used(10, 12, 3)), ['3 Full'], 'another installation has them')
+  t.strictSame(advice(used(11, 2, 3), used(10, 20, 0)), ['', ''])
 })
 
 t.test('nothing was used', async (t) => {

@@ -8,6 +8,10 @@ export function mostNeeded(products: readonly Demand[]): readonly Demand[] {
   return products.toSorted((a, b) => b.denied - a.denied || share(b) - share(a))
 }
 
+/** The idle units of a product's advice, as one list: `3 × Full user`. */
+export const idleText = ({ idle = [] }: Demand): string =>
+  idle.map(({ units, name }) => `${units} × ${name}`).join(', ')
+
 /** Use against the contract, and the forecast, product by product. */
 export function DemandPanel({
   products,
@@ -19,7 +23,8 @@ export function DemandPanel({
 }) {
   const { texts, format } = usePortal()
   const words = texts.usage
-  const forecast = ({ contracted, neededFor99, shortage, fullOn }: Demand): string => {
+  const forecast = (demand: Demand): string => {
+    const { contracted, neededFor99, shortage, fullOn, idle } = demand
     const parts = [
       shortage === undefined
         ? ''
@@ -32,6 +37,7 @@ export function DemandPanel({
       shortage === undefined && neededFor99 > contracted
         ? words.short(format.number(neededFor99 - contracted))
         : '',
+      idle === undefined ? '' : words.moveFirst(idleText(demand)),
       fullOn !== undefined && neededFor99 <= contracted ? words.full(format.calendarDay(fullOn)) : '',
     ].filter((part) => part !== '')
     return parts.length === 0 ? words.enough : parts.join(' ')

@@ -1,9 +1,11 @@
+import { isShortage, type UsageDay } from '@tranca/license-key'
 import type { Demand, Shortage } from '../api/index.ts'
 
 /** The use of one product on one day, over all installations of a contract. */
 export interface DayUse {
   readonly day: string
   readonly peak: number
+  /** Users who lacked a unit. */
   readonly denied: number
 }
 
@@ -15,10 +17,16 @@ export interface HourUse extends DayUse {
 const DAY_MS = 86_400_000
 const HORIZON_DAYS = 366
 
+/** The refused users of a day who lacked a unit. A cluster that sends no causes may mean any of them. */
+export function lackingOf({ denied, causes = {} }: Pick<UsageDay, 'denied' | 'causes'>): number {
+  const all = Object.entries(causes)
+  const lacking = all.reduce((sum, [cause, count]) => (isShortage(cause) ? sum + count : sum), 0)
+  return all.length === 0 ? denied : Math.min(denied, lacking)
+}
+
 /**
- * What a product would need, from its use. Refused check-outs are demand, too: in an hour in which all units were in use, each
- * refusal may have been one more user. So an hour needed at most its peak and its refusals together, and never less than its
- * peak. Hours without any use say nothing.
+ * What a product would need, from its use. Users who lacked a unit are demand, too. So an hour needed at most its peak and
+ * one unit for each of them, and never less than its peak. Hours without any use say nothing.
  */
 export function demandOf(
   product: Pick<Demand, 'product' | 'name' | 'contracted' | 'causes'>,

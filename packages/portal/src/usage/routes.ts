@@ -8,8 +8,9 @@ import { unknown } from '../refusals.ts'
 import type { DeedRoutes, ListRoutes, ReadRoutes } from '../routes.ts'
 import { companyOf } from '../server/visit.ts'
 import type { Service } from '../service.ts'
-import { demandOf, type HourUse } from './demand.ts'
+import { demandOf, type HourUse, lackingOf } from './demand.ts'
 import { featureUses } from './features.ts'
+import { withIdleUnits } from './idle-units.ts'
 
 const DAY_MS = 86_400_000
 const HOUR_MS = 3_600_000
@@ -41,11 +42,20 @@ async function demandsOf(service: Service, customer: string, days: number): Prom
     products.set(product, use)
     use.add(row)
   }
-  const catalog = await catalogOf(service.store.db)
-  return [...products.values()].map((use) => {
+  const { db } = service.store
+  const catalog = await catalogOf(db)
+  const demands = [...products.values()].map((use) => {
     const features = featureUses(use.features, catalog)
     return { ...use.demand(), ...(features.length > 0 && { features }) }
   })
+  const contracts = await db
+    .selectFrom('contracts')
+    .select('products')
+    .where('customer', '=', customer)
+    .where('validUntil', '>=', dayOf(service.now(), 0))
+    .execute()
+  const contracted = contracts.flatMap((contract) => contract.products)
+  return withIdleUnits(demands, contracted, catalog)
 }
 
 /** Adds up the rows of one product. */
@@ -60,7 +70,9 @@ class ProductUse {
     this.#of = of
   }
 
-  add({ day, peak, denied, causes, hours, features, utcOffsetMinutes }: StoredUse): void {
+  add(row: StoredUse): void {
+    const { day, peak, causes, hours, features, utcOffsetMinutes } = row
+    const denied = lackingOf(row)
     this.features.push(features)
     add(this.#days, day, { day, peak, denied })
     for (const [cause, count] of Object.entries(causes)) {
@@ -70,7 +82,11 @@ class ProductUse {
     for (const [at, units] of hours.peaks.entries()) {
       const local = new Date(Date.parse(day) + at * HOUR_MS + utcOffsetMinutes * 60_000).toISOString()
       const use = { day: local.slice(0, 10), hour: Number(local.slice(11, 13)) }
-      add(this.#hours, local.slice(0, 13), { ...use, peak: units, denied: hours.denied[at] ?? 0 })
+      add(this.#hours, local.slice(0, 13), {
+        ...use,
+        peak: units,
+        denied: Math.min(denied, hours.denied[at] ?? 0),
+      })
     }
   }
 

@@ -2,7 +2,7 @@ import { Curve, changeQuery, Empty, type Line, Meter, Pairs, Panel, TextField } 
 import { useMemo, useState } from 'preact/hooks'
 import type { Demand } from '../../api/index.ts'
 import { to, usePortal } from '../context.ts'
-import { DemandPanel, mostNeeded } from '../demand-panel.tsx'
+import { DemandPanel, idleText, mostNeeded } from '../demand-panel.tsx'
 import { FeaturesPanel } from '../features-panel.tsx'
 import { ExportLink, PageHead } from '../page-head.tsx'
 import type { PageProps } from '../page-props.ts'
@@ -113,7 +113,9 @@ function WhatIf({ one }: { one: Demand }) {
   const hoursOf = (needs: Demand['needs']) => needs.reduce((sum, { hours }) => sum + hours, 0)
   const fine = (limit: number) => hoursOf(one.needs.filter((need) => need.units <= limit))
   const all = hoursOf(one.needs)
-  const difference = (units ?? 0) - one.contracted
+  // The idle units of this product are in `contracted` already.
+  const substitutes = one.idle?.filter(({ product }) => product !== one.product) ?? []
+  const difference = (units ?? 0) - one.contracted - substitutes.reduce((sum, idle) => sum + idle.units, 0)
   return (
     <Panel title={words.whatIf} foot={words.whatIfFoot}>
       <div class="panel-body stack">
@@ -135,6 +137,16 @@ function WhatIf({ one }: { one: Demand }) {
               {words.today(format.number(one.contracted), format.percent(fine(one.contracted), all))}{' '}
               {words.for99(format.number(one.neededFor99))}
             </p>
+            {one.idle && (
+              <>
+                <p>{words.moveFirst(idleText(one))}</p>
+                <div>
+                  <a class="button main" href={to('licenses')}>
+                    {words.move}
+                  </a>
+                </div>
+              </>
+            )}
             {difference > 0 && (
               <div>
                 <a
