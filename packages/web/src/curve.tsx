@@ -28,6 +28,12 @@ function momentOf(atMs: number, times: readonly number[], format: Format, isDail
   return last - (times[0] ?? atMs) <= shortMs ? format.time(atMs, true) : format.moment(atMs, last)
 }
 
+/** In seconds. The library's own range of a single value is years long. */
+function rangeOf(times: readonly number[], isDaily: boolean): [number, number] {
+  const [first, last] = [(times[0] ?? 0) / 1_000, (times.at(-1) ?? 0) / 1_000]
+  return [Math.min(first, last - (isDaily ? 6 * dayS : shortestS)), last]
+}
+
 function drawMarks(plot: uPlot, marks: readonly number[], color: string): void {
   const { ctx, bbox } = plot
   ctx.save()
@@ -99,10 +105,7 @@ export function Curve({
         hooks: { drawAxes: [(drawn) => drawMarks(drawn, latest.current.marks, token('--ink-3'))] },
         scales: {
           // The first values of a curve stand at its end, not all over it.
-          x: {
-            time: true,
-            range: (_plot, min, max) => [Math.min(min, max - (isDaily ? 6 * dayS : shortestS)), max],
-          },
+          x: { time: true, range: () => rangeOf(latest.current.times, isDaily) },
           y: { range: (_plot, _min, max) => [0, Math.max(4, Math.ceil(max * 1.05))] },
         },
         axes: [
