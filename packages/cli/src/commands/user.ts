@@ -59,7 +59,9 @@ export function addUser(kit: Kit, program: Command): void {
       }
       const password = await newHash(context, options.passwordFile)
       await context.withSession((session) => session.request({ op: 'user.set', name, role, password }))
-      context.out.say('say.userAdded', { name, role })
+      const { auth, tls } = context.network
+      if (auth !== undefined && tls === undefined) context.out.warn('say.userNeedsTls', { name, role })
+      else context.out.say('say.userAdded', { name, role })
     },
   )
   leaf(

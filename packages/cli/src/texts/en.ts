@@ -707,6 +707,8 @@ export const en = {
   'say.serviceRemoved': 'The service {name} was removed. Its configuration, data and logs are still there.',
   'say.repaired':
     'Now start this node while the others have a leader: systemctl start tranca. It gets all data from them, and votes again once it has caught up.',
+  'say.userNeedsTls':
+    "'{name}' was added, with role {role}, and cannot sign in yet: a cluster with tokens takes passwords only with TLS.",
   'say.userAdded': "'{name}' can sign in to the web pages, with role {role}.",
   'say.userExists': "'{name}' is there already. For a new password: tranca user passwd {name}",
   'say.userUnknown': "there is nobody called '{name}'; see: tranca user list",

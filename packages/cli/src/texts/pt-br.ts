@@ -719,6 +719,8 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'say.serviceRemoved': 'O serviço {name} foi removido. A configuração, os dados e os logs continuam lá.',
   'say.repaired':
     'Agora inicie este nó, enquanto os outros têm um líder: systemctl start tranca. Ele recebe deles todos os dados e volta a votar quando se atualiza.',
+  'say.userNeedsTls':
+    "'{name}' foi incluído, com o papel {role}, e ainda não pode entrar: um cluster com tokens só aceita senhas com TLS.",
   'say.userAdded': "'{name}' pode entrar nas páginas web, com o papel {role}.",
   'say.userExists': "'{name}' já existe. Para uma senha nova: tranca user passwd {name}",
   'say.userUnknown': "não há ninguém com o nome '{name}'; veja: tranca user list",

@@ -138,7 +138,7 @@ export const en = {
   productNearlyFull:
     '{name} ({product}): {used:number} of {total:number} in use. It is nearly full: look who is idle, or reserve units.',
   productFull:
-    '{name} ({product}): {used:number} of {total:number} in use. The next user of {features} will be refused.',
+    '{name} ({product}): {used:number} of {total:number} in use. The next user will be refused in: {features}.',
   productQueued:
     '{name} ({product}): {used:number} of {total:number} in use. {queued:number} {queued:request waits|requests wait} for a unit.',
   moreProducts:

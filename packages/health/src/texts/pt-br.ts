@@ -145,7 +145,7 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
   productNearlyFull:
     '{name} ({product}): {used:number} de {total:number} em uso. Está quase cheio: veja quem está parado, ou reserve unidades.',
   productFull:
-    '{name} ({product}): {used:number} de {total:number} em uso. O próximo usuário de {features} será recusado.',
+    '{name} ({product}): {used:number} de {total:number} em uso. O próximo usuário será recusado em: {features}.',
   productQueued:
     '{name} ({product}): {used:number} de {total:number} em uso. {queued:number} {queued:pedido espera|pedidos esperam} por uma unidade.',
   moreProducts:

@@ -154,9 +154,7 @@ function Answer({ answer }: { answer: Explained }) {
                 </span>
               </li>
             ))}
-            {oldest.length > holdersShown && (
-              <li class="quiet">{words.more(oldest.length - holdersShown)}</li>
-            )}
+            {oldest.length > holdersShown && <li class="quiet">{words.others}</li>}
           </ul>
         </div>
       )}

@@ -297,6 +297,7 @@ export const en: Texts = {
     used: (used, total) => `${used} of ${total} in use`,
     holders: 'Who has used it for the longest time',
     more: (count) => `and ${count} more`,
+    others: 'and others',
     place: (place) => `A request that waits now gets place ${place}.`,
     rule: 'A rule of the administrator decided.',
     missing: 'Name the module, the feature or the product.',

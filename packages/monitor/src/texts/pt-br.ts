@@ -314,6 +314,7 @@ export const ptBr = {
     used: (used: string, total: string) => `${used} de ${total} em uso`,
     holders: 'Quem está usando há mais tempo',
     more: (count: number) => `e mais ${count}`,
+    others: 'e outros',
     place: (place: number) => `Quem esperar agora fica em ${place}º lugar.`,
     rule: 'Uma regra do administrador decidiu.',
     missing: 'Diga o módulo, a função ou o produto.',
