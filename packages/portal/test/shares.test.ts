@@ -59,8 +59,6 @@ class Customer {
     units: number,
     { type = 'production', namesKeys = true, trusts }: ClusterOptions = {},
   ) {
-    // Installations are in the order of their creation.
-    hands.nowMs += 1
     const { id, code } = await this.admin.do('createInstallation', { contract: this.contract, alias, type })
     const cluster = Object.assign(new TestCluster(hands, alias, id), { namesKeys, trusts })
     if (units > 0) await this.distribute([cluster, units])
@@ -218,6 +216,22 @@ await t.test('a renewal that only brings a hardlock keeps the end', async (t) =>
     ['2027-03-31', '123'],
   )
   t.equal((await desk.do('renew', { installation })).validUntil, '2027-07-31', 'the next one adds time')
+})
+
+await t.test('people who may not have installed a carried answer are reminded once', async (t) => {
+  const acme = await Customer.open('carried', desk)
+  const cluster = await acme.activate('Mina', 20)
+  await acme.admin.do('offlineRequest', { request: cluster.file(cluster.refreshRequest()) })
+  const counts: number[] = []
+  for (const days of [23, 24, 25]) {
+    await warnOfEnds({ ...service, now: () => hands.nowMs + days * DAY_MS })
+    counts.push((await letters('unconfirmed', acme)).length)
+  }
+  t.strictSame(counts, [0, 1, 1])
+  t.match(
+    (await letters('unconfirmed', acme))[0],
+    /valid until December 31, 2026\.\n.*valid until March 1, 2027/,
+  )
 })
 
 await t.test("the vendor's key changes, and some clusters lack the new one", async (t) => {

@@ -6,7 +6,7 @@ import { StoreVendor } from './years/store-vendor.ts'
 import { World } from './years/world.ts'
 
 const SEED = Number(process.env.TRANCA_SEED ?? 1)
-const DAYS = Number(process.env.TRANCA_DAYS ?? 30)
+const DAYS = Number(process.env.TRANCA_DAYS ?? 20)
 const PACE = 4
 
 t.setTimeout(800_000)

@@ -40,7 +40,7 @@ export async function sharersOf(db: Db, contract: string): Promise<readonly Stor
     .selectFrom('installations')
     .where('contract', '=', contract)
     .where((e) => e.or([e('state', '!=', 'released'), e('freed', '=', '')]))
-  const rows = await own.selectAll().orderBy('createdMs').orderBy('id').execute()
+  const rows = await own.selectAll().orderBy('createdMs').orderBy('place').execute()
   const ids = own.select('id')
   const shares = await db.selectFrom('shares').selectAll().where('installation', 'in', ids).execute()
   const keys = await db
@@ -92,7 +92,7 @@ export async function sharesByInstallation(
   const rows = await live
     .select(['id', 'contract', 'type', 'state'])
     .orderBy('createdMs')
-    .orderBy('id')
+    .orderBy('place')
     .execute()
   const shares = await db
     .selectFrom('shares')

@@ -24,6 +24,7 @@ export async function showInstallations(
     .selectAll('installations')
     .select(['contracts.utcOffsetMinutes as utcOffsetMinutes', 'customers.name as customerName'])
     .orderBy('installations.createdMs')
+    .orderBy('installations.place')
   if (of.customer !== undefined) query = query.where('installations.customer', '=', of.customer)
   if (of.installation !== undefined) query = query.where('installations.id', '=', of.installation)
   const rows = await query.execute()

@@ -97,7 +97,8 @@ const steps: Readonly<Record<string, readonly string[]>> = {
     `alter table authorizations add column assured jsonb, add column counted boolean not null default true,
       add column development jsonb not null default '{}',
       add column key_id text not null default '', add column devices text`,
-    `alter table installations add column reminded text not null default '', add column in_use integer not null default 0`,
+    `alter table installations add column reminded text not null default '', add column in_use integer not null default 0,
+      add column place serial`,
   ],
   '0007-invitations': [
     `create table invitations (

@@ -208,6 +208,8 @@ export interface InstallationTable {
   state: 'created' | 'bound' | 'duplicate' | 'released'
   createdBy: string
   createdMs: number
+  /** Orders installations that were created in the same millisecond. */
+  place: Generated<number>
   codeHash: Defaulted<string>
   codeUntilMs: Defaulted<number>
   binding: ColumnType<Binding | null, string | null, string | null>

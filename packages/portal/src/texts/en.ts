@@ -298,8 +298,8 @@ export const en: Texts = {
     was: (units) => `was ${units}`,
     above: (units) => `${units} above`,
     of: (units, total) => `${units} of ${total}`,
-    bound: (units, until) => `${units} reserved until it refreshes, or ${until}`,
-    comes: (has, gets) => `${has} → ${gets} at its next refresh`,
+    bound: (units, until) => `holds ${units} until ${until}`,
+    comes: (has, gets) => `${has} → ${gets}`,
     waits: (units) => `gets ${units} for now`,
     waitingTitle: 'Some units wait for another installation',
     waiting: (alias, name, units, holders) =>
@@ -326,7 +326,7 @@ export const en: Texts = {
     saved: 'Distribution saved.',
     savedHint:
       'It counts at the next refresh of each cluster. To move units now, refresh first the cluster that gives them.',
-    foot: 'Production and development together do not pass the contract. Homologation gets as much as production, without being counted.',
+    foot: 'Production and development together do not pass the contract. Homologation gets as much as production, without being counted. 12 → 16: the cluster has 12, and gets 16 with its next refresh.',
     footLegacy: 'Old contract: read only.',
     onlyAdministrator: 'Only administrators of the company distribute units.',
   },

@@ -315,8 +315,8 @@ export const ptBr = {
     was: (units: string) => `era ${units}`,
     above: (units: string) => `${units} acima`,
     of: (units: string, total: string) => `${units} de ${total}`,
-    bound: (units: string, until: string) => `${units} reservadas até atualizar, ou até ${until}`,
-    comes: (has: string, gets: string) => `${has} → ${gets} na próxima atualização`,
+    bound: (units: string, until: string) => `retém ${units} até ${until}`,
+    comes: (has: string, gets: string) => `${has} → ${gets}`,
     waits: (units: string) => `recebe ${units} por enquanto`,
     waitingTitle: 'Algumas unidades aguardam outra instalação',
     waiting: (alias: string, name: string, units: string, holders: string) =>
@@ -346,7 +346,7 @@ export const ptBr = {
     saved: 'Distribuição salva.',
     savedHint:
       'Vale na próxima atualização de cada cluster. Para mover unidades agora, atualize primeiro o cluster que as cede.',
-    foot: 'Produção e desenvolvimento somados não passam do contratado. Homologação recebe o mesmo que a produção, sem contar.',
+    foot: 'Produção e desenvolvimento somados não passam do contratado. Homologação recebe o mesmo que a produção, sem contar. 12 → 16: o cluster tem 12, e recebe 16 na próxima atualização.',
     footLegacy: 'Contrato antigo: só leitura.',
     onlyAdministrator: 'Só administradores da empresa distribuem unidades.',
   },

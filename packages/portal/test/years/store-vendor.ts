@@ -133,8 +133,6 @@ export class StoreVendor implements Vendor {
     await store.db.insertInto('people').values({ email, name: email, language: 'en' }).execute()
     await store.db.insertInto('members').values({ email, customer: ID, role: 'administrator' }).execute()
     for (const [at, type] of TYPES.entries()) {
-      // The oldest installation comes first.
-      this.#hands.nowMs += 1
       const wish = { customer: ID, contract: ID, alias: String(at), type, by: 'test' }
       const { id, code } = await store.change((tx) => createInstallation(this.#service, tx, wish))
       this.#clusters.push({ cluster: new TestCluster(this.#hands, wish.alias, id), code })

@@ -181,7 +181,7 @@ export class World {
     )
     this.#checkKey(at, key)
     const isTrusted = trusts.includes(key.signer)
-    const isInstalled = isTrusted && (isReliable || this.#below(12) > 0)
+    const isInstalled = isTrusted && (isReliable || this.#below(kind === 'carried' ? 2 : 12) > 0)
     if (isInstalled) {
       const confirms = kind === 'current' && (isReliable || this.#below(12) > 0)
       const isKnown = confirms || kind === 'carried' || (kind === 'older' && missed.length === 0)
