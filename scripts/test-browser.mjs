@@ -8,7 +8,11 @@ await prepare()
 // Without a word, tap gives a program half a minute, and a browser may need that for its start.
 const env = { TAP_TIMEOUT: '1500', ...process.env }
 const rooms = readdirSync(join(home, 'packages'))
-const programs = rooms.map((room) => join(home, 'packages', room, 'dist', 'test', 'browser', 'pages.js'))
+const programs = rooms.flatMap((room) =>
+  ['pages.js', 'walk-through.js'].map((name) =>
+    join(home, 'packages', room, 'dist', 'test', 'browser', name),
+  ),
+)
 for (const program of programs.filter((file) => existsSync(file))) {
   const code = await foreground(process.execPath, [program, ...process.argv.slice(2)], { env })
   process.exitCode = Math.max(process.exitCode ?? 0, code)
