@@ -18,7 +18,9 @@ const first = exampleLicense({
   products: [
     fullProduct(1),
     { id: 4_020, name: 'Portal', nature: 'concurrent', quantity: 1, consumerKey: ['owner'] },
+    { id: 4_001, name: 'Web service', nature: 'concurrent', quantity: 2, consumerKey: [] },
   ],
+  features: ['reports', 'api'].map((id) => ({ id, name: id, products: [4_001] })),
 })
 
 async function install(key: LicenseKey): Promise<void> {
@@ -55,6 +57,19 @@ await t.test('explain --owner: the answer for one owner of a session, whose unit
   const other = await tranca([...asked, '--owner', 'u2'], here)
   t.equal(other.code, exitCodes.refused)
   t.match(other.stdout, /No unit is free: Portal \(4020\) 1\/1\. Held by .*u1 of erp-1/)
+})
+
+await t.test('usage --by feature shows the users of one product apart', async (t) => {
+  const session = await connect({ addresses, namespace: 'production', client: 'web-1' })
+  t.teardown(() => session.close({ deadlineMs: 1_000 }))
+  await session.owner('r1').license('reports')
+  await session.owner('r2').license('reports')
+  await t.rejects(session.owner('r3').license('api'), { code: 'exhausted' })
+  const { stdout } = await tranca(['license', 'usage', '--by', 'feature'], here)
+  t.match(
+    stdout,
+    /^FEATURE +NAME .*\napi\/4001 +Web service .* exhausted 1\nreports\/4001 +Web service +0\.0 +2 +2 /,
+  )
 })
 
 await t.test('key show and status tell the last online validation, if the key wants one', async (t) => {
