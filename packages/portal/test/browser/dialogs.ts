@@ -5,6 +5,7 @@ import { checkAccess } from '@tranca/web/testing'
 import type { BrowserContextOptions, Locator, Page } from 'playwright-core'
 import type { Test } from 'tap'
 import { textsOf } from '../../src/texts/index.ts'
+import { tryCompanySize } from './company-size.ts'
 import type { emails, Scene } from './scene.ts'
 
 interface Hand {
@@ -150,6 +151,7 @@ export async function tryDialogs(t: Test, { scene, enter, go }: Hand): Promise<v
       const customer = await enter(t, 'administrator', { locale })
       await go(customer, 'terms')
       await customer.getByText(last).waitFor()
+      await tryCompanySize(t, customer, texts)
 
       const catalog = texts.catalog
       await go(page, 'desk/catalog')
