@@ -4,7 +4,7 @@ import { to, useMonitor } from './context.ts'
 import type { PageProps } from './page-props.ts'
 import { amountColumns, usageChoices } from './usage-columns.tsx'
 
-export type Consumer = 'company' | 'product' | 'user' | 'hour'
+export type Consumer = 'company' | 'product' | 'feature' | 'user' | 'hour'
 
 /** Use by one of these. A click on a company shows its products. */
 export function UsageBy({ query, by }: PageProps & { by: Consumer }) {
@@ -18,7 +18,7 @@ export function UsageBy({ query, by }: PageProps & { by: Consumer }) {
   const productsOf = (company: string) => {
     return to('companies', { by: 'companyProduct', company, days: query.get('days') ?? '' })
   }
-  // A peak is known for products and hours only.
+  // A peak is known for products, features and hours only.
   const isConsumer = by === 'company' || by === 'user'
   const columns: readonly TableColumn<UsageRow>[] = [
     {

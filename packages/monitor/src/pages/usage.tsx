@@ -1,4 +1,4 @@
-import { changeQuery } from '@tranca/web'
+import { changeQuery, Notice } from '@tranca/web'
 import { CompanyProducts } from './company-products.tsx'
 import { useMonitor } from './context.ts'
 import { ExportLink } from './export-link.tsx'
@@ -17,7 +17,7 @@ export function CompaniesPage({ query }: PageProps) {
 
 /** The usage log: what the cluster keeps about the use of licenses, and what the vendor has of it. */
 export function UsageLogPage({ query }: PageProps) {
-  return <UsagePage query={query} title="usage" kinds={['product', 'user', 'hour', 'day']} />
+  return <UsagePage query={query} title="usage" kinds={['product', 'feature', 'user', 'hour', 'day']} />
 }
 
 type Kind = Consumer | 'companyProduct' | 'day'
@@ -32,7 +32,7 @@ function UsagePage({
   title,
   kinds,
 }: PageProps & { title: 'companies' | 'usage'; kinds: readonly Kind[] }) {
-  const { texts } = useMonitor()
+  const { texts, now } = useMonitor()
   const words = texts.usage
   const days = periods.find((one) => one === query.get('days')) ?? '7'
   const by = kinds.find((one) => one === query.get('by')) ?? kinds[0]!
@@ -71,6 +71,9 @@ function UsagePage({
         <ExportLink list={list} query={asked} />
         {title === 'usage' && <VendorButton />}
       </PageHead>
+      {title === 'usage' && now?.validity?.usageTerms === 'withheld' && (
+        <Notice tone="warn" title={words.withheld} />
+      )}
       {by === 'companyProduct' ? (
         <CompanyProducts query={asked} />
       ) : by === 'day' ? (
