@@ -34,6 +34,7 @@ export const lanes = {
     files: [
       'simulator/found-seeds',
       'playground/pulled-hardlocks',
+      'portal/years',
       'cli/init',
       'cli/enroll',
       'license-key/key-file',

@@ -29,9 +29,7 @@ export function addNode(kit: Kit, program: Command): void {
       exits: ['ok', 'usage', 'damaged', 'internal'],
     },
     async (context, options: { config: string; user?: string; untilStdinEnds?: boolean }) => {
-      // Only this command loads the node's code. Node.js opens all files of an import at once, and together with zod's
-      // they exceed a limit of 256 descriptors.
-      await import('zod')
+      // Only this command loads the node's code.
       const { loadConfig, openAddressMachine, openNode } = await import('@tranca/node')
       const stopper = new Stopper(context.io.onSignal)
       const surroundings = nodeProcess(context.io)
