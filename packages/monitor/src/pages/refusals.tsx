@@ -65,9 +65,11 @@ export function RefusalsPage({ query }: PageProps) {
       title: words.product,
       sorted: true,
       filter: 'text',
-      look: 'half',
+      look: 'half clip',
       cell: ({ what, featureName, product, feature }) => (
-        <Two first={what} second={featureName || (feature === '' ? String(product) : words.feature)} />
+        <span title={featureName === '' ? what : `${what}: ${featureName}`}>
+          <Two first={what} second={feature || String(product)} />
+        </span>
       ),
     },
     {
