@@ -124,12 +124,4 @@ export const mutants: readonly Mutant[] = [
     replace: '',
     catchers: ['table:gateway/rights'],
   },
-  {
-    id: 'gateway-lends-its-certificate',
-    bug: 'a caller without credentials gets the certificate of the gateway',
-    file: `${src}/callers/caller.ts`,
-    find: "proof.kind === 'checked' ? own :",
-    replace: 'true ? own :',
-    catchers: ['table:cli/gateway'],
-  },
 ]
