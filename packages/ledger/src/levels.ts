@@ -12,7 +12,10 @@ export const SCOPE_LEVEL = 3
 /** A bundle whose parts would define one sequence in two ways takes nothing. Before, it kept the parts ahead of the refused one. */
 export const BUNDLE_LEVEL = 3
 
-/** A denial keeps all that is needed to repeat its request, and a grant keeps the time of its last renewal. */
+/**
+ * A denial keeps all that is needed to repeat its request, and a grant keeps the time of its last renewal. Without a key, a
+ * request for a module is `notLicensed`.
+ */
 export const SHORTAGE_LEVEL = 4
 
 /** A reservation remembers its prefix, and a number that stalls its counter is set aside. */

@@ -1,7 +1,7 @@
 import t from 'tap'
 import { SHORTAGE_LEVEL } from '../src/levels.ts'
 import { WALL } from './kit.ts'
-import { checkout, keyBody, LicenseWorld, take } from './license-kit.ts'
+import { checkout, keyBody, LicenseWorld, outcome, take } from './license-kit.ts'
 
 const modules = [{ id: 3, name: 'Billing', group: 'backoffice', feature: 'erp' }]
 
@@ -43,4 +43,14 @@ await t.test('the whole request and the last renewal are stored, from their leve
   }
   t.strictSame(stored(SHORTAGE_LEVEL), [3, '01', -2, WALL + 5_000])
   t.strictSame(stored(SHORTAGE_LEVEL - 1), [undefined, undefined, undefined, undefined])
+})
+
+await t.test('without a key, a request for a module names the missing key, from its level on', async (t) => {
+  const cause = (level: number) => {
+    const world = new LicenseWorld().raise()
+    world.begin()
+    world.ledger.applyDuty({ op: 'level.raised', level })
+    return outcome(checkout(world.open('erp'), '', { module: 3, user: 'ana' }))
+  }
+  t.strictSame([cause(SHORTAGE_LEVEL - 1), cause(SHORTAGE_LEVEL)], ['unknownFeature', 'notLicensed'])
 })

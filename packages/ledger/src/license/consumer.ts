@@ -1,7 +1,7 @@
 import { isProductGroup, type Module } from '@tranca/license-key'
 import type { RequestOf } from '@tranca/protocol'
 import type { Session } from '../graph.ts'
-import { FEATURE_LEVEL } from '../levels.ts'
+import { FEATURE_LEVEL, SHORTAGE_LEVEL } from '../levels.ts'
 import { withoutBlankEnds } from '../names.ts'
 import { type Refusal, refuse } from '../result.ts'
 import type { Licenses } from './licenses.ts'
@@ -18,7 +18,9 @@ export function askedBy(licenses: Licenses, session: Session, request: Asking): 
   const isStrict = licenses.isStrict
   const module = isStrict && request.module !== undefined ? catalog.modules.get(request.module) : undefined
   if (isStrict && request.module !== undefined && module === undefined) {
-    return refuse('unknownFeature', { feature: `module ${request.module}`, module: request.module })
+    const hasNoKey = licenses.core.level >= SHORTAGE_LEVEL && licenses.validity.refusal() === 'notLicensed'
+    const detail = { feature: `module ${request.module}`, module: request.module }
+    return refuse(hasNoKey ? 'notLicensed' : 'unknownFeature', detail)
   }
   const feature = module?.feature ?? request.feature
   const pools = catalog.poolsOf(session.installation, feature, request.product)
