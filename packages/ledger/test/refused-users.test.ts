@@ -1,7 +1,7 @@
 import t from 'tap'
 import { SHORTAGE_LEVEL } from '../src/levels.ts'
-import { WALL } from './kit.ts'
-import { checkout, keyBody, LicenseWorld, outcome, take } from './license-kit.ts'
+import { outcome, WALL } from './kit.ts'
+import { checkout, keyBody, LicenseWorld, take } from './license-kit.ts'
 
 const modules = [{ id: 3, name: 'Billing', group: 'backoffice', feature: 'erp' }]
 
