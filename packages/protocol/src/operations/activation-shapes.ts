@@ -1,6 +1,6 @@
 import { limits } from '../limits.ts'
-import { boolean, count, text, word } from '../schema/scalars.ts'
 import { list, struct } from '../schema/containers.ts'
+import { boolean, count, text, word } from '../schema/scalars.ts'
 import { optional, told } from '../schema/schema.ts'
 import { keyChanges, quantities } from './license-shapes.ts'
 
