@@ -55,7 +55,7 @@ export function unknownMember(node: string, members: readonly { readonly name: s
 }
 
 /** Of an error of a file it keeps what people understand: `ENOENT: no such file or directory, open 'x'`; of YAML, the place. */
-export function readable(text: string): string {
+function readable(text: string): string {
   return text
     .replace(/( at line \d+, column \d+):\n[\s\S]*$/, '$1')
     .replace(/\bE[A-Z]{3,}: ([^,:]+), \w+(?: '[^']*')?(?: -> '[^']*')?$/, '$1')

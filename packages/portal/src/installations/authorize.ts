@@ -7,7 +7,7 @@ import type { Service } from '../service.ts'
 import { json, type Tx } from '../store/store.ts'
 import type { InstallationRow } from './state.ts'
 
-export { type ContractRow, orderOf }
+export type { ContractRow }
 
 interface AuthorizeOptions {
   readonly days: number

@@ -8,7 +8,11 @@ type Schema = Readonly<Record<string, unknown>>
 /** The answer to a cluster, signed by the vendor. */
 interface ClusterAnswer extends SignedAnswer {}
 
-/** The type of each answer. The build translates it into JSON Schema: see scripts/answer-schemas.mjs. */
+/**
+ * The type of each answer.
+ *
+ * @public scripts/answer-schemas.mjs translates it into JSON Schema.
+ */
 export type Answers = { readonly [Name in keyof Reads | keyof Deeds]: Answer<Name> } & {
   readonly [Name in keyof Lists as `list.${Name}`]: Page<Lists[Name]> & { readonly atMs: number }
 } & { readonly cluster: ClusterAnswer }
