@@ -86,7 +86,10 @@ await t.test('after an outage the program does not stand still until a unit is f
   const options = { user: 'ana', waitMs: -1 }
   const grant = new SteadyGrant('u', { wanted: 4_000, options, grant: undefined })
   const asked: unknown[] = []
-  const license = async (...request: unknown[]) => asked.push(request)
+  const license = async (...request: unknown[]) => {
+    asked.push(request)
+    return { signal: new AbortController().signal }
+  }
   await grant.takeAnew({ owner: () => ({ license }) } as unknown as Session)
   t.same(asked, [[4_000, { user: 'ana' }]])
 })

@@ -235,7 +235,9 @@ await t.test('company and branch are the same with blanks at their ends', async 
   const scope = { company: '01 ', branch: '01' }
   t.equal(outcome(a.do({ op: 'sequence.confirm', owner: 'u', name: 'nf', scope, value: '000003' })), 'ok')
   const asked = { namespace: 'erp', name: 'nf', scope }
-  t.match(granted(world.query({ op: 'sequence.lookup', ...asked, value: '000003' })), { state: 'confirmed' })
+  t.match(granted(world.query({ op: 'sequence.lookup', ...asked, value: '000003' })), {
+    state: /^confirmed$/,
+  })
   t.match(granted(world.query({ op: 'sequence.get', ...asked })), { last: '000003' })
   world.failOver()
 })

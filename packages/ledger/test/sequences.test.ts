@@ -229,7 +229,7 @@ await t.test('O25: a number whose document was sent never returns without eviden
   const look = (value: string) => {
     return granted(world.query({ op: 'sequence.lookup', namespace: 'erp', name: 'nf', scope: SCOPE, value }))
   }
-  t.match(look('000001'), { state: 'confirmed', id: ids[0], client: 'b', owner: 'v', atMs: world.wallMs })
+  t.match(look('000001'), { state: /^confirmed$/, id: ids[0], client: 'b', owner: 'v', atMs: world.wallMs })
   t.match(look('000002'), { state: 'reserved', client: 'b' })
   t.match(look('000003'), { state: 'gap', reason })
   t.match(look('000005'), { state: 'neverIssued' })
