@@ -89,6 +89,7 @@ export function RefusalsPage({ query }: PageProps) {
       title: words.company,
       sorted: true,
       filter: 'text',
+      look: 'low',
       cell: ({ company, group }) => <Two first={company} second={group && texts.connections.group(group)} />,
     },
     {
