@@ -323,7 +323,7 @@ await t.test('the overview leads with who cannot work, and three clicks free a u
 await t.test('a number in doubt is settled, and a counter moves forward', async (t) => {
   const page = await signIn(t, 'admin')
   await go(page, 'overview')
-  await page.getByRole('link', { name: /1 número em dúvida/ }).click()
+  await page.getByRole('link', { name: /1 número está em dúvida/ }).click()
   await page.getByRole('button', { name: /^Resolver 1-/ }).click()
   const dialog = page.getByRole('dialog')
   await checkAccess(t, page, 'the dialog of a number in doubt')
