@@ -234,6 +234,23 @@ await t.test('answers that are late, or do not come', async (t) => {
   await Promise.all([page.waitForRequest(isStream), hide(false)])
 })
 
+await t.test('no figure stands before it is known, and a site shows its own units', async (t) => {
+  const page = await signIn(t, 'admin')
+  const products = [
+    { product: 10, name: 'Full user', lent: 7, issuedMs: Date.now(), untilMs: Date.now() + 86_400_000 },
+  ]
+  await page.route('**/v1/monitor/site', (route) => route.fulfill({ json: { site: 'curitiba', products } }))
+  await go(page, 'sites')
+  await page.getByText('Este cluster é a filial curitiba').first().waitFor()
+  t.match(await page.locator('tbody tr').innerText(), /^Full user\s+10\s+7\s/)
+
+  // The stream never answers.
+  await page.route('**/v1/monitor/now', () => undefined)
+  await go(page, 'overview')
+  t.notMatch((await page.locator('.figures').innerText()).replace(/15\smin/, ''), /\d/)
+  t.equal(await page.getByText('Nenhuma recusa hoje').count(), 0)
+})
+
 await t.test('somebody has to sign in again, or did so in another tab: what was written stays', async (t) => {
   const page = await signIn(t, 'keyUser')
   await go(page, 'connections')
