@@ -8,7 +8,7 @@ import type { Invited } from '../src/join/invite.ts'
 import { type Ran, tranca, trancaJson, until } from './kit.ts'
 
 /** Only Linux answers at all addresses of 127.0.0.0/8. */
-export const onlyLinux = () => ({ skip: process.platform !== 'linux' })
+export const onlyLinux = () => ({ skip: process.platform !== 'linux' && 'needs Linux' })
 
 /**
  * Machines without systemd, for `init --start`, `join` and `restore`: each is a folder and a loopback address, with the
