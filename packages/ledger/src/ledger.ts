@@ -331,7 +331,7 @@ export class Ledger {
 
   /** The days of the last three months on which an emergency key was in force, or is. */
   emergencyDays(): readonly string[] {
-    return this.#state.licenses.validity.view().emergencies
+    return this.#state.licenses.validity.emergencyDays()
   }
 
   /** The use of each product, hour by hour, for the vendor's analysis: 24 hours from `fromMs` on. */

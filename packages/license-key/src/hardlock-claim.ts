@@ -96,7 +96,15 @@ export function isSigned(
 /** The head of a public key of Ed25519 (RFC 8410, section 4); 32 bytes follow. */
 const HEAD = Buffer.from('302a300506032b6570032100', 'hex')
 
+/** The last keys: OpenSSL takes longer to read a key than to check a signature. */
+const points = new Map<string, KeyObject>()
+
 function readPoint(base64: string): KeyObject {
+  const known = points.get(base64)
+  if (known !== undefined) return known
   const key = Buffer.concat([HEAD, Buffer.from(base64, 'base64')])
-  return createPublicKey({ key, format: 'der', type: 'spki' })
+  const point = createPublicKey({ key, format: 'der', type: 'spki' })
+  if (points.size >= GOOD_MAX) points.clear()
+  points.set(base64, point)
+  return point
 }

@@ -15,6 +15,8 @@ export const limits = {
   /** Members tell each other what they could prove this often; after the other time it counts no more. */
   hardlockReportMs: 5_000,
   hardlockReportAgeMs: 15_000,
+  /** After a term has begun, proofs for the next one wait this long: signatures would hold up the returning clients. */
+  hardlockNewTermMs: 300,
   /** A leader leaves a new challenge for the time after it. */
   hardlockEscrowMs: 300_000,
   /** Election time-outs without a leader, after which a voter takes one that has no hardlock. */
@@ -156,6 +158,8 @@ export const limits = {
   noticeMsMin: 50,
   noticeClientMs: 5,
   noticeMsMax: 1_000,
+  /** A connection that stands by hears this late that another member leads, or none. */
+  standbyNewsMs: 200,
   /** Client connections of one node, where the system gives that many descriptors. */
   connectionsMax: 20_000,
   /** A client's socket that holds more unsent bytes gets no others until it drains: they gather in one piece. */

@@ -235,11 +235,13 @@ export class Node {
       mayVote: () => standing.mayVote,
       mayVoteFor: (end, term) => standing.mayVoteFor(end, term),
       newestTerm: () => standing.newestTerm,
+      preVoted: (request) => failover.preVoted(request),
       failed: fail,
     })
 
     // What a member does for its cluster and its clients
-    const failover = new Failover(context, (id) => hardlocks.cannotLead(id))
+    const failover: Failover = new Failover(context, (id) => hardlocks.cannotLead(id))
+    const history = new LeaderHistory(context)
     const sessions = new Sessions(context)
     const clocks = new WallClocks(
       context,
@@ -326,7 +328,7 @@ export class Node {
       comparison,
       clocks,
       failover,
-      new LeaderHistory(context),
+      history,
       new Machine(context, security),
       admin,
       this.#adminPort,
@@ -341,7 +343,7 @@ export class Node {
       leadershipChanged: (now, before) => {
         for (const part of this.#parts.with('leadershipChanged')) part.leadershipChanged(now, before)
       },
-      firstDuties: () => [membership, hardlocks, licenses].flatMap((part) => part.firstDuties()),
+      firstDuties: () => [membership, hardlocks, licenses, history].flatMap((part) => part.firstDuties()),
       serving: () => {
         for (const part of this.#parts.with('serving')) part.serving()
       },

@@ -64,6 +64,26 @@ t.test('a connection that stands by must prove itself again when access has chan
   await one.close()
 })
 
+t.test('a connection that stands by hears at once only that this node leads', async (t) => {
+  const { clock, transport, hub: one } = await hub()
+  const [standby, working] = [transport.connect(), transport.connect()]
+  for (const stream of [standby, working]) stream.onData!(request('hello', { hi }))
+  working.onData!(request('health', {}, 8))
+  const heard = (afterMs: number) => {
+    clock.advance(afterMs)
+    return [standby, working].map((stream) => stream.read().length > 0)
+  }
+  heard(0)
+  one.leaderChanged(false)
+  t.strictSame(heard(0), [false, true])
+  t.strictSame(heard(limits.standbyNewsMs), [true, false])
+  one.leaderChanged(false)
+  one.leaderChanged(true)
+  t.strictSame(heard(0), [true, true])
+  t.strictSame(heard(limits.standbyNewsMs), [false, false], 'and not again')
+  await one.close()
+})
+
 t.test('O23: a watch ends with its connection when a snapshot has skipped events', async (t) => {
   const { clock, transport, hub: one, watches } = await hub()
   const [watcher, other] = [transport.connect(), transport.connect()]

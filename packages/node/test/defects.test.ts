@@ -99,7 +99,7 @@ t.test('another event that cannot be written ends its connection', async (t) => 
   stream.onData!(request('hello', { hi }))
   clock.endTurn()
   services.leader = () => ({ node: 2, address: '', name: 'n2' })
-  one.leaderChanged()
+  one.leaderChanged(true)
   t.ok(stream.isClosed)
   t.equal(counts.defects, 1)
   t.equal(one.connectionCount, 0)

@@ -1,5 +1,7 @@
+import type { VoteRequest } from '@tranca/raft-ts'
 import t from 'tap'
-import { ticksBeforeStanding } from '../src/duties/failover.ts'
+import { Failover, ticksBeforeStanding } from '../src/duties/failover.ts'
+import { VirtualClock } from './virtual-clock.ts'
 
 const never = (): number => {
   throw new Error('nothing is left to chance')
@@ -20,4 +22,53 @@ await t.test('nobody waits twice the election time-out, however many voters ther
     2,
     'as who has no vote',
   )
+})
+
+/** Member 3 of three, which follows member 1 in term 5. Its log ends at index 10. */
+function follower({ isDrained = false } = {}) {
+  const clock = new VirtualClock()
+  const done: string[] = []
+  const raft = { id: 3, role: 'follower', leader: 1, term: 5, lastTerm: 5, lastIndex: 10 }
+  const replica = {
+    raft,
+    leadership: raft,
+    confState: { voters: [1, 2, 3] },
+    forgetLeader: () => Object.assign(raft, { leader: 0 }),
+    step: ({ type }: VoteRequest) => done.push(type),
+    campaign: () => done.push('campaign'),
+  }
+  const members = { isDrained: (id: number) => isDrained && id === 3 }
+  const context = { replica: () => replica, environment: { clock }, logger: { info: () => {} }, members }
+  return { clock, done, failover: new Failover(context as never, () => false) }
+}
+
+const preVote = (index: number) =>
+  ({ type: 'preVote', from: 2, to: 3, term: 6, logTerm: 5, index }) as VoteRequest
+
+await t.test('a pre-vote that came just before the news of the lost leader is answered', async (t) => {
+  for (const [afterMs, expected] of [
+    [10, ['preVote']],
+    [1_000, []],
+  ] as const) {
+    const { clock, done, failover } = follower()
+    failover.preVoted(preVote(10))
+    clock.advance(afterMs)
+    failover.gone(1)
+    t.strictSame(done, expected, `${afterMs} ms before`)
+  }
+})
+
+await t.test("a member does not wait for its turn if the first candidate's log is too short", async (t) => {
+  const answerTo = (index: number, options = {}) => {
+    const { done, failover } = follower(options)
+    failover.gone(1)
+    failover.preVoted(preVote(index))
+    return done
+  }
+  t.strictSame(answerTo(9), ['campaign'])
+  t.strictSame(answerTo(10), [])
+  t.strictSame(answerTo(9, { isDrained: true }), [])
+  const { done, failover } = follower()
+  failover.preVoted(preVote(9))
+  t.strictSame(done, [], 'nor does it stand while it has a leader')
 })

@@ -25,7 +25,7 @@ t.test('a follower whose leader does not answer answers the client itself', asyn
   const ways: readonly [string, () => void][] = [
     ['silence', () => clock.advance(limits.relayDialMs)],
     ['a connection that ends', () => upstreams.at(-1)!.stream.close()],
-    ['another leader', () => one.leaderChanged()],
+    ['another leader', () => one.leaderChanged(false)],
   ]
   for (const [name, fail] of ways) {
     services.leader = () => leader

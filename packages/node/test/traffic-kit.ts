@@ -60,6 +60,7 @@ export function trafficOf(options: { voters?: readonly number[]; reads?: boolean
     greetAgain: () => {},
   })
   const traffic = new RaftTraffic({
+    preVoted: () => {},
     self: 2,
     hub: {
       send: (_to: number, _kind: number, bodies: Uint8Array[][]) => {

@@ -351,6 +351,11 @@ export class Validity implements Row {
     this.#endMs = endMs
   }
 
+  emergencyDays(): string[] {
+    const { key } = this
+    return key === undefined ? [] : this.recentDays(dayOf(this.nowMs(), key.utcOffsetMinutes))
+  }
+
   view(): ResultOf<'license.validity'> {
     const { key } = this
     return {
@@ -364,7 +369,7 @@ export class Validity implements Row {
       installationId: key?.installationId ?? '',
       validFrom: key?.validFrom ?? '',
       validUntil: key?.validUntil ?? '',
-      emergencies: key === undefined ? [] : this.recentDays(dayOf(this.nowMs(), key.utcOffsetMinutes)),
+      emergencies: this.emergencyDays(),
       ...(this.#onlineMs > 0 && { onlineMs: this.#onlineMs }),
       ...(this.#sentDay > 0 && { sentDay: this.#sentDay }),
       ...(this.#failure !== undefined && { failure: this.#failure }),

@@ -14,7 +14,7 @@ import {
   Writer,
 } from '@tranca/protocol'
 import type { Logger } from 'pino'
-import type { Clock } from '../environment/clock.ts'
+import type { Cancel, Clock } from '../environment/clock.ts'
 import { RareLog } from '../environment/rare-log.ts'
 import type { Listener, Transport } from '../environment/transport.ts'
 import { limits } from '../limits.ts'
@@ -61,6 +61,9 @@ export class ClientHub implements ConnectionHost {
   readonly unfinished: Unfinished<Connection>
   readonly #quota = new SessionQuota()
   readonly #callWaits = new CallWaits()
+  /** Connections that have not heard of the last change of the leader. */
+  readonly #untold = new Set<Connection>()
+  #cancelNews: Cancel | undefined
   #unsent: Connection[] = []
   #status: { readonly atMs: number; readonly value: object } | undefined
   #flushScheduled = false
@@ -111,6 +114,7 @@ export class ClientHub implements ConnectionHost {
   }
 
   async close(): Promise<void> {
+    this.#cancelNews?.()
     for (const connection of this.#connections) connection.close()
     await this.#listener?.close()
   }
@@ -146,11 +150,30 @@ export class ClientHub implements ConnectionHost {
     }
   }
 
-  leaderChanged(): void {
+  /**
+   * A connection that only stands by hears a moment later about other members: the new leader tells its client first, and
+   * until then the election needs the processor.
+   *
+   * @param isOwn this node has begun to serve, or has ceased to lead
+   */
+  leaderChanged(isOwn: boolean): void {
     this.#status = undefined
     this.#relays.leaderIs(this.#services.leader()?.node ?? 0)
-    for (const connection of this.#connections)
-      if (connection.principal) this.#reception.tellLeader(connection)
+    const mayWait = (one: Connection) => !isOwn && one.standsBy && !this.#services.isVirtual(one.stream.local)
+    for (const connection of this.#connections) {
+      if (mayWait(connection)) this.#untold.add(connection)
+      else if (connection.principal) this.#tellLeader(connection)
+    }
+    if (this.#untold.size === 0) return
+    this.#cancelNews ??= this.#clock.after(limits.standbyNewsMs, () => {
+      this.#cancelNews = undefined
+      for (const connection of this.#untold) this.#tellLeader(connection)
+    })
+  }
+
+  #tellLeader(connection: Connection): void {
+    this.#untold.delete(connection)
+    this.#reception.tellLeader(connection)
   }
 
   /**
@@ -457,6 +480,7 @@ export class ClientHub implements ConnectionHost {
     this.#callWaits.forget(connection)
     this.#reception.certificates.closed(connection)
     this.#connections.delete(connection)
+    this.#untold.delete(connection)
     if (this.#bySession.get(connection.session) === connection) this.#bySession.delete(connection.session)
   }
 

@@ -111,11 +111,11 @@ export class Clients implements Part {
 
   leadershipChanged(now: Leadership, before: Leadership): void {
     if (before.role === 'leader' && now.role !== 'leader') this.#hub.stopServing()
-    if (now.leader !== before.leader) this.#hub.leaderChanged()
+    if (now.leader !== before.leader) this.#hub.leaderChanged(before.role === 'leader')
   }
 
   serving(): void {
-    this.#hub.leaderChanged()
+    this.#hub.leaderChanged(true)
   }
 
   membersChanged(): void {

@@ -1,10 +1,11 @@
-import type { NodeId } from '@tranca/raft-ts'
+import type { NodeId, VoteRequest } from '@tranca/raft-ts'
+import { reaches } from '../members/log-end.ts'
 import type { NodeContext } from '../parts/context.ts'
 import type { Part } from '../parts/part.ts'
 import type { Leadership, Replica } from '../replica/replica.ts'
 
-/** Before the first candidate: the others notice within a moment too, and refuse until they have. */
-const NOTICE_MS = 5
+/** After a split vote, the first candidate waits this long for the refusals. */
+const REFUSAL_MS = 5
 /** Between one candidate and the next, so that two do not split the vote. */
 const STAGGER_MS = 40
 /** The same where a leader hangs, in ticks. */
@@ -19,6 +20,8 @@ const STAGGER_TICKS = 2
 export class Failover implements Part {
   readonly #context: NodeContext
   readonly #cannotLead: (id: NodeId) => boolean
+  /** The last pre-vote that Raft ignored, because this node still believed in its leader. */
+  #early: { readonly request: VoteRequest; readonly atMs: number } | undefined
 
   /** @param cannotLead members that are known to be unable to: nobody waits for their turn */
   constructor(context: NodeContext, cannotLead: (id: NodeId) => boolean) {
@@ -41,7 +44,26 @@ export class Failover implements Part {
     if (replica.leadership.leader !== id) return
     this.#context.logger.info({ leader: id, term: replica.leadership.term }, 'leader is gone')
     replica.forgetLeader()
-    this.#standInTurn(replica, id)
+    this.#standInTurn(replica, id, 0)
+    const early = this.#early
+    this.#early = undefined
+    if (early === undefined || this.#context.environment.clock.nowMs() - early.atMs > STAGGER_MS) return
+    replica.step(early.request)
+    this.preVoted(early.request)
+  }
+
+  /**
+   * Raft has seen another member's pre-vote. That member may have noticed first that the leader is gone: then the request is
+   * kept until this node notices it too. Or its log is too short to win here: then this node need not wait for its own turn.
+   */
+  preVoted(request: VoteRequest): void {
+    const replica = this.#context.replica()!
+    const { role, leader, term, id } = replica.raft
+    if (role !== 'follower' || request.term !== term + 1) return
+    if (leader !== 0) this.#early = { request, atMs: this.#context.environment.clock.nowMs() }
+    else if (!reaches({ lastTerm: request.logTerm, lastIndex: request.index }, replica.raft)) {
+      if (this.#isElectable(id)) replica.campaign()
+    }
   }
 
   /**
@@ -59,17 +81,19 @@ export class Failover implements Part {
     if (replica?.leadership.leader === 0) this.#standInTurn(replica, 0)
   }
 
-  #standInTurn(replica: Replica, gone: NodeId): void {
-    const { environment, members } = this.#context
-    const electable = replica.confState.voters.filter(
-      (id) => id !== gone && !members.isDrained(id) && !this.#cannotLead(id),
-    )
+  #isElectable(id: NodeId): boolean {
+    return !this.#context.members.isDrained(id) && !this.#cannotLead(id)
+  }
+
+  #standInTurn(replica: Replica, gone: NodeId, firstMs = REFUSAL_MS): void {
+    const { environment } = this.#context
+    const electable = replica.confState.voters.filter((id) => id !== gone && this.#isElectable(id))
     const { term } = replica.leadership
     const rank = electable.sort((a, b) => a - b).indexOf(replica.raft.id)
     if (rank < 0) return
     // Twice: where only one may lead, nobody else asks again those who had not noticed yet.
     for (const turn of [rank, electable.length + rank]) {
-      environment.clock.after(NOTICE_MS + turn * STAGGER_MS, () => {
+      environment.clock.after(firstMs + turn * STAGGER_MS, () => {
         const now = replica.leadership
         const isSplit = now.role === 'candidate' && replica.raft.isRefused
         const isFree = now.role === 'follower' || now.role === 'preCandidate' || isSplit

@@ -1,3 +1,4 @@
+import { type DutyRequest, levelOf } from '@tranca/protocol'
 import type { NodeContext } from '../parts/context.ts'
 import type { Part } from '../parts/part.ts'
 import type { Leadership } from '../replica/replica.ts'
@@ -9,6 +10,7 @@ export class LeaderHistory implements Part {
   #lostMs: number | undefined
   /** The leader before asked this member to take over: then it stands without asking first whether it could win. */
   #isHandedOver = false
+  #isWritten = false
 
   constructor(context: NodeContext) {
     this.#context = context
@@ -23,17 +25,29 @@ export class LeaderHistory implements Part {
     this.#isHandedOver = before.role === 'follower' && now.role === 'candidate'
   }
 
+  /** In the first entry of the term: the first requests would have to wait for an entry of its own. */
+  firstDuties(): readonly DutyRequest[] {
+    const duty = this.#duty()
+    this.#isWritten = levelOf(duty) <= this.#context.ledger().level
+    return this.#isWritten ? [duty] : []
+  }
+
+  /** The first entry may have raised the feature level. */
   serving(): void {
-    const { environment, name, replica } = this.#context
+    if (!this.#isWritten) this.#context.replica()!.proposeDuty(this.#duty())
+    this.#lostMs = undefined
+  }
+
+  #duty(): DutyRequest {
+    const { environment, name } = this.#context
     const lostMs = this.#lostMs
     const why = this.#isHandedOver ? 'handedOver' : 'silent'
-    replica()!.proposeDuty({
+    return {
       op: 'history.written',
       kind: 'leader.changed',
       name,
       value: lostMs === undefined ? '' : String(Math.max(0, Math.round(environment.clock.nowMs() - lostMs))),
       reason: lostMs === undefined ? 'started' : why,
-    })
-    this.#lostMs = undefined
+    }
   }
 }

@@ -24,6 +24,7 @@ export class LicenseDuties implements Part {
   #calendar: LicenseCalendar | undefined
   #integrity: LicenseIntegrity | undefined
   #validation: LicenseValidation | undefined
+  #preparedSerial = 0
 
   /** @param medianMs the time by the clocks of the voters */
   constructor(
@@ -91,6 +92,9 @@ export class LicenseDuties implements Part {
 
   tick(): void {
     this.#calendar?.tick()
+    const { serial } = this.#context.ledger().licenseKey()
+    if (serial !== this.#preparedSerial) this.#integrity?.prepare()
+    this.#preparedSerial = serial
     this.#integrity?.tick()
     this.#validation?.tick()
   }

@@ -1,7 +1,8 @@
 import type { Ledger } from '@tranca/ledger'
+import type { ResultOf } from '@tranca/protocol'
 import type { Logger } from 'pino'
 import type { Clock } from '../environment/clock.ts'
-import { keyComplaint } from '../licenses/key-integrity.ts'
+import { type KeyComplaint, keyComplaint } from '../licenses/key-integrity.ts'
 import { type Vendor, vendorInForce } from '../licenses/vendor-key.ts'
 import type { Replica } from '../replica/replica.ts'
 
@@ -20,6 +21,8 @@ export class LicenseIntegrity {
   readonly #logger: Logger
   #term = -1
   #checkedMs = 0
+  /** The last check, with all that its result depends on. */
+  #last: { readonly checked: string; readonly complaint: KeyComplaint } | undefined
 
   constructor(options: {
     replica: Pick<Replica, 'isServing' | 'leadership' | 'proposeDuty'>
@@ -46,6 +49,27 @@ export class LicenseIntegrity {
     this.#check()
   }
 
+  /** Checks in advance: a new leader's first clients would wait for it. */
+  prepare(): void {
+    const ledger = this.#ledger()
+    const vendor = vendorInForce(this.#vendor, ledger)
+    const answer = ledger.query({ op: 'key.show' })
+    if (vendor !== undefined && answer.ok && answer.value.serial !== 0)
+      this.#complaintOf(answer.value, vendor)
+  }
+
+  #complaintOf(key: ResultOf<'key.show'>, vendor: Vendor): KeyComplaint {
+    const checked = JSON.stringify([
+      key.body,
+      key.signature,
+      key.keyId,
+      vendor.publicKeyPem,
+      vendor.installationId,
+    ])
+    if (this.#last?.checked !== checked) this.#last = { checked, complaint: keyComplaint(key, vendor) }
+    return this.#last.complaint
+  }
+
   #check(): void {
     const ledger = this.#ledger()
     const vendor = vendorInForce(this.#vendor, ledger)
@@ -56,7 +80,7 @@ export class LicenseIntegrity {
     if (serial === 0) return
     const { binding } = ledger.identity ?? {}
     const isReleased = binding?.end === 'released' && binding.installationId === validity.installationId
-    const reason = isReleased ? 'released' : keyComplaint(answer.value, vendor)
+    const reason = isReleased ? 'released' : this.#complaintOf(answer.value, vendor)
     if (reason !== '') this.#logger.error({ serial, reason }, 'the stored license key fails its check')
     if (reason !== ledger.restriction) this.#replica.proposeDuty({ op: 'license.restrict', reason })
   }

@@ -23,6 +23,7 @@ export class HardlockDuties {
   /** Since when this leader's own hardlock is missing. */
   #lostMs: number | undefined
   #heldTerm = -1
+  #heldMs = 0
   #declaredMs = Number.NEGATIVE_INFINITY
 
   constructor(
@@ -40,12 +41,14 @@ export class HardlockDuties {
     const { isMissing, isUnproved, needsProofs } = this.#context.ledger().hardlocks
     if (book.consent === undefined || this.#own.held(book) !== undefined) {
       this.#lostMs = undefined
-      const isFirst = this.#heldTerm !== replica.leadership.term
+      const { clock } = this.#context.environment
+      if (this.#heldTerm !== replica.leadership.term) this.#heldMs = clock.nowMs()
+      const isEarly = clock.nowMs() - this.#heldMs < limits.hardlockNewTermMs
       this.#heldTerm = replica.leadership.term
       const mustProve = book.consent !== undefined && isUnproved
       if (isMissing || mustProve) this.#declareHeld(book, replica)
-      // Not in the moment in which the first clients come: the next tick is soon enough.
-      if (book.consent !== undefined && needsProofs && !mustProve && !isFirst)
+      // Not in the moment in which the first clients come.
+      if (book.consent !== undefined && needsProofs && !mustProve && !isEarly)
         this.#leaveEscrow(book, replica.leadership.term)
       return
     }

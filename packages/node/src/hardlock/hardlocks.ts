@@ -40,6 +40,8 @@ export class Hardlocks implements Part {
   #leaderlessMs: number
   #reportedMs = Number.NEGATIVE_INFINITY
   #reported = ''
+  #reportedTerm = 0
+  #termBeganMs = Number.NEGATIVE_INFINITY
   /** A voter has asked for other answers: this member stands again as soon as it has them. */
   #isDemanded = false
   #wasReady = false
@@ -201,7 +203,9 @@ export class Hardlocks implements Part {
   }
 
   leadershipChanged(now: Leadership, before: Leadership): void {
-    if (now.leader === 0 && before.leader !== 0) this.#leaderlessMs = this.#context.environment.clock.nowMs()
+    const nowMs = this.#context.environment.clock.nowMs()
+    if (now.leader === 0 && before.leader !== 0) this.#leaderlessMs = nowMs
+    if (now.term !== before.term) this.#termBeganMs = nowMs
   }
 
   /** In the first entry of its term, a new leader proves its hardlock to all members: nobody has to wait for it. */
@@ -381,9 +385,11 @@ export class Hardlocks implements Part {
     const ready = this.#own.ready(book)
     const present = this.#own.present()
     const waitingTpms = this.#own.waitingTpms()
-    const state = `${book.consent !== undefined} ${present} ${waitingTpms} ${ready?.device.serial} ${term} ${book.enrolled.get(ready?.device.serial ?? '')}`
-    if (state === this.#reported && nowMs - this.#reportedMs < limits.hardlockReportMs) return
+    const state = `${book.consent !== undefined} ${present} ${waitingTpms} ${ready?.device.serial} ${book.enrolled.get(ready?.device.serial ?? '')}`
+    const isTermDue = term !== this.#reportedTerm && nowMs - this.#termBeganMs >= limits.hardlockNewTermMs
+    if (state === this.#reported && !isTermDue && nowMs - this.#reportedMs < limits.hardlockReportMs) return
     this.#reported = state
+    this.#reportedTerm = term
     this.#reportedMs = nowMs
     const proof = this.#proof(book, term)
     this.#heard(config.id, term, { proof, present, waitingTpms })

@@ -1,4 +1,4 @@
-import type { InstallSnapshot, Message, NodeId, RawNode } from '@tranca/raft-ts'
+import type { InstallSnapshot, Message, NodeId, RawNode, VoteRequest } from '@tranca/raft-ts'
 import { limits } from '../limits.ts'
 import { FrameKind } from '../peers/frames.ts'
 import type { PeerHub } from '../peers/peer-hub.ts'
@@ -23,6 +23,7 @@ export class RaftTraffic {
   readonly #mayVote: () => boolean
   readonly #mayVoteFor: (end: LogEnd, term: number | undefined) => boolean
   readonly #newestTerm: () => number
+  readonly #preVoted: (request: VoteRequest) => void
   readonly #failed: (error: Error) => void
   /** The newest term that a candidate has told of while this node had no vote. */
   #toldTerm = 0
@@ -41,6 +42,8 @@ export class RaftTraffic {
     mayVoteFor: (end: LogEnd, term: number | undefined) => boolean
     /** The newest term that another member has told of in a greeting. */
     newestTerm: () => number
+    /** Raft has seen this pre-vote. */
+    preVoted: (request: VoteRequest) => void
     failed: (error: Error) => void
   }) {
     this.#self = options.self
@@ -53,6 +56,7 @@ export class RaftTraffic {
     this.#mayVote = options.mayVote
     this.#mayVoteFor = options.mayVoteFor
     this.#newestTerm = options.newestTerm
+    this.#preVoted = options.preVoted
     this.#failed = options.failed
   }
 
@@ -98,6 +102,7 @@ export class RaftTraffic {
     if (heard.type === 'append') for (const entry of heard.entries) replica.check(entry)
     try {
       replica.step(heard)
+      if (heard.type === 'preVote') this.#preVoted(heard)
     } catch (error) {
       this.#failed(error as Error)
     }
