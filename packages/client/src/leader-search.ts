@@ -73,6 +73,9 @@ export class LeaderSearch implements LinkOwner {
   /** When followers are asked to relay, unless a leader is reached before. */
   #relayAtMs: number
   readonly #standbys: Standbys
+  /** Until then a new leader may be slow without being suspected. */
+  #busyUntilMs = Number.NEGATIVE_INFINITY
+  #pingAtMs = Number.POSITIVE_INFINITY
   /** Where the leader has said that the next one is. */
   #next: string | undefined
   /** When the leader itself is tried again, while a follower relays. */
@@ -241,17 +244,19 @@ export class LeaderSearch implements LinkOwner {
    * The next leader is known, and the connection to it is there or on its way. To dial the others as well would only cost: all
    * clients do this at the same time, and a TLS handshake costs a node more than anything else.
    *
-   * A connection that stands by is as good: its node names the next leader. Only the lost one is dialed again at once,
+   * A connection that stands by is as good: its node names the next leader. The lost one is dialed again sooner,
    * because perhaps nothing but the connection is gone.
    */
-  #waitForNext(lost: string): void {
+  #waitForNext(lost: string, isRefused: boolean): void {
     const next = this.#next === undefined ? undefined : this.#spots.get(this.#next)
     this.#next = undefined
     const isExpected = next?.link !== undefined
     if (!isExpected && !this.#isStoodBy()) return
-    const dueMs = this.#clock.now() + this.#limits.handOverMs
+    const { handOverMs, electionMs } = this.#limits
     for (const spot of this.#spots.values()) {
-      if (spot !== next && (isExpected || spot.address !== lost)) spot.dueMs = Math.max(spot.dueMs, dueMs)
+      const isLost = !isExpected && spot.address === lost
+      if (spot === next || (isLost && isRefused)) continue
+      spot.dueMs = Math.max(spot.dueMs, this.#clock.now() + (isLost ? electionMs : handOverMs))
     }
   }
 
@@ -336,6 +341,9 @@ export class LeaderSearch implements LinkOwner {
       spot.lastError = undefined
     }
     this.#leader = link
+    // All clients come back at once. A new dial would add a handshake to the work that makes this leader slow.
+    if (this.#clusterId !== undefined && this.#isStoodBy())
+      this.#busyUntilMs = this.#clock.now() + this.#limits.newLeaderMs
     this.#clusterId = link.welcome?.cluster
     this.#standbys.members = new Set(link.welcome?.members)
     this.#status = 'following'
@@ -391,7 +399,7 @@ export class LeaderSearch implements LinkOwner {
         spot.dueMs = 0
       }
     }
-    this.#waitForNext(link.address)
+    this.#waitForNext(link.address, refused)
     this.#owner.onLeaderGone(error)
   }
 
@@ -453,9 +461,12 @@ export class LeaderSearch implements LinkOwner {
     spot.link = undefined
   }
 
+  /** A handshake that has begun goes on if its connection may stand by: it would only be done again. */
   #dropDials(): void {
     for (const spot of this.#spots.values()) {
-      if (spot.link !== undefined && spot.link.status !== 'ready') this.#dropSpotLink(spot)
+      const { link } = spot
+      if (link === undefined || link.status === 'ready') continue
+      if (!this.#options.standby || !link.isReached || link.relay) this.#dropSpotLink(spot)
     }
   }
 
@@ -467,7 +478,7 @@ export class LeaderSearch implements LinkOwner {
     if (this.#leader !== undefined) dueMs = this.#watchLeader(this.#leader, now)
     if (this.#leader === undefined || this.#status === 'suspecting') {
       if (this.#adoptScout()) return this.#pump()
-      dueMs = Math.min(dueMs, this.#seek(now))
+      dueMs = Math.min(dueMs, this.#pingStandbys(now), this.#seek(now))
     } else {
       const directMs = this.#tryDirectly(this.#leader, now)
       const othersMs = this.#options.standby
@@ -488,7 +499,8 @@ export class LeaderSearch implements LinkOwner {
 
   /** Pings a silent leader, and begins to search elsewhere if the ping gets no answer. */
   #watchLeader(link: Link, nowMs: number): number {
-    const { probeMs, waitProbeMs } = this.#limits
+    const { waitProbeMs } = this.#limits
+    const probeMs = nowMs < this.#busyUntilMs ? waitProbeMs : this.#limits.probeMs
     const silenceMs = this.#silenceMs(nowMs)
     if (link.pingedMs !== undefined) {
       const silentMs = nowMs - Math.max(link.heardMs, link.pingedMs)
@@ -523,11 +535,18 @@ export class LeaderSearch implements LinkOwner {
     this.#beginSearch()
   }
 
-  /** A connection that stood by may be gone without a word, such as after a long sleep of this machine: it is asked. */
   #beginSearch(): void {
     this.#soughtMs = this.#clock.now()
     this.#relayAtMs = this.#soughtMs + this.#limits.relayAfterMs
-    if (this.#options.standby) for (const { link } of this.#readySpots()) link.ping()
+    if (this.#options.standby) this.#pingAtMs = this.#soughtMs + this.#limits.electionMs
+  }
+
+  /** A connection that stood by may be gone without a word, such as after a long sleep of this machine: it is asked. */
+  #pingStandbys(nowMs: number): number {
+    if (nowMs < this.#pingAtMs) return this.#pingAtMs
+    this.#pingAtMs = Number.POSITIVE_INFINITY
+    for (const { link } of this.#readySpots()) link.ping()
+    return this.#pingAtMs
   }
 
   #suspect(): void {

@@ -35,6 +35,8 @@ export interface Limits {
   readonly hintGraceMs: number
   /** After a planned hand-over, only the announced leader is dialed for this time. */
   readonly handOverMs: number
+  /** With standby connections, the members get this time to name the next leader before anything is sent to them. */
+  readonly electionMs: number
   /** If a named leader cannot be reached for this time, a follower is asked to relay. */
   readonly relayAfterMs: number
   /** While a follower relays, the leader itself is tried again after this pause. */
@@ -43,6 +45,8 @@ export interface Limits {
   readonly probeMs: number
   /** After this much silence while requests wait in queues of the cluster, send a ping. */
   readonly waitProbeMs: number
+  /** For this time after a failover, with standby connections, requests get that longer time too. */
+  readonly newLeaderMs: number
   /** Pause before a node that refused our hello is asked again. */
   readonly refusedMs: number
   /** If a ping gets no answer for this time, search for another leader. Doubled each time that the leader answered after all. */
@@ -80,10 +84,12 @@ export const defaultLimits: Limits = {
   standbyMaxMs: 60_000,
   hintGraceMs: 200,
   handOverMs: 250,
+  electionMs: 150,
   relayAfterMs: 500,
   directMs: 5_000,
   probeMs: 100,
   waitProbeMs: 1_000,
+  newLeaderMs: 2_000,
   silenceMs: 100,
   falseAlarmsMax: 3,
   calmMs: 10_000,

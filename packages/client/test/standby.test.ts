@@ -1,5 +1,6 @@
 import t, { type Test } from 'tap'
 import { connect, type Session, type SessionOptions } from '../src/index.ts'
+import { defaultLimits } from '../src/limits.ts'
 import { fakeCluster } from './fake-cluster.ts'
 import { slowHandshakes } from './slow-handshakes.ts'
 
@@ -41,14 +42,17 @@ await t.test('after a failover, no connection must be made', async (t) => {
   t.strictSame(connections(kit), [0, 0, 0])
 })
 
-await t.test('only the connection to the leader broke: it is made again at once', async (t) => {
-  const kit = fakeCluster()
-  const session = await open(kit)
-  kit.cluster.leader!.cutAll()
-  const tookMs = await answerMs(kit, session)
-  t.ok(tookMs < 2 * handshakeMs, `answered after ${tookMs} ms`)
-  await kit.world.until(session.close())
-})
+await t.test(
+  'only the connection to the leader broke: it is made again when no other leader has spoken',
+  async (t) => {
+    const kit = fakeCluster()
+    const session = await open(kit)
+    kit.cluster.leader!.cutAll()
+    const tookMs = await answerMs(kit, session)
+    t.ok(tookMs < defaultLimits.electionMs + 2 * handshakeMs, `answered after ${tookMs} ms`)
+    await kit.world.until(session.close())
+  },
+)
 
 await t.test('a program that lives for a moment only has no standby connections', async (t) => {
   const kit = fakeCluster()
@@ -167,5 +171,31 @@ await t.test('a leader that hangs: the others are not asked to relay to it', asy
     kit.cluster.freeze(1_000)
     return answerMs(kit, session)
   })
+  await kit.world.until(session.close())
+})
+
+await t.test('a quick election is not disturbed by any dial', async (t) => {
+  const kit = fakeCluster()
+  const session = await open(kit)
+  const before = kit.network.dialed.length
+  kit.cluster.kill(100)
+  await answerMs(kit, session)
+  t.strictSame(kit.network.dialed.slice(before), [])
+  await kit.world.until(session.close())
+})
+
+await t.test('a new leader that is busy with the returning clients gets no further handshake', async (t) => {
+  const kit = fakeCluster()
+  const session = await open(kit)
+  const before = kit.network.dialed.length
+  kit.cluster.kill(5)
+  await answerMs(kit, session)
+  const leader = kit.cluster.leader!
+  leader.isFrozen = true
+  const answered = answerMs(kit, session)
+  await kit.world.pass(800)
+  leader.thaw()
+  await answered
+  t.strictSame(kit.network.dialed.slice(before), [])
   await kit.world.until(session.close())
 })
