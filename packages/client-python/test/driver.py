@@ -36,10 +36,13 @@ def spin() -> None:
 
 def perform(op, **fields):
     global client
+    if op == "features":
+        return {"tls": True}
     if op == "open":
         addresses, namespace = fields.pop("addresses"), fields.pop("namespace")
         terms = {"client": fields["client"], "ttl_ms": fields["ttlMs"], "on_lost": lambda _: lost.set()}
-        client = tranca.connect(addresses, namespace, **terms)
+        tls = tranca.tls(**fields["tls"]) if "tls" in fields else None
+        client = tranca.connect(addresses, namespace, tls=tls, **terms)
         return {"parallel": True, "session": client.session}
     if op == "cancel":
         signal.pthread_kill(threading.main_thread().ident, signal.SIGUSR1)

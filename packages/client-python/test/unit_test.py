@@ -5,7 +5,9 @@ import glob
 import json
 import os
 import pickle
+import queue
 import re
+import socket
 import sqlite3
 import subprocess
 import sys
@@ -20,7 +22,7 @@ sys.path.insert(0, os.path.join(HERE, ".."))
 
 import tranca
 from tranca import _contract, _msgpack, _session
-from tranca._line import Line, frame, host_and_port
+from tranca._line import EVENT, Line, frame, host_and_port
 from tranca._search import Search
 
 GOLDEN = os.path.join(HERE, "..", "..", "protocol", "testdata", "golden.json")
@@ -119,6 +121,24 @@ class SlowHandshakes(unittest.TestCase):
             Search(["n1:5555"], mock.Mock(tls=None), lambda _search, _line: found.set())
             self.assertTrue(found.wait(60))
         self.assertEqual(timeouts, [1, 2, 4, 8])
+
+
+class Election(unittest.TestCase):
+    def test_a_follower_that_is_elected_is_not_dialed_again(self):
+        ours, node = socket.socketpair()
+        self.addCleanup(ours.close)
+        self.addCleanup(node.close)
+        line = Line("n2:5555", ours)
+        line.welcome = {"cluster": "c", "node": 2, "role": "follower"}
+        kind, schema = next((kind, row) for kind, (name, row) in _contract.EVENTS.items() if name == "leader")
+        for event in ({}, {"node": 2, "address": "n2:5555", "name": "n2"}):
+            node.sendall(frame([EVENT, kind, *schema.write(event)]))
+        found = queue.SimpleQueue()
+        options = mock.Mock(tls=None)
+        with mock.patch.object(Line, "dial", return_value=line) as dial:
+            Search(["n2:5555"], options, lambda _, leader: found.put(leader), cluster="c")
+            self.assertIs(found.get(timeout=60), line)
+        self.assertEqual(dial.call_count, 1)
 
 
 class GoldenVectors(unittest.TestCase):

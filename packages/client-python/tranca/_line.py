@@ -55,6 +55,7 @@ class Line:
         self.heard = time.monotonic()
         self._socket = connection
         self._received = bytearray()
+        self._early = []
         self._unsent = bytearray()
         self._tls_wants_to_write = False
 
@@ -149,8 +150,21 @@ class Line:
             connection.close()
             raise
 
-    def _greeted(self, until):
-        while True:
+    def next_leader(self, until: float) -> dict:
+        """Waits until the node names a leader. Empty: it has not by that time."""
+        try:
+            while True:
+                message = self._next(until)
+                name, schema = _contract.EVENTS.get(message[1], (None, None)) if message[0] == EVENT else (None, None)
+                if name == "leader" and (leader := schema.read(message[2:])).get("node") is not None:
+                    return leader
+        except (TimeoutError, socket.timeout):
+            return {}
+        finally:
+            self._socket.setblocking(False)
+
+    def _next(self, until: float) -> list:
+        while not self._early:
             left = until - time.monotonic()
             if left <= 0:
                 raise TimeoutError("no answer to hello")
@@ -159,11 +173,16 @@ class Line:
             if not data:
                 raise EOFError("closed without an answer; the node may expect TLS")
             self._received += data
-            for message in self._frames():
-                if message[0] == REFUSED and message[1] == 0:
-                    raise HelloRefused(f"hello was refused: {_reason(*message[2:4])}")
-                if message[0] == OK and message[1] == 0:
-                    return _contract.OPERATIONS["hello"].result.read(message[2:])["welcome"]
+            self._early = self._frames()
+        return self._early.pop(0)
+
+    def _greeted(self, until):
+        while True:
+            message = self._next(until)
+            if message[0] == REFUSED and message[1] == 0:
+                raise HelloRefused(f"hello was refused: {_reason(*message[2:4])}")
+            if message[0] == OK and message[1] == 0:
+                return _contract.OPERATIONS["hello"].result.read(message[2:])["welcome"]
 
 
 def _reason(cause, detail=None):

@@ -16,6 +16,8 @@ REFUSED_PAUSE_S = 1.0
 ADDRESSES_MAX = 64
 # A leader that is not reached for this time is perhaps reached through a follower.
 RELAY_AFTER_S = 0.5
+# A follower tells when another leader is elected. To dial again would cost a TLS handshake, and delay the election.
+ELECTION_S = 0.2
 
 
 class Search:
@@ -91,23 +93,45 @@ class Search:
             # It does not know our session, which would look as if that had been lost.
             line.close()
             raise ValueError(f"it belongs to another cluster, {welcome.get('cluster')}")
-        if welcome["role"] == "leader" and not welcome.get("draining"):
-            with self._changed:
-                is_first, self._is_over = not self._is_over, True
-                self._changed.notify_all()
+        leads = welcome["role"] == "leader" and not welcome.get("draining")
+        try:
+            if not leads:
+                for member in welcome.get("members", []):
+                    self._ask(member)
+                leads = self._will_lead(line)
+        except BaseException:
+            line.close()
+            raise
+        with self._changed:
+            is_first = leads and not self._is_over
             if is_first:
-                self._found(self, line)
-            else:
-                line.close()
+                self._is_over = True
+                self._changed.notify_all()
+        if is_first:
+            self._found(self, line)
+        else:
+            line.close()
+        return self._is_over
+
+    def _will_lead(self, line: Line) -> bool:
+        """Follows the node's hints. After the loss of a leader, it also waits a moment for the election."""
+        hint = line.welcome.get("leader", {}).get("address")
+        self._follow(hint)
+        # The address that moves with the leader is about to leave this node.
+        if self._cluster is None or hint == line.address or self._is_over:
+            return False
+        with self._changed:
+            self._complaints[line.address] = "it does not lead"
+        leader = line.next_leader(time.monotonic() + ELECTION_S)
+        if leader.get("node") == line.welcome["node"]:
             return True
-        line.close()
-        for member in welcome.get("members", []):
-            self._ask(member)
-        hint = welcome.get("leader", {}).get("address")
+        self._follow(leader.get("address", hint))
+        return False
+
+    def _follow(self, hint: "str | None") -> None:
         if hint is not None:
             self._ask(hint)
         with self._changed:
             if hint != self._hint:
                 self._hint = hint
                 self._changed.notify_all()
-            return self._is_over

@@ -7,6 +7,8 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -16,6 +18,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Semaphore;
+import java.util.function.Function;
+import javax.net.ssl.SSLContext;
 
 /** This client as a driver of the client kit (packages/testing/client-kit/README.md). */
 public final class Driver {
@@ -58,9 +62,13 @@ public final class Driver {
 
   private static Map<String, Object> perform(String operation, Map<String, Object> fields) {
     switch (operation) {
+      case "features":
+        return Map.of("tls", true);
       case "open":
         String addresses = String.join(",", texts(fields.get("addresses")));
-        client = Tranca.at(addresses)
+        Tranca.Builder builder = Tranca.at(addresses);
+        if (fields.containsKey("tls")) builder.tls(tlsOf(Fields.of(fields.get("tls"))));
+        client = builder
             .namespace((String) fields.get("namespace"))
             .client((String) fields.get("client"))
             .timeToLive(Duration.ofMillis((Long) fields.get("ttlMs")))
@@ -81,6 +89,15 @@ public final class Driver {
         return Map.of();
       default:
         return client.request(operation, fields);
+    }
+  }
+
+  private static SSLContext tlsOf(Map<String, Object> files) {
+    Function<String, Path> file = name -> Path.of((String) files.get(name));
+    try {
+      return Tls.files(file.apply("ca"), file.apply("cert"), file.apply("key"));
+    } catch (IOException | GeneralSecurityException error) {
+      throw new IllegalArgumentException(error);
     }
   }
 

@@ -170,6 +170,24 @@ final class Line {
     return (List<?>) value;
   }
 
+  /** Waits until the node names a leader. Empty: it has not in this time, and the line is of no more use. */
+  Map<String, Object> nextLeader(int timeoutMs) throws IOException {
+    long untilNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
+    try {
+      while (true) {
+        socket.setSoTimeout(leftMs(untilNs));
+        List<?> message = read(in);
+        Contract.Event known = message.get(0).equals(EVENT) ? Contract.PROTOCOL.events.get(message.get(1)) : null;
+        if (known == null || !known.name.equals("leader")) continue;
+        Map<String, Object> leader = known.row.read(message.subList(2, message.size()));
+        socket.setSoTimeout(0);
+        if (leader.get("node") != null) return leader;
+      }
+    } catch (SocketTimeoutException error) {
+      return Map.of();
+    }
+  }
+
   /** From now on two threads read and write. */
   void start(Receiver receiver) {
     Threads.start("tranca-read", () -> {

@@ -28,6 +28,8 @@ final class Search {
   private static final int ADDRESSES_MAX = 64;
   /** A leader that is not reached for this time is perhaps reached through a follower. */
   private static final long RELAY_AFTER_NS = TimeUnit.MILLISECONDS.toNanos(500);
+  /** A follower tells when another leader is elected. To dial again would cost a TLS handshake, and delay the election. */
+  private static final int ELECTION_MS = 200;
 
   private final DialOptions options;
   private final String cluster;
@@ -108,15 +110,34 @@ final class Search {
       line.close();
       throw new IOException("it belongs to another cluster, " + line.welcome.get("cluster"));
     }
-    if ("leader".equals(line.welcome.get("role")) && !Boolean.TRUE.equals(line.welcome.get("draining"))) {
-      if (end()) found.accept(this, line);
-      else line.close();
-      return true;
+    boolean isFirst = false;
+    try {
+      boolean leads = "leader".equals(line.welcome.get("role")) && !Boolean.TRUE.equals(line.welcome.get("draining"));
+      isFirst = (leads || willLead(line)) && end();
+    } finally {
+      if (!isFirst) line.close();
     }
-    line.close();
+    if (isFirst) found.accept(this, line);
+    return isOver();
+  }
+
+  /** Follows the node's hints. After the loss of a leader, it also waits a moment for the election. */
+  private boolean willLead(Line line) throws IOException {
     for (Object member : (List<?>) line.welcome.getOrDefault("members", List.of())) ask((String) member, 0);
-    Object leader = line.welcome.get("leader");
-    return follow(leader == null ? null : (String) Fields.of(leader).get("address"));
+    String named = (String) Fields.of(line.welcome.getOrDefault("leader", Map.of())).get("address");
+    // The address that moves with the leader is about to leave this node.
+    if (follow(named) || cluster == null || line.address.equals(named)) return false;
+    synchronized (this) {
+      complaints.put(line.address, "it does not lead");
+    }
+    Map<String, Object> leader = line.nextLeader(ELECTION_MS);
+    if (line.welcome.get("node").equals(leader.get("node"))) return true;
+    follow((String) leader.getOrDefault("address", named));
+    return false;
+  }
+
+  private synchronized boolean isOver() {
+    return isOver;
   }
 
   /** True: it was not over before. */
