@@ -1,10 +1,11 @@
-// Joins the compiled command line and its modules into a few files in packages/cli/dist/bundle, which bin/tranca.js starts.
-// Finding and reading 1,500 modules took Node more time than running them. `npm run build` and `npm start` call this
-// after the compiler.
-import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+// Joins the compiled command line and its modules into a few scripts in packages/cli/dist/bundle, which
+// cli/src/run-bundle.ts runs. Finding, reading and compiling 1,500 modules took Node more time than running them.
+// `npm run build` and `npm start` call this after the compiler.
+import { createHash } from 'node:crypto'
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join, posix, relative, sep } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { build } from 'esbuild'
+import { build, transform } from 'esbuild'
 import { home } from './prepare.mjs'
 
 const compiled = join(home, 'packages', 'cli', 'dist')
@@ -20,7 +21,11 @@ const ownModules = {
   setup(build) {
     build.onLoad({ filter: /[/\\]dist[/\\]src[/\\].*\.js$/ }, ({ path }) => {
       if (relative(home, path).split(sep).includes('node_modules')) return undefined
-      const code = keepClassNames(readFileSync(path, 'utf8'))
+      // With `{ z }`, all of zod would stay in the bundle, with its fifty languages.
+      const code = keepClassNames(readFileSync(path, 'utf8')).replace(
+        'import { z } from',
+        'import * as z from',
+      )
       return { contents: path === startsWorker ? code : keepLocation(code, path) }
     })
   },
@@ -64,9 +69,36 @@ function refuseLazyCommonJs(inputs) {
   }
 }
 
+/** A script gets a copy of another one's exports, and would not see such a variable change. */
+function refuseExportedVariables(inputs) {
+  const isOwn = (file) => !file.includes('node_modules')
+  const found = Object.keys(inputs).find(
+    (file) => isOwn(file) && /^export let /m.test(readFileSync(join(home, file), 'utf8')),
+  )
+  if (found) throw new Error(`${found}: export let: expected only constants`)
+}
+
+/** V8's cache of a script has the functions that have run. That of a module has only its top level. */
+async function scriptOf(module) {
+  const { code } = await transform(module, {
+    format: 'cjs',
+    platform: 'node',
+    target: 'node20',
+    supported: { 'dynamic-import': false },
+    define: { 'import.meta': 'importMeta' },
+  })
+  // One other character would double the memory of the whole text.
+  const ascii = code.replace(
+    /[\u0080-\uffff]/g,
+    (one) => `\\u${one.charCodeAt(0).toString(16).padStart(4, '0')}`,
+  )
+  // The hash names the cache: V8 would take that of any script of the same length.
+  const hash = createHash('sha256').update(ascii).digest('hex').slice(0, 16)
+  return `(function (require, module, importMeta) { 'use strict'; ${ascii}})\n// ${hash}`
+}
+
 export async function bundleCli() {
-  rmSync(out, { recursive: true, force: true })
-  const { metafile } = await build({
+  const { metafile, outputFiles } = await build({
     absWorkingDir: home,
     entryPoints: { main: join(compiled, 'src', 'main.js'), thread: join(dirname(startsWorker), 'thread.js') },
     outdir: out,
@@ -75,10 +107,9 @@ export async function bundleCli() {
     splitting: true,
     external,
     plugins: [ownModules],
-    // For the modules that are written as CommonJS.
-    banner: {
-      js: "import { createRequire as newRequire } from 'node:module'; const require = newRequire(import.meta.url);",
-    },
+    outExtension: { '.js': '.cjs' },
+    write: false,
+    legalComments: 'none',
     platform: 'node',
     format: 'esm',
     target: 'node20',
@@ -86,6 +117,15 @@ export async function bundleCli() {
     logLevel: 'warning',
   })
   refuseLazyCommonJs(metafile.inputs)
+  refuseExportedVariables(metafile.inputs)
+  const scripts = await Promise.all(outputFiles.map(({ text }) => scriptOf(text)))
+  for (const folder of [out, join(compiled, 'cache')]) rmSync(folder, { recursive: true, force: true })
+  mkdirSync(out)
+  for (const [at, { path }] of outputFiles.entries()) writeFileSync(path, scripts[at])
+  writeFileSync(
+    join(out, 'thread.js'),
+    "import { runBundle } from '../src/run-bundle.js'\nrunBundle('thread')\n",
+  )
   writeFileSync(join(out, 'NOTICES.txt'), notices(Object.keys(metafile.inputs)).join('\n\n---\n\n'))
 }
 

@@ -32,10 +32,10 @@ export async function membersOfConfig(file: string): Promise<CertifiedCluster> {
   const schema = configSchema.pick({ cluster: true, members: true, virtualAddress: true }).strip()
   const found = schema.safeParse(raw)
   if (!found.success) {
-    const { locales } = await import('zod')
+    const { default: portuguese } = await import('zod/v4/locales/pt-BR.js')
     const invalid = new Sentence('CONFIG_INVALID', {}, (language, translate) => {
       const { issues } =
-        language === 'en' ? found.error : schema.safeParse(raw, { error: locales.ptBR().localeError }).error!
+        language === 'en' ? found.error : schema.safeParse(raw, { error: portuguese().localeError }).error!
       return `--config: ${file}: ${issues.map(({ path, message }) => `${path.join('.')}: ${translate(message)}`).join('; ')}`
     })
     throw usage(invalid)

@@ -2,4 +2,4 @@ import { runMain } from '@tranca/tool/program'
 import { processIo } from './io.ts'
 import { run } from './run.ts'
 
-await runMain((args) => run(args, processIo()))
+void runMain((args) => run(args, processIo()))

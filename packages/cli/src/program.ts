@@ -48,6 +48,8 @@ export interface ProgramOptions {
   /** What stood after `--`: the command of `lock run`. */
   readonly afterDashes?: readonly string[]
   readonly texts?: Texts
+  /** The command line, if the program runs only this one. */
+  readonly args?: readonly string[]
 }
 
 /** Builds a fresh program: nothing of it is shared with another one. It throws where others would exit. */
@@ -65,6 +67,18 @@ export function createProgram(io: Io, options: ProgramOptions = {}): Command {
   })
   // What stands after a command's name is that command's: `backup` and `backup show` both take -o.
   program.enablePositionalOptions()
+  // Scripts ask for the status all the time, and clients wait for a member's start. Building all commands would delay both.
+  const [first, second] = options.args ?? []
+  if (first === 'status') addStatus(kit, program)
+  else if (first === 'node' && second === 'start') addNode(kit, program)
+  else addCommands(kit, program)
+  for (const command of everyCommand(program)) acceptLanguage(command)
+  program.addHelpText('after', () => groupTail(kit, program))
+  return program
+}
+
+function addCommands(kit: Kit, program: Command): void {
+  const { texts } = kit
   program.commandsGroup(texts.get('group.cluster'))
   addStatus(kit, program)
   addHealth(kit, program)
@@ -108,9 +122,6 @@ export function createProgram(io: Io, options: ProgramOptions = {}): Command {
   addAudit(kit, program)
   program.commandsGroup(texts.get('group.other'))
   addCompletion(kit, program)
-  for (const command of everyCommand(program)) acceptLanguage(command)
-  program.addHelpText('after', () => groupTail(kit, program))
-  return program
 }
 
 /** The language was chosen before the program was built; the option may still stand anywhere. */

@@ -14,7 +14,7 @@ export function run(args: readonly string[], io: Io): Promise<number> {
   const afterDashes = dashes < 0 ? [] : args.slice(dashes + 1)
   const work = () => {
     refuseUnreadable(args)
-    return createProgram(io, { texts, afterDashes }).parseAsync(own, { from: 'user' })
+    return createProgram(io, { texts, afterDashes, args: own }).parseAsync(own, { from: 'user' })
   }
   return runProgram(work, {
     name: 'tranca',

@@ -10,6 +10,7 @@ import {
 } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { gzipSync } from 'node:zlib'
+import { makeCodeCache } from './code-cache.ts'
 import { output } from './command.ts'
 import { writeManual } from './manual.ts'
 import { copyModules } from './modules.ts'
@@ -21,6 +22,10 @@ const files = join(import.meta.dirname, '../../files')
 export async function makeImage(usr: string, release: Release): Promise<void> {
   const { version } = release
   writePrograms(usr, release, { tranca: 'tranca/bin/tranca.js' })
+  await makeCodeCache(
+    join(usr, 'bin/tranca'),
+    join(usr, 'lib', release.name, 'node_modules/tranca/dist/cache'),
+  )
 
   for (const name of readdirSync(join(files, 'systemd'))) {
     put(join(usr, 'lib/systemd/system', name), readFileSync(join(files, 'systemd', name)))

@@ -51,12 +51,17 @@ function emergencyOf({ license }: Config): GatewayOptions['emergency'] {
   }
 }
 
-const gateway = await open().catch((err: unknown) => {
-  logger.error({ err }, 'the gateway cannot start; it is tried again')
-  throw err
-})
-parentPort!.once('message', () => {
-  void gateway.close().finally(() => parentPort!.close())
-})
-logger.info({ url: gateway.url }, 'gateway listens')
-parentPort!.postMessage({ url: gateway.url })
+async function serve(): Promise<void> {
+  const gateway = await open().catch((err: unknown) => {
+    logger.error({ err }, 'the gateway cannot start; it is tried again')
+    throw err
+  })
+  parentPort!.once('message', () => {
+    void gateway.close().finally(() => parentPort!.close())
+  })
+  logger.info({ url: gateway.url }, 'gateway listens')
+  parentPort!.postMessage({ url: gateway.url })
+}
+
+// A failure ends the thread as an unhandled rejection. The bundle is a script, which cannot await here.
+void serve()

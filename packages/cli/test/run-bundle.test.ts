@@ -1,0 +1,58 @@
+import { execFileSync, spawnSync } from 'node:child_process'
+import { existsSync, readdirSync, readFileSync, truncateSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import t, { type Test } from 'tap'
+
+const script = (body: string, hash: string) =>
+  `(function (require, module, importMeta) { 'use strict'; ${body} })\n// ${hash.repeat(16)}`
+const part = (word: string, hash: string) => script(`module.exports = { word: () => '${word}' }`, hash)
+
+/** A package with the real loader and a bundle of two small scripts. */
+function smallPackage(t: Test) {
+  const folder = t.testdir({
+    'package.json': '{"type":"module"}',
+    'bin.js': "import { runBundle } from './src/run-bundle.js'\nrunBundle('main', 'command')",
+    src: { 'run-bundle.js': readFileSync(new URL('../src/run-bundle.js', import.meta.url)) },
+    bundle: {
+      'main.cjs': script(
+        "console.log(require('./part.cjs').word()); process.exitCode = Number(process.argv[2] ?? 0)",
+        'a',
+      ),
+      'part.cjs': part('old', 'b'),
+    },
+  })
+  const bin = join(folder, 'bin.js')
+  const cache = join(folder, 'cache', `command-${process.version}`)
+  return { folder, bin, cache, run: () => execFileSync(process.execPath, [bin], { encoding: 'utf8' }).trim() }
+}
+
+await t.test('only a run that succeeds leaves a cache, with a file for each script', async (t) => {
+  const { bin, cache, run } = smallPackage(t)
+  t.equal(spawnSync(process.execPath, [bin, '2']).status, 2)
+  t.equal(existsSync(cache), false)
+  t.equal(run(), 'old')
+  t.strictSame(readdirSync(cache).sort(), ['a'.repeat(16), 'b'.repeat(16)])
+})
+
+await t.test('the cache is used for its script, and not for another one of the same length', async (t) => {
+  const { folder, run } = smallPackage(t)
+  run()
+  writeFileSync(join(folder, 'bundle', 'part.cjs'), part('new', 'b'))
+  t.equal(run(), 'old', 'under the same hash, the compiled function comes from the cache')
+  writeFileSync(join(folder, 'bundle', 'part.cjs'), part('new', 'c'))
+  t.equal(run(), 'new')
+})
+
+await t.test('a cache that is cut off, or of something else, is passed over', async (t) => {
+  const { cache, run } = smallPackage(t)
+  run()
+  truncateSync(join(cache, 'a'.repeat(16)), 100)
+  writeFileSync(join(cache, 'b'.repeat(16)), 'no code')
+  t.equal(run(), 'old')
+})
+
+await t.test('the program also runs where no cache can be written', async (t) => {
+  const { folder, run } = smallPackage(t)
+  writeFileSync(join(folder, 'cache'), 'a file')
+  t.equal(run(), 'old')
+})
