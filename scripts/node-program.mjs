@@ -29,16 +29,21 @@ const archives = {
 export const site = process.env.NODEJS_ORG_MIRROR?.replace(/\/$/, '') ?? 'https://nodejs.org/dist'
 const TIMEOUT_MS = 300_000
 
+/** Returns the path of the program. Ends the process with code 69 where there is none to be had. */
+export async function fetchNode(version) {
+  return (await findNode(version)) ?? process.exit(69)
+}
+
 /**
- * Returns the path of the program. Ends the process with code 69 where there is none to be had.
+ * Returns the path of the program; or says why there is none, and returns undefined.
  *
  * From conda-forge comes the newest of the same line, which may be another than the one asked for.
  */
-export async function fetchNode(version) {
+export async function findNode(version) {
   const sum = archives[version]?.[process.arch]
   if (sum === undefined || process.platform !== 'linux') {
     say(`Node ${version} for ${process.platform} on ${process.arch}: expected ${known()}`)
-    process.exit(69)
+    return undefined
   }
   const folder = join(home, '.tranca', 'node', version)
   const program = join(folder, 'bin', 'node')
@@ -50,7 +55,7 @@ export async function fetchNode(version) {
   if (runtime === undefined) {
     rmSync(fresh, { recursive: true, force: true })
     say(`Node ${version}: needs ${site}, or micromamba on the PATH, which brings it from conda-forge`)
-    process.exit(69)
+    return undefined
   }
   writeFileSync(join(fresh, 'runtime.json'), `${JSON.stringify(runtime, null, 2)}\n`)
   // Some tests start the program as another user.

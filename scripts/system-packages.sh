@@ -13,7 +13,8 @@
 #   erp-table, tryton, production       the drills erp-table, erp and production
 #   hardware, browser, install, package npm run test:hardware, ...
 #   windows                             npm run test:windows, and the package for Windows
-#   keepalived, etcd, zookeeper, redis  servers to measure against, and what their load programs are built with
+#   keepalived, postgres, etcd, zookeeper, redis
+#                                       servers to measure against, and what their load programs are built with
 #
 # On a system with systemd, Debian starts a server when it installs it: PostgreSQL (vendor), nginx, etcd, Redis.
 set -euo pipefail
@@ -102,9 +103,10 @@ for group in "${groups[@]}"; do
       needed+=(/usr/share/java/zookeeper.jar:libzookeeper-java java:default-jre-headless
         javac:default-jdk-headless)
       ;;
-    redis) needed+=(redis-server:redis-server cc:gcc /usr/include/hiredis/hiredis.h:libhiredis-dev) ;;
+    redis) needed+=(redis-server:redis-server cc:gcc /usr/include/hiredis/hiredis.h:libhiredis-dev /usr/include/openssl/ssl.h:libssl-dev) ;;
+    postgres) needed+=("$postgres") ;;
     *)
-      echo "system packages: no group is called $group; there are base, hardware, browser, windows, package, production, cluster, clients, vendor, system, drills, erp-table, tryton, install, keepalived, etcd, zookeeper and redis" >&2
+      echo "system packages: no group is called $group; there are base, hardware, browser, windows, package, production, cluster, clients, vendor, system, drills, erp-table, tryton, install, keepalived, postgres, etcd, zookeeper and redis" >&2
       exit 2
       ;;
   esac

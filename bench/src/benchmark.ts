@@ -4,6 +4,9 @@ import { fileURLToPath } from 'node:url'
 import { checkWritable, told, UsageError } from '@tranca/tool'
 import { adversityLines } from './adversity/print.ts'
 import { runAdversity } from './adversity/run.ts'
+import { runHeadline } from './headline/headline.ts'
+import { headlineLines, headlinePage, headlinePlot } from './headline/print.ts'
+import { BusyError } from './headline/quiet.ts'
 import { helpText, parseArguments } from './measure/arguments.ts'
 import { resultLines } from './measure/print.ts'
 import { runBench } from './measure/run.ts'
@@ -12,7 +15,7 @@ import { htmlPage } from './page/page.ts'
 
 const home = fileURLToPath(new URL('../../..', import.meta.url))
 
-const exitCodes = { ok: 0, rowFailed: 1, usage: 2, failed: 6, interrupted: 130 } as const
+const exitCodes = { ok: 0, rowFailed: 1, usage: 2, failed: 6, busy: 75, interrupted: 130 } as const
 
 /** `npm run bench`: see `helpText`. Tables go to stdout, and messages to stderr. */
 async function main(args: readonly string[]): Promise<number> {
@@ -33,12 +36,22 @@ async function main(args: readonly string[]): Promise<number> {
       signal: stop.signal,
       onEvent: say,
     }
+    const report = (result: object, lines: readonly string[], page: () => string): void => {
+      process.stdout.write(`${lines.join('\n')}\n`)
+      if (parsed.json !== undefined) writeFileSync(parsed.json, `${JSON.stringify(result, undefined, 2)}\n`)
+      if (parsed.html !== undefined) writeFileSync(parsed.html, page())
+    }
+    if (parsed.headline) {
+      const result = await runHeadline(surroundings)
+      const plot = resolve(surroundings.home, 'headline.svg')
+      writeFileSync(plot, headlinePlot(result))
+      report(result, [...headlineLines(result), '', `The plot: ${plot}`], () => headlinePage(result))
+      return exitCodes.ok
+    }
     if (parsed.adversity) {
-      const { seconds, only, json, html } = parsed
-      const result = await runAdversity({ ...surroundings, seconds, only })
-      process.stdout.write(`${adversityLines(result).join('\n')}\n`)
-      if (json !== undefined) writeFileSync(json, `${JSON.stringify(result, undefined, 2)}\n`)
-      if (html !== undefined) writeFileSync(html, adversityPage(result))
+      const { seconds, only, tls, hardlocks } = parsed
+      const result = await runAdversity({ ...surroundings, seconds, only, tls, hardlocks })
+      report(result, adversityLines(result), () => adversityPage(result))
       return result.ok ? exitCodes.ok : exitCodes.rowFailed
     }
     const result = await runBench({
@@ -46,9 +59,7 @@ async function main(args: readonly string[]): Promise<number> {
       ...surroundings,
       onRow: (row) => say(`  ${Math.round(row.perSecond)} a second, p50 ${row.latency.p50Ms.toFixed(2)} ms`),
     })
-    process.stdout.write(`${resultLines(result).join('\n')}\n`)
-    if (parsed.json !== undefined) writeFileSync(parsed.json, `${JSON.stringify(result, undefined, 2)}\n`)
-    if (parsed.html !== undefined) writeFileSync(parsed.html, htmlPage(result))
+    report(result, resultLines(result), () => htmlPage(result))
     return result.failed.length === 0 ? exitCodes.ok : exitCodes.rowFailed
   } catch (error) {
     if (stop.signal.aborted) {
@@ -56,6 +67,7 @@ async function main(args: readonly string[]): Promise<number> {
       return exitCodes.interrupted
     }
     process.stderr.write(`${told(error, 'npm run bench')}\n`)
+    if (error instanceof BusyError) return exitCodes.busy
     return error instanceof UsageError ? exitCodes.usage : exitCodes.failed
   }
 }

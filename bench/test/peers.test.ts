@@ -16,6 +16,7 @@ import { LoadProgram, parseReport } from '../src/peers/load-program.ts'
 import { peerLines } from '../src/peers/print.ts'
 import type { SideRound } from '../src/peers/result.ts'
 import { peerRows } from '../src/peers/rows.ts'
+import { makePeerTls } from '../src/tls.ts'
 
 const times = { meanMs: 2, p50Ms: 1.5, p99Ms: 4, p999Ms: 5, maxMs: 6 }
 const line = JSON.stringify({ operations: 500, elapsedMs: 250, cpuSeconds: 0.2, silenceMs: 7, ...times })
@@ -132,12 +133,16 @@ await t.test('the floor replicates and syncs what it answers, and needs nothing 
   const directory = t.testdir({})
   const { signal } = new AbortController()
   t.equal(bare.needsPackages, false)
-  const servers = await bare.start(directory, signal)
+  const servers = await bare.start(directory, signal, await makePeerTls(directory))
   t.teardown(() => servers.close())
   t.equal(servers.pids().length, 3)
   const command = await bare.build(directory, signal)
   for (const work of ['lock', 'sequence'] as const) {
-    const program = await LoadProgram.open(command, { addresses: servers.addresses, work, clients: 30 })
+    const program = await LoadProgram.open(
+      command,
+      { addresses: servers.addresses, work, clients: 30 },
+      servers.env,
+    )
     const { perSecond, latency } = await program.run({ warmMs: 20, recordMs: 200 })
     t.ok(perSecond > 0 && latency.p50Ms > 0 && latency.p99Ms >= latency.p50Ms, work)
     // A second run finds the clients idle, and wakes them.
@@ -145,7 +150,7 @@ await t.test('the floor replicates and syncs what it answers, and needs nothing 
     program.close()
   }
   await t.rejects(
-    LoadProgram.open(command, { addresses: servers.addresses, work: 'hand-over', clients: 1 }),
+    LoadProgram.open(command, { addresses: servers.addresses, work: 'hand-over', clients: 1 }, servers.env),
     {
       message: /hand-over is no work/,
     },

@@ -3,6 +3,8 @@
 // stdin with one line of JSON; ends with stdin.
 //
 //	load ENDPOINTS WORK CLIENTS
+//
+// With LOAD_CA, LOAD_CERT and LOAD_KEY it speaks TLS.
 package main
 
 import (
@@ -21,6 +23,7 @@ import (
 
 	"go.etcd.io/etcd/clientv3"
 	"go.etcd.io/etcd/clientv3/concurrency"
+	"go.etcd.io/etcd/pkg/transport"
 	"google.golang.org/grpc/grpclog"
 )
 
@@ -92,8 +95,15 @@ func main() {
 func open(endpoints []string, work string, count int) []*client {
 	clients := make([]*client, count)
 	shared := &handOver{clients: count, wake: make(chan struct{}, 1)}
+	config := clientv3.Config{Endpoints: endpoints, DialTimeout: 10 * time.Second}
+	if ca := os.Getenv("LOAD_CA"); ca != "" {
+		files := transport.TLSInfo{TrustedCAFile: ca, CertFile: os.Getenv("LOAD_CERT"), KeyFile: os.Getenv("LOAD_KEY")}
+		secure, err := files.ClientConfig()
+		fail(err)
+		config.TLS = secure
+	}
 	for number := range clients {
-		connection, err := clientv3.New(clientv3.Config{Endpoints: endpoints, DialTimeout: 10 * time.Second})
+		connection, err := clientv3.New(config)
 		fail(err)
 		clients[number] = &client{operate: operation(connection, work, number, shared)}
 	}

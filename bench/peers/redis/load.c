@@ -4,8 +4,12 @@
  * "run WARM_MS RECORD_MS" on stdin with one line of JSON; ends with stdin.
  *
  *   load ADDRESS WORK CLIENTS
+ *
+ * With LOAD_CA, LOAD_CERT and LOAD_KEY it speaks TLS. Debian's hiredis has none, so it only writes and reads the commands.
  */
 #include <hiredis/hiredis.h>
+#include <openssl/ssl.h>
+#include <stdarg.h>
 #include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
@@ -14,6 +18,7 @@
 #include <sys/epoll.h>
 #include <sys/resource.h>
 #include <time.h>
+#include <unistd.h>
 
 #define EVENTS_MAX 256
 #define LINE_MAX_BYTES 256
@@ -24,6 +29,7 @@ static const char *const release_script =
 typedef struct {
   int number;
   redisContext *connection;
+  SSL *secure;
   /* Of the lock: acquired, and not yet released. */
   bool holds;
   double since;
@@ -68,25 +74,55 @@ static void record(double ms) {
   times[times_count++] = ms;
 }
 
-static void flush(Client *client) {
-  int done = 0;
-  while (!done) {
-    if (redisBufferWrite(client->connection, &done) != REDIS_OK) fail("write", client->connection->errstr);
+static void command(Client *client, const char *format, ...) {
+  char *bytes;
+  va_list values;
+  va_start(values, format);
+  int size = redisvFormatCommand(&bytes, format, values);
+  va_end(values);
+  if (size < 0) fail("command", "no memory");
+  ssize_t sent = client->secure ? SSL_write(client->secure, bytes, size) : write(client->connection->fd, bytes, (size_t)size);
+  if (sent != size) fail("write", "the connection is gone");
+  redisFreeCommand(bytes);
+}
+
+/* Reads once; NULL if the answer is not whole yet. */
+static redisReply *receive(Client *client) {
+  char bytes[LINE_MAX_BYTES];
+  void *found = NULL;
+  ssize_t size = client->secure ? SSL_read(client->secure, bytes, sizeof bytes) : read(client->connection->fd, bytes, sizeof bytes);
+  if (size <= 0) fail("read", "the connection is gone");
+  redisReaderFeed(client->connection->reader, bytes, (size_t)size);
+  if (redisGetReplyFromReader(client->connection, &found) != REDIS_OK) fail("read", client->connection->errstr);
+  return found;
+}
+
+static void secure(Client *client) {
+  static SSL_CTX *context;
+  if (context == NULL) {
+    context = SSL_CTX_new(TLS_client_method());
+    SSL_CTX_set_verify(context, SSL_VERIFY_PEER, NULL);
+    if (SSL_CTX_load_verify_locations(context, getenv("LOAD_CA"), NULL) != 1 ||
+        SSL_CTX_use_certificate_chain_file(context, getenv("LOAD_CERT")) != 1 ||
+        SSL_CTX_use_PrivateKey_file(context, getenv("LOAD_KEY"), SSL_FILETYPE_PEM) != 1) {
+      fail("tls", "the files cannot be used");
+    }
   }
+  client->secure = SSL_new(context);
+  SSL_set_fd(client->secure, client->connection->fd);
+  if (SSL_connect(client->secure) != 1) fail("tls", "no handshake");
 }
 
 /* Sends the next request of a client; an operation begins with it unless the client holds its lock. */
 static void ask(Client *client) {
-  redisContext *connection = client->connection;
   if (!client->holds) client->since = now_ms();
   if (work == WORK_SEQUENCE) {
-    redisAppendCommand(connection, "INCR sequence");
+    command(client, "INCR sequence");
   } else if (client->holds) {
-    redisAppendCommand(connection, "EVALSHA %s 1 lock-%d token-%d", release_sha, client->number, client->number);
+    command(client, "EVALSHA %s 1 lock-%d token-%d", release_sha, client->number, client->number);
   } else {
-    redisAppendCommand(connection, "SET lock-%d token-%d NX PX 30000", client->number, client->number);
+    command(client, "SET lock-%d token-%d NX PX 30000", client->number, client->number);
   }
-  flush(client);
   on_their_way++;
 }
 
@@ -111,9 +147,7 @@ static void serve(double until_ms, bool recording, bool stopping) {
     int count = epoll_wait(poll_fd, events, EVENTS_MAX, 10);
     for (int event = 0; event < count; event++) {
       Client *client = events[event].data.ptr;
-      void *found = NULL;
-      if (redisBufferRead(client->connection) != REDIS_OK) fail("read", client->connection->errstr);
-      if (redisGetReplyFromReader(client->connection, &found) != REDIS_OK) fail("read", client->connection->errstr);
+      redisReply *found = receive(client);
       if (found == NULL) continue;
       on_their_way--;
       bool is_done = take(client, found);
@@ -137,9 +171,12 @@ static void open_clients(const char *address) {
     client->number = number;
     client->connection = redisConnect(host, atoi(colon + 1));
     if (client->connection == NULL || client->connection->err) fail(address, "no connection");
+    if (getenv("LOAD_CA") != NULL) secure(client);
     if (number == 0) {
-      redisReply *reply = redisCommand(client->connection, "SCRIPT LOAD %s", release_script);
-      if (reply == NULL || reply->type != REDIS_REPLY_STRING) fail("script", "not loaded");
+      redisReply *reply = NULL;
+      command(client, "SCRIPT LOAD %s", release_script);
+      while (reply == NULL) reply = receive(client);
+      if (reply->type != REDIS_REPLY_STRING) fail("script", "not loaded");
       snprintf(release_sha, sizeof release_sha, "%s", reply->str);
       freeReplyObject(reply);
     }

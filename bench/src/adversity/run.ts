@@ -8,6 +8,7 @@ import { whyNot } from '../drill/needs.ts'
 import type { Need } from '../drill/scenarios/scenario.ts'
 import { TrancaSystem } from '../drill/tranca-system.ts'
 import { holds } from '../drill/verdict.ts'
+import type { Protection } from '../measure/cluster.ts'
 import { thisMachine } from '../measure/machine.ts'
 import { growLog } from './grow-log.ts'
 import { type Phase, phases } from './phases.ts'
@@ -19,7 +20,7 @@ const EVERY_MS = 100
 const WARM_MS = 3_000
 const SEED = 17
 
-export interface AdversityOptions {
+export interface AdversityOptions extends Protection {
   /** As it was typed, for the record. */
   readonly command: string
   /** The shortest duration of each phase. */
@@ -47,13 +48,14 @@ export async function runAdversity(options: AdversityOptions): Promise<Adversity
       clients: CLIENTS,
       everyMs: EVERY_MS,
       seed: SEED,
-      tls: true,
-      hardlocks: false,
+      tls: options.tls !== false,
+      hardlocks: options.hardlocks !== false,
       needs: [...new Set(possible.map(({ needs }) => needs))],
       shortLog: true,
       signal,
     })
     await delay(WARM_MS, undefined, { signal })
+    await system.whenStoodBy()
     await system.load.tasks()
     const windows: Parameters<typeof phaseResult>[0][] = []
     const tasks: Task[] = []

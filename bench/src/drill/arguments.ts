@@ -22,7 +22,7 @@ export interface DrillArguments {
   readonly electionMs: number | undefined
   /** Duration of the cut in `silent-partition`; undefined: the default. */
   readonly cutMs: number | undefined
-  /** Clients and members speak TLS; not with another client library, or over HTTP. */
+  /** Clients and members speak TLS, unless a driver cannot. */
   readonly tls: boolean
   /** The command of a driver that replaces the client library. */
   readonly driver: string | undefined
@@ -52,9 +52,9 @@ export const scenarioLines = scenarios.map(({ name, summary, needs }) => {
 
 export const helpText = `Usage: npm run drill -- SCENARIO... [options]
 
-Starts a cluster of three processes with the default settings, and clients that send requests all the time. Then it
-causes faults. At the end it reports how long each kind of operation had no answer, whether a request was lost or done
-twice, and whether the answers were correct.
+Starts a cluster of three processes as they are shipped (TLS, simulated hardlocks, the Node of the packages), and clients
+that send requests all the time. Then it causes faults. At the end it reports how long each kind of operation had no
+answer, whether a request was lost or done twice, and whether the answers were correct.
 
 Scenarios, or 'all':
 ${scenarioLines.join('\n')}
@@ -68,21 +68,22 @@ The same with a plain table, all four clients and emergency mode: npm run drill 
 Options:
   --trials N     number of faults, one after the other in the same cluster (default: ${DEFAULT_TRIALS})
   --minutes M    instead of --trials: start new trials until this time is over; not with --peer
-  --clients N    number of connections, shared between the kinds of operation (default: ${DEFAULT_CLIENTS}, at least ${kinds.length})
+  --clients N    number of connections, shared between the kinds of operation (default: ${DEFAULT_CLIENTS}, at least ${kinds.length});
+                 more than ${limits.busyClientsMax} take turns, and together begin ${limits.crowdTasksPerSecond} tasks a second
   --seed N       seed of all random choices, such as the member or the duration (default: TRANCA_SEED,
                  or a new one each time)
   --election MS  election time-out of Tranca's members, with ten heartbeats in it (default: the normal setting);
                  etcd uses 1000, etcd-tuned 200
   --cut S        duration of the cut in silent-partition, in seconds (default: 16)
   --from DIR     an earlier version for upgrade: a checkout that is built (default: the last release, from git)
-  --no-tls       no TLS between members and for clients
-  --client CMD   use clients in another language: the command of their driver (packages/testing/client-kit),
-                 without TLS
-  --http         clients speak HTTP with two gateways, without TLS, and hang up now and then; with --client, the
+  --no-tls       no TLS between members and for clients, nor for peers
+  --no-hardlocks every member may lead without a hardlock
+  --this-node    use the Node that runs this command
+  --client CMD   use clients in another language: the command of their driver (packages/testing/client-kit)
+  --http         clients speak HTTP with two gateways, and hang up now and then; with --client, the
                  driver gets the gateways' addresses; in upgrade they do not, because a gateway needs members of its
                  version
-  --hardlocks    members need a hardlock to lead (a simulated one)
-  --hardlock-ms N  the same, and each hardlock needs N milliseconds for an answer
+  --hardlock-ms N  each hardlock needs N milliseconds for an answer
   --json FILE    write all results to this file, as JSON
   --histories D  write the calls of the clients to this directory, a file for each scenario, for npm run check-history
   --peer NAMES   run the same faults with ${drilledNames.join(', ')} and compare the time without answers; only with
@@ -125,11 +126,16 @@ export function parseArguments(args: readonly string[]): DrillArguments {
       'no-tls': { type: 'boolean', default: false },
       client: { type: 'string' },
       http: { type: 'boolean', default: false },
+      // It is the default now.
       hardlocks: { type: 'boolean', default: false },
+      'no-hardlocks': { type: 'boolean', default: false },
       'hardlock-ms': { type: 'string' },
     },
   })
-  const { help, list, json, histories, http, hardlocks, from, client: driver } = values
+  const { help, list, json, histories, http, from, client: driver } = values
+  if (values['no-hardlocks'] && (values.hardlocks || values['hardlock-ms'] !== undefined)) {
+    throw new UsageError('--no-hardlocks: not with --hardlocks or --hardlock-ms')
+  }
   if (!help && !list && names.length === 0) throw new UsageError('no scenario is named')
   const peers = values.peer.flatMap((text) => text.split(',')).map(peerNamed)
   const odd = names.find((name) => !peerFaults.includes(name as PeerFault))
@@ -148,10 +154,10 @@ export function parseArguments(args: readonly string[]): DrillArguments {
   return {
     help,
     list,
-    tls: !values['no-tls'] && !http && driver === undefined,
+    tls: !values['no-tls'],
     driver,
     http,
-    hardlocks: hardlocks || values['hardlock-ms'] !== undefined,
+    hardlocks: !values['no-hardlocks'],
     hardlockMs: wholeNumber('--hardlock-ms', values['hardlock-ms'], 0, 3_000),
     from,
     json,

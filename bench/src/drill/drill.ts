@@ -7,6 +7,7 @@ import { measureGaps, type PeerGaps, peerFaults } from '../peers/gaps.ts'
 import type { DrilledName, Peer } from '../peers/peer.ts'
 import type { DrillArguments } from './arguments.ts'
 import { exitCodes } from './exit-codes.ts'
+import { DrivenSession } from './load/driven-session.ts'
 import { whyNot } from './needs.ts'
 import { failureLine, gapLine, scenarioLines, trialLine } from './print.ts'
 import { type DrillOptions, runScenario, type ScenarioResult } from './run.ts'
@@ -100,8 +101,10 @@ async function drillTranca(
   say(`${scenario.name}: ${scenario.summary} (seed ${seed})`)
   if (http && scenario.beginsEarlier)
     say('  its clients do not speak HTTP: a gateway needs members of its version')
+  const hasTls = tls && (driver === undefined || (await DrivenSession.takesTls(driver)))
+  if (hasTls !== tls) say('  without TLS: the driver does not answer `features` with `tls`')
   const onTrial: DrillOptions['onTrial'] = (trial) => say(trialLine(trial))
-  const load = { trials, minutes, clients, seed, electionMs, cutMs, tls, driver, http, from }
+  const load = { trials, minutes, clients, seed, electionMs, cutMs, tls: hasTls, driver, http, from }
   const result = await runScenario(scenario, {
     ...load,
     hardlocks,
@@ -120,7 +123,7 @@ async function drillTranca(
 async function drillPeer(
   name: DrilledName,
   scenario: Scenario,
-  { trials, clients }: DrillArguments,
+  { trials, clients, tls }: DrillArguments,
   { home, signal, say, peers }: Surroundings,
 ): Promise<PeerGaps | FailedPeer> {
   say(`${scenario.name} of ${name}`)
@@ -132,6 +135,7 @@ async function drillPeer(
       fault: peerFaults.find((fault) => fault === scenario.name)!,
       trials,
       clients,
+      tls,
       home,
       signal,
       onTrial: (number, gapMs) => say(`  trial ${number}: ${Math.round(gapMs)} ms without an answer`),

@@ -1,7 +1,14 @@
 /** All limits of the drills. */
 export const limits = {
   trialsMax: 1_000,
-  clientsMax: 256,
+  clientsMax: 5_000,
+  /** More clients than this would keep the machine busy by themselves, so they work by a schedule. */
+  busyClientsMax: 256,
+  crowdTasksPerSecond: 500,
+  /** Sessions that one process of the load opens at the same time. */
+  openedAtOnce: 16,
+  /** Each question about standby connections costs the members a handshake. */
+  standbyPollMs: 200,
   minutesMax: 24 * 60,
   cutSecondsMax: 10 * 60,
   /** Clients in one process of the load. */
@@ -20,6 +27,8 @@ export const limits = {
   pollMs: 10,
   /** Time of a member for its status. */
   answerMs: 5_000,
+  /** Time of a driver to start and to say what it can do. */
+  featuresMs: 30_000,
   /** A healthy member may be this number of entries behind. */
   lagMax: 2_000,
   /** Connections with requests for a frozen leader at the moment when it continues. */

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { writeHistory } from '@tranca/history-checker'
 import { Random } from '@tranca/tool'
 import { buildRelease, releases } from './earlier-build.ts'
+import { limits } from './limits.ts'
 import type { Scenario } from './scenarios/scenario.ts'
 import { type SilenceSummary, summarize } from './silence.ts'
 import type { ManagedSystem } from './system.ts'
@@ -67,8 +68,8 @@ export async function runScenario(scenario: Scenario, options: DrillOptions): Pr
   const http = (options.http === true || scenario.overHttp === true) && !scenario.beginsEarlier
   // It speaks one of the two ways.
   const driver = http === (options.http === true) ? options.driver : undefined
-  // The gateways are set up without certificates.
-  const tls = options.tls === true && !http
+  const tls = options.tls === true
+  const everyMs = clients > limits.busyClientsMax ? (1_000 * clients) / limits.crowdTasksPerSecond : undefined
   const open =
     options.open ??
     (async (place: string) =>
@@ -76,6 +77,7 @@ export async function runScenario(scenario: Scenario, options: DrillOptions): Pr
         directory: place,
         clients,
         seed,
+        everyMs,
         electionMs,
         tls,
         driver,

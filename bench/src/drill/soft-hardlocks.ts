@@ -58,6 +58,12 @@ export class SoftHardlocks implements Hardlocks {
     this.#at.set(member, to)
   }
 
+  /** Moves the devices in the machine of a member that has left to the machine of another one. */
+  passOn(from: string, to: string): void {
+    mkdirSync(this.folderOf(to), { recursive: true })
+    for (const [device, at] of this.#at) if (at === from) this.carry(device, to)
+  }
+
   #file(member: string, at: string): string {
     return join(this.folderOf(at), `${member}.hardlock`)
   }

@@ -7,7 +7,7 @@ import type { Judgment } from './verdict.ts'
  * report the times of their answers. Members are identified by their names.
  */
 export interface SystemUnderDrill {
-  readonly load: Pick<Load, 'answered' | 'take'>
+  readonly load: Pick<Load, 'answered' | 'take'> & Partial<Pick<Load, 'tasks'>>
   readonly members: readonly string[]
   /** The member that leads; waits for one. */
   leader(): Promise<string>
@@ -23,6 +23,8 @@ export interface SystemUnderDrill {
   readersOf?(member: string): Promise<Readers>
   /** Resolves when one member leads and all others follow it closely. */
   whenHealthy(): Promise<void>
+  /** Resolves when the clients have their standby connections, as they do some seconds after a member has started. */
+  whenStoodBy?(): Promise<void>
   /** Ends the clients, and checks their requests. */
   judge(): Promise<Judgment>
   close(): Promise<void>

@@ -15,6 +15,7 @@ import {
 } from '@tranca/observe'
 import { GatewayProcesses } from '../http/gateways.ts'
 import { issueBenchKey } from '../measure/license-key.ts'
+import { adminTls } from '../tls.ts'
 import { MemberClocks } from './clocks/member-clocks.ts'
 import { MemberDisks, SMALL_SEGMENT_SIZE } from './disks/member-disks.ts'
 import { binOf, clientOf } from './earlier-build.ts'
@@ -104,6 +105,8 @@ export class TrancaSystem implements ManagedSystem {
   #admin: Admin | undefined
   #load: Load | undefined
   #before: ClusterState | undefined
+  /** The connections that each member has while all clients stand by; 0: they keep none. */
+  #standbys = 0
 
   private constructor(signal: AbortSignal) {
     this.#signal = signal
@@ -291,10 +294,20 @@ export class TrancaSystem implements ManagedSystem {
     const end = await within(ended, `the end of ${member}, which was removed`, this.#signal)
     if (end.code !== 0) this.#deaths.push(`${member} was removed, and ended with ${endText(end)}`)
     await this.#running.removeMember(member)
+    this.#hardlocks?.passOn(member, this.members.at(-1)!)
   }
 
   async whenHealthy(): Promise<void> {
     await within(this.#untilHealthy(), 'all members healthy', this.#signal)
+  }
+
+  async whenStoodBy(): Promise<void> {
+    const until = async (): Promise<void> => {
+      while ((await this.#statuses()).some(({ connections }) => connections < this.#standbys)) {
+        await delay(limits.standbyPollMs, undefined, { signal: this.#signal })
+      }
+    }
+    if (this.#standbys > 0) await within(until(), 'standby connections at all members', this.#signal)
   }
 
   async judge(): Promise<Judgment> {
@@ -445,7 +458,10 @@ export class TrancaSystem implements ManagedSystem {
     this.#builds = earlier === undefined ? undefined : this.#buildsFrom(earlier)
     const { addresses, network } = this.#cluster
     await this.#cluster.whenReady(this.#patience)
-    this.#admin = openAdmin(addresses, { ...network, deadlineMs: limits.patienceMs })
+    this.#admin = openAdmin(addresses, { ...network, standby: tls, deadlineMs: limits.patienceMs })
+    // Two more are the drill's own: this one, and the one that asks.
+    if (tls && (options.http || driver === undefined))
+      this.#standbys = (options.http ? GATEWAYS : clients) + 2
     await this.#admin.request({ op: 'key.install', file: key.keyFile })
     this.#before = await collectState(this.place)
     this.#witness = new Witness(network)
@@ -456,7 +472,7 @@ export class TrancaSystem implements ManagedSystem {
       const client = earlier && clientOf(earlier)
       this.#load = await Load.open({
         addresses,
-        ...network,
+        tls: adminTls(this.#running),
         client,
         driver,
         http,

@@ -12,6 +12,8 @@ export interface TrialResult {
   readonly silences: Silences
   /** Times without answers during the repair, such as the return of a member. */
   readonly mending: Silences
+  /** Of clients that work by a schedule: the longest time of a task that met the fault. */
+  readonly slowestTaskMs?: number
 }
 
 /**
@@ -71,7 +73,10 @@ export class Trial<S extends SystemUnderDrill = SystemUnderDrill> {
     const times: AnswerTimes = await this.system.load.take()
     const fromMs = this.#faultMs ?? nowMs()
     const recoveredMs = this.#recoveredMs ?? nowMs()
+    const tasks = (await this.system.load.tasks?.()) ?? []
+    const met = tasks.filter(({ dueMs, endMs }) => endMs > fromMs && dueMs < recoveredMs)
     return {
+      ...(met.length > 0 && { slowestTaskMs: Math.max(...met.map(({ dueMs, endMs }) => endMs - dueMs)) }),
       number: this.number,
       events: this.#events,
       silences: silencesOf(times, { fromMs, toMs: recoveredMs }),

@@ -1,12 +1,12 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { closeSync, openSync, writeFileSync } from 'node:fs'
-import { get as getHttp } from 'node:http'
-import { get as getHttps, type RequestOptions } from 'node:https'
+import type { RequestOptions } from 'node:https'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { choosePorts, type DevCluster } from '@tranca/dev-cluster'
+import { request } from './request.ts'
 
 export const POLL_MS = 10
 /** Also on a busy machine. */
@@ -122,15 +122,9 @@ export class GatewayProcesses {
     for (const child of this.#running.values()) child.kill('SIGKILL')
   }
 
-  #isHealthy(url: string): Promise<boolean> {
-    const get = this.#tls === undefined ? getHttp : getHttps
-    return new Promise((resolve) => {
-      const options = { ...this.#tls, agent: false }
-      const request = get(`${url}/v1/health`, options, (answer) =>
-        resolve(answer.resume().statusCode === 200),
-      )
-      request.on('error', () => resolve(false))
-    })
+  async #isHealthy(url: string): Promise<boolean> {
+    const answer = await request(`${url}/v1/health`, { ...this.#tls, agent: false }).catch(() => undefined)
+    return answer?.status === 200
   }
 
   async #untilReady(name: string, url: string): Promise<void> {

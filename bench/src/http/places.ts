@@ -9,11 +9,14 @@ import { choosePorts, type DevCluster } from '@tranca/dev-cluster'
 import { products } from '../measure/license-key.ts'
 import { installPeer } from '../peers/install.ts'
 import { peers } from '../peers/peers.ts'
+import { adminTls, type TlsFiles, tlsToEnv } from '../tls.ts'
 import { BIN, GatewayProcesses, POLL_MS, START_MS } from './gateways.ts'
 
 /** Addresses of what is measured over HTTP. */
 export interface HttpPlaces {
   readonly gateway: string
+  /** What clients show to the gateway and to etcd. The fixed service and the gate before it have no TLS. */
+  readonly tls: TlsFiles | undefined
   /** A service that answers a fixed text. */
   readonly fixed: string
   /** `tranca gate` before this service. Needs a license key. */
@@ -43,8 +46,8 @@ export async function openHttpPlaces(
     const [port] = await once(service, 'message', { signal })
     const fixed = `http://127.0.0.1:${port}`
     const gate = isLicensed ? await startGate(cluster, { target: fixed, signal, ends }) : undefined
-    const etcd = withEtcd ? await startEtcd(join(cluster.directory, 'etcd'), signal, ends) : undefined
-    return { places: { gateway: gateways.urls[0]!, fixed, gate, etcd }, close }
+    const etcd = withEtcd ? await startEtcd(cluster, signal, ends) : undefined
+    return { places: { gateway: gateways.urls[0]!, tls: adminTls(cluster), fixed, gate, etcd }, close }
   } catch (error) {
     await close()
     throw error
@@ -52,7 +55,7 @@ export async function openHttpPlaces(
 }
 
 async function startGate(
-  { directory, addresses }: DevCluster,
+  { directory, addresses, tls }: DevCluster,
   options: { readonly target: string; readonly signal: AbortSignal; readonly ends: (() => unknown)[] },
 ): Promise<string> {
   const { target, signal, ends } = options
@@ -63,7 +66,10 @@ async function startGate(
   writeFileSync(config, JSON.stringify({ listen: `127.0.0.1:${port}`, uris }))
   const log = openSync(join(directory, 'gate.log'), 'a')
   const command = [BIN, 'gate', '--config', config, '--addresses', addresses.join()]
-  const gate: ChildProcess = spawn(process.execPath, command, { stdio: ['ignore', log, log] })
+  const gate: ChildProcess = spawn(process.execPath, command, {
+    env: { ...process.env, ...tlsToEnv('TRANCA', adminTls({ tls })) },
+    stdio: ['ignore', log, log],
+  })
   closeSync(log)
   ends.push(() => gate.kill('SIGKILL'))
   for (const endMs = performance.now() + START_MS; performance.now() < endMs; ) {
@@ -85,10 +91,15 @@ async function isOpen(port: number): Promise<boolean> {
   }
 }
 
-async function startEtcd(directory: string, signal: AbortSignal, ends: (() => unknown)[]): Promise<string> {
+async function startEtcd(
+  { directory: parent, tls }: DevCluster,
+  signal: AbortSignal,
+  ends: (() => unknown)[],
+): Promise<string> {
   await installPeer(peers.etcd, signal)
+  const directory = join(parent, 'etcd')
   mkdirSync(directory)
-  const servers = await peers.etcd.start(directory, signal)
+  const servers = await peers.etcd.start(directory, signal, tls && { ca: tls.ca, ...tls.member('n1') })
   ends.push(() => servers.close())
   return servers.fastAddresses(signal)
 }

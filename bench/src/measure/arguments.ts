@@ -1,7 +1,7 @@
 import { parseAddress } from '@tranca/client'
 import { number, readArguments, UsageError, wholeNumber } from '@tranca/tool'
 import { type PeerName, peerNames } from '../peers/peer.ts'
-import { peerRows } from '../peers/rows.ts'
+import { peerRows, rowsFor } from '../peers/rows.ts'
 import { experimentFamilies, experimentIds } from './experiments.ts'
 import { costUnits, quickCostUnits } from './ledger-cost.ts'
 import { limits } from './limits.ts'
@@ -16,6 +16,10 @@ export interface BenchArguments {
   readonly adversity: boolean
   /** Measure over HTTP, beside the binary protocol. */
   readonly http: boolean
+  /** Only the figures of the manual's first table. */
+  readonly headline: boolean
+  readonly tls: boolean
+  readonly hardlocks: boolean
   readonly json: string | undefined
   readonly html: string | undefined
   /** Families (`lock`) or rows (`lock/64`); with `adversity`, phases. */
@@ -33,16 +37,23 @@ export interface BenchArguments {
 
 export const helpText = `Usage: npm run bench -- [options]
 
-Measures a cluster. It starts three processes on this machine, which sync all data to disk, and removes them at the end.
-Or it measures a running cluster (--addresses). The clients run in separate processes.
+Measures a cluster. It starts three processes on this machine as they are shipped: with TLS, simulated hardlocks and
+the Node of the packages. They sync all data to disk. Or it measures a running cluster (--addresses). The clients run
+in separate processes.
 
 Options:
+  --headline         the main figures beside etcd and PostgreSQL, and their plot in .tranca/headline.svg; takes ten
+                     minutes, and records nothing if the machine is busy; only with --json and --html
   --quick            measure less, and only with 1, 64 and 256 clients; takes less than a minute
   --only ROWS        measure only these families (lock) or rows (lock/64, lock/1x256), separated by commas
   --clients COUNTS   numbers of connections, separated by commas (default: 1,16,64,256,1000; with --quick 1,64,256);
                      not with --peer
   --seconds N        duration of each row (default: 3; with --quick 0.3)
-  --addresses LIST   measure this running cluster, without the license rows
+  --addresses LIST   measure this running cluster, without the license rows; for TLS, set TRANCA_CA, TRANCA_CERT and
+                     TRANCA_KEY
+  --no-tls           no TLS, also for peers
+  --no-hardlocks     every member may lead without a hardlock
+  --this-node        use the Node that runs this command
   --load N           maximum number of client processes (default: 2)
   --stages           measure only locks, with 1, 64 and 256 clients, and show the time of each stage of a request;
                      not with --addresses
@@ -53,8 +64,9 @@ Options:
                      replaced, disks are slow or hang, and the network is cut. --seconds is the duration of a phase
                      (default: 75; with --quick 5); --only killed-leader does the calm phase and this one. Otherwise only with
                      --json and --html. Some phases need root or a C compiler
-  --peer NAMES       compare with etcd, zookeeper or redis, separated by commas. They are installed from Debian's
-                     packages if necessary, and measured in turns with Tranca. --only selects rows of the comparison.
+  --peer NAMES       compare with postgres, etcd, zookeeper or redis, separated by commas. They are installed from
+                     Debian's packages if necessary, and measured in turns with Tranca. --only selects rows of the
+                     comparison.
                      bare: three processes that only copy, sync and answer bytes, as the limit of this machine
   --json FILE        write all results to this file, as JSON
   --html FILE        write a page with plots to this file; it works without a network
@@ -63,14 +75,17 @@ Options:
 Families: ${[...families, ...experimentFamilies].join(', ')}
 
 Examples:
+  npm run bench -- --headline
   npm run bench -- --quick
+  npm run bench -- --peer postgres --only document-20ms
   npm run bench -- --stages
   npm run bench -- --adversity --html adversity.html
   npm run bench -- --peer etcd,zookeeper,redis --seconds 2
   npm run bench -- --only lock,ratio --clients 64,256 --json bench.json
   npm run bench -- --addresses 10.0.0.1:5555,10.0.0.2:5555,10.0.0.3:5555 --only lock/64
 
-Exit codes: 0 everything was measured, 1 a row failed, 2 wrong arguments, 6 nothing could be measured, 130 interrupted.
+Exit codes: 0 everything was measured, 1 a row failed, 2 wrong arguments, 6 nothing could be measured,
+75 the machine is busy, 130 interrupted.
 `
 
 const DEFAULT_CLIENTS = [1, 16, 64, 256, 1_000]
@@ -85,6 +100,9 @@ export function parseArguments(args: readonly string[]): BenchArguments {
       stages: { type: 'boolean', default: false },
       http: { type: 'boolean', default: false },
       adversity: { type: 'boolean', default: false },
+      headline: { type: 'boolean', default: false },
+      'no-tls': { type: 'boolean', default: false },
+      'no-hardlocks': { type: 'boolean', default: false },
       json: { type: 'string' },
       html: { type: 'string' },
       only: { type: 'string' },
@@ -95,7 +113,8 @@ export function parseArguments(args: readonly string[]): BenchArguments {
       peer: { type: 'string', multiple: true, default: [] },
     },
   })
-  const { help, quick, stages, http, adversity, json, html } = values
+  const { help, quick, stages, http, adversity, headline, json, html } = values
+  if (headline) refuseBesideHeadline(args)
   refuseTogether(values)
   const clients = values.clients === undefined ? undefined : clientCounts(values.clients)
   const defaults = stages || http || quick ? FEW_CLIENTS : DEFAULT_CLIENTS
@@ -110,6 +129,9 @@ export function parseArguments(args: readonly string[]): BenchArguments {
     stages,
     http,
     adversity,
+    headline,
+    tls: !values['no-tls'],
+    hardlocks: !values['no-hardlocks'],
     json,
     html,
     only:
@@ -124,7 +146,7 @@ export function parseArguments(args: readonly string[]): BenchArguments {
               http
                 ? httpRows(counts, peers.length > 0).map((row) => row.id)
                 : peers.length > 0
-                  ? peerRows.map((row) => row.id)
+                  ? rowsFor(peers).map((row) => row.id)
                   : rowIds(counts, quick),
             ),
     clients: counts,
@@ -134,6 +156,12 @@ export function parseArguments(args: readonly string[]): BenchArguments {
     loadProcesses: wholeNumber('--load', values.load, 1, limits.loadProcessesMax) ?? 2,
     peers,
   }
+}
+
+/** Its figures are comparable only if each run is the same. */
+function refuseBesideHeadline(args: readonly string[]): void {
+  const other = args.find((arg) => /^--(?!(headline|json|html|help)(=|$))/.test(arg))
+  if (other !== undefined) throw new UsageError(`--headline: not with ${other}`)
 }
 
 /** Refuses combinations in which one option would be ignored. */

@@ -2,17 +2,26 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { openAdmin } from '@tranca/client'
 import { type DevCluster, type DevClusterOptions, startDevCluster } from '@tranca/dev-cluster'
+import { SoftHardlocks } from '../drill/soft-hardlocks.ts'
 import { START_MS } from '../http/gateways.ts'
 import { type HttpPlaces, openHttpPlaces } from '../http/places.ts'
+import { adminTls, type TlsFiles, tlsFromEnv } from '../tls.ts'
 import { issueBenchKey } from './license-key.ts'
 import type { LocalNode } from './nodes.ts'
 
 /** The deadline of all requests to a cluster while it is measured. */
 export const NAMESPACE = 'bench'
 
+/** What a cluster has in production. Each is on unless it is false. */
+export interface Protection {
+  readonly tls?: boolean | undefined
+  readonly hardlocks?: boolean | undefined
+}
+
 /** The cluster that is measured. */
 export interface Target {
   readonly addresses: readonly string[]
+  readonly tls: TlsFiles | undefined
   /** Its nodes, if they run on this machine as children of this process. */
   readonly local: () => readonly LocalNode[]
   /** What is measured over HTTP. */
@@ -31,6 +40,7 @@ export interface OwnTarget extends Target {
 export function pointedAt(addresses: readonly string[]): Target {
   return {
     addresses,
+    tls: tlsFromEnv('TRANCA'),
     local: () => [],
     unlicensed: 'the key for these rows can only be installed in a cluster that the benchmark starts',
     close: async () => undefined,
@@ -43,23 +53,31 @@ export function pointedAt(addresses: readonly string[]): Target {
  *
  * @param isLicensed also installs a license key of the benchmark
  */
-export async function startTarget(options: {
-  readonly home: string
-  readonly isLicensed: boolean
-  /** With what is measured over HTTP, each in a process of its own. */
-  readonly http?: boolean
-  /** Also an etcd, for its JSON gateway. */
-  readonly withEtcd?: boolean
-  readonly signal: AbortSignal
-  /** Default 3. */
-  readonly members?: number
-  /** Default: as shipped. */
-  readonly checkpoint?: DevClusterOptions['checkpoint']
-}): Promise<OwnTarget> {
+export async function startTarget(
+  options: Protection & {
+    readonly home: string
+    readonly isLicensed: boolean
+    /** With what is measured over HTTP, each in a process of its own. */
+    readonly http?: boolean
+    /** Also an etcd, for its JSON gateway. */
+    readonly withEtcd?: boolean
+    readonly signal: AbortSignal
+    /** Default 3. */
+    readonly members?: number
+    /** Default: as shipped. */
+    readonly checkpoint?: DevClusterOptions['checkpoint']
+    /** The command line of another build. */
+    readonly bin?: string | undefined
+  },
+): Promise<OwnTarget> {
   const { home, isLicensed, signal, members: count = 3, checkpoint } = options
   mkdirSync(home, { recursive: true })
   const directory = mkdtempSync(join(home, 'bench-'))
-  const key = isLicensed ? issueBenchKey(Date.now()) : undefined
+  const names = Array.from({ length: count }, (_, at) => `n${at + 1}`)
+  const soft =
+    options.hardlocks === false ? undefined : new SoftHardlocks(names, join(directory, 'hardlocks'))
+  // It is the key that asks for hardlocks.
+  const key = isLicensed || soft ? issueBenchKey(Date.now(), soft?.consent) : undefined
   const vendorPublicKey = key === undefined ? undefined : join(directory, 'vendor-public.pem')
   let cluster: DevCluster | undefined
   let http: Awaited<ReturnType<typeof openHttpPlaces>> | undefined
@@ -77,16 +95,21 @@ export async function startTarget(options: {
       ports: 'free',
       logLevel: 'warn',
       vendorPublicKey,
+      tls: options.tls !== false,
+      hardlockFolder: soft && ((member) => soft.folderOf(member)),
+      bin: options.bin,
     })
     await cluster.whenReady({ signal, timeoutMs: START_MS })
     const { members, addresses } = cluster
     const started = cluster
-    const unlicensed = key === undefined ? 'no row needs a key' : await install(key.keyFile, addresses)
+    const unlicensed = key === undefined ? 'no row needs a key' : await install(key.keyFile, cluster)
+    if (soft && unlicensed !== undefined) throw new Error(unlicensed)
     const withEtcd = options.withEtcd ?? false
     if (options.http) http = await openHttpPlaces(cluster, { isLicensed, withEtcd, signal })
     return {
       cluster: started,
       addresses,
+      tls: adminTls(cluster),
       http: http?.places,
       local: () => members.map(({ name, pid, admin }) => ({ name, pid, admin })),
       unlicensed,
@@ -99,8 +122,8 @@ export async function startTarget(options: {
 }
 
 /** Returns the reason if this was not possible. */
-async function install(file: string, addresses: readonly string[]): Promise<string | undefined> {
-  const admin = openAdmin(addresses)
+async function install(file: string, { addresses, network }: DevCluster): Promise<string | undefined> {
+  const admin = openAdmin(addresses, network)
   try {
     await admin.request({ op: 'key.install', file })
     return undefined

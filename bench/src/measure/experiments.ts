@@ -1,4 +1,4 @@
-import { type OwnTarget, startTarget } from './cluster.ts'
+import { type OwnTarget, type Protection, startTarget } from './cluster.ts'
 import { type GrowthRow, measureGrowth } from './growth/growth.ts'
 import { type StockKind, stockKinds } from './growth/stock.ts'
 import { LoadPool } from './load.ts'
@@ -7,7 +7,7 @@ import { measureStartByLog, measureStartByState, type StartRow } from './recover
 import type { ExperimentResults, FailedRow } from './result.ts'
 import { isWanted } from './rows.ts'
 
-export interface ExperimentOptions {
+export interface ExperimentOptions extends Protection {
   readonly only: readonly string[] | undefined
   readonly quick: boolean
   readonly seconds: number
@@ -125,7 +125,8 @@ class Experiments implements ExperimentResults {
         // Objects of other kinds would also be counted. With --quick there are only few, and time is short.
         const used = quick ? this.#target : undefined
         await measureGrowth({
-          target: used ?? (await this.#newTarget()),
+          // One certificate may have only 10,000 sessions.
+          target: used ?? (await this.#newTarget(stock === 'sessions-idle' && !quick ? { tls: false } : {})),
           warmUpSeconds: used === undefined ? warmUpSeconds : undefined,
           stock,
           counts,
@@ -171,7 +172,7 @@ class Experiments implements ExperimentResults {
 
   async start(): Promise<void> {
     await this.#closeTarget()
-    const { only, home, signal, onEvent } = this.#options
+    const { only, home, tls, hardlocks, signal, onEvent } = this.#options
     const { startLogMib, startStateLocks } = this.#plan
     const measure = async (id: string, row: () => Promise<StartRow>): Promise<void> => {
       if (!isWanted(id, only)) return
@@ -182,10 +183,12 @@ class Experiments implements ExperimentResults {
       })
     }
     for (const mib of startLogMib) {
-      await measure(`start-log/${mib}`, () => measureStartByLog(mib, { home, signal }))
+      await measure(`start-log/${mib}`, () => measureStartByLog(mib, { home, tls, hardlocks, signal }))
     }
     for (const locks of startStateLocks) {
-      await measure(`start-state/${locks}`, () => measureStartByState(locks, { home, signal }))
+      await measure(`start-state/${locks}`, () =>
+        measureStartByState(locks, { home, tls, hardlocks, signal }),
+      )
     }
   }
 
@@ -194,10 +197,10 @@ class Experiments implements ExperimentResults {
     await this.#closeTarget()
   }
 
-  async #newTarget(): Promise<OwnTarget> {
+  async #newTarget(instead: Protection = {}): Promise<OwnTarget> {
     await this.#closeTarget()
-    const { home, signal } = this.#options
-    this.#target = await startTarget({ home, isLicensed: false, signal })
+    const { home, tls, hardlocks, signal } = this.#options
+    this.#target = await startTarget({ home, tls, hardlocks, ...instead, isLicensed: false, signal })
     return this.#target
   }
 

@@ -1,4 +1,6 @@
+import type { ClientConfig } from 'pg'
 import type { HttpPlaces } from '../http/places.ts'
+import type { TlsFiles } from '../tls.ts'
 import type { HistogramData } from './histogram.ts'
 
 /** The works that clients can do. */
@@ -6,6 +8,8 @@ export const workNames = [
   'lock',
   'sequence',
   'gapless',
+  'document',
+  'document-20ms',
   'read',
   'hundred',
   'hand-over',
@@ -41,7 +45,10 @@ export interface Job {
 /** The part of a job for one process: the clients from number `from` up to, but not including, `to`. */
 export interface JobPart extends Job {
   readonly addresses: readonly string[]
+  readonly tls: TlsFiles | undefined
   readonly namespace: string
+  /** For documents. */
+  readonly database: ClientConfig | undefined
   /** For works over HTTP. */
   readonly http: HttpPlaces | undefined
   readonly from: number

@@ -1,4 +1,5 @@
 import { connect, type Session } from '@tranca/client'
+import { readTls } from '../tls.ts'
 import type { JobPart, LoadAnswer, LoadCommand } from './job.ts'
 import { limits } from './limits.ts'
 import { Meter } from './meter.ts'
@@ -23,7 +24,7 @@ class Load {
   }
 
   async open(): Promise<void> {
-    const { shape, from, to, clients, namespace, http } = this.#part
+    const { shape, from, to, clients, namespace, http, database } = this.#part
     const indexes = Array.from({ length: to - from }, (_, number) => from + number)
     if (shape === 'connections') this.#sessions = await inBatches(indexes, () => this.#connect())
     else this.#sessions = [await this.#connect()]
@@ -32,7 +33,14 @@ class Load {
       return { index, session, owner: session.owner(shape === 'pipeline' ? 'owner' : `owner-${index}`) }
     })
     await this.#work.prepare?.(workers)
-    const context = { meter: this.#meter, clients, namespace, http, isStopping: () => this.#isStopping }
+    const context = {
+      meter: this.#meter,
+      clients,
+      namespace,
+      http,
+      database,
+      isStopping: () => this.#isStopping,
+    }
     this.#clients = await inBatches(workers, async (worker) => this.#work.client(worker, context))
   }
 
@@ -72,11 +80,13 @@ class Load {
   async close(): Promise<void> {
     this.#isStopping = true
     await Promise.all(this.#sessions.map((session) => session.close()))
+    await this.#work.close?.()
   }
 
   #connect(): Promise<Session> {
     const { addresses, namespace } = this.#part
-    return connect({ addresses, namespace, client: `bench:${process.pid}`, ttlMs: limits.sessionTtlMs })
+    const tls = readTls(this.#part.tls)
+    return connect({ addresses, tls, namespace, client: `bench:${process.pid}`, ttlMs: limits.sessionTtlMs })
   }
 }
 

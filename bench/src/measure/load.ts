@@ -2,9 +2,8 @@ import { strict as assert } from 'node:assert'
 import { type ChildProcess, fork } from 'node:child_process'
 import { setTimeout as delay } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
-import type { HttpPlaces } from '../http/places.ts'
 import { Histogram, type Quantiles } from './histogram.ts'
-import type { Job, LoadAnswer, LoadCommand, LoadReport, LoadStep } from './job.ts'
+import type { Job, JobPart, LoadAnswer, LoadCommand, LoadReport, LoadStep } from './job.ts'
 import { limits } from './limits.ts'
 
 const MAIN = fileURLToPath(new URL('./load-main.js', import.meta.url))
@@ -58,10 +57,9 @@ export class LoadPool {
   }
 }
 
-interface LoadOptions {
-  readonly addresses: readonly string[]
-  readonly namespace: string
-  readonly http?: HttpPlaces | undefined
+interface LoadOptions
+  extends Pick<JobPart, 'addresses' | 'tls' | 'namespace'>,
+    Partial<Pick<JobPart, 'http' | 'database'>> {
   readonly pool: LoadPool
 }
 
@@ -77,14 +75,15 @@ export class Load {
   }
 
   /** Opens all sessions. */
-  static async open(job: Job, { addresses, namespace, http, pool }: LoadOptions): Promise<Load> {
+  static async open(job: Job, options: LoadOptions): Promise<Load> {
+    const { addresses, tls, namespace, http, database, pool } = options
     const processes = pool.take(job)
     const load = new Load(processes)
     const count = processes.length
     await load.#all((number) => {
       const from = Math.floor((number * job.clients) / count)
       const to = Math.floor(((number + 1) * job.clients) / count)
-      return { kind: 'open', part: { ...job, addresses, namespace, http, from, to } }
+      return { kind: 'open', part: { ...job, addresses, tls, namespace, http, database, from, to } }
     })
     return load
   }

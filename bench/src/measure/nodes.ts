@@ -1,5 +1,7 @@
 import { type Admin, openAdmin } from '@tranca/client'
 import { cpuSecondsOf, machineCpuSeconds } from '@tranca/tool'
+import { request } from '../http/request.ts'
+import { readTls, type TlsFiles } from '../tls.ts'
 
 /** One node of the cluster during a row. `undefined`: not known, because the node runs on another machine. */
 export interface NodeUsage {
@@ -41,10 +43,12 @@ interface Look {
 export class NodeWatch {
   readonly #admin: Admin
   readonly #local: readonly LocalNode[]
+  readonly #tls: TlsFiles | undefined
   #looks: Look[] = []
 
-  constructor(addresses: readonly string[], local: readonly LocalNode[]) {
-    this.#admin = openAdmin(addresses)
+  constructor(addresses: readonly string[], local: readonly LocalNode[], tls: TlsFiles | undefined) {
+    this.#admin = openAdmin(addresses, { tls: readTls(tls) })
+    this.#tls = tls
     this.#local = local
   }
 
@@ -69,7 +73,8 @@ export class NodeWatch {
         role,
         cpuSeconds: difference(first?.nodes.get(name), last?.nodes.get(name)),
         rssBytes: memory?.rssBytes,
-        logBytes: local === undefined ? undefined : await logSize(local.admin),
+        logBytes:
+          local === undefined ? undefined : await metricOf(local.admin, 'tranca_log_size_bytes', this.#tls),
       })
     }
     return {
@@ -94,7 +99,7 @@ export class NodeWatch {
   async stages(): Promise<StageTotals> {
     const totals: StageTotals = { commands: 0, seconds: {} }
     for (const { admin } of this.#local) {
-      const text = await metricsOf(admin)
+      const text = await metricsOf(admin, this.#tls)
       totals.commands += Number(/^tranca_stage_commands_total (\S+)/m.exec(text)?.[1] ?? 0)
       for (const [, stage, value] of text.matchAll(/^tranca_stage_seconds_total\{stage="(\w+)"\} (\S+)/gm)) {
         totals.seconds[stage!] = (totals.seconds[stage!] ?? 0) + Number(value)
@@ -112,21 +117,21 @@ function difference(before: number | undefined, after: number | undefined): numb
   return before === undefined || after === undefined ? undefined : after - before
 }
 
-function logSize(admin: string): Promise<number | undefined> {
-  return metricOf(admin, 'tranca_log_size_bytes')
-}
-
 /** One value of a node; `undefined` if it is not known. */
-export async function metricOf(admin: string, name: string): Promise<number | undefined> {
-  const found = new RegExp(`^${name} (\\S+)`, 'm').exec(await metricsOf(admin))
+export async function metricOf(
+  admin: string,
+  name: string,
+  tls: TlsFiles | undefined,
+): Promise<number | undefined> {
+  const found = new RegExp(`^${name} (\\S+)`, 'm').exec(await metricsOf(admin, tls))
   return found === null ? undefined : Number(found[1])
 }
 
 /** Empty if it is not known. */
-async function metricsOf(admin: string): Promise<string> {
+async function metricsOf(admin: string, tls: TlsFiles | undefined): Promise<string> {
   try {
-    const response = await fetch(`http://${admin}/metrics`, { signal: AbortSignal.timeout(5_000) })
-    return await response.text()
+    const options = { ...readTls(tls), agent: false, signal: AbortSignal.timeout(5_000) }
+    return (await request(`${tls ? 'https' : 'http'}://${admin}/metrics`, options)).text
   } catch {
     return ''
   }

@@ -90,8 +90,9 @@ const legend = [
 ]
 
 function syncText({ cluster }: BenchResult): string {
+  const protection = `${cluster.tls ? '' : 'no '}TLS, ${cluster.hardlocks ? '' : 'no '}hardlocks`
   return cluster.sync === 'data'
-    ? 'data sync on, all on this machine together with the load'
+    ? `${protection}, data sync on, all on this machine together with the load`
     : 'not started here'
 }
 

@@ -21,7 +21,12 @@ export async function probe(
   { target, pool, seconds, warmSeconds }: ProbeOptions,
   look: () => void = () => undefined,
 ): Promise<Measured> {
-  const load = await Load.open(PROBE, { addresses: target.addresses, namespace: NAMESPACE, pool })
+  const load = await Load.open(PROBE, {
+    addresses: target.addresses,
+    tls: target.tls,
+    namespace: NAMESPACE,
+    pool,
+  })
   try {
     return await load.run({ warmMs: warmSeconds * 1_000, recordMs: seconds * 1_000, look })
   } finally {

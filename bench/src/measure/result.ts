@@ -75,6 +75,9 @@ export interface BenchResult extends ExperimentResults {
     readonly version: string
     readonly members: number
     readonly startedHere: boolean
+    /** Absent for a cluster that was not started here. */
+    readonly tls?: boolean
+    readonly hardlocks?: boolean
     /** What a node does before it answers; `unknown` for a cluster that was not started here. */
     readonly sync: 'data' | 'unknown'
   }

@@ -22,6 +22,8 @@ const titles = {
   lock: 'lock acquire + release',
   sequence: 'sequence next',
   gapless: 'gapless reserve + confirm',
+  document: 'documents',
+  'document-20ms': 'documents, 20 ms of work',
   read: 'linearizable read',
   hundred: '100 numbers, one by one',
   'hand-over': 'hand-over of one lock',

@@ -39,8 +39,19 @@ const RATIO: Pick<Ratio, 'id' | 'title' | 'clients'> = {
 /** Measures the chosen rows. If one row fails, the others are still measured. */
 export async function runBench(options: RunOptions): Promise<BenchResult> {
   const { signal, onEvent } = options
-  const { only, clients, seconds, warmSeconds, quick, stages, http, addresses, loadProcesses } =
-    options.arguments
+  const {
+    only,
+    clients,
+    seconds,
+    warmSeconds,
+    quick,
+    stages,
+    http,
+    addresses,
+    loadProcesses,
+    tls,
+    hardlocks,
+  } = options.arguments
   const machine = thisMachine()
   const startedAt = new Date().toISOString()
   const startedMs = performance.now()
@@ -59,7 +70,7 @@ export async function runBench(options: RunOptions): Promise<BenchResult> {
     if (addresses === undefined) onEvent('starting a cluster of three processes')
     const target =
       addresses === undefined
-        ? await startTarget({ home: options.home, isLicensed, http, withEtcd, signal })
+        ? await startTarget({ home: options.home, isLicensed, tls, hardlocks, http, withEtcd, signal })
         : pointedAt(addresses)
     try {
       if (withPeers) peers = await bench.compareAll(target)
@@ -94,6 +105,7 @@ export async function runBench(options: RunOptions): Promise<BenchResult> {
       version,
       members: bench.members,
       startedHere: addresses === undefined,
+      ...(addresses === undefined && { tls, hardlocks }),
       sync: addresses === undefined ? 'data' : 'unknown',
     },
     rows: bench.rows,
@@ -138,7 +150,7 @@ class Bench {
   /** Returns the version of the nodes. */
   async measureAll(target: Target, rows: readonly Row[], withRatio: boolean): Promise<string> {
     const { signal, onEvent, onRow } = this.#options
-    const watch = new NodeWatch(target.addresses, target.local())
+    const watch = new NodeWatch(target.addresses, target.local(), target.tls)
     try {
       const version = await watch.version()
       if (version === '') throw new UnreachableError(target.addresses)
@@ -197,7 +209,8 @@ class Bench {
   /** Measures the experiments, which need separate clusters. */
   async experiments(): Promise<ExperimentResults> {
     const { home, signal, onEvent } = this.#options
-    const { only, quick, seconds, warmSeconds, loadProcesses, addresses } = this.#options.arguments
+    const { only, quick, seconds, warmSeconds, loadProcesses, addresses, tls, hardlocks } =
+      this.#options.arguments
     if (addresses !== undefined) {
       const wanted = experimentIds(quick).filter((id) => isWanted(id, only))
       for (const id of experimentFamilies) {
@@ -207,7 +220,7 @@ class Bench {
       return nothing
     }
     const onFailure = (failed: FailedRow): void => void this.failed.push(failed)
-    const settings = { only, quick, seconds, warmSeconds, loadProcesses }
+    const settings = { only, quick, seconds, warmSeconds, loadProcesses, tls, hardlocks }
     return runExperiments({ ...settings, home, signal, onEvent, onFailure })
   }
 
@@ -293,6 +306,7 @@ class Bench {
   #open(target: Target, job: Job): Promise<Load> {
     return Load.open(job, {
       addresses: target.addresses,
+      tls: target.tls,
       http: target.http,
       namespace: NAMESPACE,
       pool: this.#pool,

@@ -5,6 +5,7 @@ import { cpuSecondsOf } from '@tranca/tool'
 import { NAMESPACE, type Target } from '../measure/cluster.ts'
 import { Load, LoadPool } from '../measure/load.ts'
 import { median } from '../measure/median.ts'
+import { makePeerTls, type TlsFiles } from '../tls.ts'
 import { installPeer } from './install.ts'
 import { LoadProgram } from './load-program.ts'
 import type { Peer, PeerName, PeerServers } from './peer.ts'
@@ -14,10 +15,10 @@ import type { PeerRow } from './rows.ts'
 
 const ROUNDS = 3
 /**
- * The first round is not counted, and is longer than the others by this factor. Node and the JVM become faster during
+ * The first round is not counted, and in the first row of a work it is longer by these factors. Node and the JVM become faster during
  * tens of thousands of operations, and real servers run for weeks.
  */
-const WARM_UP_ROUNDS = 8
+const WARM_UP_ROUNDS = { tranca: 16, zookeeper: 16, postgres: 4, bare: 4, etcd: 2, redis: 1 } as const
 
 export interface CompareOptions {
   /** Tranca. */
@@ -46,20 +47,25 @@ export async function comparePeers(options: CompareOptions): Promise<PeerResult[
   const rivals: Rival[] = []
   const pool = new LoadPool(options.loadProcesses)
   try {
+    const tls = options.target.tls && (await makePeerTls(directory))
     for (const name of names) {
       try {
-        rivals.push(await openRival(peers[name], { home, directory, signal, onEvent }))
+        rivals.push(await openRival(peers[name], { home, directory, tls, signal, onEvent }))
       } catch (error) {
         signal.throwIfAborted()
         onFailure(`peer/${name}`, name, reasonOf(error))
       }
     }
-    for (const row of rivals.length === 0 ? [] : options.rows)
-      await compareRow(options, { rivals, pool }, row)
+    const warm = new Set<PeerRow['work']>()
+    for (const row of options.rows) {
+      if (!rivals.some(({ peer }) => peer.works[row.work] !== undefined)) continue
+      await compareRow(options, { rivals, pool, isWarm: warm.has(row.work) }, row)
+      warm.add(row.work)
+    }
     return rivals.map(({ peer, servers, results }) => ({
       name: peer.name,
       version: servers.version,
-      settings: servers.settings,
+      settings: `${servers.settings}, ${tls ? 'TLS' : 'no TLS'}`,
       rows: results,
     }))
   } finally {
@@ -78,9 +84,12 @@ interface Rival {
 
 async function openRival(
   peer: Peer,
-  options: Pick<CompareOptions, 'home' | 'signal' | 'onEvent'> & { readonly directory: string },
+  options: Pick<CompareOptions, 'home' | 'signal' | 'onEvent'> & {
+    readonly directory: string
+    readonly tls: TlsFiles | undefined
+  },
 ): Promise<Rival> {
-  const { home, directory, signal, onEvent } = options
+  const { home, directory, tls, signal, onEvent } = options
   onEvent(`${peer.name}: installing what is missing, building its load program, starting it`)
   await installPeer(peer, signal)
   const built = join(home, 'peers')
@@ -88,7 +97,7 @@ async function openRival(
   const command = await peer.build(built, signal)
   const place = join(directory, peer.name)
   mkdirSync(place)
-  return { peer, command, servers: await peer.start(place, signal), results: [] }
+  return { peer, command, servers: await peer.start(place, signal, tls), results: [] }
 }
 
 /** One side of a row: Tranca or a peer, with its clients open. */
@@ -101,16 +110,21 @@ interface Side {
 
 async function compareRow(
   options: CompareOptions,
-  { rivals, pool }: { readonly rivals: readonly Rival[]; readonly pool: LoadPool },
+  {
+    rivals,
+    pool,
+    isWarm,
+  }: { readonly rivals: readonly Rival[]; readonly pool: LoadPool; readonly isWarm: boolean },
   row: PeerRow,
 ): Promise<void> {
   const { signal, onEvent, onFailure } = options
   const sides: Side[] = []
   const abort = aborted(signal)
   abort.catch(() => undefined)
-  let turn = 'tranca'
+  let turn: PeerName | 'tranca' = 'tranca'
   const measure = async (): Promise<void> => {
-    sides.push(await openOurs(options, pool, row))
+    const database = rivals.find(({ servers }) => servers.database)?.servers.database
+    sides.push(await openOurs(options, { pool, database }, row))
     for (const rival of rivals) {
       if (rival.peer.works[row.work] === undefined) continue
       turn = rival.peer.name
@@ -119,9 +133,9 @@ async function compareRow(
     const { seconds, warmSeconds } = options
     // The first round does not count, because the compilers of several languages work in it.
     for (let round = 0; round <= ROUNDS; round++) {
-      const recordMs = (round === 0 ? WARM_UP_ROUNDS : 1) * seconds * 1_000
       for (const side of sides) {
         turn = side.rival?.peer.name ?? 'tranca'
+        const recordMs = (round === 0 && !isWarm ? WARM_UP_ROUNDS[turn] : 1) * seconds * 1_000
         signal.throwIfAborted()
         const done = await side.run(warmSeconds * 1_000, recordMs)
         if (round > 0) side.rounds.push(done)
@@ -150,11 +164,16 @@ async function compareRow(
   }
 }
 
-async function openOurs({ target }: CompareOptions, pool: LoadPool, row: PeerRow): Promise<Side> {
-  const { work, clients } = row
+async function openOurs(
+  { target }: CompareOptions,
+  { pool, database }: { readonly pool: LoadPool; readonly database: PeerServers['database'] | undefined },
+  row: PeerRow,
+): Promise<Side> {
+  const { clients } = row
+  const work = row.work === 'advisory' ? 'lock' : row.work
   const load = await Load.open(
     { work, clients, shape: 'connections' },
-    { addresses: target.addresses, namespace: NAMESPACE, pool },
+    { addresses: target.addresses, tls: target.tls, namespace: NAMESPACE, database, pool },
   )
   const pids = target.local().flatMap(({ pid }) => pid ?? [])
   return {
@@ -174,7 +193,7 @@ async function openOurs({ target }: CompareOptions, pool: LoadPool, row: PeerRow
 async function openTheirs(rival: Rival, { work, clients }: PeerRow, signal: AbortSignal): Promise<Side> {
   const { command, servers } = rival
   const addresses = await servers.fastAddresses(signal)
-  const program = await LoadProgram.open(command, { addresses, work, clients })
+  const program = await LoadProgram.open(command, { addresses, work, clients }, servers.env)
   return {
     rival,
     rounds: [],

@@ -1,10 +1,12 @@
 import { join } from 'node:path'
 import { choosePorts } from '@tranca/dev-cluster'
+import { request } from '../http/request.ts'
+import { readTls, type TlsFiles, tlsToEnv } from '../tls.ts'
 import { runCommand } from './command.ts'
 import { limits } from './limits.ts'
 import { isBuilt, sourceOf } from './load-source.ts'
 import { openMembers } from './members.ts'
-import type { Peer, PeerServers } from './peer.ts'
+import { LOAD_TLS, type Peer, type PeerServers } from './peer.ts'
 import { PeerServer } from './server.ts'
 
 /** Three members with the default settings. The clients use etcd's own Go library. */
@@ -32,14 +34,14 @@ export const etcd: Peer = {
     }
     return [program]
   },
-  start: async (directory, signal) => startEtcd(directory, [], signal),
+  start: async (directory, signal, tls) => startEtcd(directory, [], signal, tls),
 }
 
 /** Heartbeats and elections as short as on a good network. */
 const tuned = ['--heartbeat-interval', '20', '--election-timeout', '200']
 
-export function startTunedEtcd(directory: string, signal: AbortSignal): Promise<PeerServers> {
-  return startEtcd(directory, tuned, signal)
+export function startTunedEtcd(directory: string, signal: AbortSignal, tls?: TlsFiles): Promise<PeerServers> {
+  return startEtcd(directory, tuned, signal, tls)
 }
 
 /** @param extra arguments of each member */
@@ -47,15 +49,26 @@ async function startEtcd(
   directory: string,
   extra: readonly string[],
   signal: AbortSignal,
+  tls: TlsFiles | undefined,
 ): Promise<PeerServers> {
+  const host = `${tls ? 'https' : 'http'}://127.0.0.1`
+  const secure =
+    tls === undefined
+      ? []
+      : ['--', '--peer-'].flatMap((to) => [
+          `${to}cert-file=${tls.cert}`,
+          `${to}key-file=${tls.key}`,
+          `${to}trusted-ca-file=${tls.ca}`,
+          `${to}client-cert-auth`,
+        ])
   const ports = await choosePorts('free', 3)
   const names = ports.map((_, position) => `etcd${position + 1}`)
-  const urls = ports.map(({ client }) => `http://127.0.0.1:${client}`)
-  const cluster = ports.map(({ peer }, position) => `${names[position]}=http://127.0.0.1:${peer}`).join(',')
+  const urls = ports.map(({ client }) => `${host}:${client}`)
+  const cluster = ports.map(({ peer }, position) => `${names[position]}=${host}:${peer}`).join(',')
   const startMember = (position: number): PeerServer => {
     const name = names[position]!
     const url = urls[position]!
-    const peerUrl = `http://127.0.0.1:${ports[position]!.peer}`
+    const peerUrl = `${host}:${ports[position]!.peer}`
     const options = {
       name,
       'data-dir': join(directory, name),
@@ -69,21 +82,22 @@ async function startEtcd(
       'log-level': 'error',
     }
     const args = Object.entries(options).flatMap(([option, value]) => [`--${option}`, value])
-    const command = ['etcd', ...args, ...extra]
+    const command = ['etcd', ...args, ...secure, ...extra]
     return new PeerServer({ name, command, directory, logFile: join(directory, `${name}.log`) })
   }
   return openMembers({
     count: ports.length,
     startMember,
-    isReady: async (position) => (await statusOf(urls[position]!)).leader !== undefined,
+    isReady: async (position) => (await statusOf(urls[position]!, tls)).leader !== undefined,
     isLeader: async (position) => {
-      const { leader, member } = await statusOf(urls[position]!)
+      const { leader, member } = await statusOf(urls[position]!, tls)
       return leader !== undefined && leader === member
     },
     about: async () => ({
-      version: (await statusOf(urls[0]!)).version ?? 'unknown',
+      version: (await statusOf(urls[0]!, tls)).version ?? 'unknown',
       settings: ['three members', extra.length === 0 ? 'settings as shipped' : extra.join(' ')].join(', '),
       addresses: urls.join(','),
+      env: tlsToEnv(LOAD_TLS, tls),
     }),
     // This is 1.5 times as fast as with all members, because followers pass writes on to the leader.
     leaderAddress: (position) => urls[position]!,
@@ -98,14 +112,16 @@ interface Status {
 }
 
 /** The status of a member (etcd's gRPC gateway, `/v3/maintenance/status`); empty until it knows a leader. */
-async function statusOf(url: string): Promise<Status> {
+async function statusOf(url: string, tls: TlsFiles | undefined): Promise<Status> {
   try {
-    const response = await fetch(`${url}/v3/maintenance/status`, {
+    const response = await request(`${url}/v3/maintenance/status`, {
+      ...readTls(tls),
+      agent: false,
       method: 'POST',
       body: '{}',
       signal: AbortSignal.timeout(1_000),
     })
-    const { leader, version, header } = (await response.json()) as {
+    const { leader, version, header } = JSON.parse(response.text) as {
       leader?: string
       version?: string
       header?: { member_id?: string }

@@ -2,6 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { median } from '../measure/median.ts'
+import { makePeerTls } from '../tls.ts'
 import { PeerError } from './errors.ts'
 import { limits } from './limits.ts'
 import { LoadProgram } from './load-program.ts'
@@ -32,6 +33,7 @@ export async function measureGaps(options: {
   readonly fault: PeerFault
   readonly trials: number
   readonly clients: number
+  readonly tls: boolean
   readonly home: string
   readonly signal: AbortSignal
   readonly onTrial: (number: number, gapMs: number) => void
@@ -43,7 +45,7 @@ export async function measureGaps(options: {
   const directory = mkdtempSync(join(home, 'peers-'))
   let servers: PeerServers | undefined
   try {
-    servers = await peer.start(directory, signal)
+    servers = await peer.start(directory, signal, options.tls ? await makePeerTls(directory) : undefined)
     const gapsMs: number[] = []
     for (let number = 1; number <= options.trials; number++) {
       const gapMs = await runTrial(servers, command, options)
@@ -65,7 +67,11 @@ async function runTrial(
 ): Promise<number> {
   const { fault, clients, signal } = options
   const members = servers.members!
-  const program = await LoadProgram.open(command, { addresses: servers.addresses, work: 'writes', clients })
+  const program = await LoadProgram.open(
+    command,
+    { addresses: servers.addresses, work: 'writes', clients },
+    servers.env,
+  )
   const stop = (): void => program.close()
   signal.addEventListener('abort', stop, { once: true })
   try {

@@ -17,6 +17,8 @@ export const limits = {
   /** For the `bare` servers: the same as `gatherMs` and `gatherShare` of Tranca. */
   barePauseMs: 2,
   bareShare: 0.9,
+  /** For the largest row, and for Tranca's clients beside it. */
+  postgresConnections: 300,
   /** Length of the stored output of a failed process. */
   wordsMax: 2_000,
 } as const

@@ -4,7 +4,7 @@ import type { Readable, Writable } from 'node:stream'
 import type { Quantiles } from '../measure/histogram.ts'
 import { PeerError } from './errors.ts'
 import { limits } from './limits.ts'
-import type { PeerWork } from './peer.ts'
+import type { PeerServers, PeerWork } from './peer.ts'
 
 /** The results of the clients of another system during the recording. */
 export interface PeerReport {
@@ -29,8 +29,9 @@ export class LoadProgram {
   static async open(
     command: readonly string[],
     job: { readonly addresses: string; readonly work: PeerWork | 'writes'; readonly clients: number },
+    env?: PeerServers['env'],
   ): Promise<LoadProgram> {
-    const program = new LoadProgram([...command, job.addresses, job.work, String(job.clients)])
+    const program = new LoadProgram([...command, job.addresses, job.work, String(job.clients)], env)
     try {
       await program.#line(limits.openTimeoutMs)
       return program
@@ -40,9 +41,13 @@ export class LoadProgram {
     }
   }
 
-  private constructor(command: readonly string[]) {
+  private constructor(command: readonly string[], env: PeerServers['env']) {
     const [program, ...args] = command
-    this.#child = spawn(program!, args, { stdio: ['pipe', 'pipe', 'pipe'], detached: true })
+    this.#child = spawn(program!, args, {
+      env: { ...process.env, ...env },
+      stdio: ['pipe', 'pipe', 'pipe'],
+      detached: true,
+    })
     this.#lines = createInterface({ input: this.#child.stdout })[Symbol.asyncIterator]()
     this.#child.stderr.on('data', (data: Buffer) => {
       this.#words = `${this.#words}${data}`.slice(-limits.wordsMax)

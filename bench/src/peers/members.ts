@@ -11,7 +11,7 @@ export async function openMembers(options: {
   readonly isReady: (position: number) => Promise<boolean>
   readonly isLeader: (position: number) => Promise<boolean>
   /** Asked when all serve. */
-  readonly about: () => Promise<Pick<PeerServers, 'version' | 'settings' | 'addresses'>>
+  readonly about: () => Promise<Pick<PeerServers, 'version' | 'settings' | 'addresses' | 'env'>>
   /** The address of the leader, if clients are faster with it alone. */
   readonly leaderAddress?: (position: number) => string
   readonly signal: AbortSignal

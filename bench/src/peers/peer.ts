@@ -1,11 +1,23 @@
+import type { ClientConfig } from 'pg'
+import type { TlsFiles } from '../tls.ts'
 import type { PeerServer } from './server.ts'
 
 /** The systems that can be compared with Tranca. */
-export const peerNames = ['etcd', 'zookeeper', 'redis', 'bare'] as const
+export const peerNames = ['postgres', 'etcd', 'zookeeper', 'redis', 'bare'] as const
 export type PeerName = (typeof peerNames)[number]
 
 /** Works that are compared. */
-export type PeerWork = 'lock' | 'sequence' | 'hand-over'
+export type PeerWork =
+  | 'lock'
+  | 'advisory'
+  | 'sequence'
+  | 'gapless'
+  | 'document'
+  | 'document-20ms'
+  | 'hand-over'
+
+/** The prefix of the variables in which a load program finds its files for TLS. */
+export const LOAD_TLS = 'LOAD'
 
 /** Peers that have a failover; `etcd-tuned`: heartbeats of 20 ms, elections after 200 ms. */
 export const drilledNames = ['etcd', 'etcd-tuned', 'zookeeper'] as const
@@ -21,7 +33,7 @@ export interface Peer {
   /** Builds the load program if it is older than its source; returns the command that starts it. */
   readonly build: (directory: string, signal: AbortSignal) => Promise<readonly string[]>
   /** Starts its servers with their data in `directory`. */
-  readonly start: (directory: string, signal: AbortSignal) => Promise<PeerServers>
+  readonly start: (directory: string, signal: AbortSignal, tls?: TlsFiles) => Promise<PeerServers>
 }
 
 /** The running servers of a peer. */
@@ -32,6 +44,10 @@ export interface PeerServers {
   readonly addresses: string
   /** The addresses with which its clients are fastest. */
   readonly fastAddresses: (signal: AbortSignal) => Promise<string>
+  /** The variables of its load program. */
+  readonly env?: Readonly<Record<string, string>>
+  /** Where Tranca's clients write their documents. */
+  readonly database?: ClientConfig
   readonly pids: () => readonly number[]
   /** Absent if there is only one server. */
   readonly members?: PeerMembers

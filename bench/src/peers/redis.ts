@@ -1,9 +1,10 @@
 import { join } from 'node:path'
 import { choosePorts } from '@tranca/dev-cluster'
+import { tlsToEnv } from '../tls.ts'
 import { runCommand } from './command.ts'
 import { limits } from './limits.ts'
 import { isBuilt, sourceOf } from './load-source.ts'
-import type { Peer } from './peer.ts'
+import { LOAD_TLS, type Peer } from './peer.ts'
 import { answersOn } from './probe.ts'
 import { PeerServer } from './server.ts'
 
@@ -22,16 +23,22 @@ export const redis: Peer = {
     const source = sourceOf('redis/load.c')
     const program = join(directory, 'redis-load')
     if (!isBuilt(program, source)) {
-      const command = ['cc', '-O2', '-Wall', '-o', program, source, '-lhiredis']
+      const command = ['cc', '-O2', '-Wall', '-o', program, source, '-lhiredis', '-lssl']
       await runCommand(command, { timeoutMs: limits.buildTimeoutMs, signal })
     }
     return [program]
   },
-  start: async (directory, signal) => {
+  start: async (directory, signal, tls) => {
     const [ports] = await choosePorts('free', 1)
     const port = ports!.client
     const options = {
-      port: String(port),
+      port: tls ? '0' : String(port),
+      ...(tls && {
+        'tls-port': String(port),
+        'tls-cert-file': tls.cert,
+        'tls-key-file': tls.key,
+        'tls-ca-cert-file': tls.ca,
+      }),
       bind: '127.0.0.1',
       dir: directory,
       appendonly: 'yes',
@@ -46,17 +53,18 @@ export const redis: Peer = {
       logFile: join(directory, 'redis.log'),
     })
     try {
-      await server.whenReady(async () => (await answersOn(port, 'PING\r\n')).startsWith('+PONG'), signal)
+      await server.whenReady(async () => (await answersOn(port, 'PING\r\n', tls)).startsWith('+PONG'), signal)
     } catch (error) {
       await server.kill()
       throw error
     }
-    const printed = await answersOn(port, 'INFO server\r\n')
+    const printed = await answersOn(port, 'INFO server\r\n', tls)
     return {
       version: /redis_version:(\S+)/.exec(printed)?.[1] ?? 'unknown',
       settings: 'one server, appendfsync always',
       addresses: `127.0.0.1:${port}`,
       fastAddresses: async () => `127.0.0.1:${port}`,
+      env: tlsToEnv(LOAD_TLS, tls),
       pids: () => [server.pid!],
       close: () => server.kill(),
     }

@@ -1,4 +1,5 @@
-import type { PeerWork } from './peer.ts'
+import type { PeerName, PeerWork } from './peer.ts'
+import { peers } from './peers.ts'
 
 /** One work that is measured in turns with Tranca and the other systems. */
 export interface PeerRow {
@@ -11,17 +12,30 @@ export interface PeerRow {
 
 const titles = {
   lock: 'lock pairs',
+  advisory: 'lock pairs, advisory',
   sequence: 'sequence steps',
+  gapless: 'gapless numbers',
+  document: 'documents',
+  'document-20ms': 'documents, 20 ms of work',
   'hand-over': 'hand-over of one lock',
 } as const satisfies Record<PeerWork, string>
 
 const counts = {
   lock: [1, 64, 256],
+  advisory: [64],
   sequence: [1, 64],
+  gapless: [1, 64],
+  document: [1, 64],
+  'document-20ms': [1, 64],
   'hand-over': [16],
 } as const satisfies Record<PeerWork, readonly number[]>
 
 /** In the order in which they are measured. */
-export const peerRows: readonly PeerRow[] = (['lock', 'sequence', 'hand-over'] as const).flatMap((work) =>
+export const peerRows: readonly PeerRow[] = (Object.keys(counts) as PeerWork[]).flatMap((work) =>
   counts[work].map((clients) => ({ id: `${work}/${clients}`, title: titles[work], work, clients })),
 )
+
+/** The rows that at least one of these peers can do. */
+export function rowsFor(names: readonly PeerName[]): PeerRow[] {
+  return peerRows.filter(({ work }) => names.some((name) => peers[name].works[work] !== undefined))
+}

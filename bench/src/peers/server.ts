@@ -17,6 +17,7 @@ export class PeerServer {
     readonly command: readonly string[]
     readonly directory: string
     readonly logFile: string
+    readonly env?: Readonly<Record<string, string>>
   }) {
     const [program, ...args] = options.command
     this.name = options.name
@@ -25,6 +26,7 @@ export class PeerServer {
     // It has its own process group, because Ctrl-C goes to the benchmark, which then ends the servers.
     this.#child = spawn(program!, args, {
       cwd: options.directory,
+      env: { ...process.env, ...options.env },
       stdio: ['ignore', log, log],
       detached: true,
     })

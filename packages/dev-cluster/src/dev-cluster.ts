@@ -281,7 +281,6 @@ export class DevCluster {
 
   async #close(): Promise<void> {
     try {
-      await this.#asker.close()
       await Promise.all(this.#members.map((member) => this.stop(member.name)))
     } finally {
       this.#lock.release()

@@ -14,7 +14,7 @@
  * await cluster.close()
  * ```
  */
-export type { DevTls } from './certificates.ts'
+export { DevCertificates, type DevTls } from './certificates.ts'
 export {
   type DevCluster,
   type DevClusterOptions,

@@ -8,7 +8,7 @@ export interface ProcessEnd {
 }
 
 /** The command line that ships: it is found where it is installed, for it knows this package, and not the other way. */
-const BIN = fileURLToPath(import.meta.resolve('tranca/bin'))
+const ownBin = (): string => fileURLToPath(import.meta.resolve('tranca/bin'))
 
 /**
  * One member's operating-system process: `tranca node start --config FILE`, its log appended to a file.
@@ -31,7 +31,7 @@ export class MemberProcess {
     logFile: string,
     options: { readonly behind?: readonly string[] | undefined; readonly bin?: string | undefined } = {},
   ) {
-    const { behind = [], bin = BIN } = options
+    const { behind = [], bin = ownBin() } = options
     this.#logFile = logFile
     const log = openSync(logFile, 'a')
     try {

@@ -14,6 +14,8 @@ export class MemberAsker {
 
   constructor(addresses: readonly string[], options: Pick<AdminOptions, 'tls'>) {
     this.#admin = openAdmin(addresses, options)
+    // `ask` makes its own connection. The one to the leader would only add handshakes to each failover.
+    void this.#admin.close()
   }
 
   /** `undefined` if the member does not answer in this time. */
@@ -30,9 +32,5 @@ export class MemberAsker {
       if (error instanceof TrancaError) return undefined
       throw error
     }
-  }
-
-  close(): Promise<void> {
-    return this.#admin.close()
   }
 }

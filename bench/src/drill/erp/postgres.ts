@@ -7,6 +7,7 @@ import { join } from 'node:path'
 import { choosePorts } from '@tranca/dev-cluster'
 import { attachedArguments, findPrograms, runProgram, type SystemUser, userFor } from '@tranca/portal'
 import pg from 'pg'
+import { readTls, type TlsFiles } from '../../tls.ts'
 import { DrillError } from '../errors.ts'
 
 export interface PostgresAddress {
@@ -16,6 +17,13 @@ export interface PostgresAddress {
   readonly user: string
   readonly password: string
   readonly database: string
+}
+
+export interface PostgresOptions {
+  /** In place of those for drills. */
+  readonly settings?: Readonly<Record<string, string | number>>
+  /** The server's certificate. Clients still show a password. */
+  readonly tls?: TlsFiles | undefined
 }
 
 const HOST = '127.0.0.1'
@@ -33,28 +41,39 @@ export class Postgres {
   readonly #folder: string
   readonly #programs: string
   readonly #user: SystemUser
+  readonly #options: PostgresOptions
   #running: { readonly child: ChildProcess; readonly ended: Promise<unknown> } | undefined
 
-  private constructor(address: PostgresAddress, folder: string, programs: string, user: SystemUser) {
+  private constructor(address: PostgresAddress, folder: string, programs: string, options: PostgresOptions) {
     this.address = address
     this.#folder = folder
     this.#programs = programs
-    this.#user = user
+    this.#user = userFor(folder)
+    this.#options = options
   }
 
   /** Makes an empty server and starts it. @throws DrillError `CANNOT` if PostgreSQL is not installed */
-  static async open(): Promise<Postgres> {
+  static open(options: PostgresOptions = {}): Promise<Postgres> {
+    return Postgres.#open(options, undefined)
+  }
+
+  /** Starts a copy of this server, which follows it by streaming replication. */
+  openStandby(): Promise<Postgres> {
+    return Postgres.#open(this.#options, this.address)
+  }
+
+  static async #open(options: PostgresOptions, primary: PostgresAddress | undefined): Promise<Postgres> {
     const programs = findPrograms()
     if (programs === undefined) {
       throw new DrillError('CANNOT', 'PostgreSQL is not installed (Debian, Ubuntu: apt install postgresql)')
     }
     const [ports] = await choosePorts('free', 1)
-    const password = randomBytes(16).toString('hex')
+    const password = primary?.password ?? randomBytes(16).toString('hex')
     const address = { host: HOST, port: ports!.client, user: USER, password, database: 'postgres' }
     const folder = mkdtempSync(join(tmpdir(), 'tranca-postgres-'))
     try {
-      const server = new Postgres(address, folder, programs, userFor(folder))
-      await server.#makeData()
+      const server = new Postgres(address, folder, programs, options)
+      await (primary === undefined ? server.#makeData() : server.#copyData(primary))
       await server.start()
       return server
     } catch (error) {
@@ -92,6 +111,8 @@ export class Postgres {
       // Only processes fail here, never the machine: a COMMIT is safe once it is written.
       fsync: 'off',
       log_min_messages: 'log',
+      ssl: this.#options.tls ? 'on' : 'off',
+      ...this.#options.settings,
     }
     const args = attachedArguments(this.#programs, this.#data, settings)
     const child = spawn('/bin/sh', args, {
@@ -107,7 +128,7 @@ export class Postgres {
       ended.then(() => resolve(false), reject)
       child.stderr.on('data', (text: Buffer) => {
         log = (log + text).slice(-LOG_SIZE_MAX)
-        if (log.includes('ready to accept connections')) resolve(true)
+        if (/ready to accept (read.only )?connections/.test(log)) resolve(true)
       })
     })
     if (!isReady) throw new DrillError('COMMAND_FAILED', `PostgreSQL does not start: ${log.trim()}`)
@@ -146,13 +167,31 @@ export class Postgres {
   }
 
   async #makeData(): Promise<void> {
-    const passwordFile = join(this.#folder, 'password')
-    writeFileSync(passwordFile, this.address.password, { mode: 0o600 })
-    const { uid, gid } = this.#user
-    if (uid !== undefined) for (const path of [this.#folder, passwordFile]) chownSync(path, uid, gid!)
+    const passwordFile = this.#writeOwn('password', this.address.password)
     // A connection with md5 costs less than one with SCRAM, and the drills open thousands.
     const access = [`--username=${USER}`, `--pwfile=${passwordFile}`, '--auth=md5']
     const args = [`--pgdata=${this.#data}`, ...access, '--encoding=UTF8', '--locale=C', '--no-sync']
     await runProgram(join(this.#programs, 'initdb'), args, this.#user)
+    const tls = readTls(this.#options.tls)
+    if (tls === undefined) return
+    this.#writeOwn('data/server.crt', tls.cert)
+    this.#writeOwn('data/server.key', tls.key)
+  }
+
+  /** The standby uses TLS if the primary offers it. */
+  async #copyData({ host, port, user, password }: PostgresAddress): Promise<void> {
+    const passwordFile = this.#writeOwn('password', `*:*:*:*:${password}`)
+    const primary = `--dbname=host=${host} port=${port} user=${user} passfile='${passwordFile}'`
+    const args = [primary, `--pgdata=${this.#data}`, '--write-recovery-conf', '--checkpoint=fast']
+    await runProgram(join(this.#programs, 'pg_basebackup'), args, this.#user)
+  }
+
+  /** Writes a file that only the server's user reads, and returns its path. */
+  #writeOwn(name: string, text: string): string {
+    const file = join(this.#folder, name)
+    writeFileSync(file, text, { mode: 0o600 })
+    const { uid, gid } = this.#user
+    if (uid !== undefined) for (const path of [this.#folder, file]) chownSync(path, uid, gid!)
+    return file
   }
 }

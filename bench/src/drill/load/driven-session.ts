@@ -1,5 +1,6 @@
 import { RefusedError, type Session, TrancaError } from '@tranca/client'
 import { Driver, told } from '@tranca/client-kit'
+import type { TlsFiles } from '../../tls.ts'
 import { limits } from '../limits.ts'
 import { NAMESPACE } from './names.ts'
 
@@ -16,10 +17,24 @@ export class DrivenSession implements LoadSession {
     this.id = id
   }
 
-  /** @throws TrancaError if the client has no session */
-  static async open(command: string, addresses: readonly string[], client: string): Promise<DrivenSession> {
+  /** Whether the driver reads `tls` in `open`. One that does not know the question fails, or stays silent. */
+  static async takesTls(command: string): Promise<boolean> {
     const driver = new Driver(command)
-    const options = { addresses, namespace: NAMESPACE, client, ttlMs: limits.sessionTtlMs }
+    const timer = setTimeout(() => void driver.end(), limits.featuresMs)
+    const outcome = await driver.ask('features')
+    clearTimeout(timer)
+    await driver.end()
+    return outcome.kind === 'ok' && outcome.value.tls === true
+  }
+
+  /** @throws TrancaError if the client has no session */
+  static async open(
+    command: string,
+    cluster: { readonly addresses: readonly string[]; readonly tls: TlsFiles | undefined },
+    client: string,
+  ): Promise<DrivenSession> {
+    const driver = new Driver(command)
+    const options = { ...cluster, namespace: NAMESPACE, client, ttlMs: limits.sessionTtlMs }
     const opened = await driver.ask('open', options)
     const session = opened.kind === 'ok' ? opened.value.session : undefined
     if (typeof session === 'number') return new DrivenSession(driver, session)

@@ -1,13 +1,20 @@
 import { randomUUID } from 'node:crypto'
+import { Agent as HttpAgent } from 'node:http'
+import { Agent as HttpsAgent } from 'node:https'
 import { setTimeout as delay } from 'node:timers/promises'
+import { createSecureContext } from 'node:tls'
 import { RefusedError, TrancaError } from '@tranca/client'
 import { operations } from '@tranca/protocol'
 import { Random } from '@tranca/tool'
+import { request } from '../../http/request.ts'
+import { readTls, type TlsFiles } from '../../tls.ts'
 import { limits } from '../limits.ts'
 import type { LoadSession } from './driven-session.ts'
 import { NAMESPACE } from './names.ts'
 
 type Json = Readonly<Record<string, unknown>>
+
+type RequestInit = Parameters<typeof request>[1]
 
 interface Answer {
   readonly status: number
@@ -24,13 +31,15 @@ const AGAIN: ReadonlySet<number> = new Set([202, 502, 503, 504])
 export class HttpSession implements LoadSession {
   readonly id: number
   readonly #gateways: readonly string[]
+  readonly #agent: HttpAgent
   readonly #random: Random
   readonly #session: string
   readonly #timer: NodeJS.Timeout
   #turn = 0
   #isCut = false
 
-  private constructor(gateways: readonly string[], random: Random, session: string) {
+  private constructor(gateways: readonly string[], agent: HttpAgent, random: Random, session: string) {
+    this.#agent = agent
     this.#gateways = gateways
     this.#random = random
     this.#session = session
@@ -38,7 +47,16 @@ export class HttpSession implements LoadSession {
     this.#timer = setInterval(() => void this.#renew(), limits.sessionTtlMs / 4)
   }
 
-  static async open(gateways: readonly string[], client: string, seed: number): Promise<HttpSession> {
+  static async open(
+    gateways: readonly string[],
+    tls: TlsFiles | undefined,
+    client: string,
+    seed: number,
+  ): Promise<HttpSession> {
+    const secureContext = tls && createSecureContext(readTls(tls))
+    const agent = secureContext
+      ? new HttpsAgent({ keepAlive: true, secureContext })
+      : new HttpAgent({ keepAlive: true })
     const body = JSON.stringify({
       namespace: NAMESPACE,
       client,
@@ -48,9 +66,9 @@ export class HttpSession implements LoadSession {
     const headers = { 'content-type': 'application/json' }
     for (let turn = 0; ; turn++) {
       const url = `${gateways[turn % gateways.length]}/v1/sessions`
-      const answer = await ask(url, { method: 'POST', headers, body }).catch(() => undefined)
+      const answer = await ask(url, { method: 'POST', headers, body, agent }).catch(() => undefined)
       const session = answer?.body.session
-      if (typeof session === 'string') return new HttpSession(gateways, new Random(seed), session)
+      if (typeof session === 'string') return new HttpSession(gateways, agent, new Random(seed), session)
       if (turn === limits.gatewayTries) throw new TrancaError('http', `no session: ${JSON.stringify(answer)}`)
       await delay(limits.pollMs)
     }
@@ -86,7 +104,7 @@ export class HttpSession implements LoadSession {
       const hangsUp = this.#random.chance(limits.hangUpShare)
       const timeoutMs = hangsUp ? this.#random.between(0, limits.hangUpMsMax) : limits.patienceMs
       const signal = AbortSignal.timeout(Math.ceil(timeoutMs))
-      const answer = await ask(url + path, { ...init, signal }).catch(() => undefined)
+      const answer = await ask(url + path, { ...init, agent: this.#agent, signal }).catch(() => undefined)
       if (answer !== undefined && !AGAIN.has(answer.status)) return answer
       await delay(limits.pollMs)
     }
@@ -100,9 +118,8 @@ export class HttpSession implements LoadSession {
 }
 
 async function ask(url: string, init: RequestInit): Promise<Answer> {
-  const answer = await fetch(url, init)
-  const text = await answer.text()
-  return { status: answer.status, body: text === '' ? {} : (JSON.parse(text) as Json) }
+  const { status, text } = await request(url, init)
+  return { status, body: text === '' ? {} : (JSON.parse(text) as Json) }
 }
 
 /** `scope.company=01`: parts of a structure have a dot. */

@@ -1,6 +1,6 @@
 import { type ChildProcess, fork } from 'node:child_process'
 import { fileURLToPath, pathToFileURL } from 'node:url'
-import type { ConnectOptions } from '@tranca/client'
+import type { TlsFiles } from '../../tls.ts'
 import { nowMs } from '../clock.ts'
 import { DrillError } from '../errors.ts'
 import { kinds } from '../kinds.ts'
@@ -13,7 +13,7 @@ const EARLIER_CLIENT = new URL('./earlier-client.js', import.meta.url).href
 
 export interface LoadOptions {
   readonly addresses: readonly string[]
-  readonly tls?: ConnectOptions['tls']
+  readonly tls?: TlsFiles | undefined
   /** Command of a driver: see packages/testing/client-kit. */
   readonly driver?: string | undefined
   /** The file of another release's TypeScript client, which the load then uses. */

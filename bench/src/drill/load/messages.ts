@@ -1,11 +1,11 @@
-import type { ConnectOptions } from '@tranca/client'
 import type { Call, Client } from '@tranca/observe'
+import type { TlsFiles } from '../../tls.ts'
 import type { Kind } from '../kinds.ts'
 
 /** The clients of one process of the load. */
 export interface LoadPart {
   readonly addresses: readonly string[]
-  readonly tls: ConnectOptions['tls']
+  readonly tls: TlsFiles | undefined
   /** Command of a driver that stands for the library; undefined: the library itself. */
   readonly driver: string | undefined
   /** Gateways: clients speak HTTP with them; undefined: they connect to members. */

@@ -11,6 +11,7 @@ import {
   type ResultOf,
 } from '@tranca/observe'
 import { Random } from '@tranca/tool'
+import { readTls } from '../../tls.ts'
 import { classify } from '../../workload/application-server.ts'
 import { nowMs } from '../clock.ts'
 import { type Kind, kindOf } from '../kinds.ts'
@@ -49,7 +50,11 @@ export class LoadWorker {
   /** Opens all sessions, then lets all clients work. */
   async open(): Promise<void> {
     const { clients, seed } = this.#part
-    const sessions = await Promise.all(clients.map(({ number }) => this.#connect(number)))
+    const sessions: Life[] = []
+    while (sessions.length < clients.length) {
+      const next = clients.slice(sessions.length, sessions.length + limits.openedAtOnce)
+      sessions.push(...(await Promise.all(next.map(({ number }) => this.#connect(number)))))
+    }
     this.#loops = clients.map(({ number, kind }, position) =>
       this.#work(number, kind, sessions[position]!, new Random(seed + number)),
     )
@@ -138,12 +143,12 @@ export class LoadWorker {
     const name = `c${number}`
     const { addresses, tls, driver, http, seed } = this.#part
     const session = await (driver !== undefined
-      ? DrivenSession.open(driver, http ?? addresses, name)
+      ? DrivenSession.open(driver, { addresses: http ?? addresses, tls }, name)
       : http !== undefined
-        ? HttpSession.open(http, name, seed + number)
+        ? HttpSession.open(http, tls, name, seed + number)
         : connect({
             addresses,
-            tls,
+            tls: readTls(tls),
             namespace: NAMESPACE,
             client: name,
             ttlMs: limits.sessionTtlMs,

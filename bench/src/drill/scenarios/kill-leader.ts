@@ -6,6 +6,7 @@ export const killLeader: PlainScenario = {
   needs: 'processes',
   async run(trial) {
     const { system } = trial
+    await system.whenStoodBy?.()
     const leader = await system.leader()
     await trial.fault(`${leader} killed`, () => system.kill(leader))
     await trial.mend(`${leader} started`, () => system.start(leader))

@@ -1,4 +1,5 @@
 import { connect, type Session } from '@tranca/client'
+import { readTls } from '../../tls.ts'
 import { limits } from '../limits.ts'
 import type { FillCommand } from './stock.ts'
 
@@ -65,7 +66,10 @@ async function fillSessions(command: FillCommand): Promise<void> {
   // Otherwise it would first ask the other members, one after the other.
   const addresses = first.leader?.address ?? command.addresses
   const others = Array.from({ length: to - from - 1 })
-  await atOnce(others, limits.openedAtOnce, () => connect({ addresses, namespace, client: 'idle', ttlMs }))
+  const tls = readTls(command.tls)
+  await atOnce(others, limits.openedAtOnce, () =>
+    connect({ addresses, tls, namespace, client: 'idle', ttlMs }),
+  )
 }
 
 /** The largest possible commands: they acquire and release locks with many long names. */
@@ -86,8 +90,11 @@ async function fillLog(command: FillCommand): Promise<void> {
   await session.close()
 }
 
-function open({ addresses, namespace }: FillCommand, ttlMs: number = limits.sessionTtlMs): Promise<Session> {
-  return connect({ addresses, namespace, client: 'filler', ttlMs })
+function open(
+  { addresses, tls, namespace }: FillCommand,
+  ttlMs: number = limits.sessionTtlMs,
+): Promise<Session> {
+  return connect({ addresses, tls: readTls(tls), namespace, client: 'filler', ttlMs })
 }
 
 /** Does `work` for each element of the list, for several elements at a time. */

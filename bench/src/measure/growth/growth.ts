@@ -71,8 +71,8 @@ export async function measureGrowth(options: GrowthOptions): Promise<void> {
       const startedMs = performance.now()
       if (count > 0) {
         onEvent(`${stock}/${count}`)
-        const { addresses } = target
-        await fill(filler, { stock, addresses, namespace: NAMESPACE, from, to: count })
+        const { addresses, tls } = target
+        await fill(filler, { stock, addresses, tls, namespace: NAMESPACE, from, to: count })
       }
       const madeSeconds = (performance.now() - startedMs) / 1_000
       const row = await look(pids, options, { count, madeSeconds, base })

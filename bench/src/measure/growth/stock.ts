@@ -1,3 +1,5 @@
+import type { TlsFiles } from '../../tls.ts'
+
 /** The objects with which a cluster is filled, to measure their cost while nobody uses them. */
 export const stockKinds = ['locks-held', 'sessions-idle', 'sequences-kept'] as const
 export type StockKind = (typeof stockKinds)[number]
@@ -9,6 +11,7 @@ export type StockKind = (typeof stockKinds)[number]
 export interface FillCommand {
   readonly stock: StockKind | 'log-bytes'
   readonly addresses: readonly string[]
+  readonly tls: TlsFiles | undefined
   readonly namespace: string
   readonly from: number
   readonly to: number

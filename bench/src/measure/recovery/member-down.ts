@@ -52,8 +52,8 @@ export async function measureMemberDown(options: MemberDownOptions): Promise<voi
   const { target, mib, locks, warmUpSeconds, signal, onEvent, onRow } = options
   const filler = new Filler()
   try {
-    const { addresses } = target
-    await filler.fill({ stock: 'locks-held', addresses, namespace: NAMESPACE, from: 0, to: locks })
+    const { addresses, tls } = target
+    await filler.fill({ stock: 'locks-held', addresses, tls, namespace: NAMESPACE, from: 0, to: locks })
     if (warmUpSeconds !== undefined) await probe({ ...options, warmSeconds: warmUpSeconds })
     for (const missedMib of mib) {
       signal.throwIfAborted()
@@ -67,29 +67,36 @@ export async function measureMemberDown(options: MemberDownOptions): Promise<voi
 
 async function outage(options: MemberDownOptions, filler: Filler, missedMib: number): Promise<MemberDownRow> {
   const { target, signal } = options
-  const { cluster, addresses } = target
-  const admin = openAdmin(addresses)
+  const { cluster, addresses, tls } = target
+  const admin = openAdmin(addresses, cluster.network)
   const leader = await cluster.leader({ signal })
   const follower = cluster.members.find(({ name }) => name !== leader.name)!
   const rss = new Peak(() => rssBytesOf(leader.pid))
   try {
     const before = await probe(options)
     const leaderBytesBefore = rssBytesOf(leader.pid)
-    const sentBefore = (await metricOf(leader.admin, SNAPSHOTS)) ?? 0
+    const sentBefore = (await metricOf(leader.admin, SNAPSHOTS, tls)) ?? 0
     await cluster.kill(follower.name)
     const { lastIndex } = await leaderStatus(admin, leader)
     rss.start()
-    await filler.fill({ stock: 'log-bytes', addresses, namespace: NAMESPACE, from: 0, to: missedMib * MIB })
+    await filler.fill({
+      stock: 'log-bytes',
+      addresses,
+      tls,
+      namespace: NAMESPACE,
+      from: 0,
+      to: missedMib * MIB,
+    })
     const down = await probe(options)
     const missedEntries = (await leaderStatus(admin, leader)).lastIndex - lastIndex
-    const leaderLogBytes = await metricOf(leader.admin, 'tranca_log_size_bytes')
+    const leaderLogBytes = await metricOf(leader.admin, 'tranca_log_size_bytes', tls)
     const startedMs = performance.now()
     await cluster.restart(follower.name)
     const [back, backSeconds] = await Promise.all([
       probe(options),
       untilLevel(admin, leader, follower.id, signal).then(() => (performance.now() - startedMs) / 1_000),
     ])
-    const sent = ((await metricOf(leader.admin, SNAPSHOTS)) ?? 0) - sentBefore
+    const sent = ((await metricOf(leader.admin, SNAPSHOTS, tls)) ?? 0) - sentBefore
     const by = sent > 0 ? 'snapshot' : 'log'
     const measured = { before, down, back, leaderBytesBefore, leaderBytesMax: rss.stop(), leaderLogBytes }
     return { id: `member-down/${missedMib}`, missedMib, missedEntries, by, ...measured, backSeconds }

@@ -1,5 +1,5 @@
 import { openAdmin } from '@tranca/client'
-import { NAMESPACE, type OwnTarget, startTarget } from '../cluster.ts'
+import { NAMESPACE, type OwnTarget, type Protection, startTarget } from '../cluster.ts'
 import { Filler } from '../growth/filler.ts'
 import { limits } from '../limits.ts'
 import { metricOf } from '../nodes.ts'
@@ -19,7 +19,7 @@ export interface StartRow {
   readonly joinSeconds: number | undefined
 }
 
-interface RestartOptions {
+interface RestartOptions extends Protection {
   readonly home: string
   readonly signal: AbortSignal
 }
@@ -29,13 +29,14 @@ const MIB = 1024 * 1024
 const NEVER = { entries: 1_000_000, size: 1 << 30, keepSize: 1 << 30 } as const
 
 /** Against the size of the log: no checkpoint is made meanwhile. */
-export async function measureStartByLog(mib: number, { home, signal }: RestartOptions): Promise<StartRow> {
-  const target = await startTarget({ home, isLicensed: false, signal, members: 1, checkpoint: NEVER })
+export async function measureStartByLog(mib: number, options: RestartOptions): Promise<StartRow> {
+  const { signal } = options
+  const target = await startTarget({ ...options, isLicensed: false, members: 1, checkpoint: NEVER })
   const filler = new Filler()
   try {
-    const { addresses } = target
+    const { addresses, tls } = target
     if (mib > 0) {
-      await filler.fill({ stock: 'log-bytes', addresses, namespace: NAMESPACE, from: 0, to: mib * MIB })
+      await filler.fill({ stock: 'log-bytes', addresses, tls, namespace: NAMESPACE, from: 0, to: mib * MIB })
     }
     return { id: `start-log/${mib}`, size: mib, ...(await crash(target, signal)), joinSeconds: undefined }
   } finally {
@@ -45,16 +46,14 @@ export async function measureStartByLog(mib: number, { home, signal }: RestartOp
 }
 
 /** Against the size of the state, with checkpoints as shipped; then a member joins. */
-export async function measureStartByState(
-  locks: number,
-  { home, signal }: RestartOptions,
-): Promise<StartRow> {
-  const target = await startTarget({ home, isLicensed: false, signal, members: 1 })
+export async function measureStartByState(locks: number, options: RestartOptions): Promise<StartRow> {
+  const { signal } = options
+  const target = await startTarget({ ...options, isLicensed: false, members: 1 })
   const filler = new Filler()
   try {
-    const { addresses } = target
+    const { addresses, tls } = target
     if (locks > 0) {
-      await filler.fill({ stock: 'locks-held', addresses, namespace: NAMESPACE, from: 0, to: locks })
+      await filler.fill({ stock: 'locks-held', addresses, tls, namespace: NAMESPACE, from: 0, to: locks })
     }
     const crashed = await crash(target, signal)
     const joinSeconds = await join(target, signal)
@@ -66,15 +65,15 @@ export async function measureStartByState(
 }
 
 async function crash(
-  { cluster }: OwnTarget,
+  { cluster, tls }: OwnTarget,
   signal: AbortSignal,
 ): Promise<Pick<StartRow, 'startSeconds' | 'entries' | 'logBytes'>> {
   const [member] = cluster.members
   const { name, admin: metrics, client } = member!
-  const admin = openAdmin([client])
+  const admin = openAdmin([client], cluster.network)
   try {
     const { lastIndex } = await leaderStatus(admin, { client })
-    const logBytes = await metricOf(metrics, 'tranca_log_size_bytes')
+    const logBytes = await metricOf(metrics, 'tranca_log_size_bytes', tls)
     await cluster.kill(name)
     const startedMs = performance.now()
     await cluster.restart(name)
@@ -87,7 +86,7 @@ async function crash(
 
 async function join({ cluster, addresses }: OwnTarget, signal: AbortSignal): Promise<number> {
   const [first] = cluster.members
-  const admin = openAdmin(addresses)
+  const admin = openAdmin(addresses, cluster.network)
   try {
     const { id, name, client, peer } = await cluster.addMember()
     const startedMs = performance.now()

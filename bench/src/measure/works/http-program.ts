@@ -1,5 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import { connect, type Socket } from 'node:net'
+import { connect as connectTls } from 'node:tls'
+import { readTls, type TlsFiles } from '../../tls.ts'
 
 export type Json = Readonly<Record<string, unknown>>
 
@@ -14,18 +16,20 @@ export class HttpProgram {
   #text = ''
   #settle: { readonly resolve: (answer: Json) => void; readonly reject: (error: Error) => void } | undefined
 
-  constructor(url: string) {
-    const { hostname, port, host } = new URL(url)
+  constructor(url: string, tls: TlsFiles | undefined) {
+    const { hostname, port, host, protocol } = new URL(url)
     this.#host = host
-    this.#socket = connect({ host: hostname, port: Number(port), noDelay: true })
+    const address = { host: hostname, port: Number(port) }
+    this.#socket = protocol === 'https:' ? connectTls({ ...address, ...readTls(tls) }) : connect(address)
+    this.#socket.setNoDelay(true)
     this.#socket.setEncoding('latin1').on('data', (more: string) => this.#read(more))
     this.#socket.on('error', (error) => this.#fail(error))
     this.#socket.on('close', () => this.#fail(new Error(`${url} closed the connection`)))
   }
 
   /** With a session of its own. */
-  static async open(url: string, fields: Json): Promise<HttpProgram> {
-    const program = new HttpProgram(url)
+  static async open(url: string, tls: TlsFiles | undefined, fields: Json): Promise<HttpProgram> {
+    const program = new HttpProgram(url, tls)
     const { session } = await program.post('/v1/sessions', fields)
     program.#session = `tranca-session: ${session}\r\n`
     return program

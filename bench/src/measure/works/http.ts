@@ -6,7 +6,7 @@ import type { Work, WorkClient, WorkContext } from './work.ts'
 
 function open({ index }: WorkClient, { http, namespace }: WorkContext): Promise<HttpProgram> {
   const client = `bench-http-${index}`
-  return HttpProgram.open(http!.gateway, { namespace, client, ttlMs: limits.sessionTtlMs })
+  return HttpProgram.open(http!.gateway, http!.tls, { namespace, client, ttlMs: limits.sessionTtlMs })
 }
 
 /** As `lock`. */
@@ -69,7 +69,7 @@ function posting(urlOf: (http: HttpPlaces) => string | undefined, path: string, 
     client: (_client, { meter, http }) => {
       const url = urlOf(http!)
       if (url === undefined) throw new Error('this server was not started')
-      const program = new HttpProgram(url)
+      const program = new HttpProgram(url, http!.tls)
       return async () => {
         const sinceMs = meter.now()
         await program.post(path, fields)

@@ -1,4 +1,5 @@
 import type { WorkName } from '../job.ts'
+import { documents } from './document.ts'
 import { handOver } from './hand-over.ts'
 import { httpEtcd, httpFixed, httpGate, httpLock, httpSequence, httpStateless } from './http.ts'
 import { license, licenseHot, stateless } from './license.ts'
@@ -13,6 +14,8 @@ export const works: Readonly<Record<WorkName, () => Work>> = {
   lock: () => lock,
   sequence: () => sequence,
   gapless: () => gapless,
+  document: () => documents('document'),
+  'document-20ms': () => documents('document-20ms'),
   read: () => read,
   hundred: () => hundred,
   'hand-over': handOver,

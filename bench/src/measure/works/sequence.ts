@@ -1,14 +1,18 @@
-import type { Owner } from '@tranca/client'
+import type { Owner, Sequence } from '@tranca/client'
 import type { Work, WorkClient } from './work.ts'
 
 const digits = { digits: 'decimal', width: 12, start: '000000000001' } as const
 const scope = { company: '01', branch: '0101' } as const
 
-async function define(clients: readonly WorkClient[], name: string, kind: 'fast' | 'gapless'): Promise<void> {
+export async function define(
+  clients: readonly WorkClient[],
+  name: string,
+  kind: 'fast' | 'gapless',
+): Promise<void> {
   await clients[0]?.owner.sequence(name, scope).define({ ...digits, kind })
 }
 
-const numbers = (owner: Owner, name: string) => owner.sequence(name, scope)
+export const numbers = (owner: Owner, name: string): Sequence => owner.sequence(name, scope)
 
 /** The next number of one sequence that all clients share. */
 export const sequence: Work = {

@@ -1,4 +1,5 @@
 import type { Owner, Session } from '@tranca/client'
+import type { ClientConfig } from 'pg'
 import type { HttpPlaces } from '../../http/places.ts'
 import type { Meter } from '../meter.ts'
 
@@ -17,6 +18,8 @@ export interface WorkContext {
   readonly namespace: string
   /** For works over HTTP. */
   readonly http: HttpPlaces | undefined
+  /** For documents. */
+  readonly database: ClientConfig | undefined
   /** Becomes true when the run ends. Clients that hold something then release it. */
   readonly isStopping: () => boolean
 }
@@ -31,4 +34,6 @@ export interface Work {
   readonly prepare?: (clients: readonly WorkClient[]) => Promise<void>
   /** Called once for each client, after `prepare`. */
   readonly client: (client: WorkClient, context: WorkContext) => Operate | Promise<Operate>
+  /** Called after the sessions are closed. */
+  readonly close?: () => Promise<void>
 }

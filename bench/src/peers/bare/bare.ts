@@ -1,8 +1,9 @@
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { choosePorts } from '@tranca/dev-cluster'
+import { tlsToEnv } from '../../tls.ts'
 import { limits } from '../limits.ts'
-import type { Peer } from '../peer.ts'
+import { LOAD_TLS, type Peer } from '../peer.ts'
 import { answersOn } from '../probe.ts'
 import { PeerServer } from '../server.ts'
 import { frameOf, REQUEST_SIZE } from './frames.ts'
@@ -23,7 +24,8 @@ export const bare: Peer = {
     sequence: 'one such request',
   },
   build: async () => [process.execPath, programOf('load-main.js')],
-  start: async (directory, signal) => {
+  start: async (directory, signal, tls) => {
+    const env = tlsToEnv(LOAD_TLS, tls)
     const ports = (await choosePorts('free', 3)).map(({ client }) => client)
     const servers: PeerServer[] = []
     const close = async (): Promise<void> => {
@@ -37,10 +39,11 @@ export const bare: Peer = {
         name,
         command: [process.execPath, programOf('server-main.js'), ...args.map(String)],
         directory,
+        env,
         logFile: join(directory, `${name}.log`),
       })
       servers.push(server)
-      await server.whenReady(async () => (await answersOn(ports[position]!, question)) !== '', signal)
+      await server.whenReady(async () => (await answersOn(ports[position]!, question, tls)) !== '', signal)
     }
     try {
       for (const position of [1, 2]) await begin(position, frameOf([]), [])
@@ -55,6 +58,7 @@ export const bare: Peer = {
       settings: `three processes, O_DSYNC, pauses of at most ${limits.barePauseMs} ms`,
       addresses: `127.0.0.1:${ports[0]}`,
       fastAddresses: async () => `127.0.0.1:${ports[0]}`,
+      env,
       pids: () => servers.flatMap(({ pid }) => pid ?? []),
       close,
     }

@@ -36,16 +36,26 @@ export function pythonProgram(folder: string): Program {
   return { command: [PYTHON, join(sources, 'worker.py')], env }
 }
 
-/** Compiles the client and its worker into the folder. */
-export async function javaProgram(folder: string, signal: AbortSignal): Promise<Program> {
+/** Compiles the client and its worker, or another main class, into the folder. */
+export async function javaProgram(
+  folder: string,
+  signal: AbortSignal,
+  main = { source: join(sources, 'Worker.java'), name: 'Worker', library: JDBC },
+): Promise<Program> {
   const client = join(root, 'packages/client-java/src/main')
   const classes = join(folder, 'java')
   const strict = ['--release', '11', '-Xlint:all,-try', '-Werror', '-encoding', 'UTF-8']
-  const files = [...filesIn(join(client, 'java/tranca')), join(sources, 'Worker.java')]
+  const files = [...filesIn(join(client, 'java/tranca')), main.source]
   const quick = QUICK_JAVA.map((option) => `-J${option}`)
-  await compile(['javac', ...quick, ...strict, '-cp', JDBC, '-d', classes, ...files], signal)
+  await compile(['javac', ...quick, ...strict, '-cp', main.library, '-d', classes, ...files], signal)
   return {
-    command: ['java', ...QUICK_JAVA, '-cp', `${classes}:${join(client, 'resources')}:${JDBC}`, 'Worker'],
+    command: [
+      'java',
+      ...QUICK_JAVA,
+      '-cp',
+      `${classes}:${join(client, 'resources')}:${main.library}`,
+      main.name,
+    ],
   }
 }
 

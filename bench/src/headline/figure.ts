@@ -1,0 +1,21 @@
+/** One row of the headline table. */
+export interface Figure {
+  readonly title: string
+  readonly unit: 'ms' | 'MiB' | 'a second'
+  readonly value: number
+  /** What it is compared with, in the same run. */
+  readonly beside: { readonly name: string; readonly value: number }
+}
+
+export interface PartOptions {
+  /** The directory for clusters and built programs. */
+  readonly home: string
+  readonly signal: AbortSignal
+  readonly onEvent: (text: string) => void
+}
+
+/** Rows that belong together. `measure` leaves no process behind. */
+export interface Part {
+  readonly title: string
+  readonly measure: (options: PartOptions) => Promise<Figure[]>
+}

@@ -1,0 +1,56 @@
+import { mkdirSync } from 'node:fs'
+import { UsageError } from '@tranca/tool'
+import { buildRelease, releases } from '../drill/earlier-build.ts'
+import { type Machine, thisMachine } from '../measure/machine.ts'
+import { installPackages } from '../peers/install.ts'
+import { failover, rollingRestart } from './failover.ts'
+import type { Figure, PartOptions } from './figure.ts'
+import { checkQuiet, whileQuiet } from './quiet.ts'
+import { start } from './start.ts'
+import { throughput } from './throughput.ts'
+
+export interface HeadlineResult {
+  readonly format: 1
+  readonly name: 'tranca-headline'
+  readonly startedAt: string
+  readonly elapsedSeconds: number
+  readonly machine: Machine
+  readonly parts: readonly {
+    readonly title: string
+    readonly figures: readonly Figure[]
+    /** The share of one core that other programs used meanwhile. */
+    readonly others: number
+  }[]
+}
+
+/** The start comes first, because it leaves the code cache that the packages bring. */
+const parts = [start, failover, rollingRestart, throughput]
+
+/** @throws BusyError */
+export async function runHeadline(options: PartOptions): Promise<HeadlineResult> {
+  const { home, signal, onEvent } = options
+  if (process.platform !== 'linux')
+    throw new UsageError(`--headline: this is ${process.platform}, expected Linux`)
+  await checkQuiet(signal)
+  onEvent('installing and building what is missing')
+  mkdirSync(home, { recursive: true })
+  await installPackages(['postgres', 'etcd', 'clients'], signal)
+  await buildRelease(releases.last)
+  const machine = thisMachine()
+  const startedAt = new Date()
+  const measured: HeadlineResult['parts'][number][] = []
+  for (const { title, measure } of parts) {
+    onEvent(title)
+    const { value: figures, others } = await whileQuiet(`during "${title}"`, () => measure(options))
+    measured.push({ title, figures, others })
+  }
+  const elapsedSeconds = (Date.now() - startedAt.getTime()) / 1_000
+  return {
+    format: 1,
+    name: 'tranca-headline',
+    startedAt: startedAt.toISOString(),
+    elapsedSeconds,
+    machine,
+    parts: measured,
+  }
+}

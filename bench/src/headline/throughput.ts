@@ -1,0 +1,49 @@
+import { startTarget } from '../measure/cluster.ts'
+import { median } from '../measure/median.ts'
+import { comparePeers } from '../peers/compare.ts'
+import type { PeerName } from '../peers/peer.ts'
+import type { PeerRowResult, SideRound } from '../peers/result.ts'
+import { peerRows } from '../peers/rows.ts'
+import type { Figure, Part } from './figure.ts'
+
+const ROWS = ['lock/64', 'lock/256', 'document/64', 'document-20ms/64']
+
+const perSecond = (rounds: readonly SideRound[]): number => median(rounds.map((round) => round.perSecond))
+
+function figureOf(peer: PeerName, { title, work, clients, ours, theirs }: PeerRowResult): Figure {
+  const name = peer !== 'postgres' ? peer : work === 'lock' ? 'lock table' : 'counter row'
+  return {
+    title: `${title}, ${clients}`,
+    unit: 'a second',
+    value: perSecond(ours),
+    beside: { name, value: perSecond(theirs) },
+  }
+}
+
+export const throughput: Part = {
+  title: 'Work, and the number of clients',
+  async measure(options) {
+    const target = await startTarget({ home: options.home, isLicensed: false, signal: options.signal })
+    const failures: string[] = []
+    try {
+      const peers = await comparePeers({
+        ...options,
+        target,
+        names: ['etcd', 'bare', 'postgres'],
+        rows: peerRows.filter(({ id }) => ROWS.includes(id)),
+        seconds: 1,
+        warmSeconds: 0.4,
+        loadProcesses: 2,
+        onFailure: (id, _title, reason) => failures.push(`${id}: ${reason}`),
+      })
+      if (failures.length > 0) throw new Error(failures.join('; '))
+      return ROWS.flatMap((id) =>
+        peers.flatMap(({ name, rows }) =>
+          rows.filter((row) => row.id === id).map((row) => figureOf(name, row)),
+        ),
+      )
+    } finally {
+      await target.close()
+    }
+  },
+}

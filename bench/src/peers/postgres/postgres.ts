@@ -1,0 +1,69 @@
+import { setTimeout as delay } from 'node:timers/promises'
+import { fileURLToPath } from 'node:url'
+import { Postgres } from '../../drill/erp/postgres.ts'
+import { readTls } from '../../tls.ts'
+import { PeerError } from '../errors.ts'
+import { limits } from '../limits.ts'
+import type { Peer } from '../peer.ts'
+import { CREATE_DOCUMENTS } from './documents.ts'
+
+const TABLES = `CREATE TABLE counter (name text PRIMARY KEY, value bigint NOT NULL);
+  INSERT INTO counter VALUES ('invoice', 0);
+  CREATE TABLE locks (name text PRIMARY KEY, owner text NOT NULL);
+  ${CREATE_DOCUMENTS}`
+
+const settings = { fsync: 'on', synchronous_standby_names: '*', max_connections: limits.postgresConnections }
+
+/** What an ERP team would pick: its database. A COMMIT waits until the primary and one standby have it on disk. */
+export const postgres: Peer = {
+  name: 'postgres',
+  needsPackages: true,
+  works: {
+    lock: 'INSERT into a lock table, and DELETE; nothing frees the lock of a dead client',
+    advisory:
+      'an advisory lock and its release; they are only in the memory of the primary, so no failover keeps them',
+    gapless: 'one UPDATE of a counter row, committed at once',
+    document: 'BEGIN, UPDATE of a counter row, INSERT, COMMIT; Tranca writes to the same database',
+    'document-20ms': 'the same, with 20 ms between the number and the INSERT',
+  },
+  build: async () => [process.execPath, fileURLToPath(new URL('load-main.js', import.meta.url))],
+  start: async (_directory, signal, tls) => {
+    const primary = await Postgres.open({ settings, tls })
+    let standby: Postgres | undefined
+    const close = async (): Promise<void> => {
+      await standby?.close()
+      await primary.close()
+    }
+    try {
+      standby = await primary.openStandby()
+      await untilSynchronous(primary, signal)
+      await primary.query(TABLES)
+      const [shown] = await primary.query<{ server_version: string }>('SHOW server_version')
+      const database = { ...primary.address, ...(tls && { ssl: { ca: readTls(tls)!.ca } }) }
+      const addresses = `${database.host}:${database.port}`
+      return {
+        version: shown!.server_version.split(' ')[0]!,
+        settings: 'a primary and a synchronous standby',
+        addresses,
+        fastAddresses: async () => addresses,
+        database,
+        env: { LOAD_DATABASE: JSON.stringify(database) },
+        // Its processes come and go with the connections.
+        pids: () => [],
+        close,
+      }
+    } catch (error) {
+      await close()
+      throw error
+    }
+  },
+}
+
+async function untilSynchronous(primary: Postgres, signal: AbortSignal): Promise<void> {
+  for (const endMs = performance.now() + limits.startTimeoutMs; performance.now() < endMs; ) {
+    const rows = await primary.query("SELECT 1 FROM pg_stat_replication WHERE sync_state = 'sync'")
+    if (rows.length > 0) return
+    await delay(limits.pollMs, undefined, { signal })
+  }
+  throw new PeerError(`the standby is not synchronous after ${limits.startTimeoutMs} ms`)
+}

@@ -1,0 +1,60 @@
+import pg from 'pg'
+import t from 'tap'
+import { NAMESPACE, startTarget } from '../src/measure/cluster.ts'
+import { Load, LoadPool } from '../src/measure/load.ts'
+import { LoadProgram } from '../src/peers/load-program.ts'
+import type { PeerWork } from '../src/peers/peer.ts'
+import { postgres } from '../src/peers/postgres/postgres.ts'
+import { makePeerTls } from '../src/tls.ts'
+
+const home = t.testdir({})
+const { signal } = new AbortController()
+const servers = await postgres.start(home, signal, await makePeerTls(home))
+const database = new pg.Client(servers.database)
+await database.connect()
+t.teardown(async () => {
+  await database.end()
+  await servers.close()
+})
+const row = async (sql: string) => (await database.query(sql)).rows[0]
+
+await t.test('a COMMIT waits for the disk and for a standby, over TLS', async (t) => {
+  const standby = 'SELECT sync_state, ssl FROM pg_stat_replication JOIN pg_stat_ssl USING (pid)'
+  t.strictSame(await row(standby), { sync_state: 'sync', ssl: true })
+  t.strictSame(await row('SHOW fsync'), { fsync: 'on' })
+  t.strictSame(await row('SELECT ssl FROM pg_stat_ssl WHERE pid = pg_backend_pid()'), { ssl: true })
+})
+
+await t.test('its clients do each work, and leave no lock', async (t) => {
+  const command = await postgres.build(home, signal)
+  for (const work of Object.keys(postgres.works) as PeerWork[]) {
+    const program = await LoadProgram.open(
+      command,
+      { addresses: servers.addresses, work, clients: 2 },
+      servers.env,
+    )
+    const { latency } = await program.run({ warmMs: 0, recordMs: 1_000 }).finally(() => program.close())
+    t.ok(latency.count > 0, work)
+  }
+  t.strictSame(await row('SELECT count(*)::int FROM locks'), { count: 0 })
+})
+
+await t.test("Tranca's documents go into the same table, without a gap", async (t) => {
+  const target = await startTarget({ home, isLicensed: false, members: 1, signal })
+  const pool = new LoadPool(1)
+  t.teardown(async () => {
+    pool.kill()
+    await target.close()
+  })
+  const load = await Load.open(
+    { work: 'document', clients: 3, shape: 'connections' },
+    { addresses: target.addresses, tls: target.tls, namespace: NAMESPACE, database: servers.database, pool },
+  )
+  const { operations } = await load.run({ warmMs: 0, recordMs: 200, look: () => undefined })
+  await load.close()
+  const { count, last } = await row(
+    "SELECT count(*)::int, max(number)::int AS last FROM invoice WHERE series = 'tranca'",
+  )
+  t.ok(count >= operations && operations > 0)
+  t.equal(last, count)
+})
