@@ -78,7 +78,7 @@ function refuseExportedVariables(inputs) {
   if (found) throw new Error(`${found}: export let: expected only constants`)
 }
 
-/** V8's cache of a script has the functions that have run. That of a module has only its top level. */
+/** Node lets a program bring V8's cache for a script, and not for a module. */
 async function scriptOf(module) {
   const { code } = await transform(module, {
     format: 'cjs',

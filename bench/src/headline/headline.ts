@@ -23,8 +23,7 @@ export interface HeadlineResult {
   }[]
 }
 
-/** The start comes first, because it leaves the code cache that the packages bring. */
-const parts = [start, failover, rollingRestart, throughput]
+const parts = [failover, rollingRestart, throughput, start]
 
 /** @throws BusyError */
 export async function runHeadline(options: PartOptions): Promise<HeadlineResult> {

@@ -1,5 +1,5 @@
-import { execFileSync, spawnSync } from 'node:child_process'
-import { existsSync, readdirSync, readFileSync, truncateSync, writeFileSync } from 'node:fs'
+import { execFileSync } from 'node:child_process'
+import { readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
 
@@ -11,27 +11,35 @@ const part = (word: string, hash: string) => script(`module.exports = { word: ()
 function smallPackage(t: Test) {
   const folder = t.testdir({
     'package.json': '{"type":"module"}',
-    'bin.js': "import { runBundle } from './src/run-bundle.js'\nrunBundle('main', 'command')",
-    src: { 'run-bundle.js': readFileSync(new URL('../src/run-bundle.js', import.meta.url)) },
+    'bin.js': "import { runBundle } from './src/run-bundle.js'\nrunBundle('main')",
+    src: Object.fromEntries(
+      ['run-bundle.js', 'make-code-cache.js'].map((name) => [
+        name,
+        readFileSync(new URL(`../src/${name}`, import.meta.url)),
+      ]),
+    ),
     bundle: {
-      'main.cjs': script(
-        "console.log(require('./part.cjs').word()); process.exitCode = Number(process.argv[2] ?? 0)",
-        'a',
-      ),
+      'main.cjs': script("console.log(require('./part.cjs').word())", 'a'),
       'part.cjs': part('old', 'b'),
     },
   })
   const bin = join(folder, 'bin.js')
-  const cache = join(folder, 'cache', `command-${process.version}`)
-  return { folder, bin, cache, run: () => execFileSync(process.execPath, [bin], { encoding: 'utf8' }).trim() }
+  const cache = join(folder, 'cache', process.version)
+  return { folder, cache, run: () => execFileSync(process.execPath, [bin], { encoding: 'utf8' }).trim() }
 }
 
-await t.test('only a run that succeeds leaves a cache, with a file for each script', async (t) => {
-  const { bin, cache, run } = smallPackage(t)
-  t.equal(spawnSync(process.execPath, [bin, '2']).status, 2)
-  t.equal(existsSync(cache), false)
+await t.test('the first run writes a cache for each script, with the same bytes each time', async (t) => {
+  const { cache, run } = smallPackage(t)
+  const written = () => readdirSync(cache).map((name) => [name, readFileSync(join(cache, name), 'hex')])
   t.equal(run(), 'old')
-  t.strictSame(readdirSync(cache).sort(), ['a'.repeat(16), 'b'.repeat(16)])
+  const first = written()
+  t.strictSame(
+    first.map(([name]) => name),
+    ['a'.repeat(16), 'b'.repeat(16)],
+  )
+  rmSync(cache, { recursive: true })
+  run()
+  t.strictSame(written(), first)
 })
 
 await t.test('the cache is used for its script, and not for another one of the same length', async (t) => {

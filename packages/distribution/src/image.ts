@@ -10,7 +10,6 @@ import {
 } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { gzipSync } from 'node:zlib'
-import { makeCodeCache } from './code-cache.ts'
 import { output } from './command.ts'
 import { writeManual } from './manual.ts'
 import { copyModules } from './modules.ts'
@@ -22,10 +21,6 @@ const files = join(import.meta.dirname, '../../files')
 export async function makeImage(usr: string, release: Release): Promise<void> {
   const { version } = release
   writePrograms(usr, release, { tranca: 'tranca/bin/tranca.js' })
-  await makeCodeCache(
-    join(usr, 'bin/tranca'),
-    join(usr, 'lib', release.name, 'node_modules/tranca/dist/cache'),
-  )
 
   for (const name of readdirSync(join(files, 'systemd'))) {
     put(join(usr, 'lib/systemd/system', name), readFileSync(join(files, 'systemd', name)))
@@ -37,6 +32,7 @@ export async function makeImage(usr: string, release: Release): Promise<void> {
     ['zsh', 'zsh/vendor-completions/_tranca'],
     ['fish', 'fish/vendor_completions.d/tranca.fish'],
   ] as const
+  // The first of these runs also writes the code cache, which an installed member could not.
   for (const [shell, place] of completions) {
     put(join(usr, 'share', place), output(join(usr, 'bin/tranca'), ['completion', shell]))
   }
