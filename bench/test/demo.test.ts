@@ -50,8 +50,8 @@ await t.test('the summary tells what was done, what the failover cost, and what 
   t.notMatch(summaryLines(run, undefined, report).join('\n'), /Failover/)
 })
 
-await t.test('the README explains each rule of the audit', async (t) => {
-  const page = readFileSync(new URL('../../README.md', import.meta.url), 'utf8')
+await t.test('the page explains each rule of the audit', async (t) => {
+  const page = readFileSync(new URL('../../demonstration.md', import.meta.url), 'utf8')
   for (const text of Object.values(rules)) t.ok(page.includes(`\n| ${text} | `), text)
 })
 

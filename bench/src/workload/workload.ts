@@ -6,7 +6,7 @@ export interface Range {
   readonly max: number
 }
 
-/** The content of a workload file. `bench/README.md` explains each field. */
+/** The content of a workload file. `bench/demonstration.md` explains each field. */
 export interface Workload {
   readonly name: string
   readonly seed: number

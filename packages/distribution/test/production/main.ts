@@ -1,4 +1,4 @@
-/** `npm run drill -- production`: see `usage`, and bench/README.md. */
+/** `npm run drill -- production`: see `usage`, and bench/drills.md. */
 import { existsSync, mkdirSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { runTool, UsageError } from '@tranca/tool'
