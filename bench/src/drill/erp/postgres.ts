@@ -178,10 +178,18 @@ export class Postgres {
     this.#writeOwn('data/server.key', tls.key)
   }
 
-  /** The standby uses TLS if the primary offers it. */
   async #copyData({ host, port, user, password }: PostgresAddress): Promise<void> {
     const passwordFile = this.#writeOwn('password', `*:*:*:*:${password}`)
-    const primary = `--dbname=host=${host} port=${port} user=${user} passfile='${passwordFile}'`
+    const tls = readTls(this.#options.tls)
+    // All files are named: libpq would look for them in a home that this user cannot read, and give TLS up.
+    const files = tls && Object.entries({ sslrootcert: tls.ca, sslcert: tls.cert, sslkey: tls.key })
+    const secure = files
+      ?.map(([name, text]) => `${name}='${this.#writeOwn(name, text)}'`)
+      .concat('sslmode=verify-ca')
+    const primary = [
+      `--dbname=host=${host} port=${port} user=${user} passfile='${passwordFile}'`,
+      ...(secure ?? []),
+    ].join(' ')
     const args = [primary, `--pgdata=${this.#data}`, '--write-recovery-conf', '--checkpoint=fast']
     await runProgram(join(this.#programs, 'pg_basebackup'), args, this.#user)
   }
