@@ -379,7 +379,7 @@ export class LeaderSearch implements LinkOwner {
 
   #loseLeader(link: Link, error: Error, refused: boolean): void {
     this.#leader = undefined
-    if (this.#status !== 'suspecting') this.#beginSearch()
+    if (this.#status !== 'suspecting' || this.#soughtMs > this.#clock.now()) this.#beginSearch()
     this.#status = 'seeking'
     this.#hintUntilMs = Number.POSITIVE_INFINITY
     this.#scoutsUntilMs = Number.POSITIVE_INFINITY
@@ -535,8 +535,8 @@ export class LeaderSearch implements LinkOwner {
     this.#beginSearch()
   }
 
-  #beginSearch(): void {
-    this.#soughtMs = this.#clock.now()
+  #beginSearch(afterMs = 0): void {
+    this.#soughtMs = this.#clock.now() + afterMs
     this.#relayAtMs = this.#soughtMs + this.#limits.relayAfterMs
     if (this.#options.standby) this.#pingAtMs = this.#soughtMs + this.#limits.electionMs
   }
@@ -549,11 +549,16 @@ export class LeaderSearch implements LinkOwner {
     return this.#pingAtMs
   }
 
+  /**
+   * A connection that stands by tells if another member leads, so dials can wait. If the leader is only busy, the handshakes of
+   * all its clients would keep it so.
+   */
   #suspect(): void {
-    this.#beginSuspicion()
+    this.#status = 'suspecting'
+    this.#beginSearch(this.#isStoodBy() ? this.#limits.busyLeaderMs * 2 ** this.#falseAlarms : 0)
     for (const spot of this.#spots.values()) {
       spot.failures = 0
-      spot.dueMs = 0
+      spot.dueMs = this.#soughtMs
     }
   }
 

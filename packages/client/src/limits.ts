@@ -51,6 +51,8 @@ export interface Limits {
   readonly refusedMs: number
   /** If a ping gets no answer for this time, search for another leader. Doubled each time that the leader answered after all. */
   readonly silenceMs: number
+  /** With standby connections, that search dials only after this time. It is doubled in the same way. */
+  readonly busyLeaderMs: number
   /** How often it is doubled at most, and after which time without such a false alarm it is forgotten. */
   readonly falseAlarmsMax: number
   readonly calmMs: number
@@ -91,6 +93,7 @@ export const defaultLimits: Limits = {
   waitProbeMs: 1_000,
   newLeaderMs: 2_000,
   silenceMs: 100,
+  busyLeaderMs: 1_000,
   falseAlarmsMax: 3,
   calmMs: 10_000,
   takeoversMax: 5,

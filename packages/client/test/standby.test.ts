@@ -199,3 +199,30 @@ await t.test('a new leader that is busy with the returning clients gets no furth
   t.strictSame(kit.network.dialed.slice(before), [])
   await kit.world.until(session.close())
 })
+
+await t.test('a leader that is slow again and again is not dialed again', async (t) => {
+  const kit = fakeCluster()
+  const session = await open(kit)
+  const before = kit.network.dialed.length
+  const leader = kit.cluster.leader!
+  for (const slowMs of [1_000, 2_000, 4_000]) {
+    leader.isFrozen = true
+    const answered = answerMs(kit, session)
+    await kit.world.pass(slowMs)
+    leader.thaw()
+    await answered
+  }
+  t.strictSame(kit.network.dialed.slice(before), [])
+  await kit.world.until(session.close())
+})
+
+await t.test('the connection to the leader is gone without a word: it is made again', async (t) => {
+  const kit = fakeCluster()
+  const session = await open(kit)
+  const { connections } = kit.cluster.leader!
+  for (const { wire } of connections) wire.onData = () => undefined
+  connections.clear()
+  const tookMs = await answerMs(kit, session)
+  t.ok(tookMs < defaultLimits.busyLeaderMs + 400, `answered after ${tookMs} ms`)
+  await kit.world.until(session.close())
+})
