@@ -4,7 +4,7 @@ export const limits = {
   clientsMax: 5_000,
   /** More clients than this would keep the machine busy by themselves, so they work by a schedule. */
   busyClientsMax: 256,
-  crowdTasksPerSecond: 500,
+  crowdTasksPerSecond: 250,
   /** Sessions that one process of the load opens at the same time. */
   openedAtOnce: 16,
   /** Each question about standby connections costs the members a handshake. */

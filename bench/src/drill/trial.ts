@@ -12,7 +12,7 @@ export interface TrialResult {
   readonly silences: Silences
   /** Times without answers during the repair, such as the return of a member. */
   readonly mending: Silences
-  /** Of clients that work by a schedule: the longest time of a task that met the fault. */
+  /** Of clients that work by a schedule: the longest time that a task waited after the fault. */
   readonly slowestTaskMs?: number
 }
 
@@ -76,7 +76,9 @@ export class Trial<S extends SystemUnderDrill = SystemUnderDrill> {
     const tasks = (await this.system.load.tasks?.()) ?? []
     const met = tasks.filter(({ dueMs, endMs }) => endMs > fromMs && dueMs < recoveredMs)
     return {
-      ...(met.length > 0 && { slowestTaskMs: Math.max(...met.map(({ dueMs, endMs }) => endMs - dueMs)) }),
+      ...(met.length > 0 && {
+        slowestTaskMs: Math.max(...met.map(({ dueMs, endMs }) => endMs - Math.max(dueMs, fromMs))),
+      }),
       number: this.number,
       events: this.#events,
       silences: silencesOf(times, { fromMs, toMs: recoveredMs }),

@@ -18,7 +18,7 @@ const CLIENTS = 10
 /** Each is a process of its own. */
 const DRIVERS = 5
 const CROWD = 1_000
-const PHASE_SECONDS = 25
+const PHASE_SECONDS = 20
 
 async function kill(
   options: PartOptions,

@@ -12,7 +12,7 @@ import type { Figure, Part, PartOptions } from './figure.ts'
 const STARTS = 5
 const COMMANDS = 11
 /** V8 gives memory back some seconds after a process has become idle. */
-const IDLE_MS = 20_000
+const IDLE_MS = 15_000
 const MIB = 1024 * 1024
 
 type Work = () => Promise<unknown>
