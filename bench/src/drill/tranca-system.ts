@@ -509,8 +509,11 @@ export class TrancaSystem implements ManagedSystem {
 
   async #statuses(): Promise<NodeStatus[]> {
     const options = { deadlineMs: limits.answerMs, signal: this.#signal }
-    const reports = await this.#admin!.statusOfAll(options)
-    return reports.flatMap((report) => (report.ok ? [report.status] : []))
+    // Today's members: after some replacements, none of the first addresses answers.
+    const asked = this.#running.addresses.map((address) => this.#admin!.ask(address, 'status', options))
+    const answers = await Promise.allSettled(asked)
+    this.#signal.throwIfAborted()
+    return answers.flatMap((answer) => (answer.status === 'fulfilled' ? [answer.value.status] : []))
   }
 
   /** According to the leader, each member runs, replicates, and is not far behind. */
