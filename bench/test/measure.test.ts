@@ -69,7 +69,7 @@ function sampleResult(change: Partial<BenchResult> = {}): BenchResult {
       clients: [1, 256],
       loadProcesses: 2,
     },
-    cluster: { version: '0.1.0', members: 3, startedHere: true, sync: 'data' },
+    cluster: { version: '0.1.0', members: 3, startedHere: true, tls: true, hardlocks: false, sync: 'data' },
     rows: [rowResult('lock/256', 256, 256), rowResult('lock/1x256', 256, 1)],
     ratios: [],
     peers: [],
@@ -300,7 +300,7 @@ await t.test('the table says what was measured, and what was not', async (t) => 
   ).join('\n')
   for (const part of [
     /2 cores \(some processor\), 8,192 MiB/,
-    /3 nodes of version 0\.1\.0, data sync on/,
+    /3 nodes of version 0\.1\.0, TLS, no hardlocks, data sync on/,
     /\nlock acquire \+ release +256 +1,000 +1\.50 +2\.00 +3\.00 +0\.50 0\.25 0\.25 +1,000 +64 64 64 +32 +0\.40 +0\.10\n/,
     /\nlock acquire \+ release +1x256 /,
     /checkout : acquire at 256 clients, in turns: 1\.10 by pairs a second, 1\.20 by p50 of the request \(/,

@@ -13,7 +13,8 @@ import { measureGaps } from '../peers/gaps.ts'
 import type { Figure, Part, PartOptions } from './figure.ts'
 
 const packages = fileURLToPath(new URL('../../../../packages/', import.meta.url))
-const TRIALS = { shipped: 30, plain: 10, others: 5, crowd: 3 } as const
+const TRIALS = { shipped: 15, others: 5, crowd: 2 } as const
+const ROUNDS = 2
 const CLIENTS = 10
 /** Each is a process of its own. */
 const DRIVERS = 5
@@ -58,8 +59,13 @@ async function withJavaDriver<T>(
 export const failover: Part = {
   title: 'Time without an answer after SIGKILL of the leader',
   async measure(options) {
-    const shipped = silences(await kill(options, 'as shipped', { trials: TRIALS.shipped }))
-    const plain = await kill(options, 'plain', { trials: TRIALS.plain, tls: false, hardlocks: false })
+    const shipped: number[] = []
+    const plain: number[] = []
+    // In turns, because the speed of a machine drifts.
+    for (let round = 0; round < ROUNDS; round++) {
+      shipped.push(...silences(await kill(options, 'as shipped', { trials: TRIALS.shipped })))
+      plain.push(...silences(await kill(options, 'plain', { tls: false, hardlocks: false })))
+    }
     const crowd = await kill(options, 'crowd', { trials: TRIALS.crowd, clients: CROWD })
     const pythonDriver = commandOf(['python3', '-B', join(packages, 'client-python/test/driver.py')])
     const python = await kill(options, 'Python', { clients: DRIVERS, driver: pythonDriver })
@@ -79,9 +85,9 @@ export const failover: Part = {
     const beside = { name: `etcd ${gaps.version}`, value: gaps.medianMs }
     const figure = (title: string, value: number): Figure => ({ title, unit: 'ms', value, beside })
     return [
-      figure(`median of ${TRIALS.shipped} trials`, median(shipped)),
+      figure(`median of ${shipped.length} trials`, median(shipped)),
       figure('the worst of them', Math.max(...shipped)),
-      figure('no TLS, no hardlocks', median(silences(plain))),
+      figure('no TLS, no hardlocks', median(plain)),
       figure('1,000 sessions', median(silences(crowd))),
       figure('their slowest request', median(crowd.map((trial) => trial.slowestTaskMs!))),
       figure('Python', median(silences(python))),

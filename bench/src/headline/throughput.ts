@@ -32,7 +32,7 @@ export const throughput: Part = {
         names: ['etcd', 'bare', 'postgres'],
         rows: peerRows.filter(({ id }) => ROWS.includes(id)),
         seconds: 1,
-        warmSeconds: 0.4,
+        warmSeconds: 0.25,
         loadProcesses: 2,
         onFailure: (id, _title, reason) => failures.push(`${id}: ${reason}`),
       })
