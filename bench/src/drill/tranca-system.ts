@@ -86,6 +86,8 @@ const NAMES = ['n1', 'n2', 'n3'] as const
 /** Three processes of this checkout with the default settings, and clients that work with them. */
 export class TrancaSystem implements ManagedSystem {
   readonly #signal: AbortSignal
+  /** Ends the waits that a failed trial has left behind: they would keep the process alive. */
+  readonly #closing = new AbortController()
   readonly #deaths: string[] = []
   /** Members that are expected to stop by themselves, with the callback for each. */
   readonly #doomed = new Map<string, (end: ProcessEnd) => void>()
@@ -109,7 +111,7 @@ export class TrancaSystem implements ManagedSystem {
   #standbys = 0
 
   private constructor(signal: AbortSignal) {
-    this.#signal = signal
+    this.#signal = AbortSignal.any([signal, this.#closing.signal])
   }
 
   static async open(options: TrancaOptions): Promise<TrancaSystem> {
@@ -270,7 +272,16 @@ export class TrancaSystem implements ManagedSystem {
   }
 
   async promote(member: string): Promise<void> {
-    await this.#admin!.request({ op: 'leader.transfer', to: this.#running.member(member).id })
+    const to = this.#running.member(member).id
+    const isProved = ({ role, hardlock }: NodeStatus): boolean =>
+      role === 'leader' && (hardlock?.members.some(({ id, mayLead }) => id === to && mayLead) ?? true)
+    // A member shows its hardlock a moment after it has started.
+    const until = async (): Promise<void> => {
+      while (!(await this.#statuses()).some(isProved))
+        await delay(limits.pollMs, undefined, { signal: this.#signal })
+    }
+    if (this.#hardlocks) await within(until(), `the hardlock of ${member}`, this.#signal)
+    await this.#admin!.request({ op: 'leader.transfer', to })
   }
 
   async drain(member: string): Promise<void> {
@@ -330,6 +341,7 @@ export class TrancaSystem implements ManagedSystem {
   }
 
   async close(): Promise<void> {
+    this.#closing.abort()
     this.#load?.kill()
     this.#gateways?.close()
     this.#places?.close()
