@@ -1,6 +1,8 @@
 import type { ServerEvent } from '@tranca/protocol'
+import { AddressBook } from './address-book.ts'
 import type { Clock, Timer } from './clock.ts'
 import { ConnectionError, RefusedError } from './errors.ts'
+import { LeaderSilence } from './leader-silence.ts'
 import type { Limits } from './limits.ts'
 import { type Answer, type LeaderHint, Link, type LinkOptions, type LinkOwner } from './link.ts'
 import type { AnyOperation } from './operations.ts'
@@ -57,14 +59,13 @@ export class LeaderSearch implements LinkOwner {
   readonly #clock: Clock
   readonly #limits: Limits
   readonly #owner: SearchOwner
-  readonly #spots = new Map<string, Spot>()
+  readonly #book: AddressBook
+  readonly #spots: ReadonlyMap<string, Spot>
+  readonly #silence: LeaderSilence
   #leader: Link | undefined
   /** The cluster of the first leader: the others must belong to it too. */
   #clusterId: string | undefined
   #status: 'seeking' | 'following' | 'suspecting' | 'closed' = 'seeking'
-  /** How often the leader was suspected and answered after all, and when it did so last. */
-  #falseAlarms = 0
-  #falseAlarmMs = 0
   #hint: LeaderHint | undefined
   #hintUntilMs = Number.POSITIVE_INFINITY
   #scoutsUntilMs = Number.POSITIVE_INFINITY
@@ -73,8 +74,6 @@ export class LeaderSearch implements LinkOwner {
   /** When followers are asked to relay, unless a leader is reached before. */
   #relayAtMs: number
   readonly #standbys: Standbys
-  /** Until then a new leader may be slow without being suspected. */
-  #busyUntilMs = Number.NEGATIVE_INFINITY
   #pingAtMs = Number.POSITIVE_INFINITY
   /** Where the leader has said that the next one is. */
   #next: string | undefined
@@ -90,6 +89,9 @@ export class LeaderSearch implements LinkOwner {
     this.#limits = options.limits
     this.#soughtMs = options.clock.now()
     this.#relayAtMs = this.#soughtMs + options.limits.relayAfterMs
+    this.#book = new AddressBook(options.addresses, options.limits.addressesMax, () => this.#leader?.address)
+    this.#spots = this.#book.entries
+    this.#silence = new LeaderSilence(options.limits, options.keepAliveMs, () => owner.isWaiting())
     this.#standbys = new Standbys({
       spots: this.#spots,
       limits: options.limits,
@@ -97,7 +99,6 @@ export class LeaderSearch implements LinkOwner {
       dial: (spot) => this.#dial(spot),
       drop: (spot) => this.#dropSpotLink(spot),
     })
-    for (const address of options.addresses) this.#addSpot(address, false)
   }
 
   get leader(): Link | undefined {
@@ -129,13 +130,7 @@ export class LeaderSearch implements LinkOwner {
 
   /** The last report of each address, for the message of an error. */
   describe(): string {
-    const parts: string[] = []
-    for (const spot of this.#spots.values()) {
-      const link = spot.link
-      if (link?.status === 'ready') parts.push(`${spot.address}: follows ${link.leader?.address ?? 'nobody'}`)
-      else parts.push(spot.lastError?.message ?? `${spot.address}: no answer yet`)
-    }
-    return parts.join('; ')
+    return this.#book.describe()
   }
 
   /** The leader's own node refused a request because it does not lead. */
@@ -175,7 +170,7 @@ export class LeaderSearch implements LinkOwner {
     const spot = this.#spots.get(link.address)
     if (spot !== undefined) spot.node = link.node
     if (this.#clusterId === undefined || cluster === this.#clusterId) {
-      this.#learn(link.welcome?.members ?? [])
+      this.#book.learnAll(link.welcome?.members ?? [])
       this.onNews(link)
       return
     }
@@ -217,8 +212,7 @@ export class LeaderSearch implements LinkOwner {
   onHeard(link: Link): void {
     if (this.#status !== 'suspecting' || link !== this.#leader) return
     this.#status = 'following'
-    this.#falseAlarms = Math.min(this.#falseAlarms + 1, this.#limits.falseAlarmsMax)
-    this.#falseAlarmMs = this.#clock.now()
+    this.#silence.noteFalseAlarm(this.#clock.now())
     this.#scoutsUntilMs = this.#clock.now() + this.#limits.scoutMs
   }
 
@@ -232,7 +226,7 @@ export class LeaderSearch implements LinkOwner {
   /** The leader hands over in a moment: the connection to the next one stands when it is needed. */
   #expect(link: Link, { node, address }: { readonly node: number; readonly address: string }): void {
     if (link !== this.#leader || address === link.address) return
-    const spot = this.#readySpots().find((one) => one.link.node === node) ?? this.#spot(address)
+    const spot = this.#book.ready().find((one) => one.link.node === node) ?? this.#book.learn(address)
     if (spot === undefined) return
     this.#next = spot.address
     this.#scoutsUntilMs = this.#clock.now() + this.#limits.scoutMs
@@ -261,62 +255,14 @@ export class LeaderSearch implements LinkOwner {
   }
 
   #isStoodBy(): boolean {
-    return this.#options.standby && this.#readySpots().length > 0
-  }
-
-  #readySpots(): (Spot & { readonly link: Link })[] {
-    const isReady = (spot: Spot): spot is Spot & { readonly link: Link } => spot.link?.status === 'ready'
-    return [...this.#spots.values()].filter(isReady)
+    return this.#options.standby && this.#book.ready().length > 0
   }
 
   #onMembers(link: Link, addresses: readonly string[]): void {
-    this.#learn(addresses)
+    this.#book.learnAll(addresses)
     if (link !== this.#leader) return
     this.#standbys.members = new Set(addresses)
     this.#pump()
-  }
-
-  /** If all known members are replaced, nobody can name the leader. So the members named last are kept. */
-  #learn(addresses: Iterable<string>): void {
-    for (const address of addresses) this.#spot(address)
-  }
-
-  /** The entry of an address that a node has named. */
-  #spot(address: string): Spot | undefined {
-    const known = this.#spots.get(address)
-    if (known === undefined) return this.#makeRoom() ? this.#addSpot(address, true) : undefined
-    if (known.isLearnt) {
-      // Behind all others: those at the front were named the longest time ago.
-      this.#spots.delete(address)
-      this.#spots.set(address, known)
-    }
-    return known
-  }
-
-  #addSpot(address: string, isLearnt: boolean): Spot {
-    const spot: Spot = {
-      address,
-      isLearnt,
-      link: undefined,
-      failures: 0,
-      slowAnswers: 0,
-      dueMs: 0,
-      lastError: undefined,
-      node: undefined,
-      standbyMs: undefined,
-      standbyFailures: 0,
-    }
-    this.#spots.set(address, spot)
-    return spot
-  }
-
-  #makeRoom(): boolean {
-    if (this.#spots.size < this.#limits.addressesMax) return true
-    for (const { address, isLearnt, link } of this.#spots.values()) {
-      if (isLearnt && link === undefined && address !== this.#leader?.address)
-        return this.#spots.delete(address)
-    }
-    return false
   }
 
   #maybeAdopt(link: Link): void {
@@ -325,7 +271,7 @@ export class LeaderSearch implements LinkOwner {
     if (current !== undefined) {
       // While the leader answers, its own report decides: the other node may be the one that is out of date.
       const isWanted = this.#status === 'suspecting' || isShorter
-      if (!isWanted || (this.#owner.isBound() && !this.#isSilent(current))) {
+      if (!isWanted || (this.#owner.isBound() && !this.#silence.isSilent(current, this.#clock.now()))) {
         // If nobody asks anything, only a ping shows that it hangs.
         if (link.node !== current.node && current.pingedMs === undefined) current.ping()
         return
@@ -341,9 +287,8 @@ export class LeaderSearch implements LinkOwner {
       spot.lastError = undefined
     }
     this.#leader = link
-    // All clients come back at once. A new dial would add a handshake to the work that makes this leader slow.
-    if (this.#clusterId !== undefined && this.#isStoodBy())
-      this.#busyUntilMs = this.#clock.now() + this.#limits.newLeaderMs
+    // A new dial would add a handshake to the work that makes this leader slow.
+    if (this.#clusterId !== undefined && this.#isStoodBy()) this.#silence.noteNewLeader(this.#clock.now())
     this.#clusterId = link.welcome?.cluster
     this.#standbys.members = new Set(link.welcome?.members)
     this.#status = 'following'
@@ -372,7 +317,7 @@ export class LeaderSearch implements LinkOwner {
       return
     }
     if (this.#status === 'following') this.#beginSuspicion()
-    const spot = this.#spot(hint.address)
+    const spot = this.#book.learn(hint.address)
     if (spot !== undefined && spot.link === undefined && spot.failures < (news ? hintedFailuresMax : 1))
       this.#dial(spot)
   }
@@ -492,42 +437,16 @@ export class LeaderSearch implements LinkOwner {
   /** Another one that reported that it leads while the leader of before still answered. False: there is none. */
   #adoptScout(): boolean {
     const silent = this.#leader?.node
-    const next = this.#readySpots().find(({ link }) => link.leads && link.node !== silent)
+    const next = this.#book.ready().find(({ link }) => link.leads && link.node !== silent)
     if (next !== undefined) this.#maybeAdopt(next.link)
     return next !== undefined && this.#leader === next.link
   }
 
   /** Pings a silent leader, and begins to search elsewhere if the ping gets no answer. */
   #watchLeader(link: Link, nowMs: number): number {
-    const { waitProbeMs } = this.#limits
-    const probeMs = nowMs < this.#busyUntilMs ? waitProbeMs : this.#limits.probeMs
-    const silenceMs = this.#silenceMs(nowMs)
-    if (link.pingedMs !== undefined) {
-      const silentMs = nowMs - Math.max(link.heardMs, link.pingedMs)
-      if (silentMs < silenceMs) return nowMs + silenceMs - silentMs
-      if (this.#status === 'following') this.#suspect()
-      return Number.POSITIVE_INFINITY
-    }
-    let dueMs = link.heardMs + this.#options.keepAliveMs
-    // An answer is due. Or a request waits in a queue of the cluster, where silence is normal.
-    if (link.awaitedMs !== undefined) dueMs = Math.min(dueMs, link.awaitedMs + probeMs)
-    else if (this.#owner.isWaiting()) dueMs = Math.min(dueMs, link.heardMs + waitProbeMs)
-    if (nowMs < dueMs) return dueMs
-    link.ping()
-    return nowMs + silenceMs
-  }
-
-  #isSilent(link: Link): boolean {
-    const { pingedMs, heardMs } = link
-    const nowMs = this.#clock.now()
-    return pingedMs !== undefined && nowMs - Math.max(heardMs, pingedMs) >= this.#silenceMs(nowMs)
-  }
-
-  /** How long the leader may leave a ping unanswered. */
-  #silenceMs(nowMs: number): number {
-    const { silenceMs, calmMs } = this.#limits
-    if (nowMs - this.#falseAlarmMs >= calmMs) this.#falseAlarms = 0
-    return silenceMs * 2 ** this.#falseAlarms
+    const dueMs = this.#silence.watch(link, nowMs)
+    if (dueMs === undefined && this.#status === 'following') this.#suspect()
+    return dueMs ?? Number.POSITIVE_INFINITY
   }
 
   #beginSuspicion(): void {
@@ -545,7 +464,7 @@ export class LeaderSearch implements LinkOwner {
   #pingStandbys(nowMs: number): number {
     if (nowMs < this.#pingAtMs) return this.#pingAtMs
     this.#pingAtMs = Number.POSITIVE_INFINITY
-    for (const { link } of this.#readySpots()) link.ping()
+    for (const { link } of this.#book.ready()) link.ping()
     return this.#pingAtMs
   }
 
@@ -555,7 +474,7 @@ export class LeaderSearch implements LinkOwner {
    */
   #suspect(): void {
     this.#status = 'suspecting'
-    this.#beginSearch(this.#isStoodBy() ? this.#limits.busyLeaderMs * 2 ** this.#falseAlarms : 0)
+    this.#beginSearch(this.#isStoodBy() ? this.#limits.busyLeaderMs * this.#silence.patience : 0)
     for (const spot of this.#spots.values()) {
       spot.failures = 0
       spot.dueMs = this.#soughtMs
@@ -577,7 +496,7 @@ export class LeaderSearch implements LinkOwner {
       const quietMs = Math.max(link.heardMs, this.#soughtMs)
       const untilMs = ready ? quietMs + scoutMs : link.dialedMs + this.#dialMs(spot, link)
       // It names a leader that is not reached from here: perhaps it is reached from there.
-      const mayRelay = ready && !link.relay && link.leader !== undefined && !this.#isReached(link.leader)
+      const mayRelay = ready && !link.relay && link.leader !== undefined && !this.#book.isReached(link.leader)
       if (mayRelay) dueMs = Math.min(dueMs, Math.max(nowMs, this.#relayAtMs))
       if (nowMs >= untilMs || misled || (mayRelay && nowMs >= this.#relayAtMs)) {
         this.#dropSpotLink(spot)
@@ -605,22 +524,12 @@ export class LeaderSearch implements LinkOwner {
     return dueMs
   }
 
-  /** If this node leads, or is on its way to say so, nobody else need relay. */
-  #isReached(leader: LeaderHint): boolean {
-    for (const { address, link } of this.#spots.values()) {
-      if (link === undefined) continue
-      if (link.status === 'ready' ? link.node === leader.node : link.isReached && address === leader.address)
-        return true
-    }
-    return false
-  }
-
   /** A follower that relays is a detour: the leader itself is tried once in a while. */
   #tryDirectly(leader: Link, nowMs: number): number {
     if (!leader.isRelayed) return Number.POSITIVE_INFINITY
     if (nowMs >= this.#directAtMs) {
       this.#directAtMs = nowMs + this.#limits.directMs
-      const spot = this.#hint?.address === undefined ? undefined : this.#spot(this.#hint.address)
+      const spot = this.#hint?.address === undefined ? undefined : this.#book.learn(this.#hint.address)
       if (spot !== undefined && spot.link === undefined) {
         this.#scoutsUntilMs = nowMs + this.#limits.scoutMs
         this.#dial(spot)

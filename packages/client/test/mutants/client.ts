@@ -144,7 +144,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'client-learns-no-patience',
     bug: 'a busy leader that always answers after all is suspected as soon as before',
-    file: `${src}/leader-search.ts`,
+    file: `${src}/leader-silence.ts`,
     find: 'Math.min(this.#falseAlarms + 1, ',
     replace: 'Math.min(0, ',
     catchers: ['table:client/session'],
@@ -153,7 +153,7 @@ export const mutants: readonly Mutant[] = [
     id: 'standby-relayed',
     bug: 'after half a second, members that stand by are asked to relay to a leader that is connected itself',
     file: `${src}/leader-search.ts`,
-    find: ' && !this.#isReached(link.leader)',
+    find: ' && !this.#book.isReached(link.leader)',
     replace: '',
     catchers: ['table:client/standby'],
   },
