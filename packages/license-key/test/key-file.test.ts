@@ -1,4 +1,3 @@
-import { verify } from 'node:crypto'
 import { readFileSync, writeFileSync } from 'node:fs'
 import fc from 'fast-check'
 import t from 'tap'
@@ -360,9 +359,7 @@ await t.test('a public key for which anybody can sign is refused', async (t) => 
     const der = Buffer.from(SPKI + point, 'hex').toString('base64')
     return `-----BEGIN PUBLIC KEY-----\n${der}\n-----END PUBLIC KEY-----\n`
   }
-  const identity = `01${'00'.repeat(31)}`
-  const forged = Buffer.concat([Buffer.from(identity, 'hex'), Buffer.alloc(32)])
-  t.ok(verify(null, Buffer.from('anything'), pemOf(identity), forged), 'the library itself would take it')
+  // Node 20 accepts a forged signature for such a key. Node 24 refuses it.
   const ends = ['00', '80']
   const points = [
     ...ends.flatMap((end) => [`01${'00'.repeat(30)}${end}`, `00${'00'.repeat(30)}${end}`]),
