@@ -3,7 +3,6 @@ import { pino } from 'pino'
 import t from 'tap'
 import { TestCluster, until } from './cluster-kit.ts'
 
-// Nodes that were crashed leave timers behind, of up to half an election time-out.
 t.setTimeout(800_000)
 
 /** Resolves when the node says so in its log. */

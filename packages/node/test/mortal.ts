@@ -1,5 +1,5 @@
 import { type Disk, openNodeStorage, systemDisk } from '@tranca/storage'
-import { type Clock, systemClock } from '../src/environment/clock.ts'
+import { type Cancel, type Clock, systemClock } from '../src/environment/clock.ts'
 import type { Environment } from '../src/environment/environment.ts'
 import { type Listener, type Stream, type Transport, tcpTransport } from '../src/environment/transport.ts'
 
@@ -13,6 +13,8 @@ export class Mortal {
   /** What ends the writes to the log that have been asked for since its disk hangs. */
   #held: ((error: Error) => void)[] | undefined
   #isDiskBroken = false
+  /** They would keep the test's process running. */
+  readonly #timers = new Set<Cancel>()
   readonly #streams = new Set<Stream>()
   readonly #listeners = new Set<Listener>()
   readonly #stores = new Set<{ close(): Promise<void> }>()
@@ -22,7 +24,7 @@ export class Mortal {
     const clock: Clock = {
       nowMs: () => systemClock.nowMs(),
       wallMs,
-      after: (ms, callback) => systemClock.after(ms, () => this.#alive && callback()),
+      after: (ms, callback) => this.#after(ms, callback),
       endOfTurn: (callback) => systemClock.endOfTurn(() => this.#alive && callback()),
     }
     const transport: Transport = {
@@ -60,6 +62,19 @@ export class Mortal {
     this.#streams.clear()
   }
 
+  #after(ms: number, callback: () => void): Cancel {
+    if (!this.#alive) return () => undefined
+    const cancel = systemClock.after(ms, () => {
+      this.#timers.delete(cancel)
+      callback()
+    })
+    this.#timers.add(cancel)
+    return () => {
+      this.#timers.delete(cancel)
+      cancel()
+    }
+  }
+
   #disk(): Disk {
     const disk = systemDisk()
     return {
@@ -90,6 +105,7 @@ export class Mortal {
   /** Resolves when another process could open the directory. */
   async kill(): Promise<void> {
     this.#alive = false
+    for (const cancel of this.#timers) cancel()
     for (const end of this.#held ?? []) end(new Error('the process is gone'))
     for (const stream of this.#streams) {
       stream.onData = undefined
