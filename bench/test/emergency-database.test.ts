@@ -13,7 +13,7 @@ import {
   type WireHandlers,
 } from '@tranca/client'
 import { dayOf, formatKeyFile, generateKeyPair, signKey } from '@tranca/license-key'
-import pg from 'pg'
+import type pg from 'pg'
 import t from 'tap'
 import { ErpCluster } from '../src/drill/erp/cluster.ts'
 import { Postgres } from '../src/drill/erp/postgres.ts'
@@ -24,7 +24,7 @@ const spec = { kind: 'gapless', digits: 'decimal', width: 6, start: '000001' } a
 const folder = t.testdir()
 const postgres = await Postgres.open()
 const cluster = await ErpCluster.open(folder, new AbortController().signal)
-const pool = new pg.Pool({ ...postgres.address, max: 20 })
+const pool = postgres.pool({ max: 20 })
 const query = (sql: string) => pool.query(sql)
 const { ca, cert, key } = cluster.credentials
 const tls = { ca: readFileSync(ca), cert: readFileSync(cert), key: readFileSync(key) }

@@ -19,7 +19,7 @@ async function openErp(t: Test, namespace = `erp${made + 1}`) {
   made += 1
   const database = `erp${made}`
   await postgres.query(`CREATE DATABASE ${database}`)
-  const pool = new pg.Pool({ ...postgres.address, database, max: 4 })
+  const pool = postgres.pool({ database, max: 4 })
   await pool.query('CREATE TABLE invoice (number text)')
   const ends: (() => unknown)[] = [() => pool.end()]
   t.teardown(async () => {

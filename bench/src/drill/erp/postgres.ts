@@ -101,6 +101,15 @@ export class Postgres {
     }
   }
 
+  /** A pool of connections to this server. Its user ends it. */
+  pool(options: pg.PoolConfig): pg.Pool {
+    const pool = new pg.Pool({ ...this.address, ...options })
+    // `pool.end()` resolves before its connections are closed. If the server stops then, each of them reports that.
+    return pool.on('error', (error) => {
+      if (!pool.ending) throw error
+    })
+  }
+
   /** Starts the server again after `stop` or `crash`. Resolves when it accepts connections. */
   async start(): Promise<void> {
     const settings = {
