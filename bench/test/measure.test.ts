@@ -361,7 +361,7 @@ await t.test('a whole run against a cluster of its own leaves nothing behind', a
   const events: string[] = []
   const result = await runBench({
     arguments: parseArguments(
-      '--only lock/2,sequence/p64,hand-over/2,license/2 --clients 2 --seconds 0.2'.split(' '),
+      '--only lock/2,sequence/p64,hand-over/2,license/2 --clients 2 --seconds 0.2 --quick'.split(' '),
     ),
     command: 'the test',
     home,

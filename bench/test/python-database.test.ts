@@ -14,6 +14,8 @@ const cluster = await startDevCluster({ directory: t.testdir(), members: 1, port
 t.teardown(() => cluster.close())
 await cluster.whenReady()
 
+// Both mostly wait for sessions to end.
+t.jobs = 2
 for (const database of ['SQLite', 'PostgreSQL']) {
   t.test(`the Python client draws numbers inside a transaction of ${database}`, async (t) => {
     const env = { ...postgres.env, TRANCA_ADDRESSES: cluster.addresses.join() }

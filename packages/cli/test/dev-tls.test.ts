@@ -62,11 +62,14 @@ await t.test('a program comes in with the certificate made for it, which is no a
 })
 
 await t.test('nobody else comes in: without a certificate, or without TLS', async (t) => {
-  const addresses = ['--addresses', said.addresses.join(','), '--timeout', '10s']
-  const plain = await tranca(['lock', 'list', ...addresses], here)
+  const addresses = ['--addresses', said.addresses.join(','), '--timeout', '5s']
+  // Each tries until its time is over.
+  const [plain, bare] = await Promise.all([
+    tranca(['lock', 'list', ...addresses], here),
+    tranca(['lock', 'list', ...addresses, '--ca', said.tls.ca], here),
+  ])
   t.not(plain.code, exitCodes.ok)
   t.match(plain.stderr, /expect TLS/)
-  const bare = await tranca(['lock', 'list', ...addresses, '--ca', said.tls.ca], here)
   t.not(bare.code, exitCodes.ok)
   t.match(bare.stderr, /denied|certificate/)
 })

@@ -59,17 +59,18 @@ ca, own = folder + '/ca.crt', folder + '/clients/py'
 good = dict(addresses=addresses, namespace='py', ttl_ms=8000)
 by_certificate = tranca.tls(ca=ca, cert=own + '.crt', key=own + '.key')
 said = {}
-with tranca.connect(**good, tls=by_certificate, client='py1') as first:
-    with tranca.connect(**good, tls=tranca.tls(ca=ca), server_name='erp', token='${token.next}') as second:
-        with first.owner('u').lock('L'):
-            try:
-                second.owner('u').lock('L', wait_ms=10000)
-            except tranca.Refused as refused:
-                said['waited'] = refused.cause
-        said['token'] = second.owner('u').lock('L').token
+def wait():
+    with tranca.connect(**good, tls=by_certificate, client='py1') as first:
+        with tranca.connect(**good, tls=tranca.tls(ca=ca), server_name='erp', token='${token.next}') as second:
+            with first.owner('u').lock('L'):
+                try:
+                    second.owner('u').lock('L', wait_ms=10000)
+                except tranca.Refused as refused:
+                    said['waited'] = refused.cause
+            said['token'] = second.owner('u').lock('L').token
 def tried(options):
     try:
-        tranca.connect(**good, **options, patience_ms=15000)
+        tranca.connect(**good, **options, patience_ms=10000)
         return 'let in'
     except tranca.Unreachable as error:
         return str(error)
@@ -81,9 +82,11 @@ strangers = {
     'otherAuthority': dict(tls=tranca.tls()),
     'plain': dict(),
 }
-# Each takes all of its time, so they try together.
-with ThreadPoolExecutor() as pool:
-    said.update(zip(strangers, pool.map(tried, strangers.values())))
+# Each takes all of its time, so they run together.
+with ThreadPoolExecutor(len(strangers) + 1) as pool:
+    waiting = pool.submit(wait)
+    said.update(dict(zip(strangers, pool.map(tried, strangers.values()))))
+    waiting.result()
 print(json.dumps(said))
 `
 const hasPython = spawnSync('python3', ['--version']).status === 0

@@ -83,10 +83,17 @@ for (const [name, act] of Object.entries(strangers)) {
     const address = await hostile(t, act)
     const before = process.memoryUsage().rss
     const options = { addresses: [address], namespace: 'test', deadlineMs }
-    await t.rejects(connect(options), DeadlineError)
     const admin = openAdmin([address], { deadlineMs })
-    await t.rejects(admin.request({ op: 'member.list' }), DeadlineError)
-    const asked = await admin.ask(address, 'status', { deadlineMs }).catch((error: unknown) => error)
+    const calls = [
+      connect(options),
+      admin.request({ op: 'member.list' }),
+      admin.ask(address, 'status', { deadlineMs }),
+    ]
+    const [connected, listed, asked] = await Promise.all(
+      calls.map((call) => call.catch((error: unknown) => error)),
+    )
+    t.ok(connected instanceof DeadlineError, String(connected))
+    t.ok(listed instanceof DeadlineError, String(listed))
     t.ok(asked instanceof TrancaError, String(asked))
     await admin.close()
     t.ok(process.memoryUsage().rss - before < growthMax, 'no growth')
