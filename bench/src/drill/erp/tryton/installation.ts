@@ -140,6 +140,8 @@ export class Installation {
   }
 
   #admin(database: string, args: readonly string[], env?: Env): Promise<string> {
-    return this.run(this.python, ['/usr/bin/trytond-admin', '-d', database, ...args], env)
+    // The catalog has no statistics of the new tables yet. With nested loops, one query for their keys takes most of the time.
+    const planner = { PGOPTIONS: '-c enable_nestloop=off -c jit=off' }
+    return this.run(this.python, ['/usr/bin/trytond-admin', '-d', database, ...args], { ...planner, ...env })
   }
 }
