@@ -238,7 +238,7 @@ export async function withMachines<T>(
 /** Says what this computer lacks for machines; undefined: nothing. */
 export function whatIsMissing(programs: readonly string[], group: string): string | undefined {
   if (process.platform !== 'linux' || process.getuid?.() !== 0) return 'this needs root on Linux'
-  const missing = ['debootstrap', 'ip', 'ssh-keygen', 'strip', 'systemd-nspawn', ...programs].filter(
+  const missing = ['ip', 'mmdebstrap', 'ssh-keygen', 'strip', 'systemd-nspawn', ...programs].filter(
     (name) => spawnSync('sh', ['-c', `command -v ${name}`]).status !== 0,
   )
   return missing.length === 0

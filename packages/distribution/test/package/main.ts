@@ -23,7 +23,7 @@ const files = join(import.meta.dirname, '../../../files')
 const EXPOSURE_MAX = 2.5
 
 const usage = `npm run test:package -- [--packages FOLDER] [PAGE...]
-  Needs root, debootstrap, lintian, promtool and systemd-nspawn: scripts/system-packages.sh package
+  Needs root, lintian, mmdebstrap, promtool and systemd-nspawn: scripts/system-packages.sh package
   --packages FOLDER   packages that were made before (npm run release -- server vendor)
   PAGE                default: ${pages.join(' ')}`
 

@@ -1,10 +1,11 @@
 /** The system that all machines start from. */
 import { createHash } from 'node:crypto'
-import { copyFileSync, existsSync, readFileSync, renameSync, rmSync } from 'node:fs'
+import { copyFileSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { put } from '../../src/image.ts'
 import { succeed } from './shell.ts'
 
+const MIRROR = 'http://deb.debian.org/debian'
 /** Beside Debian's smallest system: what a server has, what the package recommends, and what the ERPs and TPMs need. */
 const PACKAGES = [
   'adduser',
@@ -22,16 +23,18 @@ const PACKAGES = [
   'systemd-sysv',
 ].join(',')
 
-/** A system as `debootstrap` makes it. It is made once for each list of packages, and no machine writes to it. */
+/** A system as `mmdebstrap` makes it. It is made once for each list of packages, and no machine writes to it. */
 export async function freshRoot(folder: string): Promise<string> {
   const root = join(folder, `debian-${createHash('sha256').update(PACKAGES).digest('hex').slice(0, 8)}`)
   if (existsSync(root)) return root
   const draft = `${root}.new`
   rmSync(draft, { recursive: true, force: true })
-  put(join(draft, 'etc/dpkg/dpkg.cfg.d/unsafe-io'), 'force-unsafe-io\n')
+  mkdirSync(folder, { recursive: true })
+  const options = ['--mode=root', '--variant=minbase', `--include=${PACKAGES}`, '--dpkgopt=force-unsafe-io']
+  // Without this hook, the package usrmerge would bring all of Perl.
+  const hook = '--hook-dir=/usr/share/mmdebstrap/hooks/merged-usr'
   // In its own mount namespace, an interrupted run leaves nothing mounted.
-  const options = ['--variant=minbase', `--include=${PACKAGES}`]
-  await succeed('unshare', ['--mount', 'debootstrap', ...options, 'bookworm', draft])
+  await succeed('unshare', ['--mount', 'mmdebstrap', ...options, hook, 'bookworm', draft, MIRROR])
   // The machines trust each other's root, as an administrator's laptop would be trusted.
   const ssh = join(draft, 'root/.ssh')
   put(join(ssh, 'config'), 'StrictHostKeyChecking no\nLogLevel ERROR\n')
