@@ -83,11 +83,12 @@ for group in "${groups[@]}"; do
         "$(ls /usr/lib/*/girepository-1.0/UMockdev-1.0.typelib 2>/dev/null || echo /none)":gir1.2-umockdev-1.0
         qemu-system-x86_64:qemu-system-x86 busybox:busybox-static cpio:cpio ykman:yubikey-manager)
       ;;
-    browser) needed+=(chromium:chromium /usr/share/fonts/truetype/liberation/LiberationSans-Regular.ttf:fonts-liberation
+    browser) needed+=(chromium-headless-shell:chromium-headless-shell
+        /usr/share/fonts/truetype/liberation/LiberationSans-Regular.ttf:fonts-liberation
         "$(ls /usr/share/fonts/truetype/dejavu/DejaVuSans.ttf 2>/dev/null || echo /none)":fonts-dejavu-core) ;;
     keepalived) needed+=(keepalived:keepalived curl:curl) ;;
     production)
-      needed+=(debootstrap:debootstrap systemd-nspawn:systemd-container strip:binutils ip:iproute2
+      needed+=(mmdebstrap:mmdebstrap systemd-nspawn:systemd-container strip:binutils ip:iproute2
         ssh-keygen:openssh-client)
       ;;
     package) needed+=(lintian:lintian promtool:prometheus) ;;

@@ -4,7 +4,8 @@ import { delimiter, join } from 'node:path'
 import { type Browser, chromium } from 'playwright-core'
 
 const home = join(import.meta.dirname, '../../../../..')
-const names = ['chromium', 'chromium-browser', 'google-chrome', 'chrome']
+/** The headless shell has no windows and no user interface, so it needs much less of the processor. */
+const names = ['chromium-headless-shell', 'chromium', 'chromium-browser', 'google-chrome', 'chrome']
 
 /** Chromium of this machine: `TRANCA_CHROMIUM`, or the first one on the path. Where there is none, Debian's is installed. */
 export async function openBrowser(): Promise<Browser> {
@@ -15,7 +16,7 @@ function find(): string | undefined {
   const given = process.env.TRANCA_CHROMIUM
   if (given) return given
   const folders = (process.env.PATH ?? '').split(delimiter)
-  return folders.flatMap((folder) => names.map((name) => join(folder, name))).find((file) => existsSync(file))
+  return names.flatMap((name) => folders.map((folder) => join(folder, name))).find((file) => existsSync(file))
 }
 
 function install(): string {

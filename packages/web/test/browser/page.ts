@@ -1,6 +1,8 @@
-import axe from 'axe-core'
+import { readFileSync } from 'node:fs'
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core'
 import type { Test } from 'tap'
+
+const axeSource = readFileSync(new URL(import.meta.resolve('axe-core/axe.min.js')), 'utf8')
 
 export interface Opening extends BrowserContextOptions {
   readonly browser: Browser
@@ -38,12 +40,13 @@ export async function openPage(t: Test, { browser, url, timeoutMs, ...options }:
 export async function checkAccess(t: Test, page: Page, what: string): Promise<void> {
   // In the middle of a movement, words are paler than they are going to be.
   await page.emulateMedia({ reducedMotion: 'reduce' })
-  await page.evaluate(axe.source)
+  if (!(await page.evaluate(() => 'axe' in globalThis))) await page.evaluate(axeSource)
   const found = await page.evaluate(async () => {
     const { axe } = globalThis as unknown as {
-      axe: { run(): Promise<{ violations: { id: string; nodes: { html: string }[] }[] }> }
+      axe: { run(options: object): Promise<{ violations: { id: string; nodes: { html: string }[] }[] }> }
     }
-    const { violations } = await axe.run()
+    // All rules run. Only the details of the elements that pass are left out.
+    const { violations } = await axe.run({ resultTypes: ['violations'] })
     return violations.map(({ id, nodes }) => `${id}: ${nodes[0]?.html.slice(0, 200)}`)
   })
   await page.emulateMedia({ reducedMotion: null })
