@@ -2,9 +2,8 @@
 // go to each of them.
 import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { foreground, home, prepare } from './prepare.mjs'
+import { foreground, home } from './prepare.mjs'
 
-await prepare()
 // Without a word, tap gives a program half a minute, and a browser may need that for its start.
 const env = { TAP_TIMEOUT: '1500', ...process.env }
 const rooms = readdirSync(join(home, 'packages'))

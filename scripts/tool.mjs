@@ -1,4 +1,4 @@
-// npm run bench | drill | simulate | ...: installs, builds, and runs one compiled program with the arguments.
+// npm run bench | drill | simulate | ...: installs, builds, and runs one program with the arguments.
 // After `--shipped-node`, the program runs on the packages' Node, unless the user says `--this-node`.
 import { delimiter, dirname, join } from 'node:path'
 import { findNode, shippedVersion } from './node-program.mjs'
