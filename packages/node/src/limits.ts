@@ -202,8 +202,6 @@ export const limits = {
   principalSessionsMax: 10_000,
   /** The key of a session, as the ledger knows it. */
   sessionKeySize: wireLimits.sessionKeySize,
-  /** Pause between two looks whether the files of a certificate have changed. */
-  certificateLookMs: 1_000,
   /** A client's connection that brings nothing for so long is asked by the system whether it is still there. */
   keepAliveMs: 15_000,
   /** The end of a certificate is warned of so long before. */

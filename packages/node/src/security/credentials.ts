@@ -45,8 +45,7 @@ export class Credentials {
   readonly #logger: Logger
   #stamp: string
   #loaded: Loaded
-  #lookedMs = performance.now()
-  #warnedMs = this.#lookedMs
+  #warnedMs = performance.now()
 
   /**
    * @param field the configuration's name for these files, for complaints
@@ -95,12 +94,12 @@ export class Credentials {
     return { endMs: Date.parse(shown.validTo), authority: issuer?.fingerprint ?? '' }
   }
 
-  /** Looks whether the files have changed; at most once in `limits.certificateLookMs`, unless it `isDue`. */
-  refresh({ isDue = false } = {}): this {
-    const nowMs = performance.now()
-    if (!isDue && nowMs - this.#lookedMs < limits.certificateLookMs) return this
-    this.#lookedMs = nowMs
-    if (nowMs - this.#warnedMs > limits.certificateWarningPauseMs) this.#warnOfEnd()
+  /**
+   * Looks whether the files have changed. Every port does so before each handshake: once a member reports that it accepts
+   * an authority, all of its ports must accept it.
+   */
+  refresh(): this {
+    if (performance.now() - this.#warnedMs > limits.certificateWarningPauseMs) this.#warnOfEnd()
     const stamp = stampOf(this.#files)
     if (stamp === this.#stamp) return this
     this.#stamp = stamp

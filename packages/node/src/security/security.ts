@@ -64,11 +64,11 @@ export function makeSecurity(config: Config, plain: Transport, logger: Logger): 
     clientTransport: tlsTransport(client, { mutual: false, allowTls12: tls.allowTls12, logger }),
     adminCredentials: admin,
     certificateEnds: () => endsOf({ peer, client, admin }),
-    ownCertificates: () => ({ ...peer.refresh({ isDue: true }).trust, renewal: noticeBeside(tls.cert) }),
+    ownCertificates: () => ({ ...peer.refresh().trust, renewal: noticeBeside(tls.cert) }),
     isMutual: true,
     reload(next) {
       access.reload(next)
-      for (const credentials of new Set([peer, client, admin])) credentials.refresh({ isDue: true })
+      for (const credentials of new Set([peer, client, admin])) credentials.refresh()
     },
   }
 }
