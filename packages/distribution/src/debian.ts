@@ -37,7 +37,8 @@ export function makeDebianPackage(root: string, target: string, release: Release
   }
   put(join(root, 'DEBIAN/md5sums'), sums(root))
   const name = `tranca_${version}_${arch}.deb`
-  output('dpkg-deb', ['--root-owner-group', '-Zgzip', '--build', root, join(target, name)], undefined, {
+  const options = ['--root-owner-group', '-Zgzip', '-z6']
+  output('dpkg-deb', [...options, '--build', root, join(target, name)], undefined, {
     ...process.env,
     SOURCE_DATE_EPOCH: `${epoch}`,
   })
