@@ -21,6 +21,8 @@ t.teardown(() => cluster.close())
 const installation = await Installation.open({ directory, postgres, cluster, signal })
 await installation.createDatabase('template', cache)
 await installation.activateModule('template', '--language', 'pt')
+// Each test gets a copy, and with it the statistics for the planner.
+await postgres.query('VACUUM ANALYZE', 'template')
 
 t.test('the module gives numbers, licenses and a lock', async (t) => {
   await postgres.query('CREATE DATABASE module TEMPLATE template')
