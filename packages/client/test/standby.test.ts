@@ -167,8 +167,10 @@ await t.test('members that are busy for a second keep the connections that stand
 await t.test('a leader that hangs: the others are not asked to relay to it', async (t) => {
   const kit = fakeCluster()
   const session = await open(kit)
-  await answeredWithoutDial(t, kit, 1_000, () => {
-    kit.cluster.freeze(1_000)
+  const { probeMs, silenceMs, busyLeaderMs, relayAfterMs } = defaultLimits
+  const hangsMs = probeMs + silenceMs + busyLeaderMs + relayAfterMs + 200
+  await answeredWithoutDial(t, kit, hangsMs, () => {
+    kit.cluster.freeze(hangsMs)
     return answerMs(kit, session)
   })
   await kit.world.until(session.close())
