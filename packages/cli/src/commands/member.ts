@@ -103,7 +103,7 @@ export function addLeadership(kit: Kit, program: Command): void {
       examples: [
         'tranca drain n1',
         'tranca drain n1 --for 2h',
-        'tranca drain n1 && systemctl restart tranca@n1',
+        'tranca drain n1 && systemctl restart tranca',
       ],
       exits: ['ok', 'refused', 'usage', 'unreachable', 'timeout'],
     },
