@@ -41,16 +41,14 @@ await t.test('the three members agree about who they are', (t) => {
 })
 
 t.test("the manual's unit starts again what may start again, and nothing else", (t) => {
-  for (const page of ['operations.md', 'pt-BR/operacao.md']) {
-    const text = readFileSync(join(folder, '..', 'docs', page), 'utf8')
-    const setting = (name: string) => new RegExp(`^ *${name}=(.*)$`, 'm').exec(text)?.[1]
-    t.equal(setting('Restart'), 'on-failure', page)
-    // A removed member ends with 0, and a copy of another with `usage`.
-    t.equal(setting('RestartPreventExitStatus'), `${exitCodes.usage} ${exitCodes.damaged}`, page)
-    t.equal(setting('KillSignal'), 'SIGTERM')
-    t.match(setting('ExecReload'), /kill -HUP/)
-    t.ok(Number(setting('LimitNOFILE')) > 20_000, 'as many clients as a node takes')
-  }
+  const text = readFileSync(join(folder, 'tranca.service'), 'utf8')
+  const setting = (name: string) => new RegExp(`^${name}=(.*)$`, 'm').exec(text)?.[1]
+  t.equal(setting('Restart'), 'on-failure')
+  // A removed member ends with 0, and a copy of another with `usage`.
+  t.equal(setting('RestartPreventExitStatus'), `${exitCodes.usage} ${exitCodes.damaged}`)
+  t.equal(setting('KillSignal'), 'SIGTERM')
+  t.match(setting('ExecReload'), /kill -HUP/)
+  t.ok(Number(setting('LimitNOFILE')) > 20_000, 'as many clients as a node takes')
   t.end()
 })
 

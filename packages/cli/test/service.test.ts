@@ -10,27 +10,13 @@ t.setTimeout(800_000)
 
 const run = promisify(execFile)
 const docs = fileURLToPath(new URL('../../../../docs', import.meta.url))
-const addressPages: Record<string, string> = {
-  'operations.md': 'virtual-address.md',
-  'pt-BR/operacao.md': 'pt-BR/endereco-virtual.md',
-}
-const pages = Object.keys(addressPages)
+const pages = ['virtual-address.md', 'pt-BR/endereco-virtual.md']
 
-/** The page, and after it the page on the virtual address. */
-function textOf(page: string): string {
-  return [page, addressPages[page]!].map((name) => readFileSync(join(docs, name), 'utf8')).join('')
-}
-
-/** The unit of a page, and the same after the changes for a virtual address. */
-function unitsOf(page: string): { plain: string; withAddress: string } {
-  const blocks = [...textOf(page).matchAll(/```ini\n(.*?)```/gs)]
-  const [plain = '', changes = ''] = blocks.map(([, text]) => text!.replace(/^ +/gm, ''))
-  const added = changes.replace(/^#.*\n/gm, '')
-  const withAddress = plain
-    .replace(/^(User|Group|StateDirectory)=.*\n/gm, '')
-    .replace(/^ExecStart=.*\n/m, () => added)
-  return { plain, withAddress }
-}
+/** The unit for a checkout, and the same after the changes that its comment names for a virtual address. */
+const plain = readFileSync(join(docs, '../cluster-configs/tranca.service'), 'utf8')
+const withAddress = plain
+  .replace(/^(User|Group|StateDirectory|ExecStart)=.*\n/gm, '')
+  .replace(/^#(?=\w+=)/gm, '')
 
 function isThere(program: string, ...args: readonly string[]): boolean {
   try {
@@ -44,14 +30,12 @@ function isThere(program: string, ...args: readonly string[]): boolean {
 const noSystemd = !isThere('systemd-analyze', '--version') && 'systemd is not installed'
 
 await t.test("systemd finds no mistake in the manual's units", { skip: noSystemd }, async (t) => {
-  for (const page of pages) {
-    for (const [name, text] of Object.entries(unitsOf(page))) {
-      // Where Node is differs between machines.
-      const unit = text.replaceAll('/usr/bin/node', process.execPath)
-      const file = join(t.testdir({ 'tranca.service': unit }), 'tranca.service')
-      const { stdout, stderr } = await run('systemd-analyze', ['verify', file])
-      t.equal(stdout + stderr, '', `${page}, ${name}`)
-    }
+  for (const [name, text] of Object.entries({ plain, withAddress })) {
+    // Where Node is differs between machines.
+    const unit = text.replaceAll('/usr/bin/node', process.execPath)
+    const file = join(t.testdir({ 'tranca.service': unit }), 'tranca.service')
+    const { stdout, stderr } = await run('systemd-analyze', ['verify', file])
+    t.equal(stdout + stderr, '', name)
   }
 })
 
@@ -71,7 +55,7 @@ insecure: true
 
 /** Blocks of a page that are written in a language, and hold a text. */
 function blockOf(page: string, language: string, text: string): string {
-  const blocks = textOf(page).matchAll(/^( *)```(\w*)\n(.*?)^ *```$/gms)
+  const blocks = readFileSync(join(docs, page), 'utf8').matchAll(/^( *)```(\w*)\n(.*?)^ *```$/gms)
   for (const [, indent, written, block] of blocks) {
     if (written === language && block!.includes(text))
       return block!.replaceAll(`\n${indent}`, '\n').trimStart()
@@ -152,7 +136,6 @@ await t.test('the manual says the same in each language', (t) => {
   const without = (text: string) => text.replace(/ *#.*$/gm, '')
   for (const page of translations) {
     t.equal(without(settingsOf(page)), without(settingsOf(manual)))
-    t.equal(without(unitsOf(page).withAddress), without(unitsOf(manual).withAddress))
   }
   t.end()
 })
@@ -166,7 +149,6 @@ await t.test(
     await machines.make()
     const uid = Number(execFileSync('id', ['-u', USER]))
     const state = t.testdir()
-    const { withAddress } = unitsOf(manual)
     const rights = /^CapabilityBoundingSet=(.*)$/m.exec(withAddress)![1]!
     const bounds = rights.split(' ').map((name) => `+${name.replace('CAP_', '').toLowerCase()}`)
     const limited = ['setpriv', '--no-new-privs', '--inh-caps=-all', `--bounding-set=-all,${bounds.join()}`]
