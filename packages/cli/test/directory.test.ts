@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { openAdmin } from '@tranca/client'
 import { openGateway } from '@tranca/gateway'
-import { Directory, peopleWith } from '@tranca/monitor/internal/directory'
+import { Directory, peopleWith, watchDirectory } from '@tranca/monitor/internal/directory'
 import { loadConfig } from '@tranca/node'
 import { freePorts } from '@tranca/tool/free-ports'
 import t, { type Test } from 'tap'
@@ -37,7 +37,7 @@ const entries = [
     (ou) => `dn: ou=${ou},${SUFFIX}\nobjectClass: organizationalUnit\nou: ${ou}\n`,
   ),
   `dn: ${dnOf('tranca', 'Services')}\nobjectClass: person\ncn: tranca\nsn: x\nuserPassword: ${SERVICE_PASSWORD}\n`,
-  ...['ana', 'ti', 'josé', 'outsider', 'posix', ...leavers].map((uid) => person(uid)),
+  ...['ana', 'ti', 'josé', 'outsider', 'posix', 'busy', ...leavers].map((uid) => person(uid)),
   person('m*(l)\\2a', 'Luz, Marina (TI)'),
   person('guessed', 'guessed', 'uid: alias\n'),
   person('twin', 'twin 1'),
@@ -50,7 +50,9 @@ const entries = [
   // Each of the two is in the other.
   group('Night shift', [dnOf('JOSÉ'), groupDn('Help desk')]),
   `dn: ${groupDn('ERP team')}\nobjectClass: posixGroup\ncn: ERP team\ngidNumber: 500\nmemberUid: posix\n`,
-  group('Auditors', [groupDn('Auditors')]),
+  // More than the server sends, and the one that counts is the last.
+  ...Array.from({ length: 20 }, (_, at) => group(`Project ${at}`, [dnOf('busy')])),
+  group('Auditors', [groupDn('Auditors'), dnOf('busy')]),
 ]
 
 const folder = t.testdir()
@@ -93,6 +95,7 @@ await t.test('tranca user test names each mistake, and no password', async (t) =
     [{ nameAttribute: 'CN' }, ['twin 1'], 0, 'as ldap:twin 1,'],
     [{}, ['twin'], 1, 'More than one entry'],
     [{}, ['outsider'], 1, 'in none of http.directory.groups'],
+    [{}, ['busy'], 1, "more groups than the server's size limit"],
     [{}, ['nobody'], 1, 'Nobody below'],
     [{ urls: [closedUrl, slapd.url] }, ['ana'], 1, `${closedUrl} does not answer n1`],
     [{ ca: selfSigned(folder, 'other') }, [], 1, 'http.directory.ca has its authority'],
@@ -109,7 +112,7 @@ await t.test('tranca user test names each mistake, and no password', async (t) =
     [{ base: `ou=Groups,${SUFFIX}` }, [], 1, 'shows nobody with uid'],
     [{ groups: { admin: groupDn('Tranca admin') } }, [], 1, `shows no group ${groupDn('Tranca admin')}`],
     [{ groups: { admin: `ou=People,${SUFFIX}` } }, ['ana'], 1, 'shows no group'],
-    [{ groups: { admin: 'Tranca admins' } }, [], 2, 'expected a distinguished name'],
+    [{ groups: { admin: 'Tranca admins' } }, [], 2, 'DC=com\' (value: "Tranca admins")'],
     [{ groups: {} }, [], 2, 'groups: empty'],
     [{ urls: 'ldap://dc1.invalid' }, [], 2, 'would send passwords in plain text'],
     [{ urls: 'dc1.invalid:636' }, [], 2, 'expected ldaps://host'],
@@ -120,6 +123,39 @@ await t.test('tranca user test names each mistake, and no password', async (t) =
     const ran = await tranca(['user', 'test', ...name, '-c', configWith(changes)], { state: folder })
     const said = (ran.stdout + ran.stderr).replace(/\s+/g, ' ')
     t.strictSame([ran.code, said.includes(says), said.includes(SERVICE_PASSWORD)], [code, true, false], said)
+  }
+})
+
+await t.test('a sign-in that fails shows at once, also if the check does not see its cause', async (t) => {
+  const bindPasswordFile = secret('watched', SERVICE_PASSWORD)
+  const directory = new Directory(loadConfig(configWith({ bindPasswordFile })).http.directory!)
+  let checked: (() => void) | undefined
+  const check = directory.check.bind(directory)
+  // Each check waits for the test.
+  directory.check = () => new Promise((resolve) => (checked = () => resolve(check())))
+  const seen: string[] = []
+  watchDirectory(directory, ([server]) => seen.push(server?.trouble ?? 'ok'), 1)
+  const checkNow = async () => {
+    const run = checked!
+    checked = undefined
+    run()
+    await until('the check has ended', () => checked !== undefined)
+  }
+  await checkNow()
+  await t.rejects(directory.lookUp('busy'))
+  await directory.lookUp('ana')
+  await checkNow()
+  t.strictSame(seen, ['ok', 'failed'])
+  laterMs += 11 * MINUTE_MS
+  await checkNow()
+  t.strictSame(seen.splice(0), ['ok', 'failed', 'ok'])
+  for (const isCheckedMeanwhile of [false, true]) {
+    secret('watched', 'has ended')
+    await t.rejects(directory.lookUp('ana'))
+    if (isCheckedMeanwhile) await checkNow()
+    secret('watched', SERVICE_PASSWORD)
+    await (isCheckedMeanwhile ? checkNow() : directory.lookUp('ana'))
+    t.strictSame(seen.splice(0), ['bindRefused', 'ok'])
   }
 })
 

@@ -45,6 +45,7 @@ modulepath /usr/lib/ldap
 moduleload back_mdb
 moduleload ppolicy
 allow bind_anon_dn
+sizelimit 20
 TLSCertificateFile "${ca}"
 TLSCertificateKeyFile "${join(folder, 'slapd.key')}"
 database mdb

@@ -34,11 +34,22 @@ export function addUserTest(kit: Kit, user: Command): void {
       const { Directory } = await import('@tranca/monitor/internal/directory')
       const directory = new Directory(settings)
       const foreign = foreignFile(config)
-      const servers = (await directory.check()).map((server) =>
+      const checked = (await directory.check()).map((server) =>
         server.trouble === undefined ? { ...server, ...foreign } : server,
       )
-      const isUsable = servers.some(({ trouble }) => trouble === undefined || trouble === 'groupMissing')
-      const person = name !== undefined && isUsable ? await lookUp(directory, name) : undefined
+      const isUsable = checked.some(({ trouble }) => trouble === undefined || trouble === 'groupMissing')
+      const asked: ServerStatus[] = []
+      directory.onAsked = (server) => asked.push(server)
+      const person =
+        name !== undefined && isUsable
+          ? await lookUp(directory, name).catch((error: unknown) => {
+              if (asked.at(-1)?.trouble === undefined) throw error
+              return undefined
+            })
+          : undefined
+      const servers = checked.map(
+        (one) => asked.find(({ url, trouble }) => url === one.url && trouble) ?? one,
+      )
       const member = config.members.find(({ id }) => id === config.id)?.name ?? `n${config.id}`
       out.data({ servers, person }, () => {
         const findings = directoryFindings([{ name: member, servers }])

@@ -40,7 +40,14 @@ export function checkSettings<T>({ value, lineOf }: Parsed, file: string, schema
     const { path } = issue
     const place = { line: lineOf(path), field: shorten(path.join('.')) }
     if (issue.code === 'unrecognized_keys') return { code: 'unknownField', ...place }
-    const found = path.reduce((parent, key) => (parent as Record<PropertyKey, unknown> | null)?.[key], value)
+    // A schema may have made a list of a text.
+    const found = path.reduce(
+      (parent, key) =>
+        typeof parent === 'string' && key === 0
+          ? parent
+          : (parent as Record<PropertyKey, unknown> | null)?.[key],
+      value,
+    )
     return { ...problemOf(issue, found), ...place, value: shown(found, path) }
   })
   const count = all.length - problems.length

@@ -5,7 +5,14 @@ import { Client, type Entry, type Filter, PresenceFilter, ResultCodeError } from
 import type { DirectorySettings } from './settings.ts'
 
 /** Result codes of RFC 4511. */
-const results = { referral: 10, noSuchObject: 32, invalidDn: 34, invalidCredentials: 49, unwilling: 53 }
+const results = {
+  sizeLimit: 4,
+  referral: 10,
+  noSuchObject: 32,
+  invalidDn: 34,
+  invalidCredentials: 49,
+  unwilling: 53,
+}
 const notThere = [results.referral, results.noSuchObject, results.invalidDn]
 const DETAIL_SIZE_MAX = 200
 
@@ -73,6 +80,20 @@ export class Connection {
     const entries = await this.#search(base, 'sub', filter, attributes, max)
     if (entries === undefined) throw new DirectoryTrouble('baseMissing', base)
     return entries
+  }
+
+  /**
+   * All entries that fit, without attributes. The library hides that the server has cut a list short if it is given a limit.
+   *
+   * @returns undefined: they are more than the server sends
+   */
+  async all(base: string, filter: Filter): Promise<Entry[] | undefined> {
+    try {
+      return await this.below(base, filter, [], 0)
+    } catch (error) {
+      if (error instanceof ResultCodeError && error.code === results.sizeLimit) return undefined
+      throw error
+    }
   }
 
   async #search(

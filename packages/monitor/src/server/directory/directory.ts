@@ -33,6 +33,8 @@ export class Directory {
   readonly #settings: DirectorySettings
   /** They are asked last, until they answer again. */
   readonly #failing = new Set<string>()
+  /** Gets what each server did with each question about a person. */
+  onAsked: (server: ServerStatus, name: string) => void = () => undefined
 
   constructor(settings: DirectorySettings) {
     this.#settings = settings
@@ -40,7 +42,7 @@ export class Directory {
 
   /** @throws DirectoryTrouble */
   lookUp(name: string): Promise<Found> {
-    return this.#ask((connection) => this.#find(connection, name))
+    return this.#ask(name, (connection) => this.#find(connection, name))
   }
 
   /**
@@ -53,7 +55,7 @@ export class Directory {
     mayTry: (account: Account) => void,
   ): Promise<Found | BindRefusal> {
     let isAllowed = false
-    const result = await this.#ask(async (connection) => {
+    const result = await this.#ask(name, async (connection) => {
       const found = await this.#find(connection, name)
       if (typeof found === 'string') return found
       try {
@@ -76,8 +78,7 @@ export class Directory {
         const missing = await this.#at(url, (connection) => this.#missingGroup(connection))
         return missing === undefined ? { url } : { url, trouble: 'groupMissing', detail: missing }
       } catch (error) {
-        const { trouble, detail } = error as DirectoryTrouble
-        return { url, trouble, detail }
+        return statusOf(url, error)
       }
     }
     return Promise.all(this.#settings.urls.map(check))
@@ -133,13 +134,16 @@ export class Directory {
       : standardLdap(connection, this.#settings, root)
   }
 
-  async #ask<T>(work: (connection: Connection) => Promise<T>): Promise<T> {
+  async #ask<T>(name: string, work: (connection: Connection) => Promise<T>): Promise<T> {
     const rank = (url: string) => Number(this.#failing.has(url))
     let trouble: unknown
     for (const url of this.#settings.urls.toSorted((one, other) => rank(one) - rank(other))) {
       try {
-        return await this.#at(url, work)
+        const result = await this.#at(url, work)
+        this.onAsked({ url }, name)
+        return result
       } catch (error) {
+        this.onAsked(statusOf(url, error), name)
         trouble ??= error
       }
     }
@@ -156,4 +160,9 @@ export class Directory {
       throw error
     }
   }
+}
+
+function statusOf(url: string, error: unknown): ServerStatus {
+  const { trouble, detail } = error as DirectoryTrouble
+  return { url, trouble, detail }
 }

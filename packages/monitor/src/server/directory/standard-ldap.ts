@@ -7,7 +7,7 @@ import type { DirectorySettings } from './settings.ts'
 const LOCKED_FOR_GOOD = '000001010000Z'
 const DAY_MS = 86_400_000
 /** Groups of one person. OpenLDAP sends 500 entries at most, unless it is set up for more. */
-const GROUPS_MAX = 500
+const GROUPS_MAX = 2_000
 
 /** OpenLDAP and its kind. @param root the server's root entry */
 export function standardLdap(
@@ -44,7 +44,9 @@ export function standardLdap(
       const groups = new Set<string>()
       let filter = anyOf(hasMember([person.dn]), ...byName)
       for (;;) {
-        const found = await connection.below(tree, filter, [], GROUPS_MAX)
+        const found = await connection.all(tree, filter)
+        if (found === undefined)
+          throw new DirectoryTrouble('failed', `${person.dn}: more groups than the server's size limit`)
         const added = found.map(({ dn }) => dn).filter((dn) => !groups.has(dn))
         if (added.length === 0) break
         for (const dn of added) groups.add(dn)
