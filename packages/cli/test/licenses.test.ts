@@ -1,8 +1,9 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { connect, RefusedError } from '@tranca/client'
-import { type EmergencyKey, generateKeyPair, type Product } from '@tranca/license-key'
+import { type EmergencyKey, formatKeyFile, generateKeyPair, type Product, signKey } from '@tranca/license-key'
 import { dateIn, exampleLicense, fullProduct } from '@tranca/license-key/example'
+import { signSuccession, withSuccessions } from '@tranca/license-key/internal'
 import t from 'tap'
 import { exitCodes } from '../src/exit-codes.ts'
 import { explain } from '../src/explain.ts'
@@ -392,4 +393,15 @@ await t.test('refusals of licenses have all their words filled in, whatever the 
   t.match(named.text, /Held by 'carla' \(not connected, since 2026-11-2/)
   const hostile = { ...detail, tried: [{ product: 1, name: 'a\u001b[2Jb', used: 1, total: 1 }] }
   t.notOk(explain(new RefusedError('x', 'exhausted', hostile), new Texts('en')).text.includes('\u001b'))
+})
+
+await t.test('the preview of a key says if the key of the vendor changes with it', async (t) => {
+  const next = generateKeyPair()
+  const successions = [signSuccession(vendor.privateKeyPem, next.privateKeyPem)]
+  const body = exampleLicense({ serial: 99, products: [full], features: [], validUntil: dateIn(90) })
+  const file = join(state, 'successor.key')
+  writeFileSync(file, formatKeyFile(withSuccessions(signKey(body, next.privateKeyPem), successions)))
+  const preview = async (key: string) => (await tranca(['key', 'install', key, '--dry-run'], here)).stderr
+  t.match(await preview(file), `The vendor's key changes from ${vendor.keyId} to ${next.keyId}.`)
+  t.match(await preview(keyFile(98, [full])), /^(?!.*vendor's key).*Nothing was changed/s)
 })

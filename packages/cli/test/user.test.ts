@@ -1,6 +1,7 @@
 import { startDevCluster } from '@tranca/dev-cluster'
 import t from 'tap'
-import { tranca, trancaJson } from './kit.ts'
+import { run } from '../src/run.ts'
+import { memoryIo, tranca, trancaJson } from './kit.ts'
 
 // People who sign in to the web pages.
 
@@ -35,6 +36,7 @@ await t.test('people are added with a password, listed, changed and removed', as
     [['add', 'ti', '--role', 'root', ...good], "--role: 'root'"],
     [['add', 'ti', '--role', 'admin', '--password-file', `${directory}/short.txt`], '10'],
     [['add', 'ti', '--role', 'admin'], '--password-file'],
+    [['add', 'ldap:ana', '--role', 'admin', ...good], 'ldap: belong'],
     [['passwd', 'nobody', ...good], "'nobody'"],
     [['remove', 'nobody'], "'nobody'"],
   ] as const) {
@@ -44,4 +46,25 @@ await t.test('people are added with a password, listed, changed and removed', as
   }
   t.match(await user('remove', 'marina.luz'), { code: 0 })
   t.same(await people(), [])
+
+  /** Runs a command while a colleague acts during its password prompt. */
+  const overtaken = (args: string[], colleague: () => Promise<unknown>) => {
+    let acted: Promise<unknown> | undefined
+    const askSecret = async () => {
+      acted ??= colleague()
+      await acted
+      return 'outra senha comprida'
+    }
+    const env = { TRANCA_ADDRESSES: cluster.addresses.join(','), XDG_STATE_HOME: directory }
+    return run(['user', ...args], { ...memoryIo(env, () => Date.now()), askSecret })
+  }
+  const add = (role: string) => user('add', 'bia', '--role', role, ...good)
+  const remove = () => user('remove', 'bia')
+  const roles = async () => (await people()).map(({ role }) => role)
+  t.equal(await overtaken(['add', 'bia', '--role', 'monitor'], () => add('admin')), 2)
+  t.strictSame(await roles(), ['admin'])
+  t.equal(await overtaken(['passwd', 'bia'], () => remove().then(() => add('monitor'))), 0)
+  t.strictSame(await roles(), ['monitor'])
+  t.equal(await overtaken(['passwd', 'bia'], remove), 2)
+  t.strictSame(await roles(), [])
 })

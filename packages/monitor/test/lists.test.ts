@@ -90,6 +90,7 @@ t.test("a form does not undo a colleague's change of a person or a site", async 
   await t.rejects(post('command', { op: 'user.remove', name: 'ana', seen: 'monitor' }), {
     code: 'changedMeanwhile',
   })
+  await t.rejects(post('people', { ...person, name: 'ldap:ana' }), { code: 'invalid' })
   t.equal(sent.length, 0)
   for (const body of [{ ...person, seen: 'admin' }, person]) await post('people', body)
   for (const body of [{ ...share, seen: 8 }, share]) await post('command', body)

@@ -178,7 +178,7 @@ async function install(
 ): Promise<void> {
   const { out, texts } = context
   const file = readGiven('<file>', path)
-  const { body } = bodyOfAnswer(file) ?? readKey(path, undefined)
+  const { body, keyId } = bodyOfAnswer(file) ?? readKey(path, undefined)
   await context.withAdmin(async (admin) => {
     const preview = await admin.request({ op: 'key.install', file, dryRun: true })
     const before = await admin.request({ op: 'key.show' })
@@ -189,6 +189,8 @@ async function install(
     }
     const sayNews = () => {
       sayChanges(context, news)
+      if (before.keyId !== '' && before.keyId !== keyId)
+        out.say('say.vendorKeyChanges', { from: before.keyId, to: keyId })
       if (preview.provers?.length === 0) out.say('say.noProvers')
     }
     if (options.dryRun) {

@@ -1,6 +1,7 @@
 import { personRoles } from '@tranca/client'
 import type { Command } from 'commander'
 import { group, type Kit, leaf } from '../command-kit.ts'
+import type { Context } from '../context.ts'
 import { formatMoment } from '../durations.ts'
 import { usage } from '../errors.ts'
 import { newHash } from '../new-password.ts'
@@ -53,11 +54,14 @@ export function addUser(kit: Kit, program: Command): void {
     async (context, options: { role?: string; passwordFile?: string }, name: string) => {
       const role = personRoles.find((each) => each === options.role)
       if (role === undefined) throw wrongRole(options.role, personRoles)
-      const { users } = await context.ask({ op: 'user.list' })
-      if (users.some((one) => one.name === name)) {
-        throw usage(context.texts.get('say.userExists', { name }))
+      const mustBeNew = async () => {
+        if (await roleOf(context, name)) throw usage(context.texts.get('say.userExists', { name }))
       }
+      await mustBeNew()
+      const { DIRECTORY_PREFIX: prefix } = await import('@tranca/monitor/internal/directory')
+      if (name.startsWith(prefix)) throw usage(context.texts.get('say.userOfDirectory', { name, prefix }))
       const password = await newHash(context, options.passwordFile)
+      await mustBeNew()
       await context.withSession((session) => session.request({ op: 'user.set', name, role, password }))
       const { auth, tls } = context.network
       if (auth !== undefined && tls === undefined) context.out.warn('say.userNeedsTls', { name, role })
@@ -81,11 +85,14 @@ export function addUser(kit: Kit, program: Command): void {
       exits: ['ok', 'refused', 'usage', 'unreachable'],
     },
     async (context, options: { passwordFile?: string }, name: string) => {
-      const { users } = await context.ask({ op: 'user.list' })
-      const known = users.find((one) => one.name === name)
-      if (known === undefined) throw usage(context.texts.get('say.userUnknown', { name }))
+      const knownRole = async () => {
+        const role = await roleOf(context, name)
+        if (role === undefined) throw usage(context.texts.get('say.userUnknown', { name }))
+        return role
+      }
+      await knownRole()
       const password = await newHash(context, options.passwordFile)
-      const { role } = known
+      const role = await knownRole()
       await context.withSession((session) => session.request({ op: 'user.set', name, role, password }))
       context.out.say('say.passwordSet', { name })
     },
@@ -112,4 +119,10 @@ export function addUser(kit: Kit, program: Command): void {
     },
   )
   addUserTest(kit, user)
+}
+
+/** Asked before and after a password is typed: a colleague may change the user meanwhile. */
+async function roleOf(context: Context, name: string) {
+  const { users } = await context.ask({ op: 'user.list' })
+  return users.find((one) => one.name === name)?.role
 }

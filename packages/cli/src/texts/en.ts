@@ -685,6 +685,8 @@ export const en = {
   'say.directory.accountDisabled': '{dn} is disabled, and cannot sign in.',
   'say.userAdded': "'{name}' can sign in to the web pages, with role {role}.",
   'say.userExists': "'{name}' is there already. For a new password: tranca user passwd {name}",
+  'say.userOfDirectory':
+    "'{name}': names that begin with {prefix} belong to the company's directory. Those people need no entry: their groups give the role.",
   'say.userUnknown': "there is nobody called '{name}'; see: tranca user list",
   'say.userRemoved':
     "'{name}' cannot sign in any more. Somebody who is signed in now stays for at most a minute.",
@@ -981,6 +983,7 @@ export const en = {
   'say.noSuccessor': 'No member could take over now.',
   'say.noHardlockAsked': 'The license key requires no hardlock: every member may lead.',
   'say.noHardlockHere': 'No hardlock is plugged into this machine.',
+  'say.vendorKeyChanges': "The vendor's key changes from {from} to {to}.",
   'say.noProvers':
     'Warning: no member has a hardlock that this key lists. After the installation, no new licenses would be given. Plug one in first.',
 

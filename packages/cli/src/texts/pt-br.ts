@@ -697,6 +697,8 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'say.directory.accountDisabled': '{dn} está desativado, e não pode entrar.',
   'say.userAdded': "'{name}' pode entrar nas páginas web, com o papel {role}.",
   'say.userExists': "'{name}' já existe. Para uma senha nova: tranca user passwd {name}",
+  'say.userOfDirectory':
+    "'{name}': nomes que começam com {prefix} pertencem ao diretório da empresa. Essas pessoas não precisam de cadastro: o papel vem dos grupos.",
   'say.userUnknown': "não há ninguém com o nome '{name}'; veja: tranca user list",
   'say.userRemoved': "'{name}' não pode mais entrar. Quem já entrou fica por no máximo um minuto.",
   'say.passwordSet': "'{name}' tem uma senha nova.",
@@ -995,6 +997,7 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'say.noSuccessor': 'Ninguém poderia assumir agora.',
   'say.noHardlockAsked': 'A chave de licença não exige hardlock: qualquer membro pode liderar.',
   'say.noHardlockHere': 'Nenhum hardlock está conectado a esta máquina.',
+  'say.vendorKeyChanges': 'A chave do fornecedor muda de {from} para {to}.',
   'say.noProvers':
     'Atenção: nenhum membro tem um hardlock que conste nesta chave. Depois da instalação, novas licenças não seriam concedidas. Conecte um antes.',
 

@@ -1,5 +1,5 @@
 import type { ResultOf } from '@tranca/client'
-import { Dialog, Notice, Panel, SelectField, TextField, toast, useAnswer } from '@tranca/web'
+import { Dialog, Notice, Panel, Problem, SelectField, TextField, toast, useAnswer } from '@tranca/web'
 import { useEffect, useRef, useState } from 'preact/hooks'
 import { useMonitor } from './context.ts'
 import { PageHead } from './page-head.tsx'
@@ -139,7 +139,8 @@ function PolicyForm({ policy, onSaved }: { policy: Policy; onSaved: () => void }
       toast(words.saved)
       onSaved()
     } catch (error) {
-      setTrouble((error as Error).message)
+      const isLate = error instanceof Problem && error.kind === 'versionDiffers'
+      setTrouble(isLate ? texts.changedMeanwhile : (error as Error).message)
       // Refused: somebody else may have made this version a moment ago.
       onSaved()
     }

@@ -3,6 +3,7 @@ import type { ExtraRoute } from '@tranca/gateway'
 import { HttpError } from '@tranca/http'
 import { expect } from '@tranca/tool/internal'
 import { hashPassword } from '@tranca/web/server'
+import { DIRECTORY_PREFIX } from './directory/settings.ts'
 import { importMax, importNamed } from './import-named.ts'
 import { wrongField } from './list-route.ts'
 import { checkPasswordSize } from './people.ts'
@@ -99,6 +100,9 @@ export const deedRoutes: readonly ExtraRoute[] = [
       const { role: own } = await caller.principal()
       const hash = password === '' || own !== 'admin' ? '' : await hashPassword(password)
       if (seen !== undefined) await mustHaveRole(caller.admin, name, seen)
+      // A local user of such a name would shut its namesake of the directory out.
+      if (name.startsWith(DIRECTORY_PREFIX) && (await roleOf(caller.admin, name)) === 'none')
+        throw wrongField('name', name, expect('localName', { prefix: DIRECTORY_PREFIX }))
       const request = { op: 'user.set', name, role: known, password: hash } as const
       visit.send(200, await caller.withSession((session) => session.request(request), undefined, visit))
     },
@@ -106,8 +110,12 @@ export const deedRoutes: readonly ExtraRoute[] = [
 ]
 
 async function mustHaveRole(admin: Admin, name: string, seen: unknown): Promise<void> {
+  mustBeAsSeen(name, seen, await roleOf(admin, name))
+}
+
+async function roleOf(admin: Admin, name: string): Promise<string> {
   const { users } = await admin.request({ op: 'user.list' })
-  mustBeAsSeen(name, seen, users.find((user) => user.name === name)?.role ?? 'none')
+  return users.find((user) => user.name === name)?.role ?? 'none'
 }
 
 /**
