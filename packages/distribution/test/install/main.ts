@@ -19,10 +19,11 @@ import { tryReference } from './reference.ts'
 import { prepareDotnet, prepareJava } from './registries.ts'
 
 const home = join(import.meta.dirname, '../../../../..')
-const usage = `npm run test:install -- [--release FOLDER] [WORD...]
+const usage = `npm run test:install -- [--release FOLDER] [--short] [WORD...]
   Needs the npm registry, micromamba, and scripts/system-packages.sh install
   The git URL and the new version are tried with the last commit.
   --release FOLDER   a release that was made before (npm run release)
+  --short            without the installation from git, which builds everything
   WORD               only the checks whose name has one of these words`
 
 interface Check {
@@ -152,21 +153,21 @@ async function runInTurn(checks: readonly Check[]): Promise<number> {
 await runTool({
   name: 'test:install',
   usage,
-  options: { release: { type: 'string' } },
+  options: { release: { type: 'string' }, short: { type: 'boolean' } },
   takesNames: true,
-  async run({ release }, words) {
+  async run({ release, short }, words) {
     const trial = new Trial(release)
     try {
       if (release === undefined) {
         const command = `npm run --silent release -- --out '${trial.release}' npm python java dotnet reference`
         console.log(await shell({ folder: home, env: { ...process.env, TRANCA_PREPARED: '1' } }, command))
       }
-      const checks = checksOf(trial).filter(
-        ({ name }) => words.length === 0 || words.some((word) => name.includes(word)),
-      )
-      if (checks.length === 0) throw new UsageError(`no check has ${words.join(' or ')} in its name`)
       // The installation from git takes about as long as all others, so it runs beside them.
       const isLong = ({ name }: Check) => name.includes('git+')
+      const checks = checksOf(trial)
+        .filter((check) => !(short && isLong(check)))
+        .filter(({ name }) => words.length === 0 || words.some((word) => name.includes(word)))
+      if (checks.length === 0) throw new UsageError(`no check has ${words.join(' or ')} in its name`)
       const groups = [checks.filter(isLong), checks.filter((check) => !isLong(check))]
       const failures = (await Promise.all(groups.map(runInTurn))).reduce((sum, count) => sum + count)
       console.log(`${checks.length - failures} passed, ${failures} failed`)
