@@ -2082,7 +2082,7 @@ OPERATIONS = {
                         ),
                     ),
                     "isAddressCertified",
-                    ("balancer", Keyed("uncertified")),
+                    ("balancer", Keyed("uncertified", "unaskedMs")),
                     (
                         "refusedClients",
                         ListOf(Keyed("name", "host", "reason", "count", "forMs", "ageMs", "isLasting")),

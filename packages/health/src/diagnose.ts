@@ -20,7 +20,7 @@ import {
 } from './rules/numbers.ts'
 import { checkProducts } from './rules/products.ts'
 import { checkHttp, checkVirtualAddress } from './rules/reach.ts'
-import { checkCertifiedAddress, checkService, isSeenServing } from './rules/service.ts'
+import { checkBalancer, checkCertifiedAddress, checkService, isSeenServing } from './rules/service.ts'
 import { checkUnknown } from './rules/unknown.ts'
 
 /** What a finding is about: the members and their machines, the license key, the use of its units, or numbering. */
@@ -41,6 +41,7 @@ const checks: readonly (readonly [Topic, (facts: Facts) => Finding[]])[] = [
   ['cluster', cluster.checkLag],
   ['cluster', cluster.checkAddresses],
   ['cluster', checkVirtualAddress],
+  ['cluster', checkBalancer],
   ['cluster', checkCertifiedAddress],
   ['cluster', checkRefusedClients],
   ['cluster', checkLostSessions],
@@ -81,4 +82,13 @@ export function diagnose(facts: Facts): TopicFinding[] {
 /** Whether the cluster was just seen to serve, and nothing is known for which an ERP is not served now. */
 export function isServing(facts: Facts): boolean {
   return isSeenServing(facts) && !diagnose(facts).some(({ outage }) => outage)
+}
+
+/** What keeps one member from taking part. */
+export function obstaclesOf(facts: Facts, id: number): Finding[] {
+  const own = facts.best.members.find((member) => member.id === id)?.name
+  return [cluster.checkMembers, checkHealth, cluster.checkConnections]
+    .flatMap((check) => check(facts))
+    .filter(({ severity }) => severity === 'bad' && own !== undefined)
+    .filter(({ values: { from, name, to } }) => [from, name, to].includes(own))
 }

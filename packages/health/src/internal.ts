@@ -1,5 +1,5 @@
 // Only for the other packages of this project.
-export { isServing } from './diagnose.ts'
+export { isServing, obstaclesOf } from './diagnose.ts'
 export { problemCatalogs } from './problems/catalogs.ts'
 export { identityOf, type Problem, problemsOf } from './problems/problem.ts'
 export { deliveryFailure } from './rules/alarms.ts'

@@ -662,6 +662,21 @@ t.test('the outcome is judged by the members that do not lead', async (t) => {
     ['bad', 'warn', 'warn'].map((severity) => `${severity} balancerNotCertified`),
   )
 
+  const asked = (...times: number[]) => {
+    const each = times.map((unaskedMs, at) => [
+      at + 1,
+      { probes: [served], balancer: { uncertified: [], unaskedMs } },
+    ])
+    return cluster({ examination: Object.fromEntries(each) })
+  }
+  t.strictSame(troubles(asked(0, 30_000, 44_999)), [])
+  t.strictSame(troubles(asked(0, 500, 45_000)), ['warn balancerSkips'])
+  t.match(
+    diagnose(asked(0, 500, 45_000)).find(({ code }) => code === 'balancerSkips'),
+    { values: { name: 'n3' } },
+  )
+  t.strictSame(troubles(asked(45_000, 45_000, 45_000)), ['warn balancerAsksNobody'])
+
   // A firewall closes the client port of every member, so each one sees only itself.
   const alone = (facts: Facts, id: number): Facts => ({
     ...facts,

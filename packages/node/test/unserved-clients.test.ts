@@ -93,6 +93,7 @@ t.test('a member tries the virtual address at both ports, and counts how long it
       metrics: { gaugeBy: () => {} },
     } as never,
     { access: { isRequired: false } } as never,
+    { unaskedMs: 0 },
   )
   const failsFor = async (atMs: number) => {
     nowMs = atMs
@@ -126,6 +127,7 @@ t.test('a member tries each host of the balancer, and names those that its certi
       metrics: { gaugeBy: () => {} },
     } as never,
     { access: { isRequired: false }, certifies: (host: string) => host === 'lb' } as never,
+    { unaskedMs: 7 },
   )
   const { balancer, probes } = (await probe.examine()) as {
     balancer: object
@@ -135,5 +137,5 @@ t.test('a member tries each host of the balancer, and names those that its certi
     probes.map(({ address, failure }) => `${address} ${failure ? 'fails' : 'serves'}`),
     ['dead:5555 fails', 'lb:5555 serves', 'lb:8443 serves'],
   )
-  t.strictSame(balancer, { uncertified: ['dead'] })
+  t.strictSame(balancer, { uncertified: ['dead'], unaskedMs: 7 })
 })

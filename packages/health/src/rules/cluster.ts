@@ -33,9 +33,10 @@ export function checkMembers(facts: Facts): Finding[] {
   const missing = best.members.filter(({ id }) => !answered.has(id))
   if (missing.length === 0) return [ok('members', { count: best.members.length })]
   return missing.map(({ id, name, client, role, match }) => {
-    // An invited member is a learner without any entry until its machine joins.
-    if (role === 'learner' && match === 0) return bad('memberNotJoined', { client, name })
     const { reason = '?', problem } = silent.find(({ address }) => address === client) ?? {}
+    // An invited member is a learner without any entry until its machine joins.
+    if (role === 'learner' && match === 0)
+      return because(problem, bad('memberNotJoined', { client, name, reason }))
     if (problem?.code === 'silence.diskFull') return bad('memberDiskFull', { name })
     // Without the leader's answer, licenses and numbers cannot be judged.
     if (slow.includes(id)) return (id === best.leader?.node ? bad : warn)('memberSlow', { client, name })

@@ -7,6 +7,8 @@ import { bad, type Finding, info, ok, outage, warn } from '../finding.ts'
 const LASTING_MS = 20_000
 /** Members try every 15 s. An older result says nothing about now. */
 const AGE_MAX_MS = 45_000
+/** The balancers of clouds check every 30 s, or more often. */
+const UNASKED_MS = 45_000
 
 type Port = 'client' | 'http'
 
@@ -85,6 +87,16 @@ function triesAt(facts: Facts, port: Port) {
 
 function namesOf(members: readonly { readonly name: string }[]): string {
   return [...new Set(members.map(({ name }) => name))].toSorted().join(', ')
+}
+
+/** A balancer that misses a follower serves well, until that member leads. */
+export function checkBalancer(facts: Facts): Finding[] {
+  const all = examined(facts).flatMap(({ balancer, name }) =>
+    balancer?.unaskedMs === undefined ? [] : [{ name, forMs: balancer.unaskedMs }],
+  )
+  const skipped = all.filter(({ forMs }) => forMs >= UNASKED_MS)
+  if (skipped.length > 1 && skipped.length === all.length) return [warn('balancerAsksNobody')]
+  return skipped.map((member) => warn('balancerSkips', member))
 }
 
 /** The members' probe accepts any name. If no certificate has the virtual address, the ERPs must be using another name. */

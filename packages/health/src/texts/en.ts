@@ -18,7 +18,7 @@ export const en = {
   configuredAlone:
     "The configuration of {node} names only itself. If its disk is lost, it may found a new cluster alone and issue the same numbers again. Add {names} to 'members' in the file, as in: tranca member list",
   configuredOther:
-    'The configuration of {node} has {written} as {field} of {name}, and the cluster has {is}. Correct the file.',
+    'The configuration of {node} has {written} as {field} of {name}, and the cluster has {is}. Correct the file. For a new host, run there: tranca member move {name} --to HOST',
   configuredStranger:
     'The configuration of {node} names {name}, who is not in the cluster. Remove it from the file, or add the member.',
   address: '{name} has the virtual address {address}.',
@@ -107,7 +107,7 @@ export const en = {
   noMajority:
     'The cluster has no majority: it needs {needed} of its {all} voters. Start the members that are missing. If they are lost for good, restore the cluster: tranca restore',
   memberNotJoined:
-    '{name} does not answer at {client}, and has no data yet. Start it. If its machine has not joined yet, run: tranca member invite {name}',
+    '{name} does not answer at {client} ({reason:said}), and has no data yet. If its machine has joined, look at its log. If not, run: tranca member invite {name}',
   lagging:
     '{name} is behind. It still receives data from the others. If that takes long, check its disk and network.',
   configuredShort:
@@ -234,6 +234,10 @@ export const en = {
     '{name} has not been served at {address} for {forMs:duration} ({step:said}: {reason:said}). Another member is, so check the routes and the firewall of {name}: ERPs in its network may be cut off too.',
   balancerSilent:
     'The load balancer at {address} has served no member for {forMs:duration} ({step:said}: {reason:said}). Another one works, but ERPs that know only this one are not served: check it.',
+  balancerSkips:
+    'The load balancer has not asked {name} for /leader for {forMs:duration}, so it would send nobody there if {name} led. Check the address of {name} in the balancer, the firewall, and listen.admin: see docs/balancer.md.',
+  balancerAsksNobody:
+    'The load balancer asks no member for /leader, so it cannot know who leads. Check that it runs, its health check, and listen.admin of the members: see docs/balancer.md.',
   balancerNotCertified:
     'The certificate of {name} does not name the load balancer {address}. While it leads, ERPs that connect by this name refuse it: see docs/balancer.md.',
   addressNotCertified:
@@ -339,6 +343,7 @@ export const wordsEn = {
   EHOSTUNREACH: 'no machine answers at this address',
   ENETUNREACH: 'there is no route',
   ENOTFOUND: 'no machine has this name',
+  EAI_AGAIN: 'the name server does not answer, and /etc/hosts lacks this name',
   CERT_HAS_EXPIRED: "the member's certificate has ended, or a clock is wrong",
   CERT_NOT_YET_VALID: "the member's certificate is not valid yet, or a clock is wrong",
   ERR_TLS_CERT_ALTNAME_INVALID: "the member's certificate is for another address",

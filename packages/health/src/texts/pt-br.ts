@@ -22,7 +22,7 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
   configuredAlone:
     "A configuração de {node} só cita ele mesmo. Se o disco dele se perder, ele pode criar sozinho um cluster novo e emitir os mesmos números de novo. Acrescente {names} a 'members' no arquivo, com os dados de: tranca member list",
   configuredOther:
-    'A configuração de {node} tem {written} como {field} de {name}, e o cluster tem {is}. Corrija o arquivo.',
+    'A configuração de {node} tem {written} como {field} de {name}, e o cluster tem {is}. Corrija o arquivo. Para um novo host, execute lá: tranca member move {name} --to HOST',
   configuredStranger:
     'A configuração de {node} cita {name}, que não está no cluster. Tire-o do arquivo ou adicione o membro.',
   address: '{name} tem o endereço virtual {address}.',
@@ -115,7 +115,7 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
   noMajority:
     'O cluster está sem maioria: precisa de {needed} dos {all} membros com voto. Inicie os membros que faltam. Se eles se perderam de vez, restaure o cluster: tranca restore',
   memberNotJoined:
-    '{name} não responde em {client} e ainda não tem dados. Inicie-o. Se a máquina dele ainda não entrou no cluster, execute: tranca member invite {name}',
+    '{name} não responde em {client} ({reason:said}) e ainda não tem dados. Se a máquina dele já entrou no cluster, veja o log dele. Se não, execute: tranca member invite {name}',
   lagging: '{name} está atrasado. Ele ainda recebe dados dos outros. Se demorar, veja o disco e a rede.',
   configuredShort:
     "Na configuração de {name} falta {names}. Com a versão que ele usa, o HTTP e uma restauração podem falhar ali. Atualize-o ou complete 'members' no arquivo, com os dados de: tranca member list",
@@ -243,6 +243,10 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
     '{name} não é atendido em {address} há {forMs:duration} ({step:said}: {reason:said}). Outro membro é, então verifique as rotas e o firewall de {name}: os ERPs da rede dele também podem estar sem acesso.',
   balancerSilent:
     'O balanceador de carga em {address} não atende nenhum membro há {forMs:duration} ({step:said}: {reason:said}). Outro funciona, mas os ERPs que só conhecem este não são atendidos: verifique-o.',
+  balancerSkips:
+    'O balanceador de carga não consulta /leader em {name} há {forMs:duration}, então não mandaria ninguém para lá se {name} liderasse. Verifique o endereço de {name} no balanceador, o firewall e listen.admin: veja docs/pt-BR/balanceador.md.',
+  balancerAsksNobody:
+    'O balanceador de carga não consulta /leader em nenhum membro, então não sabe quem lidera. Verifique se ele está no ar, a verificação de saúde dele e listen.admin dos membros: veja docs/pt-BR/balanceador.md.',
   balancerNotCertified:
     'O certificado de {name} não contém o balanceador de carga {address}. Enquanto ele lidera, os ERPs que usam esse nome o recusam: veja docs/pt-BR/balanceador.md.',
   addressNotCertified:
@@ -349,6 +353,7 @@ export const wordsPtBr: Readonly<Record<keyof typeof wordsEn, string>> = {
   EHOSTUNREACH: 'nenhuma máquina responde nesse endereço',
   ENETUNREACH: 'não há rota',
   ENOTFOUND: 'nenhuma máquina tem esse nome',
+  EAI_AGAIN: 'o servidor de nomes não responde, e o /etc/hosts não tem esse nome',
   CERT_HAS_EXPIRED: 'o certificado do membro venceu, ou um relógio está errado',
   CERT_NOT_YET_VALID: 'o certificado do membro ainda não vale, ou um relógio está errado',
   ERR_TLS_CERT_ALTNAME_INVALID: 'o certificado do membro é de outro endereço',

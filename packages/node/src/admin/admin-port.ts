@@ -12,11 +12,18 @@ export class AdminPort implements Part {
   readonly #security: Security
   readonly #report: NodeReport
   #server: AdminServer | undefined
+  #askedMs: number
 
   constructor(context: NodeContext, security: Security, report: NodeReport) {
     this.#context = context
     this.#security = security
     this.#report = report
+    this.#askedMs = context.environment.clock.nowMs()
+  }
+
+  /** Time since somebody asked for `/leader`, as a load balancer does, or since the start. */
+  get unaskedMs(): number {
+    return Math.round(this.#context.environment.clock.nowMs() - this.#askedMs)
   }
 
   /** 0: it does not listen. */
@@ -29,6 +36,9 @@ export class AdminPort implements Part {
     if (admin === undefined) return
     const pages = adminPages({
       health: () => this.#report.health(),
+      askedWhoLeads: () => {
+        this.#askedMs = this.#context.environment.clock.nowMs()
+      },
       status: () => this.#report.status(),
       metrics: () => this.#context.metrics.page(this.#context.config.cluster),
     })

@@ -11,6 +11,7 @@ function json(value: object, status = 200): AdminPage {
  */
 export function adminPages(sources: {
   health: () => { readonly ok: boolean; readonly leader: boolean }
+  askedWhoLeads?: () => void
   status: () => object
   metrics: () => Promise<string>
 }): AdminPages {
@@ -23,6 +24,7 @@ export function adminPages(sources: {
       return json(health, health.ok ? 200 : 503)
     }),
     '/leader': open(() => {
+      sources.askedWhoLeads?.()
       const health = sources.health()
       return json(health, health.leader ? 200 : 503)
     }),

@@ -5,6 +5,7 @@ import { PROBE_NAME, type ProbeOutcome } from '../environment/probe-endpoint.ts'
 import type { NodeContext } from '../parts/context.ts'
 import type { Part } from '../parts/part.ts'
 import type { Security } from '../security/security.ts'
+import type { AdminPort } from './admin-port.ts'
 
 const PAUSE_MS = 15_000
 const PAUSE_AFTER_FAILURE_MS = 2_000
@@ -38,13 +39,19 @@ interface Try extends ProbeOutcome {
 export class ServiceProbe implements Part {
   readonly #context: NodeContext
   readonly #security: Pick<Security, 'access' | 'asClient' | 'certifies'>
+  readonly #adminPort: Pick<AdminPort, 'unaskedMs'>
   readonly #last = new Map<string, Try>()
   readonly #stopped = new AbortController()
   #round: Promise<void> | undefined
   #cancelPause: Cancel | undefined
 
-  constructor(context: NodeContext, security: Pick<Security, 'access' | 'asClient' | 'certifies'>) {
+  constructor(
+    context: NodeContext,
+    security: Pick<Security, 'access' | 'asClient' | 'certifies'>,
+    adminPort: Pick<AdminPort, 'unaskedMs'>,
+  ) {
     this.#context = context
+    this.#adminPort = adminPort
     this.#security = security
     context.metrics.gaugeBy(
       'tranca_probe_failing_seconds',
@@ -100,6 +107,7 @@ export class ServiceProbe implements Part {
       ...(config.balancer && {
         balancer: {
           uncertified: config.balancer.filter((host) => this.#security.certifies?.(host) === false),
+          unaskedMs: this.#adminPort.unaskedMs,
         },
       }),
     }

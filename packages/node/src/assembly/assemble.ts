@@ -85,7 +85,7 @@ function partsOf(context: NodeContext, security: Security, built: Built): Parts 
     built.notes,
     new HistorySender(context, security),
     new Machine(context, security),
-    new ServiceProbe(context, security),
+    new ServiceProbe(context, security, adminPort),
     lostSessions,
     refusedClients,
     built.credentialList,

@@ -9,6 +9,7 @@ const reasons: Readonly<Record<string, Sentence>> = {
   EHOSTUNREACH: say('EHOSTUNREACH'),
   ENETUNREACH: say('ENETUNREACH'),
   ENOTFOUND: say('ENOTFOUND'),
+  EAI_AGAIN: say('ENOTFOUND'),
   ETIMEDOUT: say('ETIMEDOUT'),
 }
 

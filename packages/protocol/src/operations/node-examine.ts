@@ -140,7 +140,10 @@ const examination = map({
   historyDelivery: optional(delivery, 'At the leader, if the history has a target.'),
   isAddressCertified: optional(boolean, 'Its certificate for clients names the virtual address.'),
   balancer: optional(
-    map({ uncertified: told(many(word), 'Its hosts that the certificate for clients does not name.') }),
+    map({
+      uncertified: told(many(word), 'Its hosts that the certificate for clients does not name.'),
+      unaskedMs: optional(count, 'Time since somebody asked it for `/leader`, or since its start.'),
+    }),
     'Absent: no load balancer is configured.',
   ),
   refusedClients: optional(
