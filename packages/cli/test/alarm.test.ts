@@ -194,7 +194,11 @@ t.test('a name that a user chose calls nobody in a chat', async (t) => {
 })
 
 t.test('without a format a webhook gets the body of 9e11c363, unless its service refuses that', async (t) => {
-  const letter = letterOf({ begun: [down], over: [drained], missed: [] }, new Texts('en'), 'erp')
+  const letter = letterOf({ begun: [down], over: [drained], missed: [] }, new Texts('en'), {
+    cluster: 'erp',
+    id: 1,
+    members: [{ id: 1, name: 'first' }],
+  })
   const bodyFor = (webhook: string) => webhookBody({ webhook, from: 'warn' }, letter)
   const text = `[Tranca erp] 1 new, 1 solved
 New:
@@ -203,7 +207,7 @@ New:
 Solved:
 - n1 is drained
 
-Reported by ${hostname()}. All about the cluster: tranca doctor`
+Reported by first (${hostname()}). All about the cluster: tranca doctor`
   t.strictSame(bodyFor('https://erp.example.com/alarms'), {
     text,
     cluster: 'erp',

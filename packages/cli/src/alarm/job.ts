@@ -71,7 +71,7 @@ export function testAlarms(context: Context, job: Omit<Job, 'stateFile'> & Parti
   const { out } = context
   return withRun(context, job, async (run) => {
     const { targets, watcher } = run.settings
-    const letter = testLetter(run.texts, job.own.cluster)
+    const letter = testLetter(run.texts, job.own)
     const sent = await Promise.all(targets.map((target) => run.send(target, letter)))
     if (sent.length > 0 && !sent.includes(false)) out.say('say.alarmSent', { count: sent.length })
     if (watcher !== undefined && (await run.look()).isServing) {
@@ -160,7 +160,7 @@ class Run {
     const sending = settings.targets.map(async (target) => {
       const news = this.#newsFor(target, now)
       if (isEmpty(news)) return true
-      const isAccepted = await this.send(target, letterOf(news, this.texts, this.#own.cluster))
+      const isAccepted = await this.send(target, letterOf(news, this.texts, this.#own))
       const attempt = { target: targetId(target), member: this.#own.id, nowMs, isAccepted }
       const receipts = receiptsOf(news, this.#receiptsOf(target, now), attempt)
       memory.update({ receipts: merged([...memory.own.receipts, ...receipts]) })

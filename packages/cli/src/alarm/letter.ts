@@ -1,4 +1,5 @@
 import { hostname } from 'node:os'
+import type { Config } from '@tranca/node'
 import type { Texts } from '../texts/index.ts'
 import type { News, Trouble } from './memory.ts'
 
@@ -13,7 +14,12 @@ export interface Letter {
   readonly data: object
 }
 
-export function letterOf({ begun, missed, over }: News, texts: Texts, cluster: string): Letter {
+/** The member that reports. The host name alone says nothing in a container. */
+type Sender = Pick<Config, 'cluster' | 'id'> & { readonly members: readonly { id: number; name: string }[] }
+
+export function letterOf({ begun, missed, over }: News, texts: Texts, sender: Sender): Letter {
+  const { cluster } = sender
+  const name = sender.members.find(({ id }) => id === sender.id)?.name ?? hostname()
   const part = (title: 'alarm.begun' | 'alarm.over' | 'alarm.missed', troubles: readonly Trouble[]) => {
     const lines = linesOf(troubles)
     if (lines.length === 0) return []
@@ -21,7 +27,7 @@ export function letterOf({ begun, missed, over }: News, texts: Texts, cluster: s
     const count = lines.length - shown.length
     return [texts.get(title), ...shown, ...(count > 0 ? [texts.get('alarm.more', { count })] : []), '']
   }
-  const foot = texts.get('alarm.foot', { host: hostname() })
+  const foot = texts.get('alarm.foot', { host: name === hostname() ? name : `${name} (${hostname()})` })
   const brief = ({ key, severity, text }: Trouble) => ({ key, severity, text })
   return {
     subject: texts.get(missed.length > 0 ? 'alarm.subjectMissed' : 'alarm.subject', {
@@ -46,11 +52,11 @@ export function letterOf({ begun, missed, over }: News, texts: Texts, cluster: s
 }
 
 /** It has every part of a real alarm, so a receiver that takes the test takes those too. */
-export function testLetter(texts: Texts, cluster: string): Letter {
+export function testLetter(texts: Texts, sender: Sender): Letter {
   const begun = [{ key: 'test', severity: 'warn', text: texts.get('alarm.testLine') }] as const
   return {
-    ...letterOf({ begun, over: [], missed: [] }, texts, cluster),
-    subject: texts.get('alarm.test', { cluster }),
+    ...letterOf({ begun, over: [], missed: [] }, texts, sender),
+    subject: texts.get('alarm.test', { cluster: sender.cluster }),
   }
 }
 
