@@ -15,6 +15,7 @@ import {
 } from '@tranca/client'
 import { silenceProblem } from '@tranca/health/internal'
 import { printable } from '@tranca/tool'
+import { containerFiles } from '@tranca/tool/container'
 import { devConnection } from './connection-file.ts'
 import { parseDuration } from './durations.ts'
 import { CliError, complaint } from './errors.ts'
@@ -165,7 +166,8 @@ export class Context {
     const isDown = reports.some(
       (report) => !report.ok && silenceProblem(report.error).code === 'silence.nobodyThere',
     )
-    lines.push(this.texts.get(isDown ? 'say.startNodes' : 'say.otherAddresses'))
+    const start = containerFiles(this.io.env) === undefined ? 'say.startNodes' : 'container.startNodes'
+    lines.push(this.texts.get(isDown ? start : 'say.otherAddresses'))
     return new CliError('unreachable', message, { lines: lines.join('\n') })
   }
 

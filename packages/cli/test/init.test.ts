@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { makeAuthority } from '@tranca/certificates/authority'
 import { loadConfig } from '@tranca/node'
 import t from 'tap'
-import { interfaceFor, isOwn } from '../src/machine/network.ts'
+import { interfaceFor, isOwn, networkThatReserves } from '../src/machine/network.ts'
 import { run } from '../src/run.ts'
 import { memoryIo } from './kit.ts'
 
@@ -249,6 +249,13 @@ t.test('the interface is the one in whose network the address lies', (t) => {
   t.equal(interfaceFor(interfaces, '10.0.9.9'), 'eth1')
   t.equal(interfaceFor(interfaces, 'fd00::10'), 'eth2')
   t.equal(interfaceFor(interfaces, '10.1.0.1'), undefined)
+  t.strictSame(
+    ['192.168.1.255', '192.168.1.0', '10.0.255.255', '10.0.0.255', '10.0.1.0', 'fd00::'].map((address) =>
+      networkThatReserves(interfaces, address),
+    ),
+    ['192.168.1.0/24', '192.168.1.0/24', '10.0.0.0/16', undefined, undefined, undefined],
+  )
+  t.equal(networkThatReserves({ eth0: of('10.0.0.0', 31) }, '10.0.0.1'), undefined)
   t.ok(isOwn(interfaces, '192.168.1.5'))
   t.notOk(isOwn(interfaces, '192.168.1.6'))
   t.end()

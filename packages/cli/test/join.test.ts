@@ -75,7 +75,10 @@ await t.test('init and two joins make a cluster that gives licenses', onlyLinux(
     const io = memoryIo({}, () => Date.now() + 3 * 86_400_000)
     t.equal(await run(['join', third, ...machines.place(3)], io), 2)
     t.match(io.err(), /the clock of this machine shows/)
-    t.match(await machines.join(1, third), { code: 2, stderr: /this machine is a member/ })
+    t.match(await machines.join(1, third), {
+      code: 2,
+      stderr: /this machine is a member\. 'tranca doctor'.*member invite/,
+    })
   })
 
   await t.test('machines join in any order, each with its own key', async (t) => {
@@ -201,6 +204,7 @@ await t.test('init --start names a slip before it writes anything', onlyLinux(),
     [['--http-port', '5555'], /--http-port/],
     [['--balancer', 'erp.example.com:5555'], /--balancer/],
     [['--balancer', 'erp.example.com', '--address', '10.0.0.10/24'], /--address, --balancer/],
+    [['--address', '127.255.255.255/8', '--interface', 'lo'], /last address of the network 127\.0\.0\.0\/8/],
     [['--data', license], /expected a folder, but \S+ is a file/],
     [['--client', '../erp'], /--client/],
     [['--tpm', machines.file('no-tpm')], /no-tpm/],

@@ -69,6 +69,8 @@ t.test('a member that ends starts again, later if it needs a person; its jobs go
   t.strictSame(await advance(28_000), ['stamp', 'start member'])
   end('member', 'SIGKILL')
   t.strictSame(await advance(2_000), ['memberEnded SIGKILL 2000', 'start member'])
+  end('member', 0)
+  t.strictSame(await advance(2_000), ['memberEnded 0 30000'], 'it was removed or replaced')
 })
 
 t.test('a job runs each minute if it is wanted, never twice at once, and not for ever', async (t) => {
@@ -111,4 +113,5 @@ t.test('a folder is on a volume if a disk is mounted at it or above it', async (
     [false, false, false],
   )
   t.equal(isKept('/var ext4', '/var/lib/tranca tmpfs'), false)
+  t.ok(isOnVolume('/my disk/data', 'source /my\\040disk ext4 rw 0 0\n'))
 })

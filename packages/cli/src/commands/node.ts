@@ -1,3 +1,4 @@
+import { containerFiles } from '@tranca/tool/container'
 import type { Command } from 'commander'
 import { group, type Kit, leaf } from '../command-kit.ts'
 import { Exit } from '../errors.ts'
@@ -143,7 +144,7 @@ export function addNode(kit: Kit, program: Command): void {
       context.out.data(report, () => {
         for (const [name, value] of Object.entries(report ?? {}))
           context.out.line(`${name}: ${String(value)}`)
-        context.out.say('say.repaired')
+        context.out.say(containerFiles(context.io.env) === undefined ? 'say.repaired' : 'container.repaired')
       })
     },
   )

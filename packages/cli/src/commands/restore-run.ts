@@ -1,5 +1,6 @@
 import { hostname } from 'node:os'
 import { basename, dirname, resolve } from 'node:path'
+import { memberFiles } from '@tranca/certificates'
 import type { RestorePlan } from '@tranca/node'
 import { withoutParent } from '../at-rest.ts'
 import { checkNewClusterName } from '../certified-members.ts'
@@ -72,6 +73,7 @@ export async function restore(context: Context, options: RestoreOptions): Promis
   const asksForCredentials = config.tls !== undefined || config.access.tokens.length > 0
   if (asksForCredentials && options.asNewCluster === undefined)
     out.warn('say.restoredRevoked', { at: formatMoment(plan.chosen.wallMs) })
+  if (recovered?.isWidened) out.warn('say.authorityWidened', { ca: memberFiles(folder).ca })
   await tellHardlocks(context, plan.chosen, config)
   const invitations = options.start ? await start(context, folder, others) : undefined
   out.data({ ...report, sources: plan.sources.map(sourceData), from: plan.chosen.path, invitations }, () =>

@@ -1,10 +1,22 @@
-import { accessSync, constants, existsSync, readdirSync, readFileSync, statfsSync, statSync } from 'node:fs'
+import {
+  accessSync,
+  constants,
+  existsSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  statfsSync,
+  statSync,
+} from 'node:fs'
 import { dirname, join } from 'node:path'
 import { parseAddress } from '@tranca/client'
 import type { Config } from '@tranca/node'
+import { containerFiles } from '@tranca/tool/container'
 import type { Context } from '../context.ts'
 import { formatMoment } from '../durations.ts'
 import { usage } from '../errors.ts'
+import { INSTALLED } from '../installed.ts'
+import { isInMemory, isOnVolume } from '../supervisor/volume.ts'
 import { addressOf, PORTS } from './configuration.ts'
 import { listenFailure } from './network.ts'
 import type { Machine } from './plan.ts'
@@ -14,6 +26,7 @@ const MIB = 1024 * 1024
 /** A clock without a battery starts long before. Certificates of that time would have ended when it is corrected. */
 const EARLIEST_MS = Date.UTC(2025, 0)
 const USB_DEVICES = '/sys/bus/usb/devices'
+const MOUNTS = '/proc/self/mounts'
 const YUBICO = '1050'
 
 /** @throws CliError `USAGE` if this machine is a member already */
@@ -45,15 +58,32 @@ export async function checkMachine(
   mustHaveRoom(context, config.data, hasData(config.data) ? 0 : 5 * config.storage.segmentSize)
   if (config.backup !== undefined) mustHaveRoom(context, config.backup.directory, 0)
   await mustHaveService(context, machine)
+  // Another folder is a trial.
+  if (folder === INSTALLED.config) mustLast(context, config.data)
   await mustListen(context, machine, invites)
   await mustTakeAddress(context, config, isFirst)
   await mustReadDongles(context)
 }
 
-/** The folder need not exist yet. */
-function mustHaveRoom({ texts }: Context, folder: string, bytes: number): void {
+/** The folder, or the nearest one above it that exists. */
+function existingPartOf(folder: string): string {
   let path = folder
   while (!existsSync(path) && dirname(path) !== path) path = dirname(path)
+  return path
+}
+
+/** All members get the same folder, so one power cut would take the data of all. */
+export function mustLast({ io, texts }: Context, folder: string): void {
+  if (!existsSync(MOUNTS)) return
+  const path = realpathSync(existingPartOf(folder))
+  const mounts = readFileSync(MOUNTS, 'utf8')
+  if (containerFiles(io.env) !== undefined && !isOnVolume(path, mounts))
+    throw usage(texts.get('container.dataOutside', { folder, volume: INSTALLED.data }))
+  if (isInMemory(path, mounts)) throw usage(texts.get('say.dataInMemory', { folder }))
+}
+
+function mustHaveRoom({ texts }: Context, folder: string, bytes: number): void {
+  const path = existingPartOf(folder)
   if (!statSync(path).isDirectory()) throw usage(texts.get('say.notFolder', { folder, path }))
   accessSync(path, constants.W_OK)
   const { bavail, blocks, bsize } = statfsSync(path)
@@ -76,9 +106,10 @@ async function mustListen({ texts }: Context, { config, self }: Machine, invites
   }
 }
 
-async function mustTakeAddress({ texts }: Context, config: Config, isFirst: boolean): Promise<void> {
+async function mustTakeAddress({ io, texts }: Context, config: Config, isFirst: boolean): Promise<void> {
   const { virtualAddress } = config
   if (virtualAddress?.mode !== 'kernel') return
+  if (containerFiles(io.env) !== undefined) throw usage(texts.get('container.noAddress'))
   const { addressPlace } = await import('@tranca/node')
   const { checkAddress, missingProgram } = await import('@tranca/virtual-address')
   const place = addressPlace(virtualAddress)

@@ -23,6 +23,23 @@ export function interfaceFor(interfaces: Interfaces, address: string, wanted?: s
   )?.[0]
 }
 
+/** The network of this machine whose own or broadcast address this is, such as 10.0.0.0/24 for 10.0.0.255. */
+export function networkThatReserves(interfaces: Interfaces, address: string): string | undefined {
+  if (isIP(address) !== 4) return undefined
+  const bytes = address.split('.').map(Number)
+  const number = bytes.reduce((sum, byte) => sum * 256 + byte)
+  for (const own of Object.values(interfaces).flat()) {
+    if (!own?.cidr || !isInNetwork(address, own.cidr)) continue
+    const prefix = Number(own.cidr.split('/')[1])
+    const size = 2 ** (32 - prefix)
+    const offset = number % size
+    // Networks of one or two addresses reserve none.
+    if (size <= 2 || (offset !== 0 && offset !== size - 1)) continue
+    return `${[24, 16, 8, 0].map((shift) => ((number - offset) >>> shift) & 255).join('.')}/${prefix}`
+  }
+  return undefined
+}
+
 /** @param network an address with its prefix. False for a host name, and for what is no network. */
 function isInNetwork(host: string, network: string): boolean {
   const [address = '', prefix = ''] = network.split('/')

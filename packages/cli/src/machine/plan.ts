@@ -11,7 +11,7 @@ import type { Template } from './cluster-settings.ts'
 import { addressOf, listenerOf, type Member, PORTS, setMembers } from './configuration.ts'
 import { anyHostHere } from './host-names.ts'
 import { hardlocksOfMachine } from './machine-hardlocks.ts'
-import { interfaceFor, outsideOf } from './network.ts'
+import { interfaceFor, networkThatReserves, outsideOf } from './network.ts'
 import type { MachineOptions } from './options.ts'
 import type { WrittenDevice } from './written-devices.ts'
 
@@ -155,6 +155,13 @@ function setListeners(document: Document, { anyHost, members, self, template }: 
   }
 }
 
+/** @param virtual an address with its prefix */
+export function mustNotBeReserved(texts: Context['texts'], virtual: string): void {
+  const address = virtual.split('/')[0]!
+  const network = networkThatReserves(networkInterfaces(), address)
+  if (network !== undefined) throw usage(texts.get('say.addressReserved', { address, network }))
+}
+
 /** The interface of this machine for the virtual address; undefined if none is needed. */
 function interfaceHere({ texts }: Context, plan: MemberPlan): string | undefined {
   const document = parseDocument(plan.template.configuration)
@@ -162,6 +169,7 @@ function interfaceHere({ texts }: Context, plan: MemberPlan): string | undefined
   const isCommand = document.getIn(['virtualAddress', 'mode']) === 'command'
   if (typeof address !== 'string' || isCommand || plan.balancer !== undefined) return undefined
   const outside = plan.address === undefined ? undefined : outsideOf(address, plan.members.map(placeOf))
+  mustNotBeReserved(texts, address)
   const device = interfaceFor(networkInterfaces(), address.split('/')[0]!, plan.interface)
   if (device !== undefined && outside === undefined) return device
   const wanted = plan.interface === undefined ? '' : ` (--interface ${plan.interface})`

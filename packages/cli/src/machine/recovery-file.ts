@@ -1,4 +1,4 @@
-import { memberFiles, writeWhole } from '@tranca/certificates'
+import { writeWhole } from '@tranca/certificates'
 import { readText } from '@tranca/tool/saved-file'
 import { z } from 'zod'
 import { membersOfList } from '../certified-members.ts'
@@ -50,7 +50,7 @@ export async function recoveredMachine(
   context: Context,
   options: RecoveryOptions,
   { folder, from }: { readonly folder: string; readonly from: readonly string[] },
-): Promise<{ machine: Machine; secrets: Secrets } | undefined> {
+): Promise<{ machine: Machine; secrets: Secrets; isWidened: boolean } | undefined> {
   const { texts } = context
   if (options.recoveryFile === undefined) {
     const flag = (['members', 'address', 'balancer', 'tpm', 'interface', 'data'] as const).find(
@@ -70,9 +70,7 @@ export async function recoveredMachine(
     const machine = await planMachine(context, { ...options, folder, template, members, id })
     await checkMachine(context, machine)
     const authority = await widened(secrets.authority, clusterHosts(machine))
-    if (authority !== secrets.authority)
-      context.out.warn('say.authorityWidened', { ca: memberFiles(folder).ca })
-    return { machine, secrets: { ...secrets, authority } }
+    return { machine, secrets: { ...secrets, authority }, isWidened: authority !== secrets.authority }
   }
   const list = members.map(({ name, peer }) => `${name} ${peer}`).join(', ')
   throw usage(texts.get('say.restoreNoPlace', { list }))

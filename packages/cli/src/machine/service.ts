@@ -2,11 +2,9 @@ import { execFile, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { closeSync, existsSync, mkdirSync, openSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join, sep } from 'node:path'
-import { setTimeout as delay } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import { memberFiles, writeWhole } from '@tranca/certificates'
-import type { NodeStatus } from '@tranca/client'
 import type { Config } from '@tranca/node'
 import { clientAddresses } from '@tranca/node/for-gateway'
 import { Context } from '../context.ts'
@@ -17,14 +15,13 @@ import { ALARM_FILE } from './cluster-settings.ts'
 import { giveTo, idsOf, makeMachineFolder } from './files.ts'
 import { listenFailure } from './network.ts'
 import type { Machine } from './plan.ts'
+import { waitForVote } from './vote.ts'
 
 const BIN = fileURLToPath(new URL('../../../bin/tranca.js', import.meta.url))
 const DROP_INS = '/etc/systemd/system/tranca.service.d'
 /** By its ProtectHome and PrivateTmp. */
 const HIDDEN_FROM_UNIT = /^\/(home|root|run\/user|tmp|var\/tmp)(\/|$)/
 const START_MS = 120_000
-const POLL_MS = 100
-const LOOK_MS = 2_000
 
 /** The units of the package read only the installed folder. Any other folder never touches the system's services. */
 function hasSystemd(folder: string): boolean {
@@ -94,19 +91,9 @@ export async function startMember(context: Context, folder: string): Promise<voi
       context.out.say('say.startedInBackground', { pid, log })
     }
   }
-  const votes = ({ leader, node, role }: NodeStatus) =>
-    node === config.id && leader !== undefined && (role === 'leader' || role === 'follower')
-  const untilMs = performance.now() + START_MS
-  await connectedTo(context, folder, config).withAdmin(async (admin) => {
-    for (;;) {
-      const reports = await admin.statusOfAll({ deadlineMs: LOOK_MS })
-      if (reports.some((report) => report.ok && votes(report.status))) return
-      if (hasEnded()) throw new CliError('memberEnded', 'the member has ended', { log })
-      if (performance.now() >= untilMs)
-        throw new CliError('memberWithoutVote', 'the member has no vote', { log })
-      await delay(POLL_MS)
-    }
-  })
+  await connectedTo(context, folder, config).withAdmin((admin) =>
+    waitForVote(context, admin, { id: config.id, hasEnded, log }),
+  )
 }
 
 /** Runs `tranca` with these arguments beyond the end of this command and of the user's login. */

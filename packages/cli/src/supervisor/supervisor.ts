@@ -4,9 +4,9 @@ import { exitCodes } from '../exit-codes.ts'
 
 const LOOK_MS = 200
 const RESTART_MS = 2_000
-/** A wrong configuration and damaged data need a person. Meanwhile the log must stay readable. */
+/** A wrong configuration, damaged data, and a member that was removed or replaced need a person. Meanwhile the log must stay readable. */
 const RESTART_SLOWLY_MS = 30_000
-const NEEDS_PERSON: readonly Ending[] = [exitCodes.usage, exitCodes.damaged]
+const NEEDS_PERSON: readonly Ending[] = [exitCodes.ok, exitCodes.usage, exitCodes.damaged]
 const JOB_PAUSE_MS = 60_000
 const JOB_MS = 120_000
 

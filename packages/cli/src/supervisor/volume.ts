@@ -1,4 +1,4 @@
-/** File systems that lose their content with the container. */
+/** File systems that lose their content with the container, or with the machine's power. */
 const IN_MEMORY: ReadonlySet<string> = new Set(['tmpfs', 'ramfs'])
 
 /**
@@ -7,11 +7,18 @@ const IN_MEMORY: ReadonlySet<string> = new Set(['tmpfs', 'ramfs'])
  * @param mounts the text of /proc/self/mounts
  */
 export function isOnVolume(folder: string, mounts: string): boolean {
-  const [, place = '/', type = ''] =
-    mounts
-      .split('\n')
-      .map((line) => line.split(' '))
-      // A later mount hides an earlier one.
-      .findLast(([, place]) => place !== undefined && `${folder}/`.startsWith(`${place}/`)) ?? []
-  return place !== '/' && !IN_MEMORY.has(type)
+  return mountOf(folder, mounts).place !== '/' && !isInMemory(folder, mounts)
+}
+
+export function isInMemory(folder: string, mounts: string): boolean {
+  return IN_MEMORY.has(mountOf(folder, mounts).type)
+}
+
+function mountOf(folder: string, mounts: string): { place: string; type: string } {
+  const all = mounts.split('\n').map((line) => {
+    const [, place = '/', type = ''] = line.split(' ')
+    return { place: place.replaceAll('\\040', ' '), type }
+  })
+  // A later mount hides an earlier one.
+  return all.findLast(({ place }) => `${folder}/`.startsWith(`${place}/`)) ?? { place: '/', type: '' }
 }

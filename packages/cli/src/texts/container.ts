@@ -5,6 +5,14 @@ export const containerEn = {
   'container.only': 'This command runs only in the container image. Elsewhere: tranca node start.',
   'container.noVolume':
     '{folder} is not a volume, so all data would end with this container. Start it with: --volume tranca:{folder}',
+  'container.dataOutside':
+    '{folder} is on no volume, so the data would end with this container; expected a folder in {volume}. Nothing was changed',
+  'container.noAddress':
+    'A container cannot take a virtual address; use --balancer, or the addresses of all members. Nothing was changed',
+  'container.startNodes':
+    'If this container has no member yet, run tranca init or tranca join. Otherwise read: docker logs tranca',
+  'container.repaired':
+    'Now start this container while the others have a leader: docker compose up -d. It gets all data from them, and votes again once it has caught up.',
   'container.notWritable':
     'User {owner} cannot write to the volume at {folder} ({code}). Mount it for writing, and run on the host: chown -R {owner} FOLDER',
   'container.waiting':
@@ -20,6 +28,14 @@ export const containerPtBr: Record<keyof typeof containerEn, string> = {
   'container.only': 'Este comando só funciona na imagem de contêiner. Fora dela: tranca node start.',
   'container.noVolume':
     '{folder} não é um volume, então todos os dados sumiriam com este contêiner. Inicie-o com: --volume tranca:{folder}',
+  'container.dataOutside':
+    '{folder} não fica em um volume, então os dados sumiriam com este contêiner; esperava-se uma pasta em {volume}. Nada foi alterado',
+  'container.noAddress':
+    'Um contêiner não pode assumir um endereço virtual; use --balancer ou os endereços de todos os membros. Nada foi alterado',
+  'container.startNodes':
+    'Se este contêiner ainda não tem um membro, execute tranca init ou tranca join. Caso contrário, leia: docker logs tranca',
+  'container.repaired':
+    'Agora inicie este contêiner, enquanto os outros têm um líder: docker compose up -d. Ele recebe deles todos os dados e volta a votar quando se atualiza.',
   'container.notWritable':
     'O usuário {owner} não pode gravar no volume em {folder} ({code}). Monte-o para gravação e execute no host: chown -R {owner} PASTA',
   'container.waiting':

@@ -109,6 +109,12 @@ export const setupEn = {
     'this machine lacks tranca.service or the user tranca: install the package (docs/install.md), or run without a service: --dir FOLDER --data FOLDER. Nothing was changed',
   'say.hiddenFromUnit':
     '{folder}: the service sees no home folder and no temporary one; expected another --data, such as /srv/tranca. Nothing was changed',
+  'say.dataInMemory':
+    '{folder} is in memory, so a restart would lose the data; expected --data on a disk. Nothing was changed',
+  'say.addressReserved':
+    '--address: {address} is the first or last address of the network {network}, which no machine can use; expected a free one between them',
+  'say.waitsForVote': 'The member does not vote yet. This command waits for up to two minutes.',
+  'say.obstacle': '  {text}',
   'say.addressImpossible':
     'this machine cannot take the virtual address {address}: {why}. Nothing was changed',
   'say.addressNeedsLinux': 'that needs Linux; use --balancer, or the addresses of all members',
@@ -146,7 +152,7 @@ export const setupEn = {
   'say.initPortTaken': '--http-port: {port} is another port of Tranca; expected a free one',
   'say.noVendorKey': "--vendor-key: {file}: expected the vendor's public key (Ed25519, PEM)",
   'say.isMemberAlready':
-    "{file} already exists: this machine is a member. If only its data is lost or outdated, run 'tranca node repair --config {file}'",
+    "{file} already exists: this machine is a member. 'tranca doctor' shows its state, and 'tranca member invite NAME' gives a token for another machine. If its data is lost or outdated, run 'tranca node repair --config {file}'",
   'say.hasDataAlready':
     '{data} has the data of a member: move it away first, or choose another folder with --data',
   'say.noInterface':
@@ -207,6 +213,8 @@ export const setupEn = {
     'The member at {address} has refused too many tokens from this machine. Nothing was changed. Run there: tranca member invite NAME',
   'cause.joinOtherCluster':
     'The program at {address} is no member of the cluster that gave this token. The token was not sent, and nothing was changed.',
+  'cause.joinUnknownHost':
+    'This machine does not know the name {host}, of the member that gave the token. Add it to DNS or /etc/hosts, and repeat the line. Nothing was changed.',
   'cause.joinUnreachable':
     'No answer from {address} ({reason}). Nothing was changed. Open this port between the machines. If that member was restarted, run there again: tranca member invite NAME',
   'cause.memberRuns':
@@ -333,6 +341,12 @@ export const setupPtBr: Readonly<Record<keyof typeof setupEn, string>> = {
     'esta máquina não tem o tranca.service ou o usuário tranca: instale o pacote (docs/pt-BR/instalacao.md) ou rode sem serviço: --dir PASTA --data PASTA. Nada foi alterado',
   'say.hiddenFromUnit':
     '{folder}: o serviço não vê pastas pessoais nem temporárias; esperava-se outro --data, como /srv/tranca. Nada foi alterado',
+  'say.dataInMemory':
+    '{folder} fica na memória, então um reinício perderia os dados; esperava-se --data em um disco. Nada foi alterado',
+  'say.addressReserved':
+    '--address: {address} é o primeiro ou o último endereço da rede {network}, que nenhuma máquina pode usar; esperava-se um endereço livre entre eles',
+  'say.waitsForVote': 'O membro ainda não vota. Este comando espera até dois minutos.',
+  'say.obstacle': '  {text}',
   'say.addressImpossible':
     'esta máquina não pode assumir o endereço virtual {address}: {why}. Nada foi alterado',
   'say.addressNeedsLinux': 'isso exige Linux; use --balancer ou os endereços de todos os membros',
@@ -370,7 +384,7 @@ export const setupPtBr: Readonly<Record<keyof typeof setupEn, string>> = {
   'say.initPortTaken': '--http-port: {port} é outra porta do Tranca; esperava-se uma porta livre',
   'say.noVendorKey': '--vendor-key: {file}: esperava-se a chave pública do fornecedor (Ed25519, PEM)',
   'say.isMemberAlready':
-    "{file} já existe: esta máquina é um membro. Se só os dados dela se perderam ou estão velhos, execute 'tranca node repair --config {file}'",
+    "{file} já existe: esta máquina é um membro. 'tranca doctor' mostra o estado dela, e 'tranca member invite NOME' dá um token para outra máquina. Se os dados dela se perderam ou estão velhos, execute 'tranca node repair --config {file}'",
   'say.hasDataAlready': '{data} tem os dados de um membro: mova-os antes ou escolha outra pasta com --data',
   'say.noInterface':
     '{name} não está na rede do endereço virtual {address}: ninguém alcançaria o endereço enquanto ele liderasse. Coloque todos os membros nessa rede. Com várias sub-redes, como em uma nuvem, use --balancer HOST no lugar de --address (docs/pt-BR/balanceador.md), ou informe aos ERPs os endereços de todos os membros',
@@ -432,6 +446,8 @@ export const setupPtBr: Readonly<Record<keyof typeof setupEn, string>> = {
     'O membro em {address} já recusou tokens demais desta máquina. Nada foi alterado. Execute lá: tranca member invite NOME',
   'cause.joinOtherCluster':
     'O programa em {address} não é membro do cluster que gerou este token. O token não foi enviado, e nada foi alterado.',
+  'cause.joinUnknownHost':
+    'Esta máquina não conhece o nome {host}, do membro que deu o token. Acrescente-o ao DNS ou ao /etc/hosts e repita a linha. Nada foi alterado.',
   'cause.joinUnreachable':
     'Sem resposta de {address} ({reason}). Nada foi alterado. Abra esta porta entre as máquinas. Se aquele membro foi reiniciado, execute lá de novo: tranca member invite NOME',
   'cause.memberRuns':

@@ -14,12 +14,12 @@ import { warnGiven } from '../../given-options.ts'
 import { INSTALLED, installedConnection } from '../../installed.ts'
 import { wholeNumber } from '../../numbers.ts'
 import { AUTHORITY_DAYS, authorityRoom, DAYS, openAuthority, permitOf } from '../authority-folder.ts'
-import { hasData } from '../checks.ts'
+import { hasData, mustLast } from '../checks.ts'
 import { addressOf, memberAt, newConfiguration, type Place, PORTS, withMember } from '../configuration.ts'
 import { anyHostThere, isName } from '../host-names.ts'
 import { outsideOf } from '../network.ts'
 import type { InitOptions } from '../options.ts'
-import { certifiedHosts, clusterHosts, type Machine, planMember } from '../plan.ts'
+import { certifiedHosts, clusterHosts, type Machine, mustNotBeReserved, planMember } from '../plan.ts'
 import { Progress } from '../progress.ts'
 import { connectionText, writeMember } from '../writer.ts'
 import { ownPlace, placesOf, virtualAddressOf } from './places.ts'
@@ -68,6 +68,8 @@ async function begin(context: Context, options: InitOptions, folders: Folders): 
   if (!isSecure) warnGiven(context, options, ['permit'], 'unusedWithout', '--tls')
   const outside = virtualAddress && outsideOf(virtualAddress.address, members)
   if (outside) throw usage(texts.get('say.noInterface', { address: options.address, name: outside.name }))
+  if (virtualAddress) mustNotBeReserved(texts, virtualAddress.address)
+  if (folders.config === INSTALLED.config) mustLast(context, folders.data)
   const others = members.filter((member) => member !== self)
   const common = { cluster, isSecure, members, balancer: options.balancer, ...virtualAddress }
   // This machine comes last: its configuration shows that all are written.

@@ -15,7 +15,7 @@ const SERVER_AUTH = '1.3.6.1.5.5.7.3.1'
  * One request to the member that gave the token. The secret is sent only after that member has shown a certificate of the
  * pinned authority.
  *
- * @throws CliError with the refusal as its code, `joinOtherCluster` or `joinUnreachable`
+ * @throws CliError with the refusal as its code, `joinOtherCluster`, `joinUnknownHost` or `joinUnreachable`
  */
 export async function askEndpoint<A extends JoinRequest['action']>(
   { host, pin, secret }: JoinToken,
@@ -39,6 +39,7 @@ export async function askEndpoint<A extends JoinRequest['action']>(
   } catch (error) {
     if (error instanceof CliError) throw error
     const { code, message } = error as NodeJS.ErrnoException
+    if (code === 'ENOTFOUND' || code === 'EAI_AGAIN') throw new CliError('joinUnknownHost', message, { host })
     throw new CliError('joinUnreachable', message, { address, reason: code ?? message })
   } finally {
     clearTimeout(timer)
