@@ -5,6 +5,7 @@ import { releases } from '@tranca/drills/earlier-build'
 import { makeDebianPackage } from '../../src/debian.ts'
 import { makeImage } from '../../src/image.ts'
 import { findRelease } from '../../src/release.ts'
+import { versionOf } from '../../src/version.ts'
 import { succeed } from '../package/shell.ts'
 
 const product = { name: 'tranca', workspace: 'tranca' }
@@ -56,7 +57,7 @@ async function buildInto(home: string, folder: string): Promise<void> {
   const code = join(cwd, 'packages/distribution/dist/src')
   const image = (await import(join(code, 'image.js'))) as { makeImage: typeof makeImage }
   const debian = (await import(join(code, 'debian.js'))) as { makeDebianPackage: typeof makeDebianPackage }
-  const release = { ...findRelease(home, product), home: cwd }
+  const release = { ...findRelease(home, product), home: cwd, version: versionOf(cwd) }
   const root = join(folder, 'root')
   await image.makeImage(join(root, 'usr'), release)
   debian.makeDebianPackage(root, folder, release)
