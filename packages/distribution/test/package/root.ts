@@ -71,3 +71,19 @@ export async function downloadPackages(root: string, lines: readonly string[]): 
   await withApt(equippedRoot(root), ['update'])
   await withApt(equippedRoot(root), ['install', '--yes', '--download-only', ...names])
 }
+
+/** Fetches packages for members into a folder where apt does not look, and returns the line of apt.conf that makes it look. */
+export async function downloadAside(root: string, names: readonly string[]): Promise<string> {
+  const folder = '/var/cache/aside'
+  mkdirSync(join(root, folder, 'partial'), { recursive: true })
+  await withApt(root, ['update'])
+  await withApt(root, [
+    'install',
+    '--yes',
+    '--download-only',
+    '-o',
+    `Dir::Cache::archives=${folder}`,
+    ...names,
+  ])
+  return `Dir::Cache::archives "${folder}";\n`
+}

@@ -31,13 +31,15 @@ export class Administrator {
   }
 
   /** From bare machines to working ERPs. */
-  async install(page = 'first-hour.md'): Promise<void> {
+  async install(page = 'first-hour.md', aptSettings?: string): Promise<void> {
     const { erps, machines, outside, vendor } = this.#site
     await Promise.all([
       ...members.map((name) => this.#createMachine(name)),
       erps.install(this.deb),
       outside.install(),
     ])
+    if (aptSettings !== undefined)
+      for (const name of members) writeFileSync(machines.path(name, '/etc/apt/apt.conf'), aptSettings)
     cpSync(vendor.path('vendor-public.pem'), machines.path('n1', 'vendor-public.pem'))
     await this.follow(page)
     await erps.start('n1', CLIENT)

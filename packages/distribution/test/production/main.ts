@@ -67,7 +67,7 @@ async function playSite(
   { isOld, options }: { readonly isOld: boolean; readonly options: AlarmOptions },
 ): Promise<boolean> {
   if (chosen.length === 0) return true
-  const earlier = isOld ? await buildLastRelease(home) : undefined
+  const earlier = isOld ? await buildLastRelease(home, root) : undefined
   return withSite({ folder: work, root, checkout: earlier?.checkout ?? home }, async (site) => {
     const administrator = new Administrator(site, deb)
     const isInstalled = earlier

@@ -6,6 +6,7 @@ import { makeDebianPackage } from '../../src/debian.ts'
 import { makeImage } from '../../src/image.ts'
 import { findRelease } from '../../src/release.ts'
 import { versionOf } from '../../src/version.ts'
+import { downloadAside } from '../package/root.ts'
 import { succeed } from '../package/shell.ts'
 
 const product = { name: 'tranca', workspace: 'tranca' }
@@ -25,10 +26,12 @@ export interface EarlierRelease {
   readonly deb: string
   /** Its sources, built: the docs and the vendor's tool. */
   readonly checkout: string
+  /** They stand for the internet, from which its package takes what it recommends. */
+  readonly aptSettings: string
 }
 
 /** Builds the last release with its own packaging code, once. It gets today's Node and bill of materials. */
-export async function buildLastRelease(home: string): Promise<EarlierRelease> {
+export async function buildLastRelease(home: string, root: string): Promise<EarlierRelease> {
   const folder = join(home, '.tranca/releases', `${releases.last}-packages`)
   if (!existsSync(folder)) {
     mkdirSync(dirname(folder), { recursive: true })
@@ -41,7 +44,8 @@ export async function buildLastRelease(home: string): Promise<EarlierRelease> {
     }
   }
   const deb = readdirSync(folder).find((name) => name.endsWith('.deb'))!
-  return { deb: join(folder, deb), checkout: join(folder, 'src') }
+  const aptSettings = await downloadAside(root, ['iputils-arping', 'libusb-1.0-0'])
+  return { deb: join(folder, deb), checkout: join(folder, 'src'), aptSettings }
 }
 
 async function buildInto(home: string, folder: string): Promise<void> {

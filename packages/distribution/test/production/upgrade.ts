@@ -7,8 +7,11 @@ import { Administrator } from './administrator.ts'
 import type { EarlierRelease } from './packages.ts'
 import { members, type Site } from './site.ts'
 
-export async function installLastRelease(site: Site, { checkout, deb }: EarlierRelease): Promise<void> {
-  await new Administrator(site, deb, checkout).install()
+export async function installLastRelease(
+  site: Site,
+  { checkout, deb, aptSettings }: EarlierRelease,
+): Promise<void> {
+  await new Administrator(site, deb, checkout).install('first-hour.md', aptSettings)
   // That release's `init` has no option for a relay without TLS.
   for (const name of members)
     await site.machines.succeed(
