@@ -86,7 +86,7 @@ await t.test('lines wait for a server that is down, and doctor says so', async (
   cpSync(join(cluster.certs, 'ca.crt'), at('ca.crt'))
   t.match(await tranca('history', '--send-to', 'udp://127.0.0.1'), { code: 2, err: 'tls://HOST:PORT' })
   const ran = await tranca('history', '--send-to', `tls://127.0.0.1:${port}`, '--send-ca', at('logs.crt'))
-  t.match(ran, { code: 1, err: 'ECONNREFUSED' })
+  t.match(ran, { code: 1, err: 'nothing listens there' })
   t.strictSame(await findings(), ['bad historyUndelivered'])
   startRsyslog(withTls)
   t.match(await lineOf('history.target'), { who: 'admin', from: /^127\.0\.0\.1:\d+$/ })
@@ -186,6 +186,10 @@ await t.test('the address is the one that a gateway or a member saw, also throug
   ])
   t.hasStrict(await lineOf('leader.planned', ({ who }) => who === 'bia'), { from: '127.0.0.7' })
   t.equal((await lineOf('connection.refused', ({ from }) => from === '127.0.0.8')).values.reason, 'badToken')
+  // The name of a gateway alone keeps nobody out of the history.
+  const guess = openAdmin(cluster.addresses, { ...cluster.trust, auth: 'a-guess', client: 'gateway' })
+  t.teardown(() => guess.close())
+  guess.request({ op: 'status' }).catch(() => {})
   await lineOf(
     'connection.refused',
     ({ from, values }) => from === '127.0.0.1' && values.reason === 'badToken',

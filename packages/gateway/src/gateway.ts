@@ -16,7 +16,7 @@ import { type Log, loggerOf } from '@tranca/http/log'
 import type { Logger } from 'pino'
 import { AuditTrail } from './callers/audit-trail.ts'
 import type { Caller, Cluster } from './callers/caller.ts'
-import { Callers } from './callers/callers.ts'
+import { Callers, revocationIn } from './callers/callers.ts'
 import type { People } from './callers/people.ts'
 import { SignIns } from './callers/sign-ins.ts'
 import { Emergency, type EmergencyOptions } from './emergency/emergency.ts'
@@ -154,7 +154,10 @@ export class Gateway {
   #recordRefusal(exchange: Exchange, error: unknown): void {
     if (!(error instanceof HttpError) || error.status !== 401 || exchange.path === '/v1/sign-in') return
     const certificate = (exchange.request.socket as Partial<TLSSocket>).getPeerX509Certificate?.()
-    if (exchange.header('authorization') !== undefined) {
+    const revocation = revocationIn(error)
+    if (revocation !== undefined) {
+      this.#trail.record(exchange, { kind: 'connection.refused', ...revocation })
+    } else if (exchange.header('authorization') !== undefined) {
       this.#trail.record(exchange, { kind: 'connection.refused', reason: 'badToken' })
     } else if (certificate !== undefined) {
       const name = /^CN=(.*)$/m.exec(certificate.subject ?? '')?.[1] ?? ''

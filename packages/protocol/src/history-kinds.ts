@@ -74,12 +74,12 @@ const contents = {
   'signIn.refused': {
     name: 'the person, only if there is one of that name',
     reason:
-      '`wrong`, `tooMany`, `badToken`, `unchecked`; by the directory `noRole`, `unavailable`, `ambiguousName`, `passwordExpired`, `accountDisabled`, `accountLocked`',
+      '`wrong`, `tooMany`, `badToken`, `revoked`, `unchecked`; by the directory `noRole`, `unavailable`, `ambiguousName`, `passwordExpired`, `accountDisabled`, `accountLocked`',
   },
   'signIn.ended': { name: 'the person' },
   'connection.refused': {
     name: 'the name in the certificate, not verified',
-    reason: 'as `why` of `denied`; at a gateway `badToken` or `badCertificate`',
+    reason: 'as `why` of `denied`; at a gateway also `badCertificate`',
   },
   'refusals.counted': { value: 'how many refusals had no room for a line' },
   'user.removed': { name: 'the person' },

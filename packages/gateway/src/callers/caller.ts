@@ -1,3 +1,4 @@
+import { X509Certificate } from 'node:crypto'
 import {
   type Admin,
   type Behalf,
@@ -63,10 +64,12 @@ export class Caller {
   ) {
     this.#isAlone = isAlone
     const { nodes, tls } = cluster
+    // With it, the nodes leave it to the gateway to report a bad token. An administrator's certificate may have ended.
+    const showsOwn = proof.kind === 'checked' || (proof.kind === 'token' && isOfMember(tls?.cert))
     const shown = () => {
       const own = cluster.tls!
       // The gateway's own certificate would give its rights to whoever has none.
-      return proof.kind === 'checked' ? own : { ca: own.ca, serverName: own.serverName }
+      return showsOwn ? own : { ca: own.ca, serverName: own.serverName }
     }
     this.#options = {
       addresses: nodes,
@@ -171,6 +174,13 @@ export class Caller {
     this.#askedMs = performance.now()
     return this.#principal
   }
+}
+
+function isOfMember(cert: NonNullable<Cluster['tls']>['cert']): boolean {
+  return (
+    cert !== undefined &&
+    /URI:tranca:\/\/[^/]+\/member\//.test(new X509Certificate(cert).subjectAltName ?? '')
+  )
 }
 
 /** A caller's connections are also made again when nobody asks. That must not count as a use of its certificate. */

@@ -9,6 +9,8 @@ import type { SignIns } from './sign-ins.ts'
 const nobody: Proof = { kind: 'none' }
 const expected = 'a client certificate, or a token: Authorization: Bearer TOKEN'
 
+type Denial = RefusedError['detail']
+
 /** All callers that were here recently. A caller is known by what it shows, so two tokens are two callers. */
 export class Callers {
   readonly #cluster: Cluster
@@ -16,7 +18,7 @@ export class Callers {
   readonly #signIns: SignIns
   readonly #callers = new Map<string, Caller>()
   /** What the nodes did not know a moment ago, when, and why. */
-  readonly #strangers = new Map<string, { readonly atMs: number; readonly why: unknown }>()
+  readonly #strangers = new Map<string, { readonly atMs: number; readonly detail: Denial }>()
   /** Read once for each connection. */
   readonly #certified = new WeakMap<TLSSocket, Proof>()
   readonly #timer: NodeJS.Timeout
@@ -67,7 +69,7 @@ export class Callers {
   async prove(proof: Proof): Promise<Caller> {
     const key = keyOf(proof)
     const refused = this.#strangers.get(key)
-    if (refused && performance.now() - refused.atMs < limits.strangerMs) throw unknown(proof, refused.why)
+    if (refused && performance.now() - refused.atMs < limits.strangerMs) throw unknown(proof, refused.detail)
     const caller = this.#callers.get(key) ?? this.#add(key, proof)
     caller.usedMs = performance.now()
     if (caller.isKnown) return caller
@@ -76,7 +78,7 @@ export class Callers {
     } catch (error) {
       if (!isDenial(error)) throw error
       this.#shutOut(key, caller, error)
-      throw unknown(proof, error.detail.why)
+      throw unknown(proof, error.detail)
     }
     return caller
   }
@@ -129,7 +131,7 @@ export class Callers {
   #shutOut(key: string, caller: Caller, { detail }: RefusedError): void {
     this.#forget(key, caller)
     if (this.#strangers.size >= limits.callersMax) this.#strangers.clear()
-    this.#strangers.set(key, { atMs: performance.now(), why: detail.why })
+    this.#strangers.set(key, { atMs: performance.now(), detail })
   }
 
   #forget(key: string, caller: Caller): void {
@@ -160,16 +162,25 @@ function refusedCertificate(socket: TLSSocket): HttpError | undefined {
   return new HttpError(401, 'unauthenticated', `the client certificate is refused: ${reason}`, detail)
 }
 
+/** For the history: whose certificate or token it is, if the error says that it is revoked. */
+export function revocationIn(error: unknown): { readonly name: string; readonly reason: string } | undefined {
+  const { name, why } = error instanceof HttpError ? error.detail : {}
+  if (why !== 'revoked' && why !== 'certificateRevoked') return undefined
+  return { name: typeof name === 'string' ? name : '', reason: why }
+}
+
 function isDenial(error: unknown): error is RefusedError {
   return error instanceof RefusedError && error.code === 'denied'
 }
 
-function unknown({ kind }: Proof, why: unknown): HttpError {
+function unknown(proof: Proof, denial: Denial): HttpError {
+  const { why } = denial
   if (why === 'revoked' || why === 'certificateRevoked') {
-    const detail = { field: 'Authorization', value: 'credentials that are revoked', expected, why }
+    const name = proof.kind === 'checked' ? proof.who.name : denial.name
+    const detail = { field: 'Authorization', value: 'credentials that are revoked', expected, why, name }
     return new HttpError(401, 'unauthenticated', 'the certificate or token is revoked', detail)
   }
-  const value = kind === 'none' ? 'nothing' : 'credentials that the cluster does not know'
+  const value = proof.kind === 'none' ? 'nothing' : 'credentials that the cluster does not know'
   return new HttpError(401, 'unauthenticated', `expected ${expected}`, {
     field: 'Authorization',
     value,

@@ -2,6 +2,7 @@ import { badField, type Exchange, HttpError } from '@tranca/http'
 import { expect } from '@tranca/tool/internal'
 import type { AuditTrail } from '../callers/audit-trail.ts'
 import type { Callers } from '../callers/callers.ts'
+import { revocationIn } from '../callers/callers.ts'
 import { proofOf, type SignIns } from '../callers/sign-ins.ts'
 import type { Router } from './router.ts'
 
@@ -18,7 +19,8 @@ export function addSignInRoutes(router: Router, { callers, signIns, trail }: Par
     const caller = await callers.prove(proofOf(shown)).catch((error: unknown) => {
       const isBadToken = shown.kind === 'token' && error instanceof HttpError && error.status === 401
       const name = shown.kind === 'person' ? shown.person.who.name : ''
-      trail.record(exchange, { kind: 'signIn.refused', name, reason: isBadToken ? 'badToken' : 'unchecked' })
+      const refusal = revocationIn(error) ?? { name, reason: isBadToken ? 'badToken' : 'unchecked' }
+      trail.record(exchange, { kind: 'signIn.refused', ...refusal })
       throw error
     })
     const { name, role } = await caller.principal()

@@ -119,7 +119,14 @@ export function buildServices(
     alarms: (request) => alarms.exchange(request),
     backup: (request) => backups.read(request),
     admin: (request, by, isAdmin) => notes.around(request, by, () => admin.handle(request, by, isAdmin)),
-    history: notes,
+    history: {
+      take: (note, reporter) => {
+        if (note.kind === 'connection.refused') refusedClients.refusedAtGateway(note)
+        return notes.take(note, reporter)
+      },
+      refused: (arrival, reason) => notes.refused(arrival, reason),
+      backupRead: (by) => notes.backupRead(by),
+    },
     sessionHeard: (session) => sessions.heard(session),
     sessionOpened: (one) => sessions.opened(one),
     sessionConnected: (session, stream) => lostSessions.connected(session, stream),

@@ -60,10 +60,14 @@ export function seenOf({ credential, name, role }: Principal): Seen | undefined 
 export function withConfiguration(result: Result, access: Access): Result {
   if (!result.ok) return result
   const page = result.value as ResultOf<'credential.list'>
+  const roleOfToken = (serial: string) =>
+    access.tokens.find((token) => token.credential?.serial === serial)?.role
   const clients = page.clients.map((client) => ({
     ...client,
     credentials: client.credentials.map((credential) => {
-      const why = access.whyWithdrawn({ name: client.name, role: credential.role as Role, credential })
+      // The file of a token does not say its role.
+      const role = (credential.role || roleOfToken(credential.serial)) as Role
+      const why = access.whyWithdrawn({ name: client.name, role, credential })
       return why === undefined
         ? credential
         : { ...credential, state: why === 'badToken' ? 'notConfigured' : 'revoked' }

@@ -16,7 +16,8 @@ import type { Relays } from '../relay/relays.ts'
 import type { Access, Principal } from '../security/access.ts'
 import { ClientCertificates } from '../security/client-certificates.ts'
 import type { Arrival, RefusalReason } from '../security/refused-clients.ts'
-import { type Vouched, vouchedBy } from '../security/vouched.ts'
+import { GATEWAY } from '../security/refused-clients.ts'
+import { maySpeakForOthers, type Vouched, vouchedBy } from '../security/vouched.ts'
 import type { ClientServices } from './client-services.ts'
 import type { Connection } from './connection.ts'
 
@@ -169,8 +170,12 @@ export class Reception {
     const arrival = arrivalOf(stream, hi)
     const ofToken = why === 'revoked' && hi.auth !== undefined ? this.#access.nameOfToken(hi.auth) : undefined
     const refused = { ...arrival, certified: ofToken ?? arrival.certified }
-    this.#services.arrivals?.refused(refused, why)
-    this.#services.history?.refused(refused, why)
+    // A gateway reports it itself: only it knows the caller's address, and whether the caller has tried at all.
+    const isForCaller = this.#isForCaller(stream, hi)
+    if (!isForCaller) {
+      this.#services.arrivals?.refused(refused, why)
+      this.#services.history?.refused(refused, why)
+    }
     connection.deny()
     this.#services.helloDenied()
     if (this.#deniedCount >= limits.helloDeniedMax) return connection.close()
@@ -182,9 +187,16 @@ export class Reception {
       const expected = expecting(expect('credentials'))
       const isFinal = why === 'revoked' && this.#hasLastWord(hi) && this.#judge(stream, hi) === why
       const more = { ...(reason !== undefined && { reason }), ...(isFinal && { isFinal }) }
-      connection.refuse(id, 'denied', { ...expected, why, ...more })
+      const named = isForCaller && ofToken !== undefined && { name: ofToken }
+      connection.refuse(id, 'denied', { ...expected, why, ...more, ...named })
       connection.close()
     })
+  }
+
+  /** The hello of a gateway that has proved who it is, with the credentials of its caller. */
+  #isForCaller(stream: ClientStream, { auth, behalf, client }: RequestOf<'hello'>['hi']): boolean {
+    if (client !== GATEWAY || (auth ?? behalf) === undefined || 'via' in stream) return false
+    return stream.distrust === undefined && maySpeakForOthers(this.#access, stream)
   }
 
   /**

@@ -24,7 +24,7 @@ import type { Part } from '../parts/part.ts'
 import { FrameKind } from '../peers/frames.ts'
 import type { PeerHub } from '../peers/peer-hub.ts'
 import { dutyBytes } from '../replica/duty-bytes.ts'
-import type { Arrival } from '../security/refused-clients.ts'
+import { type Arrival, GATEWAY } from '../security/refused-clients.ts'
 import { RefusalThrottle } from './refusal-throttle.ts'
 
 /** The connection that brings a note. */
@@ -40,7 +40,6 @@ const LEVEL = duties['history.noted'].level
 const NOTES_MAX = 64
 const AGAIN_MS = 2_000
 const WAITING_MAX = 1_000
-const GATEWAY = 'gateway'
 
 /**
  * Brings what this member has seen into the history. It offers one batch to whoever leads, until it finds that batch in

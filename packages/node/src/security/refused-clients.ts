@@ -1,4 +1,5 @@
 import type { LedgerEvent } from '@tranca/ledger'
+import type { RequestOf } from '@tranca/protocol'
 import type { Clock } from '../environment/clock.ts'
 import { PROBE_NAME } from '../environment/probe-endpoint.ts'
 
@@ -39,7 +40,7 @@ const REPEATS_MIN = 3
 /** A program may give up after one refusal. A person or a stranger is forgotten soon. */
 const MEMORY_MS = 3_600_000
 const SHORT_MEMORY_MS = 120_000
-const GATEWAY = 'gateway'
+export const GATEWAY = 'gateway'
 const COMMAND_LINE = 'tranca@'
 /** Only the cluster's own authority or administrator can have made such a certificate or token. */
 const OWN_CERTIFICATE: ReadonlySet<RefusalReason> = new Set([
@@ -74,6 +75,16 @@ export class RefusedClients {
     // Invented names must not push out a real client.
     const all = [...this.#entries]
     this.#entries.delete((all.find(([, entry]) => !OWN_CERTIFICATE.has(entry.reason)) ?? all[0]!)[0])
+  }
+
+  /** What a gateway notes for the history. A bad certificate comes by another way, with its reason. */
+  refusedAtGateway({
+    from,
+    name,
+    reason,
+  }: Pick<RequestOf<'history.note'>, 'from' | 'name' | 'reason'>): void {
+    if (reason !== 'revoked' && reason !== 'certificateRevoked' && reason !== 'badToken') return
+    this.refused({ certified: name || undefined, client: GATEWAY, remote: `${from}:0` }, reason)
   }
 
   accepted(arrival: Arrival): void {

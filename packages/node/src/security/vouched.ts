@@ -17,18 +17,21 @@ export function vouchedBy(
   { auth, behalf, from }: RequestOf<'hello'>['hi'],
 ): Vouched | undefined {
   if (behalf === undefined && from === undefined) return undefined
-  const isCertified =
-    typeof access.judge({
-      identity,
-      certificate,
-      token: undefined,
-      behalf: { name: '', role: 'monitor' },
-    }) !== 'string'
+  const isCertified = maySpeakForOthers(access, { identity, certificate })
   if (!isCertified && behalf === undefined) return undefined
   const address = from !== undefined && isIP(from) !== 0 ? from : undefined
   if (isCertified && identity?.kind === 'member') return { from: address }
   const speaker = access.judge({ identity, certificate, token: isCertified ? undefined : auth })
   return { from: address, via: viaOf(typeof speaker === 'string' ? '' : speaker.name, remote) }
+}
+
+/** By its certificate: that of a member or an administrator. */
+export function maySpeakForOthers(
+  access: Access,
+  { identity, certificate }: Pick<Stream, 'identity' | 'certificate'>,
+): boolean {
+  const behalf = { name: '', role: 'monitor' } as const
+  return typeof access.judge({ identity, certificate, token: undefined, behalf }) !== 'string'
 }
 
 export function viaOf(name: string, remote: string): string {
