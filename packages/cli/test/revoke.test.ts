@@ -59,8 +59,12 @@ const url = await gateway.started
 t.teardown(() => gateway.close())
 
 /** An HTTP client that keeps its connections. */
-function httpClient({ tls }: Pick<ConnectOptions, 'tls'>, headers: Record<string, string> = {}) {
-  const agent = new Agent({ ...(tls as object), keepAlive: true })
+function httpClient(
+  { tls }: Pick<ConnectOptions, 'tls'>,
+  headers: Record<string, string> = {},
+  localAddress?: string,
+) {
+  const agent = new Agent({ ...(tls as object), keepAlive: true, localAddress })
   t.teardown(() => agent.destroy())
   const open = async (address: string, body?: object): Promise<IncomingMessage> => {
     const method = body ? 'POST' : 'GET'
@@ -212,6 +216,64 @@ t.test(
   },
 )
 
+t.test(
+  'what is refused at the gateway is told with the address of the caller, and the true reason',
+  async (t) => {
+    const { token, entry } = await json<{ token: string; entry: object }>(
+      'token',
+      'new',
+      'till',
+      '--role',
+      'client',
+    )
+    configure([1, 2, 3], { tokens: [entry] })
+    const till = httpClient(cluster.trust, { authorization: `Bearer ${token}` }, '127.0.0.7')
+    const scale = httpClient(await cluster.credentials('scale', 'client'), {}, '127.0.0.8')
+    for (const each of [till, scale])
+      await until('it is let in', async () => (await each.ask(`${url}/v1/me`)).status === 200)
+    for (const name of ['till', 'scale']) await json('cert', 'revoke', name, '--force')
+    for (const each of [till, scale])
+      await until('it is refused', async () => (await each.ask(`${url}/v1/me`)).status === 401)
+    await httpClient(cluster.trust, {}, '127.0.0.9').ask(`${url}/v1/sign-in`, { token })
+    const told = async () => {
+      const { lines } = await json<ResultOf<'history.list'>>('history', '--limit', '1000')
+      const refusals = lines.filter(
+        ({ kind, name }) => kind.endsWith('.refused') && /^(till|scale)$/.test(name),
+      )
+      return [
+        ...new Set(refusals.map(({ by, kind, name, reason }) => `${kind} ${name} ${reason} ${by}`)),
+      ].sort()
+    }
+    await until('the sign-in is in the history', async () =>
+      (await told()).some((line) => /^signIn/.test(line)),
+    )
+    t.strictSame(await told(), [
+      'connection.refused scale revoked gateway, 127.0.0.8',
+      'connection.refused till revoked gateway, 127.0.0.7',
+      'signIn.refused till revoked gateway, 127.0.0.9',
+    ])
+    const { out } = await command('doctor')
+    t.strictSame(out.match(/"(till|scale)" at \S+/g)?.sort(), ['"scale" at 127.0.0.8', '"till" at 127.0.0.7'])
+  },
+)
+
+t.test('neither allow nor revoke reports a success that has no effect', async (t) => {
+  const file = join(directory, 'desk.token')
+  const { entry } = await json<{ entry: object }>('token', 'new', 'desk', '--role', 'client', '--out', file)
+  t.match(await command('cert', 'allow', 'till', file), { code: 2, err: "is a token of 'desk'" })
+  t.match(await command('cert', 'allow', 'desk', file), { code: 1, out: /^$/, err: 'access.tokens' })
+  const blocked = join(certs, 'clients', 'honest.crt')
+  t.match(await command('cert', 'allow', 'honest', blocked, '--force'), { code: 1, err: 'access.revoked' })
+  configure([1, 2, 3], { tokens: [entry] })
+  await until('it is accepted', async () => (await command('cert', 'allow', 'desk', file)).code === 0)
+
+  const digits = (await listed('desk'))[0]!.credentials[0]!.serial.slice('token:'.length, 16)
+  const revoke = (name: string) => command('cert', 'revoke', name, '--serial', digits, '--force')
+  t.match(await revoke('till'), { code: 2, err: "belongs to 'desk'" })
+  await revoke('desk')
+  t.strictSame(await states('desk'), ['revoked'])
+})
+
 t.test('it stays out after a failover, and after a restore of an older backup on a member', async (t) => {
   await cluster.kill(await cluster.leader())
   t.strictSame(await failure(session(stolen)), ['denied', 'revoked'])
@@ -222,10 +284,10 @@ t.test('it stays out after a failover, and after a restore of an older backup on
   await run(restore, asked)
   const io = memoryIo({}, () => Date.now())
   t.equal(await run([...restore, '--index', /--index (\d+)/.exec(asked.err())![1]!], io), 0, io.err())
-  t.match(io.err(), /They stay in force: erp, shop\..*may be accepted again/s)
+  t.match(io.err(), /They stay in force: desk, erp, scale, shop, till\..*may be accepted again/s)
   const repaired = memoryIo({}, () => Date.now())
   await run(['node', 'repair', '--config', cluster.configOf((survivor % 3) + 1)], repaired)
-  t.match(repaired.err(), 'knows revocations of: erp, shop.')
+  t.match(repaired.err(), 'knows revocations of: desk, erp, scale, shop, till.')
   cluster.startMember(survivor)
   t.strictSame(await failure(session(stolen)), ['denied', 'revoked'])
   await (await session(cluster.credentialsIn(join(certs, 'clients', 'erp')))).close()

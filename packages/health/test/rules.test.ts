@@ -8,6 +8,7 @@ import { checkCertificates } from '../src/rules/certificates.ts'
 import * as ofCluster from '../src/rules/cluster.ts'
 import { checkHealth } from '../src/rules/complaints.ts'
 import { checkHardlocks } from '../src/rules/hardlocks.ts'
+import { undelivered } from '../src/rules/history.ts'
 import { checkLicense } from '../src/rules/licenses.ts'
 import * as ofNodes from '../src/rules/machines.ts'
 import { checkVirtualAddress } from '../src/rules/reach.ts'
@@ -733,6 +734,12 @@ t.test('clients that are refused or cut off, and numbers that were never compare
   t.strictSame(found(refused('certificateEnded', true)), ['outage clientRefused'])
   t.strictSame(found(refused('badToken', false), refused('badToken', true)), ['bad clientRefused'])
   t.strictSame(found(refused('badToken', false)), ['info clientRefusedOnce'])
+  const adminAt = (host: string) => ({
+    configured: [{ id: 3, name: 'n3', peer: '[fd00::3]:5655', client: '[fd00::3]:5555' }],
+    refusedClients: [{ ...refused('revoked', false).refusedClients[0], name: 'admin', host }],
+  })
+  t.ok(found(adminAt('fd00::3')).includes('bad memberAdminRevoked'))
+  t.notOk(found(adminAt('fd00::9')).includes('bad memberAdminRevoked'))
   const renewed = { 2: { clients: [{ name: 'erp', endMs: nowMs + 99 * DAY_MS, seenMs: nowMs + 9_000 }] } }
   t.strictSame(
     troubles(cluster({ examination: { 1: refused('certificateEnded', true) }, certificates: renewed })),
@@ -766,6 +773,12 @@ t.test('the audit trail: a target that fails, and a hole for a week', async (t) 
   t.strictSame(found({ failure: { sinceMs: nowMs, reason: 'CLOSED_EARLY' }, ...hole('dropped', 0) }), [
     'bad historyUndelivered',
     'warn historyDropped',
+  ])
+  const advice = (reason: string) => undelivered('tls://logs', { reason, sinceMs: nowMs }, 1).values.cause
+  t.strictSame(['DEPTH_ZERO_SELF_SIGNED_CERT', 'CERT_HAS_EXPIRED', 'CERT_REVOKED'].map(advice), [
+    'targetUntrusted',
+    'targetEnded',
+    'TLS: CERT_REVOKED',
   ])
   t.strictSame(found(hole('restored', 6)), ['warn historyRestored'])
   t.strictSame(found(hole('restored', 8)), [])

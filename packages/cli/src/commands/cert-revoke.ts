@@ -7,7 +7,8 @@ import { type Kit, leaf } from '../command-kit.ts'
 import type { Context } from '../context.ts'
 import { type NewCredential, ofCertificate, ofToken, record } from '../credentials.ts'
 import { formatMoment } from '../durations.ts'
-import { CliError, usage } from '../errors.ts'
+import { CliError, Exit, usage } from '../errors.ts'
+import { exitCodes } from '../exit-codes.ts'
 import { given } from '../given-files.ts'
 import { rowLimit, warnOfMore } from '../pages.ts'
 
@@ -75,8 +76,10 @@ export function addRevocation(kit: Kit, cert: Command): void {
 
 type Client = ResultOf<'credential.list'>['clients'][number]
 
-/** So that the table fits into 80 columns. `--serial` takes a beginning of this length. */
+/** So that the table fits into 80 columns. */
 const SERIAL_SHOWN = 16
+/** Fewer digits are a whole serial number, as of an authority that counts from 1. */
+const DIGITS_MIN = 6
 
 async function list(context: Context, options: { limit?: string }, name: string | undefined): Promise<void> {
   const { out } = context
@@ -133,19 +136,32 @@ async function revoke(context: Context, options: RevokeOptions, name: string): P
       serial: serial ?? '',
       sessions,
     })
+    if (name === 'admin') out.say('say.revokedAdmin')
     out.say('say.revokedBackup')
   })
 }
 
-/** The lists show only the beginning of a serial number. */
+/** The lists show only the beginning of a serial number. With `--force`, one that matches nothing would look like success. */
 async function wholeSerial(context: Context, name: string, text: string): Promise<string> {
   const { isToken, plainSerial } = await import('@tranca/node/internal')
   const serial = isToken({ serial: text }) ? text : plainSerial(text)
   if (!/^(?:token:)?[0-9a-f]{1,58}$/.test(serial)) throw usage(context.texts.get('say.notSerial', { text }))
-  if (serial.length < SERIAL_SHOWN) return serial
-  const { rows } = await clientsOf(context, name, 1)
-  const [found, other] = rows[0]?.credentials.filter((each) => each.serial.startsWith(serial)) ?? []
-  return found === undefined || other !== undefined ? serial : found.serial
+  const all = await allCredentials(context)
+  if (all.some((each) => each.name === name && each.serial === serial)) return serial
+  const digits = (whole: string) => whole.replace(/^token:/, '').replace(/^0+/, '')
+  if (digits(serial).length < DIGITS_MIN) return serial
+  const similar = all.filter((each) => digits(each.serial).startsWith(digits(serial)))
+  const [found, other] = similar.filter((each) => each.name === name)
+  if (other !== undefined) throw usage(context.texts.get('say.serialAmbiguous', { text, name }))
+  if (found !== undefined) return found.serial
+  if (similar[0] !== undefined)
+    throw usage(context.texts.get('say.serialOtherName', { text, name, found: similar[0].name }))
+  return serial
+}
+
+async function allCredentials(context: Context) {
+  const { rows } = await context.withAdmin((admin) => collect(admin, { op: 'credential.list' }, 'clients'))
+  return rows.flatMap(({ credentials, name }) => credentials.map((each) => ({ ...each, name })))
 }
 
 async function allow(
@@ -154,12 +170,28 @@ async function allow(
   name: string,
   file: string,
 ): Promise<void> {
-  const { out } = context
+  const { out, texts } = context
   const { request, ...rest } = await credentialIn(context, name, file)
   await mustKeepList(context)
+  const { keyId, serial } = request
+  const listed = async () => (await allCredentials(context)).filter((each) => each.serial === serial)
+  // A token does not say whose it is.
+  const owners = keyId === '' ? (await listed()).map((each) => each.name) : []
+  if (owners.length > 0 && !owners.includes(name))
+    throw usage(texts.get('say.tokenOtherName', { file, name, found: owners[0] }))
   await record(context, { ...rest, request: { ...request, force: options.force === true } })
-  const { serial } = request
-  out.data({ name, serial }, () => out.say('say.allowed', { name, serial }))
+  // The configuration has a say, too.
+  const state = (await listed()).find((each) => each.name === name)?.state
+  out.data({ name, serial, state }, () => state === 'valid' && out.say('say.allowed', { name, serial }))
+  if (state === 'valid') return
+  const key =
+    state === 'notConfigured'
+      ? 'say.allowedUnknown'
+      : state === 'ended'
+        ? 'say.allowedEnded'
+        : 'say.allowedInVain'
+  out.warn(key, { name, serial })
+  throw new Exit(exitCodes.refused)
 }
 
 async function credentialIn({ texts }: Context, name: string, file: string): Promise<NewCredential> {

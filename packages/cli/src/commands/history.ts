@@ -141,7 +141,14 @@ async function setTarget(context: Context, given: string, format: Format, option
   const delivery = await context.withAdmin(firstVerdict)
   out.data({ delivery }, () => {})
   if (delivery?.failure === undefined && delivery?.isTaken) return out.say('say.historySent', { target })
-  out.warn('say.historyNotSent', { target, reason: delivery?.failure?.reason ?? 'ETIMEDOUT' })
+  const [{ undelivered }, { findingText }] = await Promise.all([
+    import('@tranca/health'),
+    import('../findings.ts'),
+  ])
+  const failure = delivery?.failure ?? { reason: 'ETIMEDOUT', sinceMs: context.io.now() - VERDICT_MS }
+  out.warn('say.historyNotSent', {
+    why: findingText(undelivered(target, failure, delivery?.waiting ?? 0), texts),
+  })
   throw new Exit(exitCodes.refused)
 }
 

@@ -27,7 +27,7 @@ export const certificatesEn = {
   'option.permit':
     'more domains and networks for which the authority may sign: dr.example.com,203.0.113.0/24',
   'cause.HOST_NOT_PERMITTED':
-    "Nothing was changed, because the cluster's authority cannot sign for {hosts}. It is limited to {permitted}.\nChange to an authority that can, and try again. On a member:\n  tranca cert authority begin --permit {hosts}\nWith an offline authority (docs/security.md):\n  tranca cert init NEW-FOLDER --config FILE --permit {hosts}",
+    "Nothing was changed, because the cluster's authority cannot sign for {hosts}. It is limited to {permitted}.\nChange to an authority that can, and try again. On a member:\n  tranca cert authority begin --permit {hosts}\n  tranca cert authority finish\nWith an offline authority (docs/security.md):\n  tranca cert init NEW-FOLDER --config FILE --permit {hosts}",
   'say.authorityWidened':
     'IMPORTANT: the authority was not made for the new addresses, so it has a new certificate. Give {ca} to all clients; their own certificates stay valid. Then write a new recovery file.',
   'option.ignoreAuthority': "also if the cluster's authority cannot sign for the new addresses yet",
@@ -51,9 +51,10 @@ export const certificatesEn = {
   'say.renewDueAlone': '--due works without a folder, files or --days.',
   'say.authorityWaiting': 'Waiting for {names}. Each member looks once a minute.',
   'say.authorityBegun':
-    '{names} accept the old and the new authority now.\n1. Give each client with a certificate new files, and restart it:\n   tranca cert client {certs} NAME --role ROLE --out NAME --force\n2. Give {ca} to clients with a token, and to your monitoring.\n3. Then: tranca cert authority finish',
+    '{names} accept the old and the new authority now.\n1. Give each client with a certificate new files, and restart it:\n   tranca cert client {certs} NAME --role ROLE --out NAME --force\n2. Give {ca} to clients with a token, monitoring and the log server.\n3. Then: tranca cert authority finish',
   'say.authorityClients': 'These clients still use the old authority: {names}.',
-  'say.authorityAsk': 'Clients without the new {ca} will refuse the members. Drop the old authority?',
+  'say.authorityAsk':
+    'Clients and log servers without the new {ca} will refuse the members. Drop the old authority?',
   'say.authorityFinished': 'All members have new certificates, and have dropped the old authority.',
   'say.authorityNoChange': 'No change of authority is under way: all members use the same one.',
   'say.authorityRecovery':
@@ -102,7 +103,7 @@ export const certificatesPtBr: Readonly<Record<keyof typeof certificatesEn, stri
   'option.permit':
     'outros domínios e redes para os quais a autoridade pode assinar: dr.example.com,203.0.113.0/24',
   'cause.HOST_NOT_PERMITTED':
-    'Nada foi alterado, porque a autoridade do cluster não pode assinar para {hosts}. Ela está limitada a {permitted}.\nTroque para uma autoridade que possa e tente de novo. Em um membro:\n  tranca cert authority begin --permit {hosts}\nCom uma autoridade offline (docs/pt-BR/seguranca.md):\n  tranca cert init NOVA-PASTA --config ARQUIVO --permit {hosts}',
+    'Nada foi alterado, porque a autoridade do cluster não pode assinar para {hosts}. Ela está limitada a {permitted}.\nTroque para uma autoridade que possa e tente de novo. Em um membro:\n  tranca cert authority begin --permit {hosts}\n  tranca cert authority finish\nCom uma autoridade offline (docs/pt-BR/seguranca.md):\n  tranca cert init NOVA-PASTA --config ARQUIVO --permit {hosts}',
   'say.authorityWidened':
     'IMPORTANTE: a autoridade não foi criada para os novos endereços, por isso tem um novo certificado. Entregue {ca} a todos os clientes; os certificados deles continuam válidos. Depois grave um novo arquivo de recuperação.',
   'option.ignoreAuthority':
@@ -128,9 +129,10 @@ export const certificatesPtBr: Readonly<Record<keyof typeof certificatesEn, stri
   'say.renewDueAlone': '--due funciona sem pasta, arquivos ou --days.',
   'say.authorityWaiting': 'Aguardando {names}. Cada membro verifica uma vez por minuto.',
   'say.authorityBegun':
-    '{names} agora aceitam a autoridade antiga e a nova.\n1. Dê arquivos novos a cada cliente com certificado e reinicie-o:\n   tranca cert client {certs} NOME --role PAPEL --out NOME --force\n2. Dê {ca} aos clientes com token e ao monitoramento.\n3. Depois: tranca cert authority finish',
+    '{names} agora aceitam a autoridade antiga e a nova.\n1. Dê arquivos novos a cada cliente com certificado e reinicie-o:\n   tranca cert client {certs} NOME --role PAPEL --out NOME --force\n2. Dê {ca} aos clientes com token, ao monitoramento\n   e ao servidor de logs.\n3. Depois: tranca cert authority finish',
   'say.authorityClients': 'Estes clientes ainda usam a autoridade antiga: {names}.',
-  'say.authorityAsk': 'Os clientes sem o novo {ca} vão recusar os membros. Descartar a autoridade antiga?',
+  'say.authorityAsk':
+    'Clientes e servidores de logs sem o novo {ca} vão recusar os membros. Descartar a autoridade antiga?',
   'say.authorityFinished': 'Todos os membros têm certificados novos e descartaram a autoridade antiga.',
   'say.authorityNoChange': 'Nenhuma troca de autoridade está em andamento: todos os membros usam a mesma.',
   'say.authorityRecovery':

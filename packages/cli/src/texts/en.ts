@@ -293,8 +293,7 @@ export const en = {
   'say.historyOff': 'The history is not sent any more.',
   'say.historySent':
     '{target} takes the history.\nWhoever leads sends it, so every member must reach that server.',
-  'say.historyNotSent':
-    '{target} does not take the history ({reason}).\nThe cluster keeps the lines and tries again; tranca doctor says more.',
+  'say.historyNotSent': '{why}\nThe cluster keeps this target and the lines, and tries again.',
   'say.historyGone': 'A hole: the cluster no longer has the lines {lines}.',
   'say.historyAhead': '--after {after}: the cluster has no such line. It was restored, or is another one.',
   'say.historyNotNoted': 'The history may have no line about this ({reason}).',

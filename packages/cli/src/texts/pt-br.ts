@@ -300,8 +300,7 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'say.historyOff': 'O histórico não é mais enviado.',
   'say.historySent':
     '{target} recebe o histórico.\nQuem lidera envia, então todo membro precisa alcançar esse servidor.',
-  'say.historyNotSent':
-    '{target} não recebe o histórico ({reason}).\nO cluster guarda as linhas e tenta de novo; tranca doctor diz mais.',
+  'say.historyNotSent': '{why}\nO cluster mantém este destino e as linhas, e tenta de novo.',
   'say.historyGone': 'Um buraco: o cluster não tem mais as linhas {lines}.',
   'say.historyAhead': '--after {after}: o cluster não tem essa linha. Ele foi restaurado, ou é outro.',
   'say.historyNotNoted': 'O histórico pode não ter uma linha sobre isto ({reason}).',

@@ -22,6 +22,18 @@ export const revocationEn = {
   'say.revokedBackup': 'Older backups do not know this. Take a new one: tranca backup --out FILE',
   'say.revokedBy': 'Revoked at {at} by {by}. Reason: {reason}',
   'say.allowed': 'The cluster accepts {serial} of {name}.',
+  'say.allowedUnknown':
+    'Recorded, but still refused: access.tokens does not have this token for {name}. Add it on every member, and reload them.',
+  'say.allowedEnded':
+    'Recorded, but still refused: the certificate has ended. Create a new one: tranca cert client',
+  'say.allowedInVain':
+    'Recorded, but still refused: {serial} is in access.revoked. Remove it on every member, and reload them.',
+  'say.revokedAdmin':
+    'If a member used it, its commands and alarms are shut out. Then run there:\n  tranca cert client /etc/tranca/certs admin --role admin --out /etc/tranca --force',
+  'say.tokenOtherName': "{file} is a token of '{found}', not of '{name}'.",
+  'say.serialOtherName': "Nothing was revoked: {text} belongs to '{found}', not to '{name}'.",
+  'say.serialAmbiguous':
+    "Nothing was revoked: several serial numbers of '{name}' begin with {text}. tranca cert list -o json shows them whole.",
   'say.notSerial':
     "--serial: '{text}' is no serial number. Copy it from tranca cert list or tranca cert show.",
   'say.noCredentialIn': "{file} has neither a client's certificate nor a token.",
@@ -67,6 +79,17 @@ export const revocationPtBr: Readonly<Record<keyof typeof revocationEn, string>>
   'say.revokedBackup': 'Os backups anteriores não sabem disso. Faça um novo: tranca backup --out ARQUIVO',
   'say.revokedBy': 'Revogado em {at} por {by}. Motivo: {reason}',
   'say.allowed': 'O cluster aceita {serial} de {name}.',
+  'say.allowedUnknown':
+    'Registrado, mas ainda recusado: access.tokens não tem este token para {name}. Inclua-o em todos os membros e recarregue-os.',
+  'say.allowedEnded': 'Registrado, mas ainda recusado: o certificado venceu. Crie outro: tranca cert client',
+  'say.allowedInVain':
+    'Registrado, mas ainda recusado: {serial} está em access.revoked. Remova-o em todos os membros e recarregue-os.',
+  'say.revokedAdmin':
+    'Se um membro o usava, os comandos e alarmes dele estão bloqueados. Nesse caso, execute nele:\n  tranca cert client /etc/tranca/certs admin --role admin --out /etc/tranca --force',
+  'say.tokenOtherName': "{file} é um token de '{found}', e não de '{name}'.",
+  'say.serialOtherName': "Nada foi revogado: {text} pertence a '{found}', e não a '{name}'.",
+  'say.serialAmbiguous':
+    "Nada foi revogado: vários números de série de '{name}' começam com {text}. tranca cert list -o json os mostra inteiros.",
   'say.notSerial':
     "--serial: '{text}' não é um número de série. Copie-o de tranca cert list ou de tranca cert show.",
   'say.noCredentialIn': '{file} não contém um certificado de cliente nem um token.',

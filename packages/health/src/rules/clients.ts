@@ -21,12 +21,21 @@ export function checkRefusedClients(facts: Facts): Finding[] {
     .filter((client) => client === all.find(({ host, name }) => name === client.name && host === client.host))
     .map(({ ageMs, host, isLasting, name, reason }) => {
       const values = { address: host, ageMs, name, reason }
+      const member =
+        name === 'admin' && /^(revoked|certificateRevoked)$/.test(reason) && memberAt(facts, host)
+      if (member) return bad('memberAdminRevoked', { name: member })
       if (reason === 'revoked') return info('clientRevoked', values)
       if (!isLasting) return info('clientRefusedOnce', values)
       // Only an ended certificate is surely an ERP's. The others may be shut out on purpose.
       return (reason === 'certificateEnded' ? outage : bad)('clientRefused', values)
     })
   return worst(found, 'moreRefusedClients')
+}
+
+function memberAt(facts: Facts, host: string): string | undefined {
+  const members = examined(facts).flatMap(({ configured }) => configured)
+  const there = members.filter(({ client }) => client.replace(/^\[|\]?:\d+$/g, '') === host)
+  return [...new Set(there.map(({ name }) => name))].join(', ') || undefined
 }
 
 /** A client of the HTTP port shows its new certificate only to the member that has the address by then. */

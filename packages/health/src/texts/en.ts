@@ -245,6 +245,8 @@ export const en = {
   probeFailed: 'Not served at {address} ({step:said}: {reason:said}).',
   clientRefused:
     'The client "{name}" at {address} is refused ({reason:said}), last {ageMs:duration} ago. If it is one of your ERPs, give it valid credentials, and check them on its machine: tranca probe',
+  memberAdminRevoked:
+    'The certificate of the commands and alarms on {name} is revoked. Create a new one there: tranca cert client /etc/tranca/certs admin --role admin --out /etc/tranca --force',
   clientRevoked:
     'The revoked client "{name}" at {address} still tries to connect, last {ageMs:duration} ago. If you gave it a new certificate or token, let that in: tranca cert allow {name} FILE',
   clientRefusedOnce:
@@ -337,6 +339,10 @@ export const wordsEn = {
   exhausted: 'all units are in use',
   tokenWithoutTls: 'a token is sent only with TLS',
   CLOSED_EARLY: 'it closes the connection; it may expect TLS, or a certificate that it knows',
+  targetUntrusted: 'its certificate is of an unknown authority: name that with --send-ca',
+  targetMisnamed: 'its certificate is for another name or address',
+  targetEnded: 'its certificate has ended or is not valid yet, or a clock is wrong',
+  targetCut: "it cuts the connection; it may expect TLS, or lack the cluster's present ca.crt",
   NOT_READ: 'it accepts the connection, but does not read to its end',
   UNEXPECTED_ANSWER: 'it answers, as no receiver of logs does',
   ECONNRESET: 'the other end cut the connection',

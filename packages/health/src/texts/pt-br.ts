@@ -254,6 +254,8 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
   probeFailed: 'Não atendido em {address} ({step:said}: {reason:said}).',
   clientRefused:
     'O cliente "{name}" em {address} está sendo recusado ({reason:said}), a última vez há {ageMs:duration}. Se for um dos seus ERPs, dê a ele credenciais válidas e teste-as na máquina dele: tranca probe',
+  memberAdminRevoked:
+    'O certificado dos comandos e alarmes em {name} foi revogado. Crie outro nessa máquina: tranca cert client /etc/tranca/certs admin --role admin --out /etc/tranca --force',
   clientRevoked:
     'O cliente revogado "{name}" em {address} ainda tenta se conectar, a última vez há {ageMs:duration}. Se você deu a ele um novo certificado ou token, libere-o: tranca cert allow {name} ARQUIVO',
   clientRefusedOnce:
@@ -347,6 +349,10 @@ export const wordsPtBr: Readonly<Record<keyof typeof wordsEn, string>> = {
   exhausted: 'todas as unidades estão em uso',
   tokenWithoutTls: 'um token só é enviado com TLS',
   CLOSED_EARLY: 'ele fecha a conexão; talvez espere TLS, ou um certificado que conheça',
+  targetUntrusted: 'o certificado dele é de uma autoridade desconhecida: indique-a com --send-ca',
+  targetMisnamed: 'o certificado dele é de outro nome ou endereço',
+  targetEnded: 'o certificado dele venceu ou ainda não é válido, ou um relógio está errado',
+  targetCut: 'ele corta a conexão; talvez espere TLS, ou não tenha o ca.crt atual do cluster',
   NOT_READ: 'ele aceita a conexão, mas não lê até o fim',
   UNEXPECTED_ANSWER: 'ele responde, o que nenhum receptor de logs faz',
   ECONNRESET: 'o outro lado cortou a conexão',
