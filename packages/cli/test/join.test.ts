@@ -56,6 +56,7 @@ await t.test('init and two joins make a cluster that gives licenses', onlyLinux(
   t.notMatch(began.stderr, /hidden/)
   t.match(began.stderr, /The password is shown only now: \S{20}\n/)
   t.equal(statSync(machines.file('erp.recovery')).mode & 0o777, 0o600)
+  t.match((await machines.run(1, 'cert', 'list')).stdout, /^appserver-1 /m, 'before it has connected')
   const changed = (token: string, change: Partial<JoinToken>) =>
     formatToken({ ...parseToken(token)!, ...change })
 

@@ -1,4 +1,4 @@
-import { createPublicKey, randomBytes } from 'node:crypto'
+import { createPublicKey, randomBytes, X509Certificate } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { isIPv4 } from 'node:net'
 import { dirname, join, resolve } from 'node:path'
@@ -9,6 +9,7 @@ import { readPem, readText } from '@tranca/tool/saved-file'
 import { z } from 'zod'
 import { checkName, checkNewClusterName, hostList } from '../../certified-members.ts'
 import type { Context } from '../../context.ts'
+import { ofCertificate, tryToRecord } from '../../credentials.ts'
 import { Exit, usage } from '../../errors.ts'
 import { exitCodes } from '../../exit-codes.ts'
 import { explain } from '../../explain.ts'
@@ -131,6 +132,11 @@ export async function startCluster(context: Context, options: StartOptions): Pro
     await connected.withSession((session) =>
       session.request({ op: 'user.set', name, role: 'admin', password }),
     )
+  }
+  // The cluster can revoke only what it knows.
+  for (const client of clients) {
+    const file = join(client.folder, `${client.name}.crt`)
+    await tryToRecord(connected, (await ofCertificate(new X509Certificate(readText(file))))!, file)
   }
   out.say('say.initStarted', { name: self.name, cluster })
   tellDevices(context, self.name, machine.config)
