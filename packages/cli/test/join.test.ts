@@ -100,6 +100,11 @@ await t.test('init and two joins make a cluster that gives licenses', onlyLinux(
         t.equal(statSync(join(machines.folder(machine), secret)).mode & 0o777, 0o600, secret)
     }
     t.equal(new Set([1, 2, 3].map((machine) => text(machine, 'node.key'))).size, 3)
+    const history = await until('the start of n3 is in the history', async () => {
+      const { stdout } = await machines.run(2, 'history')
+      return /n3 started/.test(stdout) ? stdout : undefined
+    })
+    t.notMatch(history, /after a repair/)
     const { stdout: findings } = await machines.run(2, 'doctor')
     t.match(findings, /^ok +The configurations have the same members/m)
     t.match(findings, /^BAD +n1 could not deliver its last alarm/m)

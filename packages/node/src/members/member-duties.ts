@@ -171,12 +171,14 @@ export class MemberDuties {
     const known = this.#members().find((member) => member.id === id)
     if (known === undefined || starts <= known.starts) return
     const { software, joined } = id === this.#self ? this.#hello() : (this.#hellos.get(id) ?? UNHEARD)
+    // `tranca join` begins with a repaired directory, though nothing was lost.
+    const isFirst = known.starts === 0 && starts === 1 && joined.as === 'repaired'
     this.#replica().proposeDuty({
       op: 'history.written',
       kind: 'member.started',
       name: known.name,
       value: software,
-      reason: joined.at === starts ? joined.as : '',
+      reason: joined.at === starts ? (isFirst ? 'new' : joined.as) : '',
     })
   }
 
