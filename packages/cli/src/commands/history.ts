@@ -142,7 +142,7 @@ async function setTarget(context: Context, given: string, format: Format, option
   out.data({ delivery }, () => {})
   if (delivery?.failure === undefined && delivery?.isTaken) return out.say('say.historySent', { target })
   const [{ undelivered }, { findingText }] = await Promise.all([
-    import('@tranca/health'),
+    import('@tranca/health/internal'),
     import('../findings.ts'),
   ])
   const failure = delivery?.failure ?? { reason: 'ETIMEDOUT', sinceMs: context.io.now() - VERDICT_MS }
