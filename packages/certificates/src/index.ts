@@ -11,4 +11,4 @@
  * ```
  */
 export { certificateFiles, type FilePair, memberFiles, writePair, writeWhole } from './certificate-files.ts'
-export { certificatesIn, clusterOfAuthority, fingerprintOf, hostsIn, issuerOf } from './trust.ts'
+export { certificatesIn, fingerprintOf, issuerOf } from './trust.ts'

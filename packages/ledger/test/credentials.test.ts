@@ -1,7 +1,8 @@
 import type { ResultOf } from '@tranca/protocol'
 import fc from 'fast-check'
 import t from 'tap'
-import { type Limits, laterRevocations, type RowEntry, restored } from '../src/index.ts'
+import { type Limits, type RowEntry, restored } from '../src/index.ts'
+import { laterRevocations } from '../src/internal.ts'
 import { REVOCATION_LEVEL } from '../src/levels.ts'
 import { type Client, GAPLESS, granted, lockOperation, outcome, refused, seeded, WALL, World } from './kit.ts'
 

@@ -1,4 +1,5 @@
 // Only for the other packages of this project.
 export { waitForRoom } from './admin/wait-for-room.ts'
 export { identityOf, plainSerial } from './environment/identity.ts'
+export { revokedIn } from './repair.ts'
 export { isToken, keyIdOf, tokenCredential } from './security/credential.ts'

@@ -1,4 +1,4 @@
-import { laterRevocations } from '@tranca/ledger'
+import { laterRevocations } from '@tranca/ledger/internal'
 import { resetForRejoin } from '@tranca/storage'
 import type { Config } from './config/schema.ts'
 import { readSource } from './recovery/source.ts'

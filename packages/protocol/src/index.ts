@@ -25,7 +25,6 @@
 export {
   type Address,
   type AddressUse,
-  formatAddress,
   isHost,
   isLoopback,
   isWildcard,
@@ -61,7 +60,6 @@ export type {
 } from './contract.ts'
 export { type CounterScope, counterKey, withoutBlankEnds } from './counter-key.ts'
 export * from './deprecated.ts'
-export { advance, countAfter, countBetween, reaches, valueWithAfter } from './digit-arithmetic.ts'
 export { isAllDigits, isValue, successor } from './digits.ts'
 export { type Duties, type DutyName, duties } from './duties/index.ts'
 export {

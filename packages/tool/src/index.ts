@@ -21,7 +21,6 @@ export { number, wholeNumber } from './numbers.ts'
 export { checkWritable, makeFolder } from './output-file.ts'
 export { isAlive, type ProcessLock, startOf, takeProcessLock } from './process-lock.ts'
 export { cpuSecondsOf, isRunnable, machineCpuSeconds, rssBytesOf } from './process-usage.ts'
-export { QueryOutput, type QueryRow } from './query-output.ts'
 export { Random } from './random.ts'
 export {
   decodeText,

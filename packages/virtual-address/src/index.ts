@@ -9,7 +9,7 @@
  * address.lead(term)        // this member leads, and has committed an entry of its term
  * await address.leave()     // before it hands leadership over
  */
-export { checkAddress, type Finding, missingProgram } from './check.ts'
+export { checkAddress, type Finding } from './check.ts'
 export { CommandMachine } from './command-machine.ts'
 export { Helper, helperCommand } from './helper/helper.ts'
 export { canonical } from './linux/interface.ts'

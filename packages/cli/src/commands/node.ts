@@ -136,7 +136,8 @@ export function addNode(kit: Kit, program: Command): void {
       exits: ['ok', 'usage', 'damaged'],
     },
     async (context, options: { config: string }) => {
-      const { loadConfig, repairNode, revokedIn } = await import('@tranca/node')
+      const { loadConfig, repairNode } = await import('@tranca/node')
+      const { revokedIn } = await import('@tranca/node/internal')
       const config = loadConfig(options.config)
       const report = await keepingOwner(config.data, () => repairNode(config))
       const revoked = report.setAside === undefined ? [] : await revokedIn(report.setAside)

@@ -7,7 +7,7 @@ import {
   probeCluster,
   probeGateway,
 } from '@tranca/health/internal/probe'
-import { formatAddress } from '@tranca/protocol'
+import { formatAddress } from '@tranca/protocol/internal'
 import type { Command } from 'commander'
 import { type Kit, leaf } from '../command-kit.ts'
 import type { Context } from '../context.ts'

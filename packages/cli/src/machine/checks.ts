@@ -111,7 +111,8 @@ async function mustTakeAddress({ io, texts }: Context, config: Config, isFirst: 
   if (virtualAddress?.mode !== 'kernel') return
   if (containerFiles(io.env) !== undefined) throw usage(texts.get('container.noAddress'))
   const { addressPlace } = await import('@tranca/node')
-  const { checkAddress, missingProgram } = await import('@tranca/virtual-address')
+  const { checkAddress } = await import('@tranca/virtual-address')
+  const { missingProgram } = await import('@tranca/virtual-address/internal')
   const place = addressPlace(virtualAddress)
   const why = process.platform === 'linux' ? await missingProgram(place) : texts.get('say.addressNeedsLinux')
   if (why !== undefined) throw usage(texts.get('say.addressImpossible', { address: place.address, why }))

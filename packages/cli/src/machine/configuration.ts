@@ -1,5 +1,5 @@
 import { parseAddress, readAddress } from '@tranca/client'
-import { formatAddress } from '@tranca/protocol'
+import { formatAddress } from '@tranca/protocol/internal'
 import { type Document, isSeq, parse, parseDocument } from 'yaml'
 
 export const PORTS = { client: 5555, peer: 5655, admin: 5755, join: 5855 } as const

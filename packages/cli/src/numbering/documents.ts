@@ -1,6 +1,7 @@
 import { createReadStream, fstatSync, type Stats, statSync } from 'node:fs'
 import type { DocumentNumber } from '@tranca/client'
-import { printable, QueryOutput } from '@tranca/tool'
+import { printable } from '@tranca/tool'
+import { QueryOutput } from '@tranca/tool/internal'
 import { FileError } from '@tranca/tool/saved-text'
 import type { Context } from '../context.ts'
 import { failed, usage } from '../errors.ts'

@@ -1,4 +1,5 @@
-import { advance, countBetween, reaches, successor } from '@tranca/protocol'
+import { successor } from '@tranca/protocol'
+import { advance, countBetween, reaches } from '@tranca/protocol/internal'
 import type { ResultOf } from '../operations.ts'
 import type { Spec } from './cells.ts'
 import type { Difference } from './types.ts'

@@ -1,10 +1,3 @@
 // The protocol says which value comes after which, so that clients count as the ledger does.
-export {
-  advance,
-  countAfter,
-  countBetween,
-  isValue,
-  reaches,
-  successor,
-  valueWithAfter,
-} from '@tranca/protocol'
+export { isValue, successor } from '@tranca/protocol'
+export { advance, countAfter, countBetween, reaches, valueWithAfter } from '@tranca/protocol/internal'

@@ -1,4 +1,5 @@
-import { formatAddress, isLoopback, isWildcard, parseAddress } from '@tranca/protocol'
+import { isLoopback, isWildcard, parseAddress } from '@tranca/protocol'
+import { formatAddress } from '@tranca/protocol/internal'
 import { addressPlace } from '../config/virtual-address.ts'
 import type { Cancel } from '../environment/clock.ts'
 import { PROBE_NAME, type ProbeOutcome } from '../environment/probe-endpoint.ts'

@@ -1,5 +1,6 @@
 import { createConnection, createServer, type Server, type Socket } from 'node:net'
-import { type Address, formatAddress, parseAddress } from '@tranca/protocol'
+import { type Address, parseAddress } from '@tranca/protocol'
+import { formatAddress } from '@tranca/protocol/internal'
 import { limits } from '../limits.ts'
 import type { Cancel } from './clock.ts'
 import type { CertificateRefusal, Identity, ShownCertificate } from './identity.ts'

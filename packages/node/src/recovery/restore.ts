@@ -1,12 +1,12 @@
 import {
   compareIncarnations,
   isClockBehind,
-  laterRevocations,
   nextIncarnation,
   RESTORE_SECOND_MAX,
   restored,
   restoreSecond,
 } from '@tranca/ledger'
+import { laterRevocations } from '@tranca/ledger/internal'
 import type { ConfState } from '@tranca/raft-ts'
 import { type OpenNodeStorageOptions, restoreDirectory, systemDisk } from '@tranca/storage'
 import type { Config, MemberConfig } from '../config/schema.ts'

@@ -1,5 +1,5 @@
 import { addDays, dayOf } from '@tranca/license-key'
-import { CONTRACT_WARN_DAYS } from '@tranca/vendor'
+import { CONTRACT_WARN_DAYS } from '@tranca/vendor/internal'
 import { daysUntil } from '../installations/state.ts'
 import type { Service } from '../service.ts'
 

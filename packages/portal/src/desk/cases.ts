@@ -1,6 +1,6 @@
 import { dayOf } from '@tranca/license-key'
 import { optional, record as shape } from '@tranca/license-key/shape'
-import { CONTRACT_WARN_DAYS, remedyFor } from '@tranca/vendor'
+import { CONTRACT_WARN_DAYS, remedyFor } from '@tranca/vendor/internal'
 import type { Case, CaseKind, Question } from '../api/index.ts'
 import { record } from '../audit.ts'
 import { line, sentence } from '../checks.ts'

@@ -1,4 +1,5 @@
-import { contractWarningDue, isReminderDue, remedyFor, warningDue } from '@tranca/vendor'
+import { isReminderDue, warningDue } from '@tranca/vendor'
+import { contractWarningDue, remedyFor } from '@tranca/vendor/internal'
 import { endingContracts } from '../contracts/ends.ts'
 import { currentEula } from '../contracts/eula.ts'
 import { daysUntil } from '../installations/state.ts'

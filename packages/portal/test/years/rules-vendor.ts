@@ -2,17 +2,15 @@ import { readFileSync } from 'node:fs'
 import { addDays, type Distribution, distributionOf, type Product, type UsageDay } from '@tranca/license-key'
 import {
   allot,
-  CONTRACT_WARN_DAYS,
-  contractWarningDue,
   deliveryOf,
   isReminderDue,
   likelyKey,
   nextKey,
-  remedyFor,
   sampleCatalog,
   type Trust,
   warningDue,
 } from '@tranca/vendor'
+import { CONTRACT_WARN_DAYS, contractWarningDue, remedyFor } from '@tranca/vendor/internal'
 import type { Sharer } from '@tranca/vendor/shares'
 import type { Demand } from '../../src/api/index.ts'
 import { readCatalog } from '../../src/contracts/catalog.ts'

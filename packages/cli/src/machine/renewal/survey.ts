@@ -1,5 +1,6 @@
 import { join } from 'node:path'
-import { certificatesIn, clusterOfAuthority, memberFiles } from '@tranca/certificates'
+import { certificatesIn, memberFiles } from '@tranca/certificates'
+import { clusterOfAuthority } from '@tranca/certificates/internal'
 import { openAdmin, type ResultOf, TrancaError } from '@tranca/client'
 import { factsOf } from '@tranca/health'
 import type { Context } from '../../context.ts'

@@ -1,0 +1,2 @@
+// Only for the other packages of this project.
+export { clusterOfAuthority, hostsIn } from './trust.ts'

@@ -1,0 +1,3 @@
+// Only for the other packages of this project.
+export { formatAddress } from './address.ts'
+export { advance, countAfter, countBetween, reaches, valueWithAfter } from './digit-arithmetic.ts'
