@@ -72,6 +72,8 @@ export function setVersion(home: string, version: string): void {
     ...process.env,
     NX_DAEMON: 'false',
   })
+  // lerna leaves out the last line break, which the formatter wants.
+  edit(home, ['lerna.json'], (text) => `${text.trimEnd()}\n`)
   for (const { files, after } of declarations) {
     edit(home, files, (text) => text.replace(versionAfter(after), version))
   }
