@@ -107,7 +107,9 @@ export class KitCluster {
       for (const line of [...this.nodes[before]!.lines]) if (line.session !== 0) line.cut()
     }
     const leader = this.#hint()
-    for (const { lines } of this.nodes) {
+    // As with real members, the new leader speaks first. A client that hears a follower first may rightly dial anew.
+    const own = this.nodes.filter((_, at) => at === node)
+    for (const { lines } of new Set([...own, ...this.nodes])) {
       for (const line of lines)
         if (line.hasGreeted) line.event({ event: 'leader', ...leader, term: this.#namedTerm() })
     }
