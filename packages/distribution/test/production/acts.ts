@@ -53,7 +53,7 @@ export const acts: Readonly<Record<string, Act>> = {
   },
   authority: {
     about: 'a new certificate authority',
-    explains: ['authority.begun by', 'authority.finished by', 'backup.read by'],
+    explains: ['authority.begun by', 'authority.finished by'],
     run: changeAuthority,
   },
   revoke: {
