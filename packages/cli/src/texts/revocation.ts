@@ -29,7 +29,7 @@ export const revocationEn = {
   'say.allowedInVain':
     'Recorded, but still refused: {serial} is in access.revoked. Remove it on every member, and reload them.',
   'say.revokedAdmin':
-    'If a member used it, its commands and alarms are shut out. Then run there:\n  tranca cert client /etc/tranca/certs admin --role admin --out /etc/tranca --force',
+    'If a member has this certificate, its commands and alarms fail. Run there:\n  tranca cert client /etc/tranca/certs admin --role admin --out /etc/tranca --force',
   'say.tokenOtherName': "{file} is a token of '{found}', not of '{name}'.",
   'say.serialOtherName': "Nothing was revoked: {text} belongs to '{found}', not to '{name}'.",
   'say.serialAmbiguous':
@@ -85,7 +85,7 @@ export const revocationPtBr: Readonly<Record<keyof typeof revocationEn, string>>
   'say.allowedInVain':
     'Registrado, mas ainda recusado: {serial} está em access.revoked. Remova-o em todos os membros e recarregue-os.',
   'say.revokedAdmin':
-    'Se um membro o usava, os comandos e alarmes dele estão bloqueados. Nesse caso, execute nele:\n  tranca cert client /etc/tranca/certs admin --role admin --out /etc/tranca --force',
+    'Se um membro tem este certificado, os comandos e alarmes dele falham. Execute nele:\n  tranca cert client /etc/tranca/certs admin --role admin --out /etc/tranca --force',
   'say.tokenOtherName': "{file} é um token de '{found}', e não de '{name}'.",
   'say.serialOtherName': "Nada foi revogado: {text} pertence a '{found}', e não a '{name}'.",
   'say.serialAmbiguous':

@@ -64,7 +64,8 @@ export class Caller {
   ) {
     this.#isAlone = isAlone
     const { nodes, tls } = cluster
-    // With it, the nodes leave it to the gateway to report a bad token. An administrator's certificate may have ended.
+    // A node that sees a member's certificate lets the gateway report a bad token.
+    // A token does not travel with an administrator's certificate here, because that one may have ended.
     const showsOwn = proof.kind === 'checked' || (proof.kind === 'token' && isOfMember(tls?.cert))
     const shown = () => {
       const own = cluster.tls!

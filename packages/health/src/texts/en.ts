@@ -339,7 +339,7 @@ export const wordsEn = {
   exhausted: 'all units are in use',
   tokenWithoutTls: 'a token is sent only with TLS',
   CLOSED_EARLY: 'it closes the connection; it may expect TLS, or a certificate that it knows',
-  targetUntrusted: 'its certificate is of an unknown authority: name that with --send-ca',
+  targetUntrusted: 'an unknown authority has signed its certificate: name that authority with --send-ca',
   targetMisnamed: 'its certificate is for another name or address',
   targetEnded: 'its certificate has ended or is not valid yet, or a clock is wrong',
   targetCut: "it cuts the connection; it may expect TLS, or lack the cluster's present ca.crt",
