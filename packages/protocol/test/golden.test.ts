@@ -49,7 +49,7 @@ t.test('another MessagePack library reads the same values', async (t) => {
   }
 })
 
-t.test('docs/protocol.md says what the schemas say', async (t) => {
+t.test('docs/protocol-reference.md says what the schemas say', async (t) => {
   const page = readFileSync(pagePath, 'utf8')
   t.ok(renderPage(page) === page, 'run npm run docs:protocol -w @tranca/protocol')
 })

@@ -10,7 +10,7 @@ import { recorded, releasedText } from './released.ts'
 const root = new URL('../../../', import.meta.url)
 export const goldenPath = fileURLToPath(new URL('testdata/golden.json', root))
 export const releasedPath = fileURLToPath(new URL('testdata/released.json', root))
-export const pagePath = fileURLToPath(new URL('../../docs/protocol.md', root))
+export const pagePath = fileURLToPath(new URL('../../docs/protocol-reference.md', root))
 
 export function goldenText(): string {
   return `${JSON.stringify(makeGolden(), null, 1)}\n`

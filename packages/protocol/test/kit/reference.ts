@@ -30,7 +30,7 @@ import {
 } from '../../src/operations/shapes.ts'
 import type { FieldNode, SchemaNode } from '../../src/schema/schema.ts'
 
-// The generated parts of docs/protocol.md: what the schemas say, as tables.
+// The generated parts of docs/protocol-reference.md: what the schemas say, as tables.
 
 const shapes: readonly (readonly [string, SchemaNode])[] = [
   ['lock', lockRequest.node],
