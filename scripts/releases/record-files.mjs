@@ -189,4 +189,8 @@ async function fillPortal(hands, { customer, TestCluster, catalog }) {
   // Only a store that was restored from an older backup gets such a row by itself.
   const stranger = { installation: 'TR-0000-0000-0000-0000', cluster: 'srv-9', atMs: hands.nowMs }
   await hands.service.store.db.insertInto('strangers').values(stranger).execute()
+  // A contract gets its warning only near its end. The table exists since 542c79a9.
+  const { db } = hands.service.store
+  if ((await db.introspection.getTables()).some(({ name }) => name === 'contract_warnings'))
+    await db.insertInto('contract_warnings').values({ contract: 'acme-1', mark: '30' }).execute()
 }

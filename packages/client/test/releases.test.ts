@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url'
 import t from 'tap'
 import { readLines, unsettledJournals } from '../src/emergency/journal.ts'
 
-for (const release of ['9e11c363', '93a27179']) {
+for (const release of ['9e11c363', '93a27179', '542c79a9']) {
   await t.test(`an emergency journal of ${release} is found, and every line is read`, async (t) => {
     const journals = unsettledJournals(
       fileURLToPath(new URL(`../../testdata/releases/${release}`, import.meta.url)),

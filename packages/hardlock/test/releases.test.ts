@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 import t from 'tap'
 import { formatCloneFile, formatCloneRequest, parseCloneFile, parseCloneRequest } from '../src/index.ts'
 
-for (const release of ['9e11c363', '93a27179']) {
+for (const release of ['9e11c363', '93a27179', '542c79a9']) {
   const read = (name: string) =>
     readFileSync(new URL(`../../testdata/releases/${release}/${name}`, import.meta.url), 'utf8')
 

@@ -78,6 +78,7 @@ await t.test('directories of ee55d78 have every row that this release had', asyn
 for (const [release, tables] of [
   ['9e11c363', 'DGILPQRSUVabcdefghijklmnopqrstuvwxyz'],
   ['93a27179', 'DEGILPQRSTUVabcdefghijklmnopqrstuvwxyz'],
+  ['542c79a9', 'CDEGIJKLPQRSTUVabcdefghijklmnopqrstuvwxyz'],
 ]) {
   await t.test(
     `directories and a backup of ${release} have exactly the rows that this release had`,
@@ -162,6 +163,7 @@ for (const [release, early, late, nextOrder] of [
   ['ee55d78', ['n2', 'n3'], 'n1', '000101'],
   ['9e11c363', ['n2', 'n3'], 'n1', '000101'],
   ['93a27179', ['n2', 'n3'], 'n1', '000101'],
+  ['542c79a9', ['n2', 'n3'], 'n1', '000101'],
 ] as const) {
   await t.test(
     `the cluster of ${release} goes on with ${early.join(' and ')}, and ${late} joins`,

@@ -9,7 +9,7 @@ import { checkAudit } from '../src/audit.ts'
 import { restoreStore } from '../src/store/store.ts'
 import type { Tables } from '../src/store/tables.ts'
 
-for (const release of ['9e11c363', '93a27179']) {
+for (const release of ['9e11c363', '93a27179', '542c79a9']) {
   const home = fileURLToPath(new URL(`../../testdata/releases/${release}/`, import.meta.url))
 
   await t.test(`a backup of ${release} is restored with every row, and its audit is whole`, async (t) => {

@@ -76,7 +76,7 @@ const written = {
   hardState: { term: 3, vote: 2, commit: 29 },
 }
 
-for (const release of ['ee55d78', '9e11c363', '93a27179']) {
+for (const release of ['ee55d78', '9e11c363', '93a27179', '542c79a9']) {
   await t.test(`a directory of ${release} opens whole, again and again`, async (t) => {
     const disk = diskOf(release)
     t.strictSame(await contentOf(disk), written)

@@ -17,7 +17,7 @@ import { promisify } from 'node:util'
 const CHECKOUT = fileURLToPath(new URL('../../../../../', import.meta.url))
 
 /** The commits of the releases. */
-export const releases = { first: 'ee55d78', last: '93a27179' } as const
+export const releases = { first: 'ee55d78', last: '542c79a9' } as const
 
 interface Manifest {
   readonly name: string
