@@ -146,6 +146,7 @@ export const lanes = {
     files: [
       'node/address',
       'virtual-address/helper',
+      'virtual-address/perl-announcement',
       'cli/service',
       'cli/other-machine',
       'cli/repair',

@@ -3,7 +3,7 @@ import { dirname, join, relative } from 'node:path'
 import { MissingToolError, output, succeeds } from './command.ts'
 import type { Job } from './job.ts'
 import { epochOf } from './release.ts'
-import { trackedFiles } from './version.ts'
+import { sourceFiles } from './source-files.ts'
 
 /** A Python that builds wheels without an index. The one on the PATH may not see the system's packages. */
 export function findPython(): string {
@@ -15,10 +15,10 @@ export function findPython(): string {
 
 /** A wheel for each Python project of the repository. */
 export function makeWheels({ home, target, work }: Job): string[] {
-  const projects = trackedFiles(home, ['packages/*/pyproject.toml']).map((file, at) => {
+  const projects = sourceFiles(home, ['pyproject.toml']).map((file, at) => {
     // setuptools writes into the project's folder, and packs what an earlier build left there.
     const copy = join(work, `project-${at}`)
-    for (const source of trackedFiles(home, [dirname(file)])) {
+    for (const source of sourceFiles(home, [dirname(file)])) {
       cpSync(join(home, source), join(copy, relative(dirname(file), source)))
     }
     copyFileSync(join(home, 'LICENSE'), join(copy, 'LICENSE'))

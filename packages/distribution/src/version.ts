@@ -1,14 +1,15 @@
 /** One version for everything. lerna.json has it, and lerna writes it into the workspaces; this file does the rest. */
-import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { UsageError } from '@tranca/tool'
 import { output } from './command.ts'
+import { sourceFiles } from './source-files.ts'
 
 const VERSION = /\d+\.\d+\.\d+/.source
 
 interface Place {
-  /** As git matches them: `*` includes folders. */
+  /** Patterns as in .gitignore. */
   readonly files: readonly string[]
   /** The text in front of the version. */
   readonly after: RegExp
@@ -16,19 +17,19 @@ interface Place {
 
 /** These must have the version of lerna.json. */
 const declarations: readonly Place[] = [
-  { files: ['package.json', 'bench/package.json', 'packages/*/package.json'], after: /^ {2}"version": "/ },
-  { files: ['*/pyproject.toml'], after: /^version = "|"tranca[=>]=/ },
-  { files: ['*/pom.xml'], after: /^ {2}<version>/ },
+  { files: ['package.json'], after: /^ {2}"version": "/ },
+  { files: ['pyproject.toml'], after: /^version = "|"tranca[=>]=/ },
+  { files: ['pom.xml'], after: /^ {2}<version>/ },
   { files: ['*.csproj'], after: /<Version>/ },
   { files: ['packages/node/src/version.ts'], after: /VERSION = '/ },
-  { files: ['*/compose.yml'], after: /image: localhost\/tranca:/ },
+  { files: ['compose.yml'], after: /image: localhost\/tranca:/ },
   // What the clients tell the cluster about themselves.
   { files: ['packages/client*/src/*', 'packages/client-python/tranca/*'], after: /["']tranca-\w+\// },
 ]
 
 /** Names of the release's files in the docs. A page may also name another version on purpose. */
 const mentions: Place = {
-  files: ['*.md', ':!CHANGELOG.md'],
+  files: ['*.md', '!/CHANGELOG.md'],
   after: /\b(?:trytond_)?[Tt]ranca[\w-]*[-_.:]|Tranca --version |tranca --version\n/,
 }
 
@@ -40,7 +41,7 @@ export function versionOf(home: string): string {
 export function strayVersions(home: string): string[] {
   const version = versionOf(home)
   return declarations.flatMap(({ files, after }) =>
-    trackedFiles(home, files).flatMap((file) =>
+    sourceFiles(home, files).flatMap((file) =>
       (readFileSync(join(home, file), 'utf8').match(versionAfter(after)) ?? [])
         .filter((found) => found !== version)
         .map((found) => `${file}: version ${found}: expected ${version}, as in lerna.json`),
@@ -73,21 +74,14 @@ export function setVersion(home: string, version: string): void {
     NX_DAEMON: 'false',
   })
   // lerna leaves out the last line break, which the formatter wants.
-  edit(home, ['lerna.json'], (text) => `${text.trimEnd()}\n`)
+  edit(home, ['/lerna.json'], (text) => `${text.trimEnd()}\n`)
   for (const { files, after } of declarations) {
     edit(home, files, (text) => text.replace(versionAfter(after), version))
   }
   edit(home, mentions.files, (text) =>
     text.replace(versionAfter(mentions.after), (found) => (found === before ? version : found)),
   )
-  edit(home, ['CHANGELOG.md'], (text) => text.replace(/^## Unreleased\b/m, `## ${version}`))
-}
-
-/** The files that git knows, without test data: that keeps the versions of earlier releases. */
-export function trackedFiles(home: string, patterns: readonly string[]): string[] {
-  return output('git', ['ls-files', '-z', '--', ...patterns, ':!*/testdata/*'], home)
-    .split('\0')
-    .filter((file) => file !== '' && existsSync(join(home, file)))
+  edit(home, ['/CHANGELOG.md'], (text) => text.replace(/^## Unreleased\b/m, `## ${version}`))
 }
 
 function versionAfter(after: RegExp): RegExp {
@@ -95,7 +89,7 @@ function versionAfter(after: RegExp): RegExp {
 }
 
 function edit(home: string, patterns: readonly string[], change: (text: string) => string): void {
-  for (const file of trackedFiles(home, patterns).map((each) => join(home, each))) {
+  for (const file of sourceFiles(home, patterns).map((each) => join(home, each))) {
     const text = readFileSync(file, 'utf8')
     const changed = change(text)
     if (changed !== text) writeFileSync(file, changed)

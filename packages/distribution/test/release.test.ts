@@ -1,12 +1,25 @@
 import { join } from 'node:path'
 import t from 'tap'
 import { standaloneManifest } from '../src/npm.ts'
+import { sourceFiles } from '../src/source-files.ts'
 import { checkNewVersion, strayVersions } from '../src/version.ts'
 
 const home = join(import.meta.dirname, '../../../..')
 
 t.test('every package and client declares the version of lerna.json', async (t) => {
   t.strictSame(strayVersions(home), [])
+})
+
+t.test('the source files are found without git', async (t) => {
+  const folder = t.testdir({
+    '.gitignore': 'dist/\n*.log\n',
+    '.venv': { 'a.md': '' },
+    'CHANGELOG.md': '',
+    'README.md': '',
+    a: { 'CHANGELOG.md': '', 'b.ts': '', 'b.log': '', dist: { 'c.md': '' }, testdata: { 'd.md': '' } },
+  })
+  t.strictSame(sourceFiles(folder, ['*.md', '!/CHANGELOG.md']), ['README.md', 'a/CHANGELOG.md'])
+  t.strictSame(sourceFiles(folder, ['/a']), ['a/CHANGELOG.md', 'a/b.ts'])
 })
 
 t.test('a new version is three numbers, and later than the current one', async (t) => {

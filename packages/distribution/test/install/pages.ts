@@ -1,7 +1,7 @@
 /** The install lines of the docs, and the blocks of commands that the tests take from the docs. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { trackedFiles } from '../../src/version.ts'
+import { sourceFiles } from '../../src/source-files.ts'
 
 export const installPages = ['docs/install.md', 'docs/pt-BR/instalacao.md']
 export const firstHourPages = ['docs/first-hour.md', 'docs/pt-BR/primeira-hora.md']
@@ -77,7 +77,7 @@ function commandOf(transcript: string, page: string): Command {
 
 /** The text of each Markdown file of the repository, by its path. */
 export function readPages(home: string): [page: string, text: string][] {
-  return trackedFiles(home, ['*.md']).map((page) => [page, readFileSync(join(home, page), 'utf8')])
+  return sourceFiles(home, ['*.md']).map((page) => [page, readFileSync(join(home, page), 'utf8')])
 }
 
 /** The lines of all pages that install packages from Debian's archive. */
