@@ -1,0 +1,21 @@
+// npm run generate: writes every file that is made from other sources. .gitattributes lists them, and tests compare them.
+import { spawnSync } from 'node:child_process'
+import { home, prepare, say } from './prepare.mjs'
+
+const generators = [
+  ['packages/protocol/dist/test/kit/files.js', 'docs'],
+  ['packages/protocol/dist/test/kit/files.js', 'golden'],
+  ...['advpl', 'dotnet', 'java', 'python'].map((name) => [`packages/client-${name}/dist/test/contract.js`]),
+  // With TRANCA_UPDATE, this test writes the table of packages.
+  ['packages/tool/dist/test/rooms.test.js'],
+]
+
+await prepare()
+for (const args of generators) {
+  const env = { ...process.env, TRANCA_UPDATE: '1' }
+  const { status, stdout, stderr } = spawnSync(process.execPath, args, { cwd: home, env, encoding: 'utf8' })
+  say(`${status === 0 ? 'done  ' : 'FAILED'} ${args.join(' ')}`)
+  if (status === 0) continue
+  say(`${stdout}${stderr}`)
+  process.exitCode = 1
+}
