@@ -2,6 +2,7 @@
 // It needs swtpm and PostgreSQL.
 //
 //   node scripts/releases/record.mjs COMMIT [PART...]
+
 import { execFileSync } from 'node:child_process'
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -10,6 +11,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url'
 import { buildRelease } from '../../packages/testing/drills/dist/src/earlier-build.js'
 import { recordCluster, recordEveryRow } from './record-cluster.mjs'
 import { recordCloneFile, recordJournal, recordPortal, recordStorage, recordVendor } from './record-files.mjs'
+import { recordTexts } from './record-texts.mjs'
 import { grouped, surfaceOf } from './surface.mjs'
 
 /**
@@ -30,6 +32,7 @@ const parts = {
   clone: recordCloneFile,
   journal: recordJournal,
   portal: recordPortal,
+  texts: recordTexts,
 }
 
 const [commit, ...asked] = process.argv.slice(2)

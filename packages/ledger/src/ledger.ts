@@ -18,7 +18,6 @@ import type { Session, Waiter } from './graph.ts'
 import { gives, type HardlocksView } from './hardlock/duties.ts'
 import type { HistoryView } from './history/history.ts'
 import { checkState } from './invariants.ts'
-import { EXPECTATION_LEVEL } from './levels.ts'
 import type { Deadline } from './license/deadline.ts'
 import { type HourlyUse, hourlyUse } from './license/hourly-use.ts'
 import { usageOf } from './license/reads.ts'
@@ -29,7 +28,7 @@ import type { MemberRow } from './member/tables.ts'
 import type { AnswerTo, AnyCommand } from './operation.ts'
 import { reads } from './reads.ts'
 import { restoreRows } from './restore.ts'
-import { invalid, type Refusal, type Result, refuse, withoutExpectation } from './result.ts'
+import { invalid, type Refusal, type Result, refuse } from './result.ts'
 import type { Change, RowEntry } from './rows.ts'
 import type { EmergencyAlarm } from './sequence/emergencies.ts'
 import { type Unfiled, unfiledGaps } from './sequence/filing.ts'
@@ -40,6 +39,7 @@ import { hexOf } from './session/open.ts'
 import type { OwnerLease } from './session/owner-lease.ts'
 import { releaseOwner } from './session/release-owner.ts'
 import { type Counts, State } from './state.ts'
+import { resultAtLevel } from './stored-result.ts'
 import { rowsOf } from './tables.ts'
 import type { Timed } from './timers.ts'
 
@@ -471,7 +471,7 @@ export class Ledger {
 
   #execute(session: Session, id: number, command: ClientCommand): Result | undefined {
     const result = this.#run(session, id, command)
-    return this.#core.level < EXPECTATION_LEVEL ? withoutExpectation(result) : result
+    return result && resultAtLevel(result, this.#core.level)
   }
 
   #run(session: Session, id: number, { operation }: ClientCommand): Result | undefined {

@@ -36,6 +36,9 @@ export const RECONCILE_LEVEL = 5
 /** A refusal has the code of what was expected beside the words. */
 export const EXPECTATION_LEVEL = 5
 
+/** A stored refusal has only the code and the values of what was expected, and no words. */
+export const CODES_ONLY_LEVEL = 6
+
 /** The cluster keeps a list of its clients' certificates and tokens, and a session remembers which one it uses. */
 export const REVOCATION_LEVEL = 5
 

@@ -28,13 +28,6 @@ export function invalid(field: string, value: unknown, expected: Sentence | stri
   return { ok: false, cause: 'invalid', detail: { field, value, ...expecting(expected) } }
 }
 
-/** The result as versions below `EXPECTATION_LEVEL` store it. */
-export function withoutExpectation(result: Result | undefined): Result | undefined {
-  if (result?.ok !== false || result.detail.expectation === undefined) return result
-  const { expectation: _, ...detail } = result.detail
-  return { ...result, detail }
-}
-
 /** The empty value; shared, so never changed. */
 const NOTHING = Object.freeze({})
 

@@ -1,5 +1,6 @@
 import { expect } from '@tranca/tool/internal'
 import type { LicenseRule } from '../contract.ts'
+import { natures } from '../frozen-texts.ts'
 import { BORROW_DAYS_MAX, BORROWS_PER_SEAT_MAX } from '../limits.ts'
 import { isName, isOwner, NAME_EXPECTED, OWNER_EXPECTED } from '../names.ts'
 import type { SessionCommand } from '../operation.ts'
@@ -35,7 +36,7 @@ export const licenseBorrow: SessionCommand<'license.borrow', Asked> = {
     if (pool === undefined || licenses.validity.refusal() !== undefined)
       return deny(licenses, asked, [product])
     if (!pool.isCounted) {
-      return refuse('wrongNature', { product, nature: pool.spec.nature, expected: 'a product with units' })
+      return refuse('wrongNature', { product, nature: pool.spec.nature, expected: natures.withUnits })
     }
     const own = licenses.isStrict ? pool.seats.get(asked.keyIn(pool) ?? '') : undefined
     if (own !== undefined && own.borrows >= BORROWS_PER_SEAT_MAX) {

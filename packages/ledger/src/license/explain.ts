@@ -1,5 +1,6 @@
 import { isShortage } from '@tranca/license-key'
 import type { LedgerCause } from '@tranca/protocol'
+import { expect, expecting } from '@tranca/tool/internal'
 import type { DenialView, LicenseHolder, LicenseRule, LicenseTried } from '../contract.ts'
 import { SHORTAGE_LEVEL } from '../levels.ts'
 import { LICENSE_HOLDERS_SHOWN_MAX } from '../limits.ts'
@@ -142,7 +143,7 @@ function missingPart(asked: Asked, pool: Pool): Pick<RefusalDetail, 'field' | 'v
   // The key says the business group, so the application can only say the module.
   const isFromKey = part === 'group' && asked.isGroupFromKey
   const field = isFromKey ? 'module' : part === 'callerGroup' ? 'group' : (part ?? '')
-  return { field, value: '', expected: `a value: product ${id} (${name}) counts by it` }
+  return { field, value: '', ...expecting(expect('countedValue', { product: id, name })) }
 }
 
 /** The refusal, remembered as a denial. */

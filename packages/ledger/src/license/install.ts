@@ -8,6 +8,7 @@ import {
   validityAt,
 } from '@tranca/license-key'
 import type { RequestOf, ResultOf } from '@tranca/protocol'
+import { NO_CALLER_GROUP } from '../frozen-texts.ts'
 import type { Answer, Duty } from '../operation.ts'
 import { refuse } from '../result.ts'
 import { followCalendar } from './lend.ts'
@@ -54,8 +55,7 @@ function installLicense(licenses: Licenses, key: LicenseKey, file: KeyFile): Ins
   // A member of the version before cannot read such a product, and refuses the key as well.
   const tooNew = key.products.find(({ consumerKey }) => consumerKey?.includes('callerGroup') === true)
   if (!licenses.isStrict && tooNew !== undefined) {
-    const expected = 'no callerGroup until all members run this version'
-    return refuse('keyDamaged', { field: 'consumerKey', value: String(tooNew.id), expected })
+    return refuse('keyDamaged', { field: 'consumerKey', value: String(tooNew.id), expected: NO_CALLER_GROUP })
   }
   // Another installation has its own numbers.
   const have = validity.key?.installationId === key.installationId ? validity.key : undefined

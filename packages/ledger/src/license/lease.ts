@@ -1,4 +1,5 @@
 import { expect } from '@tranca/tool/internal'
+import { natures } from '../frozen-texts.ts'
 import { UNITS_MAX } from '../limits.ts'
 import { isOwner, OWNER_EXPECTED } from '../names.ts'
 import type { SessionCommand } from '../operation.ts'
@@ -33,7 +34,7 @@ export const licenseLease: SessionCommand<'license.lease', Looked> = {
     if (pool === undefined || closed !== undefined) return deny(licenses, asked, [product])
     if (!pool.hasUnits) {
       const { nature } = pool.spec
-      return refuse('wrongNature', { product, nature, expected: 'concurrent or processing' })
+      return refuse('wrongNature', { product, nature, expected: natures.leasable })
     }
     const { rules } = pool
     const isBarred =

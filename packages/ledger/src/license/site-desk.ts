@@ -1,5 +1,6 @@
 import { ID_EXPECTED, isId } from '@tranca/license-key'
 import { expect } from '@tranca/tool/internal'
+import { natures } from '../frozen-texts.ts'
 import { SITES_MAX } from '../limits.ts'
 import type { Read, SessionCommand } from '../operation.ts'
 import { type Found, invalid, READY, type Refusal, refuse } from '../result.ts'
@@ -44,7 +45,7 @@ export const siteDelegate: SessionCommand<'site.delegate', Known> = {
     const pool = licenses.catalog.pool(product, 'production')
     if (pool === undefined || !pool.listed) return refuse('unknownProduct', { product })
     if (!pool.isCounted)
-      return refuse('wrongNature', { product, nature: pool.spec.nature, expected: 'a product with units' })
+      return refuse('wrongNature', { product, nature: pool.spec.nature, expected: natures.withUnits })
     return checkShare(licenses.sites, known.site, pool, { min, max }) ?? known
   },
 

@@ -1,3 +1,4 @@
+import { gapReasons } from '../frozen-texts.ts'
 import { namespaceOf } from '../names.ts'
 import type { Duty } from '../operation.ts'
 import { DONE } from '../result.ts'
@@ -49,7 +50,7 @@ export function holdNumbers(
     if (counter.heldFrom === 0) sequences.hold(counter, index)
     const namespace = namespaceOf(counter.key)
     for (const [from, to, numbers] of counter.free.takeAll()) {
-      const reason = lostReason(counter.heldFrom, 'reserved or given back before')
+      const reason = lostReason(counter.heldFrom, gapReasons.openBefore)
       const gap = { from, to, numbers, kind: 'lost' as const, reason }
       sequences.recordGap(counter, gap, { id: 0, client: by, namespace }, 'restore')
     }

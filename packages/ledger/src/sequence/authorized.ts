@@ -1,4 +1,5 @@
 import type { Core } from '../core.ts'
+import { gapReasons } from '../frozen-texts.ts'
 import type { Row, RowKey } from '../rows.ts'
 import { advance, countBetween, successor } from './digits.ts'
 import type { FreeNumbers } from './free-numbers.ts'
@@ -133,26 +134,22 @@ export function draw(
       // What was before the first range of a new counter was never this counter's.
       if (!isNew || skipped.length > 0) {
         const to = advance(at, countBetween(at, range.from, 'decimal') - 2n, 'decimal')!
-        skipped.push({ from: at, to, kind: 'unauthorized', why: 'in no authorized range' })
+        skipped.push({ from: at, to, kind: 'unauthorized', why: gapReasons.unauthorized })
       }
       at = range.from
     }
     if (isElsewhere) {
       if (!isNew || skipped.length > 0)
-        skipped.push({ from: at, to: range.to, kind: 'unauthorized', why: `numbers of ${range.site}` })
+        skipped.push({ from: at, to: range.to, kind: 'unauthorized', why: gapReasons.ofSite(range.site) })
       at = successor(range.to, 'decimal')
       continue
     }
     if (range.validUntil >= day) return { value: at, prefix: range.prefix, isFree: false, freeLost, skipped }
-    skipped.push({ from: at, to: range.to, kind: 'expired', why: whyExpired(range) })
+    skipped.push({ from: at, to: range.to, kind: 'expired', why: gapReasons.expired(range) })
     isExpired = true
     at = successor(range.to, 'decimal')
   }
   return { cause: isExpired ? 'rangeExpired' : 'rangeExhausted' }
-}
-
-function whyExpired({ validUntil, attachment }: AuthorizedRange): string {
-  return `the authorization ended on ${validUntil}${attachment === '' ? '' : `: ${attachment}`}`
 }
 
 function expiredFree(ranges: readonly AuthorizedRange[], free: FreeNumbers, day: string): Unusable[] {
@@ -161,7 +158,7 @@ function expiredFree(ranges: readonly AuthorizedRange[], free: FreeNumbers, day:
     if (range.validUntil >= day || range.site !== undefined) continue
     for (const [from, to] of free.ranges()) {
       const [first, last] = [from > range.from ? from : range.from, to < range.to ? to : range.to]
-      if (first <= last) lost.push({ from: first, to: last, kind: 'expired', why: whyExpired(range) })
+      if (first <= last) lost.push({ from: first, to: last, kind: 'expired', why: gapReasons.expired(range) })
     }
   }
   return lost

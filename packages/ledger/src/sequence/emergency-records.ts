@@ -1,4 +1,5 @@
 import type { GapRecord } from '../contract.ts'
+import { gapReasons } from '../frozen-texts.ts'
 import type { Session } from '../graph.ts'
 import type { State } from '../state.ts'
 import { advance, countBetween, successor } from './digits.ts'
@@ -11,11 +12,7 @@ export const EMERGENCY = 'emergency'
 
 export type Verdict = 'used' | 'unused' | 'twice'
 
-const reasons: Readonly<Record<Verdict, string>> = {
-  used: 'used, not a gap: issued in an emergency',
-  unused: 'issued in an emergency and rolled back',
-  twice: 'issued twice: in an emergency, and by the cluster or in a declaration',
-}
+const reasons: Readonly<Record<Verdict, string>> = gapReasons.emergency
 
 /** Neighboring numbers with the same verdict. */
 export interface Run {

@@ -1,5 +1,6 @@
 import type { RequestOf } from '@tranca/protocol'
 import { expect } from '@tranca/tool/internal'
+import { gapReasons } from '../frozen-texts.ts'
 import type { Session } from '../graph.ts'
 import { REASON_LENGTH_MAX } from '../limits.ts'
 import { isOwner, OWNER_EXPECTED } from '../names.ts'
@@ -31,7 +32,7 @@ export function lookAtJump(sequences: Sequences, session: Session, request: Jump
 
 /** Numbers that were skipped while a counter was held. The lost entries may have issued them. */
 export function lostReason(heldFrom: number, reason: string): string {
-  return `restored from index ${heldFrom}: ${reason}`.slice(0, REASON_LENGTH_MAX)
+  return gapReasons.restored(heldFrom, reason).slice(0, REASON_LENGTH_MAX)
 }
 
 /** Moves the counter, and writes down what it jumped over. */

@@ -1,5 +1,6 @@
 import type { Result } from '../result.ts'
 import type { Row, RowKey } from '../rows.ts'
+import { withWords } from '../stored-result.ts'
 
 /** The stored answer of a request that the client has not acknowledged. Row `a/<session>/<id>`. */
 export class Answer implements Row {
@@ -7,7 +8,8 @@ export class Answer implements Row {
   readonly id: number
   /** The request's hash, see `ClientCommand.body`. */
   readonly body: number
-  readonly result: Result
+  /** As the row has it. */
+  readonly storedResult: Result
   /** The caller's key of the request, and when it was answered: cluster time. */
   readonly request: string
   readonly atMs: number
@@ -21,9 +23,14 @@ export class Answer implements Row {
     this.session = session
     this.id = id
     this.body = body
-    this.result = result
+    this.storedResult = result
     this.request = request
     this.atMs = atMs
+  }
+
+  /** As the client gets it. */
+  get result(): Result {
+    return withWords(this.storedResult)
   }
 
   rowKey(): RowKey<'a'> {
@@ -31,7 +38,7 @@ export class Answer implements Row {
   }
 
   rowValue(): AnswerFields {
-    const { body, result, request, atMs } = this
+    const { body, storedResult: result, request, atMs } = this
     return request === '' ? { body, result } : { body, result, request, atMs }
   }
 }

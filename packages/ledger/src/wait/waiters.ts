@@ -5,6 +5,7 @@ import type { Hardlocks } from '../hardlock/hardlocks.ts'
 import { type Refusal, type Result, refuse } from '../result.ts'
 import { Answer } from '../session/answer.ts'
 import { keepAnswer } from '../session/kept-answers.ts'
+import { resultToStore } from '../stored-result.ts'
 import { Candidates } from './candidates.ts'
 import { DeadlockSearch } from './deadlock.ts'
 
@@ -102,7 +103,8 @@ export class Waiters {
 
   /** Stores the answer until the client acknowledges it. */
   remember(session: Session, id: number, body: number, result: Result, request = ''): void {
-    const answer = new Answer(session.id, id, { body, result, request, atMs: this.#core.timeMs })
+    const stored = resultToStore(result, this.#core.level)
+    const answer = new Answer(session.id, id, { body, result: stored, request, atMs: this.#core.timeMs })
     session.answers.add(answer)
     if (request !== '') keepAnswer(session, answer)
     this.#core.rows.mark(answer)

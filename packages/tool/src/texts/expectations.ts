@@ -1,9 +1,6 @@
 import { catalog, dataOf, type Sentence } from '../sentences.ts'
 
-/**
- * What was expected of a field. The ledger stores refusals with their English, and members compare its rows: so a text
- * that the ledger uses changes only with a feature level.
- */
+/** What was expected of a field. Codes and the names of values never change: the ledger stores them. */
 const en = {
   expected: 'expected {what:said}',
   fieldExpected: '{field}: expected {what:said}',

@@ -1,0 +1,41 @@
+// The words of a refusal. The ledger stores answers until their clients acknowledge them, and members compare its rows.
+// So what is stored must not depend on today's wording: older levels store frozen words, and newer ones store none.
+import { expectations } from '@tranca/tool/internal'
+import { type AnyCatalog, catalog, dataOf, type SentenceData, sentenceOf } from '@tranca/tool/sentences'
+import { CODE_WITHOUT_EXPECTATION, expectedTexts } from './frozen-texts.ts'
+import { CODES_ONLY_LEVEL, EXPECTATION_LEVEL } from './levels.ts'
+import type { Refusal, Result } from './result.ts'
+
+type Expectation = Pick<SentenceData, 'code' | 'values'>
+
+const frozen: AnyCatalog = catalog(expectedTexts, expectedTexts)
+const current: AnyCatalog = { ...expectations, prefix: '' }
+
+/** The result as a ledger of this level answers it. Below `CODES_ONLY_LEVEL` that is also its stored form. */
+export function resultAtLevel(result: Result, level: number): Result {
+  if (result.ok || level >= CODES_ONLY_LEVEL) return result
+  const { expectation, ...detail } = result.detail
+  if (expectation === undefined) return result
+  const expected = wordsOf(expectation as Expectation, frozen) ?? detail.expected
+  const hasCode = level >= EXPECTATION_LEVEL && (expectation as Expectation).code !== CODE_WITHOUT_EXPECTATION
+  return { ...result, detail: { ...(hasCode ? result.detail : detail), expected } }
+}
+
+export function resultToStore(result: Result, level: number): Result {
+  if (result.ok || result.detail.expectation === undefined) return result
+  if (level < CODES_ONLY_LEVEL) return resultAtLevel(result, level)
+  const { expected: _, ...detail } = result.detail
+  return { ...result, detail }
+}
+
+/** A stored result as its client gets it. */
+export function withWords(result: Result): Result {
+  if (result.ok || result.detail.expectation === undefined || 'expected' in result.detail) return result
+  const expectation = result.detail.expectation as Expectation
+  const expected = wordsOf(expectation, current) ?? expectation.code
+  return { ...result, detail: { ...result.detail, expected } } satisfies Refusal
+}
+
+function wordsOf({ code, values }: Expectation, texts: AnyCatalog): string | undefined {
+  return dataOf(sentenceOf({ code, values, text: '' }, [texts])).text || undefined
+}
