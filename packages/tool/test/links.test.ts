@@ -72,3 +72,19 @@ t.test('pages that messages, comments and configurations name', async (t) => {
     [],
   )
 })
+
+t.test('the index of each language names every page', async (t) => {
+  const docs = join(home, 'docs')
+  const pagesIn = (...folders: string[]) =>
+    files.filter((file) => file.endsWith('.md') && folders.includes(relative(docs, dirname(file))))
+  const missingIn = (index: string, pages: readonly string[]) => {
+    const links = [...proseOf(index).matchAll(/\]\(([^)#\s]+)/g)]
+    const named = new Set([index, ...links.map(([, link]) => join(dirname(index), link!))])
+    return pages.filter((page) => !named.has(page)).map((page) => relative(home, page))
+  }
+  const english = pagesIn('', 'internals')
+  const portuguese = pagesIn('pt-BR')
+  t.ok(english.length > 30 && portuguese.length > 30, `${english.length} and ${portuguese.length} pages`)
+  t.strictSame(missingIn(join(docs, 'README.md'), english), [], 'docs/README.md')
+  t.strictSame(missingIn(join(docs, 'pt-BR', 'README.md'), portuguese), [], 'docs/pt-BR/README.md')
+})
