@@ -1,173 +1,80 @@
-// The lanes of the tests, and the files in each one. See docs/testing.md.
+// What a test file can need, and the lanes that follow from it. See docs/testing.md.
 //
-// `ledger/model` is packages/ledger/test/model.test.ts, and `client-java/` is every other test file of that package.
-// To move a file, write its name in another lane. A lane begins with its named files, so name the slowest first.
-
-/** A file without a name in the table is in the first lane whose pattern matches its text, and else in `quick`. */
-export const defaults = {
-  vendor: /\/kit\/(fresh-store|service)\.ts'/,
-  erp: /from '[^']*\b(postgres|mariadb|tryton)\b/,
-  cluster:
-    /'node:child_process'|\b(TestCluster|SecureCluster|startDev|startDevCluster|startTestCluster|runClient)\b/,
-}
+// A file declares its needs in its first line: `// Needs: cluster, openssl`. A file without this line needs only Node.
 
 /**
- * - `debian`: groups of scripts/system-packages.sh. `conda`: programs of scripts/conda-packages.mjs.
+ * A file is in the last of these lanes that has one of its needs.
+ *
+ * - `needs`: for each need, what it means. `debian` says that scripts/system-packages.sh has a group of this name, and
+ *   `conda` names programs of scripts/conda-packages.mjs.
  * - `usesShippedNode`: its files run on the version of Node that the packages ship.
  * - `jobs`: files at a time, where their tests measure time. Default: one for each core.
  */
 export const lanes = {
-  quick: {
-    about: 'every TypeScript package, a few simulator seeds, one real failover; needs only Node',
-    files: [
-      'cli/failover',
-      'raft-ts/conformance',
-      'raft-ts/readme',
-      'tool/lanes',
-      'tool/tool',
-      'mutants/mutants',
-      'dev-cluster/plan',
-    ],
-  },
+  quick: { about: 'every TypeScript package, a few simulator seeds, one real failover; needs only Node' },
   slow: {
     about: 'long runs of models, properties and the simulator; needs only Node',
-    files: [
-      'simulator/found-seeds',
-      'playground/pulled-hardlocks',
-      'portal/years',
-      'cli/init',
-      'cli/enroll',
-      'license-key/key-file',
-      'gateway/openapi',
-      'simulator/run',
-      'simulator/hardlocks',
-      'simulator/emergency',
-      'simulator/restores',
-      'simulator/sites',
-      'simulator/address',
-      'simulator/exact-copy',
-      'simulator/refreshes',
-      'ledger/model',
-      'ledger/license-model',
-      'ledger/license-soup',
-      'ledger/restore',
-      'node/fuzz',
-      'node/every-operation',
-      'node/activation',
-      'node/hostile-peers',
-      'mutants/hunt',
-      'storage/sweep',
-      'storage/damage',
-      'storage/backup',
-      'node/floods',
-      'vendor/program',
-      'tool/saved-files',
-      'hardlock/yubikey',
-      'history-checker/brute-force',
-      'history-checker/property',
-    ],
+    needs: { time: { about: 'much longer than the other files of its lane; it starts first' } },
   },
   cluster: {
     about: 'real members, gateways and commands, on sockets and disks',
-    debian: ['cluster'],
     usesShippedNode: true,
-    files: [
-      'cli/cluster',
-      'cli/security',
-      'cli/renewal',
-      'cli/join',
-      'cli/recovery-file',
-      'cli/members',
-      'node/cluster',
-      'cli/snapshot-streams',
-      'cli/configs',
-      'cli/certificates',
-      'cli/alarm',
-      'cli/renumber',
-      'drills/drill',
-      'drills/losses',
-      'client/cluster/client-on-member',
-      'bench/morning',
-      'bench/experiments',
-      'bench/measure',
-      'drills/drill-peers',
-      'client/hostile-server',
-      'gateway/gateway',
-      'gateway/gate',
-      'gateway/gate-http',
-      'vendor/serve-tls',
-      'gateway/emergency',
-      'gateway/hostile',
-    ],
-  },
-  clients: {
-    about: 'the clients in all languages, with the client kit',
-    debian: ['clients', 'databases'],
-    conda: ['dotnet', 'java21'],
-    usesShippedNode: true,
-    jobs: 1,
-    files: [
-      'client-java/',
-      'client-dotnet/',
-      'client-python/',
-      'client-advpl/',
-      'client/kit',
-      'gateway/real-clients',
-      'client-kit/kit',
-    ],
-  },
-  erp: {
-    about: "numbers in the transactions of a real database, and Tryton's own invoice scenarios",
-    debian: ['cluster', 'databases', 'tryton'],
-    usesShippedNode: true,
-    files: ['drills/tryton', 'client-python/python-database'],
+    needs: {
+      cluster: { about: 'real members or other processes, with real time-outs' },
+      git: { about: 'git and the history of the repository' },
+      python: { about: 'Python 3', debian: true },
+      curl: { about: 'curl and jq', debian: true },
+      openssl: { about: 'the command openssl', debian: true },
+      nginx: { about: 'nginx', debian: true },
+      rsyslog: { about: 'rsyslog with TLS', debian: true },
+      slapd: { about: 'an LDAP server', debian: true },
+    },
   },
   vendor: {
     about: "the vendor's service, with PostgreSQL",
-    debian: ['vendor'],
     usesShippedNode: true,
-    files: [
-      'portal/protocol',
-      'portal/store',
-      'portal/desk',
-      'portal/program',
-      'portal/rounds',
-      'portal/nasty',
-      'portal/vendor-client',
-      'portal/tls',
-      'bench/vendor-demo',
-    ],
+    needs: { vendor: { about: "the vendor's service and its PostgreSQL", debian: true } },
+  },
+  erp: {
+    about: "numbers in the transactions of a real database, and Tryton's own invoice scenarios",
+    usesShippedNode: true,
+    needs: {
+      postgres: { about: 'PostgreSQL', debian: true },
+      databases: { about: 'PostgreSQL, MariaDB, their drivers, and frameworks', debian: true },
+      tryton: { about: 'Tryton 6.0, and root for a Debian 13 with Tryton 7.0', debian: true },
+    },
+  },
+  clients: {
+    about: 'the clients in all languages, with the client kit',
+    usesShippedNode: true,
+    jobs: 1,
+    needs: {
+      kit: { about: 'the client kit, which measures time and must run alone' },
+      java: { about: 'a JDK, Java 21 and JDBC drivers', debian: true, conda: ['java21'] },
+      dotnet: { about: 'Mono, the .NET SDK and ODBC', debian: true, conda: ['dotnet'] },
+    },
   },
   system: {
     about: 'network namespaces, mounts, other users, a TPM, systemd, PowerShell; needs root',
-    debian: ['system'],
-    conda: ['pwsh'],
     usesShippedNode: true,
-    files: [
-      'node/address',
-      'virtual-address/helper',
-      'virtual-address/perl-announcement',
-      'cli/service',
-      'cli/other-machine',
-      'cli/repair',
-      'cli/inutnfe',
-      'hardlock/tpm',
-      'drills/tpm-cluster',
-      'storage/small-disk',
-      'distribution/install',
-    ],
+    needs: {
+      root: { about: 'the user root' },
+      network: { about: 'network namespaces, nftables, arping and ndptool', debian: true },
+      tpm: { about: 'a software TPM', debian: true },
+      systemd: { about: 'systemd-analyze', debian: true },
+      xmllint: { about: 'xmllint', debian: true },
+      pwsh: { about: 'PowerShell', conda: ['pwsh'] },
+    },
   },
   outside: {
     about: 'scripts and histories of other projects; needs the folder ../shared',
-    files: ['history-checker/shared', 'raft-ts/shared'],
+    needs: { shared: { about: 'the folder ../shared' } },
   },
 }
 
-/** Any other skip fails its file. */
-export const expectedSkips = [
-  // `npm run test:windows` runs these tests.
-  { file: 'cli/windows-member', reason: /^needs Windows/ },
-  { file: 'cli/windows-tpm', reason: /^needs Windows/ },
-  // The test starts a member as another user, and a checkout may lie in a private folder.
-  { file: 'cli/service', reason: /^the user \w+ cannot read this folder/ },
-]
+export const needs = Object.assign({}, ...Object.values(lanes).map((lane) => lane.needs))
+
+export function laneOf(declared) {
+  const hasOne = (name) => declared.some((need) => lanes[name].needs?.[need])
+  return Object.keys(lanes).findLast(hasOne) ?? 'quick'
+}

@@ -3,7 +3,6 @@
 // Each file is a program that uses tap, and runs as plain `node FILE`. `tap run` would load its compiler and its record of
 // loaded files into each file and into every process that a file starts, which takes more time than many of the tests.
 import { spawn } from 'node:child_process'
-import { expectedSkips } from './lanes.mjs'
 import { home } from './prepare.mjs'
 
 const failuresShown = 20
@@ -22,7 +21,7 @@ export async function runFiles(files, { node, env, jobs, bails, allowsSkips }) {
     while (waiting.length > 0 && !(bails && results.some(({ failed }) => failed > 0))) {
       const file = waiting.shift()
       const { code, output, seconds } = await runFile(file.program, node, env)
-      const result = { file, output, seconds, ...judge(file.name, { code, output, allowsSkips }) }
+      const result = { file, output, seconds, ...judge(file, { code, output, allowsSkips }) }
       results.push(result)
       print(`${result.failed > 0 ? 'not ok' : 'ok'} ${file.name} ${seconds.toFixed(1)} s`)
       for (const reason of result.skips) print(`  skipped: ${reason}`)
@@ -60,10 +59,10 @@ function runFile(program, node, env) {
 }
 
 /**
- * Counts the assertions in tap's output. A file also fails if it ends badly, asserts nothing, or skips a test that is
- * not expected to be skipped.
+ * Counts the assertions in tap's output. A file also fails if it ends badly, asserts nothing, or skips a test for
+ * another reason than the one in its line `// May skip:`.
  */
-export function judge(name, { code, output, allowsSkips }) {
+export function judge({ maySkip }, { code, output, allowsSkips }) {
   const last = [...output.matchAll(/^# \{ (total: .*) \}$/gm)].at(-1)?.[1] ?? ''
   const count = (what) => Number(new RegExp(`\\b${what}: (\\d+)`).exec(last)?.[1] ?? 0)
   // tap escapes a # in the name of a test. `1..0` is the plan of a file that skips all of its tests.
@@ -71,8 +70,7 @@ export function judge(name, { code, output, allowsSkips }) {
     /^ *(?:(?:not )?ok \d+ .*?(?<!\\)# (?:SKIP|TODO)\b|1\.\.0 #(?: SKIP)?) *(.*)$/gm,
   )
   const skips = [...new Set([...marks].map(([, reason]) => reason || 'no reason given'))]
-  const isExpected = (text) => expectedSkips.some(({ file, reason }) => file === name && reason.test(text))
-  const unexpected = allowsSkips ? [] : skips.filter((text) => !isExpected(text))
+  const unexpected = allowsSkips ? [] : skips.filter((text) => !(maySkip && text.includes(maySkip)))
   const isBroken = code !== 0 || (count('pass') === 0 && skips.length === 0)
   const failed = isBroken ? Math.max(1, count('fail')) : unexpected.length
   return { passed: count('pass'), failed, skips, isBroken }

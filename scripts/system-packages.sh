@@ -7,15 +7,15 @@
 # Running Tranca needs none of them, except for the virtual address: iproute2, iputils-arping, and for IPv6 libndp-tools.
 # `npm test` needs none.
 #
-#   cluster, clients, vendor, system    the lanes of these names: npm run test:cluster, ...
+#   python, curl, java, postgres, ...   what a test file can need: npm test -- --help
+#   cluster, clients, vendor, system    all that the files of these lanes need
 #   drills                              network namespaces, clocks that jump, and a compiler for disks that fail
-#   databases                           PostgreSQL, MariaDB, their drivers, and frameworks: the lanes clients and erp
-#   base                                these six
+#   base                                these five, and databases
 #   erp-table, tryton, production       the drills erp-table, erp and production
 #   hardware, browser, install, package npm run test:hardware, ...
 #   container, cloud                    the container image of a release; the drill cloud
 #   windows                             npm run test:windows, and the package for Windows
-#   keepalived, postgres, etcd, zookeeper, redis
+#   keepalived, etcd, zookeeper, redis
 #                                       servers to measure against, and what their load programs are built with
 #
 # On a system with systemd, Debian starts a server when it installs it: PostgreSQL (vendor), nginx, etcd, Redis.
@@ -29,31 +29,43 @@ if [ "${1:-}" = --check ]; then
 fi
 [ "$#" -gt 0 ] || set -- base
 
+# Prints a group, or the groups that it stands for.
+expand() {
+  local group
+  for group in "$@"; do
+    case $group in
+      base) expand cluster clients vendor system drills ;;
+      cluster) expand python curl openssl nginx rsyslog slapd ;;
+      clients | erp-table) expand python curl openssl nginx java dotnet databases ;;
+      system) expand network curl tpm systemd xmllint ;;
+      drills) echo network curl drills ;;
+      package) echo production package ;;
+      cloud) echo production container cloud ;;
+      *) echo "$group" ;;
+    esac
+  done
+}
 # command:package or /file:package
 needed=()
-groups=()
-for group in "$@"; do
-  case $group in
-    base) groups+=(cluster clients databases vendor system drills) ;;
-    erp-table) groups+=(clients databases) ;;
-    package) groups+=(production package) ;;
-    cloud) groups+=(production container cloud) ;;
-    *) groups+=("$group") ;;
-  esac
-done
 postgres="$(ls /usr/lib/postgresql/*/bin/initdb 2>/dev/null | tail -1 | grep . || echo /none)":postgresql
 odbc=("$(ls /usr/lib/*/odbc/psqlodbcw.so 2>/dev/null || echo /none)":odbc-postgresql
   "$(ls /usr/lib/*/libodbc.so.2 2>/dev/null || echo /none)":libodbc2)
-for group in "${groups[@]}"; do
+for group in $(expand "$@"); do
   case $group in
-    cluster) needed+=(rsyslogd:rsyslog /usr/share/doc/rsyslog-gnutls:rsyslog-gnutls python3:python3 curl:curl jq:jq openssl:openssl nginx:nginx-light slapd:slapd ldapmodify:ldap-utils) ;;
-    clients)
-      needed+=(curl:curl openssl:openssl nginx:nginx-light python3:python3 javac:default-jdk-headless /usr/share/java/gson.jar:libgoogle-gson-java
-        /usr/share/java/junit4.jar:junit4 mcs:mono-mcs mono:mono-runtime
+    python) needed+=(python3:python3) ;;
+    curl) needed+=(curl:curl jq:jq) ;;
+    openssl) needed+=(openssl:openssl) ;;
+    nginx) needed+=(nginx:nginx-light) ;;
+    rsyslog) needed+=(rsyslogd:rsyslog /usr/share/doc/rsyslog-gnutls:rsyslog-gnutls) ;;
+    slapd) needed+=(slapd:slapd ldapmodify:ldap-utils) ;;
+    java)
+      needed+=(javac:default-jdk-headless /usr/share/java/gson.jar:libgoogle-gson-java /usr/share/java/junit4.jar:junit4
+        /usr/share/java/postgresql.jar:libpostgresql-jdbc-java)
+      ;;
+    dotnet)
+      needed+=(mcs:mono-mcs mono:mono-runtime
         /usr/lib/cli/Newtonsoft.Json-5.0/Newtonsoft.Json.dll:libnewtonsoft-json5.0-cil
         /usr/lib/mono/4.5/System.Net.Http.dll:libmono-system-net-http4.0-cil
-        "$postgres" /usr/lib/python3/dist-packages/psycopg2/__init__.py:python3-psycopg2
-        /usr/share/java/postgresql.jar:libpostgresql-jdbc-java
         /usr/lib/mono/4.5/System.Data.dll:libmono-system-data4.0-cil "${odbc[@]}")
       ;;
     databases)
@@ -66,15 +78,14 @@ for group in "${groups[@]}"; do
         /usr/share/java/HikariCP.jar:libhikaricp-java
         "$(ls /usr/lib/*/odbc/libmaodbc.so 2>/dev/null || echo /none)":odbc-mariadb)
       ;;
-    vendor) needed+=(openssl:openssl nginx:nginx-light "$postgres") ;;
-    system)
-      needed+=(python3:python3 ip:iproute2 arping:iputils-arping ndptool:libndp-tools nft:nftables curl:curl
-        swtpm:swtpm tpm2:tpm2-tools xmllint:libxml2-utils systemd-analyze:systemd
-        "$(ls /usr/lib/*/libusb-1.0.so.0 2>/dev/null || echo /none)":libusb-1.0-0)
+    network) needed+=(python3:python3 ip:iproute2 arping:iputils-arping ndptool:libndp-tools nft:nftables) ;;
+    tpm)
+      needed+=(swtpm:swtpm tpm2:tpm2-tools "$(ls /usr/lib/*/libusb-1.0.so.0 2>/dev/null || echo /none)":libusb-1.0-0)
       ;;
+    systemd) needed+=(systemd-analyze:systemd) ;;
+    xmllint) needed+=(xmllint:libxml2-utils) ;;
     drills)
-      needed+=(python3:python3 ip:iproute2 arping:iputils-arping ndptool:libndp-tools nft:nftables curl:curl cc:gcc
-        /usr/include/stdio.h:libc6-dev
+      needed+=(cc:gcc /usr/include/stdio.h:libc6-dev
         "$(ls /usr/lib/*/faketime/libfaketimeMT.so.1 2>/dev/null || echo /none)":libfaketime)
       ;;
     install)
@@ -123,8 +134,9 @@ for group in "${groups[@]}"; do
       ;;
     redis) needed+=(redis-server:redis-server cc:gcc /usr/include/hiredis/hiredis.h:libhiredis-dev /usr/include/openssl/ssl.h:libssl-dev) ;;
     postgres) needed+=("$postgres") ;;
+    vendor) needed+=("$postgres" openssl:openssl nginx:nginx-light) ;;
     *)
-      echo "system packages: no group is called $group; there are base, hardware, browser, windows, package, production, container, cloud, cluster, clients, databases, vendor, system, drills, erp-table, tryton, install, keepalived, postgres, etcd, zookeeper and redis" >&2
+      echo "system packages: no group is called $group; there are base, hardware, browser, windows, package, production, container, cloud, cluster, clients, databases, vendor, system, drills, erp-table, tryton, install, python, curl, openssl, nginx, rsyslog, slapd, java, dotnet, network, tpm, systemd, xmllint, keepalived, postgres, etcd, zookeeper and redis" >&2
       exit 2
       ;;
   esac

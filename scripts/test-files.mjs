@@ -1,16 +1,14 @@
-// Finds the test files, and the lane of each one.
+// Finds the test files, and what each one declares.
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { basename, join, relative, resolve, sep } from 'node:path'
-import { defaults, lanes } from './lanes.mjs'
+import { laneOf, needs } from './lanes.mjs'
 import { packageFolders } from './package-folders.mjs'
 import { home } from './prepare.mjs'
-
-const named = Object.entries(lanes).flatMap(([lane, { files }]) => files.map((name) => ({ name, lane })))
 
 /**
  * All test files, in the order in which they run. A compiled file whose source is gone does not count.
  *
- * @returns {{ name: string, source: string, program: string, lane: string }[]}
+ * @returns {{ name: string, source: string, program: string, lane: string, needs: string[], maySkip?: string }[]}
  */
 export function testFiles() {
   const found = []
@@ -20,34 +18,27 @@ export function testFiles() {
       const stem = entry.slice(0, -'.test.ts'.length).replaceAll(sep, '/')
       const name = `${basename(folder)}/${stem}`
       const source = `${folder}/test/${stem}.test.ts`
-      found.push({ name, source, program: `${folder}/dist/test/${stem}.test.js`, ...placeOf(name, source) })
+      found.push({ name, source, program: `${folder}/dist/test/${stem}.test.js`, ...declaredIn(source) })
     }
   }
-  return found.sort((a, b) => a.rank - b.rank)
+  return found.sort((a, b) => b.needs.includes('time') - a.needs.includes('time'))
 }
 
-function placeOf(name, source) {
-  const rank = [name, `${name.split('/')[0]}/`]
-    .map((wanted) => named.findIndex((entry) => entry.name === wanted))
-    .find((at) => at >= 0)
-  if (rank !== undefined) return { lane: named[rank].lane, rank }
+function declaredIn(source) {
   const text = readFileSync(join(home, source), 'utf8')
-  return {
-    lane: Object.keys(defaults).find((lane) => defaults[lane].test(text)) ?? 'quick',
-    rank: named.length,
-  }
+  const line = (label) => new RegExp(`^// ${label}:(.*)$`, 'im').exec(text)?.[1].trim()
+  const declared = line('Needs')?.split(/[\s,]+/) ?? []
+  return { needs: declared, lane: laneOf(declared), maySkip: line('May skip') }
 }
 
-/** Names in the table of lanes that stand there twice, or that match no file. */
-export function mistakesInLanes(files) {
-  return named.flatMap(({ name, lane }, at) => {
-    const first = named.findIndex((entry) => entry.name === name)
-    if (first < at) return [`${name} is in the lanes ${named[first].lane} and ${lane}`]
-    const exists = files.some((file) =>
-      name.endsWith('/') ? file.name.startsWith(name) : file.name === name,
-    )
-    return exists ? [] : [`${name} is in the lane ${lane}, but there is no such test file`]
-  })
+/** A message for each need that does not exist. */
+export function unknownNeeds(files) {
+  const known = Object.keys(needs)
+  return files.flatMap((file) =>
+    file.needs
+      .filter((need) => !known.includes(need))
+      .map((need) => `${file.source}: needs ${JSON.stringify(need)}, expected one of ${known.join(', ')}`),
+  )
 }
 
 /** A word is a path of the file, or a part of its path or name. */

@@ -5,20 +5,27 @@ import { availableParallelism } from 'node:os'
 import { delimiter, dirname, join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { provide } from './conda-packages.mjs'
-import { lanes } from './lanes.mjs'
+import { lanes, needs } from './lanes.mjs'
 import { fetchNode, shippedVersion } from './node-program.mjs'
 import { foreground, home, prepare, say } from './prepare.mjs'
 import { report, runFiles } from './run-test-files.mjs'
-import { matches, mistakesInLanes, testFiles } from './test-files.mjs'
+import { matches, testFiles, unknownNeeds } from './test-files.mjs'
+
+const listOf = (table) =>
+  Object.entries(table)
+    .map(([name, { about }]) => `  ${name.padEnd(9)} ${about}`)
+    .join('\n')
 
 const usage = `npm test                      the lane quick
 npm test -- WORD...           files of any lane whose path has one of the words
 npm run test:LANE [-- WORD]   installs what the lane needs, and runs it
 npm run test:all              all lanes
 
-${Object.entries(lanes)
-  .map(([name, { about }]) => `  ${name.padEnd(8)} ${about}`)
-  .join('\n')}
+${listOf(lanes)}
+
+A test file declares what it needs in its first line: // Needs: cluster, curl
+
+${listOf(needs)}
 
   --jobs N       files at a time (default: one for each core)
   --bail         begins no further file after a failure
@@ -71,8 +78,8 @@ function refuse(message) {
 
 function chooseFiles() {
   const all = testFiles()
-  const mistakes = mistakesInLanes(all)
-  if (mistakes.length > 0) refuse(mistakes.map((mistake) => `scripts/lanes.mjs: ${mistake}`).join('\n'))
+  const mistakes = unknownNeeds(all)
+  if (mistakes.length > 0) refuse(mistakes.join('\n'))
   const lane = options.lane ?? (words.length > 0 ? 'all' : 'quick')
   const inLane = all.filter((file) => lane === 'all' || file.lane === lane)
   const unknown = words.filter((word) => !inLane.some((file) => matches(file, word)))
@@ -95,20 +102,22 @@ async function runLanes() {
     const own = files.filter((file) => file.lane === name)
     if (own.length === 0 || (options.bail && results.some(({ failed }) => failed > 0))) continue
     say(`Lane ${name}: ${lane.about}`)
-    results.push(...(await runGroup(own, { jobs: lane.jobs, node: await install(lane) })))
+    results.push(...(await runGroup(own, { jobs: lane.jobs, node: await install(lane, own) })))
   }
   return results
 }
 
 /** Returns the lane's Node. What cannot be installed is reported here, and its tests then fail as skipped. */
-async function install({ debian = [], conda = [], usesShippedNode }) {
+async function install({ usesShippedNode }, group) {
   if (process.platform !== 'linux') return undefined
+  const declared = [...new Set(group.flatMap((file) => file.needs))]
+  const debian = declared.filter((need) => needs[need].debian)
   if (debian.length > 0) {
     say(`It needs Debian packages: scripts/system-packages.sh ${debian.join(' ')}`)
     spawnSync(join(home, 'scripts', 'system-packages.sh'), debian, { stdio: ['ignore', 'ignore', 'inherit'] })
   }
   // A program that stays off the PATH is found by its variable, such as TRANCA_JAVA21.
-  for (const program of conda) {
+  for (const program of declared.flatMap((need) => needs[need].conda ?? [])) {
     const variable = `TRANCA_${program.toUpperCase()}`
     const folder = process.env[variable] ?? provide(program)
     if (folder !== undefined) process.env[variable] = folder

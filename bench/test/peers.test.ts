@@ -1,3 +1,4 @@
+// Needs: cluster
 import { spawnSync } from 'node:child_process'
 import { readFileSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'

@@ -1,3 +1,4 @@
+// Needs: postgres
 import { LoadProgram } from '@tranca/drills/peers/load-program'
 import type { PeerWork } from '@tranca/drills/peers/peer'
 import { makePeerTls } from '@tranca/drills/tls'

@@ -1,3 +1,4 @@
+// Needs: cluster
 // A customer's administrator activates a cluster, renews its key, and carries a request by hand.
 import { readFileSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'

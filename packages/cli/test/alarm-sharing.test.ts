@@ -1,3 +1,4 @@
+// Needs: cluster
 // The alarm jobs of three real members. Each has its own mail program, so one member's way out can be blocked.
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'

@@ -1,3 +1,4 @@
+// Needs: cluster, python, time
 import { spawnSync } from 'node:child_process'
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { constants } from 'node:os'

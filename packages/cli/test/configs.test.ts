@@ -1,3 +1,4 @@
+// Needs: cluster, time
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { createServer, connect as dial } from 'node:net'
 import { dirname, join } from 'node:path'

@@ -1,3 +1,4 @@
+// Needs: cluster
 // Copies of members' directories and new addresses, with TLS: certificates are copied, too, and name no addresses.
 import { cpSync, readFileSync, writeFileSync } from 'node:fs'
 import { openAdmin } from '@tranca/client'

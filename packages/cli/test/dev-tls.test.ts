@@ -1,3 +1,4 @@
+// Needs: cluster
 // `tranca dev --tls`, as a developer tries TLS: one flag, and the commands need nothing.
 import { readFileSync } from 'node:fs'
 import https from 'node:https'

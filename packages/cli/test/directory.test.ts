@@ -1,3 +1,4 @@
+// Needs: cluster, openssl, slapd
 // Sign-in by the company's directory, with OpenLDAP, a real member, and the configuration of docs/monitor.md.
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

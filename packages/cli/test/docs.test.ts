@@ -1,3 +1,4 @@
+// Needs: cluster
 // The examples of the pages about HTTP and about numbers, one after the other, as a reader tries them.
 import { execFile } from 'node:child_process'
 import { readFileSync } from 'node:fs'

@@ -1,3 +1,4 @@
+// Needs: time
 // A hardlock in the configuration of a member: the file must stay one that the node can read, whatever happens.
 import { closeSync, openSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -1,3 +1,4 @@
+// Needs: cluster
 import { createHash, X509Certificate } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { type RequestOptions, request } from 'node:https'

@@ -1,3 +1,4 @@
+// Needs: cluster
 // Hardlocks as an administrator meets them: on a cluster of real processes with soft ones, and on this machine.
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

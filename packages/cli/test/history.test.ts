@@ -1,3 +1,4 @@
+// Needs: cluster, openssl, rsyslog
 // The audit trail of a cluster with TLS, as the real rsyslog gets it with the configuration of the manual.
 import { execFileSync } from 'node:child_process'
 import { createHash } from 'node:crypto'

@@ -1,3 +1,4 @@
+// Needs: time
 import { createPrivateKey, X509Certificate } from 'node:crypto'
 import dns from 'node:dns/promises'
 import { chmodSync, mkdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'

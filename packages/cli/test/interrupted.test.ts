@@ -1,3 +1,4 @@
+// Needs: cluster
 // `init` and `join` are killed after one step, then after the next, until the same line gets to its end.
 // By default that is one step in twelve. For all of them: TRANCA_EVERY_STEP=1 npm test -- cli/interrupted
 import { execFile } from 'node:child_process'

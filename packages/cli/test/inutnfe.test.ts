@@ -1,3 +1,4 @@
+// Needs: xmllint
 import { spawnSync } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import {

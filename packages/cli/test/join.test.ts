@@ -1,3 +1,4 @@
+// Needs: cluster, time
 // From bare machines to a cluster, and a lost machine replaced: real members, with the commands of the guide.
 import { readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -1,3 +1,4 @@
+// Needs: cluster
 import { appendFileSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { generateKeyPair } from '@tranca/license-key'

@@ -1,3 +1,4 @@
+// Needs: cluster
 // Licenses on `tranca dev`, as a developer of an ERP tries them: with the keys of a vendor and an installation.
 import { join } from 'node:path'
 import { connect } from '@tranca/client'

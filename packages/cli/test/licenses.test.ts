@@ -1,3 +1,4 @@
+// Needs: cluster
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { connect, RefusedError } from '@tranca/client'

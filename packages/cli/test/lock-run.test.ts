@@ -1,3 +1,4 @@
+// Needs: cluster, python
 // `lock run` beside a cluster of one member, and the page about scheduled jobs.
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'

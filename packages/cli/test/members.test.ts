@@ -1,3 +1,4 @@
+// Needs: cluster, time
 import { openSync, readdirSync, readFileSync, readSync, statSync, writeFileSync, writeSync } from 'node:fs'
 import { join } from 'node:path'
 import { startDevCluster } from '@tranca/dev-cluster'

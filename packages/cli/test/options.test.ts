@@ -1,3 +1,4 @@
+// Needs: cluster
 // A command uses each option that it accepts. The examples of its help are run, and the test sees which options they read.
 import { execFile } from 'node:child_process'
 import { join } from 'node:path'

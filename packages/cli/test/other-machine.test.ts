@@ -1,3 +1,4 @@
+// Needs: root, network
 // A cluster's servers are exchanged for others. Only the hardlocks and the data come along.
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'

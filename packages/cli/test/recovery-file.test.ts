@@ -1,3 +1,4 @@
+// Needs: cluster, time
 // Two machines are lost, and then all: real members, with the commands of docs/recovery.md.
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -1,3 +1,4 @@
+// Needs: cluster
 // A client that reaches a follower, but not the leader, is served through the follower, as who it is.
 import { createHash } from 'node:crypto'
 import {

@@ -1,3 +1,4 @@
+// Needs: cluster, openssl, time
 // Members that keep the authority: their renewal and a change of authority, with three real processes.
 import { execFileSync } from 'node:child_process'
 import { createPrivateKey, X509Certificate } from 'node:crypto'

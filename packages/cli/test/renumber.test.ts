@@ -1,3 +1,4 @@
+// Needs: cluster, time
 import { readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { loadConfig } from '@tranca/node'

@@ -1,3 +1,4 @@
+// Needs: root
 import { chownSync, lstatSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'

@@ -1,3 +1,4 @@
+// Needs: cluster
 // Backups over TLS, and clusters that begin anew: real processes, with commands as an administrator types them.
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -1,3 +1,4 @@
+// Needs: cluster
 import { once } from 'node:events'
 import { readFileSync, writeFileSync } from 'node:fs'
 import type { IncomingMessage } from 'node:http'

@@ -1,3 +1,4 @@
+// Needs: cluster, python, time
 import { spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { readFileSync, writeFileSync } from 'node:fs'

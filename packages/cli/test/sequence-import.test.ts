@@ -1,3 +1,4 @@
+// Needs: cluster
 // Tables of counters and the settings of a sequence, against a cluster with TLS, as an administrator types the commands.
 import { createHook } from 'node:async_hooks'
 import { writeFileSync } from 'node:fs'

@@ -1,3 +1,4 @@
+// Needs: cluster
 // A real member, and documents as a careless application leaves them.
 import { utimesSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -1,3 +1,5 @@
+// Needs: root, network, systemd
+// May skip: cannot read this folder
 import { execFile, execFileSync } from 'node:child_process'
 import { chownSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

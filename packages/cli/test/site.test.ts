@@ -1,3 +1,4 @@
+// Needs: cluster
 // One contract, two places: the site gets units from the center, and works on without it.
 import { chmodSync } from 'node:fs'
 import { join } from 'node:path'

@@ -1,3 +1,4 @@
+// Needs: cluster, time
 // A ledger reaches a member that needs all of it, plain and under TLS, whatever the size of the ledger.
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -1,3 +1,4 @@
+// Needs: cluster
 import { startDevCluster } from '@tranca/dev-cluster'
 import t from 'tap'
 import { run } from '../src/run.ts'

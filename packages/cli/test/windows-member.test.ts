@@ -1,3 +1,5 @@
+// Needs: cluster
+// May skip: needs Windows
 import { execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'

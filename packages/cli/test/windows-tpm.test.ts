@@ -1,3 +1,5 @@
+// Needs: cluster
+// May skip: needs Windows
 // The TPM through the TPM Base Services. `npm run test:windows` puts a tbs.dll with swtpm behind it beside Node.
 import { spawn, spawnSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'

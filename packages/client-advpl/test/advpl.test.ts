@@ -1,3 +1,4 @@
+// Needs: kit
 import { fileURLToPath } from 'node:url'
 import { connect } from '@tranca/client'
 import { runHttpClient } from '@tranca/client-kit'

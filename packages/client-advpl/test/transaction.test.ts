@@ -1,3 +1,4 @@
+// Needs: kit, databases
 // Numbers inside the database transaction, against a cluster, PostgreSQL, and MariaDB at the level of DBAccess.
 import { readFileSync } from 'node:fs'
 import { connect } from '@tranca/client'

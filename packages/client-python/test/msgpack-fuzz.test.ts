@@ -1,3 +1,4 @@
+// Needs: kit, python
 import { spawnSync } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import t from 'tap'

@@ -1,3 +1,4 @@
+// Needs: kit, python, openssl
 import { execFile, spawn, spawnSync } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'

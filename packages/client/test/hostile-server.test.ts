@@ -1,3 +1,4 @@
+// Needs: cluster
 import type { AddressInfo } from 'node:net'
 import net from 'node:net'
 import {

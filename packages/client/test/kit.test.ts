@@ -1,3 +1,4 @@
+// Needs: kit
 import { fileURLToPath } from 'node:url'
 import { runClient } from '@tranca/client-kit'
 import t from 'tap'

@@ -1,3 +1,4 @@
+// Needs: cluster
 import { randomUUID } from 'node:crypto'
 import { EventEmitter, on } from 'node:events'
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'

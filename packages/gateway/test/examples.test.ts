@@ -1,3 +1,4 @@
+// Needs: cluster, curl
 import { execFile, spawnSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'

@@ -1,3 +1,4 @@
+// Needs: cluster
 import { once } from 'node:events'
 import { connect as dial } from 'node:net'
 import t from 'tap'

@@ -1,3 +1,4 @@
+// Needs: cluster
 import { once } from 'node:events'
 import { request } from 'node:http'
 import { type AddressInfo, createServer, connect as dial } from 'node:net'

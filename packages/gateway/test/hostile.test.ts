@@ -1,3 +1,4 @@
+// Needs: cluster
 // Callers that mean harm, or do not know better. The others must not notice them.
 import { once } from 'node:events'
 import { createServer } from 'node:http'

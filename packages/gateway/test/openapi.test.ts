@@ -1,3 +1,4 @@
+// Needs: time
 import { createConfig, lintFromString } from '@redocly/openapi-core'
 import { HttpError } from '@tranca/http'
 import {

@@ -1,3 +1,4 @@
+// Needs: python, java, dotnet, curl, nginx
 import { execFile } from 'node:child_process'
 import { once } from 'node:events'
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'

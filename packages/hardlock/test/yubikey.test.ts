@@ -1,3 +1,4 @@
+// Needs: time
 import { randomBytes, randomInt } from 'node:crypto'
 import t, { type Test } from 'tap'
 import { limits } from '../src/limits.ts'

@@ -1,3 +1,4 @@
+// Needs: time
 // The ledger against a plain model of one pool: lists and loops, no counters. Seeds are printed; TRANCA_SEED
 // fixes one.
 import fc from 'fast-check'

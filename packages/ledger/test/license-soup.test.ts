@@ -1,3 +1,4 @@
+// Needs: time
 // Everything at once: two ledgers get the same random commands, one of them fails over now and then. Their
 // answers, events and rows must be equal, and the invariants true, at every step.
 

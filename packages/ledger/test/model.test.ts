@@ -1,3 +1,4 @@
+// Needs: time
 import { deepStrictEqual } from 'node:assert'
 import type { CommandRequest, ReadRequest } from '@tranca/protocol'
 import fc from 'fast-check'

@@ -1,3 +1,4 @@
+// Needs: time
 import { PRODUCTS_MAX, REUSE_WINDOW_MS_MAX } from '@tranca/license-key'
 import fc from 'fast-check'
 import t from 'tap'

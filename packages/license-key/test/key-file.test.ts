@@ -1,3 +1,4 @@
+// Needs: time
 import { readFileSync, writeFileSync } from 'node:fs'
 import fc from 'fast-check'
 import t from 'tap'

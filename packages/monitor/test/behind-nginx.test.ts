@@ -1,3 +1,4 @@
+// Needs: cluster, nginx
 import { randomUUID } from 'node:crypto'
 import { once } from 'node:events'
 import { connect } from '@tranca/client'

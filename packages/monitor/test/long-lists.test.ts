@@ -1,3 +1,4 @@
+// Needs: cluster
 import { type Admin, connect, openAdmin } from '@tranca/client'
 import { collect } from '@tranca/client/internal'
 import { startDevCluster } from '@tranca/dev-cluster'

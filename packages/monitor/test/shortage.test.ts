@@ -1,3 +1,4 @@
+// Needs: cluster
 // A real member, the sample catalog and the monitor's routes: the moment in which licenses are short.
 import { once } from 'node:events'
 import { readFileSync, writeFileSync } from 'node:fs'

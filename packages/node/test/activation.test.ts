@@ -1,3 +1,4 @@
+// Needs: time
 import { randomBytes } from 'node:crypto'
 import { Ledger, type Result, type RowEntry, restored, type Value } from '@tranca/ledger'
 import { formatKeyFile, generateKeyPair, type LicenseKey, signKey } from '@tranca/license-key'

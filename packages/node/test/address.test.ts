@@ -1,3 +1,4 @@
+// Needs: root, network, curl, time
 import { spawnSync } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'

@@ -1,3 +1,4 @@
+// Needs: cluster
 // What an administrator sees of a running node, and what it takes over while it runs.
 import { createHash } from 'node:crypto'
 import { readFileSync } from 'node:fs'

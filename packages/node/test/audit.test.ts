@@ -1,3 +1,4 @@
+// Needs: cluster
 import { formatKeyFile, generateKeyPair, type LicenseKey, signKey } from '@tranca/license-key'
 import { exampleLicense, fullProduct } from '@tranca/license-key/example'
 import { type Change, openNodeStorage, readDirectory, systemDisk } from '@tranca/storage'

@@ -1,3 +1,4 @@
+// Needs: cluster
 import { type Change, type EventContents, eventContents, type ServerFrame } from '@tranca/protocol'
 import t, { type Test } from 'tap'
 import { TestCluster } from './cluster-kit.ts'

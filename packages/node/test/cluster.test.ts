@@ -1,3 +1,4 @@
+// Needs: cluster, time
 import { cpSync, rmSync } from 'node:fs'
 import { pino } from 'pino'
 import t, { type Test } from 'tap'

@@ -1,3 +1,4 @@
+// Needs: cluster
 import { cpSync } from 'node:fs'
 import t from 'tap'
 import type { Node } from '../src/index.ts'

@@ -1,3 +1,4 @@
+// Needs: cluster
 import t from 'tap'
 import { Drain } from '../src/members/drain.ts'
 import { LastResort } from '../src/members/last-resort.ts'

@@ -1,3 +1,4 @@
+// Needs: cluster
 // All members are gone, and the ERP works on with the vendor's emergency key: nothing is doubled afterwards.
 import { readdirSync, writeFileSync } from 'node:fs'
 import { connect, type EmergencyNumber, type Fallback, type SteadySession } from '@tranca/client'

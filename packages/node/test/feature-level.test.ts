@@ -1,3 +1,4 @@
+// Needs: cluster
 import { duties, featureLevel, operations } from '@tranca/protocol'
 import t from 'tap'
 import { FeatureLevels } from '../src/members/feature-levels.ts'

@@ -1,3 +1,4 @@
+// Needs: time
 import { Buffer } from 'node:buffer'
 import { connect as dial, type Socket } from 'node:net'
 import { pino } from 'pino'

@@ -1,3 +1,4 @@
+// Needs: cluster
 import { cpSync, rmSync } from 'node:fs'
 import { pino } from 'pino'
 import t from 'tap'

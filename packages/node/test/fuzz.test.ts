@@ -1,3 +1,4 @@
+// Needs: time
 import t from 'tap'
 import { everyOperation } from './fuzz/every-operation.ts'
 import { fuzz } from './fuzz/fuzz.ts'

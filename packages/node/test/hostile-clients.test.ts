@@ -1,3 +1,4 @@
+// Needs: cluster
 import { Buffer } from 'node:buffer'
 import { encodePing, operations, Writer, limits as wireLimits } from '@tranca/protocol'
 import t from 'tap'

@@ -1,3 +1,4 @@
+// Needs: time
 import { Buffer } from 'node:buffer'
 import { Ledger } from '@tranca/ledger'
 import type { InstallSnapshot } from '@tranca/raft-ts'

@@ -1,3 +1,4 @@
+// Needs: cluster, openssl
 // The way to the vendor, or to a webhook, through the proxy of a company.
 import { execFileSync } from 'node:child_process'
 import { once } from 'node:events'

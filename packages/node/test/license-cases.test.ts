@@ -1,3 +1,4 @@
+// Needs: cluster
 // The field's cases on real members, with a leader that dies in the middle of each: it
 // hands nothing over. After each death every unit, place, peak and refusal is as before, and the case goes on.
 import { chmodSync } from 'node:fs'

@@ -1,3 +1,4 @@
+// Needs: cluster
 import { Ledger } from '@tranca/ledger'
 import { formatKeyFile, generateKeyPair, signKey } from '@tranca/license-key'
 import { exampleLicense } from '@tranca/license-key/example'

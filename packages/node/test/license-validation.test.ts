@@ -1,3 +1,4 @@
+// Needs: cluster
 import { chmodSync } from 'node:fs'
 import { createServer, type IncomingMessage } from 'node:http'
 import { Ledger, type Result } from '@tranca/ledger'

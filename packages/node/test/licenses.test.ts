@@ -1,3 +1,4 @@
+// Needs: cluster
 import { createHash } from 'node:crypto'
 import { chmodSync } from 'node:fs'
 import { openAdmin } from '@tranca/client'

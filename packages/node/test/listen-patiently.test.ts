@@ -1,3 +1,4 @@
+// Needs: cluster
 import { createServer } from 'node:net'
 import { pino } from 'pino'
 import t from 'tap'

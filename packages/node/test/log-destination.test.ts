@@ -1,3 +1,4 @@
+// Needs: cluster
 import { execFileSync, spawn } from 'node:child_process'
 import { closeSync, constants, openSync, readFileSync, readSync, writeFileSync } from 'node:fs'
 import t from 'tap'

@@ -1,3 +1,4 @@
+// Needs: cluster
 import t from 'tap'
 import { addressesInLedger, moved, TestCluster, until } from './cluster-kit.ts'
 

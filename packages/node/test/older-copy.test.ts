@@ -1,3 +1,4 @@
+// Needs: cluster
 import { cpSync, rmSync } from 'node:fs'
 import t from 'tap'
 import { gapless, TestCluster, until } from './cluster-kit.ts'

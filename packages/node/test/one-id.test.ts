@@ -1,3 +1,4 @@
+// Needs: cluster
 import t from 'tap'
 import { gapless, TestCluster } from './cluster-kit.ts'
 import { hi } from './hub-kit.ts'

@@ -1,3 +1,4 @@
+// Needs: cluster
 import { createServer } from 'node:net'
 import { freePorts } from '@tranca/tool/free-ports'
 import t, { type Test } from 'tap'

@@ -1,3 +1,4 @@
+// Needs: cluster
 import t from 'tap'
 import { TestCluster, until } from './cluster-kit.ts'
 

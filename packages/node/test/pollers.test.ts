@@ -1,3 +1,4 @@
+// Needs: cluster
 import type { RawNode } from '@tranca/raft-ts'
 import t from 'tap'
 import { ReadQueue } from '../src/replica/read-queue.ts'

@@ -1,3 +1,4 @@
+// Needs: cluster
 import { pino } from 'pino'
 import t from 'tap'
 import { TestCluster } from './cluster-kit.ts'

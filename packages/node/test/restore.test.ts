@@ -1,3 +1,4 @@
+// Needs: cluster
 import { cpSync, rmSync } from 'node:fs'
 import { rename } from 'node:fs/promises'
 import t, { type Test } from 'tap'

@@ -1,3 +1,4 @@
+// Needs: cluster
 import { createHash, randomBytes } from 'node:crypto'
 import { connect, openAdmin } from '@tranca/client'
 import t from 'tap'

@@ -1,3 +1,4 @@
+// Needs: cluster
 import { decodeOperation } from '@tranca/protocol'
 import { readDirectory, systemDisk } from '@tranca/storage'
 import t from 'tap'

@@ -1,3 +1,4 @@
+// Needs: cluster
 import { cpSync, rmSync } from 'node:fs'
 import { readDirectory, systemDisk } from '@tranca/storage'
 import t, { type Test } from 'tap'

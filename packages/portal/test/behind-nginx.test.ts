@@ -1,3 +1,4 @@
+// Needs: vendor, nginx
 import { ask, nginxBlockOf, startNginx } from '@tranca/http/testing'
 import { freePorts } from '@tranca/tool/free-ports'
 import t from 'tap'

@@ -1,3 +1,4 @@
+// Needs: vendor, time
 import { readFileSync } from 'node:fs'
 import { addDays, dayOf } from '@tranca/license-key'
 import { fieldCatalog, sampleCatalog } from '@tranca/vendor'

@@ -1,3 +1,4 @@
+// Needs: vendor
 // What the portal tells customer and desk about use and about the end of a contract, and what two colleagues cannot undo.
 import { HOMOLOGATION_USE } from '@tranca/license-key/internal'
 import t from 'tap'

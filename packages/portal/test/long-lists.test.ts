@@ -1,3 +1,4 @@
+// Needs: vendor
 import { sql } from 'kysely'
 import t from 'tap'
 import { historyOf } from '../src/installations/routes.ts'

@@ -1,3 +1,4 @@
+// Needs: vendor
 import { schemaOf } from '@tranca/license-key/shape'
 import t from 'tap'
 import { deeds, reads } from '../src/server/all-routes.ts'

@@ -1,3 +1,4 @@
+// Needs: vendor, time
 import { chmodSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

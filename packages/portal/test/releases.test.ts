@@ -1,3 +1,4 @@
+// Needs: vendor
 // A backup that a release wrote: see scripts/releases/record-files.mjs.
 import './kit/fresh-store.ts'
 import { chmodSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'

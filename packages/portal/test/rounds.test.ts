@@ -1,3 +1,4 @@
+// Needs: vendor
 import { createHmac } from 'node:crypto'
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs'
 import { createServer } from 'node:http'

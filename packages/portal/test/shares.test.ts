@@ -1,3 +1,4 @@
+// Needs: vendor
 import { distributionOf, generateKeyPair, type KeyFile, type LicenseKey } from '@tranca/license-key'
 import { markOf } from '@tranca/license-key/activation'
 import { addDevice, type Register } from '@tranca/vendor'

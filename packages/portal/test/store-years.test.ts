@@ -1,3 +1,4 @@
+// Needs: vendor
 // The world of years.test.ts, on the real service. TRANCA_SEED=N and TRANCA_DAYS=N play another one, or a longer time.
 import t from 'tap'
 import { openHands } from './kit/service.ts'

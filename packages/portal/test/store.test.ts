@@ -1,3 +1,4 @@
+// Needs: vendor, time
 import { spawn, spawnSync } from 'node:child_process'
 import {
   chmodSync,

@@ -1,3 +1,4 @@
+// Needs: vendor
 import {
   formatKeyFile,
   generateKeyPair,

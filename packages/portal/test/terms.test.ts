@@ -1,3 +1,4 @@
+// Needs: vendor
 import { keyIdsOf } from '@tranca/license-key/activation'
 import t from 'tap'
 import { employeesOf } from '../src/contracts/eula.ts'

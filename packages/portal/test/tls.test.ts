@@ -1,3 +1,4 @@
+// Needs: vendor, openssl
 import { execFileSync } from 'node:child_process'
 import { copyFileSync, rmSync, utimesSync } from 'node:fs'
 import { join } from 'node:path'

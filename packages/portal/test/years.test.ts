@@ -1,3 +1,4 @@
+// Needs: time
 // The rules of the vendor's service, played for years. TRANCA_SEED=N plays other worlds, and TRANCA_SEEDS=N more of them.
 import t from 'tap'
 import { RulesVendor } from './years/rules-vendor.ts'

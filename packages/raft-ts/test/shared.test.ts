@@ -1,3 +1,4 @@
+// Needs: shared
 import { existsSync } from 'node:fs'
 import { basename } from 'node:path'
 import { fileURLToPath } from 'node:url'

@@ -1,3 +1,4 @@
+// Needs: time
 import { stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import fc from 'fast-check'

@@ -1,3 +1,4 @@
+// Needs: time
 import { Buffer } from 'node:buffer'
 import { cp, readdir } from 'node:fs/promises'
 import { join } from 'node:path'

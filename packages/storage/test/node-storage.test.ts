@@ -1,3 +1,4 @@
+// Needs: cluster
 import { Buffer } from 'node:buffer'
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'

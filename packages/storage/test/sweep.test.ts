@@ -1,3 +1,4 @@
+// Needs: time
 import t from 'tap'
 import { parts } from './sweep/parts.ts'
 

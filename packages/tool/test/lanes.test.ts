@@ -15,19 +15,11 @@ const listed = (root: string, ...args: string[]) =>
     .stdout.trimEnd()
     .split('\n')
 
-/** A repository with the real runner, these lanes, and these test files in a package `a`. */
-function repository(t: Test, lanes: Record<string, string[]>, files: Record<string, string>): string {
+/** A repository with the real runner, and these test files in a package `a`. */
+function repository(t: Test, files: Record<string, string>): string {
   const root = t.testdir()
   cpSync(join(home, 'scripts'), join(root, 'scripts'), { recursive: true })
-  const table = Object.fromEntries(
-    Object.entries(lanes).map(([name, files]) => [name, { about: name, files }]),
-  )
-  const written = {
-    'scripts/lanes.mjs': `export { defaults } from '${new URL('../../../../scripts/lanes.mjs', import.meta.url)}'
-      export const lanes = ${JSON.stringify(table)}
-      export const expectedSkips = [{ file: 'a/expected', reason: /^needs Windows/ }]`,
-    'packages/a/package.json': '{"type":"module"}',
-  } as Record<string, string>
+  const written: Record<string, string> = { 'packages/a/package.json': '{"type":"module"}' }
   for (const [name, text] of Object.entries(files)) {
     written[`packages/a/test/${name}.test.ts`] = text
     written[`packages/a/dist/test/${name}.test.js`] = `import t from '${import.meta.resolve('tap')}'\n${text}`
@@ -73,42 +65,48 @@ await t.test('the lanes run on the version of Node that the packages ship', asyn
   t.equal(/const NODE = '(.*)'/.exec(release)?.[1], shippedVersion)
 })
 
-await t.test('a file without a lane gets one by what it starts; words pick from any lane', async (t) => {
-  const files = { named: 'startDev()', plain: '', spawns: "import 'node:child_process'" }
-  const root = repository(t, { quick: [], slow: ['a/named'], cluster: [] }, files)
-  t.strictSame(listed(root, '--lane', 'all'), ['slow a/named', 'quick a/plain', 'cluster a/spawns'])
-  t.strictSame(listed(root), ['quick a/plain'])
-  t.strictSame(listed(root, 'a/named', 'test/spawns.test.ts'), ['slow a/named', 'cluster a/spawns'])
-  const { status, stderr } = runner(root, 'plain', 'plian')
-  t.strictSame([status, stderr], [1, 'no test file matches plian\n'])
-})
+await t.test(
+  'the lane follows from the needs; long files start first; words pick from any lane',
+  async (t) => {
+    const root = repository(t, {
+      both: '// Needs: root, curl',
+      long: '// Needs: time',
+      plain: 'startDev()',
+      spawns: '// Needs: cluster\r\n',
+      waits: '// needs: time cluster',
+    })
+    t.strictSame(listed(root, '--lane', 'all'), [
+      'slow a/long',
+      'cluster a/waits',
+      'system a/both',
+      'quick a/plain',
+      'cluster a/spawns',
+    ])
+    t.strictSame(listed(root), ['quick a/plain'])
+    t.strictSame(listed(root, 'a/long', 'test/spawns.test.ts'), ['slow a/long', 'cluster a/spawns'])
+    const { status, stderr } = runner(root, 'plain', 'plian')
+    t.strictSame([status, stderr], [1, 'no test file matches plian\n'])
+  },
+)
 
-await t.test('a name in two lanes, or without a file, is refused', async (t) => {
-  const root = repository(t, { quick: ['a/one'], slow: ['a/one', 'a/gone'] }, { one: '' })
-  const { status, stderr } = runner(root)
+await t.test('an unknown need is refused', async (t) => {
+  const { status, stderr } = runner(repository(t, { one: '// Needs: cluster, pyton' }))
   t.equal(status, 2)
-  t.strictSame(stderr.trimEnd().split('\n'), [
-    'scripts/lanes.mjs: a/one is in the lanes quick and slow',
-    'scripts/lanes.mjs: a/gone is in the lane slow, but there is no such test file',
-  ])
+  t.match(stderr, /^packages\/a\/test\/one.test.ts: needs "pyton", expected one of time, .*python, .*\n$/)
 })
 
 await t.test('a file fails if it fails, crashes, asserts nothing, or skips unexpectedly', async (t) => {
   const skips =
     "t.pass(); t.test('outer', async (t) => { t.test('inner', { skip: 'needs Windows' }, () => {}) })"
-  const root = repository(
-    t,
-    { quick: [] },
-    {
-      crashes: 't.pass(); process.exit(3)',
-      empty: '',
-      expected: skips,
-      fails: 't.equal(1, 2)',
-      passes: "t.pass('a name with # SKIP in it')",
-      'skips-all': "t.plan(0, 'no database')",
-      'skips-one': skips,
-    },
-  )
+  const root = repository(t, {
+    crashes: 't.pass(); process.exit(3)',
+    empty: '',
+    expected: `// May skip: needs Windows\n${skips}`,
+    fails: 't.equal(1, 2)',
+    passes: "t.pass('a name with # SKIP in it')",
+    'skips-all': "t.plan(0, 'no database')",
+    'skips-one': skips,
+  })
   const { status, stdout } = runner(root, '--jobs', '1')
   t.equal(status, 1)
   // Only on Linux does a skip fail.

@@ -1,3 +1,4 @@
+// Needs: cluster
 import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { writeFile } from 'node:fs/promises'

@@ -1,3 +1,4 @@
+// Needs: root, network
 import t from 'tap'
 import { perlAnnouncement } from '../src/linux/perl-announcement.ts'
 import { Lab, whyNoHosts } from './lab.ts'

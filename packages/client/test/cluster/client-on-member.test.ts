@@ -1,3 +1,4 @@
+// Needs: cluster
 import dns from 'node:dns'
 import { once } from 'node:events'
 import { copyFileSync, writeFileSync } from 'node:fs'

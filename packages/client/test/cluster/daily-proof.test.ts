@@ -1,3 +1,4 @@
+// Needs: databases
 // The script of the page about numbers, and what the real programs of PostgreSQL and MariaDB print.
 import { spawnSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'

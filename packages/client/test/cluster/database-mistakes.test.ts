@@ -1,3 +1,4 @@
+// Needs: databases
 // Ordinary settings and ordinary mistakes, on PostgreSQL and on MariaDB at READ UNCOMMITTED: the right result, or a named error.
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { checkDatabase, connect, type Numbers, type Query } from '@tranca/client'

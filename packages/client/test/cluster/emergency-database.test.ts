@@ -1,3 +1,4 @@
+// Needs: postgres
 // Emergency mode with a real PostgreSQL server and a real cluster. Processes are cut off, and the cluster stays healthy.
 import { once } from 'node:events'
 import { readFileSync, writeFileSync } from 'node:fs'

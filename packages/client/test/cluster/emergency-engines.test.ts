@@ -1,3 +1,4 @@
+// Needs: databases
 // Emergency mode with a small pool, on each engine at the isolation levels that it has.
 import { once } from 'node:events'
 import { mkdirSync, writeFileSync } from 'node:fs'

@@ -1,3 +1,4 @@
+// Needs: postgres, curl
 // The pages "Connect an ERP" and "The table tranca_numbers", as a reader tries them.
 import { execFile, spawn } from 'node:child_process'
 import { once } from 'node:events'

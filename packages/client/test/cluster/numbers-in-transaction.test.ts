@@ -1,3 +1,4 @@
+// Needs: postgres
 // `session.numbers` of the TypeScript client, with a real member and a real PostgreSQL.
 import { connect, openAdmin, type Query, type Session, systemClock } from '@tranca/client'
 import { startDevCluster } from '@tranca/dev-cluster'

@@ -1,3 +1,4 @@
+// Needs: kit
 import { fileURLToPath } from 'node:url'
 import t from 'tap'
 import { runClient } from '../src/index.ts'

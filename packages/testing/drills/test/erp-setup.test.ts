@@ -1,3 +1,4 @@
+// Needs: postgres
 import { readFileSync } from 'node:fs'
 import { connect, DeadlineError } from '@tranca/client'
 import t from 'tap'

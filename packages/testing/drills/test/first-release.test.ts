@@ -1,3 +1,4 @@
+// Needs: cluster, git
 // The real build of the first release, made from the history of this checkout: its cluster, its client, its command line.
 import { execFile } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'

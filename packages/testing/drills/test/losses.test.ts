@@ -1,3 +1,4 @@
+// Needs: cluster, time
 import { pathToFileURL } from 'node:url'
 import t, { type Test } from 'tap'
 import { ownDriver } from '../src/losses/drill.ts'

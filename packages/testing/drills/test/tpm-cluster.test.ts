@@ -1,3 +1,4 @@
+// Needs: tpm
 // Customer and vendor with their own commands, on a cluster of real processes whose TPMs are swtpm.
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -1,3 +1,4 @@
+// Needs: tryton, time
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import t, { type Test } from 'tap'

@@ -1,3 +1,4 @@
+// Needs: time
 import t from 'tap'
 import { checkHistory, type Operation, writeHistory } from '../src/index.ts'
 import { isPossible } from './brute-force.ts'

@@ -1,3 +1,4 @@
+// Needs: time
 import t from 'tap'
 import { checkHistory, explain, parseHistory, writeHistory } from '../src/index.ts'
 import { bugs, run } from './service.ts'

@@ -1,3 +1,4 @@
+// Needs: time
 /** Where the virtual address is when its owner is in trouble: with the times that the product promises, and never at two machines. */
 
 import { openAdmin } from '@tranca/client'

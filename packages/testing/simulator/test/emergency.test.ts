@@ -1,3 +1,4 @@
+// Needs: time
 // Several ERP processes, their database and a cluster, with partitions and outages. No number is on two documents.
 // More seeds: TRANCA_SEEDS=1..200 node packages/testing/simulator/dist/test/emergency.test.js
 import { connect, type Fallback, RefusedError, type ResultOf, TrancaError } from '@tranca/client'

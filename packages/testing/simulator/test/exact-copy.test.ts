@@ -1,3 +1,4 @@
+// Needs: time
 // The one case in which no rule can keep two processes of one member apart: an exact copy, and a network that is cut so
 // that each half of the cluster sees another one. What is promised then is that nobody is silent afterwards. See
 // docs/decisions/2026-12-18-exact-copies.md.

@@ -1,3 +1,4 @@
+// Needs: time
 // Seeds that have found a bug in the product. A change of the code can change what a seed draws, so a bug also gets a
 // test of its own.
 import t from 'tap'

@@ -1,3 +1,4 @@
+// Needs: time
 /** What becomes of a cluster when hardlocks go: with the times that the product promises. */
 
 import { Random } from '@tranca/tool'

@@ -1,3 +1,4 @@
+// Needs: time
 // A whole cluster with an identity refreshes its license at the vendor's service, while requests and answers are lost and
 // leaders die. The service must never take it for two clusters, and must find a real copy.
 // More seeds: TRANCA_SEEDS=1..500 node packages/testing/simulator/dist/test/refreshes.test.js

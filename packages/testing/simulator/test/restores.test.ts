@@ -1,3 +1,4 @@
+// Needs: time
 import { featureLevel } from '@tranca/protocol'
 import t from 'tap'
 import { restoreAndFail, restoreFaults } from '../src/faults/restores.ts'

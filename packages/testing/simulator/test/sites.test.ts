@@ -1,3 +1,4 @@
+// Needs: time
 // Two whole clusters, a center and a site, and the link between them. Whatever fails, no unit counts at both.
 // More seeds: TRANCA_SEEDS=1..500 node packages/testing/simulator/dist/test/sites.test.js
 import { type Admin, connect, openAdmin, RefusedError, type Session, TrancaError } from '@tranca/client'
