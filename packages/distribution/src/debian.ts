@@ -25,6 +25,8 @@ export function makeDebianPackage(root: string, target: string, release: Release
   mkdirSync(join(root, 'etc/tranca'), { recursive: true })
 
   const kilobytes = output('du', ['-sk', '--apparent-size', root]).split('\t')[0]
+  // Its Recommends begins with a package that every Debian has. So apt fetches nothing, which works without the internet,
+  // and `apt autoremove` keeps the others where they are installed, also on machines that ignore Suggests.
   const control = readFileSync(join(files, 'control'), 'utf8')
     .replace('@VERSION@', version)
     .replace('@ARCHITECTURE@', arch)
