@@ -2,6 +2,7 @@
 // settings, routes, metrics, and the public names of the clients in other languages.
 //
 //   node scripts/releases/surface.mjs [CHECKOUT]
+//   node scripts/releases/surface.mjs CHECKOUT --record    in the short form of the test data
 import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
@@ -160,5 +161,5 @@ function* textualOf(root) {
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
   const lines = await surfaceOf(process.argv[2] ?? fileURLToPath(new URL('../..', import.meta.url)))
-  process.stdout.write(`${lines.join('\n')}\n`)
+  process.stdout.write(process.argv[3] === '--record' ? grouped(lines) : `${lines.join('\n')}\n`)
 }

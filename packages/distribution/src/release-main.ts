@@ -3,13 +3,14 @@ import { join, resolve } from 'node:path'
 import { makeFolder, runTool, UsageError } from '@tranca/tool'
 import { npm } from './command.ts'
 import { makeParts, missingTools, type PartName, parts } from './parts.ts'
+import { recordRelease } from './record.ts'
 import { checkNewVersion, setVersion, strayVersions } from './version.ts'
 
 const home = join(import.meta.dirname, '../../../..')
 const all = Object.keys(parts) as PartName[]
 const usage = `npm run release -- [--new-version X.Y.Z] [--out FOLDER] [PART...]
   Makes the files of a release. It does not publish, commit or tag.
-  --new-version X.Y.Z   first write this version into the sources and docs
+  --new-version X.Y.Z   first write this version into the sources and docs, and record its level and surface
   --out FOLDER          default: .tranca/release
   PART                  default: ${all.join(' ')}`
 
@@ -39,6 +40,8 @@ await runTool({
       setVersion(home, version)
       npm(['install'], home)
       npm(['run', 'build'], home)
+      console.error('Recording the feature level and the public surface')
+      recordRelease(home, version)
     }
     const strays = strayVersions(home)
     for (const line of strays) console.error(`release: ${line}`)
