@@ -2,8 +2,9 @@
 // Sign-in by the company's directory, with OpenLDAP, a real member, and the configuration of docs/monitor.md.
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { openAdmin } from '@tranca/client'
+import { connect, openAdmin } from '@tranca/client'
 import { openGateway } from '@tranca/gateway'
+import { hashPassword } from '@tranca/monitor'
 import { Directory, peopleWith, watchDirectory } from '@tranca/monitor/internal/directory'
 import { loadConfig } from '@tranca/node'
 import { freePorts } from '@tranca/tool/free-ports'
@@ -317,6 +318,22 @@ await t.test('people of the directory and local users at a member', async (t) =>
     t.teardown(slapd.hang())
     const { first } = await impatient('ana')
     t.match(first, { status: 503, type: 'directoryUnavailable', detail: /directory is not available/ })
+  })
+
+  await t.test('a local user whose name began with ldap: in 93a27179 still signs in', async (t) => {
+    const name = 'ldap:old'
+    const session = await connect({ addresses: cluster.addresses, namespace: 'erp', tls })
+    t.teardown(() => session.close())
+    await session.request({
+      op: 'user.set',
+      name,
+      role: 'admin',
+      password: await hashPassword(LOCAL_PASSWORD),
+    })
+    const old = await (await openPages(t))(name, LOCAL_PASSWORD)
+    t.strictSame([old.outcome, await old.now()], ['ldap:old admin', 'ldap:old admin'])
+    t.equal((await command('user', 'passwd', name, '--password-file', join(folder, 'local'))).code, 0)
+    t.equal((await command('user', 'remove', name)).code, 0)
   })
 
   await t.test('a local user changes the own password', async (t) => {
