@@ -6,21 +6,27 @@ import { join } from 'node:path'
 import type { Admin } from '@tranca/client'
 import t from 'tap'
 import { Context } from '../src/context.ts'
-import { mustLast } from '../src/machine/checks.ts'
+import { mustLast, warnIfInMemory } from '../src/machine/checks.ts'
 import { formatToken } from '../src/machine/join/token.ts'
 import { waitForVote } from '../src/machine/vote.ts'
 import { Texts } from '../src/texts/index.ts'
 import { memoryIo } from './kit.ts'
 import { Machines, onlyLinux } from './machines-kit.ts'
 
-t.test('data that a restart would lose is refused, also behind a link', onlyLinux(), async (t) => {
+t.test('data in memory gets a warning, and a container needs a volume', onlyLinux(), async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'tranca-link-'))
   t.teardown(() => rmSync(folder, { recursive: true }))
   symlinkSync('/dev/shm', join(folder, 'link'))
   const check = (path: string, env = {}) => mustLast(new Context(memoryIo(env), new Texts('en'), {}), path)
-  t.throws(() => check('/dev/shm/new/data'), /is in memory/)
-  t.throws(() => check(join(folder, 'link/data')), /is in memory/)
-  t.doesNotThrow(() => check('/tranca-new/data'))
+  const warning = (path: string) => {
+    const io = memoryIo()
+    warnIfInMemory(new Context(io, new Texts('en'), {}), path)
+    return io.err()
+  }
+  t.match(warning('/dev/shm/new/data'), /is in memory/)
+  t.match(warning(join(folder, 'link/data')), /is in memory/)
+  t.equal(warning('/tranca-new/data'), '')
+  t.doesNotThrow(() => check('/dev/shm/new/data'))
   t.throws(() => check('/tranca-new/data', { TRANCA_CONTAINER: folder }), /is on no volume/)
 })
 

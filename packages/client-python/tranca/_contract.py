@@ -2026,7 +2026,17 @@ OPERATIONS = {
                     ("descriptors", Keyed("open", "max")),
                     (
                         "disks",
-                        ListOf(Keyed("use", "path", "freeBytes", "totalBytes", "freeFiles", "totalFiles")),
+                        ListOf(
+                            Keyed(
+                                "use",
+                                "path",
+                                "freeBytes",
+                                "totalBytes",
+                                "freeFiles",
+                                "totalFiles",
+                                "inMemory",
+                            ),
+                        ),
                     ),
                     "foreignFiles",
                     (

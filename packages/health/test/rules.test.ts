@@ -235,6 +235,11 @@ t.test('each trouble has its line', async (t) => {
       ['warn diskLow', 'bad diskFull', 'bad filesFull'],
     ],
     [
+      checkDisks,
+      { examination: { 2: { disks: [{ ...free(5e10).disks[0]!, inMemory: true }] } } },
+      ['warn diskInMemory'],
+    ],
+    [
       checkSyncTimes,
       { status: { 1: { syncMs: 30 }, 2: { syncMs: 300 } } },
       ['warn diskSlow', 'bad diskSlow'],

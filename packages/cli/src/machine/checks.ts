@@ -59,7 +59,10 @@ export async function checkMachine(
   if (config.backup !== undefined) mustHaveRoom(context, config.backup.directory, 0)
   await mustHaveService(context, machine)
   // Another folder is a trial.
-  if (folder === INSTALLED.config) mustLast(context, config.data)
+  if (folder === INSTALLED.config) {
+    mustLast(context, config.data)
+    warnIfInMemory(context, config.data)
+  }
   await mustListen(context, machine, invites)
   await mustTakeAddress(context, config, isFirst)
   await mustReadDongles(context)
@@ -72,14 +75,20 @@ function existingPartOf(folder: string): string {
   return path
 }
 
-/** All members get the same folder, so one power cut would take the data of all. */
+function isMounted(folder: string, test: (path: string, mounts: string) => boolean): boolean | undefined {
+  if (!existsSync(MOUNTS)) return undefined
+  return test(realpathSync(existingPartOf(folder)), readFileSync(MOUNTS, 'utf8'))
+}
+
+/** A container loses everything outside its volumes when it is replaced. */
 export function mustLast({ io, texts }: Context, folder: string): void {
-  if (!existsSync(MOUNTS)) return
-  const path = realpathSync(existingPartOf(folder))
-  const mounts = readFileSync(MOUNTS, 'utf8')
-  if (containerFiles(io.env) !== undefined && !isOnVolume(path, mounts))
+  if (containerFiles(io.env) !== undefined && isMounted(folder, isOnVolume) === false)
     throw usage(texts.get('container.dataOutside', { folder, volume: INSTALLED.data }))
-  if (isInMemory(path, mounts)) throw usage(texts.get('say.dataInMemory', { folder }))
+}
+
+/** All members get the same folder, so one power cut would take the data of all. */
+export function warnIfInMemory({ out }: Context, folder: string): void {
+  if (isMounted(folder, isInMemory) === true) out.warn('say.dataInMemory', { folder })
 }
 
 function mustHaveRoom({ texts }: Context, folder: string, bytes: number): void {

@@ -110,7 +110,7 @@ export const setupEn = {
   'say.hiddenFromUnit':
     '{folder}: the service sees no home folder and no temporary one; expected another --data, such as /srv/tranca. Nothing was changed',
   'say.dataInMemory':
-    '{folder} is in memory, so a restart would lose the data; expected --data on a disk. Nothing was changed',
+    'Warning: {folder} is in memory, so a restart of this machine loses its data. For production, choose --data on a disk.',
   'say.addressReserved':
     '--address: {address} is the first or last address of the network {network}, which no machine can use; expected a free one between them',
   'say.waitsForVote': 'The member does not vote yet. This command waits for up to two minutes.',
@@ -342,7 +342,7 @@ export const setupPtBr: Readonly<Record<keyof typeof setupEn, string>> = {
   'say.hiddenFromUnit':
     '{folder}: o serviço não vê pastas pessoais nem temporárias; esperava-se outro --data, como /srv/tranca. Nada foi alterado',
   'say.dataInMemory':
-    '{folder} fica na memória, então um reinício perderia os dados; esperava-se --data em um disco. Nada foi alterado',
+    'Atenção: {folder} fica na memória, então os dados se perdem quando esta máquina reinicia. Em produção, escolha --data em um disco.',
   'say.addressReserved':
     '--address: {address} é o primeiro ou o último endereço da rede {network}, que nenhuma máquina pode usar; esperava-se um endereço livre entre eles',
   'say.waitsForVote': 'O membro ainda não vota. Este comando espera até dois minutos.',

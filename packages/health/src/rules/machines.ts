@@ -55,6 +55,7 @@ export function checkDisks(facts: Facts): Finding[] {
     if (freeBytes < DISK_BAD_BYTES) findings.push(bad('diskFull', values))
     else if (freeBytes < DISK_WARN_BYTES) findings.push(warn('diskLow', values))
     if (totalFiles > 0 && freeFiles < 0.02 * totalFiles) findings.push(bad('filesFull', { name, path }))
+    if (disk.inMemory === true) findings.push(warn('diskInMemory', { name, path }))
     return findings
   })
   const unmeasured = examined(facts).filter(({ disks }) => !disks.some(({ use }) => use === 'data'))

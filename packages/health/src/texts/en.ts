@@ -68,6 +68,8 @@ export const en = {
     'The authority of the cluster ends at {endMs:moment}. No certificate is valid after that. Begin a new one: tranca cert authority begin',
   foreignFiles: '{name} runs as {user}, and {file} belongs to another user. Run: chown -R {user} {directory}',
   disks: 'The disks have room: at least {free} GB.',
+  diskInMemory:
+    '{name} keeps {path} in memory, so a restart of its machine loses these files. Move the folder to a disk.',
   diskLow: '{name} has only {free} GB free at {path}. Make room, or use a larger disk.',
   diskFull: '{name} has only {free} GB free at {path}. Make room now: a node with a full disk stops serving.',
   filesFull: '{name} can create almost no more files at {path} (inodes). Remove files that nobody needs.',

@@ -74,6 +74,8 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
     'A autoridade do cluster vence em {endMs:moment}. Depois disso, nenhum certificado vale. Comece uma nova: tranca cert authority begin',
   foreignFiles: '{name} roda como {user}, e {file} é de outro usuário. Execute: chown -R {user} {directory}',
   disks: 'Os discos têm espaço: pelo menos {free} GB.',
+  diskInMemory:
+    '{name} mantém {path} na memória, então esses arquivos se perdem quando a máquina reinicia. Mova a pasta para um disco.',
   diskLow: '{name} tem só {free} GB livres em {path}. Libere espaço ou use um disco maior.',
   diskFull:
     '{name} tem só {free} GB livres em {path}. Libere espaço agora: um nó com o disco cheio para de atender.',

@@ -5,6 +5,8 @@ import { descriptorsMax } from './descriptors.ts'
 /** Entries of the data directory that are looked at. It has a few dozen. */
 const FILES_LOOKED_AT_MAX = 1_000
 const FOREIGN_SHOWN_MAX = 10
+/** The types of tmpfs and ramfs in Linux's statfs(2). */
+const IN_MEMORY: ReadonlySet<number> = new Set([0x01021994, 0x858458f6])
 
 export interface DiskFacts {
   readonly path: string
@@ -12,14 +14,16 @@ export interface DiskFacts {
   readonly totalBytes: number
   readonly freeFiles: number
   readonly totalFiles: number
+  readonly inMemory?: boolean
 }
 
 /** Undefined where there is no such folder (yet). */
 export async function diskFacts(path: string): Promise<DiskFacts | undefined> {
   const found = await statfs(path).catch(() => undefined)
   if (found === undefined) return undefined
-  const { bsize, bavail, blocks, ffree, files } = found
-  return { path, freeBytes: bavail * bsize, totalBytes: blocks * bsize, freeFiles: ffree, totalFiles: files }
+  const { bsize, bavail, blocks, ffree, files, type } = found
+  const room = { freeBytes: bavail * bsize, totalBytes: blocks * bsize, freeFiles: ffree, totalFiles: files }
+  return { path, ...room, ...(IN_MEMORY.has(type) && { inMemory: true }) }
 }
 
 /** Files below a folder that belong to another user than that of this process: a restore or a copy by root leaves some. */

@@ -17,6 +17,7 @@ const disk = map({
   totalBytes: count,
   freeFiles: told(count, 'Files that can still be created (inodes).'),
   totalFiles: told(count, '0: the file system has no such limit.'),
+  inMemory: told(optional(boolean), 'The file system loses its content when the machine restarts.'),
 })
 
 const probe = map({
