@@ -63,6 +63,7 @@ export const lanes = {
       tpm: { about: 'a software TPM', debian: true },
       systemd: { about: 'systemd-analyze', debian: true },
       xmllint: { about: 'xmllint', debian: true },
+      apt: { about: "Debian's apt-get" },
       pwsh: { about: 'PowerShell', conda: ['pwsh'] },
     },
   },
