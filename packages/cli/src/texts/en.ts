@@ -64,7 +64,7 @@ export const en = {
   'option.version': 'show the version',
   'option.lang': 'language of the messages: en or pt-BR (default: from the environment)',
   'option.addresses':
-    'nodes, as host:port,... (default: a running dev cluster, else 127.0.0.1:5555,5556,5557)',
+    'nodes, as host:port,... (default: a running dev cluster, else the connection.json of this member, else 127.0.0.1:5555,5556,5557)',
   'option.namespace': 'namespace (environment) of the names',
   'option.output': 'output format',
   'option.timeout': 'how long to wait for an answer',

@@ -65,7 +65,7 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'option.version': 'mostra a versão',
   'option.lang': 'idioma das mensagens: en ou pt-BR (padrão: o do ambiente)',
   'option.addresses':
-    'nós, como host:porta,... (padrão: um cluster dev em execução, ou 127.0.0.1:5555,5556,5557)',
+    'nós, como host:porta,... (padrão: um cluster dev em execução; senão, o connection.json deste membro; senão, 127.0.0.1:5555,5556,5557)',
   'option.namespace': 'ambiente ao qual os nomes pertencem',
   'option.output': 'formato da saída',
   'option.timeout': 'quanto esperar por uma resposta',
