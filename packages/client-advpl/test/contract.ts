@@ -8,8 +8,17 @@ const path = fileURLToPath(new URL('../../src/tranca.tlpp', import.meta.url))
 const title =
   '//--- Made from packages/client/src/database/dialects.ts, which explains each statement: do not edit\n'
 
-/** DBAccess begins and ends a transaction, and gives no rows of an INSERT. */
-const unused = ['begin', 'readAutocommit', 'autocommitOff', 'autocommitOn', 'mark', 'verify', 'useAndPlace']
+/** DBAccess begins and ends a transaction, and gives neither rows nor a count of an INSERT. */
+const unused = [
+  'begin',
+  'readAutocommit',
+  'autocommitOff',
+  'autocommitOn',
+  'mark',
+  'verify',
+  'useAndPlace',
+  'keepsRow',
+]
 
 /** The source with the dialects of today. The generic one is left out: under DBAccess it would read dirty. */
 export function withDialects(source: string): string {

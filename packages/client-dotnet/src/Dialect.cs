@@ -13,6 +13,7 @@ namespace Tranca
         internal string InsertId;
         internal string[] InsertPlace;
         internal string IsUnsafe;
+        internal string KeepsRow;
         internal string ListCounters;
         internal string Mark;
         internal string Name;
@@ -43,6 +44,7 @@ namespace Tranca
                 InsertId = "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES ('#database', '#', :database, 0, 0)",
                 InsertPlace = new string[] { "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) SELECT '#server', (SELECT CAST(system_identifier AS text) FROM pg_control_system()), 0, 0, 0", "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) SELECT '#catalog', CAST(current_database() AS text), 0, 0, 0", "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) SELECT '#schema', COALESCE((SELECT LEFT(CAST(CAST(relnamespace AS regnamespace) AS text), 64) FROM pg_class WHERE oid = to_regclass('tranca_numbers')), '#'), 0, 0, 0" },
                 IsUnsafe = "SELECT COUNT(*) AS found FROM pg_class WHERE oid = to_regclass('tranca_numbers') AND relpersistence <> 'p'",
+                KeepsRow = "SELECT CASE current_setting('transaction_isolation') WHEN 'serializable' THEN -1 ELSE (SELECT COUNT(*) AS found FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation AND aborted = 0) END AS found",
                 ListCounters = "SELECT counter, MAX(serial_no) AS largest FROM tranca_numbers WHERE aborted = 0 AND reservation > 0 AND reserved_ms < :reservedMs GROUP BY counter",
                 Mark = "",
                 Name = "postgresql",
@@ -71,6 +73,7 @@ namespace Tranca
                 InsertId = "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES ('#database', '#', :database, 0, 0)",
                 InsertPlace = new string[] { "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) SELECT '#server', '-', 0, 0, 0", "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) SELECT '#catalog', CAST(current_database() AS text), 0, 0, 0", "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) SELECT '#schema', COALESCE((SELECT LEFT(CAST(CAST(relnamespace AS regnamespace) AS text), 64) FROM pg_class WHERE oid = to_regclass('tranca_numbers')), '#'), 0, 0, 0" },
                 IsUnsafe = "SELECT COUNT(*) AS found FROM pg_class WHERE oid = to_regclass('tranca_numbers') AND relpersistence <> 'p'",
+                KeepsRow = "SELECT CASE current_setting('transaction_isolation') WHEN 'serializable' THEN -1 ELSE (SELECT COUNT(*) AS found FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation AND aborted = 0) END AS found",
                 ListCounters = "SELECT counter, MAX(serial_no) AS largest FROM tranca_numbers WHERE aborted = 0 AND reservation > 0 AND reserved_ms < :reservedMs GROUP BY counter",
                 Mark = "",
                 Name = "postgresql-restricted",
@@ -99,6 +102,7 @@ namespace Tranca
                 InsertId = "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES ('#database', '#', :database, 0, 0)",
                 InsertPlace = new string[] { "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) SELECT '#server', RIGHT(CONCAT(@@hostname, '/', @@port), 64), 0, 0, 0", "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) SELECT '#catalog', COALESCE(DATABASE(), '#'), 0, 0, 0", "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) SELECT '#schema', '-', 0, 0, 0" },
                 IsUnsafe = "SELECT COUNT(*) AS found FROM information_schema.tables WHERE table_schema = DATABASE() AND table_name = 'tranca_numbers' AND engine <> 'InnoDB'",
+                KeepsRow = "SELECT COUNT(*) AS found FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation AND aborted = 0",
                 ListCounters = "SELECT counter, MAX(serial_no) AS largest FROM tranca_numbers WHERE aborted = 0 AND reservation > 0 AND reserved_ms < :reservedMs GROUP BY counter",
                 Mark = "SAVEPOINT tranca_mark",
                 Name = "mariadb",
@@ -127,6 +131,7 @@ namespace Tranca
                 InsertId = "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES ('#database', '#', :database, 0, 0)",
                 InsertPlace = new string[] { "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) SELECT '#server', @@server_uuid, 0, 0, 0", "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) SELECT '#catalog', COALESCE(DATABASE(), '#'), 0, 0, 0", "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) SELECT '#schema', '-', 0, 0, 0" },
                 IsUnsafe = "SELECT COUNT(*) AS found FROM information_schema.tables WHERE table_schema = DATABASE() AND table_name = 'tranca_numbers' AND engine <> 'InnoDB'",
+                KeepsRow = "SELECT COUNT(*) AS found FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation AND aborted = 0",
                 ListCounters = "SELECT counter, MAX(serial_no) AS largest FROM tranca_numbers WHERE aborted = 0 AND reservation > 0 AND reserved_ms < :reservedMs GROUP BY counter",
                 Mark = "SAVEPOINT tranca_mark",
                 Name = "mysql",
@@ -155,6 +160,7 @@ namespace Tranca
                 InsertId = "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES ('#database', '#', :database, 0, 0)",
                 InsertPlace = new string[] { "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) SELECT '#server', @@server_uuid, 0, 0, 0", "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) SELECT '#catalog', COALESCE(DATABASE(), '#'), 0, 0, 0", "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) SELECT '#schema', '-', 0, 0, 0" },
                 IsUnsafe = "SELECT COUNT(*) AS found FROM information_schema.tables WHERE table_schema = DATABASE() AND table_name = 'tranca_numbers' AND engine <> 'InnoDB'",
+                KeepsRow = "SELECT COUNT(*) AS found FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation AND aborted = 0",
                 ListCounters = "SELECT counter, MAX(serial_no) AS largest FROM tranca_numbers WHERE aborted = 0 AND reservation > 0 AND reserved_ms < :reservedMs GROUP BY counter",
                 Mark = "SAVEPOINT tranca_mark",
                 Name = "mysql-5",
@@ -183,6 +189,7 @@ namespace Tranca
                 InsertId = "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES ('#database', '#', :database, 0, 0)",
                 InsertPlace = new string[] { "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) SELECT '#server', '-', 0, 0, 0", "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) SELECT '#catalog', (SELECT SUBSTR('/' || file, -64) FROM pragma_database_list WHERE name = 'main'), 0, 0, 0", "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) SELECT '#schema', '-', 0, 0, 0" },
                 IsUnsafe = "",
+                KeepsRow = "SELECT COUNT(*) AS found FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation AND aborted = 0",
                 ListCounters = "SELECT counter, MAX(serial_no) AS largest FROM tranca_numbers WHERE aborted = 0 AND reservation > 0 AND reserved_ms < :reservedMs GROUP BY counter",
                 Mark = "SAVEPOINT tranca_mark",
                 Name = "sqlite",
@@ -211,6 +218,7 @@ namespace Tranca
                 InsertId = "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES ('#database', '#', CAST(:database AS NUMERIC(19)), 0, 0)",
                 InsertPlace = new string[] { "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) SELECT '#server', CAST(SERVERPROPERTY('ServerName') AS VARCHAR(64)), 0, 0, 0", "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) SELECT '#catalog', CAST(DB_NAME() AS VARCHAR(64)), 0, 0, 0", "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) SELECT '#schema', COALESCE(CAST(OBJECT_SCHEMA_NAME(OBJECT_ID('tranca_numbers')) AS VARCHAR(64)), '#'), 0, 0, 0" },
                 IsUnsafe = "",
+                KeepsRow = "SELECT COUNT(*) AS found FROM tranca_numbers WHERE counter = CAST(:counter AS VARCHAR(100)) AND serial_no = CAST(:value AS VARCHAR(64)) AND reservation = CAST(:reservation AS NUMERIC(19)) AND aborted = 0",
                 ListCounters = "SELECT counter, MAX(serial_no) AS largest FROM tranca_numbers WITH (NOLOCK) WHERE aborted = 0 AND reservation > 0 AND reserved_ms < CAST(:reservedMs AS NUMERIC(19)) GROUP BY counter",
                 Mark = "",
                 Name = "sqlserver",
@@ -239,6 +247,7 @@ namespace Tranca
                 InsertId = "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES ('#database', '#', :database, 0, 0)",
                 InsertPlace = new string[] { "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) SELECT '#server', SYS_CONTEXT('USERENV', 'DB_UNIQUE_NAME'), 0, 0, 0 FROM dual", "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) SELECT '#catalog', SUBSTR(SYS_CONTEXT('USERENV', 'CON_NAME'), 1, 64), 0, 0, 0 FROM dual", "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) SELECT '#schema', SUBSTR(SYS_CONTEXT('USERENV', 'CURRENT_SCHEMA'), 1, 64), 0, 0, 0 FROM dual" },
                 IsUnsafe = "",
+                KeepsRow = "SELECT COUNT(*) AS found FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation AND aborted = 0",
                 ListCounters = "SELECT counter, MAX(serial_no) AS largest FROM tranca_numbers WHERE aborted = 0 AND reservation > 0 AND reserved_ms < :reservedMs GROUP BY counter",
                 Mark = "",
                 Name = "oracle",
@@ -267,6 +276,7 @@ namespace Tranca
                 InsertId = "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES ('#database', '#', :database, 0, 0)",
                 InsertPlace = new string[] { "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) SELECT '#server', '-', 0, 0, 0 FROM tranca_numbers WHERE counter = '#database'", "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) SELECT '#catalog', '-', 0, 0, 0 FROM tranca_numbers WHERE counter = '#database'", "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) SELECT '#schema', '-', 0, 0, 0 FROM tranca_numbers WHERE counter = '#database'" },
                 IsUnsafe = "",
+                KeepsRow = "SELECT COUNT(*) AS found FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation AND aborted = 0",
                 ListCounters = "SELECT counter, MAX(serial_no) AS largest FROM tranca_numbers WHERE aborted = 0 AND reservation > 0 AND reserved_ms < :reservedMs GROUP BY counter",
                 Mark = "",
                 Name = "generic",

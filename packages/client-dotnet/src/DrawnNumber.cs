@@ -44,6 +44,9 @@ namespace Tranca
         /// <summary>A document may have the number without its row, so the table cannot decide.</summary>
         internal bool IsUndecidable { get; private set; }
 
+        /// <summary>Whether a COMMIT would store the row, as found just before it. Null: the engine could not be asked.</summary>
+        internal bool? IsKept { get; private set; } = false;
+
         internal DrawnNumber(Settler settler, NumberTable table, BoundReservation reservation, JObject result)
         {
             this.settler = settler;
@@ -63,10 +66,14 @@ namespace Tranca
         {
             try
             {
-                var isSame = table.Dialect.Verify != "" || TransactionId == "unknown"
-                    ? await table.HasRowAsync(sql, Reservation.Row).ConfigureAwait(false)
-                    : (await Place.ReadAsync(sql, table.Dialect).ConfigureAwait(false)).Transaction == TransactionId;
-                if (isSame) return;
+                IsKept = false;
+                var hasId = table.Dialect.Verify == "" && TransactionId != "unknown";
+                if (!hasId || (await Place.ReadAsync(sql, table.Dialect).ConfigureAwait(false)).Transaction == TransactionId)
+                {
+                    await LookAtRowAsync().ConfigureAwait(false);
+                    // Where the engine has no id of a transaction, the row must still be there.
+                    if (hasId || IsKept == true) return;
+                }
             }
             catch (Exception error) when (Sql.IsFailure(error))
             {
@@ -86,7 +93,24 @@ namespace Tranca
             return settlement;
         }
 
-        /// <summary>As <see cref="SettleAsync"/>, without the wait.</summary>
+        /// <summary>
+        /// As <see cref="SettleAsync()"/>. True says that <see cref="VerifyAsync"/> and the COMMIT have succeeded. Then the number
+        /// never returns, even if the database fails over and loses the transaction.
+        /// </summary>
+        public async Task<Settlement> SettleAsync(bool committed)
+        {
+            if (!committed || IsKept == false || settlement != Settlement.Pending) return await SettleAsync().ConfigureAwait(false);
+            await settler.ConfirmAsync(this).ConfigureAwait(false);
+            return settlement;
+        }
+
+        /// <summary>As <see cref="SettleAsync(bool)"/>, without the wait.</summary>
+        public void SettleLater(bool committed)
+        {
+            _ = SettleAsync(committed);
+        }
+
+        /// <summary>As <see cref="SettleAsync()"/>, without the wait.</summary>
         public void SettleLater()
         {
             if (settlement == Settlement.Pending && !IsUndecidable) settler.SettleLater(this);
@@ -96,6 +120,11 @@ namespace Tranca
         {
             sql = transaction;
             TransactionId = id;
+        }
+
+        internal async Task LookAtRowAsync()
+        {
+            IsKept = await table.KeepsRowAsync(sql, Reservation.Row).ConfigureAwait(false);
         }
 
         internal void Decided(Outcome outcome)

@@ -138,6 +138,13 @@ namespace Tranca
             return await sql.CountAsync(Dialect.HasRow, row).ConfigureAwait(false) > 0;
         }
 
+        /// <summary>Just before the holder's COMMIT: whether no savepoint has taken the row back. Null: it must not be asked now.</summary>
+        internal async Task<bool?> KeepsRowAsync(Sql sql, Row row)
+        {
+            var count = await sql.CountAsync(Dialect.KeepsRow, row).ConfigureAwait(false);
+            return count < 0 ? (bool?)null : count > 0;
+        }
+
         /// <summary>
         /// As <see cref="DecideAsync"/>, for the holder whose transaction has ended. No row can come late: no tombstone stays.
         /// </summary>

@@ -78,8 +78,8 @@ namespace Tranca
 
         /// <summary>
         /// Draws a number in a transaction that the application, or its framework, begins and ends. Call
-        /// <see cref="DrawnNumber.VerifyAsync"/> before the COMMIT, and <see cref="DrawnNumber.SettleLater"/> after the end. If
-        /// this call throws, roll the transaction back. A rollback to a savepoint voids the numbers that were drawn after it.
+        /// <see cref="DrawnNumber.VerifyAsync"/> before the COMMIT, and <see cref="DrawnNumber.SettleLater(bool)"/> after the end.
+        /// If this call throws, roll the transaction back. A rollback to a savepoint voids the numbers that were drawn after it.
         /// </summary>
         /// <exception cref="ArgumentException">The transaction is null, or has ended.</exception>
         public Task<DrawnNumber> DrawAsync(
@@ -134,6 +134,7 @@ namespace Tranca
             var draws = outer.Value = running[connection] = new Draws(table, settler, marked.Transaction);
             Draw draw = (owner, sequence, width, company, branch) =>
                 draws.NextAsync(owner, Sequence.Of(sequence, width, company, branch), CancellationToken.None);
+            var isCommitted = false;
             try
             {
                 T result;
@@ -143,6 +144,7 @@ namespace Tranca
                     result = await work(marked.Transaction, draw).ConfigureAwait(false);
                     await draws.CloseAsync().ConfigureAwait(false);
                     await VerifyAsync(marked, draws.Drawn.ToList()).ConfigureAwait(false);
+                    foreach (var number in draws.Drawn) await number.LookAtRowAsync().ConfigureAwait(false);
                 }
                 catch
                 {
@@ -151,13 +153,15 @@ namespace Tranca
                     throw;
                 }
                 marked.Commit();
+                isCommitted = true;
                 return result;
             }
             finally
             {
                 running.Remove(connection);
                 await marked.CloseAsync().ConfigureAwait(false);
-                await settler.SettleEndedAsync(draws.Reserved, marked.HasEnded ? connection : null, giveBack).ConfigureAwait(false);
+                var ended = marked.HasEnded ? connection : null;
+                await settler.SettleEndedAsync(draws.Reserved, ended, isCommitted, giveBack).ConfigureAwait(false);
             }
         }
 

@@ -88,21 +88,44 @@ namespace Tranca
             }
         }
 
+        /// <summary>For a number whose COMMIT has succeeded. It needs no connection.</summary>
+        internal Task ConfirmAsync(DrawnNumber number)
+        {
+            var job = new Job(number);
+            job.Decide(Outcome.Used);
+            return Task.WhenAny(ReportAsync(job), Task.Delay(WaitMs));
+        }
+
         /// <summary>
         /// Settles on the connection whose transaction has just <paramref name="ended"/> without an error; null: there is none.
         /// What stays open is handed over.
         /// </summary>
-        internal async Task SettleEndedAsync(List<DrawnNumber> numbers, DbConnection ended, Action giveBack)
+        internal async Task SettleEndedAsync(List<DrawnNumber> numbers, DbConnection ended, bool isCommitted, Action giveBack)
         {
             var jobs = numbers.Where(number => !number.IsUndecidable).Select(number => new Job(number)).ToList();
             if (ended != null && jobs.Count > 0)
             {
+                var stored = jobs.Where(job => isCommitted && job.Drawn.IsKept != false).ToList();
                 await TryAsync(async () =>
                 {
-                    // Inside a TransactionScope, a COMMIT is not the end.
-                    var sql = await table.GuardAsync(ended).ConfigureAwait(false);
-                    foreach (var job in jobs) job.Decide(await table.DecideEndedAsync(sql, job.Number.Row).ConfigureAwait(false));
+                    Sql sql;
+                    try
+                    {
+                        sql = await table.GuardAsync(ended).ConfigureAwait(false);
+                    }
+                    catch (TrancaException error) when (error.Code == "sharedConnection")
+                    {
+                        // Inside a TransactionScope, a COMMIT is not the end.
+                        stored.Clear();
+                        throw;
+                    }
+                    foreach (var job in jobs.Where(one => !isCommitted || one.Drawn.IsKept != true))
+                    {
+                        job.Decide(await table.DecideEndedAsync(sql, job.Number.Row).ConfigureAwait(false));
+                    }
                 }).ConfigureAwait(false);
+                // Another connection may lead to a standby without these rows.
+                foreach (var job in stored.Where(one => one.Outcome == null)) job.Decide(Outcome.Used);
             }
             await TryAsync(() =>
             {

@@ -35,6 +35,8 @@ from django.db import connections, transaction
 from sqlalchemy.orm import Session
 from tranca import _settler, _table
 from tranca._dbapi import _bound, is_autocommit, query
+from tranca._dialects import DIALECTS
+from tranca._identity import must_be_idle
 from tranca.check import check_database
 
 ADDRESSES = os.environ["TRANCA_ADDRESSES"]
@@ -541,6 +543,18 @@ class SQLite(Cases):
             cursor = type("Cursor", (), {"__module__": "driver.cursors"})()
             with mock.patch.dict(sys.modules, driver=mock.Mock(paramstyle=style)):
                 self.assertEqual(_bound(cursor, ":a :b :a", {"a": "x", "b": 1, "unused": 2}), expected)
+
+    def test_a_count_of_zero_does_not_skip_a_number_whose_row_was_written(self) -> None:
+        execute = _table.execute
+        with mock.patch.object(_table, "execute", lambda *arguments: (execute(*arguments), 0)[1]):
+            self.assertEqual([self.post(), self.post()], ["000001", "000002"])
+
+    def test_sql_server_without_autocommit_is_always_in_a_transaction(self) -> None:
+        (dialect,) = (dialect for dialect in DIALECTS if dialect.name == "sqlserver")
+        with mock.patch("tranca._identity.query", return_value=[("server", "erp", "dbo", "4711")]):
+            self.assertTrue(must_be_idle(mock.Mock(spec=["autocommit"], autocommit=False), dialect).is_inside)
+            with self.fails("sharedConnection"):
+                must_be_idle(mock.Mock(spec=["autocommit"], autocommit=True), dialect)
 
     def test_the_autocommit_of_pymssql_is_known(self) -> None:
         self.assertTrue(is_autocommit(mock.Mock(spec=["autocommit", "autocommit_state"], autocommit_state=True)))

@@ -32,7 +32,7 @@ Connect = Callable[[], Connection]
 def query(connection: Connection, sql: str, values: Values | None = None) -> list[tuple[Any, ...]]:
     """The rows. A statement without a result gives an empty list. Each `:name` is bound to one of the values."""
     with closing(connection.cursor()) as cursor:
-        cursor.execute(*_bound(cursor, sql, values))
+        _run(cursor, sql, values)
         rows = [] if cursor.description is None else cursor.fetchall()
         # The application may have asked its driver for rows that are dictionaries.
         return [tuple(row.values() if isinstance(row, dict) else row) for row in rows]
@@ -41,7 +41,7 @@ def query(connection: Connection, sql: str, values: Values | None = None) -> lis
 def execute(connection: Connection, sql: str, values: Values) -> int | None:
     """How many rows have changed. None: the driver does not say."""
     with closing(connection.cursor()) as cursor:
-        cursor.execute(*_bound(cursor, sql, values))
+        _run(cursor, sql, values)
         count = getattr(cursor, "rowcount", None)
         return count if isinstance(count, int) and count >= 0 else None
 
@@ -89,11 +89,16 @@ def has_begun(connection: Connection) -> bool:
     return bool(status or getattr(connection, "in_transaction", False) or (isinstance(flags, int) and flags & 1))
 
 
-def is_always_in_transaction(connection: Connection) -> bool:
+def is_always_in_transaction(connection: Connection, engine: str) -> bool:
     """These drivers begin the next transaction at once, so an open one says nothing about the application."""
     if _is_sqlite(connection):
         return getattr(connection, "autocommit", None) is False
-    return getattr(connection, "autocommit_state", None) is False
+    return engine == "sqlserver" and not is_autocommit(connection)
+
+
+def has_transaction_blocks(connection: Connection) -> bool:
+    """In psycopg 3, `connection.transaction()` sets a savepoint only if a transaction has begun. Otherwise it commits."""
+    return hasattr(driver_of(connection), "pgconn")
 
 
 @contextmanager
@@ -144,6 +149,15 @@ def time_limit(connection: Connection) -> Iterator[None]:
 
 def _is_sqlite(connection: object) -> bool:
     return hasattr(connection, "total_changes") and hasattr(connection, "in_transaction")
+
+
+def _run(cursor: Any, sql: str, values: Values | None) -> None:
+    cursor.execute(*_bound(cursor, sql, values))
+    driver: Any = getattr(cursor, "connection", None)
+    if getattr(getattr(driver, "pgconn", None), "pipeline_status", 0):
+        # In a pipeline of psycopg 3, the results arrive at the end of a nested one.
+        with driver.pipeline():
+            pass
 
 
 def _bound(cursor: object, sql: str, values: Values | None) -> tuple[Any, ...]:

@@ -19,6 +19,7 @@ class Dialect(NamedTuple):
     verify: str
     use_and_place: str
     has_row: str
+    keeps_row: str
     read_row: str
     read_used: str
     tombstone: str
@@ -49,6 +50,7 @@ DIALECTS = [
         verify="",
         use_and_place="INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES (:counter, :value, :reservation, 0, :reservedMs) ON CONFLICT DO NOTHING RETURNING (SELECT CAST(system_identifier AS text) FROM pg_control_system()) AS place_server, CAST(current_database() AS text) AS place_catalog, COALESCE((SELECT LEFT(CAST(CAST(relnamespace AS regnamespace) AS text), 64) FROM pg_class WHERE oid = to_regclass('tranca_numbers')), '#') AS place_schema, COALESCE(CAST(txid_current_if_assigned() AS text), 'none') AS place_transaction",
         has_row="SELECT COUNT(*) AS found FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation AND aborted = 0",
+        keeps_row="SELECT CASE current_setting('transaction_isolation') WHEN 'serializable' THEN -1 ELSE (SELECT COUNT(*) AS found FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation AND aborted = 0) END AS found",
         read_row="SELECT aborted, (SELECT CAST(system_identifier AS text) FROM pg_control_system()) AS place_server, CAST(current_database() AS text) AS place_catalog, COALESCE((SELECT LEFT(CAST(CAST(relnamespace AS regnamespace) AS text), 64) FROM pg_class WHERE oid = to_regclass('tranca_numbers')), '#') AS place_schema FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation",
         read_used="SELECT reservation FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND aborted = 0",
         tombstone="INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) SELECT CAST(:counter AS VARCHAR(100)), CAST(:value AS VARCHAR(64)), CAST(:reservation AS NUMERIC(19)), CAST(:reservation AS NUMERIC(19)), CAST(:reservedMs AS NUMERIC(19)) FROM (SELECT set_config('lock_timeout', '10', true)) AS waiting ON CONFLICT DO NOTHING",
@@ -77,6 +79,7 @@ DIALECTS = [
         verify="",
         use_and_place="INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES (:counter, :value, :reservation, 0, :reservedMs) ON CONFLICT DO NOTHING RETURNING '-' AS place_server, CAST(current_database() AS text) AS place_catalog, COALESCE((SELECT LEFT(CAST(CAST(relnamespace AS regnamespace) AS text), 64) FROM pg_class WHERE oid = to_regclass('tranca_numbers')), '#') AS place_schema, COALESCE(CAST(txid_current_if_assigned() AS text), 'none') AS place_transaction",
         has_row="SELECT COUNT(*) AS found FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation AND aborted = 0",
+        keeps_row="SELECT CASE current_setting('transaction_isolation') WHEN 'serializable' THEN -1 ELSE (SELECT COUNT(*) AS found FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation AND aborted = 0) END AS found",
         read_row="SELECT aborted, '-' AS place_server, CAST(current_database() AS text) AS place_catalog, COALESCE((SELECT LEFT(CAST(CAST(relnamespace AS regnamespace) AS text), 64) FROM pg_class WHERE oid = to_regclass('tranca_numbers')), '#') AS place_schema FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation",
         read_used="SELECT reservation FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND aborted = 0",
         tombstone="INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) SELECT CAST(:counter AS VARCHAR(100)), CAST(:value AS VARCHAR(64)), CAST(:reservation AS NUMERIC(19)), CAST(:reservation AS NUMERIC(19)), CAST(:reservedMs AS NUMERIC(19)) FROM (SELECT set_config('lock_timeout', '10', true)) AS waiting ON CONFLICT DO NOTHING",
@@ -105,6 +108,7 @@ DIALECTS = [
         verify="RELEASE SAVEPOINT tranca_mark",
         use_and_place="INSERT IGNORE INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES (:counter, :value, :reservation, 0, :reservedMs) /*M!100500 RETURNING RIGHT(CONCAT(@@hostname, '/', @@port), 64) AS place_server, COALESCE(DATABASE(), '#') AS place_catalog, '-' AS place_schema, CASE WHEN @@in_transaction = 1 THEN 'open' ELSE 'none' END AS place_transaction */",
         has_row="SELECT COUNT(*) AS found FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation AND aborted = 0",
+        keeps_row="SELECT COUNT(*) AS found FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation AND aborted = 0",
         read_row="SELECT aborted, RIGHT(CONCAT(@@hostname, '/', @@port), 64) AS place_server, COALESCE(DATABASE(), '#') AS place_catalog, '-' AS place_schema FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation LOCK IN SHARE MODE NOWAIT",
         read_used="SELECT reservation FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND aborted = 0 LOCK IN SHARE MODE NOWAIT",
         tombstone="SET STATEMENT innodb_lock_wait_timeout = 0 FOR INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES (:counter, :value, :reservation, :reservation, :reservedMs)",
@@ -133,6 +137,7 @@ DIALECTS = [
         verify="RELEASE SAVEPOINT tranca_mark",
         use_and_place="",
         has_row="SELECT COUNT(*) AS found FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation AND aborted = 0",
+        keeps_row="SELECT COUNT(*) AS found FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation AND aborted = 0",
         read_row="SELECT aborted, @@server_uuid AS place_server, COALESCE(DATABASE(), '#') AS place_catalog, '-' AS place_schema FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation FOR SHARE NOWAIT",
         read_used="SELECT reservation FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND aborted = 0 FOR SHARE NOWAIT",
         tombstone="INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES (:counter, :value, :reservation, :reservation, :reservedMs)",
@@ -161,6 +166,7 @@ DIALECTS = [
         verify="RELEASE SAVEPOINT tranca_mark",
         use_and_place="",
         has_row="SELECT COUNT(*) AS found FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation AND aborted = 0",
+        keeps_row="SELECT COUNT(*) AS found FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation AND aborted = 0",
         read_row="SELECT aborted, @@server_uuid AS place_server, COALESCE(DATABASE(), '#') AS place_catalog, '-' AS place_schema FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation LOCK IN SHARE MODE",
         read_used="SELECT reservation FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND aborted = 0 LOCK IN SHARE MODE",
         tombstone="INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES (:counter, :value, :reservation, :reservation, :reservedMs)",
@@ -189,6 +195,7 @@ DIALECTS = [
         verify="RELEASE SAVEPOINT tranca_mark",
         use_and_place="",
         has_row="SELECT COUNT(*) AS found FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation AND aborted = 0",
+        keeps_row="SELECT COUNT(*) AS found FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation AND aborted = 0",
         read_row="SELECT aborted, '-' AS place_server, (SELECT SUBSTR('/' || file, -64) FROM pragma_database_list WHERE name = 'main') AS place_catalog, '-' AS place_schema FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation",
         read_used="SELECT reservation FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND aborted = 0",
         tombstone="INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES (:counter, :value, :reservation, :reservation, :reservedMs)",
@@ -217,6 +224,7 @@ DIALECTS = [
         verify="",
         use_and_place="",
         has_row="SELECT COUNT(*) AS found FROM tranca_numbers WHERE counter = CAST(:counter AS VARCHAR(100)) AND serial_no = CAST(:value AS VARCHAR(64)) AND reservation = CAST(:reservation AS NUMERIC(19)) AND aborted = 0",
+        keeps_row="SELECT COUNT(*) AS found FROM tranca_numbers WHERE counter = CAST(:counter AS VARCHAR(100)) AND serial_no = CAST(:value AS VARCHAR(64)) AND reservation = CAST(:reservation AS NUMERIC(19)) AND aborted = 0",
         read_row="SELECT aborted, CAST(SERVERPROPERTY('ServerName') AS VARCHAR(64)) AS place_server, CAST(DB_NAME() AS VARCHAR(64)) AS place_catalog, COALESCE(CAST(OBJECT_SCHEMA_NAME(OBJECT_ID('tranca_numbers')) AS VARCHAR(64)), '#') AS place_schema FROM tranca_numbers WITH (READCOMMITTEDLOCK, NOWAIT) WHERE counter = CAST(:counter AS VARCHAR(100)) AND serial_no = CAST(:value AS VARCHAR(64)) AND reservation = CAST(:reservation AS NUMERIC(19))",
         read_used="SELECT reservation FROM tranca_numbers WITH (READCOMMITTEDLOCK, NOWAIT) WHERE counter = CAST(:counter AS VARCHAR(100)) AND serial_no = CAST(:value AS VARCHAR(64)) AND aborted = 0",
         tombstone="INSERT INTO tranca_numbers WITH (NOWAIT) (counter, serial_no, reservation, aborted, reserved_ms) VALUES (CAST(:counter AS VARCHAR(100)), CAST(:value AS VARCHAR(64)), CAST(:reservation AS NUMERIC(19)), CAST(:reservation AS NUMERIC(19)), CAST(:reservedMs AS NUMERIC(19)))",
@@ -245,6 +253,7 @@ DIALECTS = [
         verify="",
         use_and_place="",
         has_row="SELECT COUNT(*) AS found FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation AND aborted = 0",
+        keeps_row="SELECT COUNT(*) AS found FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation AND aborted = 0",
         read_row="SELECT aborted, SYS_CONTEXT('USERENV', 'DB_UNIQUE_NAME') AS place_server, SUBSTR(SYS_CONTEXT('USERENV', 'CON_NAME'), 1, 64) AS place_catalog, SUBSTR(SYS_CONTEXT('USERENV', 'CURRENT_SCHEMA'), 1, 64) AS place_schema FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation",
         read_used="SELECT reservation FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND aborted = 0",
         tombstone="INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES (:counter, :value, :reservation, :reservation, :reservedMs)",
@@ -273,6 +282,7 @@ DIALECTS = [
         verify="",
         use_and_place="",
         has_row="SELECT COUNT(*) AS found FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation AND aborted = 0",
+        keeps_row="SELECT COUNT(*) AS found FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation AND aborted = 0",
         read_row="SELECT aborted, '-' AS place_server, '-' AS place_catalog, '-' AS place_schema FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation",
         read_used="SELECT reservation FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND aborted = 0",
         tombstone="INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES (:counter, :value, :reservation, :reservation, :reservedMs)",

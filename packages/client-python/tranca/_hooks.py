@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from contextlib import suppress
 
+from ._dbapi import driver_of
 from ._settler import RETRY_S, DrawnNumber
 from .errors import TrancaError
 
@@ -33,6 +34,13 @@ class OpenNumbers:
             with suppress(Exception):  # The first error says more.
                 roll_back()
             raise errors[0]
+
+    def confirm(self) -> None:
+        """The COMMIT has succeeded, and its connection is still taken."""
+        for number in self.kept:
+            if number._drawn_in is not None:
+                connection, table = driver_of(number._drawn_in[0]), number._settler.table
+                number._confirm(table.has_committed(connection, number._row, number._is_kept))
 
     def settle(self, has_ended: bool) -> None:
         numbers, self.kept, self._undone = [*self.kept, *self._undone], [], []

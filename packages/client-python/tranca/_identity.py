@@ -62,7 +62,7 @@ def must_be_idle(connection: Connection, dialect: Dialect) -> State:
     """Before the library commits or rolls back on a connection: the application has no work in it."""
     _must_not_be_atomic(connection)
     state = state_of(connection, dialect)
-    if state.is_inside and not is_always_in_transaction(connection):
+    if state.is_inside and not is_always_in_transaction(connection, dialect.name):
         raise shared_connection()
     return state
 

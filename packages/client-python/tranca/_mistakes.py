@@ -18,6 +18,13 @@ class NotInTransaction(TrancaError, ValueError):
         super().__init__("notInTransaction", message)
 
 
+class TransactionEnded(TrancaError, ValueError):
+    """Programs also catch it as a ValueError."""
+
+    def __init__(self, what: str) -> None:
+        super().__init__("invalid", f"{what} was called after the end of its transaction")
+
+
 def nested_transaction() -> TrancaError:
     cure = "use the draw of the outer one, or numbers.draw"
     return TrancaError("nestedTransaction", f"transaction was called inside another transaction: {cure}")

@@ -12,7 +12,7 @@ from typing import Any
 
 from ._dbapi import Connection, time_limit
 from ._identity import state_of
-from ._mistakes import transaction_failed, transaction_lost
+from ._mistakes import TransactionEnded, transaction_failed, transaction_lost
 from ._session import Session
 from ._source import Source
 from ._steps import Future, Steps
@@ -62,6 +62,8 @@ class DrawnNumber:
         # The connection of the draw and the id of its transaction, until that has ended.
         self._drawn_in: tuple[Connection, str] | None = None
         self._is_lost = False
+        # `verify` has found that a COMMIT would store the row. None: the engine could not be asked.
+        self._is_kept: bool | None = False
 
     def verify(self) -> None:
         """Call it just before COMMIT, unless a savepoint has undone the draw.
@@ -71,11 +73,12 @@ class DrawnNumber:
         if self._is_lost:
             raise transaction_lost()
         if self._drawn_in is None:
-            raise ValueError(f"number {self.text}: verify was called after the end of its transaction")
+            raise TransactionEnded(f"number {self.text}: verify")
         (connection, transaction), table = self._drawn_in, self._settler.table
-        has_id = transaction not in ("open", "unknown")
+        has_id, self._is_kept = transaction not in ("open", "unknown"), False
         try:
             if has_id and state_of(connection, table.dialect).transaction == transaction:
+                self._is_kept = table.keeps_row(connection, self._row)
                 return
             has_row = table.has_row(connection, self._row)
         except Exception as error:  # Each driver has its own errors.
@@ -84,19 +87,29 @@ class DrawnNumber:
             self._settler.wait_for_answer(self._settler.report(self, None))
         if has_id or not has_row:
             raise transaction_lost()
+        self._is_kept = True
 
-    def settle(self) -> bool | None:
+    def settle(self, committed: bool = False) -> bool | None:
         """Call it after COMMIT or ROLLBACK. It confirms the number or gives it back, and returns `committed`.
+
+        `committed=True` says that `verify` and the COMMIT have succeeded. Then the number never returns, even if the database
+        fails over and loses the transaction. Otherwise the table decides.
 
         It waits for five seconds at most, and never raises an error. If it fails, or if nobody calls it, any client of this
         database settles the number later.
         """
+        self._settler.wait_for_answer(*self._confirm(committed))
         self._settler.wait_for([self])
         return self.committed
 
-    def settle_later(self) -> None:
+    def settle_later(self, committed: bool = False) -> None:
         """As `settle`, without a wait: for the hooks of a framework."""
+        self._confirm(committed)
         self._settler.settle_soon(self)
+
+    def _confirm(self, committed: bool) -> list[Future]:
+        is_known = committed and self._is_kept is not False and self.committed is None
+        return [self._settler.report(self, "used")] if is_known else []
 
 
 class _Job:
@@ -277,7 +290,7 @@ class Settler:
         return [*due, *left]
 
     def _use(self, connection: Connection, due: deque[_Job], left: list[_Job]) -> None:
-        """Callers come first. Each batch also takes a step of the round, so that they cannot starve it."""
+        """Callers come first. The round has a share of each batch, so that they cannot starve it."""
         self._connection, until = connection, time.monotonic() + BATCH_S
         while due and time.monotonic() < until:
             job = due.popleft()
@@ -286,7 +299,8 @@ class Settler:
                 job.tried.listen(lambda job=job: self._unfinished.discard(job))  # type: ignore[misc]
             except Exception as error:  # Each driver has its own errors.
                 self._postpone(job, error, left)
-        while self._step_of_round(connection) and not self._handed and time.monotonic() < until:
+        until = max(until, time.monotonic() + BATCH_S / 2)
+        while self._step_of_round(connection) and time.monotonic() < until:
             pass
 
     def _step_of_round(self, connection: Connection) -> bool:

@@ -13,6 +13,17 @@ from .errors import TrancaError
 _UNFIT_POOLS = ("SimpleConnectionPool", "StaticPool", "AssertionPool", "SingletonThreadPool")
 
 
+class PoolOpener:
+    """A function that takes a connection from the pool of a framework, and one that opens a connection beside it."""
+
+    def __init__(self, take: Connect, beside_pool: Connect) -> None:
+        self._take = take
+        self.beside_pool = beside_pool
+
+    def __call__(self) -> Connection:
+        return self._take()
+
+
 class Source:
     def __init__(self, source: Any) -> None:
         self._is_engine = not callable(source) and hasattr(source, "raw_connection")
@@ -41,9 +52,9 @@ class Source:
 
     @contextmanager
     def lease_beside_pool(self) -> Iterator[Connection]:
-        """For a caller that may hold the pool's last connection. Only SQLAlchemy can open one more."""
+        """For a caller that may hold the pool's last connection. Only SQLAlchemy and Django can open one more."""
         if not self._is_engine:
-            with self.lease() as connection:
+            with (Source(self._source.beside_pool) if isinstance(self._source, PoolOpener) else self).lease() as connection:
                 yield connection
             return
         pool = self._source.pool.recreate()
@@ -52,6 +63,14 @@ class Source:
                 yield connection
         finally:
             pool.dispose()
+
+    def retire(self, connection: Any) -> None:
+        """Before the end of a lease: nobody may use this connection again. Other pools disable what they get back."""
+        with suppress(Exception):  # It is broken already.
+            if hasattr(connection, "invalidate"):
+                connection.invalidate()
+            elif any(kind.__module__.startswith("psycopg") for kind in type(self._source).__mro__):
+                connection.close()
 
 
 def _ends_of(source: Any) -> tuple[Connect, Callable[[Connection], object]]:

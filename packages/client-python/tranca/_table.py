@@ -62,8 +62,8 @@ class Table:
             if is_inserted and not found:
                 self._gives_rows = False
         else:
-            count = execute(connection, self.dialect.use, row.values)
-            is_inserted = self.has_row(connection, row) if count is None else count > 0
+            # A server that sends no counts, as with NOCOUNT, makes some drivers say 0.
+            is_inserted = bool(execute(connection, self.dialect.use, row.values)) or self.has_row(connection, row)
         state = state_of(connection, self.dialect)
         wrong = self._identity.mismatch(state.place)
         if wrong is None and not is_inserted:
@@ -77,6 +77,21 @@ class Table:
     def has_row(self, connection: Connection, row: Row) -> bool:
         """Only for the holder: inside its transaction, or after its end."""
         return int(query(connection, self.dialect.has_row, row.values)[0][0]) > 0
+
+    def keeps_row(self, connection: Connection, row: Row) -> bool | None:
+        """Just before the holder's COMMIT: whether no savepoint has taken the row back. None: the engine must not be asked now."""
+        count = int(query(connection, self.dialect.keeps_row, row.values)[0][0])
+        return None if count < 0 else count > 0
+
+    def has_committed(self, connection: Connection, row: Row, is_kept: bool | None) -> bool:
+        """Just after a COMMIT that succeeded, on its connection. Another connection may lead to a standby without the row."""
+        if is_kept is not None:
+            return is_kept
+        try:
+            with short_transaction(connection):
+                return self.has_row(connection, row)
+        except Exception:  # The COMMIT is the last thing that is known.
+            return True
 
     def delete_row(self, connection: Connection, row: Row) -> None:
         """Only for the holder, when it will never commit the row."""

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from contextlib import suppress
 
-from ._dbapi import Connection, has_begun, query, short_transaction
+from ._dbapi import Connection, has_begun, has_transaction_blocks, query, short_transaction
 from ._identity import state_of
 from ._mistakes import transaction_failed, transaction_lost
 from ._table import Outcome, Row, Table
@@ -21,6 +21,8 @@ class Attempt:
         self.may_have_committed = is_borrowed
         # The transaction ended early, and a document may have these numbers without their rows.
         self.lost: set[Row] = set()
+        # After a COMMIT that succeeded: the rows that it has stored.
+        self.committed: set[Row] = set()
         self._table = table
         self._is_borrowed = is_borrowed
         self._is_sqlite = table.dialect.name == "sqlite"
@@ -31,6 +33,9 @@ class Attempt:
         # In SQLite, an early BEGIN would turn the application's reads into locks that its writes cannot upgrade.
         if not (self._is_sqlite and self._is_borrowed and not has_begun(self.connection)):
             self._mark()
+        if has_transaction_blocks(self.connection) and not has_begun(self.connection):
+            # It takes no snapshot, so the application can still set the isolation level.
+            query(self.connection, "SHOW transaction_isolation")
 
     def use(self, row: Row) -> str | None:
         if self._is_sqlite and not self._is_marked and not has_begun(self.connection):
@@ -45,27 +50,29 @@ class Attempt:
         if suspects and not (self._is_borrowed and all(self._table.has_row(self.connection, row) for row in suspects)):
             self.lost = set(self._used)
             raise transaction_lost()
+        kept = {row: self._table.keeps_row(self.connection, row) for row in self._used}
         self.may_have_committed = True
         self.connection.commit()
         self.has_ended = True
+        self.committed = {row for row in kept if self._table.has_committed(self.connection, row, kept[row])}
 
     def roll_back(self) -> None:
         with suppress(Exception):  # The first error says more.
             self.connection.rollback()
             self.has_ended = True
 
-    def outcome(self, row: Row) -> Outcome | None:
-        """After the end. None: the number must stay in doubt."""
-        with short_transaction(self.connection):
-            if self._table.has_row(self.connection, row):
+    def outcome(self, connection: Connection, row: Row) -> Outcome | None:
+        """After the end, for a row that is not known as committed. None: the number must stay in doubt."""
+        with short_transaction(connection):
+            if self._table.has_row(connection, row):
                 return "used"
         if row in self.lost:
             return None
-        outcome = self._table.decide(self.connection, row)
+        outcome = self._table.decide(connection, row)
         if outcome == "aborted":
             # This is the holder, so no late row can come.
-            with short_transaction(self.connection):
-                self._table.delete_row(self.connection, row)
+            with short_transaction(connection):
+                self._table.delete_row(connection, row)
         return outcome
 
     def _mark(self) -> None:

@@ -137,7 +137,7 @@ class _Cases:
 
     def try_shared(self) -> None:
         with self._open(self._row()) as attempt:
-            if is_always_in_transaction(attempt.connection):
+            if is_always_in_transaction(attempt.connection, self.table.dialect.name):
                 raise _Unknown("this driver always keeps a transaction open")
             _expect(_code_of(lambda: self.table.guard(attempt.connection)), "sharedConnection")
 

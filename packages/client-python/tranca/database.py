@@ -4,18 +4,18 @@ from __future__ import annotations
 
 import threading
 from collections.abc import Callable, Iterator
-from contextlib import ExitStack, contextmanager
+from contextlib import ExitStack, contextmanager, suppress
 from typing import Any
 from weakref import WeakValueDictionary
 
 from ._dbapi import Connection, autocommit, driver_of, has_begun, is_autocommit
 from ._identity import must_be_idle, state_of
-from ._mistakes import NotInTransaction, nested_transaction, transaction_lost
+from ._mistakes import NotInTransaction, TransactionEnded, nested_transaction, transaction_lost
 from ._session import Session
 from ._settler import DrawnNumber, Settler
 from ._source import Source
 from ._steps import Future
-from ._table import Outcome, Row, Table
+from ._table import Row, Table
 from ._transaction import Attempt
 from .errors import Refused, TrancaError
 from .sequence import Sequence
@@ -31,16 +31,23 @@ _inside: dict[int, tuple[int, int]] = {}
 class Transaction:
     """What the block of `Numbers.transaction` gets. To call it is the same as `draw`."""
 
-    def __init__(self, numbers: Numbers, attempt: Attempt) -> None:
-        self.connection: Any = attempt.connection
+    def __init__(self, numbers: Numbers, attempt: Attempt, is_borrowed: bool) -> None:
         self._numbers = numbers
         self._attempt = attempt
+        self._is_borrowed = is_borrowed
         self._drawn: list[DrawnNumber] = []
         self._is_open = True
 
+    @property
+    def connection(self) -> Any:
+        """The driver's own connection. One of the pool serves another caller after the block."""
+        if not self._is_open and not self._is_borrowed:
+            raise TransactionEnded("connection")
+        return self._attempt.connection
+
     def draw(self, sequence: Sequence, after: str | None = None) -> DrawnNumber:
         if not self._is_open:
-            raise ValueError("draw was called after the end of its transaction")
+            raise TransactionEnded("draw")
         return self._numbers._draw(self.connection, self._attempt.use, sequence, after, self._drawn)
 
     __call__ = draw
@@ -75,23 +82,25 @@ class Numbers:
         try:
             with ExitStack() as stack:
                 attempt = self._enter(stack, connection)
-                transaction = Transaction(self, attempt)
+                transaction = Transaction(self, attempt, connection is not None)
                 try:
                     attempt.begin()
                     yield transaction
+                    transaction._is_open = False
                     attempt.commit()
                 except BaseException as error:
+                    transaction._is_open = False
                     attempt.roll_back()
-                    self._settle(transaction, answers)
+                    self._settle(transaction, stack, answers)
                     _must_have_rolled_back(transaction, error)
                     raise
-                self._settle(transaction, answers)
+                self._settle(transaction, stack, answers)
         finally:
             self._settler.wait_for_answer(*answers)
 
     def draw(self, connection: Connection, sequence: Sequence, after: str | None = None) -> DrawnNumber:
-        """Draws inside the open transaction of a framework. Call `number.verify()` before its COMMIT, and `number.settle()`
-        after its COMMIT or ROLLBACK.
+        """Draws inside the open transaction of a framework. Call `number.verify()` before its COMMIT. Then call
+        `number.settle(committed=True)` after a COMMIT that succeeded, and `number.settle()` after any other end.
 
         `after` keeps documents in the order of their numbers. It is the last value that the application has used, read under a
         lock that lasts until the end of the transaction; "" if there is none yet. The result is larger. A smaller number that
@@ -141,19 +150,29 @@ class Numbers:
         state = state_of(connection, self._table.dialect)
         return bool(state.is_inside) and state.transaction == drawn_in[1]
 
-    def _settle(self, transaction: Transaction, answers: list[Future]) -> None:
-        """On the connection of the transaction, so that it needs no second one."""
-        transaction._is_open, attempt = False, transaction._attempt
+    def _settle(self, transaction: Transaction, stack: ExitStack, answers: list[Future]) -> None:
+        """It never has two connections at a time."""
+        attempt, connection = transaction._attempt, transaction._attempt.connection
+        may_return = False
         for number in transaction._drawn:
+            if number._row in attempt.committed:
+                answers.append(self._settler.report(number, "used"))
+            elif number._drawn_in is not None:
+                may_return = True
             number._drawn_in = None
-            try:
+        with suppress(Exception):  # The settler tries again, and reports its error.
+            if may_return and not transaction._is_borrowed:
+                # A thread of the block may still have both the number and the connection. Its statement must fail.
+                self._source.retire(connection)
+                stack.close()
                 if attempt.has_ended:
-                    outcome: Outcome | None = attempt.outcome(number._row)
-                    answers.append(self._settler.report(number, outcome))
-                    continue
-            except Exception:  # The settler tries again, and reports its error.
-                pass
-            if number._row in attempt.lost:
+                    connection = stack.enter_context(self._source.lease())
+                    self._table.guard(connection)
+            for number in transaction._drawn if attempt.has_ended else ():
+                if number.committed is None:
+                    answers.append(self._settler.report(number, attempt.outcome(connection, number._row)))
+        for number in transaction._drawn:
+            if number._row in attempt.lost and number.committed is None and not number._is_lost:
                 answers.append(self._settler.report(number, None))
             else:
                 number.settle_later()

@@ -4,24 +4,28 @@
         number = tranca.django.draw(client, client.owner("maria").sequence("nf"))
         Invoice.objects.create(number=number.text)
 
-The outermost block verifies its numbers before COMMIT, and they are settled in the background after its end.
+The outermost block verifies its numbers before COMMIT, and confirms them after it. The others are settled in the background.
 """
 
 from __future__ import annotations
 
+import asyncio
 import functools
 from collections.abc import Callable
-from typing import Any
+from concurrent.futures import ThreadPoolExecutor
+from typing import Any, TypeVar
 
 from django.db import DEFAULT_DB_ALIAS, connections
 
-from ._dbapi import Connect
 from ._hooks import OpenNumbers
 from ._settler import DrawnNumber
+from ._source import PoolOpener
 from .check import check_database
 from .client import Client
 from .database import Numbers
 from .sequence import Sequence
+
+_T = TypeVar("_T")
 
 
 def draw(client: Client, sequence: Sequence, after: str | None = None, using: str = DEFAULT_DB_ALIAS) -> DrawnNumber:
@@ -36,17 +40,38 @@ def draw(client: Client, sequence: Sequence, after: str | None = None, using: st
 
 def open_numbers(client: Client, using: str = DEFAULT_DB_ALIAS) -> Numbers:
     """Starts to settle the numbers of processes that died. The first `draw` does that too."""
-    return client.numbers(_opener(using))
+    return _outside_event_loop(lambda: client.numbers(_opener(using)))
 
 
 def check(using: str = DEFAULT_DB_ALIAS) -> bool:
     """`tranca.check.check_database` with Django's settings."""
-    return check_database(_opener(using))
+    return _outside_event_loop(lambda: check_database(_opener(using)))
 
 
 @functools.cache
-def _opener(using: str) -> Connect:
-    return lambda: connections.create_connection(using)
+def _opener(using: str) -> PoolOpener:
+    def beside_pool() -> Any:
+        connection = connections.create_connection(using)
+        options = {name: value for name, value in connection.settings_dict["OPTIONS"].items() if name != "pool"}
+        connection.settings_dict = {**connection.settings_dict, "OPTIONS": options}
+        return connection
+
+    return PoolOpener(lambda: connections.create_connection(using), beside_pool)
+
+
+def _outside_event_loop(work: Callable[[], _T]) -> _T:
+    """Django refuses its database on the thread of an event loop, and servers for ASGI load the application there."""
+    if not _has_event_loop():
+        return work()
+    with ThreadPoolExecutor(1) as thread:
+        return thread.submit(work).result()
+
+
+def _has_event_loop() -> bool:
+    try:
+        return asyncio.get_running_loop().is_running()
+    except RuntimeError:
+        return False
 
 
 def _follow(connection: Any) -> OpenNumbers:
@@ -75,7 +100,8 @@ def _follow(connection: Any) -> OpenNumbers:
         numbers.undo(counts.get(sid, 0))
 
     # Inside `atomic`, Django refuses COMMIT and ROLLBACK, and the transaction goes on.
-    connection.commit = lambda: commit() if connection.in_atomic_block else end(lambda: numbers.verify(rollback), commit)
+    verified_commit = (lambda: numbers.verify(rollback), commit, numbers.confirm)
+    connection.commit = lambda: commit() if connection.in_atomic_block else end(*verified_commit)
     connection.rollback = lambda: rollback() if connection.in_atomic_block else end(rollback)
     connection.close = lambda: end(close)
     connection.savepoint, connection.savepoint_rollback = on_savepoint, on_savepoint_rollback

@@ -4,11 +4,12 @@
         number = tranca.sqlalchemy.draw(client, session, client.owner("maria").sequence("nf"))
         session.add(Invoice(number=number.text))
 
-The numbers are verified before COMMIT, and settled in the background after the end of the transaction.
+The numbers are verified before COMMIT, and confirmed after it. The others are settled in the background.
 """
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from typing import Any
 
 from sqlalchemy import event
@@ -52,28 +53,47 @@ def _follow(connection: Any) -> OpenNumbers:
     counts: list[int] = []
 
     def on_commit(connection: Any, *_: object) -> None:
+        numbers.verify(lambda: connection.connection.rollback())
+
+    def on_prepare(connection: Any, *_: object) -> None:
+        """Another connection may commit a prepared transaction, so only the table knows its end."""
         try:
-            numbers.verify(lambda: connection.connection.rollback())
+            on_commit(connection)
         finally:
             on_end()
 
-    def on_end(*_: object) -> None:
+    def on_end(*_: object, has_ended: bool = False) -> None:
         counts.clear()
-        numbers.settle(has_ended=False)
+        numbers.settle(has_ended)
+
+    def confirming(commit: Callable[..., None]) -> Callable[..., None]:
+        def commit_and_confirm(*arguments: Any, **options: Any) -> None:
+            try:
+                commit(*arguments, **options)
+                numbers.confirm()
+            finally:
+                on_end(has_ended=True)
+
+        return commit_and_confirm
 
     def leave_savepoint(*_: object) -> int:
         return counts.pop() if counts else 0
 
     listeners = {
         "commit": on_commit,
-        "prepare_twophase": on_commit,
-        "commit_twophase": on_commit,
+        "prepare_twophase": on_prepare,
+        "commit_twophase": on_prepare,
         "rollback": on_end,
         "rollback_twophase": on_end,
         "savepoint": lambda *_: counts.append(len(numbers.kept)),
         "release_savepoint": leave_savepoint,
         "rollback_savepoint": lambda *_: numbers.undo(leave_savepoint()),
     }
+    if hasattr(connection, "_commit_impl"):
+        # SQLAlchemy has no event after the COMMIT of a connection, so this one gets another method.
+        connection._commit_impl = confirming(connection._commit_impl)
+    else:
+        listeners["commit"] = on_prepare
     for name, listener in listeners.items():
         event.listen(connection, name, listener)
     return numbers

@@ -27,6 +27,7 @@ from trytond.pool import PoolMeta
 from trytond.transaction import Transaction
 
 from . import cluster, hooks, turns
+from .commit import CommitHook
 from .context import using
 from .turns import Access
 
@@ -174,6 +175,7 @@ def _draw(sequence: Any, number_next: int | None, is_alone: bool) -> int:
     with _as_user_error(sequence):
         counter = cluster.client(database).owner("sequences").sequence(sequence.tranca_name, spec=SPEC, seed=last or None)
         number = cluster.numbers(database).draw(transaction.connection, counter, last if is_alone else None)
+    transaction.join(CommitHook()).numbers.append(number)
     transaction.atexit(number.settle)
     return int(number.value) * int(increment) + int(remainder)
 

@@ -41,6 +41,8 @@ export interface Dialect {
   readonly useAndPlace: string
   /** Counts the used row of a reservation. Only its holder may ask: it can be a dirty read. */
   readonly hasRow: string
+  /** `hasRow` just before the COMMIT. It gives -1 where the read could fail other transactions. */
+  readonly keepsRow: string
   /** `aborted` and the place of a reservation's committed row. It fails or finds nothing while that row is not committed. */
   readonly readRow: string
   /** The reservation that has committed a number. Never a dirty read. */
@@ -66,6 +68,7 @@ const USED = ':counter, :value, :reservation, 0, :reservedMs'
 const TOMBSTONE = ':counter, :value, :reservation, :reservation, :reservedMs'
 const NUMBER = 'counter = :counter AND serial_no = :value'
 const ROW = `${NUMBER} AND reservation = :reservation`
+const HAS_ROW = `SELECT COUNT(*) AS found FROM tranca_numbers WHERE ${ROW} AND aborted = 0`
 const OLD = 'aborted = 0 AND reservation > 0 AND reserved_ms < :reservedMs'
 const ID_ROW = " FROM tranca_numbers WHERE counter = '#database'"
 
@@ -108,7 +111,8 @@ function dialect(engine: Engine, own: Pick<Dialect, 'name' | 'detect' | 'use'> &
     mark: '',
     verify: '',
     useAndPlace: returning ? `${own.use} ${returning(`${place}, ${transaction} AS place_transaction`)}` : '',
-    hasRow: `SELECT COUNT(*) AS found FROM tranca_numbers WHERE ${ROW} AND aborted = 0`,
+    hasRow: HAS_ROW,
+    keepsRow: HAS_ROW,
     readRow: `SELECT aborted, ${place} FROM tranca_numbers${hint} WHERE ${ROW}${locking}`,
     readUsed: `SELECT reservation FROM tranca_numbers${hint} WHERE ${NUMBER} AND aborted = 0${locking}`,
     tombstone: `${INSERT} VALUES (${TOMBSTONE})`,
@@ -143,6 +147,7 @@ function postgresql(name: string, condition: string, server: string): Dialect {
       detect: isTrue(`${condition} AND ${transaction} <> ''`),
       isUnsafe: `SELECT COUNT(*) AS found ${table} AND relpersistence <> 'p'`,
       use: `${INSERT} VALUES (${USED}) ON CONFLICT DO NOTHING`,
+      keepsRow: `SELECT CASE current_setting('transaction_isolation') WHEN 'serializable' THEN -1 ELSE (${HAS_ROW}) END AS found`,
       tombstone: `${INSERT} SELECT ${typed(TOMBSTONE)} FROM ${waiting} ON CONFLICT DO NOTHING`,
     },
   )

@@ -97,11 +97,8 @@ export class NumberTable {
       return this.#useAndPlace(connection, row)
     if (pooled === undefined || this.#quick === undefined) {
       const count = await execute(connection, this.dialect.use, row)
-      return this.#checkUse(
-        connection,
-        row,
-        count === undefined ? await this.hasRow(connection, row) : count > 0,
-      )
+      // A server that sends no counts, as with NOCOUNT, makes some drivers say 0.
+      return this.#checkUse(connection, row, (count ?? 0) > 0 || (await this.hasRow(connection, row)))
     }
     const { use } = this.#quick
     const [[id = '', table, writer] = []] = rowsOf(

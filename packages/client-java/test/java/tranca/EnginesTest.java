@@ -221,7 +221,7 @@ public final class EnginesTest {
         return null;
       });
     }
-    assertEquals(List.of(Settlement.PENDING), seen);
+    assertEquals(List.of(Settlement.CONFIRMED), seen);
     awaitState("01", "confirmed");
   }
 

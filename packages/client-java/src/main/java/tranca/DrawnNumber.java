@@ -2,6 +2,7 @@ package tranca;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Map;
 
 /** A number whose row is in the application's transaction. See {@link Numbers}. */
@@ -11,6 +12,8 @@ public final class DrawnNumber {
   String transaction;
   /** A rollback to a savepoint has removed the row. */
   boolean isTakenBack;
+  /** What was found just before the COMMIT. */
+  volatile NumberTable.Kept kept = NumberTable.Kept.NO;
   private final Numbers numbers;
   private final Connection connection;
   private final Map<String, Object> result;
@@ -50,11 +53,17 @@ public final class DrawnNumber {
    * `transactionLost`: the transaction of the draw has ended or failed, so roll back.
    */
   public void verify() {
+    kept = NumberTable.Kept.NO;
     if (isTakenBack) return;
     TrancaException lost = transactionLost(null);
     try {
-      if (numbers.table.isSameTransaction(connection, transaction, reservation.row)) return;
-      if (!numbers.table.on(connection).finds("hasRow", reservation.row)) leaveInDoubt(lost);
+      NumberTable table = numbers.table;
+      if (!table.hasTransactionIds() || table.isSameTransaction(connection, transaction)) {
+        kept = table.keepsRow(connection, reservation.row);
+        // Where the engine has no id of a transaction, the row must still be there.
+        if (table.hasTransactionIds() || kept == NumberTable.Kept.YES) return;
+      }
+      if (!table.on(connection).finds("hasRow", reservation.row)) leaveInDoubt(lost);
     } catch (SQLException error) {
       throw transactionLost(error);
     }
@@ -72,9 +81,41 @@ public final class DrawnNumber {
     return reservation.outcome == NumberTable.Outcome.USED ? Settlement.CONFIRMED : Settlement.RETURNED;
   }
 
-  /** The same without a wait, for a hook that runs while the connection is still taken. */
+  /**
+   * As {@link #settle()}. True says that {@link #verify} and the COMMIT have succeeded. Then the number never returns, even if
+   * the database fails over and loses the transaction.
+   */
+  public Settlement settle(boolean committed) {
+    if (confirms(committed)) numbers.settler.report(List.of(reservation));
+    return settle();
+  }
+
+  /** As {@link #settle(boolean)}, without a wait. */
+  public void settleLater(boolean committed) {
+    if (confirms(committed)) numbers.settler.send(reservation);
+    settleLater();
+  }
+
+  /** As {@link #settle()}, without a wait: for a hook that runs while the connection is still taken. */
   public void settleLater() {
     if (isOpen()) numbers.settler.settleLater(reservation);
+  }
+
+  /** Just after a COMMIT that succeeded. It asks only that connection: another one may lead to a standby without the row. */
+  boolean wasStored() {
+    if (kept != NumberTable.Kept.UNKNOWN) return kept == NumberTable.Kept.YES;
+    try {
+      return numbers.table.hasCommitted(connection, reservation.row);
+    } catch (SQLException error) {
+      // The COMMIT is the last thing that is known.
+      return true;
+    }
+  }
+
+  private boolean confirms(boolean committed) {
+    if (!committed || kept == NumberTable.Kept.NO || !isOpen()) return false;
+    reservation.outcome = NumberTable.Outcome.USED;
+    return true;
   }
 
   private boolean isOpen() {

@@ -24,6 +24,14 @@ final class NumberTable {
     ABORTED
   }
 
+  /** Whether a COMMIT would store a row. */
+  enum Kept {
+    YES,
+    NO,
+    /** The question could fail other transactions. */
+    UNKNOWN
+  }
+
   /** Work on a connection that has passed the guard. */
   interface Step<T> {
     T run(Statements sql) throws SQLException;
@@ -112,8 +120,8 @@ final class NumberTable {
         if (isInside && identity.isAt(given.parts)) return given.transaction;
       }
     } else {
-      int count = sql.execute("use", row);
-      if (count == 0 || (count < 0 && !sql.finds("hasRow", row))) return null;
+      // A server that sends no counts, as with NOCOUNT, makes some drivers say 0.
+      if (sql.execute("use", row) <= 0 && !sql.finds("hasRow", row)) return null;
     }
     Place place = Place.of(sql);
     boolean isHere = identity.isAt(place.parts);
@@ -151,10 +159,15 @@ final class NumberTable {
     return !connection.isValid(STATEMENT_TIMEOUT_S);
   }
 
-  /** The same without a mark. Where the engine has no id of a transaction, the row must still be there. */
-  boolean isSameTransaction(Connection connection, String transaction, Map<String, Object> row) throws SQLException {
-    boolean hasIds = !dialect.has("verify") && dialect != Dialect.GENERIC;
-    return hasIds ? isSameTransaction(connection, transaction) : on(connection).finds("hasRow", row);
+  /** Whether the engine has an id for each transaction. */
+  boolean hasTransactionIds() {
+    return !dialect.has("verify") && dialect != Dialect.GENERIC;
+  }
+
+  /** Just before the holder's COMMIT: whether no savepoint has taken the row back. */
+  Kept keepsRow(Connection connection, Map<String, Object> row) throws SQLException {
+    long count = Statements.number(on(connection).select("keepsRow", row).get(0).get(0));
+    return count < 0 ? Kept.UNKNOWN : count > 0 ? Kept.YES : Kept.NO;
   }
 
   // -- on a connection without work of the application ---------------------------------------------------------

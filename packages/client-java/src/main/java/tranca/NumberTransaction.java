@@ -99,10 +99,16 @@ final class NumberTransaction implements Numbers.Draw {
       throw DrawnNumber.transactionLost(error);
     }
     if (lost != null) throw lost;
+    for (DrawnNumber number : reserved) {
+      if (number.transaction != null) number.kept = table.keepsRow(connection, number.reservation.row);
+    }
     isUncertain = true;
     connection.commit();
     isUncertain = false;
     hasEnded = true;
+    for (DrawnNumber number : reserved) {
+      if (number.wasStored()) number.reservation.outcome = NumberTable.Outcome.USED;
+    }
   }
 
   private void rollback(Throwable cause) {
@@ -124,10 +130,11 @@ final class NumberTransaction implements Numbers.Draw {
     }
   }
 
-  /** A COMMIT alone proves nothing: a savepoint may have taken a row back. */
+  /** For the numbers that no COMMIT of ours has stored. */
   private void decide() throws SQLException {
     List<BoundReservation> missing = new ArrayList<>();
     for (DrawnNumber number : reserved) {
+      if (number.reservation.outcome != null) continue;
       if (table.hasCommitted(connection, number.reservation.row)) number.reservation.outcome = NumberTable.Outcome.USED;
       else if (lost != null && id.equals(number.transaction)) doubtful.add(number);
       else missing.add(number.reservation);

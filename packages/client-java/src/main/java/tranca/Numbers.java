@@ -67,7 +67,7 @@ public final class Numbers implements AutoCloseable {
 
   /**
    * Takes a connection from the pool, runs `work` and commits, or rolls back if it throws. Then it settles the numbers that were
-   * drawn. If the COMMIT throws, {@link DrawnNumber#settle} says whether it took effect.
+   * drawn. If the COMMIT throws, {@link DrawnNumber#settle()} says whether it took effect.
    *
    * @throws TrancaException `transactionLost` if the work went on after its transaction had ended or failed; `nestedTransaction`
    *     if this thread is in a transaction already
@@ -126,8 +126,8 @@ public final class Numbers implements AutoCloseable {
 
   /**
    * Draws a number in a transaction that the application, or its framework, begins and ends. Unless the connection comes from
-   * {@link #dataSource}, call {@link DrawnNumber#verify} before the COMMIT, and {@link DrawnNumber#settle} after the end. A number
-   * that was drawn after a savepoint is void after a rollback to that savepoint.
+   * {@link #dataSource}, call {@link DrawnNumber#verify} before the COMMIT, and {@link DrawnNumber#settle(boolean)} after the end. A
+   * number that was drawn after a savepoint is void after a rollback to that savepoint.
    *
    * @throws SQLException if the row cannot be written: the transaction must then be rolled back
    * @throws NotInTransactionException if autocommit is on

@@ -150,6 +150,11 @@ final class Settler {
     answers.forEach(this::logging);
   }
 
+  /** The same for one number, without a wait for the answer. */
+  void send(BoundReservation number) {
+    logging(() -> number.report(table.id));
+  }
+
   void log(Exception error) {
     if (isStopped || error instanceof ClosedException) return;
     try {
@@ -259,8 +264,9 @@ final class Settler {
 
   private List<Attempt> decideBatch(Statements sql, Deque<Attempt> doubts, List<Attempt> batch) {
     long startedNs = System.nanoTime();
-    while (System.nanoTime() - startedNs < BATCH_NS) {
-      Attempt next = handed.isEmpty() ? doubts.poll() : handed.poll();
+    for (boolean isCallersTurn = true; System.nanoTime() - startedNs < BATCH_NS; isCallersTurn = !isCallersTurn) {
+      // Callers and doubts take turns.
+      Attempt next = doubts.isEmpty() || (isCallersTurn && !handed.isEmpty()) ? handed.poll() : doubts.poll();
       if (next == null) return batch;
       decide(sql, next, batch);
     }

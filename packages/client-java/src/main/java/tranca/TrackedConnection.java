@@ -14,7 +14,8 @@ import javax.sql.DataSource;
 
 /**
  * A connection of {@link Numbers#dataSource}. It sees how a framework ends its transactions: it verifies their numbers before the
- * COMMIT, and hands them to the settler afterwards. Like any connection, it serves one thread at a time.
+ * COMMIT, confirms them after it, and hands the others to the settler.
+ * Like any connection, it serves one thread at a time.
  */
 final class TrackedConnection implements InvocationHandler {
   private final Connection connection;
@@ -56,7 +57,8 @@ final class TrackedConnection implements InvocationHandler {
     try {
       if (commits) verify();
       Object result = forward(connection, proxy, method, args);
-      if (name.equals("setSavepoint")) savepoints.put(result, drawn.size());
+      if (commits) confirm();
+      else if (name.equals("setSavepoint")) savepoints.put(result, drawn.size());
       else if (name.equals("releaseSavepoint")) savepoints.remove(argument);
       else if (name.equals("rollback") && savepoints.containsKey(argument)) takeBack(savepoints.get(argument));
       return result;
@@ -81,6 +83,11 @@ final class TrackedConnection implements InvocationHandler {
       failure.addSuppressed(error);
     }
     throw failure;
+  }
+
+  private void confirm() {
+    for (DrawnNumber number : drawn) number.settleLater(number.wasStored());
+    drawn.clear();
   }
 
   private void takeBack(int kept) {
