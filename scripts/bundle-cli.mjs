@@ -4,9 +4,8 @@
 import { createHash } from 'node:crypto'
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join, posix, relative, sep } from 'node:path'
-import { fileURLToPath } from 'node:url'
 import { build, transform } from 'esbuild'
-import { home } from './prepare.mjs'
+import { home, isMain } from './prepare.mjs'
 
 const compiled = join(home, 'packages', 'cli', 'dist')
 const out = join(compiled, 'bundle')
@@ -129,4 +128,4 @@ export async function bundleCli() {
   writeFileSync(join(out, 'NOTICES.txt'), notices(Object.keys(metafile.inputs)).join('\n\n---\n\n'))
 }
 
-if (process.argv[1] === fileURLToPath(import.meta.url)) await bundleCli()
+if (isMain(import.meta)) await bundleCli()

@@ -6,6 +6,7 @@ const generators = [
   ['packages/protocol/dist/test/kit/files.js', 'docs'],
   ['packages/protocol/dist/test/kit/files.js', 'golden'],
   ...['advpl', 'dotnet', 'java', 'python'].map((name) => [`packages/client-${name}/dist/test/contract.js`]),
+  ['packages/cli/dist/test/commands-page.js'],
   // With TRANCA_UPDATE, this test writes the table of packages.
   ['packages/tool/dist/test/rooms.test.js'],
 ]

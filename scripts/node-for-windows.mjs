@@ -8,7 +8,7 @@ import { copyFileSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, w
 import { dirname, join } from 'node:path'
 import { installNode } from './node-from-conda.mjs'
 import { download, fetchNode, site } from './node-program.mjs'
-import { home, say } from './prepare.mjs'
+import { home, isMain, say } from './prepare.mjs'
 
 /** The line that both have for Windows. */
 const VERSION = '22.23.5'
@@ -55,4 +55,4 @@ function takeFromConda(folder) {
   return { version: node.version, from: node.url, libraries: [] }
 }
 
-if (import.meta.filename === process.argv[1]) console.log(dirname(await fetchNodeForWindows()))
+if (isMain(import.meta)) console.log(dirname(await fetchNodeForWindows()))

@@ -9,7 +9,7 @@ import { createHash } from 'node:crypto'
 import { chmodSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { unpackFromConda } from './node-from-conda.mjs'
-import { home, say } from './prepare.mjs'
+import { home, isMain, say } from './prepare.mjs'
 
 /** The version that the packages ship. */
 export const shippedVersion = '24.22.3'
@@ -100,5 +100,4 @@ function known() {
   return `${Object.keys(archives).join(' or ')} for Linux on x64 or arm64`
 }
 
-if (import.meta.filename === process.argv[1])
-  console.log(join(await fetchNode(process.argv[2] ?? shippedVersion), '../..'))
+if (isMain(import.meta)) console.log(join(await fetchNode(process.argv[2] ?? shippedVersion), '../..'))

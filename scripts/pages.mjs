@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { build } from 'esbuild'
 import { nodeInBrowser } from './node-in-browser.mjs'
+import { isMain } from './prepare.mjs'
 
 const home = fileURLToPath(new URL('..', import.meta.url))
 
@@ -76,4 +77,4 @@ async function buildPlayground() {
   cpSync(join(home, 'packages', 'monitor', 'src', 'static', 'icon.svg'), join(out, 'icon.svg'))
 }
 
-if (process.argv[1] === fileURLToPath(import.meta.url)) await buildPages()
+if (isMain(import.meta)) await buildPages()
