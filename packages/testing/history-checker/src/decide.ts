@@ -12,16 +12,37 @@ export function decide<State, Action>(
   timed: readonly Timed[],
   ask: Ask<State, Action>,
 ): Contradiction | 'undecided' | undefined {
-  const first = answer(timed, ask, limits.searchMovesMax)
+  const question = ask(timed)
+  const inPart =
+    'model' in question && timed.length >= limits.partsFrom ? inParts(timed, question) : undefined
+  if (inPart !== undefined) return inPart
+  const first = answer(timed, question, limits.searchMovesMax)
   if (first.kind !== 'impossible') return first.kind === 'undecided' ? 'undecided' : undefined
   if (first.contradiction.operations.length <= 2) return first.contradiction
   const returnNs = first.returnNs ?? Number.POSITIVE_INFINITY
-  const smaller = shrink(timed, returnNs, (part) => answer(part, ask, limits.shrinkAttemptMovesMax))
+  const smaller = shrink(timed, returnNs, (part) => answer(part, ask(part), limits.shrinkAttemptMovesMax))
   return smaller ?? first.contradiction
 }
 
-function answer<State, Action>(timed: readonly Timed[], ask: Ask<State, Action>, movesMax: number): Answer {
-  const question = ask(timed)
+/** The contradiction in a part of a history. A search of the whole history may give up before it gets there. */
+function inParts<State, Action>(
+  timed: readonly Timed[],
+  question: Question<State, Action>,
+): Contradiction | undefined {
+  const byOperation = new Map(timed.map((each) => [each.operation, each]))
+  for (const part of question.parts?.() ?? []) {
+    const own = part.steps.flatMap(({ operations }) => operations.map((each) => byOperation.get(each)!))
+    const result = answer(own, part, limits.partMovesMax)
+    if (result.kind === 'impossible') return result.contradiction
+  }
+  return undefined
+}
+
+function answer<State, Action>(
+  timed: readonly Timed[],
+  question: ReturnType<Ask<State, Action>>,
+  movesMax: number,
+): Answer {
   if ('reason' in question) return { kind: 'impossible', moves: timed.length, contradiction: question }
   const outcome = search(question, movesMax)
   const moves = outcome.moves + timed.length

@@ -2,6 +2,10 @@
 export const limits = {
   /** Moves that the search tries for one object before it says that it cannot decide: some seconds. */
   searchMovesMax: 3_000_000,
+  /** Operations of one object from which its parts are checked before the whole. */
+  partsFrom: 50,
+  /** Moves for each part. */
+  partMovesMax: 20_000,
   /** Capacities that a pool may be thought to begin with, if the history neither sets nor shows it. */
   firstCapacitiesMax: 1024,
   /** Moves spent, for one object, on making an explanation shorter. */

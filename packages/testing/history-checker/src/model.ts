@@ -71,4 +71,18 @@ export interface Question<State, Action> {
   readonly steps: readonly Step<Action>[]
   /** There are more states in which the object may begin: that none of the model's works proves nothing. */
   readonly partial?: boolean
+  /** A likely order, which the search tries first. */
+  readonly hint?: Hint<Action>
+  /** Small questions that each allow more than the whole one. If one of them is impossible, the whole one is too. */
+  readonly parts?: () => Iterable<Question<State, Action>>
 }
+
+export interface Proposal<Action> {
+  /** The step has taken effect by this time. */
+  readonly byNs: number
+  /** For a step without an answer: its action with one of the answers that it can have had. */
+  readonly action?: Action
+}
+
+/** A step that may happen and has no proposal does not happen. At equal times, the order of the map counts. */
+export type Hint<Action> = ReadonlyMap<Step<Action>, Proposal<Action>>

@@ -1,3 +1,4 @@
+import { narrowed } from './hint.ts'
 import type { Model, Question, Step } from './model.ts'
 
 export type Outcome<State, Action> =
@@ -29,12 +30,17 @@ class TooManyMoves extends Error {}
  *
  * In the first attempt, a step comes forward only if another one needs it. If this attempt finds a way, the
  * history is possible. If not, a second attempt lets all open steps come forward, because a step may be
- * possible only before another one.
+ * possible only before another one. Before both, the search tries the order of the question's hint.
  */
 export function search<State, Action>(
-  { model, steps }: Question<State, Action>,
+  question: Question<State, Action>,
   movesMax: number,
 ): Outcome<State, Action> & { readonly moves: number } {
+  const { model, steps, hint } = question
+  if (hint !== undefined) {
+    const guided = new Search(model, narrowed(question, hint), { forward: false, movesMax })
+    if (guided.run().kind === 'possible') return { kind: 'possible', moves: guided.moves }
+  }
   const quick = new Search(model, steps, { forward: false, movesMax })
   const first = quick.run()
   if (first.kind !== 'impossible') return { ...first, moves: quick.moves }

@@ -11,7 +11,7 @@
  * for (const { rule, found } of report.verdicts) console.log(rule, found === 0 ? 'ok' : 'BROKEN')
  * ```
  */
-export { type AuditReport, audit } from './audit/audit.ts'
+export { type AuditReport, audit, outcomeOf } from './audit/audit.ts'
 export { collectState, untilExpired } from './audit/collect.ts'
 export { counted, rules } from './audit/finding.ts'
 export { auditOrderOfEffects } from './audit/linearizable.ts'

@@ -2,6 +2,8 @@ import { limits } from '../limits.ts'
 import type { Contradiction, Model, Question, Step, Timed } from '../model.ts'
 import { answerOf, integerField, ttlOf } from './fields.ts'
 import { requestsOf } from './requests.ts'
+import type { SequenceAction } from './sequence-action.ts'
+import { sequenceHint } from './sequence-hint.ts'
 import { outsideOfRanges, valuesAtFault } from './sequence-values.ts'
 
 /** A number that is out: reserved or in doubt, neither confirmed nor given back. */
@@ -19,18 +21,6 @@ interface SequenceState {
   /** Numbers that came back and will be issued again, ascending. */
   readonly free: readonly bigint[]
 }
-
-type SequenceAction =
-  | { readonly verb: 'next'; readonly value: bigint | undefined; readonly count: bigint }
-  | { readonly verb: 'reserve'; readonly value: bigint | undefined; readonly untilNs: number }
-  | { readonly verb: 'get'; readonly next: bigint }
-  | { readonly verb: 'raise'; readonly next: bigint }
-  | {
-      readonly verb: 'depart' | 'confirm' | 'rollback'
-      readonly value: bigint
-      readonly isDone: boolean
-      readonly hasEvidence: boolean
-    }
 
 /**
  * A gapless sequence that begins at 1. `next` takes the number that follows, or `n` of
@@ -71,7 +61,27 @@ export function sequenceQuestion(
     const seen = action.verb === 'get' ? action.next : 'value' in action ? action.value : undefined
     return seen !== undefined && seen > most ? seen : most
   }, 0n)
-  return { model: new Sequence(taken, starts, furthest), steps }
+  const model = new Sequence(taken, starts, furthest)
+  return { model, steps, hint: sequenceHint(steps, starts), parts: () => numberByNumber(steps) }
+}
+
+/** The steps of each number that was drawn more than once, as if it were the only number. */
+function* numberByNumber(
+  steps: readonly Step<SequenceAction>[],
+): Iterable<Question<SequenceState, SequenceAction>> {
+  const byValue = new Map<bigint, Step<SequenceAction>[]>()
+  for (const step of steps) {
+    const { action } = step
+    if (!('value' in action) || action.value === undefined) continue
+    if (action.verb === 'next' && action.count !== 1n) continue
+    byValue.set(action.value, [...(byValue.get(action.value) ?? []), step])
+  }
+  const reservations = steps.filter(({ action }) => action.verb === 'reserve' && action.value === undefined)
+  for (const [value, own] of byValue) {
+    if (own.filter(({ action }) => !('isDone' in action)).length < 2) continue
+    const unseen = reservations.map((step) => ({ ...step, action: { ...step.action, value } }))
+    yield { model: new OneNumber(value), steps: [...own, ...unseen] }
+  }
 }
 
 /** The counter may pass numbers that were free until then. */
@@ -258,6 +268,20 @@ class Sequence implements Model<SequenceState, SequenceAction> {
       else low = middle + 1
     }
     return this.#taken[low]
+  }
+}
+
+/** One number, which is free at first. */
+class OneNumber extends Sequence {
+  override readonly initial: readonly SequenceState[]
+
+  constructor(value: bigint) {
+    super([], [], value)
+    this.initial = [{ next: value + 1n, reserved: [], free: [value] }]
+  }
+
+  override describe({ next, reserved, free }: SequenceState): string {
+    return `number ${next - 1n} is ${reserved.length > 0 ? 'reserved' : free.length > 0 ? 'free' : 'used'}`
   }
 }
 

@@ -24,6 +24,7 @@ export interface Evidence {
 }
 
 export interface AuditReport {
+  /** Every rule holds. */
   readonly ok: boolean
   readonly verdicts: readonly Verdict[]
 }
@@ -52,7 +53,13 @@ export function audit({ history, before, after, earlier, surprises = [] }: Evide
     auditSurprises(history, surprises),
     join(auditContinuity(earlier ?? before, before), auditContinuity(before, after)),
   ]
-  return { ok: verdicts.every((verdict) => verdict.found === 0), verdicts }
+  return { ok: outcomeOf(verdicts) === 'ok', verdicts }
+}
+
+/** A broken rule counts more than one that is not decided. */
+export function outcomeOf(verdicts: readonly Verdict[]): 'ok' | 'broken' | 'undecided' {
+  if (verdicts.some(({ found }) => found > 0)) return 'broken'
+  return verdicts.some(({ undecided }) => undecided !== undefined) ? 'undecided' : 'ok'
 }
 
 /** Joins two results of the same rule. */

@@ -34,6 +34,8 @@ export interface Verdict {
   readonly findings: readonly Finding[]
   /** The number of all findings. Only the first `limits.findingsMax` are stored. */
   readonly found: number
+  /** The things for which the check gave up. They are neither right nor wrong. */
+  readonly undecided?: readonly string[]
 }
 
 /** Collects the findings of one rule. */
