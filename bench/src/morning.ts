@@ -1,6 +1,7 @@
 import { resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { Lab } from '@tranca/drills/address/lab'
+import { outcomeOf } from '@tranca/observe'
 import { checkWritable, told, UsageError } from '@tranca/tool'
 import { helpText, parseArguments } from './demo/arguments.ts'
 import { runDemo } from './demo/demo.ts'
@@ -10,7 +11,7 @@ import { loadWorkload } from './workload/parse.ts'
 
 const home = fileURLToPath(new URL('../../..', import.meta.url))
 
-const exitCodes = { ok: 0, broken: 1, usage: 2, failed: 6, interrupted: 130 } as const
+const exitCodes = { ok: 0, broken: 1, usage: 2, undecided: 3, failed: 6, interrupted: 130 } as const
 
 /** `npm start`: see `helpText`. */
 async function main(args: readonly string[]): Promise<number> {
@@ -37,7 +38,7 @@ async function main(args: readonly string[]): Promise<number> {
       input: process.stdin.isTTY ? process.stdin : undefined,
       signal: stop.signal,
     })
-    return report.ok ? exitCodes.ok : exitCodes.broken
+    return exitCodes[outcomeOf(report.verdicts)]
   } catch (error) {
     if (stop.signal.aborted) {
       process.stderr.write('\ninterrupted before the summary\n')

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { millis, table } from '@tranca/drills/text'
 import { parseKeyFile, verifyKey } from '@tranca/license-key'
-import { audit, rules } from '@tranca/observe'
+import { audit, outcomeOf, rules } from '@tranca/observe'
 import { clusterState, lockOf, nextOf, Story } from '@tranca/observe/sample'
 import { UsageError } from '@tranca/tool'
 import t from 'tap'
@@ -12,7 +12,7 @@ import { Display } from '../src/demo/display.ts'
 import { LeaderKill } from '../src/demo/failover.ts'
 import { fits } from '../src/demo/install-key.ts'
 import { loadState, saveState } from '../src/demo/keepsake.ts'
-import { summaryLines } from '../src/demo/summary.ts'
+import { closingLines, summaryLines } from '../src/demo/summary.ts'
 import { VendorDesk } from '../src/demo/vendor-desk.ts'
 import { parseWorkload } from '../src/workload/parse.ts'
 import { smallWorkload } from './small-workload.ts'
@@ -42,12 +42,36 @@ await t.test('the summary tells what was done, what the failover cost, and what 
     /BROKEN {2}no lock held twice/,
     /lock job: held by app-01 \(session 1\), user u1/,
     /ok {6}no number twice/,
-    /THE AUDIT FOUND ERRORS/,
   ]) {
     t.ok(part.test(text), `says ${part.source}`)
   }
   t.notOk(report.ok)
   t.notMatch(summaryLines(run, undefined, report).join('\n'), /Failover/)
+  t.strictSame(closingLines(run, failover, report, ['this', 'that']), [
+    'What failed:   the leader n1 (killed; n2 took over)',
+    'Users waited:  250 ms for the new leader',
+    'Verdict:       THE AUDIT FOUND ERRORS. See the lines marked BROKEN.',
+    'Try next:      this',
+    '               that',
+  ])
+
+  await t.test('a check that gave up is neither ok nor an error', async (t) => {
+    const gaveUp = {
+      rule: 'linearizable',
+      checked: '',
+      findings: [],
+      found: 0,
+      undecided: ['seq A'],
+    } as const
+    const open = { ok: false, verdicts: [gaveUp] }
+    t.equal(outcomeOf(open.verdicts), 'undecided')
+    t.equal(outcomeOf([gaveUp, ...report.verdicts]), 'broken')
+    t.match(
+      summaryLines(run, failover, open).join('\n'),
+      /\n {2}\? +every answer.*\n +not decided: .* seq A$/,
+    )
+    t.match(closingLines(run, failover, open, ['', ''])[2], /^Verdict: +Not decided/)
+  })
 })
 
 await t.test('the page explains each rule of the audit', async (t) => {

@@ -32,7 +32,7 @@ await t.test('a morning with a crash and a failover loses, doubles and forgets n
   shows(
     /leader n\d .*is killed with SIGKILL/,
     /application server app-02 crashes/,
-    /The audit found no error\./,
+    /The audit found no error:/,
   )
   shows(/longest time without any answer: [\d.,]+ ms/)
   // The first license is issued anew once the members have their hardlocks.
@@ -50,14 +50,14 @@ await t.test('a morning with a crash and a failover loses, doubles and forgets n
     // Somebody who looks around presses Enter, watches the failover, and goes.
     const write = (part: string) => {
       text += part
-      if (part.startsWith('Press Ctrl-C')) input.write('\n')
-      else if (/Press Ctrl-C[\s\S]* has caught up/.test(text)) stop.abort()
+      if (part.includes('Ctrl-C stops')) input.write('\n')
+      else if (/Ctrl-C stops[\s\S]* has caught up/.test(text)) stop.abort()
     }
     const looking = { exit: false, input, signal: stop.signal, display: new Display({ write }) }
     const report = await runDemo({ ...settings, ...looking, workload: grown, fresh: false })
     if (!report.ok) t.comment(text)
     t.ok(report.ok, 'the audit holds')
   })
-  shows(/issued development key 3 /, /sequences exist from earlier runs/, /The audit found no error\./)
-  shows(/See it in a browser: http.*\/monitor\/\n[\s\S]* is killed with SIGKILL[\s\S]* leads\n/)
+  shows(/issued development key 3 /, /sequences exist from earlier runs/, /The audit found no error:/)
+  shows(/Try next: +open http.*\/monitor\/ in a browser\n[\s\S]* is killed with SIGKILL[\s\S]* leads\n/)
 })

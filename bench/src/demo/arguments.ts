@@ -31,7 +31,8 @@ Examples:
   npm start -- --address
   npm start -- --workload my-workload.json --directory /var/tmp/tranca-demo
 
-Exit codes: 0 the audit found no error, 1 it found errors, 2 wrong arguments or workload, 6 the run failed.
+Exit codes: 0 the audit found no error, 1 it found errors, 2 wrong arguments or workload,
+3 the audit has not decided, 6 the run failed.
 `
 
 /** @throws UsageError */

@@ -10,6 +10,7 @@ import {
   auditOrderOfEffects,
   collectState,
   observedOperations,
+  outcomeOf,
   untilExpired,
 } from '@tranca/observe'
 import { startDevGateway } from 'tranca/dev-gateway'
@@ -24,7 +25,7 @@ import { loadState, saveState } from './keepsake.ts'
 import { holdSomething, lookAroundLines } from './look-around.ts'
 import { workThroughTheNight } from './night-shift.ts'
 import { whoCouldLead } from './successors.ts'
-import { summaryLines } from './summary.ts'
+import { closingLines, summaryLines } from './summary.ts'
 import { VendorDesk } from './vendor-desk.ts'
 
 const hourMs = 3_600_000
@@ -152,11 +153,8 @@ export async function runDemo(options: DemoOptions): Promise<AuditReport> {
       earlier,
       surprises: [...run.surprises, ...deaths],
     })
-    const order = auditOrderOfEffects(operations)
-    const report: AuditReport = {
-      ok: audited.ok && order.found === 0,
-      verdicts: [...audited.verdicts, order],
-    }
+    const verdicts = [...audited.verdicts, auditOrderOfEffects(operations)]
+    const report: AuditReport = { ok: outcomeOf(verdicts) === 'ok', verdicts }
     const used = { before: before.licenses, after: after.licenses }
     display.line()
     for (const line of summaryLines(run, kill?.report, report, used)) display.line(line)
@@ -167,14 +165,23 @@ export async function runDemo(options: DemoOptions): Promise<AuditReport> {
       display.line('  whoever is named has proved to the leader that it holds a hardlock of the license key')
     }
 
-    if (!options.exit && !signal.aborted) {
+    const close = (...next: [string, string]): void => {
+      display.line()
+      for (const line of closingLines(run, kill?.report, report, next)) display.line(line)
+    }
+    if (options.exit || signal.aborted) {
+      close(
+        'npm start, which keeps the cluster running for your browser',
+        'docs/first-hour.md, for your own machines',
+      )
+    } else {
       const session = await holdSomething(workload, addresses)
       display.line()
       for (const line of lookAroundLines({ workload, addresses, members })) display.line(line)
-      display.line()
-      if (monitor) display.line(`See it in a browser: ${monitor}`)
-      if (options.input) display.line('Press Enter to kill the leader, and watch another member take over.')
-      display.line('Press Ctrl-C to stop the cluster.')
+      close(
+        monitor ? `open ${monitor} in a browser` : 'the commands above, in another terminal',
+        `${options.input ? 'Enter kills the leader again; ' : ''}Ctrl-C stops the cluster`,
+      )
       const failover = { ...workload.failover, at: 1, cluster, onEvent }
       const killLeader = () => new LeaderKill({ restartAfterMs, ...failover }).act()
       await Promise.all([

@@ -5,6 +5,7 @@ import {
   type LicenseState,
   latencies,
   longestSilences,
+  outcomeOf,
   rules,
 } from '@tranca/observe'
 import type { RunResult } from '../workload/run.ts'
@@ -13,6 +14,13 @@ import { licenseReportLines } from './license-report.ts'
 
 /** A period without answers belongs to the kill if it begins within this time. */
 const failoverWindowMs = 10_000
+
+const marks = { ok: 'ok    ', broken: 'BROKEN', undecided: '?     ' } as const
+const sentences = {
+  ok: 'The audit found no error: nothing was lost or given out twice.',
+  broken: 'THE AUDIT FOUND ERRORS. See the lines marked BROKEN.',
+  undecided: 'Not decided: one check gave up, and the others found no error.',
+} as const
 
 /** The summary of a run: the operations with their times, the cost of the failover, and the result of the audit. */
 export function summaryLines(
@@ -26,14 +34,7 @@ export function summaryLines(
   const answered = calls.filter(
     ({ outcome }) => outcome.status === 'ok' || outcome.status === 'refused',
   ).length
-  const silences = new Map(
-    failover === undefined
-      ? []
-      : longestSilences(calls, {
-          fromMs: failover.killedMs,
-          toMs: failover.killedMs + failoverWindowMs,
-        }).map((silence) => [silence.kind, silence.longestMs]),
-  )
+  const silences = silencesOf(run, failover)
   const lines = [
     'Operations',
     `  ${whole(answered)} answered in ${seconds.toFixed(1)} s (${whole(answered / seconds)} a second), ` +
@@ -65,12 +66,46 @@ export function summaryLines(
   lines.push(...licenseReportLines(run.history, licenses.before, licenses.after))
   lines.push('Audit')
   const width = Math.max(...Object.values(rules).map((text) => text.length))
-  for (const { rule, checked, findings, found } of report.verdicts) {
-    const verdict = found === 0 ? 'ok    ' : 'BROKEN'
-    lines.push(`  ${verdict}  ${rules[rule].padEnd(width)}  ${checked}`)
+  for (const verdict of report.verdicts) {
+    const { rule, checked, findings, found, undecided } = verdict
+    lines.push(`  ${marks[outcomeOf([verdict])]}  ${rules[rule].padEnd(width)}  ${checked}`)
     for (const { message } of findings) lines.push(`          ${message}`)
     if (found > findings.length) lines.push(`          and ${whole(found - findings.length)} more`)
+    if (undecided) lines.push(`          not decided: too many possible orders for ${undecided.join(', ')}`)
   }
-  lines.push(report.ok ? '  The audit found no error.' : '  THE AUDIT FOUND ERRORS.')
   return lines
+}
+
+/**
+ * The last lines of a run, for a newcomer.
+ *
+ * @param next two things to try
+ */
+export function closingLines(
+  run: RunResult,
+  failover: FailoverReport | undefined,
+  report: AuditReport,
+  next: readonly [string, string],
+): string[] {
+  const crashed = run.history.clients.filter(({ end }) => end === 'cut').length
+  const failed = [
+    ...(failover ? [`the leader ${failover.victim} (killed; ${failover.successor} took over)`] : []),
+    ...(crashed > 0 ? [counted(crashed, 'ERP server')] : []),
+  ]
+  const silenceMs = silencesOf(run, failover).get('all')
+  const waited = silenceMs === undefined ? 'for no failover' : `${millis(silenceMs)} ms for the new leader`
+  return [
+    `What failed:   ${failed.join(' and ') || 'nothing'}`,
+    `Users waited:  ${waited}`,
+    `Verdict:       ${sentences[outcomeOf(report.verdicts)]}`,
+    `Try next:      ${next[0]}`,
+    `               ${next[1]}`,
+  ]
+}
+
+/** The longest time without an answer after the kill, for each kind of operation and for `all`. */
+function silencesOf({ history }: RunResult, failover: FailoverReport | undefined): Map<string, number> {
+  if (failover === undefined) return new Map()
+  const window = { fromMs: failover.killedMs, toMs: failover.killedMs + failoverWindowMs }
+  return new Map(longestSilences(history.calls, window).map(({ kind, longestMs }) => [kind, longestMs]))
 }
