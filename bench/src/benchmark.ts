@@ -50,7 +50,7 @@ async function main(args: readonly string[]): Promise<number> {
       const plot = resolve(surroundings.home, 'headline.svg')
       writeFileSync(plot, headlinePlot(result))
       report(result, [...headlineLines(result), '', `The plot: ${plot}`], () => headlinePage(result))
-      return exitCodes.ok
+      return result.parts.every(({ failure }) => failure === undefined) ? exitCodes.ok : exitCodes.rowFailed
     }
     if (parsed.adversity) {
       const { seconds, only, tls, hardlocks } = parsed

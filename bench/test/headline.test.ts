@@ -1,5 +1,5 @@
 import t from 'tap'
-import type { HeadlineResult } from '../src/headline/headline.ts'
+import { type HeadlineResult, measurePart } from '../src/headline/headline.ts'
 import { headlineLines, headlinePlot } from '../src/headline/print.ts'
 import { cpuSample, mustBeQuiet } from '../src/headline/quiet.ts'
 import { parseArguments } from '../src/measure/arguments.ts'
@@ -51,4 +51,22 @@ await t.test('table and plot have each figure beside its peer', async (t) => {
     ['17.0', '340.0'],
   )
   t.match(plot, />a&(lt|#60);b: 1,400 ms</)
+
+  await t.test('a peer without an answer is a result, and a part that fails keeps the others', async (t) => {
+    const beside = { name: 'etcd', value: 5_700, isLowerBound: true }
+    const stop = new AbortController()
+    const options = { home: '', signal: stop.signal, onEvent: () => undefined }
+    const broken = { title: 'Start', measure: () => Promise.reject(new Error('etcd: no leader')) }
+    const parts = [
+      await measurePart(broken, options),
+      await measurePart({ title: 'Failover', measure: async () => [{ ...figure, beside }] }, options),
+    ].map((part) => ({ ...part, others: 0 }))
+    t.match(
+      headlineLines({ ...result, parts }).join('\n'),
+      /\nStart\nFAILED: etcd: no leader\n\nFailover\n.*\nmedian +70\.0 ms +etcd +more than 5,700 +< 0\.012$/,
+    )
+    t.match(headlinePlot({ ...result, parts }), />Start: failed<.*>etcd: more than 5,700 ms</s)
+    stop.abort()
+    await t.rejects(measurePart(broken, options), { name: 'AbortError' })
+  })
 })

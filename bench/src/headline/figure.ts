@@ -3,8 +3,8 @@ export interface Figure {
   readonly title: string
   readonly unit: 'ms' | 'MiB' | 'a second'
   readonly value: number
-  /** What it is compared with, in the same run. */
-  readonly beside: { readonly name: string; readonly value: number }
+  /** What it is compared with, in the same run. With `isLowerBound`, the true value is larger. */
+  readonly beside: { readonly name: string; readonly value: number; readonly isLowerBound?: boolean }
 }
 
 export interface PartOptions {

@@ -5,7 +5,7 @@ import { whyNoNetwork } from '@tranca/drills/network/ability'
 import { installPackages } from '@tranca/drills/peers/install'
 import { UsageError } from '@tranca/tool'
 import { failover, rollingRestart } from './failover.ts'
-import type { Figure, PartOptions } from './figure.ts'
+import type { Figure, Part, PartOptions } from './figure.ts'
 import { lostMachine } from './lost-machine.ts'
 import { checkQuiet, whileQuiet } from './quiet.ts'
 import { start } from './start.ts'
@@ -22,6 +22,8 @@ export interface HeadlineResult {
     readonly figures: readonly Figure[]
     /** The share of one core that other programs used meanwhile. */
     readonly others: number
+    /** Why it has no figures. */
+    readonly failure?: string
   }[]
 }
 
@@ -40,16 +42,14 @@ export async function prepareHeadline({ home, signal, onEvent }: PartOptions): P
 
 /** @throws BusyError */
 export async function runHeadline(options: PartOptions): Promise<HeadlineResult> {
-  const { onEvent } = options
   const reason = await whyNoNetwork()
   if (reason !== undefined) throw new UsageError(`--headline: ${reason}`)
   const machine = thisMachine()
   const startedAt = new Date()
   const measured: HeadlineResult['parts'][number][] = []
-  for (const { title, measure } of parts) {
-    onEvent(title)
-    const { value: figures, others } = await whileQuiet(`during "${title}"`, () => measure(options))
-    measured.push({ title, figures, others })
+  for (const part of parts) {
+    const { value, others } = await whileQuiet(`during "${part.title}"`, () => measurePart(part, options))
+    measured.push({ ...value, others })
   }
   const elapsedSeconds = (Date.now() - startedAt.getTime()) / 1_000
   return {
@@ -59,5 +59,21 @@ export async function runHeadline(options: PartOptions): Promise<HeadlineResult>
     elapsedSeconds,
     machine,
     parts: measured,
+  }
+}
+
+/** A failure is the result of its part, so the other parts keep their rows. */
+export async function measurePart(
+  { title, measure }: Part,
+  options: PartOptions,
+): Promise<Omit<HeadlineResult['parts'][number], 'others'>> {
+  options.onEvent(title)
+  try {
+    return { title, figures: await measure(options) }
+  } catch (error) {
+    options.signal.throwIfAborted()
+    const failure = error instanceof Error ? error.message : String(error)
+    options.onEvent(`  FAILED: ${failure}`)
+    return { title, figures: [], failure }
   }
 }

@@ -13,22 +13,28 @@ const ROW = 30
 
 const amount = (value: number, unit: Figure['unit']): string => (unit === 'ms' ? millis(value) : whole(value))
 
+function sideAmount({ value, isLowerBound }: Figure['beside'], unit: Figure['unit']): string {
+  return `${isLowerBound ? 'more than ' : ''}${amount(value, unit)}`
+}
+
 export function headlineLines({ machine, parts, elapsedSeconds }: HeadlineResult): string[] {
   const cells = ({ title, unit, value, beside }: Figure): string[] => [
     title,
     `${amount(value, unit)}${unit === 'a second' ? '/s' : ` ${unit}`}`,
     beside.name,
-    amount(beside.value, unit),
-    (value / beside.value).toFixed(value < beside.value / 5 ? 3 : 2),
+    sideAmount(beside, unit),
+    `${beside.isLowerBound ? '< ' : ''}${(value / beside.value).toFixed(value < beside.value / 5 ? 3 : 2)}`,
   ]
   const others = Math.round(100 * Math.max(...parts.map((part) => part.others)))
   return [
     `${machine.cores} cores (${machine.model}), Node ${machine.node}`,
     `TLS and hardlocks; ${whole(elapsedSeconds)} s; other programs used at most ${others}% of a core`,
-    ...parts.flatMap(({ title, figures }) => [
+    ...parts.flatMap(({ title, figures, failure }) => [
       '',
       title,
-      ...table(['', 'Tranca', 'beside', '', 'ratio'], figures.map(cells)),
+      ...(failure === undefined
+        ? table(['', 'Tranca', 'beside', '', 'ratio'], figures.map(cells))
+        : [`FAILED: ${failure}`]),
     ]),
   ]
 }
@@ -37,9 +43,9 @@ export function headlineLines({ machine, parts, elapsedSeconds }: HeadlineResult
 export function headlinePlot({ parts }: HeadlineResult): string {
   const shapes: string[] = []
   let y = 0
-  for (const { title, figures } of parts) {
+  for (const { title, figures, failure } of parts) {
     y += ROW
-    shapes.push(text(8, y - 8, title, 'font-weight="bold"'))
+    shapes.push(text(8, y - 8, failure === undefined ? title : `${title}: failed`, 'font-weight="bold"'))
     for (const { title: row, unit, value, beside } of figures) {
       shapes.push(text(LEFT - 8, y + BAR + 4, row, 'text-anchor="end"'))
       for (const [at, side] of [{ name: 'Tranca', value }, beside].entries()) {
@@ -50,7 +56,7 @@ export function headlinePlot({ parts }: HeadlineResult): string {
           text(
             LEFT + width + 5,
             top + BAR - 2,
-            `${side.name}: ${amount(side.value, unit)} ${unit}`,
+            `${side.name}: ${sideAmount(side, unit)} ${unit}`,
             'font-size="10"',
           ),
         )

@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url'
 import { javaProgram } from '@tranca/drills/erp/table/programs'
 import { median } from '@tranca/drills/median'
 import { etcd } from '@tranca/drills/peers/etcd'
-import { measureGaps, type PeerFault } from '@tranca/drills/peers/gaps'
+import { gapText, measureGaps, medianGap, type PeerFault, type PeerGaps } from '@tranca/drills/peers/gaps'
 import { failureLine } from '@tranca/drills/print'
 import { type DrillOptions, runScenario } from '@tranca/drills/run'
 import type { Scenario } from '@tranca/drills/scenarios/scenario'
@@ -65,16 +65,19 @@ export async function etcdSilence(
   options: PartOptions,
   faults: readonly PeerFault[],
 ): Promise<Figure['beside']> {
-  const all: number[] = []
-  let name = ''
+  const runs: PeerGaps[] = []
   for (const fault of faults) {
-    const drill = { fault, tls: true, trials: TRIALS, clients: CLIENTS, onTrial: () => undefined }
-    const { gapsMs, version } = await measureGaps({ ...options, ...drill, name: 'etcd', peer: etcd })
-    options.onEvent(`  ${fault}, etcd, ms: ${gapsMs.map(Math.round).join(' ')}`)
-    all.push(...gapsMs)
-    name = `etcd ${version}`
+    const texts: string[] = []
+    const drill = { fault, tls: true, trials: TRIALS, clients: CLIENTS, name: 'etcd', peer: etcd } as const
+    try {
+      runs.push(await measureGaps({ ...options, ...drill, onTrial: (_, gap) => texts.push(gapText(gap)) }))
+    } catch (cause) {
+      throw new Error(`etcd, ${fault}: ${(cause as Error).message}`, { cause })
+    }
+    options.onEvent(`  ${fault}, etcd: ${texts.join(', ')}`)
   }
-  return { name, value: median(all) }
+  const { ms, isLowerBound } = medianGap(runs)
+  return { name: `etcd ${runs[0]!.version}`, value: ms, isLowerBound }
 }
 
 function commandOf(words: readonly string[]): string {

@@ -7,7 +7,7 @@ import { thisMachine } from './machine.ts'
 import { median } from './median.ts'
 import { whyNot } from './needs.ts'
 import { PeerError } from './peers/errors.ts'
-import { measureGaps, type PeerGaps, peerFaults } from './peers/gaps.ts'
+import { gapText, measureGaps, type PeerGaps, peerFaults } from './peers/gaps.ts'
 import type { DrilledName, Peer } from './peers/peer.ts'
 import { failureLine, gapLine, scenarioLines, trialLine } from './print.ts'
 import { type DrillOptions, runScenario, type ScenarioResult } from './run.ts'
@@ -138,7 +138,7 @@ async function drillPeer(
       tls,
       home,
       signal,
-      onTrial: (number, gapMs) => say(`  trial ${number}: ${Math.round(gapMs)} ms without an answer`),
+      onTrial: (number, gap) => say(`  ${name}, trial ${number}: ${gapText(gap)} without an answer`),
     })
   } catch (error) {
     if (signal.aborted || !(error instanceof PeerError)) throw error

@@ -1,7 +1,7 @@
 import { counted, rules } from '@tranca/observe'
 import { kindTexts } from './kinds.ts'
 import { limits } from './limits.ts'
-import type { PeerGaps } from './peers/gaps.ts'
+import { gapText, medianGap, type PeerGaps } from './peers/gaps.ts'
 import type { ScenarioResult } from './run.ts'
 import type { SilenceSummary } from './silence.ts'
 import { millis, table } from './text.ts'
@@ -17,11 +17,13 @@ export function trialLine({ number, events, silences }: TrialResult): string {
 }
 
 /** A peer's silence, and Tranca's of the same run; NaN if there is none. */
-export function gapLine({ name, version, settings, gapsMs, medianMs }: PeerGaps, oursMs: number): string {
+export function gapLine(gaps: PeerGaps, oursMs: number): string {
+  const { name, version, settings, gapsMs } = gaps
+  const gap = medianGap([gaps])
   const trials = counted(gapsMs.length, 'trial')
-  const ratio = (oursMs / medianMs).toFixed(2)
+  const ratio = `${gap.isLowerBound ? 'less than ' : ''}${(oursMs / gap.ms).toFixed(2)}`
   const ours = Number.isNaN(oursMs) ? 'of Tranca not known' : `Tranca ${millis(oursMs)} ms, ${ratio} of it`
-  return `  ${name} ${version} (${settings}): no answer for ${millis(medianMs)} ms, median of ${trials}; ${ours}`
+  return `  ${name} ${version} (${settings}): no answer for ${gapText(gap)}, median of ${trials}; ${ours}`
 }
 
 /** The end of a scenario. */

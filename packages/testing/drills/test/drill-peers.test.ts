@@ -125,7 +125,7 @@ await t.test(
     t.match(said, `FAILED: zookeeper: ${byLoad}`)
     t.match(
       said,
-      'trial 1: 7 ms without an answer\n  etcd 1.0 (fake): no answer for 7.00 ms, median of 1 trial',
+      'etcd, trial 1: 7.00 ms without an answer\n  etcd 1.0 (fake): no answer for 7.00 ms, median of 1 trial',
     )
     t.match(seen, {
       results: [{ scenario: 'kill-leader', ok: true }],

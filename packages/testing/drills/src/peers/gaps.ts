@@ -4,6 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { median } from '../median.ts'
 import { command as run } from '../network/command.ts'
 import { HostNetwork } from '../network/hosts.ts'
+import { millis } from '../text.ts'
 import { makePeerTls } from '../tls.ts'
 import { PeerError } from './errors.ts'
 import { limits } from './limits.ts'
@@ -32,6 +33,25 @@ export interface PeerGaps {
   /** For each trial, the longest time without an answer to any write. */
   readonly gapsMs: readonly number[]
   readonly medianMs: number
+  /** The trials that had no answer until their recording ended. Their gaps are lower bounds. */
+  readonly unanswered: number
+}
+
+/** A gap, or the median of several. With `isLowerBound`, the true gap is longer. */
+export interface Gap {
+  readonly ms: number
+  readonly isLowerBound: boolean
+}
+
+/** Trials without an answer are the longest, so the median is exact while they are fewer than half. */
+export function medianGap(runs: readonly Pick<PeerGaps, 'gapsMs' | 'unanswered'>[]): Gap {
+  const all = runs.flatMap(({ gapsMs }) => gapsMs)
+  const unanswered = runs.reduce((sum, run) => sum + run.unanswered, 0)
+  return { ms: median(all), isLowerBound: 2 * unanswered >= all.length }
+}
+
+export function gapText({ ms, isLowerBound }: Gap): string {
+  return `${isLowerBound ? 'more than ' : ''}${millis(ms)} ms`
 }
 
 /**
@@ -48,7 +68,7 @@ export async function measureGaps(options: {
   readonly tls: boolean
   readonly home: string
   readonly signal: AbortSignal
-  readonly onTrial: (number: number, gapMs: number) => void
+  readonly onTrial: (number: number, gap: Gap) => void
 }): Promise<PeerGaps> {
   const { name, peer, fault, home, signal } = options
   const { unplugs } = harms[fault]
@@ -73,13 +93,15 @@ export async function measureGaps(options: {
       ? peer.startOn!(hosts, directory, signal, tls)
       : peer.start(directory, signal, tls))
     const gapsMs: number[] = []
+    let unanswered = 0
     for (let number = 1; number <= options.trials; number++) {
-      const gapMs = await runTrial(servers, command, { ...options, network })
-      gapsMs.push(gapMs)
-      options.onTrial(number, gapMs)
+      const gap = await runTrial(servers, command, { ...options, network })
+      gapsMs.push(gap.ms)
+      if (gap.isLowerBound) unanswered++
+      options.onTrial(number, gap)
     }
     const { version, settings } = servers
-    return { name, version, settings, fault, gapsMs, medianMs: median(gapsMs) }
+    return { name, version, settings, fault, gapsMs, medianMs: median(gapsMs), unanswered }
   } finally {
     await servers?.close()
     await network?.remove()
@@ -96,7 +118,7 @@ async function runTrial(
     readonly signal: AbortSignal
     readonly network: HostNetwork | undefined
   },
-): Promise<number> {
+): Promise<Gap> {
   const { fault, clients, network, signal } = options
   const members = servers.members!
   const program = await LoadProgram.open(
@@ -118,11 +140,8 @@ async function runTrial(
     ])
     await network?.plug(HOSTS[leader]!, true)
     await mend(members, leader, fault, signal)
-    // A period that had not ended at the end of the recording does not count.
-    if (report.silenceMs >= recordMs - limits.gapFaultAfterMs) {
-      throw new PeerError(`no answer in the ${recordMs} ms that were recorded`)
-    }
-    return report.silenceMs
+    const watchedMs = recordMs - limits.gapFaultAfterMs
+    return { ms: Math.min(report.silenceMs, watchedMs), isLowerBound: report.silenceMs >= watchedMs }
   } finally {
     signal.removeEventListener('abort', stop)
     program.close()
