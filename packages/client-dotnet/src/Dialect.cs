@@ -5,8 +5,10 @@ namespace Tranca
     {
         internal string AutocommitOff;
         internal string AutocommitOn;
+        internal string CountSpan;
         internal string CreateTable;
         internal string DeleteCounter;
+        internal string DeleteMarks;
         internal string DeleteRow;
         internal string Detect;
         internal string HasRow;
@@ -25,6 +27,7 @@ namespace Tranca
         internal string ReadIdentity;
         internal string ReadRow;
         internal string ReadUsed;
+        internal string Timeline;
         internal string Tombstone;
         internal string Use;
         internal string UseAndPlace;
@@ -36,8 +39,10 @@ namespace Tranca
             {
                 AutocommitOff = "",
                 AutocommitOn = "",
+                CountSpan = "SELECT (SELECT COUNT(*) FROM tranca_numbers WHERE counter = :counter AND serial_no BETWEEN :value AND :last AND aborted = 0) AS found FROM tranca_numbers WHERE counter = :marks AND serial_no = :mark",
                 CreateTable = "CREATE TABLE tranca_numbers (counter VARCHAR(100) NOT NULL, serial_no VARCHAR(64) NOT NULL, reservation NUMERIC(19) NOT NULL, aborted NUMERIC(19) NOT NULL, reserved_ms NUMERIC(19) NOT NULL, PRIMARY KEY (counter, serial_no, reservation), UNIQUE (counter, serial_no, aborted))",
                 DeleteCounter = "DELETE FROM tranca_numbers WHERE counter = :counter",
+                DeleteMarks = "DELETE FROM tranca_numbers WHERE counter = :marks AND serial_no < :mark",
                 DeleteRow = "DELETE FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation",
                 Detect = "SELECT CASE WHEN has_function_privilege('pg_control_system()', 'execute') AND COALESCE(CAST(txid_current_if_assigned() AS text), 'none') <> '' THEN 1 ELSE 0 END AS found",
                 HasRow = "SELECT COUNT(*) AS found FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation AND aborted = 0",
@@ -56,6 +61,7 @@ namespace Tranca
                 ReadIdentity = "SELECT counter, serial_no, reservation FROM tranca_numbers WHERE counter IN ('#database', '#server', '#catalog', '#schema')",
                 ReadRow = "SELECT aborted, (SELECT CAST(system_identifier AS text) FROM pg_control_system()) AS place_server, CAST(current_database() AS text) AS place_catalog, COALESCE((SELECT LEFT(CAST(CAST(relnamespace AS regnamespace) AS text), 64) FROM pg_class WHERE oid = to_regclass('tranca_numbers')), '#') AS place_schema FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation",
                 ReadUsed = "SELECT reservation FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND aborted = 0",
+                Timeline = "SELECT CASE WHEN pg_is_in_recovery() THEN '-' ELSE (SELECT CAST(system_identifier AS text) FROM pg_control_system()) || '/' || LEFT(pg_walfile_name(pg_current_wal_lsn()), 8) END AS timeline",
                 Tombstone = "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) SELECT CAST(:counter AS VARCHAR(100)), CAST(:value AS VARCHAR(64)), CAST(:reservation AS NUMERIC(19)), CAST(:reservation AS NUMERIC(19)), CAST(:reservedMs AS NUMERIC(19)) FROM (SELECT set_config('lock_timeout', '10', true)) AS waiting ON CONFLICT DO NOTHING",
                 Use = "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES (:counter, :value, :reservation, 0, :reservedMs) ON CONFLICT DO NOTHING",
                 UseAndPlace = "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES (:counter, :value, :reservation, 0, :reservedMs) ON CONFLICT DO NOTHING RETURNING (SELECT CAST(system_identifier AS text) FROM pg_control_system()) AS place_server, CAST(current_database() AS text) AS place_catalog, COALESCE((SELECT LEFT(CAST(CAST(relnamespace AS regnamespace) AS text), 64) FROM pg_class WHERE oid = to_regclass('tranca_numbers')), '#') AS place_schema, COALESCE(CAST(txid_current_if_assigned() AS text), 'none') AS place_transaction",
@@ -65,8 +71,10 @@ namespace Tranca
             {
                 AutocommitOff = "",
                 AutocommitOn = "",
+                CountSpan = "SELECT (SELECT COUNT(*) FROM tranca_numbers WHERE counter = :counter AND serial_no BETWEEN :value AND :last AND aborted = 0) AS found FROM tranca_numbers WHERE counter = :marks AND serial_no = :mark",
                 CreateTable = "CREATE TABLE tranca_numbers (counter VARCHAR(100) NOT NULL, serial_no VARCHAR(64) NOT NULL, reservation NUMERIC(19) NOT NULL, aborted NUMERIC(19) NOT NULL, reserved_ms NUMERIC(19) NOT NULL, PRIMARY KEY (counter, serial_no, reservation), UNIQUE (counter, serial_no, aborted))",
                 DeleteCounter = "DELETE FROM tranca_numbers WHERE counter = :counter",
+                DeleteMarks = "DELETE FROM tranca_numbers WHERE counter = :marks AND serial_no < :mark",
                 DeleteRow = "DELETE FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation",
                 Detect = "SELECT CASE WHEN true AND COALESCE(CAST(txid_current_if_assigned() AS text), 'none') <> '' THEN 1 ELSE 0 END AS found",
                 HasRow = "SELECT COUNT(*) AS found FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation AND aborted = 0",
@@ -85,6 +93,7 @@ namespace Tranca
                 ReadIdentity = "SELECT counter, serial_no, reservation FROM tranca_numbers WHERE counter IN ('#database', '#server', '#catalog', '#schema')",
                 ReadRow = "SELECT aborted, '-' AS place_server, CAST(current_database() AS text) AS place_catalog, COALESCE((SELECT LEFT(CAST(CAST(relnamespace AS regnamespace) AS text), 64) FROM pg_class WHERE oid = to_regclass('tranca_numbers')), '#') AS place_schema FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation",
                 ReadUsed = "SELECT reservation FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND aborted = 0",
+                Timeline = "SELECT CASE WHEN pg_is_in_recovery() THEN '-' ELSE '-' || '/' || LEFT(pg_walfile_name(pg_current_wal_lsn()), 8) END AS timeline",
                 Tombstone = "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) SELECT CAST(:counter AS VARCHAR(100)), CAST(:value AS VARCHAR(64)), CAST(:reservation AS NUMERIC(19)), CAST(:reservation AS NUMERIC(19)), CAST(:reservedMs AS NUMERIC(19)) FROM (SELECT set_config('lock_timeout', '10', true)) AS waiting ON CONFLICT DO NOTHING",
                 Use = "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES (:counter, :value, :reservation, 0, :reservedMs) ON CONFLICT DO NOTHING",
                 UseAndPlace = "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES (:counter, :value, :reservation, 0, :reservedMs) ON CONFLICT DO NOTHING RETURNING '-' AS place_server, CAST(current_database() AS text) AS place_catalog, COALESCE((SELECT LEFT(CAST(CAST(relnamespace AS regnamespace) AS text), 64) FROM pg_class WHERE oid = to_regclass('tranca_numbers')), '#') AS place_schema, COALESCE(CAST(txid_current_if_assigned() AS text), 'none') AS place_transaction",
@@ -94,8 +103,10 @@ namespace Tranca
             {
                 AutocommitOff = "SET autocommit = 0",
                 AutocommitOn = "SET autocommit = 1",
+                CountSpan = "SELECT (SELECT COUNT(*) FROM tranca_numbers WHERE counter = :counter AND serial_no BETWEEN :value AND :last AND aborted = 0) AS found FROM tranca_numbers WHERE counter = :marks AND serial_no = :mark",
                 CreateTable = "CREATE TABLE tranca_numbers (counter VARCHAR(100) NOT NULL, serial_no VARCHAR(64) NOT NULL, reservation NUMERIC(19) NOT NULL, aborted NUMERIC(19) NOT NULL, reserved_ms NUMERIC(19) NOT NULL, PRIMARY KEY (counter, serial_no, reservation), UNIQUE (counter, serial_no, aborted)) ENGINE = InnoDB",
                 DeleteCounter = "DELETE FROM tranca_numbers WHERE counter = :counter",
+                DeleteMarks = "DELETE FROM tranca_numbers WHERE counter = :marks AND serial_no < :mark",
                 DeleteRow = "DELETE FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation",
                 Detect = "SELECT CASE WHEN INSTR(version(), 'MariaDB') > 0 THEN 1 ELSE 0 END AS found FROM DUAL LOCK IN SHARE MODE NOWAIT",
                 HasRow = "SELECT COUNT(*) AS found FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation AND aborted = 0",
@@ -114,6 +125,7 @@ namespace Tranca
                 ReadIdentity = "SELECT counter, serial_no, reservation FROM tranca_numbers WHERE counter IN ('#database', '#server', '#catalog', '#schema')",
                 ReadRow = "SELECT aborted, RIGHT(CONCAT(@@hostname, '/', @@port), 64) AS place_server, COALESCE(DATABASE(), '#') AS place_catalog, '-' AS place_schema FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation LOCK IN SHARE MODE NOWAIT",
                 ReadUsed = "SELECT reservation FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND aborted = 0 LOCK IN SHARE MODE NOWAIT",
+                Timeline = "SELECT RIGHT(CONCAT(@@hostname, '/', @@port), 64) AS timeline",
                 Tombstone = "SET STATEMENT innodb_lock_wait_timeout = 0 FOR INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES (:counter, :value, :reservation, :reservation, :reservedMs)",
                 Use = "INSERT IGNORE INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES (:counter, :value, :reservation, 0, :reservedMs)",
                 UseAndPlace = "INSERT IGNORE INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES (:counter, :value, :reservation, 0, :reservedMs) /*M!100500 RETURNING RIGHT(CONCAT(@@hostname, '/', @@port), 64) AS place_server, COALESCE(DATABASE(), '#') AS place_catalog, '-' AS place_schema, CASE WHEN @@in_transaction = 1 THEN 'open' ELSE 'none' END AS place_transaction */",
@@ -123,8 +135,10 @@ namespace Tranca
             {
                 AutocommitOff = "SET autocommit = 0",
                 AutocommitOn = "SET autocommit = 1",
+                CountSpan = "SELECT (SELECT COUNT(*) FROM tranca_numbers WHERE counter = :counter AND serial_no BETWEEN :value AND :last AND aborted = 0) AS found FROM tranca_numbers WHERE counter = :marks AND serial_no = :mark",
                 CreateTable = "CREATE TABLE tranca_numbers (counter VARCHAR(100) NOT NULL, serial_no VARCHAR(64) NOT NULL, reservation NUMERIC(19) NOT NULL, aborted NUMERIC(19) NOT NULL, reserved_ms NUMERIC(19) NOT NULL, PRIMARY KEY (counter, serial_no, reservation), UNIQUE (counter, serial_no, aborted)) ENGINE = InnoDB",
                 DeleteCounter = "DELETE FROM tranca_numbers WHERE counter = :counter",
+                DeleteMarks = "DELETE FROM tranca_numbers WHERE counter = :marks AND serial_no < :mark",
                 DeleteRow = "DELETE FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation",
                 Detect = "SELECT CASE WHEN @@server_uuid <> '' THEN 1 ELSE 0 END AS found FROM DUAL FOR SHARE NOWAIT",
                 HasRow = "SELECT COUNT(*) AS found FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation AND aborted = 0",
@@ -143,6 +157,7 @@ namespace Tranca
                 ReadIdentity = "SELECT counter, serial_no, reservation FROM tranca_numbers WHERE counter IN ('#database', '#server', '#catalog', '#schema')",
                 ReadRow = "SELECT aborted, @@server_uuid AS place_server, COALESCE(DATABASE(), '#') AS place_catalog, '-' AS place_schema FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation FOR SHARE NOWAIT",
                 ReadUsed = "SELECT reservation FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND aborted = 0 FOR SHARE NOWAIT",
+                Timeline = "SELECT @@server_uuid AS timeline",
                 Tombstone = "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES (:counter, :value, :reservation, :reservation, :reservedMs)",
                 Use = "INSERT IGNORE INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES (:counter, :value, :reservation, 0, :reservedMs)",
                 UseAndPlace = "",
@@ -152,8 +167,10 @@ namespace Tranca
             {
                 AutocommitOff = "SET autocommit = 0",
                 AutocommitOn = "SET autocommit = 1",
+                CountSpan = "SELECT (SELECT COUNT(*) FROM tranca_numbers WHERE counter = :counter AND serial_no BETWEEN :value AND :last AND aborted = 0) AS found FROM tranca_numbers WHERE counter = :marks AND serial_no = :mark",
                 CreateTable = "CREATE TABLE tranca_numbers (counter VARCHAR(100) NOT NULL, serial_no VARCHAR(64) NOT NULL, reservation NUMERIC(19) NOT NULL, aborted NUMERIC(19) NOT NULL, reserved_ms NUMERIC(19) NOT NULL, PRIMARY KEY (counter, serial_no, reservation), UNIQUE (counter, serial_no, aborted)) ENGINE = InnoDB",
                 DeleteCounter = "DELETE FROM tranca_numbers WHERE counter = :counter",
+                DeleteMarks = "DELETE FROM tranca_numbers WHERE counter = :marks AND serial_no < :mark",
                 DeleteRow = "DELETE FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation",
                 Detect = "SELECT CASE WHEN @@server_uuid <> '' THEN 1 ELSE 0 END AS found FROM DUAL LOCK IN SHARE MODE",
                 HasRow = "SELECT COUNT(*) AS found FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation AND aborted = 0",
@@ -172,6 +189,7 @@ namespace Tranca
                 ReadIdentity = "SELECT counter, serial_no, reservation FROM tranca_numbers WHERE counter IN ('#database', '#server', '#catalog', '#schema')",
                 ReadRow = "SELECT aborted, @@server_uuid AS place_server, COALESCE(DATABASE(), '#') AS place_catalog, '-' AS place_schema FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation LOCK IN SHARE MODE",
                 ReadUsed = "SELECT reservation FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND aborted = 0 LOCK IN SHARE MODE",
+                Timeline = "SELECT @@server_uuid AS timeline",
                 Tombstone = "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES (:counter, :value, :reservation, :reservation, :reservedMs)",
                 Use = "INSERT IGNORE INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES (:counter, :value, :reservation, 0, :reservedMs)",
                 UseAndPlace = "",
@@ -181,8 +199,10 @@ namespace Tranca
             {
                 AutocommitOff = "",
                 AutocommitOn = "",
+                CountSpan = "SELECT (SELECT COUNT(*) FROM tranca_numbers WHERE counter = :counter AND serial_no BETWEEN :value AND :last AND aborted = 0) AS found FROM tranca_numbers WHERE counter = :marks AND serial_no = :mark",
                 CreateTable = "CREATE TABLE tranca_numbers (counter VARCHAR(100) NOT NULL, serial_no VARCHAR(64) NOT NULL, reservation NUMERIC(19) NOT NULL, aborted NUMERIC(19) NOT NULL, reserved_ms NUMERIC(19) NOT NULL, PRIMARY KEY (counter, serial_no, reservation), UNIQUE (counter, serial_no, aborted))",
                 DeleteCounter = "DELETE FROM tranca_numbers WHERE counter = :counter",
+                DeleteMarks = "DELETE FROM tranca_numbers WHERE counter = :marks AND serial_no < :mark",
                 DeleteRow = "DELETE FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation",
                 Detect = "SELECT CASE WHEN sqlite_version() <> '' THEN 1 ELSE 0 END AS found",
                 HasRow = "SELECT COUNT(*) AS found FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation AND aborted = 0",
@@ -201,6 +221,7 @@ namespace Tranca
                 ReadIdentity = "SELECT counter, serial_no, reservation FROM tranca_numbers WHERE counter IN ('#database', '#server', '#catalog', '#schema')",
                 ReadRow = "SELECT aborted, '-' AS place_server, (SELECT SUBSTR('/' || file, -64) FROM pragma_database_list WHERE name = 'main') AS place_catalog, '-' AS place_schema FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation",
                 ReadUsed = "SELECT reservation FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND aborted = 0",
+                Timeline = "",
                 Tombstone = "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES (:counter, :value, :reservation, :reservation, :reservedMs)",
                 Use = "INSERT OR IGNORE INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES (:counter, :value, :reservation, 0, :reservedMs)",
                 UseAndPlace = "",
@@ -210,8 +231,10 @@ namespace Tranca
             {
                 AutocommitOff = "",
                 AutocommitOn = "",
+                CountSpan = "SELECT (SELECT COUNT(*) FROM tranca_numbers WITH (READCOMMITTEDLOCK, NOWAIT) WHERE counter = CAST(:counter AS VARCHAR(100)) AND serial_no BETWEEN CAST(:value AS VARCHAR(64)) AND CAST(:last AS VARCHAR(64)) AND aborted = 0) AS found FROM tranca_numbers WITH (READCOMMITTEDLOCK, NOWAIT) WHERE counter = CAST(:marks AS VARCHAR(100)) AND serial_no = CAST(:mark AS VARCHAR(64))",
                 CreateTable = "CREATE TABLE tranca_numbers (counter VARCHAR(100) NOT NULL, serial_no VARCHAR(64) NOT NULL, reservation NUMERIC(19) NOT NULL, aborted NUMERIC(19) NOT NULL, reserved_ms NUMERIC(19) NOT NULL, PRIMARY KEY (counter, serial_no, reservation), UNIQUE (counter, serial_no, aborted))",
                 DeleteCounter = "DELETE FROM tranca_numbers WHERE counter = CAST(:counter AS VARCHAR(100))",
+                DeleteMarks = "DELETE FROM tranca_numbers WHERE counter = CAST(:marks AS VARCHAR(100)) AND serial_no < CAST(:mark AS VARCHAR(64))",
                 DeleteRow = "DELETE FROM tranca_numbers WHERE counter = CAST(:counter AS VARCHAR(100)) AND serial_no = CAST(:value AS VARCHAR(64)) AND reservation = CAST(:reservation AS NUMERIC(19))",
                 Detect = "SELECT CASE WHEN SERVERPROPERTY('ServerName') IS NOT NULL AND CURRENT_TRANSACTION_ID() >= 0 THEN 1 ELSE 0 END AS found",
                 HasRow = "SELECT COUNT(*) AS found FROM tranca_numbers WHERE counter = CAST(:counter AS VARCHAR(100)) AND serial_no = CAST(:value AS VARCHAR(64)) AND reservation = CAST(:reservation AS NUMERIC(19)) AND aborted = 0",
@@ -230,6 +253,7 @@ namespace Tranca
                 ReadIdentity = "SELECT counter, serial_no, reservation FROM tranca_numbers WHERE counter IN ('#database', '#server', '#catalog', '#schema')",
                 ReadRow = "SELECT aborted, CAST(SERVERPROPERTY('ServerName') AS VARCHAR(64)) AS place_server, CAST(DB_NAME() AS VARCHAR(64)) AS place_catalog, COALESCE(CAST(OBJECT_SCHEMA_NAME(OBJECT_ID('tranca_numbers')) AS VARCHAR(64)), '#') AS place_schema FROM tranca_numbers WITH (READCOMMITTEDLOCK, NOWAIT) WHERE counter = CAST(:counter AS VARCHAR(100)) AND serial_no = CAST(:value AS VARCHAR(64)) AND reservation = CAST(:reservation AS NUMERIC(19))",
                 ReadUsed = "SELECT reservation FROM tranca_numbers WITH (READCOMMITTEDLOCK, NOWAIT) WHERE counter = CAST(:counter AS VARCHAR(100)) AND serial_no = CAST(:value AS VARCHAR(64)) AND aborted = 0",
+                Timeline = "SELECT CAST(SERVERPROPERTY('ServerName') AS VARCHAR(64)) AS timeline",
                 Tombstone = "INSERT INTO tranca_numbers WITH (NOWAIT) (counter, serial_no, reservation, aborted, reserved_ms) VALUES (CAST(:counter AS VARCHAR(100)), CAST(:value AS VARCHAR(64)), CAST(:reservation AS NUMERIC(19)), CAST(:reservation AS NUMERIC(19)), CAST(:reservedMs AS NUMERIC(19)))",
                 Use = "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) SELECT CAST(:counter AS VARCHAR(100)), CAST(:value AS VARCHAR(64)), CAST(:reservation AS NUMERIC(19)), 0, CAST(:reservedMs AS NUMERIC(19)) WHERE NOT EXISTS (SELECT 1 FROM tranca_numbers WITH (READCOMMITTEDLOCK) WHERE counter = CAST(:counter AS VARCHAR(100)) AND serial_no = CAST(:value AS VARCHAR(64)) AND aborted IN (0, CAST(:reservation AS NUMERIC(19))))",
                 UseAndPlace = "",
@@ -239,8 +263,10 @@ namespace Tranca
             {
                 AutocommitOff = "",
                 AutocommitOn = "",
+                CountSpan = "SELECT (SELECT COUNT(*) FROM tranca_numbers WHERE counter = :counter AND serial_no BETWEEN :value AND :last AND aborted = 0) AS found FROM tranca_numbers WHERE counter = :marks AND serial_no = :mark",
                 CreateTable = "CREATE TABLE tranca_numbers (counter VARCHAR(100) NOT NULL, serial_no VARCHAR(64) NOT NULL, reservation NUMERIC(19) NOT NULL, aborted NUMERIC(19) NOT NULL, reserved_ms NUMERIC(19) NOT NULL, PRIMARY KEY (counter, serial_no, reservation), UNIQUE (counter, serial_no, aborted))",
                 DeleteCounter = "DELETE FROM tranca_numbers WHERE counter = :counter",
+                DeleteMarks = "DELETE FROM tranca_numbers WHERE counter = :marks AND serial_no < :mark",
                 DeleteRow = "DELETE FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation",
                 Detect = "SELECT CASE WHEN SYS_CONTEXT('USERENV', 'CON_NAME') IS NOT NULL THEN 1 ELSE 0 END AS found FROM dual",
                 HasRow = "SELECT COUNT(*) AS found FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation AND aborted = 0",
@@ -259,6 +285,7 @@ namespace Tranca
                 ReadIdentity = "SELECT counter, serial_no, reservation FROM tranca_numbers WHERE counter IN ('#database', '#server', '#catalog', '#schema')",
                 ReadRow = "SELECT aborted, SYS_CONTEXT('USERENV', 'DB_UNIQUE_NAME') AS place_server, SUBSTR(SYS_CONTEXT('USERENV', 'CON_NAME'), 1, 64) AS place_catalog, SUBSTR(SYS_CONTEXT('USERENV', 'CURRENT_SCHEMA'), 1, 64) AS place_schema FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation",
                 ReadUsed = "SELECT reservation FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND aborted = 0",
+                Timeline = "SELECT SYS_CONTEXT('USERENV', 'DB_UNIQUE_NAME') AS timeline FROM dual",
                 Tombstone = "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES (:counter, :value, :reservation, :reservation, :reservedMs)",
                 Use = "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) SELECT CAST(:counter AS VARCHAR(100)), CAST(:value AS VARCHAR(64)), CAST(:reservation AS NUMERIC(19)), 0, CAST(:reservedMs AS NUMERIC(19)) FROM dual WHERE NOT EXISTS (SELECT 1 FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND aborted IN (0, :reservation))",
                 UseAndPlace = "",
@@ -268,8 +295,10 @@ namespace Tranca
             {
                 AutocommitOff = "",
                 AutocommitOn = "",
+                CountSpan = "SELECT (SELECT COUNT(*) FROM tranca_numbers WHERE counter = :counter AND serial_no BETWEEN :value AND :last AND aborted = 0) AS found FROM tranca_numbers WHERE counter = :marks AND serial_no = :mark",
                 CreateTable = "CREATE TABLE tranca_numbers (counter VARCHAR(100) NOT NULL, serial_no VARCHAR(64) NOT NULL, reservation NUMERIC(19) NOT NULL, aborted NUMERIC(19) NOT NULL, reserved_ms NUMERIC(19) NOT NULL, PRIMARY KEY (counter, serial_no, reservation), UNIQUE (counter, serial_no, aborted))",
                 DeleteCounter = "DELETE FROM tranca_numbers WHERE counter = :counter",
+                DeleteMarks = "DELETE FROM tranca_numbers WHERE counter = :marks AND serial_no < :mark",
                 DeleteRow = "DELETE FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation",
                 Detect = "",
                 HasRow = "SELECT COUNT(*) AS found FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation AND aborted = 0",
@@ -288,6 +317,7 @@ namespace Tranca
                 ReadIdentity = "SELECT counter, serial_no, reservation FROM tranca_numbers WHERE counter IN ('#database', '#server', '#catalog', '#schema')",
                 ReadRow = "SELECT aborted, '-' AS place_server, '-' AS place_catalog, '-' AS place_schema FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation",
                 ReadUsed = "SELECT reservation FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND aborted = 0",
+                Timeline = "",
                 Tombstone = "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES (:counter, :value, :reservation, :reservation, :reservedMs)",
                 Use = "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) SELECT CAST(:counter AS VARCHAR(100)), CAST(:value AS VARCHAR(64)), CAST(:reservation AS NUMERIC(19)), 0, CAST(:reservedMs AS NUMERIC(19)) FROM tranca_numbers WHERE counter = '#database' AND NOT EXISTS (SELECT 1 FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND aborted IN (0, :reservation))",
                 UseAndPlace = "",

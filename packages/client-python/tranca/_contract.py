@@ -505,7 +505,7 @@ OPERATIONS = {
             "evidence",
             "database",
         ),
-        Row("value"),
+        Row("value", "held"),
     ),
     "sequence.ensureAtLeast": Operation(
         69,
@@ -770,6 +770,114 @@ OPERATIONS = {
             "next",
         ),
     ),
+    "sequence.checkTable": Operation(
+        163,
+        "command",
+        Row(
+            "database",
+            ("start", OneOf("samePlace", "otherServer")),
+            (
+                "task",
+                Row(
+                    "counter",
+                    "mark",
+                    "waitMs",
+                    ("spans", ListOf(Row("counter", "from", "to", "tag"))),
+                    "beganMs",
+                    "step",
+                ),
+            ),
+            "counts",
+            "timeline",
+        ),
+        Row(
+            (
+                "task",
+                Row(
+                    "counter",
+                    "mark",
+                    "waitMs",
+                    ("spans", ListOf(Row("counter", "from", "to", "tag"))),
+                    "beganMs",
+                    "step",
+                ),
+            ),
+            ("verdict", OneOf("checked", "copy", "unread")),
+            ("prune", Row("counter", "mark")),
+        ),
+    ),
+    "sequence.databases": Operation(
+        164,
+        "read",
+        Row("namespace", "after", "limit", "database", "skip"),
+        Row(
+            (
+                "databases",
+                ListOf(
+                    Row(
+                        "namespace",
+                        "database",
+                        "client",
+                        "sinceMs",
+                        ("mark", Row("counter", "value")),
+                        "checkedMs",
+                        (
+                            "missing",
+                            ListOf(
+                                Row(
+                                    "name",
+                                    ("scope", Row("company", "branch", "period")),
+                                    "from",
+                                    "to",
+                                    "count",
+                                    "inDoubt",
+                                ),
+                            ),
+                        ),
+                        "isEmptied",
+                        "isIncomplete",
+                        "moreRanges",
+                        "twinMs",
+                        "aheadMs",
+                        (
+                            "second",
+                            Row(
+                                "first",
+                                (
+                                    "drawn",
+                                    ListOf(
+                                        Row(
+                                            "name",
+                                            ("scope", Row("company", "branch", "period")),
+                                            "from",
+                                            "to",
+                                            "count",
+                                            "inDoubt",
+                                        ),
+                                    ),
+                                ),
+                                (
+                                    "waiting",
+                                    ListOf(
+                                        Row(
+                                            "name",
+                                            ("scope", Row("company", "branch", "period")),
+                                            "from",
+                                            "to",
+                                            "count",
+                                            "inDoubt",
+                                        ),
+                                    ),
+                                ),
+                            ),
+                        ),
+                    ),
+                ),
+            ),
+            "next",
+        ),
+    ),
+    "sequence.acceptDatabase": Operation(165, "command", Row("database", "reason"), Row("count")),
     "session.end": Operation(176, "command", Row("session", "reason"), Row()),
     "holding.forceRelease": Operation(
         177,
@@ -811,6 +919,7 @@ OPERATIONS = {
             ),
             "next",
             "settledBeforeMs",
+            "checkDue",
         ),
     ),
     "sequence.lookup": Operation(
@@ -2079,6 +2188,69 @@ OPERATIONS = {
                         ),
                     ),
                     ("neverReconciled", Keyed("count", "namespace", "sequence")),
+                    (
+                        "databases",
+                        ListOf(
+                            Row(
+                                "namespace",
+                                "database",
+                                "client",
+                                "sinceMs",
+                                ("mark", Row("counter", "value")),
+                                "checkedMs",
+                                (
+                                    "missing",
+                                    ListOf(
+                                        Row(
+                                            "name",
+                                            ("scope", Row("company", "branch", "period")),
+                                            "from",
+                                            "to",
+                                            "count",
+                                            "inDoubt",
+                                        ),
+                                    ),
+                                ),
+                                "isEmptied",
+                                "isIncomplete",
+                                "moreRanges",
+                                "twinMs",
+                                "aheadMs",
+                                (
+                                    "second",
+                                    Row(
+                                        "first",
+                                        (
+                                            "drawn",
+                                            ListOf(
+                                                Row(
+                                                    "name",
+                                                    ("scope", Row("company", "branch", "period")),
+                                                    "from",
+                                                    "to",
+                                                    "count",
+                                                    "inDoubt",
+                                                ),
+                                            ),
+                                        ),
+                                        (
+                                            "waiting",
+                                            ListOf(
+                                                Row(
+                                                    "name",
+                                                    ("scope", Row("company", "branch", "period")),
+                                                    "from",
+                                                    "to",
+                                                    "count",
+                                                    "inDoubt",
+                                                ),
+                                            ),
+                                        ),
+                                    ),
+                                ),
+                            ),
+                        ),
+                    ),
                     (
                         "historyDelivery",
                         Keyed(

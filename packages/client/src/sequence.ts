@@ -53,6 +53,8 @@ export class Reservation extends Held implements SequenceNumber {
   readonly previous: string | undefined
   /** Only if it was reserved for a database: the values for its row there. See `Session.numbers`. */
   readonly row: ResultOf<'sequence.reserve'>['row']
+  /** @internal Its rollback has left it in doubt, because its database went back in time. */
+  staysInDoubt = false
   readonly #caller: Caller
   readonly #holding: Holding | undefined
   readonly #ending = new Ending<void>()
@@ -143,7 +145,11 @@ export class Reservation extends Held implements SequenceNumber {
   #end(request: RequestOf<'sequence.confirm' | 'sequence.link' | 'sequence.rollback'>): Promise<void> {
     this.#holding?.giveBack()
     // A number in doubt is still open: the next call may bring the evidence, or confirm it.
-    return this.#ending.once(() => this.#caller.call(request, {}, () => undefined))
+    return this.#ending.once(() =>
+      this.#caller.call(request, {}, (result) => {
+        this.staysInDoubt = 'held' in result && result.held === true
+      }),
+    )
   }
 }
 

@@ -5,6 +5,7 @@ import { checkAuthority, checkCertificates, checkClientCertificates } from './ru
 import { checkLostSessions, checkRefusedClients } from './rules/clients.ts'
 import * as cluster from './rules/cluster.ts'
 import { checkHealth } from './rules/complaints.ts'
+import { checkDatabases } from './rules/databases.ts'
 import { checkDirectory } from './rules/directory.ts'
 import { checkClones, checkHardlocks } from './rules/hardlocks.ts'
 import { checkHistory } from './rules/history.ts'
@@ -53,6 +54,7 @@ const checks: readonly (readonly [Topic, (facts: Facts) => Finding[]])[] = [
   ['license', checkValidation],
   ['products', checkProducts],
   ['numbers', checkStoppedNumbers],
+  ['numbers', checkDatabases],
   ['numbers', checkCounters],
   ['numbers', checkGaps],
   ['numbers', checkStranded],

@@ -767,6 +767,24 @@ t.test('clients that are refused or cut off, and numbers that were never compare
   ])
 })
 
+t.test('a database that lacks numbers, has a twin or is a second one', async (t) => {
+  const scope = { company: '01', branch: '', period: '' }
+  const missing = [{ name: 'nf', scope, from: '000004', to: '000009', count: 6, inDoubt: false }]
+  const whole = { namespace: 'p', database: 7, client: 'erp', sinceMs: nowMs, missing: [], moreRanges: 0 }
+  const found = (more: object) => {
+    const databases = [{ ...whole, isEmptied: false, isIncomplete: false, ...more }]
+    return troubles(cluster({ examination: { 1: { wallMs: nowMs, databases } } })).toSorted()
+  }
+  t.strictSame(found({ missing, moreRanges: 2, isIncomplete: true }), [
+    'bad lostNumbersUnknown',
+    'bad moreNumbersLost',
+    'bad numbersLost',
+  ])
+  t.strictSame(found({ missing, isEmptied: true }), ['bad tableEmptied'])
+  t.strictSame(found({ twinMs: nowMs, aheadMs: nowMs }), ['bad databaseTwice', 'bad tableAhead'])
+  t.strictSame(found({ second: { first: 6, drawn: missing, waiting: [] } }), ['warn secondDatabase'])
+})
+
 t.test('the audit trail: a target that fails, and a hole for a week', async (t) => {
   const working = { target: 'tls://logs', format: 'syslog', sent: 7, waiting: 3, uncounted: 0 }
   const found = (more: object) =>

@@ -4,6 +4,8 @@ import { codeReleaseAll } from './code/release-all.ts'
 import { codeReserve } from './code/reserve.ts'
 import { credentialRecord } from './credential/record.ts'
 import { credentialRevoke } from './credential/revoke.ts'
+import { sequenceAcceptDatabase } from './database/accept.ts'
+import { sequenceCheckTable } from './database/check-table.ts'
 import { historyExport } from './history/export.ts'
 import { licenseAssign } from './license/assign.ts'
 import { licenseBorrow } from './license/borrow.ts'
@@ -103,6 +105,8 @@ export const commands: Commands = {
   'sequence.file': sequenceFile,
   'sequence.link': sequenceLink,
   'sequence.attest': sequenceAttest,
+  'sequence.checkTable': sequenceCheckTable,
+  'sequence.acceptDatabase': sequenceAcceptDatabase,
   'sequence.reconciled': sequenceReconciled,
   'sequence.undo': sequenceUndo,
   'sequence.bind': sequenceBind,

@@ -5,6 +5,7 @@ import type { ActivationRow } from './activation/activation.ts'
 import { commands } from './commands.ts'
 import { Core, type Loss, type Sink } from './core.ts'
 import type { CredentialsView } from './credential/credentials.ts'
+import { type DatabaseView, troubledDatabases } from './database/reads.ts'
 import {
   dutyOfInternal,
   type FormerClientCommand,
@@ -328,6 +329,11 @@ export class Ledger {
       const [namespace = '', name = ''] = key.split('\0')
       yield { namespace, name }
     }
+  }
+
+  /** The databases of all namespaces that lack numbers, or that need an administrator for another reason. */
+  troubledDatabases(wallMs: number): DatabaseView[] {
+    return troubledDatabases(this.#state, wallMs)
   }
 
   /** Why the installed key failed its check of integrity, whatever the validity says; '' if it did not. */

@@ -47,3 +47,6 @@ export const TRAIL_LEVEL = 5
 
 /** A refusal says how many hold what it names, and usage keeps the units and the installation type of a refusal. */
 export const WHOLE_REFUSAL_LEVEL = 5
+
+/** The ledger remembers what each database has confirmed, and clients compare that with its table. */
+export const TABLE_CHECK_LEVEL = 6

@@ -1,6 +1,7 @@
 import { activationGet } from './activation/duties.ts'
 import { codeList } from './code/reads.ts'
 import { credentialList } from './credential/reads.ts'
+import { sequenceDatabases } from './database/reads.ts'
 import { historyList } from './history/reads.ts'
 import { licenseNamed } from './license/named-list.ts'
 import {
@@ -54,6 +55,7 @@ export const reads: Reads = {
   'sequence.inDoubt': sequenceInDoubt,
   'sequence.lookup': sequenceLookup,
   'sequence.numbers': sequenceNumbers,
+  'sequence.databases': sequenceDatabases,
   'sequence.reconciliations': sequenceReconciliations,
   'license.list': licenseList,
   'license.metrics': licenseMetrics,

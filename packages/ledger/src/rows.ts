@@ -46,6 +46,8 @@ export type Prefix =
   | 'R'
   | 'Q'
   | 'C'
+  | 'B'
+  | 'W'
   | 'E'
   | 'I'
   | 'G'

@@ -1,6 +1,7 @@
 import { activationTable } from './activation/tables.ts'
 import { codeTable } from './code/tables.ts'
 import { credentialTable } from './credential/tables.ts'
+import { confirmedTable, databaseTable } from './database/tables.ts'
 import { hardlockTable } from './hardlock/tables.ts'
 import { historyTable, trailTable } from './history/tables.ts'
 import {
@@ -112,6 +113,8 @@ export const tables: { readonly [P in Prefix]: Table<P, unknown> } = {
   R: authorizationTable,
   Q: attestedTable,
   C: reconciliationTable,
+  B: databaseTable,
+  W: confirmedTable,
   E: emergencyTable,
   y: hardlockTable,
   I: activationTable,

@@ -3,7 +3,7 @@ import { PRODUCTS_MAX, REUSE_WINDOW_MS_MAX } from '@tranca/license-key'
 import fc from 'fast-check'
 import t from 'tap'
 import { Ledger, LedgerError, type RowEntry } from '../src/index.ts'
-import { RECONCILE_LEVEL } from '../src/levels.ts'
+import { TABLE_CHECK_LEVEL } from '../src/levels.ts'
 import { tables } from '../src/tables.ts'
 import { GAPLESS, lockOperation, seeded } from './kit.ts'
 import { checkout, emergencyBody, keyBody, LicenseWorld, rules, take } from './license-kit.ts'
@@ -13,7 +13,7 @@ const options = { sink: { answer: () => {}, event: () => {} } }
 /** A ledger with rows in every table. */
 function fullWorld(): LicenseWorld {
   const world = new LicenseWorld()
-  world.ledger.applyDuty({ op: 'level.raised', level: RECONCILE_LEVEL })
+  world.ledger.applyDuty({ op: 'level.raised', level: TABLE_CHECK_LEVEL })
   world.ledger.applyDuty({ op: 'member.set', id: 1, name: 'n1', peer: 'n1:1', client: 'n1:2' })
   const reuse = { windowMs: 60_000, from: 'release' }
   world.ledger.applyDuty({ op: 'leader.planned', id: 1, atMs: 1_800_000_000_000, by: 'ana' })
@@ -79,6 +79,8 @@ function fullWorld(): LicenseWorld {
   a.do({ op: 'sequence.attest', owner: 'u', name: 'folio', scope })
   const results = [{ ...scope, documents: 1, differences: 0, inFlight: 0 }]
   a.do({ op: 'sequence.reconciled', name: 'folio', results })
+  a.reserve('u', 'nfe', { spec: GAPLESS, database: 7 })
+  a.do({ op: 'sequence.confirm', owner: 'u', name: 'nfe', scope, value: '000001' })
   take(a, 1, { owner: 'u' })
   checkout(b, 1, { owner: 'v' })
   checkout(b, 1, { owner: 'v', waitMs: -1 })

@@ -1,5 +1,12 @@
 // The history as an audit trail: no change without a line, and no line lost in silence.
-import { type CommandRequest, duties, operations, type RequestOf, type ResultOf } from '@tranca/protocol'
+import {
+  type CommandRequest,
+  duties,
+  featureLevel,
+  operations,
+  type RequestOf,
+  type ResultOf,
+} from '@tranca/protocol'
 import { isRecorded } from '@tranca/tool/internal'
 import fc from 'fast-check'
 import t from 'tap'
@@ -127,6 +134,14 @@ const cases: Readonly<Record<string, Case>> = {
     'sequence.accepted',
     '1',
   ],
+  'sequence.acceptDatabase': [
+    after(
+      { op: 'sequence.acceptDatabase', database: 7, reason: 'intended' },
+      { op: 'sequence.checkTable', database: 7 },
+    ),
+    'sequence.databaseAccepted',
+    '0',
+  ],
   'session.end': [({ session }) => ({ op: 'session.end', session, reason: 'hangs' }), 'session.ended', '1'],
   'holding.forceRelease': [
     (ana) => {
@@ -227,7 +242,7 @@ await t.test(
     )) {
       if (!t.ok(name in cases, `${name}: write its line with history.record, and add its case here`)) continue
       const [prepare, kind, value] = cases[name]!
-      const { world, ana } = start()
+      const { world, ana } = start({}, featureLevel)
       world.install(
         keyBody([
           { id: 1, quantity: 4 },

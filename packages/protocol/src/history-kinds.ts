@@ -126,6 +126,11 @@ const contents = {
   },
   'sequence.set': { ...counter, value: 'company/branch/period, and the last number before and after' },
   'sequence.accepted': { ...counter, name: 'the sequence; empty: all', value: 'how many counters were held' },
+  'sequence.databaseAccepted': {
+    name: 'the id of the database',
+    value: 'how many confirmed numbers its table lacked',
+    reason: 'the text in the request',
+  },
   'sequence.gap': { ...counter, value: 'company/branch/period, and the numbers' },
   'sequence.filed': { name: 'the sequence', value: 'the ids of the gaps', reason: 'their new state' },
   'semaphore.set': { name: 'the semaphore', value: 'its total' },

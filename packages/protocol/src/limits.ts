@@ -66,6 +66,8 @@ export const limits = {
   sequenceCountMax: 10_000,
   /** Confirmations that one reservation carries. */
   confirmationsMax: 256,
+  /** Spans of rows that one task of `sequence.checkTable` counts. */
+  tableSpansMax: 100,
   /** Longest life of a reservation, milliseconds: 24 hours. */
   reservationTtlMaxMs: 86_400_000,
   /** A product's number in a license key. */

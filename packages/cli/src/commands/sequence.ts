@@ -8,6 +8,7 @@ import { complaint } from '../errors.ts'
 import { wholeNumber } from '../numbers.ts'
 import { rowLimit, warnOfCut, warnOfMore } from '../pages.ts'
 import { addConfigure } from './sequence-configure.ts'
+import { addDatabases } from './sequence-databases.ts'
 import { addLookup, listInDoubt } from './sequence-doubt.ts'
 import { addGaps } from './sequence-gaps.ts'
 import { addImport } from './sequence-import.ts'
@@ -126,6 +127,7 @@ export function addSequence(kit: Kit, program: Command): void {
   addImport(kit, sequence)
   addReconcile(kit, sequence)
   addReport(kit, sequence)
+  addDatabases(kit, sequence)
   addGaps(kit, sequence)
   leaf(
     kit,

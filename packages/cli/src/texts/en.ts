@@ -2,6 +2,7 @@ import { sharedTexts } from '@tranca/tool/internal'
 import { activationEn } from './activation.ts'
 import { certificatesEn } from './certificates.ts'
 import { containerEn } from './container.ts'
+import { databasesEn } from './databases.ts'
 import { declarationsEn } from './declarations.ts'
 import { hardlockEn } from './hardlock.ts'
 import { healthEn } from './health.ts'
@@ -19,6 +20,7 @@ export const en = {
   ...hardlockEn,
   ...healthEn,
   ...declarationsEn,
+  ...databasesEn,
   ...reconcileEn,
   ...setupEn,
   // --- the program ---

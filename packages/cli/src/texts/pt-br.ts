@@ -2,6 +2,7 @@ import { sharedTexts } from '@tranca/tool/internal'
 import { activationPtBr } from './activation.ts'
 import { certificatesPtBr } from './certificates.ts'
 import { containerPtBr } from './container.ts'
+import { databasesPtBr } from './databases.ts'
 import { declarationsPtBr } from './declarations.ts'
 import type { TextKey } from './en.ts'
 import { hardlockPtBr } from './hardlock.ts'
@@ -20,6 +21,7 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   ...hardlockPtBr,
   ...healthPtBr,
   ...declarationsPtBr,
+  ...databasesPtBr,
   ...reconcilePtBr,
   ...setupPtBr,
   // --- o programa ---

@@ -1,7 +1,7 @@
 // All SQL of numbers in a transaction, for each engine. The clients for other languages are made from this data.
 //
-// `:counter` and `:value` are texts; `:reservation`, `:reservedMs` and `:database` are whole numbers. A client binds them, or
-// writes literals where it has no driver. No statement has a question mark, a percent sign, or another colon.
+// `:counter`, `:value`, `:last`, `:marks` and `:mark` are texts; `:reservation`, `:reservedMs` and `:database` are whole numbers.
+// A client binds them, or writes literals where it has no driver. No statement has a question mark, a percent sign, or another colon.
 
 /** Statements for one engine. An empty text or list: the engine has or needs none. */
 export interface Dialect {
@@ -56,6 +56,12 @@ export interface Dialect {
   /** The last of the next thousand rows to prune below `:value`, or `#`. More in one DELETE could lock the whole table. */
   readonly pruneBound: string
   readonly prune: string
+  /** Counts the rows of `:counter` from `:value` to `:last`. It gives no row if it does not see the mark `:mark` of `:marks`. */
+  readonly countSpan: string
+  /** Deletes the marks before `:mark`. `tombstone` inserts one, with zeros for its numbers. */
+  readonly deleteMarks: string
+  /** A text that changes when another server takes over, or `-`. */
+  readonly timeline: string
 }
 
 const COLUMNS =
@@ -96,6 +102,7 @@ function dialect(engine: Engine, own: Pick<Dialect, 'name' | 'detect' | 'use'> &
   const parts = Object.entries({ server, catalog, schema })
   const old = `FROM tranca_numbers${hint} WHERE counter = :counter AND ${OLD}`
   const batch = first(`SELECT serial_no ${old} AND serial_no < :value ORDER BY serial_no`)
+  const span = `SELECT COUNT(*) FROM tranca_numbers${hint} WHERE counter = :counter AND serial_no BETWEEN :value AND :last AND aborted = 0`
   return {
     createTable: `CREATE TABLE tranca_numbers (${COLUMNS})`,
     isUnsafe: '',
@@ -121,6 +128,9 @@ function dialect(engine: Engine, own: Pick<Dialect, 'name' | 'detect' | 'use'> &
     listCounters: `SELECT counter, MAX(serial_no) AS largest FROM tranca_numbers${hint && ' WITH (NOLOCK)'} WHERE ${OLD} GROUP BY counter`,
     pruneBound: `SELECT COALESCE(MAX(serial_no), '#') AS bound FROM (${batch}) batch`,
     prune: `DELETE ${old} AND serial_no <= :value`,
+    countSpan: `SELECT (${span}) AS found FROM tranca_numbers${hint} WHERE counter = :marks AND serial_no = :mark`,
+    deleteMarks: 'DELETE FROM tranca_numbers WHERE counter = :marks AND serial_no < :mark',
+    timeline: server === "'-'" ? '' : `SELECT ${server} AS timeline${from}`,
     ...own,
   }
 }
@@ -135,6 +145,7 @@ function postgresql(name: string, condition: string, server: string): Dialect {
   const table = "FROM pg_class WHERE oid = to_regclass('tranca_numbers')"
   const schema = `(SELECT LEFT(CAST(CAST(relnamespace AS regnamespace) AS text), 64) ${table})`
   const transaction = POSTGRESQL_TRANSACTION
+  const timeline = `${server} || '/' || LEFT(pg_walfile_name(pg_current_wal_lsn()), 8)`
   const waiting = "(SELECT set_config('lock_timeout', '10', true)) AS waiting"
   return dialect(
     {
@@ -149,6 +160,7 @@ function postgresql(name: string, condition: string, server: string): Dialect {
       use: `${INSERT} VALUES (${USED}) ON CONFLICT DO NOTHING`,
       keepsRow: `SELECT CASE current_setting('transaction_isolation') WHEN 'serializable' THEN -1 ELSE (${HAS_ROW}) END AS found`,
       tombstone: `${INSERT} SELECT ${typed(TOMBSTONE)} FROM ${waiting} ON CONFLICT DO NOTHING`,
+      timeline: `SELECT CASE WHEN pg_is_in_recovery() THEN '-' ELSE ${timeline} END AS timeline`,
     },
   )
 }
@@ -224,7 +236,8 @@ function useUnlessTaken(from: string, hint = ''): string {
 
 /** Parameters in the list of a SELECT have no type. */
 function typed(sql: string): string {
-  const types: Record<string, string> = { counter: 'VARCHAR(100)', value: 'VARCHAR(64)' }
+  const [counter, value] = ['VARCHAR(100)', 'VARCHAR(64)']
+  const types: Record<string, string> = { counter, marks: counter, value, last: value, mark: value }
   return sql.replace(
     /(?<!CAST\():(\w+)/g,
     (_, name: string) => `CAST(:${name} AS ${types[name] ?? 'NUMERIC(19)'})`,

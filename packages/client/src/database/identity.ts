@@ -50,12 +50,26 @@ export function mismatch(
   return at < 0 ? undefined : [PARTS[at]!, place[at] ?? '', allowed[at]!]
 }
 
+/** Whether only the server differs, as it does after a failover. */
+export function isOtherServer(identity: Identity, place: readonly string[]): boolean {
+  return (
+    mismatch(identity, place) !== undefined && mismatch(identity, [NONE, ...place.slice(1)]) === undefined
+  )
+}
+
+/** Decides whether the table with this id may be used on a server that it has not recorded. */
+export type MayMove = (table: { readonly id: number; readonly dialect: Dialect }) => Promise<boolean>
+
 /**
  * Creates the table if it is missing. Many processes may do that at once.
  *
  * @param newId the id for a database that has none yet
  */
-export async function openDatabase(connection: Connection, newId: number): Promise<[Dialect, Identity]> {
+export async function openDatabase(
+  connection: Connection,
+  newId: number,
+  mayMove?: MayMove,
+): Promise<[Dialect, Identity]> {
   const dialect = await detect(connection)
   if (dialect.detect !== '' && (await stateOf(connection, dialect)).isInside)
     throw sharedConnection('settler')
@@ -65,16 +79,21 @@ export async function openDatabase(connection: Connection, newId: number): Promi
   if ((await readId(connection, dialect).catch(() => undefined)) === undefined)
     await create(connection, dialect, newId)
   // A database that was away for a moment must not pass for an unknown engine.
-  if (dialect.detect === '' && (await detect(connection)) !== dialect) return openDatabase(connection, newId)
+  if (dialect.detect === '' && (await detect(connection)) !== dialect)
+    return openDatabase(connection, newId, mayMove)
   if (dialect.isUnsafe !== '' && (await selectNumber(connection, dialect.isUnsafe)) > 0) {
     const expected = 'a table that rolls back and survives a crash: InnoDB, or LOGGED'
     throw new TrancaError('database', `the table tranca_numbers is not transactional: expected ${expected}`)
   }
-  return [dialect, await identify(connection, dialect)]
+  return [dialect, await identify(connection, dialect, mayMove)]
 }
 
 /** Records the place of a table that has none. @throws TrancaError `databaseCopied` */
-export async function identify(connection: Connection, dialect: Dialect): Promise<Identity> {
+export async function identify(
+  connection: Connection,
+  dialect: Dialect,
+  mayMove?: MayMove,
+): Promise<Identity> {
   const { place } = await stateOf(connection, dialect)
   let identity = await readIdentity(connection, dialect)
   for (const [at, sql] of dialect.insertPlace.entries()) {
@@ -86,6 +105,11 @@ export async function identify(connection: Connection, dialect: Dialect): Promis
     )
     identity = await readIdentity(connection, dialect)
     if (identity.allowed[at]!.length === 0) throw noTable([failure], `#${PARTS[at]}`)
+  }
+  if (isOtherServer(identity, place) && (await mayMove?.({ id: identity.id, dialect }))) {
+    // It fails if another process was quicker, or on a replica. The comparison below tells which.
+    await connection.run(dialect.insertPlace[0]!).catch(() => undefined)
+    identity = await readIdentity(connection, dialect)
   }
   const wrong = mismatch(identity, place)
   if (wrong !== undefined) throw databaseCopied(...wrong)
@@ -117,7 +141,7 @@ async function readId(connection: Connection, dialect: Dialect): Promise<number 
   return (await readIdentity(connection, dialect)).id || undefined
 }
 
-async function readIdentity(connection: Connection, dialect: Dialect): Promise<Identity> {
+export async function readIdentity(connection: Connection, dialect: Dialect): Promise<Identity> {
   const rows = await select(connection, dialect.readIdentity)
   const named = (name: string) => rows.filter(([counter]) => counter === `#${name}`)
   return {

@@ -4,6 +4,8 @@ import { messageOf } from './sql.ts'
 // The mistakes that would lose a number, or put it on two documents. Each error names its cure.
 
 const FORGET = "DELETE FROM tranca_numbers WHERE counter IN ('#server', '#catalog', '#schema'"
+const TEST_COPY =
+  'If it is a copy for tests, run: tranca sequence copy --from PRODUCTION_NAMESPACE -n TEST_NAMESPACE -- QUERY_TOOL'
 
 export function notInTransaction(): TrancaError {
   const problem =
@@ -61,15 +63,26 @@ export function transactionLost(cause?: unknown): TrancaError {
 
 export function wrongDatabase(part: string, found: string, expected: readonly string[]): TrancaError {
   const problem = `this connection has the ${part} ${JSON.stringify(found)}, and the numbers belong to ${quoted(expected)}`
-  const cure = `open them once for each database and schema. After a move or a failover, run: ${FORGET})`
+  const cure = `open them once for each database and schema. After a move, run: ${FORGET})`
   return new TrancaError('wrongDatabase', `${problem}: ${cure}`, { detail: { part, found } })
 }
 
 export function databaseCopied(part: string, found: string, expected: readonly string[]): TrancaError {
   const problem = `tranca_numbers was made in the ${part} ${quoted(expected)}, and is in ${JSON.stringify(found)} now`
-  const moved = `If the database was moved, restored or has failed over, run: ${FORGET})`
-  const copied = `If it is a copy that lives beside its original, run: ${FORGET}, '#database')`
-  return new TrancaError('databaseCopied', `${problem}.\n${moved}\n${copied}`, { detail: { part, found } })
+  const moved = `If it has replaced its original, by a move, a restore or a failover, run: ${FORGET})`
+  const copied = `If it is a second database for real documents, run: ${FORGET}, '#database')`
+  return new TrancaError('databaseCopied', `${problem}.\n${TEST_COPY}\n${moved}\n${copied}`, {
+    detail: { part, found },
+  })
+}
+
+/** A physical copy is in the place of its original. */
+export function originalInUse(database: number): TrancaError {
+  const problem = `another database with the id ${database} is in use, and this tranca_numbers lacks its latest rows`
+  const original = 'If this is the real one, stop the programs of the other one, and start again'
+  return new TrancaError('databaseCopied', `${problem}.\n${TEST_COPY}\n${original}`, {
+    detail: { part: 'mark', found: String(database) },
+  })
 }
 
 function quoted(texts: readonly string[]): string {

@@ -4,12 +4,14 @@ import { TrancaError } from '../errors.ts'
 import type { Random } from '../random.ts'
 import type { Reservation, Sequence, SequenceNumber } from '../sequence.ts'
 import { transactionFailed, transactionLost } from './mistakes.ts'
+import { openTable } from './open-table.ts'
 import { keepInDoubt, rowOf, type Settlement } from './settle.ts'
 import { SettleQueue } from './settle-queue.ts'
 import { Settler } from './settler.ts'
 import { Source } from './source.ts'
 import type { Connection, Query } from './sql.ts'
-import { type NumberRow, NumberTable } from './table.ts'
+import type { NumberRow, NumberTable } from './table.ts'
+import { TableCheck } from './table-check.ts'
 import { type End, inTransaction, type Transaction } from './transaction.ts'
 
 /** After this time any client may settle a number. A longer transaction is safe: the database refuses the others. */
@@ -24,6 +26,16 @@ export interface NumbersOptions {
   readonly onError?: (error: unknown) => void
 }
 
+/** What the application saw of its transaction. */
+export interface SettleOptions {
+  /**
+   * True: COMMIT has succeeded, and no savepoint has taken the number back. The number is confirmed, even if a failover loses its
+   * row. False: the transaction was rolled back, or its COMMIT failed. Absent: the table decides, and after a failover the number
+   * may stay in doubt.
+   */
+  readonly committed?: boolean | undefined
+}
+
 /** A number whose row is in the application's open transaction. */
 export interface DrawnNumber extends SequenceNumber {
   /** The number was issued before and was returned, so larger numbers may be on documents already. */
@@ -35,12 +47,12 @@ export interface DrawnNumber extends SequenceNumber {
    */
   verify(): Promise<void>
   /**
-   * Call it after COMMIT or ROLLBACK, also if they failed. It asks the database what happened, waits at most five seconds, and
-   * never rejects. Without this call the number is settled about ten seconds after the draw.
+   * Call it after COMMIT or ROLLBACK, also if they failed. It waits at most five seconds, and never rejects.
+   * Without this call the number is settled about ten seconds after the draw.
    */
-  settle(): Promise<Settlement>
+  settle(options?: SettleOptions): Promise<Settlement>
   /** The same without a wait: for a hook that still holds its connection. */
-  settleLater(): void
+  settleLater(options?: SettleOptions): void
 }
 
 /** Draws a number in the transaction of {@link Numbers.transaction}. */
@@ -65,6 +77,7 @@ export interface NumbersPorts {
 export class Numbers<Handle = unknown> {
   readonly #caller: Caller
   readonly #table: NumberTable
+  readonly #check: TableCheck
   readonly #source: Source
   readonly #onError: (error: unknown) => void
   readonly #queue: SettleQueue
@@ -76,18 +89,14 @@ export class Numbers<Handle = unknown> {
     table: NumberTable,
     source: Source,
     onError: (error: unknown) => void = () => undefined,
+    check = new TableCheck({ caller, clock }),
   ) {
     this.#caller = caller
     this.#table = table
+    this.#check = check
     this.#source = source
-    this.#onError = (error) => {
-      try {
-        onError(error)
-      } catch {
-        // Settling goes on, whatever the application's log does.
-      }
-    }
-    const parts = { caller, clock, table, source, onError: this.#onError }
+    this.#onError = harmless(onError)
+    const parts = { caller, clock, table, check, source, onError: this.#onError }
     this.#queue = new SettleQueue(parts)
     this.#settler = new Settler({ ...parts, queue: this.#queue })
     this.#settler.start()
@@ -100,12 +109,10 @@ export class Numbers<Handle = unknown> {
     { onError }: Pick<NumbersOptions, 'onError'> = (database ?? {}) as NumbersOptions,
   ): Promise<Numbers<Handle>> {
     const source = new Source(database, 'query')
-    return new Numbers(
-      ports,
-      await source.background((lease) => NumberTable.open(lease, ports.random)),
-      source,
-      onError,
-    )
+    const check = new TableCheck(ports)
+    const parts = { check, random: ports.random, onError: harmless(onError) }
+    const table = await source.background((lease) => openTable(lease, parts))
+    return new Numbers(ports, table, source, onError, check)
   }
 
   /** The id of the database, as the cluster's list of numbers in doubt shows it. */
@@ -142,7 +149,13 @@ export class Numbers<Handle = unknown> {
   /** @internal Draws a number in a step of the transaction, and settles it after the end. */
   async drawIn(transaction: Transaction, sequence: Sequence, options: CallOptions = {}): ReturnType<Draw> {
     const settle = (number: Reservation, isGiven: boolean) =>
-      transaction.afterEnd((end) => this.#settleEnded(number, { ...end, isLost: end.isLost && isGiven }))
+      transaction.afterEnd((end) =>
+        this.#settleEnded(number, {
+          ...end,
+          isLost: end.isLost && isGiven,
+          isCommitted: end.isCommitted && isGiven,
+        }),
+      )
     const number = await this.#draw(
       sequence,
       options,
@@ -171,9 +184,13 @@ export class Numbers<Handle = unknown> {
       id = (await this.#table.use(connection, row))?.id
       return id !== undefined
     }
-    const number = await this.#draw(sequence, options, use, (unused) => void this.#queue.add(unused))
+    const number = await this.#draw(sequence, options, use, (unused) => void this.#queue.add(unused, true))
     let isLost = false
-    const settle = async (): Promise<Settlement> => (isLost ? 'pending' : this.#queue.add(number))
+    const settle = async (seen: SettleOptions | undefined): Promise<Settlement> => {
+      if (isLost) return 'pending'
+      if (seen?.committed === true) return this.#queue.report(number, 'used')
+      return this.#queue.add(number, seen?.committed === false)
+    }
     return {
       ...viewOf(number),
       verify: async () => {
@@ -182,8 +199,8 @@ export class Numbers<Handle = unknown> {
         await keepInDoubt(number).catch(this.#onError)
         throw transactionLost()
       },
-      settle: () => this.#queue.briefly(settle()),
-      settleLater: () => void settle(),
+      settle: (seen) => this.#queue.briefly(settle(seen)),
+      settleLater: (seen) => void settle(seen),
     }
   }
 
@@ -250,22 +267,39 @@ export class Numbers<Handle = unknown> {
   ): Promise<void> {
     const [table, row] = [this.#table, rowOf(number)]
     if (isLost) await keepInDoubt(number).catch(this.#onError)
+    const confirm = (): void => {
+      const report = () => this.#queue.report(number, 'used')
+      if (waitsForCluster || !number.confirmSoon(report)) later(report())
+    }
     // The caller may still have its connection, and that may be the last one of the pool: nothing waits for another one.
-    const leave = (): void => void (isLost || this.#queue.add(number))
+    const leave = (): void => void (isLost || this.#queue.add(number, !isCommitted))
+    if (committed.has(number.id)) return confirm()
+    // Without an answer the COMMIT counts. The next server may have lost the row, and the number must not return.
+    if (isCommitted && (connection === undefined || (await table.hasRow(connection, row).catch(() => true))))
+      return confirm()
     if (connection === undefined) return leave()
     try {
-      if (committed.has(number.id) || (isCommitted && (await table.hasRow(connection, row)))) {
-        const confirm = () => this.#queue.report(number, 'used')
-        return !waitsForCluster && number.confirmSoon(confirm) ? undefined : later(confirm())
-      }
       await table.guard(connection)
       const outcome = await table.decide(connection, row)
       if (outcome === 'aborted' && isLost) return
-      later(this.#queue.report(number, outcome))
+      // A savepoint has taken the row back, unless a proxy has changed the server since the COMMIT.
+      if (outcome === 'aborted' && isCommitted) await this.#check.run(table, connection)
+      later(this.#queue.report(number, outcome === 'aborted' && !isCommitted ? 'uncommitted' : outcome))
       // The tombstone shuts out the holder, and that is this call.
       if (outcome !== 'used') await table.deleteRow(connection, row)
     } catch {
       leave()
+    }
+  }
+}
+
+/** Settling goes on, whatever the application's log does. */
+function harmless(onError: (error: unknown) => void = () => undefined): (error: unknown) => void {
+  return (error) => {
+    try {
+      onError(error)
+    } catch {
+      // There is nobody else to tell.
     }
   }
 }

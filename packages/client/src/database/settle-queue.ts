@@ -2,12 +2,17 @@ import type { Caller } from '../caller.ts'
 import type { Clock } from '../clock.ts'
 import type { Reservation } from '../sequence.ts'
 import type { Lease } from './drivers.ts'
-import { report, rowOf, type Settlement } from './settle.ts'
+import { type Result, report, rowOf, type Settlement } from './settle.ts'
 import type { Source } from './source.ts'
-import type { NumberTable, Outcome } from './table.ts'
+import type { Connection } from './sql.ts'
+import type { NumberTable } from './table.ts'
+import type { TableCheck } from './table-check.ts'
 
 /** After this time the connection goes back to its pool, so that the application gets its turn. */
 const BATCH_MS = 200
+/** The first part of a batch belongs to the doubts. The numbers of busy callers would otherwise leave them no time. */
+const DOUBTS_MS = 50
+const DOUBTS_MAX = 64
 /** A caller may hold the connection for which the queue waits. So it gives up when one step takes this long. */
 const STALL_MS = 1_000
 const WAIT_MS = 5_000
@@ -18,6 +23,8 @@ const QUEUE_MAX = 10_000
 
 interface Job {
   readonly number: Reservation
+  /** This process holds the number, and knows that no COMMIT of it has succeeded. */
+  readonly isUncommitted: boolean
   isDue(): boolean
   onError(error: unknown): void
   resolve(result: Settlement): void
@@ -27,6 +34,7 @@ interface Parts {
   readonly caller: Caller
   readonly clock: Clock
   readonly table: NumberTable
+  readonly check: TableCheck
   readonly source: Source
   readonly onError: (error: unknown) => void
 }
@@ -36,6 +44,10 @@ export class SettleQueue {
   readonly #parts: Parts
   readonly #fromCallers: Job[] = []
   readonly #doubts: Job[] = []
+  /** Uncommitted numbers for which the database has not answered. After a failover, only this process can return them. */
+  readonly #unanswered: Reservation[] = []
+  /** Those who wait for the next check of the table. */
+  readonly #checks: (() => void)[] = []
   #mustGuard = false
   #stepSinceMs: number | undefined
   #wake: () => void = () => undefined
@@ -47,13 +59,27 @@ export class SettleQueue {
   }
 
   /** Never rejects. */
-  add(number: Reservation): Promise<Settlement> {
-    return this.#push(this.#fromCallers, { number, isDue: () => true, onError: this.#parts.onError })
+  add(number: Reservation, isUncommitted: boolean): Promise<Settlement> {
+    const { onError } = this.#parts
+    return this.#push(this.#fromCallers, { number, isUncommitted, isDue: () => true, onError })
   }
 
-  /** It comes after the numbers of callers. */
   addDoubt(number: Reservation, hooks: Pick<Job, 'isDue' | 'onError'>): Promise<Settlement> {
-    return this.#push(this.#doubts, { number, ...hooks })
+    return this.#push(this.#doubts, { number, isUncommitted: false, ...hooks })
+  }
+
+  /** Asks again about the uncommitted numbers of this process. Their errors were reported at the first try. */
+  retry(): void {
+    const hooks = { isUncommitted: true, isDue: () => true, onError: () => undefined }
+    for (const number of this.#unanswered.splice(0)) void this.#push(this.#doubts, { number, ...hooks })
+  }
+
+  /** Checks the table at the end of the next batch. Never rejects. */
+  check(): Promise<void> {
+    return new Promise((resolve) => {
+      this.#checks.push(resolve)
+      this.guardSoon()
+    })
   }
 
   /** Looks whether the database was declared as moved. */
@@ -80,11 +106,10 @@ export class SettleQueue {
     })
   }
 
-  /** Reports what the database has decided. Never rejects. */
-  async report(number: Reservation, outcome: Outcome, onError = this.#parts.onError): Promise<Settlement> {
+  /** Reports what became of a number. Never rejects. */
+  async report(number: Reservation, result: Result, onError = this.#parts.onError): Promise<Settlement> {
     try {
-      await report(this.#parts.caller, number, outcome, this.#parts.table.id)
-      return outcome === 'used' ? 'confirmed' : 'returned'
+      return await report(this.#parts.caller, number, result, this.#parts.table.id)
     } catch (error) {
       onError(error)
       return 'pending'
@@ -109,37 +134,60 @@ export class SettleQueue {
       }
       this.#mustGuard = false
       this.#stepSinceMs = this.#parts.clock.now()
+      const checks = this.#checks.splice(0)
       await this.#parts.source
-        .background((lease) => this.#batch(lease))
-        .catch((error: unknown) => this.#failAll(error))
+        .background((lease) => this.#batch(lease, checks.length > 0))
+        .catch((error: unknown) =>
+          this.#fail([...this.#fromCallers.splice(0), ...this.#doubts.splice(0)], error),
+        )
+      for (const resolve of checks) resolve()
     }
   }
 
-  async #batch(lease: Lease): Promise<void> {
-    const { clock, table } = this.#parts
+  async #batch(lease: Lease, mustCheck: boolean): Promise<void> {
+    const { clock, table, check } = this.#parts
     // Later numbers may belong to a transaction that has begun on this connection since the guard.
     let guarded = this.#fromCallers.length
     await this.#step(lease, () => table.guard(lease))
-    for (const endMs = clock.now() + BATCH_MS; clock.now() < endMs; ) {
-      if (guarded === 0 && this.#fromCallers.length > 0) return
-      const job = guarded > 0 ? this.#fromCallers.shift() : this.#doubts.shift()
-      guarded = Math.max(0, guarded - 1)
-      if (job === undefined) return
+    const missing: Job[] = []
+    const sinceMs = clock.now()
+    for (let count = 0; clock.now() < sinceMs + BATCH_MS; count += 1) {
+      const hasShare = count < DOUBTS_MAX && clock.now() < sinceMs + DOUBTS_MS
+      const isForDoubt = this.#doubts.length > 0 && (hasShare || this.#fromCallers.length === 0)
+      if (!isForDoubt && guarded === 0) break
+      if (!isForDoubt) guarded -= 1
+      const job = (isForDoubt ? this.#doubts : this.#fromCallers).shift()!
       if (!job.isDue()) job.resolve('pending')
-      else if (!(await this.#decide(lease, job))) return
+      else if (!(await this.#decide(lease, job, missing))) {
+        for (const { resolve } of missing) resolve('pending')
+        return
+      }
     }
+    if (missing.length === 0 && !mustCheck) return
+    const connection: Connection = { run: (sql, values) => this.#step(lease, () => lease.run(sql, values)) }
+    try {
+      await check.run(table, connection)
+    } catch (error) {
+      return this.#fail(missing, error)
+    }
+    for (const { number, onError, resolve } of missing)
+      void this.report(number, 'aborted', onError).then(resolve)
   }
 
-  /** False: the connection was given up. */
-  async #decide(lease: Lease, { number, onError, resolve }: Job): Promise<boolean> {
+  /**
+   * A missing row may have been lost in a failover. So such a job goes to `missing`, and waits for a check of the table.
+   * False: the connection was given up.
+   */
+  async #decide(lease: Lease, job: Job, missing: Job[]): Promise<boolean> {
     const { clock, table } = this.#parts
+    const { number, isUncommitted, onError, resolve } = job
     const sinceMs = clock.now()
     try {
       const outcome = await this.#step(lease, () => table.decide(lease, rowOf(number)))
-      void this.report(number, outcome, onError).then(resolve)
+      if (outcome === 'aborted' && !isUncommitted) missing.push(job)
+      else void this.report(number, outcome === 'aborted' ? 'uncommitted' : outcome, onError).then(resolve)
     } catch (error) {
-      onError(error)
-      resolve('pending')
+      this.#fail([job], error)
     }
     return clock.now() - sinceMs < STATEMENT_MS
   }
@@ -155,9 +203,11 @@ export class SettleQueue {
     }
   }
 
-  #failAll(error: unknown): void {
-    const jobs = [...this.#fromCallers.splice(0), ...this.#doubts.splice(0)]
+  #fail(jobs: readonly Job[], error: unknown): void {
     ;(jobs[0] ?? this.#parts).onError(error)
-    for (const { resolve } of jobs) resolve('pending')
+    for (const { number, isUncommitted, resolve } of jobs) {
+      if (isUncommitted && this.#unanswered.length < QUEUE_MAX) this.#unanswered.push(number)
+      resolve('pending')
+    }
   }
 }

@@ -11,10 +11,12 @@ const settledBefore: ReadonlySet<string> = new Set(['notReserved', 'reservationL
 
 /** The key of the document, in the cluster's list of numbers in doubt. */
 const LOST = 'transactionLost'
+/** The holder's evidence. It returns a number also after its table has gone back in time. */
+const NOT_COMMITTED = 'notCommitted'
 
 /**
  * `confirmed`: this transaction has committed the number. `pending`: the database or the cluster did not answer in time. Any
- * living client settles the number later.
+ * living client settles the number later. After a failover it may also wait for an administrator.
  */
 export type Settlement = 'confirmed' | 'returned' | 'pending'
 
@@ -23,20 +25,29 @@ export function rowOf({ row, value, id }: Reservation): NumberRow {
   return { counter: row!.counter, value, reservation: id, reservedMs: row!.reservedMs }
 }
 
-/** Reports to the cluster what the database has recorded. */
+/** `uncommitted`: the table has a tombstone, and the holder knows that no COMMIT has succeeded. */
+export type Result = Outcome | 'uncommitted'
+
+/** Reports to the cluster what became of a number. */
 export async function report(
   caller: Caller,
   number: Reservation,
-  outcome: Outcome,
+  result: Result,
   database: number,
-): Promise<void> {
+): Promise<Settlement> {
+  const options = { deadlineMs: ANSWER_MS }
   try {
-    const options = { deadlineMs: ANSWER_MS }
-    if (outcome !== 'aborted') await caller.within(number.confirm(), 'sequence.confirm', options)
-    else await caller.within(number.rollback({ database }), 'sequence.rollback', options)
+    if (result === 'used' || result === 'taken')
+      await caller.within(number.confirm(), 'sequence.confirm', options)
+    else {
+      const why = { database, ...(result === 'uncommitted' && { evidence: NOT_COMMITTED }) }
+      await caller.within(number.rollback(why), 'sequence.rollback', options)
+    }
   } catch (error) {
     if (!(error instanceof RefusedError && settledBefore.has(error.code))) throw error
   }
+  if (number.staysInDoubt) return 'pending'
+  return result === 'used' ? 'confirmed' : 'returned'
 }
 
 /** A document may have the number without its row. It stays in doubt until a person, or the documents, decide. */

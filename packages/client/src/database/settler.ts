@@ -6,6 +6,7 @@ import { NumberInDoubt, Sequence } from '../sequence.ts'
 import type { SettleQueue } from './settle-queue.ts'
 import type { Source } from './source.ts'
 import type { NumberTable } from './table.ts'
+import type { TableCheck } from './table-check.ts'
 
 const ROUND_MS = 2_000
 /** After this time a round reports that the database does not answer. */
@@ -25,12 +26,13 @@ export interface SettlerParts {
   readonly caller: Caller
   readonly clock: Clock
   readonly table: NumberTable
+  readonly check: TableCheck
   readonly source: Source
   readonly queue: SettleQueue
   readonly onError: (error: unknown) => void
 }
 
-/** Settles the numbers of one database whose holders were lost, and prunes its table. Every living client runs one. */
+/** Settles the numbers of one database whose holders were lost, and checks and prunes its table. Every living client runs one. */
 export class Settler {
   readonly #parts: SettlerParts
   /** The round in which each doubt was tried last. */
@@ -61,7 +63,7 @@ export class Settler {
 
   /** Settles all that can be settled now. Returns how many numbers stay in doubt. */
   async round(): Promise<number> {
-    const { caller, clock, table, source } = this.#parts
+    const { caller, clock, table, check, source, queue } = this.#parts
     const doubts: Doubt[] = []
     let page: ResultOf<'sequence.inDoubt'> | undefined
     do {
@@ -72,7 +74,10 @@ export class Settler {
       doubts.push(...page.numbers.filter(({ database }) => database === table.id))
     } while (page.next !== undefined)
     const limit = { deadlineMs: ROUND_MAX_MS, signal: caller.signal }
-    const left = await caller.within(this.#settle(doubts), 'the database, for numbers in doubt,', limit)
+    queue.retry()
+    const isDue = check.isDue(table, page) || table.hasMoved
+    const work = Promise.all([this.#settle(doubts), isDue && queue.check()])
+    const [left] = await caller.within(work, 'the database, for numbers in doubt,', limit)
     if (page.settledBeforeMs !== undefined && clock.now() >= this.#pruneAtMs) {
       this.#pruneAtMs = clock.now() + DAY_MS
       await source.background((lease) => table.guard(lease))

@@ -1,7 +1,17 @@
 import { TrancaError } from '../errors.ts'
 import type { Random } from '../random.ts'
 import { type Dialect, type SessionSql, sessionSqlOf } from './dialects.ts'
-import { type Identity, identify, mismatch, openDatabase, type State, stateOf } from './identity.ts'
+import {
+  type Identity,
+  identify,
+  isOtherServer,
+  type MayMove,
+  mismatch,
+  openDatabase,
+  readIdentity,
+  type State,
+  stateOf,
+} from './identity.ts'
 import { notInTransaction, sharedConnection, wrongDatabase } from './mistakes.ts'
 import { type Connection, execute, rowsOf, select, selectNumber } from './sql.ts'
 
@@ -46,6 +56,7 @@ export class NumberTable {
   #identity: Identity
   /** False since an INSERT has written its row without giving it. */
   #givesRows = true
+  #hasMoved = false
 
   private constructor(dialect: Dialect, identity: Identity, quick: SessionSql['quick']) {
     this.dialect = dialect
@@ -54,8 +65,8 @@ export class NumberTable {
   }
 
   /** @param connection is in no transaction */
-  static async open(connection: Connection, random: Random): Promise<NumberTable> {
-    const [dialect, identity] = await openDatabase(connection, randomId(random))
+  static async open(connection: Connection, random: Random, mayMove?: MayMove): Promise<NumberTable> {
+    const [dialect, identity] = await openDatabase(connection, randomId(random), mayMove)
     const quick = sessionSqlOf(dialect)?.quick
     const isPlain = quick !== undefined && (await selectNumber(connection, quick.isPlain)) === 1
     return new NumberTable(dialect, identity, isPlain ? { ...quick, use: quick.useWithWriter } : quick)
@@ -64,6 +75,11 @@ export class NumberTable {
   /** Tells this database from others that use the same sequences. */
   get id(): number {
     return this.#identity.id
+  }
+
+  /** A draw has met another server with this table, and {@link guard} has not followed it yet. */
+  get hasMoved(): boolean {
+    return this.#hasMoved
   }
 
   state(connection: Connection): Promise<State> {
@@ -123,7 +139,10 @@ export class NumberTable {
 
   async #checkUse(connection: Connection, row: NumberRow, isInserted: boolean): Promise<Use | undefined> {
     const { place, isInside, transaction } = await this.state(connection)
-    const wrong = mismatch(this.#identity, place)
+    const hasMoved =
+      isOtherServer(this.#identity, place) && (await readIdentity(connection, this.dialect)).id === this.id
+    this.#hasMoved ||= hasMoved
+    const wrong = hasMoved ? undefined : mismatch(this.#identity, place)
     if (wrong === undefined && !isInserted) return undefined
     if (wrong === undefined && isInside !== false) return { id: transaction, isOutermost: false }
     if (isInserted) await this.deleteRow(connection, row)
@@ -141,7 +160,8 @@ export class NumberTable {
   }
 
   /**
-   * Makes sure that the library may use this connection for itself. A database that was declared as moved is followed.
+   * Makes sure that the library may use this connection for itself. It follows a failover, and a database that was
+   * declared as moved.
    *
    * @throws TrancaError `sharedConnection`, `wrongDatabase`, `databaseCopied`
    */
@@ -149,8 +169,9 @@ export class NumberTable {
     const { place, isInside } = await this.state(connection)
     if (isInside) throw sharedConnection('settler')
     const wrong = mismatch(this.#identity, place)
+    this.#hasMoved = false
     if (wrong === undefined) return
-    const identity = await identify(connection, this.dialect)
+    const identity = await identify(connection, this.dialect, async ({ id }) => id === this.id)
     if (identity.id !== this.id) throw wrongDatabase(...wrong)
     this.#identity = identity
   }

@@ -1,7 +1,9 @@
 import { Numbers, type NumbersPorts } from '../database/numbers.ts'
+import { openTable } from '../database/open-table.ts'
 import { Source } from '../database/source.ts'
 import type { Connection, Query } from '../database/sql.ts'
 import { NumberTable, randomId } from '../database/table.ts'
+import { TableCheck } from '../database/table-check.ts'
 import { RefusedError, TrancaError } from '../errors.ts'
 import type { Session } from '../session.ts'
 import { prepareSequence, settleDatabase, unbindSequence } from './database-numbers.ts'
@@ -55,9 +57,12 @@ export class EmergencyDatabase {
   }
 
   /** Each caller opens the tables on the connection that it has, so that nobody waits for a second one. */
-  async open(connection: Connection): Promise<NumberTable> {
+  async open(connection: Connection, caller?: Session): Promise<NumberTable> {
     if (this.#table !== undefined) return this.#table
-    const table = await NumberTable.open(connection, this.#ports.random)
+    const { clock, random } = this.#ports
+    const table = await (caller === undefined
+      ? NumberTable.open(connection, random)
+      : openTable(connection, { check: new TableCheck({ caller, clock }), random, onError: this.#onError }))
     await createTables(connection)
     this.#table ??= table
     return this.#table
@@ -106,13 +111,13 @@ export class EmergencyDatabase {
 
   async unbind(session: Session, name: string): Promise<void> {
     this.#dueMs.delete(name)
-    await this.#guarded()
+    await this.#guarded(session)
     await unbindSequence(session, this.source.statements, name)
   }
 
   async #maintain(session: Session): Promise<void> {
     const { statements } = this.source
-    const table = await this.#guarded()
+    const table = await this.#guarded(session)
     this.numbersOf(session, table)
     await settleDatabase(session, table, statements, this.#onError)
     for (const [name, dueMs] of this.#dueMs) {
@@ -121,9 +126,9 @@ export class EmergencyDatabase {
     }
   }
 
-  #guarded(): Promise<NumberTable> {
+  #guarded(session: Session): Promise<NumberTable> {
     return this.source.background(async (lease) => {
-      const table = await this.open(lease)
+      const table = await this.open(lease, session)
       await table.guard(lease)
       return table
     })

@@ -279,6 +279,20 @@ export const en = {
   containerAlarmIdle: "The alarm job of {name} has not run for three minutes. Read the container's log.",
   timerIdle:
     '{unit} has not run for minutes on the machine of {name}. Run there: systemctl enable --now {unit}',
+  numbersLost:
+    'Database {database} has lost {count:number} {count:number|numbers} of {counter}: {numbers}. Their documents may have left the company. Make each range a gap, beginning with: tranca sequence declare {sequence} --lost -n {namespace} --reason "lost by the database". If you enter the documents again instead: tranca sequence databases --accept {database} -n {namespace} --reason "entered again"',
+  tableEmptied:
+    'The table tranca_numbers of database {database} was emptied or made anew, and lacks {count:number} {count:number|numbers} of {counter}: {numbers}. Keep it out of your migrations. If the documents are there: tranca sequence databases --accept {database} -n {namespace} --reason "new table". If not, for each range: tranca sequence declare {sequence} --lost -n {namespace} --reason "lost by the database"',
+  moreNumbersLost:
+    'Database {database} lacks {count:number} more {count:range|ranges} of numbers. To see all: tranca sequence databases -n {namespace}',
+  lostNumbersUnknown:
+    'Database {database} may lack more numbers than the cluster remembers. Compare each of its sequences with the documents, with tranca sequence reconcile in the namespace {namespace}.',
+  databaseTwice:
+    'Two databases with the id {database} take numbers in the namespace {namespace}. Stop the programs of the copy, and make it a test copy with tranca sequence copy. This finding ends ten minutes later.',
+  tableAhead:
+    'Database {database} has seen more than the cluster remembers: the members went back in time. Its own numbers are safe, but other numbers and fencing tokens may repeat. Check the counters, and then: tranca sequence databases --accept {database} -n {namespace} --reason "counters checked"',
+  secondDatabase:
+    'Database {database} of {client} is a new table or a second database on a counter of database {first}. It took: {drawn}. In doubt for the first one: {waiting}. If it is a copy for tests, stop its programs. To accept it: tranca sequence databases --accept {database} -n {namespace} --reason "intended"',
   neverReconciled:
     '{count:number} gapless {count:sequence has|sequences have} never been compared with the documents. Only that finds a number that a program has used twice. Run it every day: tranca sequence reconcile {sequence} -n {namespace}',
   unitDisabled: '{unit} is not enabled on the machine of {name}. Run there: systemctl enable --now {unit}',

@@ -289,6 +289,20 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
   containerAlarmIdle: 'A tarefa de alarmes de {name} não roda há três minutos. Leia o log do contêiner.',
   timerIdle:
     '{unit} não é executado há minutos na máquina de {name}. Execute nela: systemctl enable --now {unit}',
+  numbersLost:
+    'O banco {database} perdeu {count:number} {count:número|números} de {counter}: {numbers}. Os documentos podem já ter saído da empresa. Transforme cada faixa em lacuna, começando por: tranca sequence declare {sequence} --lost -n {namespace} --reason "perdidos pelo banco de dados". Se preferir lançar os documentos de novo: tranca sequence databases --accept {database} -n {namespace} --reason "lançados de novo"',
+  tableEmptied:
+    'A tabela tranca_numbers do banco {database} foi esvaziada ou recriada, e não tem {count:number} {count:número|números} de {counter}: {numbers}. Deixe-a fora das migrações. Se os documentos existem: tranca sequence databases --accept {database} -n {namespace} --reason "tabela nova". Se não, para cada faixa: tranca sequence declare {sequence} --lost -n {namespace} --reason "perdidos pelo banco de dados"',
+  moreNumbersLost:
+    'O banco {database} não tem mais {count:number} {count:faixa|faixas} de números. Para ver todas: tranca sequence databases -n {namespace}',
+  lostNumbersUnknown:
+    'O banco {database} pode ter perdido mais números do que o cluster lembra. Confira cada sequência dele com os documentos, com tranca sequence reconcile no namespace {namespace}.',
+  databaseTwice:
+    'Dois bancos com o id {database} tiram números no namespace {namespace}. Pare os programas da cópia e transforme-a em cópia de teste com tranca sequence copy. Este aviso termina dez minutos depois.',
+  tableAhead:
+    'O banco {database} viu mais do que o cluster lembra: os membros voltaram no tempo. Os números dele estão seguros, mas outros números e tokens de fencing podem se repetir. Confira os contadores e depois: tranca sequence databases --accept {database} -n {namespace} --reason "contadores conferidos"',
+  secondDatabase:
+    'O banco {database} de {client} é uma tabela nova ou um segundo banco em um contador do banco {first}. Ele tirou: {drawn}. Em dúvida no primeiro: {waiting}. Se é uma cópia para testes, pare os programas dela. Para aceitá-lo: tranca sequence databases --accept {database} -n {namespace} --reason "intencional"',
   neverReconciled:
     '{count:number} {count:sequência sem lacunas nunca foi conferida|sequências sem lacunas nunca foram conferidas} com os documentos. Só a conferência encontra um número que um programa usou duas vezes. Execute todo dia: tranca sequence reconcile {sequence} -n {namespace}',
   unitDisabled:

@@ -1,3 +1,4 @@
+import { isHeld } from '../database/held-doubts.ts'
 import type { Session } from '../graph.ts'
 import type { SessionCommand } from '../operation.ts'
 import { refuse } from '../result.ts'
@@ -52,6 +53,10 @@ export function endConfirmed(
 ): void {
   if (open instanceof Doubt) sequences.doubts.remove(open)
   else sequences.endReservation(open)
+  // A person who confirms a held number knows that the table lacks it. Its holder does not.
+  const isExplained = open instanceof Doubt && isHeld(open) && open.session !== session.id
+  if (open.binding !== undefined && !isExplained)
+    sequences.databases.noteConfirmed(session, open.counter, value, open.binding)
   remember(sequences, open, 'confirmed', session, owner, '')
   core.emitValue('sequence.confirmed', session.namespace, name, session.id, owner, value)
 }

@@ -87,6 +87,7 @@ interface DoubtFields
 export type DoubtCause =
   | { readonly document: string }
   | { readonly binding: Binding; readonly failures: number | undefined }
+  | { readonly binding: Binding; readonly failures: number | undefined; readonly document: string }
   | { readonly isSetAside: true }
 
 /** All numbers in doubt. */

@@ -1,4 +1,5 @@
 import type { RequestOf } from '@tranca/protocol'
+import { isHeld } from '../database/held-doubts.ts'
 import type { Session } from '../graph.ts'
 import { byCodeUnits, nameKey } from '../names.ts'
 import type { SessionCommand } from '../operation.ts'
@@ -175,7 +176,7 @@ function openOf({ sequences }: State, counter: Counter, value: string): Reservat
 
 /** A document with the number has left, or probably exists. */
 function isSent(open: Reservation | Doubt): boolean {
-  return open instanceof Doubt && open.binding === undefined
+  return open instanceof Doubt && (open.binding === undefined || isHeld(open))
 }
 
 function end({ sequences }: State, open: Reservation | Doubt): void {

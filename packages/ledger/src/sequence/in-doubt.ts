@@ -1,3 +1,6 @@
+import { isCheckDue } from '../database/check-table.ts'
+import { isHeld } from '../database/held-doubts.ts'
+import { TABLE_CHECK_LEVEL } from '../levels.ts'
 import { nameOf, namespaceOf, pageSize, withNext } from '../names.ts'
 import type { Read } from '../operation.ts'
 import type { Row } from '../rows.ts'
@@ -6,12 +9,20 @@ import type { Reservation } from './sequence.ts'
 import { type Sequences, scopeOf } from './sequences.ts'
 
 /** In the order of their ids, so the oldest reservation comes first. */
-export const sequenceInDoubt: Read<'sequence.inDoubt'> = ({ sequences }, request, namespace) => {
+export const sequenceInDoubt: Read<'sequence.inDoubt'> = (
+  { sequences, core },
+  request,
+  namespace,
+  wallMs,
+) => {
   const { prefix, after = 0, limit, database, reserved = false } = request
   const open = reserved && database !== undefined ? [...sequences.bound].map(asDoubt) : []
   const found = [...sequences.doubts.all(), ...open]
-    .filter(({ id, counter: { sequence }, binding }) => {
-      if (id <= after || (database !== undefined && binding?.database !== database)) return false
+    .filter((doubt) => {
+      const { id, counter, binding } = doubt
+      const { sequence } = counter
+      if (id <= after || (database !== undefined && (binding?.database !== database || isHeld(doubt))))
+        return false
       return namespaceOf(sequence.key) === namespace && nameOf(sequence.key).startsWith(prefix)
     })
     .sort((a, b) => a.id - b.id)
@@ -19,7 +30,10 @@ export const sequenceInDoubt: Read<'sequence.inDoubt'> = ({ sequences }, request
   const numbers = shown.map((doubt) => viewOf(sequences, doubt))
   const page = withNext({ numbers }, shown.length < found.length ? shown.at(-1)!.id : undefined)
   if (database === undefined) return { ok: true, value: page }
-  return { ok: true, value: { ...page, settledBeforeMs: settledBeforeMs(sequences, database) } }
+  const check = core.level >= TABLE_CHECK_LEVEL && {
+    checkDue: isCheckDue(sequences.databases.get(namespace, database), wallMs),
+  }
+  return { ok: true, value: { ...page, settledBeforeMs: settledBeforeMs(sequences, database), ...check } }
 }
 
 type Listed = Omit<Doubt, keyof Row | 'isRestored' | 'failures'>
@@ -52,10 +66,11 @@ function viewOf(sequences: Sequences, doubt: Listed) {
     client,
     owner,
     sinceMs,
-    ...(binding !== undefined && {
-      database: binding.database,
-      row: { counter: counter.tableKey, reservedMs: binding.reservedMs },
-    }),
+    ...(binding !== undefined &&
+      !isHeld(doubt) && {
+        database: binding.database,
+        row: { counter: counter.tableKey, reservedMs: binding.reservedMs },
+      }),
     ...(isSetAside && { setAside: true }),
   }
 }

@@ -1,4 +1,5 @@
 import { expect } from '@tranca/tool/internal'
+import { holdIfBehind } from '../database/held-doubts.ts'
 import { REASON_LENGTH_MAX } from '../limits.ts'
 import type { SessionCommand } from '../operation.ts'
 import { invalid, refuse } from '../result.ts'
@@ -21,8 +22,11 @@ export const sequenceRollback: SessionCommand<'sequence.rollback', Settled> = {
     return refuse('inDoubt', { name, value, id: found.open.id })
   },
 
-  take({ sequences, core }, session, { name, owner, value, evidence = '' }, { open }) {
+  take(state, session, { name, owner, value, evidence = '', database }, { open }) {
+    const { sequences, core } = state
     if (open === undefined) return { ok: true, value: { value } }
+    if (database !== undefined && evidence.trim() === '' && holdIfBehind(state, open))
+      return { ok: true, value: { value, held: true } }
     remember(sequences, open, 'rolledBack', session, owner, evidence)
     if (!(open instanceof Doubt)) {
       sequences.giveBack(open, 'rolledBack')

@@ -1,6 +1,7 @@
 import { expect } from '@tranca/tool/internal'
 import type { GapRecord, Scope, SequenceSpec } from '../contract.ts'
 import type { Core } from '../core.ts'
+import { Databases } from '../database/databases.ts'
 import type { Session } from '../graph.ts'
 import { PADDED_LEVEL, RECONCILE_LEVEL, SCOPE_LEVEL, SET_ASIDE_LEVEL } from '../levels.ts'
 import { REASON_LENGTH_MAX } from '../limits.ts'
@@ -53,6 +54,7 @@ export class Sequences {
   /** The reservations that a database records. */
   readonly bound = new Set<Reservation>()
   readonly settlements: Settlements
+  readonly databases: Databases
   /** The last scope that was asked for, and its key: most requests are about the same one as the request before. */
   #lastScope = { company: '', branch: '', period: '', key: '\0\0' }
 
@@ -61,6 +63,7 @@ export class Sequences {
     this.doubts = new Doubts(core)
     this.suspects = new Suspects(core)
     this.settlements = new Settlements(core)
+    this.databases = new Databases(core)
   }
 
   /** Finds sequence and counter; with a spec, a missing sequence is not an error. Changes nothing. */
@@ -254,6 +257,7 @@ export class Sequences {
     if (jumpedFrom === '') {
       sequence.counters.delete(scopeKey)
       this.counters.delete(key)
+      this.databases.forgetCounter(counter)
       this.core.rows.remove(counter)
       return undefined
     }
@@ -388,6 +392,7 @@ export class Sequences {
     })
     counter.gaps.push(entry)
     this.suspects.forget(counter.key, from, to)
+    this.databases.forget(counter, { from, to })
     this.core.rows.mark(entry)
     const value = from === to ? from : `${from}..${to}`
     this.core.emitReason('sequence.gap', session.namespace, name, session.id, owner, value, reason)

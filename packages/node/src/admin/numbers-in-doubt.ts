@@ -32,9 +32,13 @@ export class NumbersInDoubt implements Part {
     if (!replica()?.isServing || ledger().level < operations['sequence.reconciliations'].level) return {}
     const all = [...ledger().neverReconciled()]
     const [first] = all
-    return first
-      ? { neverReconciled: { count: all.length, namespace: first.namespace, sequence: first.name } }
-      : {}
+    const databases = ledger().troubledDatabases(this.#context.environment.clock.wallMs())
+    return {
+      ...(first && {
+        neverReconciled: { count: all.length, namespace: first.namespace, sequence: first.name },
+      }),
+      ...(databases.length > 0 && { databases }),
+    }
   }
 
   #lostWarning(): Sentence[] {

@@ -83,11 +83,14 @@ import { semaphoreList } from './semaphore-list.ts'
 import { semaphoreRelease } from './semaphore-release.ts'
 import { semaphoreSet } from './semaphore-set.ts'
 import { sequenceAccept } from './sequence-accept.ts'
+import { sequenceAcceptDatabase } from './sequence-accept-database.ts'
 import { sequenceAttest } from './sequence-attest.ts'
 import { sequenceAuthorize } from './sequence-authorize.ts'
 import { sequenceBind } from './sequence-bind.ts'
+import { sequenceCheckTable } from './sequence-check-table.ts'
 import { sequenceConfigure } from './sequence-configure.ts'
 import { sequenceConfirm } from './sequence-confirm.ts'
+import { sequenceDatabases } from './sequence-databases.ts'
 import { sequenceDefine } from './sequence-define.ts'
 import { sequenceDepart } from './sequence-depart.ts'
 import { sequenceEmergencyUse } from './sequence-emergency-use.ts'
@@ -204,6 +207,9 @@ export const operationList = [
   sequenceNumbers,
   sequenceReconciled,
   sequenceReconciliations,
+  sequenceCheckTable,
+  sequenceDatabases,
+  sequenceAcceptDatabase,
   sessionEnd,
   holdingForceRelease,
   sequenceAccept,

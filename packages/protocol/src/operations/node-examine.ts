@@ -6,6 +6,7 @@ import { byDefault, optional, told } from '../schema/schema.ts'
 import { sentence } from '../schema/sentence.ts'
 import { delivery } from './history-shapes.ts'
 import { alarmAgeMs, alarmJobFields } from './node-alarms.ts'
+import { databaseView } from './sequence-databases.ts'
 import { many, memberId, wallMs } from './shapes.ts'
 
 const member = map({ id: memberId, name: word, peer: word, client: word })
@@ -138,6 +139,7 @@ const examination = map({
     map({ count, namespace: word, sequence: told(word, 'The first of them.') }),
     'At the leader: gapless sequences that have issued numbers and were never compared with their documents.',
   ),
+  databases: optional(many(databaseView), 'At the leader: the databases that need an administrator.'),
   historyDelivery: optional(delivery, 'At the leader, if the history has a target.'),
   isAddressCertified: optional(boolean, 'Its certificate for clients names the virtual address.'),
   balancer: optional(

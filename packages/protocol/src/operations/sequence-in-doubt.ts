@@ -59,6 +59,10 @@ export const sequenceInDoubt = operation({
       wallMs,
       'Only with `database`: each of its reservations with an earlier `reservedMs` is settled.',
     ),
+    checkDue: optional(
+      boolean,
+      'Only with `database`, from feature level 6: whether the client should send `sequence.checkTable` now.',
+    ),
   },
   example: { namespace: 'producao' },
   exampleResult: {

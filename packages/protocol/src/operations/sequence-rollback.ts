@@ -1,5 +1,5 @@
 import { operation } from '../operation.ts'
-import { name } from '../schema/scalars.ts'
+import { boolean, name } from '../schema/scalars.ts'
 import { optional, since } from '../schema/schema.ts'
 import { databaseId } from './database-shapes.ts'
 import { owner, reason, reservationId, settledScope, value } from './shapes.ts'
@@ -29,7 +29,13 @@ export const sequenceRollback = operation({
       ),
     ),
   },
-  result: { value },
+  result: {
+    value,
+    held: optional(
+      boolean,
+      'The table of `database` went back in time, and may have lost this number. So it stays in doubt, with the document `databaseBehind`.',
+    ),
+  },
   example: {
     owner: 'u1',
     name: 'nf',

@@ -97,6 +97,8 @@ export const historyEn = {
   'history.sequence.set': "a counter of the sequence '{name}' was set ({value}): {reason}",
   'history.sequence.accepted': '{value} held counters of {name} go on: {reason}',
   'unnamed.sequence.accepted': 'all sequences',
+  'history.sequence.databaseAccepted':
+    'Database {name} was accepted; numbers that its table lacked: {value}. {reason}',
   'history.sequence.gap': "a gap of the sequence '{name}' was declared ({value}): {reason}",
   'history.sequence.filed': "gaps {value} of the sequence '{name}' are now {reason}",
   'history.semaphore.set': "the semaphore '{name}' has {value} permits now",
@@ -226,6 +228,8 @@ export const historyPtBr: Readonly<Record<keyof typeof historyEn, string>> = {
   'history.sequence.set': "um contador da sequência '{name}' foi ajustado ({value}): {reason}",
   'history.sequence.accepted': '{value} contadores retidos de {name} continuam: {reason}',
   'unnamed.sequence.accepted': 'todas as sequências',
+  'history.sequence.databaseAccepted':
+    'O banco {name} foi aceito; números que faltavam na tabela: {value}. {reason}',
   'history.sequence.gap': "uma lacuna da sequência '{name}' foi declarada ({value}): {reason}",
   'history.sequence.filed': "as lacunas {value} da sequência '{name}' passaram ao estado {reason}",
   'history.semaphore.set': "o semáforo '{name}' agora tem {value} vagas",

@@ -1,0 +1,192 @@
+import type { Core } from '../core.ts'
+import type { Session } from '../graph.ts'
+import { TABLE_CHECK_LEVEL } from '../levels.ts'
+import { nameKey } from '../names.ts'
+import type { Binding, Counter } from '../sequence/sequence.ts'
+import { Confirmed, confirmedKey, Database, type DatabaseChange, type DatabaseRow } from './database.ts'
+import type { Range } from './ranges.ts'
+
+/** The present generation and the one before are remembered. Both must be shorter than the 90 days for which a table keeps its rows. */
+const GENERATION_MS = 30 * 86_400_000
+/** Databases that take turns on a counter need a range for each turn. */
+const RANGES_MAX = 20_000
+const CONFIRMED_MAX = 200_000
+const DATABASES_MAX = 10_000
+
+/** The databases that record numbers, and what each one has confirmed. */
+export class Databases {
+  readonly #core: Core
+  /** By namespace and id. */
+  readonly #table = new Map<string, Database>()
+  readonly #byCounter = new Map<Counter, Confirmed[]>()
+  /** By the key of the counter without its period. */
+  readonly #byScope = new Map<string, Set<Confirmed>>()
+  #confirmedCount = 0
+
+  constructor(core: Core) {
+    this.#core = core
+  }
+
+  all(): Iterable<Database> {
+    return this.#table.values()
+  }
+
+  get(namespace: string, id: number): Database | undefined {
+    return this.#table.get(nameKey(namespace, String(id)))
+  }
+
+  /** Finds or adds a database, and forgets its old numbers. Undefined: there are too many databases. */
+  open({ namespace, client }: Session, id: number): Database | undefined {
+    const core = this.#core
+    const generation = generationOf(core.wallMs)
+    const known = this.get(namespace, id)
+    if (known !== undefined) {
+      this.#expire(known, generation)
+      return known
+    }
+    for (const other of this.#table.values()) this.#removeIfUnused(other, generation)
+    if (this.#table.size >= DATABASES_MAX) return undefined
+    const database = this.link({
+      namespace,
+      id,
+      order: core.order,
+      client,
+      sinceMs: core.wallMs,
+      generation,
+      issued: 0,
+      isAsked: false,
+      timelines: [],
+      heldUpTo: 0,
+      isEmptied: false,
+      isAccepted: false,
+    })
+    core.rows.mark(database)
+    return database
+  }
+
+  link(row: DatabaseRow): Database {
+    const database = new Database(row)
+    this.#table.set(nameKey(row.namespace, String(row.id)), database)
+    return database
+  }
+
+  /** The fields are sorted, so that the row does not depend on the order in which they were set. */
+  change(database: Database, change: DatabaseChange): void {
+    const fields = Object.entries({ ...database.value, ...change }).filter(([, value]) => value !== undefined)
+    database.value = Object.fromEntries(fields.sort(([a], [b]) => (a < b ? -1 : 1))) as unknown as DatabaseRow
+    this.#core.rows.mark(database)
+  }
+
+  /** The table of this database must have the number from now on. */
+  noteConfirmed(session: Session, counter: Counter, value: string, binding: Binding): void {
+    if (this.#core.level < TABLE_CHECK_LEVEL) return
+    const generation = generationOf(binding.reservedMs)
+    if (isExpired(generation, this.#core.wallMs)) return
+    const confirmed =
+      this.#byCounter
+        .get(counter)
+        ?.find((one) => one.generation === generation && one.database.value.id === binding.database) ??
+      this.#begin(session, counter, binding.database, generation)
+    if (confirmed === undefined) return
+    confirmed.unchecked.add({ from: value, to: value })
+    this.changed(confirmed)
+  }
+
+  /** Call it after each change of the ranges. */
+  changed(confirmed: Confirmed): void {
+    const { database, unchecked, found, lost } = confirmed
+    for (const ranges of [unchecked, found, lost]) if (ranges.limit(RANGES_MAX)) confirmed.isIncomplete = true
+    if (unchecked.list.length > 0) database.pending.add(confirmed)
+    else database.pending.delete(confirmed)
+    this.#core.rows.mark(confirmed)
+  }
+
+  /** A gap record explains these numbers, so no table needs them. */
+  forget(counter: Counter, range: Range): void {
+    for (const confirmed of this.#byCounter.get(counter) ?? []) {
+      const taken = [confirmed.unchecked, confirmed.found, confirmed.lost].flatMap((one) => one.take(range))
+      if (taken.length > 0) this.changed(confirmed)
+    }
+  }
+
+  /** Call it when a counter is removed. */
+  forgetCounter(counter: Counter): void {
+    for (const confirmed of this.#byCounter.get(counter) ?? []) this.#remove(confirmed)
+  }
+
+  linkConfirmed(confirmed: Confirmed): void {
+    const { database, counter, generation } = confirmed
+    database.confirmed.set(confirmedKey(counter.tableKey, generation), confirmed)
+    if (confirmed.unchecked.list.length > 0) database.pending.add(confirmed)
+    this.#byCounter.set(counter, [...(this.#byCounter.get(counter) ?? []), confirmed])
+    const scope = scopeKeyOf(counter)
+    this.#byScope.set(scope, (this.#byScope.get(scope) ?? new Set<Confirmed>()).add(confirmed))
+    this.#confirmedCount += 1
+  }
+
+  #begin(session: Session, counter: Counter, id: number, generation: number): Confirmed | undefined {
+    const database = this.open(session, id)
+    if (database === undefined || this.#confirmedCount >= CONFIRMED_MAX) return undefined
+    const confirmed = new Confirmed(database, counter, generation)
+    this.linkConfirmed(confirmed)
+    const sharing = new Set([...this.#byScope.get(scopeKeyOf(counter))!].map((one) => one.database))
+    const [first, ...later] = [...sharing].sort(
+      ({ value: a }, { value: b }) => a.order - b.order || a.id - b.id,
+    )
+    for (const second of later) {
+      if (second.value.first === undefined) this.change(second, { first: first!.value.id })
+    }
+    return confirmed
+  }
+
+  #expire(database: Database, generation: number): void {
+    if (database.value.generation >= generation) return
+    this.change(database, { generation })
+    for (const confirmed of [...database.confirmed.values()]) {
+      if (!isExpired(confirmed.generation, this.#core.wallMs)) continue
+      if (confirmed.lost.list.length === 0) {
+        this.#remove(confirmed)
+        continue
+      }
+      confirmed.unchecked.takeAll()
+      confirmed.found.takeAll()
+      this.changed(confirmed)
+    }
+  }
+
+  #removeIfUnused(database: Database, generation: number): void {
+    this.#expire(database, generation)
+    const { namespace, id, issued, sinceMs } = database.value
+    const lastUse = generationOf(Math.max(issued, sinceMs))
+    if (database.confirmed.size > 0 || !isExpired(lastUse, this.#core.wallMs)) return
+    this.#table.delete(nameKey(namespace, String(id)))
+    this.#core.rows.remove(database)
+  }
+
+  #remove(confirmed: Confirmed): void {
+    const { database, counter, generation } = confirmed
+    database.confirmed.delete(confirmedKey(counter.tableKey, generation))
+    database.pending.delete(confirmed)
+    const others = this.#byCounter.get(counter)!.filter((one) => one !== confirmed)
+    if (others.length > 0) this.#byCounter.set(counter, others)
+    else this.#byCounter.delete(counter)
+    const scope = scopeKeyOf(counter)
+    this.#byScope.get(scope)!.delete(confirmed)
+    if (this.#byScope.get(scope)!.size === 0) this.#byScope.delete(scope)
+    this.#confirmedCount -= 1
+    this.#core.rows.remove(confirmed)
+  }
+}
+
+/** Whether a table may have pruned the numbers of this generation soon. */
+export function isExpired(generation: number, wallMs: number): boolean {
+  return generation < generationOf(wallMs) - 1
+}
+
+function generationOf(wallMs: number): number {
+  return Math.max(0, Math.floor(wallMs / GENERATION_MS))
+}
+
+function scopeKeyOf({ key }: Counter): string {
+  return key.slice(0, key.lastIndexOf('\0'))
+}

@@ -1,0 +1,214 @@
+// Needs: time
+import type { RequestOf, ResultOf } from '@tranca/protocol'
+import t from 'tap'
+import { type Client, GAPLESS, granted, SCOPE, World } from './kit.ts'
+
+type Answer = ResultOf<'sequence.checkTable'>
+type Start = RequestOf<'sequence.checkTable'>['start']
+type Drawn = ResultOf<'sequence.reserve'>
+/** Rows as `counter serial_no`. */
+type Table = Set<string>
+
+const DATABASE = 7
+const DAY_MS = 86_400_000
+
+function open(spec: object = GAPLESS, level = 6) {
+  const world = new World()
+  world.ledger.applyDuty({ op: 'level.raised', level })
+  const [a, b] = [world.open('a'), world.open('b')]
+  a.do({ op: 'sequence.define', name: 'nf', spec } as never)
+  const draw = (database = DATABASE) => granted(a.reserve('u', 'nf', { database })) as unknown as Drawn
+  const settle = (verb: string, { value, id }: Drawn, more = {}, by = a) =>
+    granted(
+      by.do({ op: `sequence.${verb}`, owner: 'u', name: 'nf', scope: SCOPE, value, id, ...more } as never),
+    )
+  const post = (table: Table, count = 1, database = DATABASE) =>
+    Array.from({ length: count }, () => {
+      const number = draw(database)
+      table.add(`${number.row!.counter} ${number.value}`)
+      settle('confirm', number)
+      return number
+    })
+  const view = (database = DATABASE) => {
+    const page = granted(world.query({ op: 'sequence.databases', namespace: 'erp', limit: 9, database }))
+    return (page as unknown as ResultOf<'sequence.databases'>).databases[0]!
+  }
+  const missing = () => view().missing.map(({ from, to, inDoubt }) => `${from}..${to}${inDoubt ? '?' : ''}`)
+  return { world, a, b, draw, settle, post, view, missing }
+}
+
+/** What every client does. `reads` is the table that answers its SELECTs. */
+function check(
+  client: Client,
+  table: Table,
+  options: { start?: Start; timeline?: string; reads?: Table; onWait?: () => void } = {},
+) {
+  const { start, timeline = '1', reads = table, onWait } = options
+  const ask = (more: object) =>
+    granted(
+      client.do({ op: 'sequence.checkTable', database: DATABASE, ...(start && { start }), ...more }),
+    ) as Answer
+  let answer = ask({})
+  while (answer.task !== undefined) {
+    const { task } = answer
+    if (task.waitMs > 0) onWait?.()
+    const mark = `${task.counter} ${task.mark}`
+    table.add(mark)
+    const counts = (reads.has(mark) ? task.spans : []).map(
+      ({ counter, from, to }) =>
+        [...reads].filter((row) => row >= `${counter} ${from}` && row <= `${counter} ${to}`).length,
+    )
+    answer = ask({ task, counts, timeline })
+  }
+  const { prune } = answer
+  for (const row of table)
+    if (prune && row.startsWith(prune.counter) && row < `${prune.counter} ${prune.mark}`) table.delete(row)
+  return answer.verdict
+}
+
+t.test('new documents on a promoted standby do not hide what it has lost', async (t) => {
+  const { world, a, b, draw, settle, post, missing } = open()
+  const primary: Table = new Set()
+  post(primary, 300)
+  check(a, primary)
+  const standby = new Set(primary)
+  post(primary, 20)
+  check(a, primary)
+  post(primary, 5)
+  const [unknown, failed] = [draw(), draw()]
+  post(standby, 40)
+  world.failOver()
+  t.equal(check(b, standby), 'checked')
+  t.strictSame(missing(), ['000301..000325'])
+  t.equal(
+    settle('rollback', unknown, { database: DATABASE }, b).held,
+    true,
+    'also for a client of an earlier release',
+  )
+  settle('rollback', failed, { database: DATABASE, evidence: 'notCommitted' })
+  world.failOver()
+  t.strictSame(missing(), ['000301..000325', '000326..000326?'])
+  const next = draw()
+  t.equal(next.value, failed.value)
+  t.equal(settle('rollback', next, { database: DATABASE }).held, undefined, 'later numbers return')
+  a.do({ op: 'sequence.acceptDatabase', database: DATABASE, reason: 'entered again' })
+  settle('confirm', unknown, {}, b)
+  check(a, standby)
+  t.strictSame(missing(), [])
+})
+
+for (const digits of ['decimal', 'soma1']) {
+  t.test(`${digits}: scattered losses are named exactly, until the right backup is restored`, async (t) => {
+    const start = digits === 'decimal' ? '000901' : '999901'
+    const { a, post, view } = open({ ...GAPLESS, digits, start })
+    const table: Table = new Set()
+    const numbers = post(table, 600)
+    check(a, table)
+    const lost = numbers.filter((_, at) => at % 7 === 0).map(({ value }) => value)
+    const restored = new Set(
+      [...table].filter((row) => !row.startsWith('#') && !lost.includes(row.slice(-6))),
+    )
+    check(a, restored)
+    t.strictSame(
+      view().missing.map(({ from, to }) => [from, to]),
+      lost.map((value) => [value, value]),
+    )
+    check(a, table)
+    t.strictSame(view().missing, [])
+  })
+}
+
+t.test('another timeline holds a number of which nobody knows the end', async (t) => {
+  const { a, b, draw, settle } = open()
+  const table: Table = new Set()
+  check(a, table)
+  const [before, number] = [draw(), draw()]
+  check(b, table)
+  t.equal(settle('rollback', before, { database: DATABASE }, b).held, undefined)
+  check(b, table, { timeline: '2' })
+  t.equal(settle('rollback', number, { database: DATABASE }, b).held, true)
+})
+
+t.test('a lagging replica gives no result, and no alarm', async (t) => {
+  const { a, post, missing } = open()
+  const table: Table = new Set()
+  check(a, table)
+  const reads = new Set(table)
+  post(table, 3)
+  t.equal(check(a, table, { reads }), 'unread')
+  t.equal(check(a, table), 'checked')
+  t.strictSame(missing(), [])
+})
+
+for (const start of ['samePlace', 'otherServer'] as const) {
+  t.test(`${start}: a copy is refused while its original is in use`, async (t) => {
+    const { a, b, post, missing } = open()
+    const table: Table = new Set()
+    check(a, table)
+    const copy = new Set(table)
+    post(table, 2)
+    check(a, table)
+    t.equal(check(b, copy, { start, onWait: () => check(a, table) }), 'copy')
+    t.strictSame(missing(), [])
+    t.equal(check(b, copy, { start }), start === 'samePlace' ? 'checked' : 'copy', 'the original is silent')
+    t.equal(check(a, table, { start: 'samePlace' }), 'checked', 'the original always starts')
+  })
+}
+
+t.test('a complete table on another server is a failover, and two live ones are reported', async (t) => {
+  const { a, b, post, view } = open()
+  const table: Table = new Set()
+  post(table, 2)
+  check(a, table)
+  t.equal(check(b, new Set(table), { start: 'otherServer', onWait: () => check(a, table) }), 'copy')
+  const other = new Set(table)
+  t.equal(check(b, other, { start: 'otherServer' }), 'checked')
+  t.strictSame([view().missing, view().twinMs], [[], undefined])
+  check(a, table)
+  check(b, other)
+  t.type(view().twinMs, 'number')
+})
+
+t.test('a second database is reported until it is accepted', async (t) => {
+  const { a, post, view, missing } = open()
+  const [table, other]: Table[] = [new Set(), new Set()]
+  for (let turn = 0; turn < 150; turn++) {
+    post(table!)
+    post(other!, 1, 8)
+  }
+  check(a, table!)
+  t.strictSame([missing(), view().second], [[], undefined])
+  t.strictSame([view(8).second?.first, view(8).second?.drawn.length], [DATABASE, 150])
+  a.do({ op: 'sequence.acceptDatabase', database: 8, reason: 'the branch' })
+  t.equal(view(8).second, undefined)
+})
+
+t.test('rows that may be pruned are not missed', async (t) => {
+  const { world, post, missing } = open()
+  const table: Table = new Set()
+  post(table, 3)
+  world.pass(61 * DAY_MS)
+  check(world.open('c'), new Set())
+  t.strictSame(missing(), [])
+})
+
+t.test('a mark that the cluster has forgotten shows that the cluster is behind', async (t) => {
+  const { world, a, view } = open()
+  const table: Table = new Set()
+  check(a, table)
+  const { counter, value } = view().mark!
+  table.add(`${counter} ${String(Number(value) + 500).padStart(15, '0')}`)
+  world.pass(1_000)
+  check(a, table)
+  t.type(view().aheadMs, 'number')
+})
+
+t.test('below level 6 the ledger remembers nothing', async (t) => {
+  const { world, post } = open(GAPLESS, 5)
+  post(new Set())
+  t.strictSame(world.ledger.troubledDatabases(0), [])
+  const page = granted(
+    world.query({ op: 'sequence.inDoubt', namespace: 'erp', prefix: '', limit: 9, database: DATABASE }),
+  )
+  t.equal(page.checkDue, undefined)
+})

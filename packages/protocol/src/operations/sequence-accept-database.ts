@@ -1,0 +1,19 @@
+import { operation } from '../operation.ts'
+import { count } from '../schema/scalars.ts'
+import { told } from '../schema/schema.ts'
+import { databaseId } from './database-shapes.ts'
+import { reason } from './shapes.ts'
+
+/** Ends the findings about a database. */
+export const sequenceAcceptDatabase = operation({
+  code: 165,
+  name: 'sequence.acceptDatabase',
+  kind: 'command',
+  role: 'admin',
+  level: 6,
+  doc: 'Accepts a database as it is: it may share counters with others, and the confirmed numbers that its table lacks are on documents. Numbers in doubt stay in doubt.',
+  fields: { database: databaseId, reason },
+  result: { count: told(count, 'How many confirmed numbers its table lacks.') },
+  example: { database: 731_004_518_226, reason: 'the invoices were entered again' },
+  exampleResult: { count: 55 },
+})

@@ -1,0 +1,84 @@
+import { operation } from '../operation.ts'
+import { struct } from '../schema/containers.ts'
+import { boolean, count, name, word } from '../schema/scalars.ts'
+import { optional, told } from '../schema/schema.ts'
+import { databaseId } from './database-shapes.ts'
+import { filledScope, limit, many, namespaceAsked, value, wallMs } from './shapes.ts'
+
+const numbers = struct({
+  name,
+  scope: filledScope,
+  from: value,
+  to: value,
+  count,
+  inDoubt: told(boolean, 'It is one number in doubt. Otherwise the numbers are confirmed.'),
+})
+
+/** What the cluster knows of one database. */
+export const databaseView = struct({
+  namespace: word,
+  database: databaseId,
+  client: told(word, 'The first client that used it.'),
+  sinceMs: wallMs,
+  mark: optional(struct({ counter: word, value: word }), 'The row of its last check.'),
+  checkedMs: optional(wallMs, 'Its last check. Absent: only clients of earlier releases use it.'),
+  missing: told(
+    many(numbers),
+    'Confirmed numbers that its table lacks, and numbers that may have been committed before it went back.',
+  ),
+  isEmptied: told(boolean, 'The table had no mark at all, so the documents may still be there.'),
+  isIncomplete: told(boolean, 'More numbers may be missing than the cluster could remember.'),
+  moreRanges: told(count, 'How many ranges did not fit into the lists.'),
+  twinMs: optional(wallMs, 'When two tables with this id last took turns, if that was recently.'),
+  aheadMs: optional(wallMs, 'When its table showed a mark that the cluster had forgotten.'),
+  second: optional(
+    struct({
+      first: told(databaseId, 'The database that had a counter before it.'),
+      drawn: told(many(numbers), 'What it has confirmed.'),
+      waiting: told(many(numbers), 'The numbers in doubt of the first database.'),
+    }),
+    'It shares a counter with an earlier database, and no administrator has accepted that.',
+  ),
+})
+
+/** The databases that record numbers. */
+export const sequenceDatabases = operation({
+  code: 164,
+  name: 'sequence.databases',
+  kind: 'read',
+  role: 'monitor',
+  level: 6,
+  doc: 'The databases whose tables `tranca_numbers` record numbers of a namespace, and what their checks have found. In the order of their ids.',
+  fields: {
+    namespace: namespaceAsked,
+    after: optional(count, "The last page's `next`."),
+    limit,
+    database: optional(databaseId, 'Only this one.'),
+    skip: optional(count, 'Leaves out this many ranges at the beginning of `missing`.'),
+  },
+  result: { databases: many(databaseView), next: optional(count) },
+  example: { namespace: 'producao' },
+  exampleResult: {
+    databases: [
+      {
+        namespace: 'producao',
+        database: 731_004_518_226,
+        client: 'appserver-1',
+        sinceMs: 1_795_262_400_000,
+        missing: [
+          {
+            name: 'nf',
+            scope: { company: '01', branch: '0101', period: '' },
+            from: '000100',
+            to: '000154',
+            count: 55,
+            inDoubt: false,
+          },
+        ],
+        isEmptied: false,
+        isIncomplete: false,
+        moreRanges: 0,
+      },
+    ],
+  },
+})
