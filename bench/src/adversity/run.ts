@@ -44,7 +44,7 @@ export async function runAdversity(options: AdversityOptions): Promise<Adversity
   let system: TrancaSystem | undefined
   try {
     system = await TrancaSystem.open({
-      directory: join(directory, 'cluster'),
+      directory,
       clients: CLIENTS,
       everyMs: EVERY_MS,
       seed: SEED,

@@ -2,15 +2,17 @@ import { spawn } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { type DevCluster, openPlan, startDevCluster } from '@tranca/dev-cluster'
+import { until } from '@tranca/tool/until'
 import type { Io } from '../src/io.ts'
 import { run } from '../src/run.ts'
+
+export { until }
 
 /** The built program, as a user starts it. */
 export const BIN = fileURLToPath(new URL('../../bin/tranca.js', import.meta.url))
 
 /** Only ends what hangs: a cluster takes a minute to start where ten programs want each core. */
 const DEADLINE_MS = 300_000
-const POLL_MS = 25
 const LOG_LINES = 30
 
 export interface Ran {
@@ -127,20 +129,6 @@ function environmentOf({ addresses, state, env }: Surroundings): Record<string, 
     ...(addresses === undefined ? {} : { TRANCA_ADDRESSES: addresses.join(',') }),
     TRANCA_TIMEOUT: '30s',
     ...env,
-  }
-}
-
-/** Looks until `look` finds something; fails with `what` at the deadline. */
-export async function until<T>(
-  what: string,
-  look: () => T | undefined | false | Promise<T | undefined | false>,
-): Promise<T> {
-  const untilMs = performance.now() + DEADLINE_MS
-  for (;;) {
-    const found = await look()
-    if (found !== undefined && found !== false) return found
-    if (performance.now() >= untilMs) throw new Error(`not within ${DEADLINE_MS} ms: ${what}`)
-    await new Promise((resolve) => setTimeout(resolve, POLL_MS))
   }
 }
 

@@ -1,10 +1,13 @@
 import { type Admin, connect, openAdmin, type Session, type SessionOptions } from '@tranca/client'
 import { featureLevel } from '@tranca/protocol'
 import { freePorts } from '@tranca/tool/free-ports'
+import { until } from '@tranca/tool/until'
 import { type Logger, pino } from 'pino'
 import type { Test } from 'tap'
 import { type Node, openNode, parseConfig } from '../src/index.ts'
 import { Mortal } from './mortal.ts'
+
+export { until }
 
 /** A sequence whose numbers have no gap: 000001, 000002, and so on. */
 export const gapless = {
@@ -24,19 +27,6 @@ export interface MemberAddress {
   readonly name: string
   readonly peer: string
   readonly client: string
-}
-
-/** Asks until it is true; fails by name after a while. */
-export async function until(
-  what: string,
-  check: () => boolean | Promise<boolean>,
-  ms = 120_000,
-): Promise<void> {
-  const end = Date.now() + ms
-  while (!(await check())) {
-    if (Date.now() > end) throw new Error(`${what}: not within ${ms} ms`)
-    await new Promise((resolve) => setTimeout(resolve, 10))
-  }
 }
 
 /** Waits for answers as long as a slow machine may need; by default, an administrator gives up after seconds. */

@@ -97,7 +97,7 @@ t.test('a leader whose disk fails while it hands over stops at once', async (t) 
     error = reason
   })
   // Less than the time that it waits for an answer.
-  await until('it has stopped', () => error !== undefined, 8_000)
+  await until('it has stopped', () => error !== undefined, { timeoutMs: 8_000 })
   t.match(error, { message: /disk is broken/ })
   await closed
   for (const id of others) await cluster.crashNode(id)

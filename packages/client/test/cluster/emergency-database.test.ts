@@ -13,8 +13,8 @@ import {
   tlsTransport,
   type WireHandlers,
 } from '@tranca/client'
-import { ErpCluster } from '@tranca/drills/erp/cluster'
 import { Postgres } from '@tranca/drills/postgres'
+import { Rig } from '@tranca/drills/rig'
 import { dayOf, formatKeyFile, generateKeyPair, signKey } from '@tranca/license-key'
 import t from 'tap'
 
@@ -23,7 +23,7 @@ t.setTimeout(600_000)
 const spec = { kind: 'gapless', digits: 'decimal', width: 6, start: '000001' } as const
 const folder = t.testdir()
 const postgres = await Postgres.open()
-const cluster = await ErpCluster.open(folder, new AbortController().signal)
+const cluster = await Rig.open(folder, new AbortController().signal)
 const pool = postgres.pool({ max: 20 })
 const query = (sql: string) => pool.query(sql)
 const { ca, cert, key } = cluster.credentials

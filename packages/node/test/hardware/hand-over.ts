@@ -14,6 +14,7 @@ import { TestCluster, until } from '../cluster-kit.ts'
 
 /** Every instruction is emulated, and the machine below may be busy. */
 const PATIENCE_MS = 60_000
+const patience = { timeoutMs: PATIENCE_MS }
 const timing = { heartbeatMs: 250, electionMs: 4_000 }
 const directory = '/tmp/cluster'
 
@@ -72,7 +73,7 @@ await runChecks({
         return cluster.startNode(id, { timing, license, hardlock: { devices, graceSeconds: 2 } })
       }),
     )
-    await until('a leader', async () => (await witness()).leader !== undefined, PATIENCE_MS)
+    await until('a leader', async () => (await witness()).leader !== undefined, patience)
     const file = formatKeyFile(signKey(key, vendor.privateKeyPem))
     await cluster.admin.request({ op: 'key.install', file }, { deadlineMs: PATIENCE_MS })
     await until(
@@ -82,7 +83,7 @@ await runChecks({
         first = leader ?? 0
         return proved.join() === '1,2' && proved.includes(first)
       },
-      PATIENCE_MS,
+      patience,
     )
   },
 
@@ -98,7 +99,7 @@ await runChecks({
         await (await owner.lock(`order ${2 + requests++}`)).release()
         return (await witness()).leader === other(first)
       },
-      PATIENCE_MS,
+      patience,
     )
     await held.release()
     assert.ok(requests > 0)
@@ -107,7 +108,7 @@ await runChecks({
 
   async 'the key is plugged in again: its member may lead, and does not take the office back'() {
     await plugIn(first)
-    await until('it has proved its key', async () => (await witness()).proved.join() === '1,2', PATIENCE_MS)
+    await until('it has proved its key', async () => (await witness()).proved.join() === '1,2', patience)
     assert.equal((await witness()).leader, other(first))
   },
 
@@ -115,7 +116,7 @@ await runChecks({
     const leader = other(first)
     await unplugs.get(leader)!()
     await plug(serialOf(leader), { family: randomBytes(20), device: randomBytes(20) })
-    await until('the first one leads again', async () => (await witness()).leader === first, PATIENCE_MS)
+    await until('the first one leads again', async () => (await witness()).leader === first, patience)
     assert.deepEqual((await witness()).proved, [first])
   },
 })

@@ -1,10 +1,12 @@
 import { existsSync } from 'node:fs'
 import { readArguments, UsageError, wholeNumber } from '@tranca/tool'
+import { listOf } from './drill-options.ts'
 import { binOf } from './earlier-build.ts'
 import { kinds } from './kinds.ts'
 import { limits } from './limits.ts'
 import { type PeerFault, peerFaults } from './peers/gaps.ts'
 import { type DrilledName, drilledNames } from './peers/peer.ts'
+import type { Drill } from './runner.ts'
 import { scenarios } from './scenarios/index.ts'
 import type { Scenario } from './scenarios/scenario.ts'
 
@@ -50,7 +52,7 @@ export const scenarioLines = scenarios.map(({ name, summary, needs }) => {
   return `  ${name.padEnd(width)}  ${summary}${['network', 'mount', 'power'].includes(needs) ? ' (root)' : ''}`
 })
 
-export const helpText = `Usage: npm run drill -- SCENARIO... [options]
+export const helpText = (drills: readonly Drill[]): string => `Usage: npm run drill -- SCENARIO... [options]
 
 Starts a cluster of three processes as they are shipped (TLS, simulated hardlocks, the Node of the packages), and clients
 that send requests all the time. Then it causes faults. At the end it reports how long each kind of operation had no
@@ -59,15 +61,8 @@ answer, whether a request was lost or done twice, and whether the answers were c
 Scenarios, or 'all':
 ${scenarioLines.join('\n')}
 
-The installed package on four machines, through a year of events: npm run drill -- production --help (root)
-Three subnets behind HAProxy, and three containers: npm run drill -- cloud --help (root)
-A separate drill tests the virtual address, also compared with keepalived: npm run drill -- address --help (root)
-False alarms on a busy machine, beside the last release: npm run drill -- calm --help (root)
-Another one cuts the wire between two clusters that share a contract: npm run drill -- sites (root)
-Two servers of the ERP Tryton post invoices under faults: npm run drill -- erp --help
-The same with a plain table, all four clients and emergency mode: npm run drill -- erp-table --help
-A careless application, on two databases at each isolation level: npm run drill -- careless --help
-Things are taken away from their holders, who must be told: npm run drill -- losses --help
+Drills with their own options (npm run drill -- NAME --help):
+${listOf(drills.map(({ name, summary }) => [name, summary]))}
 
 Options:
   --trials N     number of faults, one after the other in the same cluster (default: ${DEFAULT_TRIALS})
@@ -107,8 +102,7 @@ Examples:
 
 Exit codes: 0 everything was correct, 1 something was wrong, 2 wrong arguments, 6 a drill failed before its end,
 69 not possible on this machine or for this user ('root': root and network namespaces, or mounts; failed-sync and
-hung-disk: a C compiler; clock-jump, clock-rate: faketime; power-cut: qemu; --peer: packages of Debian), 130 interrupted.
-`
+hung-disk: a C compiler; clock-jump, clock-rate: faketime; power-cut: qemu; --peer: packages of Debian), 130 interrupted.`
 
 /** @throws UsageError */
 export function parseArguments(args: readonly string[]): DrillArguments {

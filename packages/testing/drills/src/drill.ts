@@ -1,4 +1,3 @@
-import { randomInt } from 'node:crypto'
 import { writeFileSync } from 'node:fs'
 import type { DrillArguments } from './arguments.ts'
 import { exitCodes } from './exit-codes.ts'
@@ -11,16 +10,13 @@ import { gapText, measureGaps, type PeerGaps, peerFaults } from './peers/gaps.ts
 import type { DrilledName, Peer } from './peers/peer.ts'
 import { failureLine, gapLine, scenarioLines, trialLine } from './print.ts'
 import { type DrillOptions, runScenario, type ScenarioResult } from './run.ts'
+import { type Surroundings as DrillSurroundings, defaultSeed } from './runner.ts'
 import type { Need, Scenario } from './scenarios/scenario.ts'
 
-export interface Surroundings {
+export interface Surroundings extends DrillSurroundings {
   /** The typed command line. It is stored with the results. */
   readonly command: string
-  /** Directory for the files of the systems. */
-  readonly home: string
   readonly peers: Readonly<Record<DrilledName, Pick<Peer, 'build' | 'start' | 'startOn'>>>
-  readonly signal: AbortSignal
-  readonly say: (line: string) => void
   /** Replaces the cluster of processes. */
   readonly open?: DrillOptions['open']
 }
@@ -94,7 +90,7 @@ async function drillTranca(
     hardlockMs,
     from,
     histories,
-    seed = Number(process.env.TRANCA_SEED ?? randomInt(2 ** 31)),
+    seed = defaultSeed(),
   }: DrillArguments,
   { home, signal, say, open }: Surroundings,
 ): Promise<ScenarioResult> {

@@ -94,7 +94,7 @@ export async function runScenario(scenario: Scenario, options: DrillOptions): Pr
   let verdict: Verdict | undefined
   let system: ManagedSystem | undefined
   try {
-    system = await open(join(directory, 'cluster'))
+    system = await open(directory)
     const random = new Random(seed)
     const more = untilOf(scenario.beginsEarlier ? { ...options, trials: 1, minutes: undefined } : options)
     for (let number = 1; more(number); number++) {

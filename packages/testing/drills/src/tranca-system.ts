@@ -1,8 +1,6 @@
-import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { setTimeout as delay } from 'node:timers/promises'
-import { type Admin, type NodeStatus, openAdmin } from '@tranca/client'
-import { type DevCluster, type DevHost, type ProcessEnd, startDevCluster } from '@tranca/dev-cluster'
+import type { NodeStatus } from '@tranca/client'
+import type { DevCluster, DevHost } from '@tranca/dev-cluster'
 import { checkHistory, explain, type Operation } from '@tranca/history-checker'
 import {
   audit,
@@ -13,11 +11,11 @@ import {
   operationsOf,
   seenIn,
 } from '@tranca/observe'
+import { until } from '@tranca/tool/until'
 import { MemberClocks } from './clocks/member-clocks.ts'
 import { MemberDisks, SMALL_SEGMENT_SIZE } from './disks/member-disks.ts'
 import { binOf, clientOf } from './earlier-build.ts'
-import { GatewayProcesses } from './http/gateways.ts'
-import { issueBenchKey } from './license-key.ts'
+import type { GatewayProcesses } from './http/gateways.ts'
 import { limits } from './limits.ts'
 import { DrivenSession } from './load/driven-session.ts'
 import { Load } from './load/load.ts'
@@ -29,8 +27,8 @@ import { HostNetwork } from './network/hosts.ts'
 import { MemberPlaces } from './places.ts'
 import { MemberPower } from './power/member-power.ts'
 import { MemberRecovery } from './recovery.ts'
+import { endText, Rig } from './rig.ts'
 import type { Need } from './scenarios/scenario.ts'
-import { SoftHardlocks } from './soft-hardlocks.ts'
 import type {
   Builds,
   Clocks,
@@ -89,15 +87,11 @@ export class TrancaSystem implements ManagedSystem {
   readonly #signal: AbortSignal
   /** Ends the waits that a failed trial has left behind: they would keep the process alive. */
   readonly #closing = new AbortController()
-  readonly #deaths: string[] = []
-  /** Members that are expected to stop by themselves, with the callback for each. */
-  readonly #doomed = new Map<string, (end: ProcessEnd) => void>()
   #network: HostNetwork | undefined
   #disks: MemberDisks | undefined
   #power: MemberPower | undefined
   #clocks: MemberClocks | undefined
-  #hardlocks: SoftHardlocks | undefined
-  #cluster: DevCluster | undefined
+  #rig: Rig | undefined
   #places: MemberPlaces | undefined
   #recovery: MemberRecovery | undefined
   #builds: Builds | undefined
@@ -105,7 +99,6 @@ export class TrancaSystem implements ManagedSystem {
   #witness: Witness | undefined
   /** The calls of earlier clients that were cut off. */
   readonly #earlier: Seen[] = []
-  #admin: Admin | undefined
   #load: Load | undefined
   #before: ClusterState | undefined
   /** The connections that each member has while all clients stand by; 0: they keep none. */
@@ -161,8 +154,8 @@ export class TrancaSystem implements ManagedSystem {
         disks.failSync(member, count)
         await within(ended, `the end of ${member} after a failed sync`, this.#signal)
         const { failed, again } = disks.failures(member)
-        for (const file of again) this.#deaths.push(`${member} tried the failed sync of ${file} again`)
-        if (failed.length !== 1) this.#deaths.push(`${member} ended before a sync failed`)
+        for (const file of again) this.#rig!.deaths.push(`${member} tried the failed sync of ${file} again`)
+        if (failed.length !== 1) this.#rig!.deaths.push(`${member} ended before a sync failed`)
       },
       hang: async (member) => disks.hang(member),
       slow: async (member, ms) => disks.slow(member, ms),
@@ -189,26 +182,29 @@ export class TrancaSystem implements ManagedSystem {
     const clocks = this.#clocks
     if (clocks === undefined) return undefined
     /** Until the member's own word for how far it is ahead is as wanted. */
-    const until = async (member: string, isRight: (aheadMs: number) => boolean): Promise<void> => {
+    const reach = async (
+      what: string,
+      member: string,
+      isRight: (aheadMs: number) => boolean,
+    ): Promise<void> => {
       const { client } = this.#running.member(member)
-      for (;;) {
-        const options = { deadlineMs: limits.patienceMs, signal: this.#signal }
-        const { examination } = await this.#admin!.ask(client, 'node.examine', options)
-        if (isRight(examination.wallMs - Date.now())) return
-        await delay(limits.pollMs, undefined, { signal: this.#signal })
-      }
+      const options = { deadlineMs: limits.patienceMs, signal: this.#signal }
+      await this.#until(`${member} ${what}`, async () => {
+        const { examination } = await this.#rig!.admin.ask(client, 'node.examine', options)
+        return isRight(examination.wallMs - Date.now())
+      })
     }
     return {
       set: (member, seconds) => clocks.set(member, seconds),
       run: (member, rate) => clocks.run(member, rate),
-      arrived: (member, seconds) => {
-        const isThere = (aheadMs: number) => Math.abs(aheadMs - 1_000 * seconds) < CLOCK_TOLERANCE_MS
-        return within(until(member, isThere), `${member} in another time`, this.#signal)
-      },
-      strayed: (member) => {
-        const isWrong = (aheadMs: number) => Math.abs(aheadMs) > CLOCK_STRAYED_MS
-        return within(until(member, isWrong), `${member} with a wrong clock`, this.#signal)
-      },
+      arrived: (member, seconds) =>
+        reach(
+          'in another time',
+          member,
+          (aheadMs) => Math.abs(aheadMs - 1_000 * seconds) < CLOCK_TOLERANCE_MS,
+        ),
+      strayed: (member) =>
+        reach('with a wrong clock', member, (aheadMs) => Math.abs(aheadMs) > CLOCK_STRAYED_MS),
     }
   }
 
@@ -217,14 +213,11 @@ export class TrancaSystem implements ManagedSystem {
   }
 
   get hardlocks(): Hardlocks | undefined {
-    return this.#hardlocks
+    return this.#rig!.hardlocks
   }
 
   async nextLeader(before: string): Promise<void> {
-    const until = async () => {
-      while ((await this.leader()) === before) await delay(limits.pollMs, undefined, { signal: this.#signal })
-    }
-    await within(until(), `another leader than ${before}`, this.#signal)
+    await this.#until(`another leader than ${before}`, async () => (await this.leader()) !== before)
   }
 
   get members(): readonly string[] {
@@ -235,16 +228,11 @@ export class TrancaSystem implements ManagedSystem {
     return (await this.#running.leader(this.#patience)).name
   }
 
-  async term(): Promise<number> {
-    const until = async (): Promise<number> => {
-      for (;;) {
-        const name = await this.leader()
-        const leader = (await this.#statuses()).find((status) => status.name === name)
-        if (leader !== undefined) return leader.term
-        await delay(limits.pollMs, undefined, { signal: this.#signal })
-      }
-    }
-    return within(until(), 'the status of the leader', this.#signal)
+  term(): Promise<number> {
+    return this.#until('the status of the leader', async () => {
+      const name = await this.leader()
+      return (await this.#statuses()).find((status) => status.name === name)?.term
+    })
   }
 
   kill(member: string): Promise<void> {
@@ -277,49 +265,45 @@ export class TrancaSystem implements ManagedSystem {
     const isProved = ({ role, hardlock }: NodeStatus): boolean =>
       role === 'leader' && (hardlock?.members.some(({ id, mayLead }) => id === to && mayLead) ?? true)
     // A member shows its hardlock a moment after it has started.
-    const until = async (): Promise<void> => {
-      while (!(await this.#statuses()).some(isProved))
-        await delay(limits.pollMs, undefined, { signal: this.#signal })
-    }
-    if (this.#hardlocks) await within(until(), `the hardlock of ${member}`, this.#signal)
-    await this.#admin!.request({ op: 'leader.transfer', to })
+    if (this.hardlocks)
+      await this.#until(`the hardlock of ${member}`, async () => (await this.#statuses()).some(isProved))
+    await this.#rig!.admin.request({ op: 'leader.transfer', to })
   }
 
   async drain(member: string): Promise<void> {
-    await this.#admin!.request({ op: 'member.drain', id: this.#running.member(member).id })
+    await this.#rig!.admin.request({ op: 'member.drain', id: this.#running.member(member).id })
   }
 
   async undrain(member: string): Promise<void> {
-    await this.#admin!.request({ op: 'member.undrain', id: this.#running.member(member).id })
+    await this.#rig!.admin.request({ op: 'member.undrain', id: this.#running.member(member).id })
   }
 
   async addMember(): Promise<string> {
     const { id, name, peer, client } = await this.#running.addMember()
-    await this.#admin!.request({ op: 'member.add', id, name, peer, client })
+    await this.#rig!.admin.request({ op: 'member.add', id, name, peer, client })
     await this.whenHealthy()
     return name
   }
 
   async removeMember(member: string): Promise<void> {
-    const ended = new Promise<ProcessEnd>((resolve) => this.#doomed.set(member, resolve))
-    await this.#admin!.request({ op: 'member.remove', id: this.#running.member(member).id })
+    const ended = this.#rig!.expectEnd(member)
+    await this.#rig!.admin.request({ op: 'member.remove', id: this.#running.member(member).id })
     const end = await within(ended, `the end of ${member}, which was removed`, this.#signal)
-    if (end.code !== 0) this.#deaths.push(`${member} was removed, and ended with ${endText(end)}`)
+    if (end.code !== 0) this.#rig!.deaths.push(`${member} was removed, and ended with ${endText(end)}`)
     await this.#running.removeMember(member)
-    this.#hardlocks?.passOn(member, this.members.at(-1)!)
+    this.#rig!.hardlocks?.passOn(member, this.members.at(-1)!)
   }
 
   async whenHealthy(): Promise<void> {
-    await within(this.#untilHealthy(), 'all members healthy', this.#signal)
+    await this.#rig!.whenReady()
+    await this.#until('all members healthy', () => this.#allFollow())
   }
 
   async whenStoodBy(): Promise<void> {
-    const until = async (): Promise<void> => {
-      while ((await this.#statuses()).some(({ connections }) => connections < this.#standbys)) {
-        await delay(limits.standbyPollMs, undefined, { signal: this.#signal })
-      }
-    }
-    if (this.#standbys > 0) await within(until(), 'standby connections at all members', this.#signal)
+    if (this.#standbys === 0) return
+    const haveAll = async () =>
+      (await this.#statuses()).every(({ connections }) => connections >= this.#standbys)
+    await this.#until('standby connections at all members', haveAll, limits.standbyPollMs)
   }
 
   async judge(): Promise<Judgment> {
@@ -329,7 +313,7 @@ export class TrancaSystem implements ManagedSystem {
     // The report does not contain usage that a restore has lost.
     const usageFromMs = this.#recovery!.restoredMs
     const after = await collectState({ ...this.place, usageFromMs })
-    const surprises = [...seen.flatMap((each) => each.surprises), ...this.#deaths]
+    const surprises = [...seen.flatMap((each) => each.surprises), ...this.#rig!.deaths]
     const operations = [...operationsOf(seenIn(history), { units: 'users' }), ...this.#recovery!.raises]
     const verdict = {
       answered: history.calls.filter(({ outcome }) => outcome.status === 'ok').length,
@@ -344,11 +328,9 @@ export class TrancaSystem implements ManagedSystem {
   async close(): Promise<void> {
     this.#closing.abort()
     this.#load?.kill()
-    this.#gateways?.close()
     this.#places?.close()
-    await this.#admin?.close()
     await this.#network?.heal().catch(() => undefined)
-    await this.#cluster?.close()
+    await this.#rig?.close()
     await this.#network?.remove()
     this.#disks?.remove()
     await this.#power?.remove()
@@ -356,8 +338,8 @@ export class TrancaSystem implements ManagedSystem {
 
   /** Waits until the member stops by itself with an exit code. A signal would mean a crash. */
   async #whenEnded(member: string): Promise<void> {
-    const end = await new Promise<ProcessEnd>((resolve) => this.#doomed.set(member, resolve))
-    if (end.code === null || end.code === 0) this.#deaths.push(`${member} ended with ${endText(end)}`)
+    const end = await this.#rig!.expectEnd(member)
+    if (end.code === null || end.code === 0) this.#rig!.deaths.push(`${member} ended with ${endText(end)}`)
   }
 
   #buildsFrom(earlier: string): Builds {
@@ -366,28 +348,19 @@ export class TrancaSystem implements ManagedSystem {
       const { id } = await cluster.leader(this.#patience)
       return (await this.#statuses()).find(({ node, role }) => node === id && role === 'leader')
     }
-    const until = async <T>(look: () => Promise<T | undefined>): Promise<T> => {
-      for (;;) {
-        const found = await look()
-        if (found !== undefined) return found
-        await delay(limits.pollMs, undefined, { signal: this.#signal })
-      }
-    }
     return {
-      level: () => until(async () => (await leaderStatus())?.featureLevel),
+      level: () => this.#until('the feature level', async () => (await leaderStatus())?.featureLevel),
       upgrade: async (member) => {
         await cluster.stop(member)
         cluster.use(member, undefined)
         await cluster.restart(member)
       },
-      levelRaised: () => {
-        const raised = until(async () => {
+      levelRaised: () =>
+        this.#until('the feature level that all members have', async () => {
           const leader = await leaderStatus()
           const lowest = Math.min(...(leader?.members.map((member) => member.featureLevel ?? 0) ?? [0]))
           return leader !== undefined && leader.featureLevel === lowest ? lowest : undefined
-        })
-        return within(raised, 'the feature level that all members have', this.#signal)
-      },
+        }),
       downgradeRefused: async (member) => {
         const ended = this.#whenEnded(member)
         cluster.use(member, binOf(earlier))
@@ -404,12 +377,12 @@ export class TrancaSystem implements ManagedSystem {
     needs: readonly Need[],
     hasClocks: boolean,
   ): Promise<readonly DevHost[] | undefined> {
-    const clocks = hasClocks ? MemberClocks.make(`${directory}-clocks`, NAMES) : undefined
+    const clocks = hasClocks ? MemberClocks.make(join(directory, 'clocks'), NAMES) : undefined
     const network = needs.includes('network') ? await HostNetwork.make(command, NAMES) : undefined
     this.#clocks = clocks
     this.#network = network
     const disks = needs.includes('compiler') ? 'shim' : needs.includes('mount') ? 'small' : undefined
-    if (disks !== undefined) this.#disks = await MemberDisks.make(disks, `${directory}-disks`)
+    if (disks !== undefined) this.#disks = await MemberDisks.make(disks, join(directory, 'disks'))
     if (needs.every((need) => need === 'processes' || need === 'power')) return undefined
     return NAMES.map((name, place) => ({
       address: network?.addressOf(name) ?? `127.0.0.${place + 1}`,
@@ -425,62 +398,45 @@ export class TrancaSystem implements ManagedSystem {
 
   async #open(options: TrancaOptions): Promise<void> {
     const { directory, clients, seed, electionMs, tls, driver, signal, needs, earlier, everyMs } = options
-    const soft = options.hardlocks
-      ? new SoftHardlocks(NAMES, `${directory}-hardlocks`, options.hardlockMs)
-      : undefined
-    this.#hardlocks = soft
-    const key = issueBenchKey(Date.now(), soft?.consent)
     const hosts = await this.#hosts(directory, needs, options.clocks === true)
     const hasSmallDisks = needs.includes('mount') || needs.includes('power')
     const hasOwnDisks = hasSmallDisks || needs.includes('compiler')
-    this.#cluster = await startDevCluster({
-      directory,
-      members: NAMES.length,
-      ports: 'free',
+    this.#rig = await Rig.open(directory, this.#signal, {
       hosts,
       tls,
+      hardlocks: options.hardlocks,
+      hardlockMs: options.hardlockMs,
+      proxies: false,
+      standby: true,
       bin: earlier && binOf(earlier),
-      ...(soft && { hardlockFolder: (member: string) => soft.folderOf(member) }),
       ...(electionMs !== undefined && { timing: { heartbeatMs: Math.round(electionMs / 10), electionMs } }),
       ...(options.shortLog
         ? { checkpoint: { size: 1024 * 1024, keepSize: 0 } }
         : // If disks fail, checkpoints are frequent, so that a failure can also hit a checkpoint.
           hasOwnDisks && { checkpoint: { entries: 500, keepSize: 1024 * 1024 } }),
       ...((options.shortLog || hasSmallDisks) && { storage: { segmentSize: SMALL_SEGMENT_SIZE } }),
-      vendorPublicKey: async (place) => {
-        const file = join(place, 'vendor-public.pem')
-        writeFileSync(file, key.publicKeyPem)
+      prepare: async (place) => {
         if (needs.includes('mount')) for (const name of NAMES) this.#disks!.mount(join(place, name))
         if (needs.includes('power')) {
           this.#power = new MemberPower()
           await this.#power.mount(
-            `${directory}-disks`,
+            join(directory, 'disks'),
             new Map(NAMES.map((name) => [name, join(place, name)])),
           )
         }
-        return file
-      },
-      onExit: (member, end, expected) => {
-        const waiting = this.#doomed.get(member.name)
-        this.#doomed.delete(member.name)
-        if (waiting !== undefined) waiting(end)
-        else if (!expected) this.#deaths.push(`${member.name} ended by itself (${endText(end)})`)
       },
     })
-    this.#places = new MemberPlaces(this.#cluster, signal)
+    this.#places = new MemberPlaces(this.#running, signal)
     this.#builds = earlier === undefined ? undefined : this.#buildsFrom(earlier)
-    const { addresses, network } = this.#cluster
-    await this.#cluster.whenReady(this.#patience)
-    this.#admin = openAdmin(addresses, { ...network, standby: true, deadlineMs: limits.patienceMs })
+    const { addresses, network } = this.#running
     // Two more are the drill's own: this one, and the one that asks.
     const isOwn = options.http || driver === undefined
     if (isOwn ? tls || (!options.http && earlier === undefined) : await DrivenSession.has(driver, 'standby'))
       this.#standbys = (options.http ? GATEWAYS : clients) + 2
-    await this.#admin.request({ op: 'key.install', file: key.keyFile })
     this.#before = await collectState(this.place)
     this.#witness = new Witness(network)
     await this.#witness.prepare(addresses)
-    if (options.http) this.#gateways = await GatewayProcesses.open(this.#cluster, GATEWAYS, signal)
+    if (options.http) this.#gateways = await this.#rig.openGateways(GATEWAYS)
     const http = this.#gateways?.urls
     const openLoad = async (): Promise<void> => {
       const client = earlier && clientOf(earlier)
@@ -496,7 +452,7 @@ export class TrancaSystem implements ManagedSystem {
         signal,
       })
     }
-    this.#recovery = new MemberRecovery(this.#cluster, {
+    this.#recovery = new MemberRecovery(this.#running, {
       stop: async () => {
         this.#earlier.push(await this.load.cut())
         return this.#earlier.flatMap((seen) => seen.calls)
@@ -509,22 +465,25 @@ export class TrancaSystem implements ManagedSystem {
   }
 
   get #running(): DevCluster {
-    return this.#cluster!
+    return this.#rig!.members
   }
 
   get #patience() {
     return { timeoutMs: limits.patienceMs, signal: this.#signal }
   }
 
-  async #untilHealthy(): Promise<void> {
-    await this.#running.whenReady(this.#patience)
-    while (!(await this.#allFollow())) await delay(limits.pollMs, undefined, { signal: this.#signal })
+  #until<T>(
+    what: string,
+    look: () => Promise<T | undefined | false>,
+    pollMs: number = limits.pollMs,
+  ): Promise<T> {
+    return until(what, look, { ...this.#patience, pollMs })
   }
 
   async #statuses(): Promise<NodeStatus[]> {
     const options = { deadlineMs: limits.answerMs, signal: this.#signal }
     // Today's members: after some replacements, none of the first addresses answers.
-    const asked = this.#running.addresses.map((address) => this.#admin!.ask(address, 'status', options))
+    const asked = this.#running.addresses.map((address) => this.#rig!.admin.ask(address, 'status', options))
     const answers = await Promise.allSettled(asked)
     this.#signal.throwIfAborted()
     return answers.flatMap((answer) => (answer.status === 'fulfilled' ? [answer.value.status] : []))
@@ -567,8 +526,4 @@ function merged(...histories: readonly History[]): History {
     .sort((a, b) => a.callMs - b.callMs)
     .map((call, order) => ({ ...call, order }))
   return { clients: histories.flatMap((history) => history.clients), calls }
-}
-
-function endText({ code, signal }: ProcessEnd): string {
-  return signal ?? `exit code ${code}`
 }

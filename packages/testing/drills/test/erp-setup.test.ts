@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs'
 import { connect, DeadlineError } from '@tranca/client'
 import t from 'tap'
-import { ErpCluster } from '../src/erp/cluster.ts'
 import { Postgres } from '../src/postgres.ts'
+import { Rig } from '../src/rig.ts'
 
 t.setTimeout(600_000)
 
@@ -20,7 +20,7 @@ t.test('PostgreSQL keeps what was committed through a restart and a crash', asyn
 })
 
 t.test('a process that is cut off gets no answer, while another process does', async (t) => {
-  const cluster = await ErpCluster.open(t.testdir(), new AbortController().signal)
+  const cluster = await Rig.open(t.testdir(), new AbortController().signal)
   t.teardown(() => cluster.close())
   const { ca, cert, key } = cluster.credentials
   const tls = { ca: readFileSync(ca), cert: readFileSync(cert), key: readFileSync(key) }

@@ -2,11 +2,11 @@
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import t, { type Test } from 'tap'
-import { ErpCluster } from '../src/erp/cluster.ts'
 import { createCompany } from '../src/erp/tryton/company.ts'
 import { clientFolder, type Env, Installation } from '../src/erp/tryton/installation.ts'
 import { type Series, System } from '../src/erp/tryton/system.ts'
 import { Postgres } from '../src/postgres.ts'
+import { Rig } from '../src/rig.ts'
 
 const cache = fileURLToPath(new URL('../../../../../.tranca/tryton', import.meta.url))
 const tests = join(clientFolder, 'tryton/test')
@@ -24,7 +24,7 @@ async function checkSeries(t: Test, series: Series): Promise<void> {
   const system = await System.open(series, cache, signal)
   const postgres = await Postgres.open()
   t.teardown(() => postgres.close())
-  const cluster = await ErpCluster.open(directory, signal)
+  const cluster = await Rig.open(directory, signal)
   t.teardown(() => cluster.close())
   const installation = await Installation.open({ system, directory, postgres, cluster, signal })
   await installation.createDatabase('template', cache, hasInvoices ? 'account_invoice' : 'res')

@@ -1,43 +1,17 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
-import { openAdmin } from '@tranca/client'
-import { startDevCluster } from '@tranca/dev-cluster'
-import { readArguments, UsageError, wholeNumber } from '@tranca/tool'
-import { DrillError } from '../errors.ts'
-import { exitCodes } from '../exit-codes.ts'
+import { UsageError } from '@tranca/tool'
+import { until } from '@tranca/tool/until'
 import { limits } from '../limits.ts'
 import { thisMachine } from '../machine.ts'
 import { median } from '../median.ts'
-import { whyNoNetwork } from '../network/ability.ts'
-import { rerunInOwnNetwork } from '../network/own-network.ts'
+import { defineDrill, withCleanup } from '../runner.ts'
 import { type Fault, faults } from './faults.ts'
 import { Keepalived } from './keepalived.ts'
-import { type Family, Lab, whyNoLab } from './lab.ts'
+import { type Family, Lab } from './lab.ts'
+import { openMembers } from './members.ts'
 import { type Client, clients, monotonicMs, type Sight, Watcher } from './watcher.ts'
-
-const width = Math.max(...faults.map(({ name }) => name.length))
-
-const addressHelp = `Usage: npm run drill -- address [FAULT...] [options]
-
-Three members on hosts of their own, and a client at a fourth that knows one address and nothing else. Does harm to whoever
-has the address, and tells how long the client had no answer, with connections that it makes anew, with the session that
-stands, and with one of the Python client, and how long an observer that asks every 20 ms saw two machines answer at the address.
-
-Faults (default: all):
-${faults.map(({ name, summary }) => `  ${name.padEnd(width)}  ${summary}`).join('\n')}
-
-Options:
-  --trials N         of each fault (default: 3)
-  --only-address     a firewall keeps the clients from the members' own addresses, which their libraries learn
-  --ipv6             with an address of IPv6
-  --peer keepalived  then the same with keepalived moving the address, as docs/virtual-address.md has it
-  --json FILE        everything that was seen, as JSON
-  --help             this text
-
-Exit codes: 0 never two owners, 1 two machines had the address, 2 wrong arguments, 6 the drill could not be carried
-through, 69 this machine or user cannot do it (root and network namespaces), 130 interrupted.
-`
 
 export type Mover = 'tranca' | 'keepalived'
 
@@ -52,77 +26,52 @@ const AFTER_MS = 1_500
 /** A member that is younger than the address's lifetime does not know all leases. Faults that last wait for this age. */
 const AGE_MS = 3_500
 
-/** `npm run drill -- address`: see `addressHelp`. Gives the exit code. */
-export async function drillAddress(
-  args: readonly string[],
-  home: string,
-  signal: AbortSignal,
-): Promise<number> {
-  const { values, names } = readArguments(args, {
-    takesNames: true,
-    options: {
-      help: { type: 'boolean', default: false },
-      trials: { type: 'string' },
-      peer: { type: 'string' },
-      ipv6: { type: 'boolean', default: false },
-      'only-address': { type: 'boolean', default: false },
-      json: { type: 'string' },
+export const address = defineDrill({
+  name: 'address',
+  summary: 'the virtual address, also compared with keepalived',
+  about: `Three members on hosts of their own, and a client at a fourth that knows one address and nothing else. The drill
+    harms the member that has the address. It tells how long the client had no answer: with new connections, with a
+    standing session, and with one of the Python client. An observer asks every 20 ms whether two machines answer at the
+    address.`,
+  needs: ['network'],
+  moreNeeds: ({ peer }) => (peer ? [peer] : []),
+  names: { label: 'FAULT', choices: Object.fromEntries(faults.map(({ name, summary }) => [name, summary])) },
+  options: {
+    trials: { about: 'of each fault', range: [1, limits.trialsMax], default: 3 },
+    'only-address': {
+      about: "a firewall keeps the clients from the members' own addresses, which their libraries learn",
     },
-  })
-  const say = (line: string): void => void process.stdout.write(`${line}\n`)
-  if (values.help) {
-    process.stdout.write(addressHelp)
-    return exitCodes.ok
-  }
-  if (values.peer !== undefined && values.peer !== 'keepalived') {
-    throw new UsageError(`--peer: ${JSON.stringify(values.peer)}, expected keepalived`)
-  }
-  if (values.peer !== undefined && values.ipv6) {
-    throw new UsageError('--ipv6: expected without --peer, because keepalived is compared with IPv4 only')
-  }
-  const trials = wholeNumber('--trials', values.trials, 1, limits.trialsMax) ?? 3
-  const unknown = names.find((name) => faults.every((fault) => fault.name !== name))
-  if (unknown !== undefined) throw new UsageError(`${JSON.stringify(unknown)} is no fault; see --help`)
-  const isConfined = values['only-address']
-  // Nobody can serve a client that reaches neither the leader nor another member.
-  const possible = faults.filter(({ name }) => !isConfined || name !== 'client-cut')
-  if (isConfined && names.includes('client-cut')) throw new UsageError('--only-address: not with client-cut')
-  const wanted = names.length === 0 ? possible : possible.filter(({ name }) => names.includes(name))
-  const programs = [
-    'python3',
-    ...(values.ipv6 ? ['ndptool'] : []),
-    ...(values.peer ? ['keepalived', 'curl'] : []),
-  ]
-  const code = await rerunInOwnNetwork(signal)
-  if (code !== undefined) return code
-  const reason = (await whyNoNetwork()) ?? (await whyNoLab(programs))
-  if (reason !== undefined) {
-    say(`address: not done: ${reason}`)
-    return exitCodes.cannot
-  }
-  const rows: Row[] = []
-  const movers: readonly Mover[] = values.peer ? ['tranca', 'keepalived'] : ['tranca']
-  for (const mover of movers) {
-    await drillMover(
-      mover,
-      { wanted, trials, home, signal, isConfined, family: values.ipv6 ? 6 : 4 },
-      (row) => {
+    ipv6: { about: 'with an address of IPv6', notWith: ['peer'] },
+    peer: {
+      about: 'then the same with keepalived moving the address, as in docs/virtual-address.md',
+      choices: ['keepalived'],
+    },
+    json: { about: 'write everything that was seen to this file', text: 'FILE' },
+  },
+  async run({ trials, 'only-address': isConfined, ipv6, peer, json }, { names, directory, signal, say }) {
+    // Nobody can serve a client that reaches neither the leader nor another member.
+    const possible = faults.filter(({ name }) => !isConfined || name !== 'client-cut')
+    if (isConfined && names.includes('client-cut'))
+      throw new UsageError('--only-address: not with client-cut')
+    const wanted = names.length === 0 ? possible : possible.filter(({ name }) => names.includes(name))
+    const rows: Row[] = []
+    const movers: readonly Mover[] = peer ? ['tranca', peer] : ['tranca']
+    for (const mover of movers) {
+      const given = { wanted, trials, home: directory, signal, isConfined, family: ipv6 ? 6 : 4 } as const
+      await drillMover(mover, given, (row) => {
         rows.push(row)
         say(`  ${mover} ${row.fault} ${row.trial}: ${textOf(row)}`)
-      },
-    )
-  }
-  for (const line of table(rows, wanted, movers)) say(line)
-  if (values.json !== undefined) {
-    writeFileSync(
-      values.json,
-      `${JSON.stringify({ format: 1, machine: thisMachine(), rows }, undefined, 2)}\n`,
-    )
-  }
-  return rows.some(({ mover, twoOwnersMs }) => mover === 'tranca' && twoOwnersMs > 0)
-    ? exitCodes.broken
-    : exitCodes.ok
-}
+      })
+    }
+    for (const line of table(rows, wanted, movers)) say(line)
+    if (json !== undefined)
+      writeFileSync(json, `${JSON.stringify({ format: 1, machine: thisMachine(), rows }, undefined, 2)}\n`)
+    const violations = rows
+      .filter(({ mover, twoOwnersMs }) => mover === 'tranca' && twoOwnersMs > 0)
+      .map((row) => `${row.fault} ${row.trial}: ${textOf(row)}`)
+    return [{ promise: 'never two owners', violations }]
+  },
+})
 
 /** Does these faults to one cluster, whose address this mover moves. */
 export async function drillMover(
@@ -140,32 +89,21 @@ export async function drillMover(
   const { signal } = given
   mkdirSync(given.home, { recursive: true })
   const directory = mkdtempSync(join(given.home, 'drill-address-'))
-  const closers: (() => Promise<unknown> | undefined)[] = []
-  try {
+  await withCleanup(async (defer) => {
+    defer(() => rmSync(directory, { recursive: true, force: true }))
     const lab = await Lab.make(given.family)
-    closers.unshift(() => lab.remove())
+    defer(() => lab.remove())
     if (given.isConfined) await lab.confine()
-    const cluster = await startDevCluster({
-      directory: join(directory, 'cluster'),
-      ports: 'free',
-      hosts: lab.hosts,
-      listenAnywhere: true,
-      ...(mover === 'tranca' && { virtualAddress: lab.virtualAddress }),
-    })
-    closers.unshift(() => cluster.close())
-    await cluster.whenReady({ signal })
+    const options = mover === 'tranca' ? {} : { virtualAddress: undefined }
+    const { rig, ports } = await openMembers(lab, { directory, signal, defer }, options)
+    const { members: cluster, admin } = rig
     const agedMs = monotonicMs() + AGE_MS
-    const admin = openAdmin(cluster.addresses, { deadlineMs: limits.patienceMs })
-    closers.unshift(() => admin.close())
-    const portOf = (address: string): string => address.split(':').at(-1)!
-    const [{ client, admin: health }] = cluster.members as [(typeof cluster.members)[number]]
-    const ports = { client: portOf(client), admin: portOf(health) }
     if (mover === 'keepalived') {
       const keepalived = new Keepalived(lab, directory, ports)
-      closers.unshift(() => keepalived.close())
+      defer(() => keepalived.close())
     }
     const watcher = new Watcher(lab, ports)
-    closers.unshift(() => watcher.close())
+    defer(() => watcher.close())
     await watcher.whenReady
     for (const fault of given.wanted) {
       for (let trial = 1; trial <= given.trials; trial++) {
@@ -192,10 +130,7 @@ export async function drillMover(
         onRow({ mover, fault: fault.name, trial, silentMs, twoOwnersMs })
       }
     }
-  } finally {
-    for (const close of closers) await close()
-    rmSync(directory, { recursive: true, force: true })
-  }
+  })
 }
 
 async function served(
@@ -204,12 +139,7 @@ async function served(
   signal: AbortSignal,
   who?: readonly Client[],
 ): Promise<void> {
-  const untilMs = monotonicMs() + limits.patienceMs
-  while (!watcher.isServed(sinceMs, who)) {
-    if (monotonicMs() > untilMs)
-      throw new DrillError('NOT_IN_TIME', `clients: not served within ${limits.patienceMs} ms`)
-    await delay(10, undefined, { signal })
-  }
+  await until('clients are served', () => watcher.isServed(sinceMs, who), { signal })
 }
 
 function textOf({ silentMs, twoOwnersMs }: Sight): string {

@@ -1,11 +1,9 @@
 import { readFileSync } from 'node:fs'
-import { setTimeout as delay } from 'node:timers/promises'
+import { until } from '@tranca/tool/until'
 import { DrillError } from '../errors.ts'
-import { limits } from '../limits.ts'
 import { type Command, command } from '../network/command.ts'
 import { freeSubnet } from '../network/hosts.ts'
 import { addressOf, addressV6Of, PREFIX } from '../network/plan.ts'
-import { within } from '../within.ts'
 
 const PLACES = ['n1', 'n2', 'n3', 'app', 'stranger']
 /** Numbers of hosts: of the address that moves, and of the machine that runs the drill. */
@@ -14,19 +12,15 @@ const LAST = 254
 
 export type Family = 4 | 6
 
-/** Which programs are missing for such hosts, and for more that is to be done there; `undefined`: none. */
-export async function whyNoLab(
-  more: readonly string[] = [],
-  run: Command = command,
-): Promise<string | undefined> {
+/** Which programs are missing for such hosts; `undefined`: none. */
+async function whyNoLab(run: Command): Promise<string | undefined> {
   const missing: string[] = []
-  for (const program of ['ip', 'nft', 'arping', ...more]) {
+  for (const program of ['ip', 'nft', 'arping']) {
     const look = `PATH=$PATH:/usr/sbin:/sbin; command -v ${program}`
     await run('sh', ['-c', look]).catch(() => missing.push(program))
   }
   if (missing.length === 0) return undefined
-  const group = missing.includes('keepalived') ? 'base keepalived' : 'base'
-  return `not installed: ${missing.join(', ')}; 'scripts/system-packages.sh ${group}' installs them`
+  return `not installed: ${missing.join(', ')}; 'scripts/system-packages.sh network' installs them`
 }
 
 /**
@@ -51,7 +45,7 @@ export class Lab {
    * @param suffix tells a second one of this process from the first, such as `-b`
    */
   static async make(family: Family = 4, run: Command = command, id = process.pid, suffix = ''): Promise<Lab> {
-    const reason = await whyNoLab([], run)
+    const reason = await whyNoLab(run)
     if (reason !== undefined) throw new DrillError('CANNOT', reason)
     const lab = new Lab(run, id, family, suffix)
     try {
@@ -173,12 +167,9 @@ export class Lab {
 
   /** Resolves when the address that moves is no longer at this host. */
   async dropped(place: string, signal: AbortSignal): Promise<void> {
-    const until = async (): Promise<void> => {
-      while ((await this.#ip('-n', this.#space(place), '-o', 'addr', 'show', 'to', this.address)) !== '') {
-        await delay(limits.pollMs, undefined, { signal })
-      }
-    }
-    await within(until(), `${place} without the address`, signal)
+    const isGone = async () =>
+      (await this.#ip('-n', this.#space(place), '-o', 'addr', 'show', 'to', this.address)) === ''
+    await until(`${place} without the address`, isGone, { signal })
   }
 
   async remove(): Promise<void> {

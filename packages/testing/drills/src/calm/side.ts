@@ -1,13 +1,14 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { createInterface } from 'node:readline'
-import { openAdmin } from '@tranca/client'
-import { type DevCluster, startDevCluster } from '@tranca/dev-cluster'
 import { Lab } from '../address/lab.ts'
+import { openMembers } from '../address/members.ts'
 import { monotonicMs, Watcher } from '../address/watcher.ts'
 import { DrillError } from '../errors.ts'
 import { limits } from '../limits.ts'
 import { command } from '../network/command.ts'
+import type { Rig } from '../rig.ts'
+import type { DrillContext } from '../runner.ts'
 import { within } from '../within.ts'
 
 /** What happened to one build since the trouble began. */
@@ -22,15 +23,16 @@ export interface Price {
 /** Three members of one build with a virtual address, on hosts of their own, and clients that know only this address. */
 export class Side {
   readonly #signal: AbortSignal
-  readonly #closers: (() => Promise<unknown>)[] = []
+  readonly #defer: DrillContext['defer']
   #lab!: Lab
-  #cluster!: DevCluster
+  #rig!: Rig
   #watcher!: Watcher
   #firstTerm = 0
   #lookedMs = 0
   #seen = { addressDrops: 0, twoOwnersMs: 0, silentMs: 0 }
 
-  constructor(signal: AbortSignal) {
+  constructor({ signal, defer }: DrillContext) {
+    this.#defer = defer
     this.#signal = signal
   }
 
@@ -40,23 +42,19 @@ export class Side {
     const signal = this.#signal
     const lab = await Lab.make(4, command, process.pid, suffix)
     this.#lab = lab
-    this.#closers.unshift(() => lab.remove())
+    this.#defer(() => lab.remove())
     await lab.confine()
-    const cluster = await startDevCluster({ directory, ports: 'free', bin, ...lab.members })
-    this.#cluster = cluster
-    this.#closers.unshift(() => cluster.close())
-    await cluster.whenReady({ signal, timeoutMs: limits.patienceMs })
-    for (const { name, pid } of cluster.members) {
+    const { rig, ports } = await openMembers(lab, { directory, signal, defer: this.#defer }, { bin })
+    this.#rig = rig
+    for (const { name, pid } of rig.members.members) {
       if (!(await lab.processesAt(name)).includes(pid!)) {
         throw new DrillError('CANNOT', `${name} does not run in the drill's own network namespace`)
       }
       this.#countDrops(name)
     }
-    const portOf = (address: string): string => address.split(':').at(-1)!
-    const { client, admin } = cluster.members[0]!
-    const watcher = new Watcher(lab, { client: portOf(client), admin: portOf(admin) })
+    const watcher = new Watcher(lab, ports)
     this.#watcher = watcher
-    this.#closers.unshift(() => watcher.close())
+    this.#defer(() => watcher.close())
     await within(watcher.whenReady, 'a session at the virtual address', signal)
   }
 
@@ -70,8 +68,8 @@ export class Side {
 
   /** The processes of the member so many places after the leader. */
   async processesOf(afterLeader: number, withHelper: boolean): Promise<number[]> {
-    const { members } = this.#cluster
-    const leader = await this.#cluster.leader({ signal: this.#signal, timeoutMs: limits.patienceMs })
+    const { members } = this.#rig.members
+    const leader = await this.#rig.members.leader({ signal: this.#signal, timeoutMs: limits.patienceMs })
     const { name, pid } =
       members[(members.findIndex(({ id }) => id === leader.id) + afterLeader) % members.length]!
     if (pid === undefined) throw new DrillError('CANNOT', `${name} has ended by itself`)
@@ -87,28 +85,21 @@ export class Side {
     return { elections: (await this.#term()) - this.#firstTerm, ...this.#seen }
   }
 
-  async close(): Promise<void> {
-    for (const close of this.#closers.splice(0)) await close()
-  }
-
   async #term(): Promise<number> {
-    const { addresses } = this.#cluster
-    const admin = openAdmin(addresses, { deadlineMs: limits.patienceMs })
-    try {
-      const answers = await Promise.all(
-        addresses.map((address) => admin.ask(address, 'status', { signal: this.#signal })),
-      )
-      return Math.max(...answers.map(({ status }) => status.term))
-    } finally {
-      await admin.close()
-    }
+    const { addresses, admin } = this.#rig
+    const answers = await Promise.all(
+      addresses.map((address) =>
+        admin.ask(address, 'status', { signal: this.#signal, deadlineMs: limits.patienceMs }),
+      ),
+    )
+    return Math.max(...answers.map(({ status }) => status.term))
   }
 
   /** The kernel reports each removal, whoever has caused it. */
   #countDrops(place: string): void {
     const [program, ...args] = [...this.#lab.at(place), 'ip', '-o', 'monitor', 'address']
     const child = spawn(program!, args, { stdio: ['ignore', 'pipe', 'inherit'] })
-    this.#closers.unshift(() => end(child))
+    this.#defer(() => end(child))
     createInterface({ input: child.stdout }).on('line', (line) => {
       if (line.startsWith('Deleted') && line.includes(` ${this.#lab.address}/`)) this.#seen.addressDrops++
     })

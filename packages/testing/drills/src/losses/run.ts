@@ -1,14 +1,11 @@
-import { writeFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { connect, openAdmin } from '@tranca/client'
 import { kitKey } from '@tranca/client-kit'
-import { choosePorts, type DevCluster, startDevCluster } from '@tranca/dev-cluster'
 import { generateKeyPair } from '@tranca/license-key'
 import { Random } from '@tranca/tool'
-import { GatewayProcesses } from '../http/gateways.ts'
 import { limits } from '../limits.ts'
+import { plain, Rig } from '../rig.ts'
+import { type DrillContext, withCleanup } from '../runner.ts'
 import { Holder, namespace, sequence } from './holder.ts'
-import { Links } from './links.ts'
 import { Operator } from './operator.ts'
 import { playRound, type RoundResult } from './round.ts'
 
@@ -30,27 +27,21 @@ export interface LossesOptions {
 }
 
 interface World {
-  readonly cluster: DevCluster
-  readonly links: Links
+  readonly rig: Rig
   readonly operator: Operator
   readonly addresses: readonly string[]
   handOver(): Promise<unknown>
 }
 
-type Closers = (() => unknown)[]
-
-const MEMBERS = 3
-
 /** Plays the rounds until one has faults, and gives these. */
-export async function runLosses(options: LossesOptions): Promise<readonly string[]> {
+export function runLosses(options: LossesOptions): Promise<readonly string[]> {
   const { signal, patienceMs } = options
-  const closers: Closers = []
   const random = new Random(options.seed)
-  try {
-    const world = await openWorld(options, closers)
+  return withCleanup(async (defer) => {
+    const world = await openWorld(options, defer)
     const openHolder = async (name: string): Promise<Holder> => {
       const holder = new Holder(options.driver, name)
-      closers.unshift(() => holder.end())
+      defer(() => holder.end())
       await holder.open(world.addresses)
       return holder
     }
@@ -67,7 +58,7 @@ export async function runLosses(options: LossesOptions): Promise<readonly string
         ...{ number, ended, random, patienceMs, signal },
         holders: [steady, other],
         operator: world.operator,
-        disturb: (taking) => disturb(world, disturbance, taking, signal),
+        disturb: (taking) => disturb(world, disturbance, taking),
       })
       options.onRound({ ...result, number, disturbance })
       if (result.faults.length > 0) return result.faults
@@ -75,74 +66,57 @@ export async function runLosses(options: LossesOptions): Promise<readonly string
       if (ended !== undefined) other = undefined
     }
     return []
-  } finally {
-    for (const close of closers) await close()
-  }
+  })
 }
 
 async function disturb(
-  { cluster, links, handOver }: World,
+  { rig, handOver }: World,
   disturbance: Disturbance,
   taking: () => Promise<void>,
-  signal: AbortSignal,
 ): Promise<void> {
   if (disturbance === 'none') return taking()
   if (disturbance === 'hand-over') {
     await Promise.all([taking(), handOver()])
     return
   }
-  const wait = { signal, timeoutMs: limits.patienceMs }
-  const killed = disturbance === 'killed leader' ? await cluster.leader(wait) : undefined
-  links.mute()
+  const killed = disturbance === 'killed leader' ? await rig.members.leader() : undefined
+  rig.proxies.mute()
   await taking()
   // The only member that has tried to send the events is gone.
-  if (killed !== undefined) await cluster.kill(killed.name)
-  links.reset()
+  if (killed !== undefined) await rig.members.kill(killed.name)
+  rig.proxies.reset()
   if (killed === undefined) return
-  await cluster.restart(killed.name)
-  await cluster.whenReady(wait)
+  await rig.members.restart(killed.name)
+  await rig.whenReady()
 }
 
-async function openWorld({ directory, http, signal }: LossesOptions, closers: Closers): Promise<World> {
-  const vendor = generateKeyPair()
-  const vendorPublicKey = join(directory, 'vendor.pem')
-  writeFileSync(vendorPublicKey, vendor.publicKeyPem)
-  const ports = await choosePorts('free', 2 * MEMBERS)
-  const clientListener = (id: number): string => `127.0.0.1:${ports[MEMBERS + id - 1]!.client}`
-  const cluster = await startDevCluster({
-    ...{ ports, clientListener, vendorPublicKey },
-    directory: join(directory, 'cluster'),
-    members: MEMBERS,
-  })
-  const links = new Links()
-  closers.unshift(
-    () => cluster.close(),
-    () => links.close(),
-  )
-  for (const { id, client } of cluster.members) await links.add(client, clientListener(id))
-  await cluster.whenReady({ signal, timeoutMs: limits.patienceMs })
-  const direct = { transport: links.direct, deadlineMs: limits.patienceMs }
-  const admin = openAdmin(cluster.addresses, direct)
-  closers.unshift(() => admin.close())
-  await admin.request({ op: 'key.install', file: kitKey(vendor.privateKeyPem) })
+async function openWorld(
+  { directory, http, signal }: LossesOptions,
+  defer: DrillContext['defer'],
+): Promise<World> {
+  const { publicKeyPem, privateKeyPem } = generateKeyPair()
+  const key = { publicKeyPem, keyFile: kitKey(privateKeyPem) }
+  const rig = await Rig.open(directory, signal, { ...plain, proxies: true, key })
+  defer(() => rig.close())
+  const direct = { transport: rig.proxies.direct, deadlineMs: limits.patienceMs }
+  const admin = openAdmin(rig.addresses, direct)
+  defer(() => admin.close())
   const session = await connect({
     ...direct,
-    addresses: cluster.addresses,
+    addresses: rig.addresses,
     namespace,
     client: 'operator',
     signal,
   })
-  closers.unshift(() => session.close())
+  defer(() => session.close())
   await session
     .owner('operator')
     .sequence(sequence)
     .define({ kind: 'gapless', digits: 'decimal', width: 9, start: '000000001' })
-  const gateways = http ? await GatewayProcesses.open(cluster, 2, signal) : undefined
-  closers.unshift(() => gateways?.close())
   return {
-    ...{ cluster, links },
+    rig,
     operator: new Operator(session),
-    addresses: gateways?.urls ?? cluster.addresses,
+    addresses: http ? (await rig.openGateways(2)).urls : rig.addresses,
     handOver: () => admin.request({ op: 'leader.transfer' }),
   }
 }

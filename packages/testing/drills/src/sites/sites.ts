@@ -1,9 +1,8 @@
 import { execFile } from 'node:child_process'
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { connect, openAdmin, RefusedError, type Session } from '@tranca/client'
-import { startDevCluster } from '@tranca/dev-cluster'
+import { connect, RefusedError, type Session } from '@tranca/client'
 import {
   addDays,
   dayOf,
@@ -14,23 +13,11 @@ import {
   publicKeyOfPem,
   signKey,
 } from '@tranca/license-key'
-import { readArguments } from '@tranca/tool'
 import { DrillError } from '../errors.ts'
-import { exitCodes } from '../exit-codes.ts'
-import { whyNoNetwork } from '../network/ability.ts'
 import { command } from '../network/command.ts'
 import { HostNetwork } from '../network/hosts.ts'
-import { rerunInOwnNetwork } from '../network/own-network.ts'
-
-const sitesHelp = `Usage: npm run drill -- sites
-
-Two clusters at hosts of their own share the ten units of one contract. Cuts the wire between them while users at both places
-take all units that they can get, takes the units of the site back meanwhile, and heals the wire. Checks at each step that no
-unit counts twice, and at the end that all are free again.
-
-Exit codes: 0 no unit counted twice, 1 some did, 2 wrong arguments, 6 the drill could not be carried through, 69 this machine or
-user cannot do it (root and network namespaces), 130 interrupted.
-`
+import { plain, Rig } from '../rig.ts'
+import { type Check, type DrillContext, defineDrill } from '../runner.ts'
 
 const UNITS = 10
 const PRODUCT = 4_000
@@ -38,38 +25,20 @@ const PLACES = ['center', 'site'] as const
 type Place = (typeof PLACES)[number]
 const program = fileURLToPath(new URL('../../bin/tranca.js', import.meta.resolve('tranca')))
 
-/** `npm run drill -- sites`: see `sitesHelp`. Gives the exit code. */
-export async function drillSites(
-  args: readonly string[],
-  home: string,
-  signal: AbortSignal,
-): Promise<number> {
-  const { values } = readArguments(args, { options: { help: { type: 'boolean', default: false } } })
-  const say = (line: string): void => void process.stdout.write(`${line}\n`)
-  if (values.help) {
-    process.stdout.write(sitesHelp)
-    return exitCodes.ok
-  }
-  const code = await rerunInOwnNetwork(signal)
-  if (code !== undefined) return code
-  const reason = await whyNoNetwork()
-  if (reason !== undefined) {
-    say(`sites: not done: ${reason}`)
-    return exitCodes.cannot
-  }
-  mkdirSync(home, { recursive: true })
-  const directory = mkdtempSync(join(home, 'drill-sites-'))
-  const closers: (() => Promise<unknown>)[] = []
-  try {
+export const sites = defineDrill({
+  name: 'sites',
+  summary: 'the wire between two clusters that share a contract is cut',
+  about: `Two clusters at hosts of their own share the ten units of one contract. The drill cuts the wire between them while
+    users at both places take all units that they can get, takes the units of the site back meanwhile, and heals the wire.
+    It checks at each step that no unit counts twice, and at the end that all are free again.`,
+  needs: ['network'],
+  options: {},
+  async run(_, context) {
     const network = await HostNetwork.make(command, PLACES)
-    closers.unshift(() => network.remove())
-    const world = await openWorld({ network, directory, signal, closers })
-    return (await cutAndHeal(network, world, say)) ? exitCodes.ok : exitCodes.broken
-  } finally {
-    for (const close of closers) await close().catch(() => undefined)
-    rmSync(directory, { recursive: true, force: true })
-  }
-}
+    context.defer(() => network.remove())
+    return cutAndHeal(network, await openWorld(network, context), context.say)
+  },
+})
 
 interface World {
   /** One command at the host of the site; the exit code does not count. */
@@ -77,32 +46,20 @@ interface World {
   readonly users: Readonly<Record<Place, Session>>
 }
 
-async function openWorld(given: {
-  readonly network: HostNetwork
-  readonly directory: string
-  readonly signal: AbortSignal
-  readonly closers: (() => Promise<unknown>)[]
-}): Promise<World> {
-  const { network, directory, signal, closers } = given
+async function openWorld(network: HostNetwork, { directory, signal, defer }: DrillContext): Promise<World> {
   const [vendor, lender] = [generateKeyPair(), generateKeyPair()]
-  writeFileSync(join(directory, 'vendor.pem'), vendor.publicKeyPem)
   writeFileSync(join(directory, 'borrow.pem'), lender.privateKeyPem, { mode: 0o600 })
   const open = async (place: Place) => {
-    const cluster = await startDevCluster({
-      directory: join(directory, place),
+    const cluster = await Rig.open(join(directory, place), signal, {
+      ...plain,
       members: 1,
-      ports: 'free',
       hosts: [{ address: network.addressOf(place), command: network.commandFor(place) }],
-      vendorPublicKey: join(directory, 'vendor.pem'),
+      key: { publicKeyPem: vendor.publicKeyPem, keyFile: keyFor(place, vendor, lender) },
       borrowKey: join(directory, 'borrow.pem'),
     })
-    closers.unshift(() => cluster.close())
-    await cluster.whenReady({ signal })
-    const admin = openAdmin(cluster.addresses)
-    await admin.request({ op: 'key.install', file: keyFor(place, vendor, lender) })
-    await admin.close()
+    defer(() => cluster.close())
     const users = await connect({ addresses: cluster.addresses, namespace: 'production', client: place })
-    closers.unshift(() => users.close({ deadlineMs: 1_000 }))
+    defer(() => users.close({ deadlineMs: 1_000 }))
     return { users, addresses: cluster.addresses.join() }
   }
   const [center, site] = [await open('center'), await open('site')]
@@ -145,19 +102,18 @@ function runAt(host: readonly string[], args: readonly string[]): Promise<string
   })
 }
 
-/** @returns whether no unit counted twice */
 async function cutAndHeal(
   network: HostNetwork,
   { atSite, users }: World,
   say: (line: string) => void,
-): Promise<boolean> {
-  let isRight = true
+): Promise<Check[]> {
+  const violations: string[] = []
   const held: Record<Place, number> = { center: 0, site: 0 }
   const check = async (step: string) => {
     const [center, site] = [await poolOf(users.center), await poolOf(users.site)]
     // What the center can still give, what its users have, and what the site can give or has given.
     const sum = center.available + held.center + Math.max(site.total, held.site)
-    if (sum > UNITS) isRight = false
+    if (sum > UNITS) violations.push(`${step}: ${sum} units, expected at most ${UNITS}`)
     say(
       `${step}: center ${held.center} in use, ${center.available} free; site ${held.site} of ${site.total}; sum ${sum}`,
     )
@@ -188,7 +144,13 @@ async function cutAndHeal(
   await atSite('run', '--once')
   await takeAll('center')
   await check('healed, users of the site have left')
-  return isRight && held.center === UNITS
+  return [
+    { promise: 'no unit counts twice', violations },
+    {
+      promise: 'the center has all units again',
+      violations: held.center === UNITS ? [] : [`it has ${held.center} of ${UNITS}`],
+    },
+  ]
 }
 
 async function takes(session: Session, user: string): Promise<boolean> {

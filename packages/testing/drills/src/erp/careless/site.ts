@@ -3,9 +3,9 @@ import { readFileSync } from 'node:fs'
 import { type AddressInfo, createServer, type Server } from 'node:net'
 import { connect } from 'node:tls'
 import { fileURLToPath } from 'node:url'
-import { MariaDb } from '../../mariadb.ts'
-import { Postgres } from '../../postgres.ts'
-import { ErpCluster } from '../cluster.ts'
+import type { MariaDb } from '../../mariadb.ts'
+import type { Postgres } from '../../postgres.ts'
+import { Rig } from '../../rig.ts'
 import { advplWorker } from './advpl.ts'
 import { dotnetWorker } from './dotnet.ts'
 import { javaWorker } from './java.ts'
@@ -37,20 +37,20 @@ export interface Setting {
 /** The cluster, and the database servers and programs that the settings need. */
 export class Site {
   readonly directory: string
-  readonly cluster: ErpCluster
+  readonly cluster: Rig
   readonly signal: AbortSignal
   readonly #servers = new Map<string, Promise<Postgres | MariaDb>>()
   readonly #commands = new Map<Client, Promise<readonly string[]>>()
   #relay: Server | undefined
 
-  private constructor(directory: string, cluster: ErpCluster, signal: AbortSignal) {
+  private constructor(directory: string, cluster: Rig, signal: AbortSignal) {
     this.directory = directory
     this.cluster = cluster
     this.signal = signal
   }
 
   static async open(directory: string, signal: AbortSignal): Promise<Site> {
-    const site = new Site(directory, await ErpCluster.open(directory, signal), signal)
+    const site = new Site(directory, await Rig.open(directory, signal), signal)
     await site.#openGateway().catch((error: unknown) => site.close().then(() => Promise.reject(error)))
     return site
   }
@@ -75,8 +75,8 @@ export class Site {
     const server =
       this.#servers.get(key) ??
       (engine === 'postgresql'
-        ? Postgres.open({ settings: { deadlock_timeout: 100 } })
-        : MariaDb.open({ 'transaction-isolation': level.replace(' ', '-') }))
+        ? this.cluster.openPostgres({ settings: { deadlock_timeout: 100 } })
+        : this.cluster.openMariaDb({ 'transaction-isolation': level.replace(' ', '-') }))
     this.#servers.set(key, server)
     return server
   }
@@ -89,7 +89,7 @@ export class Site {
 
   async close(): Promise<void> {
     this.#relay?.close()
-    await Promise.allSettled([...this.#servers.values()].map(async (server) => (await server).close()))
+    await Promise.allSettled(this.#servers.values())
     await this.cluster.close()
   }
 

@@ -2,7 +2,7 @@ import { setMaxListeners } from 'node:events'
 import { setTimeout as delay } from 'node:timers/promises'
 import { Random } from '@tranca/tool'
 import { Postgres } from '../../postgres.ts'
-import { ErpCluster } from '../cluster.ts'
+import { Rig } from '../../rig.ts'
 import { type Fault, kills, Lane, slowFaults } from './lane.ts'
 import { limits } from './limits.ts'
 import { clientsOf, type OutageParts, outages } from './outages.ts'
@@ -42,7 +42,7 @@ export async function runDrill(options: RunOptions): Promise<RunResult> {
     const postgres = await Postgres.open()
     closers.unshift(() => postgres.close())
     await postgres.query(SCHEMA)
-    const cluster = await ErpCluster.open(directory, signal)
+    const cluster = await Rig.open(directory, signal)
     closers.unshift(() => cluster.close())
     const { urls } = await cluster.openGateways(1)
     const site = new Site({ directory, postgres, cluster, gatewayUrl: urls[0]!, signal })

@@ -2,7 +2,7 @@ import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Postgres } from '../../postgres.ts'
-import type { ErpCluster } from '../cluster.ts'
+import type { Rig } from '../../rig.ts'
 import { limits, WIDTH } from './limits.ts'
 import type { Program } from './programs.ts'
 import { Trap } from './trap.ts'
@@ -11,7 +11,7 @@ import { EXIT_LOST, Worker } from './worker.ts'
 export interface SiteParts {
   readonly directory: string
   readonly postgres: Postgres
-  readonly cluster: ErpCluster
+  readonly cluster: Rig
   readonly gatewayUrl: string
   readonly signal: AbortSignal
 }
@@ -22,7 +22,7 @@ export class StallError extends Error {}
 /** The installation of one customer: database, cluster and the workers that run. */
 export class Site {
   readonly postgres: Postgres
-  readonly cluster: ErpCluster
+  readonly cluster: Rig
   readonly signal: AbortSignal
   readonly workers = new Set<Worker>()
   /** Workers that ended with an error of their own. */

@@ -1,10 +1,10 @@
 import { availableParallelism, cpus } from 'node:os'
 import { join } from 'node:path'
+import type { Check } from '../../runner.ts'
 import { type Company, createCompany } from './company.ts'
 import { scriptFolder } from './installation.ts'
 import { InvoiceClient, TrytonError } from './rpc.ts'
-import { openServers, type Site, say } from './site.ts'
-import type { Check } from './verdict.ts'
+import { openServers, type Site } from './site.ts'
 
 const LOGINS = Array.from({ length: 8 }, (_, index) => `user${index + 1}`)
 /** The longer wait shows what is possible where Tryton's own work does not fill the cores. */
@@ -25,7 +25,7 @@ interface Result {
 /** Lets users post invoices of one day as fast as they can: with Tryton alone, and then with the module. */
 export async function runBenchmark(site: Site): Promise<Check[]> {
   const { postgres, installation, cache, signal } = site
-  say(`Creating Tryton's database, a company and ${LOGINS.length * DRAFTS} drafts`)
+  site.say(`Creating Tryton's database, a company and ${LOGINS.length * DRAFTS} drafts`)
   await installation.createDatabase('stock', cache)
   const company = await createCompany(installation, 'stock', LOGINS)
   const servers = await openServers(site)
@@ -53,19 +53,19 @@ export async function runBenchmark(site: Site): Promise<Check[]> {
   const left = { stock: drafts, module: structuredClone(drafts) }
   const errors: string[] = []
   for (const waitMs of WAITS_MS) {
-    say(`${LOGINS.length} users, ${urls.length} servers, ${waitMs} ms of waiting in each posting`)
-    say(`${''.padEnd(16)}invoices a second   errors   use of ${availableParallelism()} cores`)
+    site.say(`${LOGINS.length} users, ${urls.length} servers, ${waitMs} ms of waiting in each posting`)
+    site.say(`${''.padEnd(16)}invoices a second   errors   use of ${availableParallelism()} cores`)
     const row = async (name: string, database: keyof typeof left): Promise<Result> => {
       const work = () => measure(urls, { ...company, database }, left[database], signal)
       const result = await serving(database, waitMs, work)
       const cells = [result.perSecond.toFixed(1).padStart(17), String(result.errors.length).padStart(8)]
-      say(`${name.padEnd(16)}${cells.join(' ')} ${(100 * result.busy).toFixed(0).padStart(14)} %`)
+      site.say(`${name.padEnd(16)}${cells.join(' ')} ${(100 * result.busy).toFixed(0).padStart(14)} %`)
       return result
     }
     const stock = await row('Tryton alone', 'stock')
     const module = await row('with the module', 'module')
     errors.push(...module.errors)
-    say(`The module posts ${(module.perSecond / stock.perSecond).toFixed(1)} times the invoices.\n`)
+    site.say(`The module posts ${(module.perSecond / stock.perSecond).toFixed(1)} times the invoices.\n`)
   }
   const misplaced = await postgres.query<{ number: string }>(
     `SELECT number FROM (SELECT number, row_number() OVER (ORDER BY number::int) AS place

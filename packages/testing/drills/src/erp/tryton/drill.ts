@@ -1,41 +1,16 @@
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { hostname } from 'node:os'
 import { join } from 'node:path'
-import { readArguments, UsageError } from '@tranca/tool'
-import { DrillError } from '../../errors.ts'
-import { exitCodes } from '../../exit-codes.ts'
-import { limits } from '../../limits.ts'
-import { needPackages } from '../packages.ts'
+import { NotInTimeError, until } from '@tranca/tool/until'
+import { type Check, defineDrill } from '../../runner.ts'
 import { runBenchmark } from './benchmark.ts'
 import type { HeldCommit } from './commit-proxy.ts'
 import { createCompany } from './company.ts'
 import { type Fault, faults } from './faults.ts'
 import { DATABASE, type TrytonServer } from './server.ts'
-import { openServers, openSite, type Site, say } from './site.ts'
+import { openServers, openSite, type Site } from './site.ts'
 import { SERIES } from './system.ts'
-import { until } from './until.ts'
 import { LOGINS, Users } from './users.ts'
-import { type Check, judge, STALL_S } from './verdict.ts'
-
-const help = `Usage: npm run drill -- erp [--tryton 6.0] [--short] [--without-fix]
-       npm run drill -- erp --benchmark
-
-Starts PostgreSQL, two servers of the ERP Tryton, and a cluster with TLS and
-hardlocks. Users post invoices while the drill kills the leader, kills and
-freezes servers around their COMMIT, cuts one off, and restarts PostgreSQL.
-The verdict is SQL on Tryton's tables. As root it installs Debian's packages.
-
-  --tryton SERIES  7.0 (default), in a chroot of Debian 13, which needs root;
-                   or 6.0, from the packages of Debian 12
-  --short          most faults once; without it, all faults four times
-  --without-fix    the client confirms after the COMMIT and keeps no row in
-                   the database: the drill must then find a number twice
-  --benchmark      no faults: counts the invoices that 8 users post with
-                   Tryton alone, and with the module
-
-Exit codes: 0 all promises held, 1 one did not, 2 wrong arguments, 6 the drill
-could not be carried through, 69 this machine cannot do it, 130 interrupted.
-`
+import { judge, STALL_S } from './verdict.ts'
 
 const ROUNDS = 4
 const INVOICES_PER_STEP = 2
@@ -46,44 +21,39 @@ interface World extends Site {
   readonly invoicesBefore: number
 }
 
-/** `npm run drill -- erp`: see `help`. Returns the exit code. */
-export async function drillErp(args: readonly string[], home: string, signal: AbortSignal): Promise<number> {
-  const flag = { type: 'boolean', default: false } as const
-  const tryton = { type: 'string', default: SERIES[0] } as const
-  const options = { help: flag, short: flag, 'without-fix': flag, benchmark: flag, tryton }
-  const { values } = readArguments(args, { options })
-  if (values.help) {
-    process.stdout.write(help)
-    return exitCodes.ok
-  }
-  const series = SERIES.find((one) => one === values.tryton)
-  if (series === undefined)
-    throw new UsageError(`--tryton is ${values.tryton}, expected ${SERIES.join(' or ')}`)
-  if (values.benchmark && (values.short || values['without-fix'])) {
-    throw new UsageError('--benchmark has no faults, so it takes neither --short nor --without-fix')
-  }
-  await needPackages(['tryton'], signal)
-  mkdirSync(home, { recursive: true })
-  const directory = mkdtempSync(join(home, 'drill-erp-'))
-  const closers: Site['closers'] = []
-  let hasHeld = false
-  try {
-    const site = await openSite(series, { cache: join(home, 'tryton'), directory, closers, signal })
+export const erp = defineDrill({
+  name: 'erp',
+  summary: 'two servers of the ERP Tryton post invoices under faults',
+  about: `Starts PostgreSQL, two servers of the ERP Tryton, and a cluster with TLS and hardlocks. Users post invoices while
+    the drill kills the leader, kills and freezes servers around their COMMIT, cuts one off, and restarts PostgreSQL. The
+    verdict is SQL on Tryton's tables.`,
+  needs: ['tryton'],
+  options: {
+    tryton: {
+      about: '7.0 in a chroot of Debian 13, which needs root; or 6.0 from the packages of Debian 12',
+      choices: SERIES,
+      default: SERIES[0],
+    },
+    short: { about: 'most faults once; without it, all faults four times' },
+    'without-fix': {
+      about:
+        'the client confirms after the COMMIT and keeps no row in the database: the drill must then find a number twice',
+    },
+    benchmark: {
+      about: 'no faults: counts the invoices that 8 users post with Tryton alone, and with the module',
+      notWith: ['short', 'without-fix'],
+    },
+  },
+  async run(values, context) {
+    const site = await openSite(values.tryton, { ...context, cache: join(context.home, 'tryton') })
     if (values['without-fix']) await site.installation.takeFixOut()
     const plan = values.short ? faults.filter(({ isShort }) => isShort) : Array(ROUNDS).fill(faults).flat()
-    const checks = values.benchmark ? await runBenchmark(site) : await runFaults(await openWorld(site), plan)
-    for (const check of checks) print(check)
-    hasHeld = checks.every(({ violations }) => violations.length === 0)
-    return hasHeld ? exitCodes.ok : exitCodes.broken
-  } finally {
-    for (const close of closers) await close().catch(() => undefined)
-    if (hasHeld || signal.aborted) rmSync(directory, { recursive: true, force: true })
-    else say(`The logs are in ${directory}`)
-  }
-}
+    return values.benchmark ? runBenchmark(site) : runFaults(await openWorld(site), plan)
+  },
+})
 
 async function openWorld(site: Site): Promise<World> {
-  const { installation, cache, closers, signal } = site
+  const { installation, cache, defer, signal, say } = site
   say("Creating Tryton's database and a company")
   await installation.createDatabase(DATABASE, cache)
   const company = await createCompany(installation, DATABASE, LOGINS)
@@ -93,14 +63,14 @@ async function openWorld(site: Site): Promise<World> {
   const servers = await openServers(site)
   await Promise.all(servers.map((server) => server.start(signal)))
   const users = new Users()
-  closers.push(() => users.stop())
+  defer(() => users.stop())
   const urls = servers.map(({ url }) => url)
   await users.start(urls, company)
   return { ...site, servers, users, invoicesBefore: company.invoicesBefore }
 }
 
 async function runFaults(world: World, plan: readonly Fault[]): Promise<Check[]> {
-  const { cluster, servers, users } = world
+  const { cluster, servers, users, say } = world
   const stalls: string[] = []
   await workGoesOn(world)
   try {
@@ -111,8 +81,8 @@ async function runFaults(world: World, plan: readonly Fault[]): Promise<Check[]>
     await users.stop()
     await numbersAreSettled(world)
   } catch (error) {
-    if (!(error instanceof DrillError && error.code === 'NOT_IN_TIME')) throw error
-    stalls.push(error.message)
+    if (!(error instanceof NotInTimeError)) throw error
+    stalls.push(`${error.message}; the last failure was ${users.lastFailure || 'none'}`)
     await users.stop()
   }
   const deaths = [
@@ -169,13 +139,5 @@ async function numbersAreSettled(world: World): Promise<void> {
 }
 
 async function expect(world: World, what: string, isDone: () => boolean | Promise<boolean>): Promise<void> {
-  if (await until(isDone, STALL_S * 1_000, world.signal)) return
-  const message = `waited ${STALL_S} s for ${what}; the last failure was ${world.users.lastFailure || 'none'}`
-  throw new DrillError('NOT_IN_TIME', message)
-}
-
-function print({ promise, violations }: Check): void {
-  say(`${violations.length === 0 ? 'held  ' : 'BROKEN'}  ${promise}`)
-  for (const violation of violations.slice(0, limits.messagesShown)) say(`          ${violation}`)
-  if (violations.length > limits.messagesShown) say(`          ... ${violations.length} in all`)
+  await until(what, isDone, { timeoutMs: STALL_S * 1_000, pollMs: 250, signal: world.signal })
 }

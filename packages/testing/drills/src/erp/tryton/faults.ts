@@ -1,10 +1,10 @@
 import type { Postgres } from '../../postgres.ts'
-import type { ErpCluster } from '../cluster.ts'
+import type { Rig } from '../../rig.ts'
 import type { HeldCommit, Moment } from './commit-proxy.ts'
 import type { TrytonServer } from './server.ts'
 
 export interface FaultContext {
-  readonly cluster: ErpCluster
+  readonly cluster: Rig
   readonly postgres: Postgres
   /** The server whose COMMIT is held. */
   readonly server: TrytonServer

@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url'
 import { findPrograms } from '@tranca/portal'
 import { DrillError } from '../../errors.ts'
 import type { Postgres } from '../../postgres.ts'
-import type { ErpCluster } from '../cluster.ts'
+import type { Rig } from '../../rig.ts'
 import type { Command, System } from './system.ts'
 
 export type Env = Readonly<Record<string, string>>
@@ -26,7 +26,7 @@ interface Given {
   readonly system: System
   readonly directory: string
   readonly postgres: Postgres
-  readonly cluster: ErpCluster
+  readonly cluster: Rig
   readonly signal: AbortSignal
 }
 

@@ -3,12 +3,11 @@ import { once } from 'node:events'
 import { closeSync, openSync } from 'node:fs'
 import { join } from 'node:path'
 import { choosePorts } from '@tranca/dev-cluster'
+import { until } from '@tranca/tool/until'
 import { DrillError } from '../../errors.ts'
-import { limits } from '../../limits.ts'
 import type { PostgresAddress } from '../../postgres.ts'
 import { CommitProxy } from './commit-proxy.ts'
 import type { Env, Installation } from './installation.ts'
-import { until } from './until.ts'
 
 export const DATABASE = 'erp'
 /** After this time PostgreSQL ends the transaction of a frozen server. */
@@ -81,7 +80,11 @@ export class TrytonServer {
         () => true,
         () => !this.isRunning,
       )
-    if ((await until(answers, limits.patienceMs, signal)) && this.isRunning) return
+    await until(`an answer of Tryton's server ${this.name} (see ${logFile})`, answers, {
+      pollMs: 250,
+      signal,
+    })
+    if (this.isRunning) return
     throw new DrillError('COMMAND_FAILED', `Tryton's server ${this.name} does not start: see ${logFile}`)
   }
 

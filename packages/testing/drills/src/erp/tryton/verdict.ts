@@ -1,13 +1,8 @@
 import type { Postgres } from '../../postgres.ts'
-import type { ErpCluster } from '../cluster.ts'
+import type { Rig } from '../../rig.ts'
+import type { Check } from '../../runner.ts'
 import { DATABASE } from './server.ts'
 import { LOGINS, type Users } from './users.ts'
-
-/** One promise, and the rows that break it. */
-export interface Check {
-  readonly promise: string
-  readonly violations: readonly string[]
-}
 
 /** No fault stops the work that long, also on a busy machine. A session of Tranca lives 30 s. */
 export const STALL_S = 90
@@ -17,7 +12,7 @@ const SCOPE = { company: '', branch: '' }
 /** Asks Tryton's tables. What the cluster and the users have seen enters the queries as lists. */
 export async function judge(given: {
   readonly postgres: Postgres
-  readonly cluster: ErpCluster
+  readonly cluster: Rig
   readonly users: Users
   readonly invoicesBefore: number
 }): Promise<Check[]> {

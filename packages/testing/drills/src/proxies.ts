@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs'
 import { connect, createServer, type Server, type Socket } from 'node:net'
-import { parseAddress } from '@tranca/client'
+import { parseAddress, type Transport, tcpTransport } from '@tranca/client'
 
 interface Link {
   readonly client: Socket
@@ -19,11 +19,20 @@ export class ClientProxies {
   readonly #servers: Server[] = []
   readonly #links = new Set<Link>()
   readonly #cutPids = new Set<number>()
+  readonly #targets = new Map<string, string>()
+  #isMute = false
+
+  /** Reaches members without TLS past the proxies. */
+  readonly direct: Transport = {
+    isPlain: true,
+    dial: (address, handlers) => tcpTransport.dial(this.#targets.get(address) ?? address, handlers),
+  }
 
   /** Passes connections to `address` on to `target`. */
   async add(address: string, target: string): Promise<void> {
     const server = createServer({ noDelay: true }, (client) => this.#accept(client, target))
     this.#servers.push(server)
+    this.#targets.set(address, target)
     await once(server.listen(parseAddress(address)), 'listening')
   }
 
@@ -45,9 +54,21 @@ export class ClientProxies {
     for (const link of this.#links) if (link.cutPid === pid) this.#end(link)
   }
 
+  /** The requests of all clients still arrive, but answers and events are lost. */
+  mute(): void {
+    this.#isMute = true
+    for (const link of this.#links) dropAnswers(link)
+  }
+
+  /** All connections break, and new ones work. */
+  reset(): void {
+    this.#isMute = false
+    for (const link of this.#links) this.#end(link)
+  }
+
   close(): void {
     for (const server of this.#servers) server.close()
-    for (const link of this.#links) this.#end(link)
+    this.reset()
   }
 
   #accept(client: Socket, target: string): void {
@@ -65,6 +86,7 @@ export class ClientProxies {
     }
     if (member === undefined) client.resume()
     else client.pipe(member).pipe(client)
+    if (this.#isMute) dropAnswers(link)
   }
 
   #end(link: Link): void {
@@ -72,6 +94,13 @@ export class ClientProxies {
     link.client.destroy()
     link.member?.destroy()
   }
+}
+
+function dropAnswers({ client, member }: Link): void {
+  member
+    ?.unpipe()
+    .on('end', () => client.end())
+    .resume()
 }
 
 /** The local ports of the TCP sockets of a process. Java has IPv6 sockets also for IPv4 addresses. */
