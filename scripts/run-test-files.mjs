@@ -2,7 +2,11 @@
 //
 // Each file is a program that uses tap, and runs as plain `node FILE`. `tap run` would load its compiler and its record of
 // loaded files into each file and into every process that a file starts, which takes more time than many of the tests.
+// For the same reason, source maps are read only for a failure.
 import { spawn } from 'node:child_process'
+import { existsSync, readFileSync } from 'node:fs'
+import { SourceMap } from 'node:module'
+import { dirname, join, relative } from 'node:path'
 import { home } from './prepare.mjs'
 
 const failuresShown = 20
@@ -35,7 +39,7 @@ export async function runFiles(files, { node, env, jobs, bails, allowsSkips }) {
 function runFile(program, node, env) {
   return new Promise((resolve) => {
     const started = performance.now()
-    const child = spawn(node, ['--enable-source-maps', program], {
+    const child = spawn(node, [program], {
       cwd: home,
       env: { TAP_TIMEOUT: `${testSeconds}`, ...env },
       stdio: ['ignore', 'pipe', 'pipe'],
@@ -93,7 +97,7 @@ export function report(results) {
 
 /** The failing assertions of a file with their details; else its last lines. */
 function showFailures({ file, output }) {
-  const lines = output.trimEnd().split('\n')
+  const lines = withSourceLines(output).trimEnd().split('\n')
   print(`\n=== ${file.source}`)
   let shown = 0
   for (let at = 0; at < lines.length && shown < failuresShown; at++) {
@@ -105,4 +109,19 @@ function showFailures({ file, output }) {
     shown++
   }
   if (shown === 0) print(lines.slice(-failureLines).join('\n'))
+}
+
+/** Replaces each place in a compiled file by its place in the source. */
+function withSourceLines(output) {
+  return output.replace(
+    /\b((?:packages\/[\w/-]+|bench)\/dist\/[\w./-]+\.js):(\d+):(\d+)/g,
+    (place, file, line, column) => {
+      const map = join(home, `${file}.map`)
+      if (!existsSync(map)) return place
+      const found = new SourceMap(JSON.parse(readFileSync(map, 'utf8'))).findEntry(line - 1, column - 1)
+      if (found.originalSource === undefined) return place
+      const source = relative(home, join(dirname(map), found.originalSource))
+      return `${source}:${found.originalLine + 1}:${found.originalColumn + 1}`
+    },
+  )
 }

@@ -1,3 +1,4 @@
+// Needs: time
 import type { Task } from '@tranca/drills/load/messages'
 import type { ManagedSystem } from '@tranca/drills/system'
 import t from 'tap'

@@ -1,3 +1,4 @@
+// Needs: time
 import { once } from 'node:events'
 import { type AddressInfo, createServer } from 'node:net'
 import { tmpdir } from 'node:os'

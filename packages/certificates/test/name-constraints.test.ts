@@ -1,3 +1,4 @@
+// Needs: time
 import { X509Certificate } from 'node:crypto'
 import { once } from 'node:events'
 import type { AddressInfo } from 'node:net'

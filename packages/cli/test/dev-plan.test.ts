@@ -1,3 +1,4 @@
+// Needs: time
 import { join } from 'node:path'
 import { openPlan } from '@tranca/dev-cluster'
 import t from 'tap'

@@ -1,3 +1,4 @@
+// Needs: time
 // What `init` and `join` find out about a machine, and say while they wait.
 import dns from 'node:dns'
 import { mkdtempSync, rmSync, symlinkSync } from 'node:fs'

@@ -1,3 +1,4 @@
+// Needs: time
 import { mkdirSync, truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { loadConfig } from '@tranca/node'

@@ -1,3 +1,4 @@
+// Needs: time
 import { appendFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { formatKeyFile, generateKeyPair, signKey } from '@tranca/license-key'

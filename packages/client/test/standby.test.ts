@@ -1,3 +1,4 @@
+// Needs: time
 import t, { type Test } from 'tap'
 import { connect, type Session, type SessionOptions } from '../src/index.ts'
 import { defaultLimits } from '../src/limits.ts'

@@ -1,3 +1,4 @@
+// Needs: time
 import { createHash, randomUUID } from 'node:crypto'
 import t from 'tap'
 import { type Answer, type Place, startPlace } from './kit.ts'

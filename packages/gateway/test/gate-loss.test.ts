@@ -1,3 +1,4 @@
+// Needs: time
 import { once } from 'node:events'
 import type { ServerResponse } from 'node:http'
 import { connect as dial } from 'node:net'

@@ -1,3 +1,4 @@
+// Needs: time
 import { randomUUID } from 'node:crypto'
 import { type Admin, connect, openAdmin, type RequestOf } from '@tranca/client'
 import t from 'tap'

@@ -1,3 +1,4 @@
+// Needs: time
 // Who somebody is for the gateway, and for how long. The mutants of this package plant their bugs here.
 import { createHash } from 'node:crypto'
 import type { Role } from '@tranca/client'

@@ -1,3 +1,4 @@
+// Needs: time
 import { Random } from '@tranca/tool'
 import t from 'tap'
 import type { GapRecord } from '../src/contract.ts'

@@ -1,3 +1,4 @@
+// Needs: time
 // Circles of waits that go through units of licenses.
 import fc from 'fast-check'
 import t from 'tap'

@@ -1,3 +1,4 @@
+// Needs: time
 import type { CommandRequest } from '@tranca/protocol'
 import fc from 'fast-check'
 import t from 'tap'

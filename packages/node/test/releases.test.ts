@@ -1,3 +1,4 @@
+// Needs: time
 // Directories and a backup that the releases wrote. scripts/releases/record-cluster.mjs says what happened in them.
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -1,3 +1,4 @@
+// Needs: time
 import { createConfig, lintFromString } from '@redocly/openapi-core'
 import t from 'tap'
 import { openApi } from '../src/server/openapi.ts'

@@ -1,3 +1,4 @@
+// Needs: time
 // Who may ask what, through the real server. The store is a table of accounts, so this needs no PostgreSQL.
 import t from 'tap'
 import { hashOf } from '../src/people/tokens.ts'

@@ -1,3 +1,4 @@
+// Needs: time
 import fc from 'fast-check'
 import t from 'tap'
 import { eventList } from '../src/frames/events.ts'

@@ -1,3 +1,4 @@
+// Needs: time
 import t from 'tap'
 import { type SearchOptions, search } from './explorer/search.ts'
 import { disk, type World } from './explorer/world.ts'

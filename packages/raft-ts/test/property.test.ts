@@ -1,3 +1,4 @@
+// Needs: time
 /**
  * A network that loses, repeats and reorders, members that crash and come back, proposals and changes of
  * members at any time. Whatever happens, the safety properties of figure 3 of the Raft paper must hold.

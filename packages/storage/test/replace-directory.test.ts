@@ -1,3 +1,4 @@
+// Needs: time
 import t from 'tap'
 import { diskStores } from '../src/disk-stores.ts'
 import { MemoryDisk } from '../src/memory-disk.ts'

@@ -1,3 +1,4 @@
+// Needs: time
 import { basename, join } from 'node:path'
 import t from 'tap'
 import { posixNames, windowsNames } from '../src/durable-names.ts'

@@ -1,3 +1,4 @@
+// Needs: time
 // The runner of `npm test`: every test file is in exactly one lane, and no file passes without running its tests.
 import { spawnSync } from 'node:child_process'
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'

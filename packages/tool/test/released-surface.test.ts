@@ -1,3 +1,4 @@
+// Needs: time
 import { readdirSync, readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import t from 'tap'

@@ -1,3 +1,4 @@
+// Needs: time
 import { spawnSync } from 'node:child_process'
 import fs, { readdirSync } from 'node:fs'
 import { syncBuiltinESMExports } from 'node:module'

@@ -1,3 +1,4 @@
+// Needs: time
 import { Random } from '@tranca/tool'
 import { test } from 'tap'
 import { AddressKeeper } from '../src/keeper.ts'

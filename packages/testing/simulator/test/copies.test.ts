@@ -1,3 +1,4 @@
+// Needs: time
 import t from 'tap'
 import { bringBackCopies } from '../src/copies.ts'
 import { calmCluster } from './scene/calm-cluster.ts'

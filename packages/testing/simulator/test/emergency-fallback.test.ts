@@ -1,3 +1,4 @@
+// Needs: time
 // Single outages with the application's own fallback, against the real ledger in virtual time.
 import { readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

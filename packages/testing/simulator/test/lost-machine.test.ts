@@ -1,3 +1,4 @@
+// Needs: time
 /** A leader whose machine is gone is replaced early, and no other leader is. */
 
 import t from 'tap'
