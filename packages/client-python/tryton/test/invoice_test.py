@@ -15,6 +15,7 @@ from typing import Any
 from unittest import mock
 
 from support import DATABASE, PATIENCE_S, admin, pool, until
+from tranca import TrancaError
 from trytond import backend
 from trytond.config import config
 from trytond.modules.account_invoice.exceptions import InvoiceNumberError
@@ -206,8 +207,11 @@ class SideBySide(unittest.TestCase):
     def test_a_caller_that_swallows_the_conflict_commits_nothing(self) -> None:
         first, id_ = self.begin().numbered(), self.draft()
         self.stops[id_] = lambda _invoice: first.reject()
-        with transaction(), self.assertRaisesRegex(backend.DatabaseOperationalError, "was not committed before its successor"):
-            Invoice.post([Invoice(id_)])
+        # PostgreSQL would answer the COMMIT with a ROLLBACK, and no error.
+        with self.assertRaises(TrancaError) as at_commit, transaction():
+            with self.assertRaisesRegex(backend.DatabaseOperationalError, "was not committed before its successor"):
+                Invoice.post([Invoice(id_)])
+        self.assertEqual(at_commit.exception.code, "transactionLost")
         self.assertEqual(query("SELECT max(number::int) FROM account_invoice"), [(self.last,)])
         self.assertEqual(self.begin().accept().result(), self.last + 1)
 
