@@ -3,6 +3,7 @@ import type { Command } from 'commander'
 import { type Kit, leaf } from '../command-kit.ts'
 import type { Context } from '../context.ts'
 import { formatMoment } from '../durations.ts'
+import { refuseGiven } from '../given-options.ts'
 import { wholeNumber } from '../numbers.ts'
 import { needReason } from './sequence-set.ts'
 
@@ -34,7 +35,7 @@ export function addDatabases(kit: Kit, sequence: Command): void {
       exits: ['ok', 'refused', 'usage', 'unreachable', 'timeout'],
     },
     (context: Context, options: Options) =>
-      options.accept === undefined ? list(context) : accept(context, options),
+      options.accept === undefined ? list(context, options) : accept(context, options),
   )
 }
 
@@ -48,7 +49,8 @@ async function accept(context: Context, options: Options): Promise<void> {
   out.data(result, () => out.say('say.databaseAccepted', { database: String(database), count: result.count }))
 }
 
-async function list(context: Context): Promise<void> {
+async function list(context: Context, options: Options): Promise<void> {
+  refuseGiven(options, ['reason'], 'onlyWith', '--accept')
   const { out, namespace } = context
   const databases = await context.withAdmin(async (admin) => {
     const read = (asked: { after?: number; database?: number; skip?: number }) =>
