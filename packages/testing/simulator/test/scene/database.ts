@@ -147,6 +147,9 @@ export class Database {
   }
 
   #select(connection: Connection, sql: string): Record<string, Value>[] {
+    const [, inner, outer] = /^SELECT \((SELECT .*)\) AS found (FROM .*)$/.exec(sql) ?? []
+    if (inner !== undefined)
+      return this.#select(connection, `SELECT 1 ${outer}`).flatMap(() => this.#select(connection, inner))
     const [distinct, columns = '', name = '', where] = parts(
       /^SELECT (DISTINCT )?(.*) FROM (\w+)(?: WHERE (.*))?$/,
       sql,
@@ -173,11 +176,16 @@ export class Database {
   }
 
   #find(connection: Connection, name: string, where: string | undefined): Row[] {
-    const tests = (where?.split(' AND ') ?? []).map((condition) => {
-      const [column = '', operator, list = ''] = parts(/^(\w+) (=|<|IN) \(?(.*?)\)?$/, condition)
+    const conditions = where?.replace(/(\w+) BETWEEN (\S+) AND (\S+)/, '$1 >= $2 AND $1 <= $3').split(' AND ')
+    const tests = (conditions ?? []).map((condition) => {
+      const [column = '', operator, list = ''] = parts(/^(\w+) (=|<=?|>=|IN) \(?(.*?)\)?$/, condition)
       const wanted = list.split(', ').map(valueOfLiteral)
-      return ({ values }: Row) =>
-        operator === '<' ? values[column]! < wanted[0]! : wanted.includes(values[column]!)
+      return ({ values }: Row) => {
+        const value = values[column]!
+        if (operator === '<') return value < wanted[0]!
+        if (operator === '<=') return value <= wanted[0]!
+        return operator === '>=' ? value >= wanted[0]! : wanted.includes(value)
+      }
     })
     return [...this.#table(name).rows].filter((row) => {
       return (row.writer ?? connection) === connection && !row.isDeleted && tests.every((test) => test(row))
