@@ -81,8 +81,10 @@ export async function runDrill(drill: Drill, args: readonly string[], given: Sur
     ...(drill.isSeeded && { seed: seedOption }),
     help: { about: 'this help' },
   }
-  const { values, names } = readOptions<Options>(args, options, drill.names !== undefined)
-  if (values.help) {
+  const read = readOptions<Options>(args, options, drill.names !== undefined)
+  const { names } = read
+  const { help, ...values } = read.values
+  if (help) {
     say(helpOf(drill, options))
     return exitCodes.ok
   }
