@@ -1,5 +1,5 @@
 import { accessSync, constants, mkdirSync, statSync } from 'node:fs'
-import { dirname, resolve } from 'node:path'
+import { dirname, join, resolve, sep } from 'node:path'
 import { UsageError } from './usage-error.ts'
 
 /**
@@ -16,7 +16,8 @@ export function checkWritable(option: string, file: string | undefined): void {
   try {
     const place = statSync(file, { throwIfNoEntry: false })
     if (place?.isDirectory()) throw refused('it is a folder')
-    accessSync(place === undefined ? dirname(resolve(file)) : file, constants.W_OK)
+    // Node 24 also finds no entry where a file stands in place of the folder. The separator makes that an error.
+    accessSync(place === undefined ? join(dirname(resolve(file)), sep) : file, constants.W_OK)
   } catch (error) {
     throw error instanceof UsageError ? error : refused(messageOf(error))
   }
