@@ -21,6 +21,7 @@ import { Random, UsageError } from '@tranca/tool'
 import t from 'tap'
 import { Lab } from '../src/address/lab.ts'
 import { helpText, parseArguments } from '../src/arguments.ts'
+import { allDrills } from '../src/drills.ts'
 import { heardNumbers } from '../src/heard-numbers.ts'
 import { partsOf } from '../src/load/load.ts'
 import { FAST, GAPLESS, lockName, NAMESPACE, SCOPE, specs } from '../src/load/names.ts'
@@ -57,7 +58,8 @@ await t.test('arguments are taken as help says, and no others', async (t) => {
   t.equal(parseArguments(['all']).scenarios, scenarios)
   t.equal(parseArguments(['--list']).list, true)
   t.equal(parseArguments(['kill-soak', '--minutes', '3']).minutes, 3)
-  for (const { name } of scenarios) t.match(helpText, new RegExp(`^  ${name} `, 'm'))
+  const help = helpText(await allDrills())
+  for (const { name } of scenarios) t.match(help, new RegExp(`^  ${name} `, 'm'))
   t.throws(() => parseArguments([]), UsageError, 'a scenario has to be named')
   t.throws(
     () => parseArguments(['kill-everybody']),
