@@ -4,7 +4,8 @@ import { messageOf } from './sql.ts'
 // The mistakes that would lose a number, or put it on two documents. Each error names its cure.
 
 const FORGET = "DELETE FROM tranca_numbers WHERE counter IN ('#server', '#catalog', '#schema'"
-const TEST_COPY = `If it is a copy for tests, give its programs another namespace, and run: ${FORGET}, '#database')`
+const TEST_COPY =
+  'If it is a copy for tests, run: tranca sequence copy --from PRODUCTION_NAMESPACE -n TEST_NAMESPACE -- QUERY_TOOL'
 
 export function notInTransaction(): TrancaError {
   const problem =
@@ -70,7 +71,7 @@ export function databaseCopied(part: string, found: string, expected: readonly s
   const problem = `tranca_numbers was made in the ${part} ${quoted(expected)}, and is in ${JSON.stringify(found)} now`
   const moved = `If it has replaced its original, by a move, a restore or a failover, run: ${FORGET})`
   const copied = `If it is a second database for real documents, run: ${FORGET}, '#database')`
-  return new TrancaError('databaseCopied', `${problem}.\n${moved}\n${copied}\n${TEST_COPY}`, {
+  return new TrancaError('databaseCopied', `${problem}.\n${TEST_COPY}\n${moved}\n${copied}`, {
     detail: { part, found },
   })
 }

@@ -102,7 +102,7 @@ await t.test('MariaDB: another server needs no statement, and a copy is refused'
   const erp = await openErp(t, 'maria', () => pools[active]!.getConnection())
   await copy()
   await erp.post()
-  const refusal = { code: 'databaseCopied', message: /copy for tests, give its programs another namespace/ }
+  const refusal = { code: 'databaseCopied', message: /tranca sequence copy/ }
   await t.rejects(
     openErp(t, 'maria', () => pools[1]!.getConnection()),
     refusal,

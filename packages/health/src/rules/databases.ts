@@ -21,6 +21,7 @@ function findingsOf(found: Database): Finding[] {
       counter,
       count: numbers.reduce((sum, { count }) => sum + count, 0),
       numbers: rangesOf(numbers),
+      sequence: argumentsOf(numbers[0]!),
     }),
   )
   if (moreRanges > 0) findings.push(bad('moreNumbersLost', { ...about, count: moreRanges }))
@@ -53,6 +54,17 @@ function rangesOf(numbers: Numbers): string {
 function listOf(numbers: Numbers): string {
   const lists = [...byCounter(numbers)].map(([counter, ranges]) => `${counter} ${rangesOf(ranges)}`)
   return lists.join('; ') || '-'
+}
+
+/** The range as the arguments of a command. */
+function argumentsOf({ name, scope, from, to }: Numbers[number]): string {
+  const options = Object.entries(scope).filter(([, value]) => value !== '')
+  return [
+    shellWord(name),
+    from,
+    to,
+    ...options.map(([option, value]) => `--${option} ${shellWord(value)}`),
+  ].join(' ')
 }
 
 function shellWord(text: string): string {

@@ -280,15 +280,15 @@ export const en = {
   timerIdle:
     '{unit} has not run for minutes on the machine of {name}. Run there: systemctl enable --now {unit}',
   numbersLost:
-    'Database {database} has lost {count:number} {count:number|numbers} of {counter}: {numbers}. Their documents may have left the company. Enter the documents again, and then run: tranca sequence databases --accept {database} -n {namespace} --reason "entered again"',
+    'Database {database} has lost {count:number} {count:number|numbers} of {counter}: {numbers}. Their documents may have left the company. Make each range a gap, beginning with: tranca sequence declare {sequence} --lost -n {namespace} --reason "lost by the database". If you enter the documents again instead: tranca sequence databases --accept {database} -n {namespace} --reason "entered again"',
   tableEmptied:
-    'The table tranca_numbers of database {database} was emptied or made anew, and lacks {count:number} {count:number|numbers} of {counter}: {numbers}. Keep it out of your migrations. When the documents are there: tranca sequence databases --accept {database} -n {namespace} --reason "new table"',
+    'The table tranca_numbers of database {database} was emptied or made anew, and lacks {count:number} {count:number|numbers} of {counter}: {numbers}. Keep it out of your migrations. If the documents are there: tranca sequence databases --accept {database} -n {namespace} --reason "new table". If not, for each range: tranca sequence declare {sequence} --lost -n {namespace} --reason "lost by the database"',
   moreNumbersLost:
     'Database {database} lacks {count:number} more {count:range|ranges} of numbers. To see all: tranca sequence databases -n {namespace}',
   lostNumbersUnknown:
     'Database {database} may lack more numbers than the cluster remembers. Compare each of its sequences with the documents, with tranca sequence reconcile in the namespace {namespace}.',
   databaseTwice:
-    'Two databases with the id {database} take numbers in the namespace {namespace}. Stop the programs of the copy, and give them a namespace of their own. This finding ends ten minutes later.',
+    'Two databases with the id {database} take numbers in the namespace {namespace}. Stop the programs of the copy, and make it a test copy with tranca sequence copy. This finding ends ten minutes later.',
   tableAhead:
     'Database {database} has seen more than the cluster remembers: the members went back in time. Its own numbers are safe, but other numbers and fencing tokens may repeat. Check the counters, and then: tranca sequence databases --accept {database} -n {namespace} --reason "counters checked"',
   secondDatabase:

@@ -290,15 +290,15 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
   timerIdle:
     '{unit} não é executado há minutos na máquina de {name}. Execute nela: systemctl enable --now {unit}',
   numbersLost:
-    'O banco {database} perdeu {count:number} {count:número|números} de {counter}: {numbers}. Os documentos podem já ter saído da empresa. Lance os documentos de novo e depois execute: tranca sequence databases --accept {database} -n {namespace} --reason "lançados de novo"',
+    'O banco {database} perdeu {count:number} {count:número|números} de {counter}: {numbers}. Os documentos podem já ter saído da empresa. Transforme cada faixa em lacuna, começando por: tranca sequence declare {sequence} --lost -n {namespace} --reason "perdidos pelo banco de dados". Se preferir lançar os documentos de novo: tranca sequence databases --accept {database} -n {namespace} --reason "lançados de novo"',
   tableEmptied:
-    'A tabela tranca_numbers do banco {database} foi esvaziada ou recriada, e não tem {count:number} {count:número|números} de {counter}: {numbers}. Deixe-a fora das migrações. Quando os documentos existirem: tranca sequence databases --accept {database} -n {namespace} --reason "tabela nova"',
+    'A tabela tranca_numbers do banco {database} foi esvaziada ou recriada, e não tem {count:number} {count:número|números} de {counter}: {numbers}. Deixe-a fora das migrações. Se os documentos existem: tranca sequence databases --accept {database} -n {namespace} --reason "tabela nova". Se não, para cada faixa: tranca sequence declare {sequence} --lost -n {namespace} --reason "perdidos pelo banco de dados"',
   moreNumbersLost:
     'O banco {database} não tem mais {count:number} {count:faixa|faixas} de números. Para ver todas: tranca sequence databases -n {namespace}',
   lostNumbersUnknown:
     'O banco {database} pode ter perdido mais números do que o cluster lembra. Confira cada sequência dele com os documentos, com tranca sequence reconcile no namespace {namespace}.',
   databaseTwice:
-    'Dois bancos com o id {database} tiram números no namespace {namespace}. Pare os programas da cópia e dê a eles um namespace próprio. Este aviso termina dez minutos depois.',
+    'Dois bancos com o id {database} tiram números no namespace {namespace}. Pare os programas da cópia e transforme-a em cópia de teste com tranca sequence copy. Este aviso termina dez minutos depois.',
   tableAhead:
     'O banco {database} viu mais do que o cluster lembra: os membros voltaram no tempo. Os números dele estão seguros, mas outros números e tokens de fencing podem se repetir. Confira os contadores e depois: tranca sequence databases --accept {database} -n {namespace} --reason "contadores conferidos"',
   secondDatabase:
