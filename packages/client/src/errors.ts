@@ -110,5 +110,6 @@ export class WatchCompactedError extends TrancaError {
 
 function describe(detail: Detail): string {
   const name = detail.name ?? detail.field ?? detail.code ?? (detail.why === 'revoked' && detail.reason)
-  return typeof name === 'string' ? ` (${name})` : ''
+  const expected = typeof detail.expected === 'string' ? `: expected ${detail.expected}` : ''
+  return typeof name === 'string' ? ` (${name})${expected}` : ''
 }

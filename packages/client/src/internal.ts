@@ -1,3 +1,5 @@
 // For the other packages of this project only. It may change with each release.
+
+export { prefixOf } from '@tranca/protocol/internal'
 export { type Dialect, dialects } from './database/dialects.ts'
 export { collect, pagesOf, type Reader } from './lists.ts'

@@ -13,6 +13,7 @@ import { checkLicense, checkValidation } from './rules/licenses.ts'
 import * as machines from './rules/machines.ts'
 import {
   checkCounters,
+  checkFailingNumbers,
   checkGaps,
   checkNeverReconciled,
   checkReconciliations,
@@ -57,6 +58,7 @@ const checks: readonly (readonly [Topic, (facts: Facts) => Finding[]])[] = [
   ['numbers', checkDatabases],
   ['numbers', checkCounters],
   ['numbers', checkGaps],
+  ['numbers', checkFailingNumbers],
   ['numbers', checkStranded],
   ['numbers', checkReconciliations],
   ['numbers', checkNeverReconciled],

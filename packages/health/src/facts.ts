@@ -41,10 +41,16 @@ export interface Facts {
   readonly nowMs: number
 }
 
+interface InNamespace {
+  readonly namespace?: string
+}
+
 export interface Numbering {
-  readonly counters: ResultOf<'sequence.list'>['sequences']
+  readonly counters: readonly (ResultOf<'sequence.list'>['sequences'][number] & InNamespace)[]
   /** The last comparisons with the documents. Absent: they could not be read. */
-  readonly reconciliations?: ResultOf<'sequence.reconciliations'>['reconciliations'] | undefined
+  readonly reconciliations?:
+    | readonly (ResultOf<'sequence.reconciliations'>['reconciliations'][number] & InNamespace)[]
+    | undefined
   /** Gaps that a tax authority must still hear of: all, those that are late, and the next last day. */
   readonly gapsDue?: { readonly count: number; readonly overdue: number; readonly nextMs: number } | undefined
 }

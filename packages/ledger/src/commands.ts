@@ -40,6 +40,8 @@ import { sequenceAuthorize } from './sequence/authorize.ts'
 import { sequenceBind } from './sequence/bind.ts'
 import { sequenceConfigure } from './sequence/configure.ts'
 import { sequenceConfirm } from './sequence/confirm.ts'
+import { sequenceCopy } from './sequence/copy.ts'
+import { sequenceDeclareLost } from './sequence/declare-lost.ts'
 import { sequenceDefine } from './sequence/define.ts'
 import { sequenceDepart } from './sequence/depart.ts'
 import { sequenceEmergencyUse } from './sequence/emergency-use.ts'
@@ -109,6 +111,8 @@ export const commands: Commands = {
   'sequence.acceptDatabase': sequenceAcceptDatabase,
   'sequence.reconciled': sequenceReconciled,
   'sequence.undo': sequenceUndo,
+  'sequence.declareLost': sequenceDeclareLost,
+  'sequence.copy': sequenceCopy,
   'sequence.bind': sequenceBind,
   'sequence.emergencyUse': sequenceEmergencyUse,
   'sequence.gap': sequenceGap,

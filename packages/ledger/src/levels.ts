@@ -50,3 +50,9 @@ export const WHOLE_REFUSAL_LEVEL = 5
 
 /** The ledger remembers what each database has confirmed, and clients compare that with its table. */
 export const TABLE_CHECK_LEVEL = 6
+
+/** A number that fails again and again is passed over and then set aside, and a jump also takes smaller free numbers. */
+export const TRIAL_LEVEL = 6
+
+/** `{year}`, `{month}` and `{day}` in a new prefix stand for the period of the number. */
+export const PERIOD_PREFIX_LEVEL = 6

@@ -845,6 +845,7 @@ export class Model {
     if (
       !('name' in operation) ||
       operation.op === 'sequence.bind' ||
+      operation.op === 'sequence.declareLost' ||
       operation.op === 'sequence.emergencyUse'
     ) {
       throw new Error(`the model does not know ${operation.op}`)

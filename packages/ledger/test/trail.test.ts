@@ -107,6 +107,26 @@ const cases: Readonly<Record<string, Case>> = {
     '',
   ],
   'sequence.gap': [declareGap, 'sequence.gap', '01/0101: 000001..000001'],
+  'sequence.declareLost': [
+    (ana) => {
+      const { value, id } = granted(ana.reserve('u', 'nf', { spec: GAPLESS })) as {
+        value: string
+        id: number
+      }
+      ana.do({ op: 'sequence.confirm', ...nf, value, id })
+      return { op: 'sequence.declareLost', ...nf, from: value, to: value, reason: 'lost in a failover' }
+    },
+    'sequence.gap',
+    '01/0101: 000001..000001',
+  ],
+  'sequence.copy': [
+    (_, world) => {
+      world.open('other', { namespace: 'production' }).do(atLeast('000009'))
+      return { op: 'sequence.copy', from: 'production', database: 7 }
+    },
+    'sequence.copied',
+    '1',
+  ],
   'sequence.file': [
     (ana, world) => {
       ana.do(declareGap(ana))

@@ -125,6 +125,7 @@ const contents = {
     reason: 'the text in the request',
   },
   'sequence.set': { ...counter, value: 'company/branch/period, and the last number before and after' },
+  'sequence.copied': { name: 'the namespace that was copied for tests', value: 'how many counters' },
   'sequence.accepted': { ...counter, name: 'the sequence; empty: all', value: 'how many counters were held' },
   'sequence.databaseAccepted': {
     name: 'the id of the database',

@@ -1,3 +1,4 @@
 // Only for the other packages of this project.
 export { formatAddress } from './address.ts'
 export { advance, countAfter, countBetween, reaches, valueWithAfter } from './digit-arithmetic.ts'
+export { periodPartsIn, prefixOf, splitPeriodPrefix } from './number-prefix.ts'

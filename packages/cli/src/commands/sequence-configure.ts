@@ -1,3 +1,4 @@
+import { periodPartsIn } from '@tranca/protocol/internal'
 import { printable } from '@tranca/tool'
 import type { Command } from 'commander'
 import { type Kit, leaf } from '../command-kit.ts'
@@ -73,7 +74,18 @@ async function configure(context: Context, options: ConfigureOptions, name: stri
     const isUnknown = before === undefined && !hasForm && !hasSettings
     if (defines && !isUnknown) {
       const spec = { ...specOf(options, 'gapless', before), ...zone }
-      await session.request({ op: 'sequence.define', name, spec }, { deadlineMs })
+      const { sharedPrefix } = await session.request({ op: 'sequence.define', name, spec }, { deadlineMs })
+      const hasPlaceholders = periodPartsIn(spec.prefix ?? '').length > 0
+      if (sharedPrefix !== undefined)
+        out.warn(hasPlaceholders ? 'sequence.pastPrefixShared' : 'sequence.prefixShared', {
+          prefix: printable(sharedPrefix),
+        })
+      if (
+        hasPlaceholders &&
+        prefix !== undefined &&
+        !(await findSequence(session, namespace, name))?.spec.hasPeriodPrefix
+      )
+        out.warn('sequence.prefixLiteral')
     }
     if (hasSettings || isUnknown)
       await session.request({ op: 'sequence.configure', name, ...settings }, { deadlineMs })

@@ -1,5 +1,8 @@
 import type { ResultOf } from '@tranca/client'
+import { prefixOf, splitPeriodPrefix } from '@tranca/protocol/internal'
+import { printable } from '@tranca/tool'
 import type { Context } from '../context.ts'
+import { usage } from '../errors.ts'
 import { checkPeriod } from '../numbering/period.ts'
 import { type ScopeOptions, scopeOf } from './sequence-options.ts'
 
@@ -27,7 +30,13 @@ export async function valueMeant(
   if (text.length <= spec.width) return padded(text, spec.width)
   const { ranges } = await context.ask({ op: 'sequence.ranges', namespace, name, scope })
   const prefix = text.slice(0, -spec.width)
-  return [spec, ...ranges].some((one) => one.prefix === prefix) ? text.slice(-spec.width) : text
+  // The same digits in another period are another number.
+  const named = splitPeriodPrefix(spec, prefix)
+  if (named?.rest === '' && named.period !== found.scope.period)
+    throw usage(context.texts.get('sequence.otherPeriod', { text: printable(text), period: named.period }))
+  return [prefixOf(spec, found.scope.period), ...ranges.map((one) => one.prefix)].includes(prefix)
+    ? text.slice(-spec.width)
+    : text
 }
 
 const padded = (text: string, width: number) => (/^[0-9A-Z]+$/.test(text) ? text.padStart(width, '0') : text)

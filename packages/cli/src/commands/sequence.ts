@@ -1,4 +1,5 @@
 import { collect } from '@tranca/client/internal'
+import { prefixOf } from '@tranca/protocol/internal'
 import { formatCsv } from '@tranca/tool'
 import type { Command } from 'commander'
 import { group, type Kit, leaf } from '../command-kit.ts'
@@ -8,7 +9,9 @@ import { complaint } from '../errors.ts'
 import { wholeNumber } from '../numbers.ts'
 import { rowLimit, warnOfCut, warnOfMore } from '../pages.ts'
 import { addConfigure } from './sequence-configure.ts'
+import { addCopy } from './sequence-copy.ts'
 import { addDatabases } from './sequence-databases.ts'
+import { addDeclare } from './sequence-declare.ts'
 import { addLookup, listInDoubt } from './sequence-doubt.ts'
 import { addGaps } from './sequence-gaps.ts'
 import { addImport } from './sequence-import.ts'
@@ -25,8 +28,7 @@ import { addRanges } from './sequence-ranges.ts'
 import { addReconcile } from './sequence-reconcile.ts'
 import { addReport } from './sequence-report.ts'
 import { addReservations } from './sequence-reserve.ts'
-import { needReason, setSequences } from './sequence-set.ts'
-import { valueMeant } from './sequence-value.ts'
+import { setSequences } from './sequence-set.ts'
 
 export function addSequence(kit: Kit, program: Command): void {
   const sequence = group(kit, program, 'sequence', 'help.sequence')
@@ -129,28 +131,8 @@ export function addSequence(kit: Kit, program: Command): void {
   addReport(kit, sequence)
   addDatabases(kit, sequence)
   addGaps(kit, sequence)
-  leaf(
-    kit,
-    sequence,
-    {
-      name: 'declare',
-      help: 'help.sequence.declare',
-      args: [
-        ['<name>', 'argument.sequence'],
-        ['<from>', 'argument.from'],
-        ['[to]', 'argument.to'],
-      ],
-      options: [['--reason <text>', 'option.reason'], ...scopeOptions],
-      shared: 'namespace',
-      examples: [
-        "tranca sequence declare invoices 000000017 --reason 'form spoiled by the printer'",
-        "tranca sequence declare invoices 000000017 000000019 --reason 'three forms lost in transit'",
-        "tranca sequence declare nf 000000003 --company 01 --branch 0101 --reason 'canceled before sending'",
-      ],
-      exits: ['ok', 'refused', 'usage', 'unreachable', 'timeout'],
-    },
-    declare,
-  )
+  addDeclare(kit, sequence)
+  addCopy(kit, sequence)
 }
 
 type ListOptions = {
@@ -201,8 +183,8 @@ async function list(context: Context, options: ListOptions): Promise<void> {
           scope.branch,
           scope.period,
           spec.kind,
-          last === undefined ? undefined : spec.prefix + last,
-          coming === '' ? undefined : spec.prefix + coming,
+          last === undefined ? undefined : prefixOf(spec, scope.period) + last,
+          coming === '' ? undefined : prefixOf(spec, scope.period) + coming,
           free,
           reserved,
           count,
@@ -242,7 +224,7 @@ async function get(context: Context, options: ScopeOptions, name: string): Promi
     out.table(
       ['value', 'owner', 'client', 'session', 'expires'],
       reserved.map((each) => [
-        spec.prefix + each.value,
+        prefixOf(spec, scope.period) + each.value,
         each.owner,
         each.client,
         each.session,
@@ -276,24 +258,4 @@ async function next(context: Context, options: NextOptions, name: string): Promi
   out.data({ name, first: prefix + first, last: prefix + last, count: result.count, period, prefix }, () => {
     out.line(result.count === 1 ? prefix + first : `${prefix}${first} ${prefix}${last}`)
   })
-}
-
-async function declare(
-  context: Context,
-  options: ScopeOptions & { readonly reason?: string },
-  name: string,
-  first: string,
-  last: string | undefined,
-): Promise<void> {
-  const { out, owner, timeoutMs } = context
-  const reason = needReason(options.reason)
-  const from = await valueMeant(context, options, name, first)
-  const to = last === undefined ? from : await valueMeant(context, options, name, last)
-  const { count } = await context.withSession((session) =>
-    session.request(
-      { op: 'sequence.gap', owner, name, scope: scopeOf(options), from, to, reason },
-      { deadlineMs: timeoutMs },
-    ),
-  )
-  out.data({ name, from, to, count, reason }, () => out.say('say.declared', { name, from, to, count }))
 }

@@ -109,7 +109,7 @@ export const en = {
   'option.digits': 'order of the values: decimal or soma1',
   'option.width': 'digits of each value',
   'option.utcOffset': 'time zone of periods and ranges; a new sequence has -03:00',
-  'option.numberPrefix': 'printed before each value',
+  'option.numberPrefix': 'printed before each value; year, month or day in braces is that of the number',
   'option.start': 'first value (default: 1)',
   'option.reset': 'restart the counter in each period: never, year, month or day',
   'option.seed': 'largest number already in use: a new counter starts after it',
@@ -356,7 +356,28 @@ export const en = {
   'help.sequence.import': 'Take over the numbers of another system from a table (CSV), after a comparison',
   'help.sequence.report': 'Write a report of all numbers for an auditor; the cluster keeps its digest',
   'help.sequence.gaps': 'List the numbers that will never be issued, with who and why',
-  'help.sequence.declare': 'Declare free numbers as a gap, with a reason',
+  'help.sequence.declare': 'Declare free or lost numbers as a gap, with a reason',
+  'help.sequence.copy': 'Give a copy of a production database its own numbers, for tests',
+  'option.declareLost':
+    'the numbers were confirmed, and their documents are gone; without numbers: all that the cluster knows as lost',
+  'declare.noNumber': 'Name the first number, or add --lost for the numbers that the cluster knows as lost.',
+  'declare.noneLost':
+    "The cluster knows no lost documents of '{name}'. If you know some, name their first and last number.",
+  'option.copyFrom': 'the namespace of production; after --, name a tool that runs SQL in the copy',
+  'copy.incomplete':
+    'Name the namespace of production and the query tool, for example: tranca sequence copy --from production -n staging -- psql -X stag',
+  'copy.toolFailed': '{tool} could not read or change the table tranca_numbers: {text}',
+  'copy.isOriginal':
+    'This database is in the place that its table tranca_numbers has recorded, so it may be production. Nothing was changed. If it is a physical copy, or has the server and name of its original, run this in the copy and try again: {sql}',
+  'copy.done':
+    'The database is a copy for tests. Start its programs with the namespace {namespace}. Counters that begin after those of {from}: {counters}.',
+  'sequence.otherPeriod': '{text} is a number of the period {period}. Add: --period {period}',
+  'sequence.prefixShared':
+    "All periods now have the prefix '{prefix}', so numbers of two periods get the same text. To avoid that, put year, month or day in braces: see tranca sequence configure --help.",
+  'sequence.pastPrefixShared':
+    "If documents of another period were issued with '{prefix}', new numbers can repeat their texts. Look for such documents.",
+  'sequence.prefixLiteral':
+    'The braces are printed as they are: the prefix was set before all members had this version. When they have it, set another prefix, and then this one again.',
   'help.host': 'This machine, as licenses count it',
   'help.host.cores': 'Count the cores of this machine, for products that are licensed by cores',
   'help.session': 'Sessions of the connected clients',

@@ -110,7 +110,8 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'option.digits': 'ordem dos valores: decimal ou soma1',
   'option.width': 'dígitos de cada valor',
   'option.utcOffset': 'fuso horário dos períodos e das faixas; uma sequência nova tem -03:00',
-  'option.numberPrefix': 'impresso antes de cada valor',
+  'option.numberPrefix':
+    'impresso antes de cada valor; year, month ou day entre chaves indica o período do número',
   'option.start': 'primeiro valor (padrão: 1)',
   'option.reset': 'reinicia o contador a cada período: never (nunca), year (ano), month (mês) ou day (dia)',
   'option.seed': 'maior número já em uso: um contador novo começa depois dele',
@@ -366,7 +367,29 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
     'Assume os números de outro sistema a partir de uma tabela (CSV), depois de comparar',
   'help.sequence.report': 'Grava um relatório de todos os números para um auditor; o cluster guarda o digest',
   'help.sequence.gaps': 'Lista os números que nunca serão emitidos, com quem e por quê',
-  'help.sequence.declare': 'Declara números livres como lacuna (inutilização), com o motivo',
+  'help.sequence.declare': 'Declara números livres ou perdidos como lacuna (inutilização), com o motivo',
+  'help.sequence.copy': 'Dá números próprios a uma cópia do banco de produção, para testes',
+  'option.declareLost':
+    'os números foram confirmados, e os documentos se perderam; sem números: todos os que o cluster sabe que se perderam',
+  'declare.noNumber':
+    'Informe o primeiro número, ou acrescente --lost para os números que o cluster sabe que se perderam.',
+  'declare.noneLost':
+    "O cluster não conhece documentos perdidos de '{name}'. Se você conhece, informe o primeiro e o último número.",
+  'option.copyFrom': 'o namespace da produção; depois de --, indique uma ferramenta que executa SQL na cópia',
+  'copy.incomplete':
+    'Informe o namespace da produção e a ferramenta de consulta, por exemplo: tranca sequence copy --from production -n staging -- psql -X stag',
+  'copy.toolFailed': '{tool} não conseguiu ler ou alterar a tabela tranca_numbers: {text}',
+  'copy.isOriginal':
+    'Este banco de dados está no lugar registrado na sua tabela tranca_numbers, então pode ser a produção. Nada foi alterado. Se é uma cópia física, ou tem o servidor e o nome do original, execute isto na cópia e tente de novo: {sql}',
+  'copy.done':
+    'O banco de dados é uma cópia de teste. Inicie os programas dele com o namespace {namespace}. Contadores que começam depois dos de {from}: {counters}.',
+  'sequence.otherPeriod': '{text} é um número do período {period}. Acrescente: --period {period}',
+  'sequence.prefixShared':
+    "Todos os períodos têm agora o prefixo '{prefix}', então números de dois períodos ficam com o mesmo texto. Para evitar isso, ponha year, month ou day entre chaves: veja tranca sequence configure --help.",
+  'sequence.pastPrefixShared':
+    "Se documentos de outro período foram emitidos com '{prefix}', novos números podem repetir os textos deles. Procure esses documentos.",
+  'sequence.prefixLiteral':
+    'As chaves são impressas como estão: o prefixo foi definido antes de todos os membros terem esta versão. Quando todos tiverem, defina outro prefixo e depois este de novo.',
   'help.host': 'Esta máquina, como as licenças a contam',
   'help.host.cores': 'Conta os núcleos desta máquina, para produtos licenciados por núcleo',
   'help.session': 'Sessões dos clientes conectados',

@@ -1,4 +1,5 @@
 import { counterKey, isValue, limits, successor, withoutBlankEnds } from '@tranca/protocol'
+import { prefixOf } from '@tranca/protocol/internal'
 import type { Connection } from '../database/sql.ts'
 import type { NumberTable } from '../database/table.ts'
 import type { Transaction } from '../database/transaction.ts'
@@ -34,7 +35,7 @@ export async function drawAlone(
   const { namespace, name, wallMs, id, company = '', branch = '', seedIfAbsent } = asked
   const spec = await tables.readDefinition(query, sequenceKey(namespace, name))
   if (spec === undefined) throw new RefusedError('sequence.reserve', 'emergencyOnly', { name })
-  const { digits, width, start, prefix = '' } = spec
+  const { digits, width, start } = spec
   if (asked.period && !isPeriodOf(spec, asked.period)) {
     throw new TrancaError('invalid', `period: ${JSON.stringify(asked.period)}: expected one of ${name}`)
   }
@@ -60,7 +61,7 @@ export async function drawAlone(
     if (
       await tables.takeNumber(transaction, { counter, value, origin: { namespace, name, scope }, wallMs, id })
     ) {
-      return { value, text: prefix + value, period }
+      return { value, text: prefixOf(spec, period) + value, period }
     }
     // A second read could show the same old snapshot.
     last = value

@@ -1,3 +1,4 @@
+import { prefixOf } from '@tranca/protocol/internal'
 import { InvalidRequestError, RefusedError, TrancaError } from '../errors.ts'
 import type { Reservation, SequenceOptions, SequenceSpec } from '../sequence.ts'
 import type { Session } from '../session.ts'
@@ -5,7 +6,7 @@ import type { Fallback } from './fallback.ts'
 import { branchKey, type Mention, reportsOf } from './fallback-reports.ts'
 import type { EmergencyNumber, Given } from './journal.ts'
 import type { Memory } from './memory.ts'
-import { isPeriodOf, normalize, periodAt } from './number-form.ts'
+import { asDefined, isPeriodOf, normalize, periodAt } from './number-form.ts'
 import { settleNumbers } from './settle.ts'
 
 /** A number that is used once, whoever gave it. */
@@ -94,13 +95,17 @@ export class FallbackNumbers {
   ): Promise<SteadyNumber> {
     const { memory, namespace, wallMs } = this.#parts
     const { company = '', branch = '' } = options
-    const spec = (memory.read(['spec', namespace, name]) as SequenceSpec | undefined) ?? options.spec
+    const spec =
+      (memory.read(['spec', namespace, name]) as SequenceSpec | undefined) ??
+      (options.spec && asDefined(options.spec))
     if (spec !== undefined && options.period && !isPeriodOf(spec, options.period)) {
       throw new TrancaError('invalid', `period: ${JSON.stringify(options.period)}: expected one of ${name}`)
     }
     const period = options.period || (spec && periodAt(spec, wallMs()))
     const counter = { name, company, branch, ...(period && { period }) }
-    const prefix = this.#prefixOf(counter) ?? spec?.prefix ?? ''
+    const prefix = spec?.hasPeriodPrefix
+      ? prefixOf(spec, period ?? '')
+      : (this.#prefixOf(counter) ?? spec?.prefix ?? '')
     const given = String(await fallback.number({ ...counter }))
     const value = spec === undefined ? given : normalize(given, spec, prefix)
     if (value === undefined) {
@@ -170,7 +175,7 @@ export class FallbackNumbers {
         if (!(error instanceof RefusedError && error.code === 'unknownSequence')) throw error
       })
     const newSpec = known === undefined ? mentions.find(({ spec }) => spec)?.spec : undefined
-    const spec = known?.spec ?? newSpec
+    const spec = known?.spec ?? (newSpec && asDefined(newSpec))
     const prefix = this.#prefixOf({ name, company, branch })
     for (const report of reportsOf(mentions, spec && { spec, prefix })) {
       const { twice, isSettled } = await settleNumbers(session, { ...report, spec: newSpec })

@@ -1,5 +1,6 @@
 import { dayOf } from '@tranca/license-key'
 import { isValue } from '@tranca/protocol'
+import { periodPartsIn, splitPeriodPrefix } from '@tranca/protocol/internal'
 import type { SequenceSpec } from '../sequence.ts'
 
 const periodLengths = { never: 0, year: 4, month: 7, day: 10 } as const
@@ -10,6 +11,11 @@ const UTC_OFFSET_DEFAULT = -180
 export function periodAt(spec: SequenceSpec, wallMs: number): string {
   const { reset = 'never', utcOffsetMinutes = UTC_OFFSET_DEFAULT } = spec
   return reset === 'never' ? '' : dayOf(wallMs, utcOffsetMinutes).slice(0, periodLengths[reset])
+}
+
+/** A definition that the cluster has not seen yet, as the cluster would take it. */
+export function asDefined(spec: SequenceSpec): SequenceSpec {
+  return periodPartsIn(spec.prefix ?? '').length > 0 ? { ...spec, hasPeriodPrefix: true } : spec
 }
 
 /** Whether the sequence has such a period. */
@@ -28,7 +34,12 @@ export function normalize(given: string, spec: SequenceSpec, prefix = spec.prefi
   if (isValue(given, digits, width)) return given
   const text = given.trim()
   const hasPrefix = prefix !== '' && text.startsWith(prefix) && (text.length > width || /\D/.test(prefix))
-  const bare = hasPrefix ? text.slice(prefix.length) : text
+  const bare = hasPrefix ? text.slice(prefix.length) : (withoutPeriodPrefix(text, spec) ?? text)
   const value = bare.replace(/^0+/, '').toUpperCase().padStart(width, '0')
   return bare !== '' && isValue(value, digits, width) ? value : undefined
+}
+
+/** Only the length tells a prefix of digits from a number without its zeros. */
+function withoutPeriodPrefix(text: string, spec: SequenceSpec): string | undefined {
+  return text.length > spec.width || /\D/.test(text) ? splitPeriodPrefix(spec, text)?.rest : undefined
 }

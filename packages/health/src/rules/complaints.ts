@@ -35,6 +35,7 @@ export function checkHealth({ best, isLed, numbering, patients }: Facts): Findin
   const isCovered = ({ code }: Problem) =>
     COVERED.has(code) ||
     (code === 'noLeader' && !isLed) ||
+    (code === 'failedNumbers' && numbering?.counters.some(({ setAside }) => setAside) === true) ||
     (code === 'gapsOverdue' && (numbering?.gapsDue?.overdue ?? 0) > 0)
   const all = patients.flatMap(({ status: { name }, health }) =>
     problemsOf(health)

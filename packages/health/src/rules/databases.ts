@@ -1,5 +1,6 @@
 import { examined, type Facts } from '../facts.ts'
 import { bad, type Finding, warn } from '../finding.ts'
+import { shellWord } from './command-words.ts'
 
 type Database = NonNullable<ReturnType<typeof examined>[number]['databases']>[number]
 type Numbers = Database['missing']
@@ -65,8 +66,4 @@ function argumentsOf({ name, scope, from, to }: Numbers[number]): string {
     to,
     ...options.map(([option, value]) => `--${option} ${shellWord(value)}`),
   ].join(' ')
-}
-
-function shellWord(text: string): string {
-  return /^[\w./-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`
 }

@@ -1,5 +1,6 @@
 import { examined, type Facts } from '../facts.ts'
 import { bad, type Finding, info, ok, outage, warn } from '../finding.ts'
+import { optionsOf, shellWord } from './command-words.ts'
 import { worst } from './worst.ts'
 
 const NEARLY_USED_UP = 0.95
@@ -38,18 +39,48 @@ export function checkGaps({ numbering, nowMs }: Facts): Finding[] {
 }
 
 export function checkStranded({ numbering }: Facts): Finding[] {
-  const found = (numbering?.counters ?? []).flatMap(({ name: sequence, scope, stranded: count }) => {
-    const name = nameOf(sequence, scope.company, scope.branch, scope.period)
-    return count === undefined ? [] : [warn('numbersStranded', { count, name, sequence })]
-  })
+  const found = (numbering?.counters ?? []).flatMap(
+    ({ name: sequence, namespace, scope, stranded: count }) => {
+      const name = nameOf(sequence, scope.company, scope.branch, scope.period)
+      return count === undefined
+        ? []
+        : [
+            warn('numbersStranded', {
+              count,
+              name,
+              sequence,
+              target: shellWord(sequence) + optionsOf(namespace),
+            }),
+          ]
+    },
+  )
   return worst(found, 'moreStranded')
+}
+
+export function checkFailingNumbers({ numbering }: Facts): Finding[] {
+  const found = (numbering?.counters ?? []).flatMap(
+    ({ name: sequence, namespace, scope, next, setAside, isFailing }) => {
+      const name = nameOf(sequence, scope.company, scope.branch, scope.period)
+      const values = { name, sequence, word: shellWord(sequence), options: optionsOf(namespace, scope) }
+      return [
+        ...(isFailing ? [warn('counterFailing', { ...values, value: next })] : []),
+        ...(setAside ? [warn('numberSetAside', { ...values, ...setAside })] : []),
+      ]
+    },
+  )
+  return worst(found, 'moreFailingNumbers')
 }
 
 export function checkReconciliations({ numbering, nowMs }: Facts): Finding[] {
   const results = numbering?.reconciliations ?? []
   const found = results.flatMap(
-    ({ name: sequence, company, branch, differences: count, wallMs, hasMoved }) => {
-      const values = { name: nameOf(sequence, company, branch), sequence, ageMs: Math.max(0, nowMs - wallMs) }
+    ({ name: sequence, namespace, company, branch, differences: count, wallMs, hasMoved }) => {
+      const values = {
+        name: nameOf(sequence, company, branch),
+        sequence,
+        target: shellWord(sequence) + optionsOf(namespace),
+        ageMs: Math.max(0, nowMs - wallMs),
+      }
       if (count > 0) return [bad('documentsDiffer', { ...values, count })]
       return hasMoved && values.ageMs > RECONCILED_AGE_MAX_MS ? [warn('reconciledLongAgo', values)] : []
     },

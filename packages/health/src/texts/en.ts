@@ -184,15 +184,20 @@ export const en = {
     'Sequence {name} has used {percent}% of its numbers. Numbers left: {left:number}. Agree on a new prefix or series with the vendor of the ERP.',
   moreSequences:
     '{count:number} more {count:sequence is|sequences are} near the end. The list of sequences has them all.',
+  numberSetAside:
+    "Number {value} of {name} failed again and again, and is set aside (numbers set aside: {count:number}). If a document has it, run: tranca sequence confirm {word} {value} --id {id}{options} ; if none has it, run: tranca sequence rollback {word} {value} --id {id} --evidence 'on no document'{options}",
+  counterFailing:
+    "Every number of {name} is rolled back, and none is confirmed. If the database works, documents may have these numbers already, from {value} on. Then run this, with the largest number in use for NUMBER: tranca sequence set {word} NUMBER --reason 'in use'{options}",
+  moreFailingNumbers: '{count:number} more {count:counter has|counters have} numbers that fail.',
   numbersStranded:
-    '{name} has {count:number} free {count:number that|numbers that} no document will get. A later one is in use, so this is a hole. See it, and declare it: tranca sequence gaps {sequence}',
+    '{name} has {count:number} free {count:number that|numbers that} no document will get. A later one is in use, so this is a hole. See it, and declare it: tranca sequence gaps {target}',
   moreStranded:
     '{count:number} more {count:counter has|counters have} free numbers that no document will get.',
   reconciled: 'The sequences agreed with {count:number} {count:document|documents} {ageMs:duration} ago.',
   documentsDiffer:
-    '{count:number} {count:number of|numbers of} {name} did not agree with the documents {ageMs:duration} ago. To see which, and what to do: tranca sequence reconcile {sequence}',
+    '{count:number} {count:number of|numbers of} {name} did not agree with the documents {ageMs:duration} ago. To see which, and what to do: tranca sequence reconcile {target}',
   reconciledLongAgo:
-    '{name} was last compared with its documents {ageMs:duration} ago. Check the daily job that runs: tranca sequence reconcile {sequence}',
+    '{name} was last compared with its documents {ageMs:duration} ago. Check the daily job that runs: tranca sequence reconcile {target}',
   moreReconciliations:
     '{count:number} more {count:comparison|comparisons} with the documents found differences, or {count:is|are} old.',
   gapsDue:

@@ -191,15 +191,20 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
     'A sequência {name} usou {percent}% dos números. Números que restam: {left:number}. Combine com o fornecedor do ERP um prefixo ou uma série nova.',
   moreSequences:
     'Mais {count:number} {count:sequência está|sequências estão} perto do fim. A lista de sequências mostra todas.',
+  numberSetAside:
+    "O número {value} de {name} falhou repetidas vezes e foi posto de lado (números postos de lado: {count:number}). Se um documento tem esse número, execute: tranca sequence confirm {word} {value} --id {id}{options} ; se nenhum tem, execute: tranca sequence rollback {word} {value} --id {id} --evidence 'em nenhum documento'{options}",
+  counterFailing:
+    "Todos os números de {name} são devolvidos, e nenhum é confirmado. Se o banco de dados funciona, talvez já existam documentos com esses números, a partir de {value}. Nesse caso, execute, com o maior número em uso no lugar de NUMERO: tranca sequence set {word} NUMERO --reason 'em uso'{options}",
+  moreFailingNumbers: 'Mais {count:number} {count:contador tem|contadores têm} números que falham.',
   numbersStranded:
-    '{name} tem {count:number} {count:número livre|números livres} que nenhum documento receberá. Um número posterior está em uso, então há um buraco. Veja e declare: tranca sequence gaps {sequence}',
+    '{name} tem {count:number} {count:número livre|números livres} que nenhum documento receberá. Um número posterior está em uso, então há um buraco. Veja e declare: tranca sequence gaps {target}',
   moreStranded:
     'Mais {count:number} {count:contador tem|contadores têm} números livres que nenhum documento receberá.',
   reconciled: 'As sequências conferiam com {count:number} {count:documento|documentos} há {ageMs:duration}.',
   documentsDiffer:
-    '{count:number} {count:número de|números de} {name} não {count:conferia|conferiam} com os documentos há {ageMs:duration}. Para ver quais, e o que fazer: tranca sequence reconcile {sequence}',
+    '{count:number} {count:número de|números de} {name} não {count:conferia|conferiam} com os documentos há {ageMs:duration}. Para ver quais, e o que fazer: tranca sequence reconcile {target}',
   reconciledLongAgo:
-    'A última conferência de {name} com os documentos foi há {ageMs:duration}. Verifique a tarefa diária que executa: tranca sequence reconcile {sequence}',
+    'A última conferência de {name} com os documentos foi há {ageMs:duration}. Verifique a tarefa diária que executa: tranca sequence reconcile {target}',
   moreReconciliations:
     'Mais {count:number} {count:conferência|conferências} com os documentos {count:achou diferenças ou está antiga|acharam diferenças ou estão antigas}.',
   gapsDue:

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto'
+import { prefixOf } from '@tranca/protocol/internal'
 import { expect } from '@tranca/tool/internal'
 import { isOwner, nameOf, OWNER_EXPECTED } from '../names.ts'
 import type { SessionCommand } from '../operation.ts'
@@ -71,7 +72,8 @@ function reportOf(
   { wallMs, index }: { readonly wallMs: number; readonly index: number },
 ): string {
   const { sequence, last, free, reserved, gaps } = counter
-  const { start, digits, prefix } = sequence.spec
+  const { start, digits } = sequence.spec
+  const prefix = prefixOf(sequence.spec, scopeOf(counter).period)
   const from = start <= last ? start : last
   const inDoubt = [...doubts.all()].filter((doubt) => doubt.counter === counter)
   const gapCount = gaps.reduce((sum, { record }) => sum + record.count, 0)
@@ -90,7 +92,7 @@ function reportOf(
     // Numbers that were in use before the cluster began to count are among them.
     confirmed: Math.max(0, issued - gapCount - open),
     gaps: gaps.map(({ id, record }) => {
-      const { from: first, to, count, kind, reason, client, owner, filing } = record
+      const { from: first, to, count, kind, reason, client, owner, filing, wasConfirmed } = record
       const filed = filing && { state: filing.state, protocol: filing.protocol, code: filing.code }
       return {
         id,
@@ -98,6 +100,7 @@ function reportOf(
         to,
         count,
         kind,
+        wasConfirmed,
         reason,
         client,
         owner,

@@ -116,11 +116,18 @@ export function draw(
     isNew,
     free,
     day,
-  }: { next: string | undefined; isNew: boolean; free: FreeNumbers | undefined; day: string },
+    passedOver = [],
+  }: {
+    next: string | undefined
+    isNew: boolean
+    free: FreeNumbers | undefined
+    day: string
+    passedOver?: readonly string[]
+  },
 ): Drawn | Ended {
   const ranges = withOwn(authorization.ranges)
   const freeLost = free === undefined ? [] : expiredFree(ranges, free, day)
-  const back = free && firstUsable(ranges, free, day)
+  const back = free && firstUsable(ranges, free, day, passedOver)
   if (back !== undefined) return { ...back, isFree: true, freeLost, skipped: [] }
   const skipped: Unusable[] = []
   let at = next
@@ -172,10 +179,11 @@ function firstUsable(
   ranges: readonly AuthorizedRange[],
   free: FreeNumbers,
   day: string,
+  passedOver: readonly string[],
 ): Pick<Drawn, 'value' | 'prefix'> | undefined {
   for (const { from, to, prefix, site, validFrom, validUntil } of ranges) {
     if (site !== undefined || validFrom > day || validUntil < day) continue
-    const value = free.firstIn(from, to)
+    const value = free.firstIn(from, to, passedOver)
     if (value !== undefined) return { value, prefix }
   }
   return undefined

@@ -13,7 +13,8 @@ const TEXT_LENGTH_MAX = 380
 type Settings = Readonly<Record<string, string | number | boolean>>
 
 export function settingsOf({ core }: State, { spec, jumpMax, mustFile, isChained }: Sequence): Settings {
-  return { ...spec, jumpMax: jumpMax ?? core.limits.jumpMax, mustFile, chained: isChained }
+  const { hasPeriodPrefix: _derived, ...named } = spec
+  return { ...named, jumpMax: jumpMax ?? core.limits.jumpMax, mustFile, chained: isChained }
 }
 
 /** Writes one line if a setting differs from `before`. */

@@ -57,6 +57,11 @@ export function endConfirmed(
   const isExplained = open instanceof Doubt && isHeld(open) && open.session !== session.id
   if (open.binding !== undefined && !isExplained)
     sequences.databases.noteConfirmed(session, open.counter, value, open.binding)
+  const { counter } = open
+  if (counter.rollbacks !== undefined) {
+    counter.rollbacks.noteConfirmation(value)
+    sequences.keepRollbacks(counter, counter.rollbacks)
+  }
   remember(sequences, open, 'confirmed', session, owner, '')
   core.emitValue('sequence.confirmed', session.namespace, name, session.id, owner, value)
 }

@@ -1,8 +1,10 @@
 import { expect } from '@tranca/tool/internal'
+import { PERIOD_PREFIX_LEVEL } from '../levels.ts'
 import { isName, nameKey } from '../names.ts'
 import type { SessionCommand } from '../operation.ts'
 import { invalid, READY, refuse } from '../result.ts'
 import { recordChanges, settingsOf } from './changes.ts'
+import { checkPrefix, checkPrefixChange, periodPrefixesOf, sharedPrefixOf, withPrefixKind } from './prefix.ts'
 import { checkSameForm, checkSpec, isSameSpec } from './spec.ts'
 
 // sequence.define: the same again is fine. Once there are numbers, or an authority has authorized some, their form (kind,
@@ -11,15 +13,19 @@ import { checkSameForm, checkSpec, isSameSpec } from './spec.ts'
 export const sequenceDefine: SessionCommand<'sequence.define'> = {
   look({ sequences }, session, { name, spec }) {
     if (!isName(name) || name.includes('\0')) return invalid('name', name, expect('noNul'))
-    const bad = checkSpec(spec)
-    if (bad !== undefined) return bad
     const { core, table } = sequences
     const sequence = table.get(nameKey(session.namespace, name))
+    const bad = checkSpec(spec) ?? checkPrefix(core, spec, sequence?.spec)
+    if (bad !== undefined) return bad
     if (sequence === undefined) {
       const { namesMax } = core.limits
       return table.size >= namesMax ? refuse('namesExceeded', { max: namesMax }) : READY
     }
-    return (sequences.isFormFixed(sequence) ? checkSameForm(sequence.spec, spec) : undefined) ?? READY
+    return (
+      (sequences.isFormFixed(sequence) ? checkSameForm(sequence.spec, spec) : undefined) ??
+      checkPrefixChange(sequence, withPrefixKind(core, spec, sequence.spec)) ??
+      READY
+    )
   },
 
   take(state, session, { name, spec }) {
@@ -30,12 +36,15 @@ export const sequenceDefine: SessionCommand<'sequence.define'> = {
       sequences.define(key, spec)
       return { ok: true, value: { created: true } }
     }
-    if (!isSameSpec(sequence.spec, spec)) {
-      const before = settingsOf(state, sequence)
-      sequence.redefine(spec)
-      sequences.core.rows.mark(sequence)
-      recordChanges(state, session, sequence, before)
-    }
-    return { ok: true, value: { created: false } }
+    if (isSameSpec(sequence.spec, spec)) return { ok: true, value: { created: false } }
+    const { core } = sequences
+    const before = settingsOf(state, sequence)
+    const next = withPrefixKind(core, spec, sequence.spec)
+    const sharedPrefix = core.level < PERIOD_PREFIX_LEVEL ? undefined : sharedPrefixOf(sequence, next)
+    if (sequence.counters.size > 0) sequence.pastPrefixes = periodPrefixesOf(sequence)
+    sequence.redefine(next)
+    core.rows.mark(sequence)
+    recordChanges(state, session, sequence, before)
+    return { ok: true, value: { created: false, ...(sharedPrefix !== undefined && { sharedPrefix }) } }
   },
 }

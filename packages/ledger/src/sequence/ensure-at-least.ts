@@ -3,11 +3,12 @@ import type { SessionCommand } from '../operation.ts'
 import { type Refusal, refuse } from '../result.ts'
 import { recordCounter } from './changes.ts'
 import { countBetween } from './digits.ts'
+import { takeInUse } from './in-use.ts'
 import { JUMP_LEVEL, jump, lookAtJump } from './jump.ts'
 import { cap, nextNew, type Place, type Sequences } from './sequences.ts'
 
 // sequence.ensureAtLeast: `value` is in use elsewhere, so new numbers come after it. The numbers jumped
-// over become one gap record. Numbers that came back stay free: they are known to be unused.
+// over become one gap record. `takeInUse` says what becomes of smaller numbers that came back.
 // A counter that does not exist yet begins after the value, as with a seed: nothing is jumped over. A client that names
 // a wrong value must not end the sequence, so it may not skip too many.
 
@@ -20,7 +21,12 @@ export const sequenceEnsureAtLeast: SessionCommand<'sequence.ensureAtLeast', Pla
   take(state, session, request, place) {
     const { counter } = place
     if (counter !== undefined && request.value <= counter.last) {
-      return { ok: true, value: { value: counter.last, moved: false } }
+      const taken = takeInUse(state.sequences, session, request, counter)
+      if (taken !== undefined) {
+        const note = { change: `${taken.from}..${taken.to}`, reason: request.reason }
+        recordCounter(state, 'sequence.gap', session, counter, note)
+      }
+      return { ok: true, value: { value: counter.last, moved: taken !== undefined } }
     }
     const note = { change: `${counter?.last || '-'} -> ${request.value}`, reason: request.reason }
     recordCounter(state, 'sequence.set', session, jump(state.sequences, session, request, place), note)

@@ -33,11 +33,13 @@ export class FreeNumbers {
     return this.#blocks[0]?.from[0]
   }
 
-  /** The smallest one of `from` .. `to`. */
-  firstIn(from: string, to: string): string | undefined {
+  /** The smallest one of `from` .. `to` that is not among `except`. */
+  firstIn(from: string, to: string, except: readonly string[] = []): string | undefined {
     for (const [first, last] of this.ranges()) {
       if (last < from) continue
-      const value = first < from ? from : first
+      let value = first < from ? from : first
+      while (value < last && except.includes(value)) value = successor(value, this.#digits)!
+      if (except.includes(value)) continue
       return value <= to ? value : undefined
     }
     return undefined

@@ -1,12 +1,15 @@
+import type { RequestOf } from '@tranca/protocol'
 import { expect } from '@tranca/tool/internal'
+import type { Session } from '../graph.ts'
 import { REASON_LENGTH_MAX, REASON_LENGTH_MIN } from '../limits.ts'
 import { isOwner, OWNER_EXPECTED } from '../names.ts'
 import type { SessionCommand } from '../operation.ts'
-import { type Found, invalid, refuse } from '../result.ts'
+import { type Found, invalid, type Refusal, refuse } from '../result.ts'
 import { recordCounter } from './changes.ts'
 import { countBetween, isValue } from './digits.ts'
 import type { Doubt } from './doubts.ts'
 import type { Counter } from './sequence.ts'
+import type { Place, Sequences } from './sequences.ts'
 import { checkPeriod } from './settle.ts'
 
 // sequence.gap: numbers that will not be issued again, because their gap is declared (the Brazilian inutilização: a
@@ -19,26 +22,10 @@ interface Looked extends Found {
 
 export const sequenceGap: SessionCommand<'sequence.gap', Looked> = {
   look({ sequences }, session, request) {
-    const { owner, name, from, to, reason } = request
-    if (!isOwner(owner)) return invalid('owner', owner, OWNER_EXPECTED)
-    if (
-      typeof reason !== 'string' ||
-      reason.length < REASON_LENGTH_MIN ||
-      reason.length > REASON_LENGTH_MAX
-    ) {
-      return refuse('badReason', { length: reason.length, min: REASON_LENGTH_MIN, max: REASON_LENGTH_MAX })
-    }
-    const place = sequences.locate(session, request)
+    const place = lookAtGap(sequences, session, request)
     if (!place.ok) return place
-    const { counter, spec } = place
-    const { kind, digits, width } = spec
-    if (kind !== 'gapless') return refuse('wrongKind', { name, kind, wanted: 'gapless' })
-    const expected = expect(digits, { count: width })
-    if (!isValue(from, digits, width)) return invalid('from', from, expected)
-    if (!isValue(to, digits, width)) return invalid('to', to, expected)
-    if (to < from) return invalid('to', to, expect('atLeast', { min: from }))
-    const bad = checkPeriod(place, request)
-    if (bad !== undefined) return bad
+    const { counter } = place
+    const { name, from, to } = request
     const doubt = counter && from === to ? sequences.doubts.get(counter, from) : undefined
     if (counter === undefined || (doubt === undefined && !counter.free.hasAll(from, to))) {
       return refuse('notFree', { name, from, to })
@@ -55,4 +42,26 @@ export const sequenceGap: SessionCommand<'sequence.gap', Looked> = {
     const gap = { from, to, kind: 'declared', reason, numbers } as const
     return { ok: true, value: { count: sequences.recordGap(counter, gap, session, owner) } }
   },
+}
+
+/** Checks the reason and the form of a range that is to be declared. */
+export function lookAtGap(
+  sequences: Sequences,
+  session: Session,
+  request: RequestOf<'sequence.gap' | 'sequence.declareLost'>,
+): Place | Refusal {
+  const { owner, name, from, to, reason } = request
+  if (!isOwner(owner)) return invalid('owner', owner, OWNER_EXPECTED)
+  if (typeof reason !== 'string' || reason.length < REASON_LENGTH_MIN || reason.length > REASON_LENGTH_MAX) {
+    return refuse('badReason', { length: reason.length, min: REASON_LENGTH_MIN, max: REASON_LENGTH_MAX })
+  }
+  const place = sequences.locate(session, request)
+  if (!place.ok) return place
+  const { kind, digits, width } = place.spec
+  if (kind !== 'gapless') return refuse('wrongKind', { name, kind, wanted: 'gapless' })
+  const expected = expect(digits, { count: width })
+  if (!isValue(from, digits, width)) return invalid('from', from, expected)
+  if (!isValue(to, digits, width)) return invalid('to', to, expected)
+  if (to < from) return invalid('to', to, expect('atLeast', { min: from }))
+  return checkPeriod(place, request) ?? place
 }

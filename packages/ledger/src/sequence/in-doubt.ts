@@ -1,3 +1,4 @@
+import { prefixOf } from '@tranca/protocol/internal'
 import { isCheckDue } from '../database/check-table.ts'
 import { isHeld } from '../database/held-doubts.ts'
 import { TABLE_CHECK_LEVEL } from '../levels.ts'
@@ -78,7 +79,7 @@ function viewOf(sequences: Sequences, doubt: Listed) {
 /** For a number that was issued before level 4, which did not store the prefix. */
 function presentPrefix({ authorized }: Sequences, { counter, value }: Listed): string {
   const range = authorized.get(counter.key)?.ranges.find(({ from, to }) => from <= value && value <= to)
-  return range?.prefix || counter.sequence.spec.prefix
+  return range?.prefix || prefixOf(counter.sequence.spec, scopeOf(counter).period)
 }
 
 /** It looks at all namespaces: they share the table, and any of their clients prunes it. */

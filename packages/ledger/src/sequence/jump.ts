@@ -6,6 +6,7 @@ import { REASON_LENGTH_MAX } from '../limits.ts'
 import { isOwner, OWNER_EXPECTED } from '../names.ts'
 import { invalid, type Refusal, refuse } from '../result.ts'
 import { countBetween, isValue, successor } from './digits.ts'
+import { takeInUse } from './in-use.ts'
 import type { Counter } from './sequence.ts'
 import { nextNew, type Place, type Sequences } from './sequences.ts'
 
@@ -46,7 +47,10 @@ export function jump(
   const from = place.counter === undefined ? undefined : nextNew(place.counter, spec)
   const numbers = from === undefined ? 0n : countBetween(from, value, spec.digits)
   const before = place.counter?.last ?? ''
+  const gapsFrom = sequences.core.order + 1
+  const taken = takeInUse(sequences, session, { value, owner, reason }, place.counter)
   const counter = sequences.moveTo(place, value, session, owner)
+  if (taken !== undefined) counter.jumpGapsFrom = gapsFrom
   sequences.noteFirst(place, counter, successor(value, spec.digits))
   // What was held since a restore is not known well enough to go back to.
   if (counter.heldFrom === 0 && sequences.core.level >= JUMP_LEVEL) counter.jumpedFrom = before

@@ -1,3 +1,4 @@
+import { prefixOf } from '@tranca/protocol/internal'
 import { expect } from '@tranca/tool/internal'
 import { BLOCK_MAX } from '../limits.ts'
 import { isOwner, OWNER_EXPECTED } from '../names.ts'
@@ -42,6 +43,9 @@ export const sequenceNext: SessionCommand<'sequence.next', Looked> = {
     sequences.noteFirst(place, sequences.moveTo(place, last, session, owner), first)
     const value = count === 1 ? first : `${first}..${last}`
     sequences.core.emitValue('sequence.issued', session.namespace, name, session.id, owner, value)
-    return { ok: true, value: { first, last, count, prefix: place.spec.prefix, period: place.period } }
+    return {
+      ok: true,
+      value: { first, last, count, prefix: prefixOf(place.spec, place.period), period: place.period },
+    }
   },
 }

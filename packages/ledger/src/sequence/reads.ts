@@ -4,7 +4,7 @@ import { refuse } from '../result.ts'
 import { countAfter } from './digits.ts'
 import { isUnfiled } from './filing.ts'
 import type { Counter, Sequence } from './sequence.ts'
-import { cap, nextNew, type Sequences, scopeOf } from './sequences.ts'
+import { cap, nextFree, nextNew, type Sequences, scopeOf } from './sequences.ts'
 import { strandedOf } from './stranded.ts'
 
 export const sequenceGet: Read<'sequence.get'> = ({ sequences }, { name, scope }, namespace) => {
@@ -33,11 +33,14 @@ export const sequenceGet: Read<'sequence.get'> = ({ sequences }, { name, scope }
 
 export const sequenceList: Read<'sequence.list'> = ({ sequences }, request, namespace, wallMs) => {
   const isStranded = (counter: Counter) => strandedOf(sequences, counter, wallMs).length > 0
+  const setAside = setAsideOf(sequences)
   const filters = {
     gaps: (counter: Counter) => counter.gaps.length > 0 || isStranded(counter),
     held: (counter: Counter) => sequences.heldFrom(counter.sequence.key, counter) !== 0,
     attention: (counter: Counter) =>
       isNearlyUsedUp(counter) ||
+      setAside.has(counter) ||
+      counter.rollbacks?.isFailing === true ||
       isStranded(counter) ||
       (counter.sequence.mustFile && counter.gaps.some(isUnfiled)),
   }
@@ -48,10 +51,27 @@ export const sequenceList: Read<'sequence.list'> = ({ sequences }, request, name
     const view = viewOf(sequences, counter.sequence, counter, scopeOf(counter))
     const { mustFile } = counter.sequence
     const stranded = strandedOf(sequences, counter, wallMs).reduce((sum, { count }) => sum + count, 0)
-    const marks = { ...(mustFile && { mustFile }), ...(stranded > 0 && { stranded }) }
+    const marks = {
+      ...(mustFile && { mustFile }),
+      ...(stranded > 0 && { stranded }),
+      ...(setAside.has(counter) && { setAside: setAside.get(counter)! }),
+      ...(counter.rollbacks?.isFailing && { isFailing: true }),
+    }
     return { ...view, reserved: counter.reserved.size, ...roomOf(counter), ...marks }
   })
   return { ok: true, value: { sequences: views, ...found.rest } }
+}
+
+/** For each counter with numbers that are set aside: how many, and the smallest one. */
+function setAsideOf({ doubts }: Sequences) {
+  const found = new Map<Counter, { count: number; value: string; id: number }>()
+  for (const { isSetAside, counter, value, id } of doubts.all()) {
+    if (!isSetAside) continue
+    const before = found.get(counter)
+    const first = before !== undefined && before.value < value ? before : { value, id }
+    found.set(counter, { count: (before?.count ?? 0) + 1, value: first.value, id: first.id })
+  }
+  return found
 }
 
 function roomOf({ last, sequence: { spec } }: Counter) {
@@ -109,7 +129,7 @@ function viewOf(
 ) {
   const { spec } = sequence
   const last = counter === undefined ? {} : { last: counter.last }
-  const next = counter?.free.first() ?? nextNew(counter, spec) ?? ''
+  const next = nextFree(counter) ?? nextNew(counter, spec) ?? ''
   const free = counter?.free.size ?? 0
   const heldFrom = sequences.heldFrom(sequence.key, counter)
   const gaps = counter?.gaps.length ?? 0

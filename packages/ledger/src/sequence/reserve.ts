@@ -1,3 +1,4 @@
+import { prefixOf } from '@tranca/protocol/internal'
 import { expect } from '@tranca/tool/internal'
 import { SET_ASIDE_LEVEL } from '../levels.ts'
 import { WAIT_MS_MAX } from '../limits.ts'
@@ -7,10 +8,11 @@ import { type Found, invalid, type Refusal, refuse } from '../result.ts'
 import type { State } from '../state.ts'
 import { type Drawn, draw, type Unusable } from './authorized.ts'
 import { confirmAll } from './confirm.ts'
+import { checkTestCopy } from './copy.ts'
 import { checkSeed, firstNew, overflow } from './new-numbers.ts'
 import { periodOf } from './period.ts'
 import { Reservation } from './sequence.ts'
-import type { Place } from './sequences.ts'
+import { nextFree, type Place } from './sequences.ts'
 import { isWhole } from './spec.ts'
 
 // sequence.reserve: the smallest number that came back, else a new one. It is the owner's until it is confirmed, rolled
@@ -40,7 +42,9 @@ export const sequenceReserve: SessionCommand<'sequence.reserve', Looked> = {
       state.emergencies.checkDraw(name, place, request.database) ??
       checkSeed(place, seedIfAbsent) ??
       sequences.checkRoom(place) ??
-      (request.database === undefined ? undefined : checkBindable(state, name, place)) ??
+      (request.database === undefined
+        ? undefined
+        : (checkTestCopy(sequences, session, request.database) ?? checkBindable(state, name, place))) ??
       (request.confirm !== undefined && place.sequence?.isChained
         ? refuse('needsHash', { name })
         : undefined) ??
@@ -48,13 +52,19 @@ export const sequenceReserve: SessionCommand<'sequence.reserve', Looked> = {
     if (bad !== undefined) return bad
     const authorized = drawAuthorized(state, name, place, seedIfAbsent)
     if (authorized !== undefined) return authorized
-    const back = counter?.free.first()
+    const back = nextFree(counter)
     const value = back ?? firstNew(place, seedIfAbsent)
     if (value === undefined) return overflow(name, place, seedIfAbsent)
     return {
       ok: true,
       place,
-      drawn: { value, prefix: spec.prefix, isFree: back !== undefined, freeLost: NONE, skipped: NONE },
+      drawn: {
+        value,
+        prefix: prefixOf(spec, place.period),
+        isFree: back !== undefined,
+        freeLost: NONE,
+        skipped: NONE,
+      },
     }
   },
 
@@ -120,12 +130,15 @@ function drawAuthorized(
   const authorization = sequences.authorized.get(`${place.sequenceKey}\0${place.scopeKey}`)
   if (authorization === undefined) return undefined
   const { counter, spec } = place
-  const drawn = draw(authorization, {
+  const position = {
     next: firstNew(place, seed),
     isNew: counter === undefined,
     free: counter?.free,
     day: periodOf(licenses.validity.nowMs(), spec.utcOffsetMinutes, 'day'),
-  })
+  }
+  const other = draw(authorization, { ...position, passedOver: counter?.rollbacks?.passedOver() ?? [] })
+  // If no other number is authorized, a trial has to wait.
+  const drawn = 'cause' in other ? draw(authorization, position) : other
   if ('cause' in drawn) {
     const { cause, opensOn } = drawn
     return refuse(cause, { name, last: counter?.last ?? '', ...(opensOn !== undefined && { opensOn }) })

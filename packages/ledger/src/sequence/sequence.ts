@@ -8,6 +8,7 @@ import type { Row, RowKey } from '../rows.ts'
 import type { Timed } from '../timers.ts'
 import { valueWithAfter } from './digits.ts'
 import { FreeNumbers } from './free-numbers.ts'
+import type { Rollbacks } from './rollbacks.ts'
 import { copySpec } from './spec.ts'
 
 /** A named sequence: its form, and a counter for each scope. Row `q/<namespace>\0<name>`. */
@@ -26,6 +27,10 @@ export class Sequence implements Row {
   mustFile = false
   /** Each document has the hash of the one before. */
   isChained = false
+  /** The last prefixes with a period that it had before. */
+  pastPrefixes: readonly string[] = []
+  /** Only in a namespace for tests: the id of the copy of the database. */
+  testDatabase: number | undefined
   dirtyAt = -1
   stored = false
   gone = false
@@ -46,12 +51,14 @@ export class Sequence implements Row {
   }
 
   rowValue() {
-    const { jumpMax, mustFile, isChained } = this
+    const { jumpMax, mustFile, isChained, pastPrefixes, testDatabase } = this
     return {
       ...copySpec(this.spec),
       ...(jumpMax !== undefined && { jumpMax }),
       ...(mustFile && { mustFile }),
       ...(isChained && { isChained }),
+      ...(pastPrefixes.length > 0 && { pastPrefixes }),
+      ...(testDatabase !== undefined && { testDatabase }),
     }
   }
 }
@@ -88,6 +95,10 @@ export class Counter implements Row {
    * was issued.
    */
   jumpedFrom: string | undefined
+  /** If the last jump took free numbers: the gap records from this id on belong to it. Counts only with `jumpedFrom`. */
+  jumpGapsFrom: number | undefined
+  /** Undefined while there is nothing to remember. */
+  rollbacks: Rollbacks | undefined
   /** Of a chained sequence: that of the last confirmed document. */
   hash = ''
   readonly free: FreeNumbers
@@ -129,7 +140,7 @@ export class Counter implements Row {
   }
 
   rowValue() {
-    const { last, heldFrom, jumpedFrom, hash, first, freeChangedMs } = this
+    const { last, heldFrom, jumpedFrom, hash, first, freeChangedMs, jumpGapsFrom, rollbacks } = this
     return {
       last,
       ...(heldFrom > 0 && { heldFrom }),
@@ -137,6 +148,8 @@ export class Counter implements Row {
       ...(hash !== '' && { hash }),
       ...(first !== undefined && { first }),
       ...(freeChangedMs !== undefined && { freeChangedMs }),
+      ...(jumpGapsFrom !== undefined && { jumpGapsFrom }),
+      ...(rollbacks !== undefined && { rollbacks: rollbacks.rowValue() }),
     }
   }
 }

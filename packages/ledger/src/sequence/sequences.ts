@@ -3,7 +3,7 @@ import type { GapRecord, Scope, SequenceSpec } from '../contract.ts'
 import type { Core } from '../core.ts'
 import { Databases } from '../database/databases.ts'
 import type { Session } from '../graph.ts'
-import { PADDED_LEVEL, RECONCILE_LEVEL, SCOPE_LEVEL, SET_ASIDE_LEVEL } from '../levels.ts'
+import { PADDED_LEVEL, RECONCILE_LEVEL, SCOPE_LEVEL, SET_ASIDE_LEVEL, TRIAL_LEVEL } from '../levels.ts'
 import { REASON_LENGTH_MAX } from '../limits.ts'
 import { isName, nameKey, nameOf, namespaceOf, withoutBlankEnds } from '../names.ts'
 import { invalid, type Refusal, refuse } from '../result.ts'
@@ -12,7 +12,9 @@ import { Authorization, type AuthorizedRange, type Unusable } from './authorized
 import { countBetween, successor } from './digits.ts'
 import { type DoubtCause, Doubts } from './doubts.ts'
 import { isPeriod, periodOf } from './period.ts'
+import { checkPrefix, withPrefixKind } from './prefix.ts'
 import type { Reconciliation } from './reconciliation.ts'
+import { Rollbacks } from './rollbacks.ts'
 import { Counter, Gap, type Reservation, Sequence } from './sequence.ts'
 import { Settlements } from './settlements.ts'
 import { checkSameForm, checkSpec } from './spec.ts'
@@ -49,6 +51,8 @@ export class Sequences {
   readonly reconciliations = new Map<string, Reconciliation>()
   /** Authorized ranges, by the key of their counter. */
   readonly authorized = new Map<string, Authorization>()
+  /** The namespace of each database that is a copy for tests, by its id. The sequences store it. */
+  readonly testDatabases = new Map<number, string>()
   readonly doubts: Doubts
   readonly suspects: Suspects
   /** The reservations that a database records. */
@@ -76,10 +80,13 @@ export class Sequences {
     const sequenceKey = nameKey(session.namespace, name)
     const sequence = this.table.get(sequenceKey)
     if (spec !== undefined) {
-      const bad = sequence === undefined ? checkSpec(spec) : checkSameForm(sequence.spec, spec)
+      const bad =
+        sequence === undefined
+          ? (checkSpec(spec) ?? checkPrefix(this.core, spec))
+          : checkSameForm(sequence.spec, spec)
       if (bad !== undefined) return bad
     }
-    const inForce = sequence?.spec ?? spec
+    const inForce = sequence?.spec ?? (spec && withPrefixKind(this.core, spec))
     if (inForce === undefined) return refuse('unknownSequence', { name })
     const period = this.period(inForce, given)
     const scopeKey = this.scopeKeyOf(sequence, scope, period)
@@ -195,7 +202,7 @@ export class Sequences {
   }
 
   define(key: string, spec: SequenceSpec): Sequence {
-    const sequence = new Sequence(key, spec)
+    const sequence = new Sequence(key, withPrefixKind(this.core, spec))
     this.table.set(key, sequence)
     this.core.rows.mark(sequence)
     return sequence
@@ -215,6 +222,7 @@ export class Sequences {
     }
     counter.last = value
     counter.jumpedFrom = undefined
+    counter.jumpGapsFrom = undefined
     this.core.rows.mark(counter)
     const { lowAfter } = sequence
     if (lowAfter !== '' && value > lowAfter && before <= lowAfter) {
@@ -232,6 +240,30 @@ export class Sequences {
     if (this.core.level < RECONCILE_LEVEL) return
     counter.freeChangedMs = this.core.wallMs
     this.core.rows.mark(counter)
+  }
+
+  /** Call it after each change of a counter's rollbacks. */
+  keepRollbacks(counter: Counter, rollbacks: Rollbacks): void {
+    counter.rollbacks = rollbacks.isEmpty ? undefined : rollbacks
+    this.core.rows.mark(counter)
+  }
+
+  #forgetRollbacks(counter: Counter, from: string, to: string): void {
+    const { rollbacks } = counter
+    if (rollbacks === undefined) return
+    rollbacks.forget(from, to)
+    this.keepRollbacks(counter, rollbacks)
+  }
+
+  /** Returns true if the number has lost its trial. The documents of a chain keep their order, so it has no trials. */
+  #noteRollback(counter: Counter, value: string): boolean {
+    const { spec, isChained } = counter.sequence
+    if (this.core.level < TRIAL_LEVEL) return false
+    const rollbacks = counter.rollbacks ?? new Rollbacks()
+    const hasLost = rollbacks.noteRollback(value, successor(value, spec.digits))
+    if (isChained) rollbacks.forget(value, value)
+    this.keepRollbacks(counter, rollbacks)
+    return hasLost
   }
 
   /** Numbers that came back at a lower feature level have no date. They wait from now on. */
@@ -296,6 +328,7 @@ export class Sequences {
     const { counter, value } = reservation
     this.endReservation(reservation)
     this.doubts.add(reservation, cause)
+    this.#forgetRollbacks(counter, value, value)
     const { namespace, id } = by.session
     const document = 'document' in cause ? cause.document : ''
     this.core.emitReason(
@@ -322,7 +355,8 @@ export class Sequences {
     }
     const first = isLost && this.core.level >= SET_ASIDE_LEVEL ? 0 : undefined
     const failures = reservation.failures === undefined ? first : reservation.failures + 1
-    if (failures !== undefined && failures >= FAILURES_MAX) {
+    const isInUse = counter.rollbacks?.isInUse(value) || (!isLost && this.#noteRollback(counter, value))
+    if (isInUse || (failures !== undefined && failures >= FAILURES_MAX)) {
       this.doubt(reservation, { isSetAside: true }, owner)
       return
     }
@@ -370,11 +404,11 @@ export class Sequences {
   /** Enters numbers that will never be issued into the gap ledger. */
   recordGap(
     counter: Counter,
-    gap: Pick<GapRecord, 'from' | 'to' | 'kind' | 'reason'> & { readonly numbers: bigint },
+    gap: Pick<GapRecord, 'from' | 'to' | 'kind' | 'reason' | 'wasConfirmed'> & { readonly numbers: bigint },
     session: Pick<Session, 'id' | 'client' | 'namespace'>,
     owner: string,
   ): number {
-    const { from, to, kind, reason, numbers } = gap
+    const { from, to, kind, reason, numbers, wasConfirmed } = gap
     const count = cap(numbers)
     const name = nameOf(counter.sequence.key)
     const entry = new Gap(counter.key, this.core.nextOrder(), {
@@ -389,8 +423,10 @@ export class Sequences {
       client: session.client,
       owner,
       wallMs: this.core.wallMs,
+      ...(wasConfirmed && { wasConfirmed }),
     })
     counter.gaps.push(entry)
+    this.#forgetRollbacks(counter, from, to)
     this.suspects.forget(counter.key, from, to)
     this.databases.forget(counter, { from, to })
     this.core.rows.mark(entry)
@@ -403,6 +439,14 @@ export class Sequences {
 /** The next new number of the sequence; undefined after the last value. */
 export function nextNew(counter: Counter | undefined, spec: SequenceSpec): string | undefined {
   return counter === undefined ? spec.start : successor(counter.last, spec.digits)
+}
+
+/** The smallest free number that is not passed over for a trial. If there is no new number, a trial has to wait. */
+export function nextFree(counter: Counter | undefined): string | undefined {
+  if (counter?.rollbacks === undefined) return counter?.free.first()
+  const { free, rollbacks, last, sequence } = counter
+  const hasNew = successor(last, sequence.spec.digits) !== undefined
+  return free.firstIn('', last, rollbacks.passedOver()) ?? (hasNew ? undefined : free.first())
 }
 
 export function scopeOf({ scopeKey }: Counter): { company: string; branch: string; period: string } {

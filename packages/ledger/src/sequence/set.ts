@@ -1,11 +1,13 @@
+import { TRIAL_LEVEL } from '../levels.ts'
 import type { SessionCommand } from '../operation.ts'
 import { refuse } from '../result.ts'
 import { recordCounter } from './changes.ts'
+import { takeInUse } from './in-use.ts'
 import { jump, lookAtJump } from './jump.ts'
 import type { Place } from './sequences.ts'
 
 // sequence.set: the administrator's. As sequence.ensureAtLeast, but a smaller value is refused: it would repeat
-// numbers. A counter that is held since a restore or an emergency goes on after the value.
+// numbers. A free number counts as not reached yet. A counter that is held since a restore or an emergency goes on after the value.
 
 export const sequenceSet: SessionCommand<'sequence.set', Place> = {
   look({ sequences }, session, request) {
@@ -13,14 +15,17 @@ export const sequenceSet: SessionCommand<'sequence.set', Place> = {
     if (!place.ok) return place
     const { name, value } = request
     const last = place.counter?.last
-    return last !== undefined && value < last ? refuse('backwards', { name, last, value }) : place
+    const isFree = sequences.core.level >= TRIAL_LEVEL && place.counter?.free.has(value) === true
+    return last !== undefined && value < last && !isFree ? refuse('backwards', { name, last, value }) : place
   },
 
   take(state, session, request, place) {
     const { sequences, emergencies } = state
     const { value, reason } = request
     const change = `${place.counter?.last || '-'} -> ${value}`
-    const counter = place.counter?.last === value ? place.counter : jump(sequences, session, request, place)
+    const reached = place.counter !== undefined && value <= place.counter.last ? place.counter : undefined
+    takeInUse(sequences, session, request, reached)
+    const counter = reached ?? jump(sequences, session, request, place)
     // The administrator has said up to where numbers are in use.
     if (counter.heldFrom > 0) sequences.hold(counter, 0)
     emergencies.resolve(place.sequenceKey, request.scope)

@@ -55,7 +55,8 @@ export function isSameSpec(a: SequenceSpec, b: SequenceSpec): boolean {
 /** A copy that holds the known fields only. */
 export function copySpec(spec: SequenceSpec): SequenceSpec {
   const { kind, digits, width, prefix, start, reset, utcOffsetMinutes, reservationTtlMs, warnBelow } = spec
-  return { kind, digits, width, prefix, start, reset, utcOffsetMinutes, reservationTtlMs, warnBelow }
+  const copy = { kind, digits, width, prefix, start, reset, utcOffsetMinutes, reservationTtlMs, warnBelow }
+  return spec.hasPeriodPrefix === true ? { ...copy, hasPeriodPrefix: true } : copy
 }
 
 export function isWhole(number: number, min: number, max: number): boolean {

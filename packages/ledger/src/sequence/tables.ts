@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert'
 import type { GapRecord, SequenceSpec } from '../contract.ts'
-import { nameKey } from '../names.ts'
+import { nameKey, namespaceOf } from '../names.ts'
 import {
   complain,
   count,
@@ -24,6 +24,7 @@ import { Attested } from './attested.ts'
 import { Authorization } from './authorized.ts'
 import { Doubt } from './doubts.ts'
 import { Reconciliation, type ReconciliationRow } from './reconciliation.ts'
+import { Rollbacks, rollbacksField } from './rollbacks.ts'
 import { Counter, Gap, Reservation, Sequence } from './sequence.ts'
 import type { Sequences } from './sequences.ts'
 import type { BlockRow } from './settlements.ts'
@@ -31,7 +32,13 @@ import { checkSpec } from './spec.ts'
 import { Suspect } from './suspects.ts'
 
 /** What is stored besides the definition. */
-const settings = rowOf({ jumpMax: optional(count), mustFile: optional(flag), isChained: optional(flag) })
+const settings = rowOf({
+  jumpMax: optional(count),
+  mustFile: optional(flag),
+  isChained: optional(flag),
+  pastPrefixes: optional(list(text)),
+  testDatabase: optional(count),
+})
 type SequenceRow = SequenceSpec & TypeOf<typeof settings>
 
 const sequenceShape: Shape<SequenceRow> = (key, value) => {
@@ -52,6 +59,9 @@ export const sequenceTable: Table<'q', SequenceRow> = {
       sequence.jumpMax = value.jumpMax
       sequence.mustFile = value.mustFile ?? false
       sequence.isChained = value.isChained ?? false
+      sequence.pastPrefixes = value.pastPrefixes ?? []
+      sequence.testDatabase = value.testDatabase
+      if (value.testDatabase !== undefined) sequences.testDatabases.set(value.testDatabase, namespaceOf(key))
       sequences.table.set(key, sequence)
     }
   },
@@ -64,6 +74,8 @@ const counterShape = rowOf({
   hash: optional(text),
   first: optional(text),
   freeChangedMs: optional(ms),
+  jumpGapsFrom: optional(count),
+  rollbacks: optional(rollbacksField),
 })
 export type CounterRow = TypeOf<typeof counterShape>
 
@@ -83,6 +95,8 @@ export const counterTable: Table<'c', CounterRow> = {
       counter.hash = value.hash ?? ''
       counter.first = value.first
       counter.freeChangedMs = value.freeChangedMs
+      counter.jumpGapsFrom = value.jumpGapsFrom
+      counter.rollbacks = value.rollbacks && new Rollbacks(value.rollbacks)
       if (heldFrom > 0) sequences.held += 1
       sequence.counters.set(counter.scopeKey, counter)
       sequences.counters.set(key, counter)
@@ -124,6 +138,7 @@ export const gapTable: Table<'g', GapRecord> = {
     client: text,
     owner: text,
     wallMs: ms,
+    wasConfirmed: optional(flag),
     filing: optional(
       record({
         state: oneOf('exported', 'filed', 'accepted', 'rejected', 'reopened', 'used'),

@@ -2,7 +2,8 @@ import { isOwner, OWNER_EXPECTED } from '../names.ts'
 import type { SessionCommand } from '../operation.ts'
 import { type Found, invalid, refuse } from '../result.ts'
 import { checkReason } from '../session/end.ts'
-import type { Counter } from './sequence.ts'
+import { successor } from './digits.ts'
+import type { Counter, Gap } from './sequence.ts'
 import { checkPeriod } from './settle.ts'
 
 // sequence.undo: somebody moved a counter by mistake, for example to its last number. As long as nothing after that was
@@ -25,15 +26,27 @@ export const sequenceUndo: SessionCommand<'sequence.undo', Looked> = {
     if (bad !== undefined) return bad
     const { counter } = place
     if (counter?.jumpedFrom === undefined) return refuse('noJump', { name })
-    const gap = sequences.jumpOf(counter)
-    const state = gap?.record.filing?.state
-    if (gap !== undefined && state !== undefined && !isOpen.has(state))
-      return refuse('badFiling', { gap: gap.id, is: state, wanted: 'undone' })
+    for (const gap of [sequences.jumpOf(counter), ...freeNumbersTaken(counter)]) {
+      const state = gap?.record.filing?.state
+      if (gap !== undefined && state !== undefined && !isOpen.has(state))
+        return refuse('badFiling', { gap: gap.id, is: state, wanted: 'undone' })
+    }
     return { ok: true, counter }
   },
 
   take({ sequences, core, history }, session, { owner, name, reason }, { counter }) {
     const { last: value, jumpedFrom: before = '' } = counter
+    for (const gap of freeNumbersTaken(counter)) {
+      const { from, to } = gap.record
+      counter.gaps.splice(counter.gaps.indexOf(gap), 1)
+      core.rows.remove(gap)
+      for (let free = from; free <= to; free = successor(free, counter.sequence.spec.digits)!)
+        counter.free.add(free)
+      sequences.noteFreeChanged(counter)
+      const numbers = from === to ? from : `${from}..${to}`
+      core.emitReason('sequence.returned', session.namespace, name, session.id, owner, numbers, 'undone')
+    }
+    counter.jumpGapsFrom = undefined
     const { from, to } = sequences.takeBack(counter) ?? { from: value, to: value }
     const numbers = from === to ? from : `${from}..${to}`
     core.emitReason('sequence.undone', session.namespace, name, session.id, owner, numbers, reason)
@@ -46,4 +59,12 @@ export const sequenceUndo: SessionCommand<'sequence.undo', Looked> = {
     })
     return { ok: true, value: before === '' ? {} : { last: before } }
   },
+}
+
+/** The records of the free numbers that the last jump took. */
+function freeNumbersTaken({ gaps, jumpGapsFrom, jumpedFrom = '' }: Counter): Gap[] {
+  if (jumpGapsFrom === undefined) return []
+  return gaps.filter(
+    ({ id, record }) => id >= jumpGapsFrom && record.kind === 'jump' && record.to <= jumpedFrom,
+  )
 }

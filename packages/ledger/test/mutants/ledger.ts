@@ -273,7 +273,7 @@ export const mutants: readonly Mutant[] = [
     id: 'returned-number-last',
     bug: 'numbers that came back are not issued again',
     file: `${src}/sequence/reserve.ts`,
-    find: 'const back = counter?.free.first()',
+    find: 'const back = nextFree(counter)',
     replace: 'const back = counter !== undefined && counter.free.size > 3 ? counter.free.first() : undefined',
     catchers: ['simulator'],
   },

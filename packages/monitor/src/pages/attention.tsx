@@ -76,6 +76,7 @@ function pageOf({ code, topic, values }: Attention): string {
     case 'moreProducts':
       return to('licenses', { sort: '-percent' })
     case 'inDoubt':
+    case 'numberSetAside':
       return to('numbering', { list: 'doubts' })
     case 'issuedTwice':
       return to('numbering', { list: 'gaps', reason: 'issued twice' })

@@ -16,7 +16,7 @@ export function AdvanceDialog({ counter, onClose }: { counter: Counter; onClose:
   const { texts, server } = useMonitor()
   const owner = useOwner()
   const words = texts.numbering
-  const { name, namespace, scope, spec, last = '' } = counter
+  const { name, namespace, scope, spec, prefix, last = '' } = counter
   const [value, setValue] = useState(last)
   const [reason, setReason] = useState('')
   const [isMissing, setMissing] = useState(false)
@@ -26,12 +26,12 @@ export function AdvanceDialog({ counter, onClose }: { counter: Counter; onClose:
     const command = { op: 'sequence.set', owner, name, scope, value: value.trim(), reason: reason.trim() }
     await server.ask('/v1/monitor/command', { method: 'POST', body: { namespace, ...command } })
     onClose()
-    toast(words.advanced(name, spec.prefix + value.trim()))
+    toast(words.advanced(name, prefix + value.trim()))
   }
   return (
     <Dialog
       title={words.advanceTitle(name)}
-      sub={words.lastIs(spec.prefix + last)}
+      sub={words.lastIs(prefix + last)}
       will={[
         { tone: 'warn', text: words.advanceWill },
         { tone: 'info', text: words.advanceNever },

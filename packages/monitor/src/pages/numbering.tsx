@@ -83,7 +83,7 @@ function Sequences({ query }: PageProps) {
       name: 'last',
       title: words.last,
       look: 'num corner',
-      cell: ({ spec, last }) => <b class="code">{last === undefined ? '–' : spec.prefix + last}</b>,
+      cell: ({ prefix, last }) => <b class="code">{last === undefined ? '–' : prefix + last}</b>,
     },
     {
       name: 'reserved',

@@ -1,5 +1,5 @@
 import { type Admin, RefusedError, type RequestOf, type ResultOf } from '@tranca/client'
-import { collect, pagesOf } from '@tranca/client/internal'
+import { collect, pagesOf, prefixOf } from '@tranca/client/internal'
 import { rowId } from './row-id.ts'
 
 // What has a name in a namespace. Pages show all namespaces together, and each list is read to its end.
@@ -56,7 +56,8 @@ async function withAllHolders(admin: Admin, rows: readonly Holding[]): Promise<r
 
 type Holder = ResultOf<'lock.list'>['locks'][number]['holders'][number]
 
-export type Counter = ResultOf<'sequence.list'>['sequences'][number] & Named
+/** `prefix` is what is printed before the numbers of this counter. */
+export type Counter = ResultOf<'sequence.list'>['sequences'][number] & Named & { readonly prefix: string }
 export type Reconciliation = ResultOf<'sequence.reconciliations'>['reconciliations'][number] & {
   readonly namespace: string
 }
@@ -189,6 +190,7 @@ export const allCounters = (
         const order = encodeURIComponent(`${company} ${branch} ${period} `)
         rows.push({
           ...counter,
+          prefix: prefixOf(counter.spec, period),
           namespace,
           id: order + rowId(namespace, counter.name, company, branch, period),
         })
@@ -242,13 +244,19 @@ export async function allGaps(admin: Admin, counters: readonly Counter[]): Promi
   )
   const all: Gap[] = []
   let runs = 0
-  const read = async ({ namespace, name, spec: { prefix, utcOffsetMinutes }, mustFile = false }: Counter) => {
-    const about = { namespace, prefix, utcOffsetMinutes, mustFile }
+  const read = async ({ namespace, name, spec, mustFile = false }: Counter) => {
+    const { utcOffsetMinutes } = spec
+    const about = (period: string) => ({
+      namespace,
+      prefix: prefixOf(spec, period),
+      utcOffsetMinutes,
+      mustFile,
+    })
     const nobody = { name, kind: 'free', reason: '', session: 0, client: '', owner: '' } as const
     const found: Gap[] = []
     for await (const { gaps, stranded = [] } of pagesOf(admin, { op: 'sequence.gaps', namespace, name })) {
-      for (const gap of gaps) found.push({ ...gap, ...about })
-      for (const run of stranded) found.push({ ...run, ...nobody, ...about, id: 0 })
+      for (const gap of gaps) found.push({ ...gap, ...about(gap.scope.period) })
+      for (const run of stranded) found.push({ ...run, ...nobody, ...about(run.scope.period), id: 0 })
     }
     return found
   }

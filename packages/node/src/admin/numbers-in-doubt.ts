@@ -49,7 +49,9 @@ export class NumbersInDoubt implements Part {
   #setAsideWarning(): Sentence[] {
     const count = this.#context.ledger().numbersSetAside
     if (count === 0) return []
-    return [say('setAside', { count })]
+    // From this level on, a number is also set aside without a lost holder.
+    const hasTrials = this.#context.ledger().level >= operations['sequence.declareLost'].level
+    return [say(hasTrials ? 'failedNumbers' : 'setAside', { count })]
   }
 
   #ageWarning(): Sentence[] {

@@ -117,6 +117,7 @@ export function namespaceOf(
     case 'license.list':
       return undefined
     case 'namespace.list':
+    case 'sequence.copy':
     case 'session.list':
       return ALL
     case 'session.get':

@@ -14,6 +14,8 @@ const en = {
     'numbers whose transactions ended early: {count}. A program went on after an error, so a document may have them or not: run tranca sequence reconcile NAME --repair, and have the program corrected (tranca sequence list --in-doubt)',
   setAside:
     'numbers set aside: {count}. A program died with them, and nobody could use them since: confirm those that are on a document, roll back the others (tranca sequence list --in-doubt)',
+  failedNumbers:
+    'numbers set aside: {count}. One program after another could not use them: confirm those that are on a document, roll back the others (tranca doctor has the commands)',
   inDoubt:
     'numbers in doubt: {inDoubt}, the oldest for {hours} h: ask whether their documents were accepted (tranca sequence list --in-doubt)',
   gapsOverdue:
@@ -113,6 +115,8 @@ const ptBr = {
     'números cujas transações terminaram antes da hora: {count}. Um programa continuou depois de um erro, e um documento pode ter ficado com eles ou não: execute tranca sequence reconcile NOME --repair e peça a correção do programa (tranca sequence list --in-doubt)',
   setAside:
     'números postos de lado: {count}. Um programa morreu com eles, e ninguém conseguiu usá-los depois: confirme os que estão em um documento e devolva os outros (tranca sequence list --in-doubt)',
+  failedNumbers:
+    'números postos de lado: {count}. Um programa após o outro não conseguiu usá-los: confirme os que estão em um documento e devolva os outros (tranca doctor mostra os comandos)',
   inDoubt:
     'números em dúvida: {inDoubt}, o mais antigo há {hours} h: pergunte o que aconteceu com os documentos (tranca sequence list --in-doubt)',
   gapsOverdue:

@@ -90,7 +90,9 @@ import { sequenceBind } from './sequence-bind.ts'
 import { sequenceCheckTable } from './sequence-check-table.ts'
 import { sequenceConfigure } from './sequence-configure.ts'
 import { sequenceConfirm } from './sequence-confirm.ts'
+import { sequenceCopy } from './sequence-copy.ts'
 import { sequenceDatabases } from './sequence-databases.ts'
+import { sequenceDeclareLost } from './sequence-declare-lost.ts'
 import { sequenceDefine } from './sequence-define.ts'
 import { sequenceDepart } from './sequence-depart.ts'
 import { sequenceEmergencyUse } from './sequence-emergency-use.ts'
@@ -197,6 +199,8 @@ export const operationList = [
   sequenceGap,
   sequenceConfigure,
   sequenceUndo,
+  sequenceDeclareLost,
+  sequenceCopy,
   sequenceBind,
   sequenceEmergencyUse,
   sequenceAuthorize,

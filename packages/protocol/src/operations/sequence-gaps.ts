@@ -1,6 +1,6 @@
 import { operation } from '../operation.ts'
 import { struct } from '../schema/containers.ts'
-import { count, name, oneOf, word } from '../schema/scalars.ts'
+import { boolean, count, name, oneOf, word } from '../schema/scalars.ts'
 import { optional, told } from '../schema/schema.ts'
 import {
   after,
@@ -35,6 +35,10 @@ const gap = struct({
   filing: optional(
     struct({ state: filingState, protocol: word, code: word, client: word, owner: word, wallMs }),
     'Absent: nobody has begun to declare it.',
+  ),
+  wasConfirmed: optional(
+    boolean,
+    'The numbers were issued for documents that are lost: see `sequence.declareLost`.',
   ),
 })
 

@@ -30,7 +30,7 @@ const doubt = struct({
   row: numberRow,
   setAside: optional(
     boolean,
-    'The number came back from a lost holder, and three more holders could not use it. A document probably has it.',
+    'One holder after another could not use the number. A document probably has it.',
   ),
 })
 

@@ -31,6 +31,11 @@ const summary = struct({
   capacity: optional(count, 'How many numbers the width allows.'),
   mustFile: optional(boolean, 'Its gaps must be declared to the tax authority in time.'),
   stranded: optional(count, 'How many of the free numbers no document will get: see `sequence.gaps`.'),
+  setAside: optional(
+    struct({ count, value, id: count }),
+    'How many numbers are set aside, and the smallest one with its id: see `sequence.inDoubt`.',
+  ),
+  isFailing: optional(boolean, 'Many numbers in a row were rolled back, and none was confirmed since.'),
 })
 
 /** Counters of sequences in the order of their names. */
@@ -47,7 +52,7 @@ export const sequenceList = operation({
     limit,
     only: optional(
       oneOf('gaps', 'held', 'attention'),
-      '`gaps`: counters with gap records or stranded numbers. `held`: with `heldFrom`. `attention`: used to 90 %, with stranded numbers, or with a gap that must still be declared. Members below feature level 5 ignore it.',
+      '`gaps`: counters with gap records or stranded numbers. `held`: with `heldFrom`. `attention`: used to 90 %, failing, with stranded numbers or ones that are set aside, or with a gap that must still be declared. Members below feature level 5 ignore it.',
     ),
   },
   result: { sequences: many(summary), next: optional(cursor), total },

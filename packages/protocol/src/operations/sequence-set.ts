@@ -9,7 +9,7 @@ export const sequenceSet = operation({
   name: 'sequence.set',
   kind: 'command',
   role: 'admin',
-  doc: 'Does the same as `ensureAtLeast` for an administrator, but refuses a smaller value with `backwards`. A counter that a restore holds continues after the value.',
+  doc: 'Does the same as `ensureAtLeast` for an administrator, but refuses a smaller value that is not free with `backwards`. A counter that a restore holds continues after the value.',
   fields: {
     owner,
     name,

@@ -1,7 +1,7 @@
 import { limits } from '../limits.ts'
 import { list, readField, readOptional, struct } from '../schema/containers.ts'
-import { count, integer, name, oneOf, signed, text, word } from '../schema/scalars.ts'
-import { byDefault, optional, type Schema, told } from '../schema/schema.ts'
+import { boolean, count, integer, name, oneOf, signed, text, word } from '../schema/scalars.ts'
+import { byDefault, optional, type Schema, since, told } from '../schema/schema.ts'
 
 // Parts that several operations share: sessions, locks and sequences.
 
@@ -104,7 +104,11 @@ export const sequenceSpec = struct({
   kind: oneOf('gapless', 'fast'),
   digits: told(oneOf('decimal', 'soma1'), 'Order of the values.'),
   width: told(integer(1, limits.widthMax), 'Number of digits in each value.'),
-  prefix: byDefault(text({ max: limits.valueSizeMax, plain: true }), ''),
+  prefix: byDefault(
+    text({ max: limits.valueSizeMax, plain: true }),
+    '',
+    'Printed before each value. From feature level 6, `{year}`, `{month}` and `{day}` in a new prefix stand for the period of the number.',
+  ),
   start: told(value, 'First value, with the full width.'),
   reset: byDefault(oneOf('never', 'year', 'month', 'day'), 'never', 'Each period has its own counter.'),
   utcOffsetMinutes: byDefault(
@@ -118,6 +122,13 @@ export const sequenceSpec = struct({
     'Life of a reservation; 0 = until its owner ends.',
   ),
   warnBelow: byDefault(count, 0, 'An event warns when fewer values than this are left; 0 = never.'),
+  hasPeriodPrefix: since(
+    6,
+    optional(
+      boolean,
+      'The cluster sets it if the placeholders in `prefix` count. It ignores the value in a request.',
+    ),
+  ),
 })
 
 const day = told(

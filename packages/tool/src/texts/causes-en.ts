@@ -92,7 +92,7 @@ export const causesEn = {
   'cause.doubtsExceeded':
     'Too many numbers are in doubt ({max}). Settle some of them first: tranca sequence list --in-doubt.',
   'cause.notFree':
-    'Not all of these numbers are free. See: tranca sequence get. Numbers that the gap ledger lists as lost need no declaration.',
+    'Not all of these numbers are free. See: tranca sequence get. If they are confirmed and their documents are gone, add --lost. Numbers that the gap ledger lists as lost need no declaration.',
   'cause.badReason': 'The reason must have 15 to 255 characters, as required by law.',
   'cause.definitionDiffers':
     'The sequence already exists with another definition: {field} is {have}, not {want}.',

@@ -94,7 +94,7 @@ export const causesPtBr: Readonly<Record<keyof typeof causesEn, string>> = {
   'cause.doubtsExceeded':
     'Há números em dúvida demais ({max}). Resolva alguns primeiro: tranca sequence list --in-doubt.',
   'cause.notFree':
-    'Nem todos esses números estão livres. Veja: tranca sequence get. Os que constam como perdidos no registro de lacunas não precisam ser declarados.',
+    'Nem todos esses números estão livres. Veja: tranca sequence get. Se estão confirmados e os documentos se perderam, acrescente --lost. Os que constam como perdidos no registro de lacunas não precisam ser declarados.',
   'cause.badReason': 'O motivo deve ter de 15 a 255 caracteres, como exige a lei.',
   'cause.definitionDiffers': 'A sequência já existe com outra definição: {field} é {have}, não {want}.',
   'cause.backwards': 'O contador já passou desse valor e nunca volta.',

@@ -95,6 +95,7 @@ export const historyEn = {
   'history.site.lent': 'this site got {value} more units',
   'history.site.gaveBack': 'this site gave {value} units back',
   'history.sequence.set': "a counter of the sequence '{name}' was set ({value}): {reason}",
+  'history.sequence.copied': '{value} counters were copied from namespace {name} for tests',
   'history.sequence.accepted': '{value} held counters of {name} go on: {reason}',
   'unnamed.sequence.accepted': 'all sequences',
   'history.sequence.databaseAccepted':
@@ -226,6 +227,7 @@ export const historyPtBr: Readonly<Record<keyof typeof historyEn, string>> = {
   'history.site.lent': 'esta filial recebeu mais {value} unidades',
   'history.site.gaveBack': 'esta filial devolveu {value} unidades',
   'history.sequence.set': "um contador da sequência '{name}' foi ajustado ({value}): {reason}",
+  'history.sequence.copied': '{value} contadores foram copiados do namespace {name} para testes',
   'history.sequence.accepted': '{value} contadores retidos de {name} continuam: {reason}',
   'unnamed.sequence.accepted': 'todas as sequências',
   'history.sequence.databaseAccepted':

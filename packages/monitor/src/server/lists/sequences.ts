@@ -16,7 +16,7 @@ export const counters: Listing<ShownCounter> = {
     company: { of: ({ scope }) => scope.company },
     branch: { of: ({ scope }) => scope.branch },
     period: { of: ({ scope }) => scope.period },
-    last: { of: ({ spec, last }) => last && spec.prefix + last },
+    last: { of: ({ prefix, last }) => last && prefix + last },
     reserved: { of: ({ reserved }) => reserved },
     free: { of: ({ free }) => free },
     share: { of: shareOf },

@@ -2,10 +2,13 @@ import type { LedgerEvent } from '@tranca/ledger'
 import type { ResultOf } from '@tranca/protocol'
 import type { Checker, Complain, Step, Who } from './checker.ts'
 
+const TRIAL_AFTER = 5
+
 type Fate = 'issued' | 'reserved' | 'inDoubt' | 'confirmed' | 'free' | 'gap'
 
 /**
- * No number is issued twice, except after it came back. The smallest that came back goes before all others. Each number
+ * No number is issued twice, except after it came back. The smallest that came back goes before all others, unless one
+ * of them was rolled back five times and is on trial. Each number
  * is in one state, and the counts of the ledger fit these states. This check knows only sequences of decimal digits, each
  * with one scope.
  */
@@ -15,6 +18,8 @@ export class Numbers implements Checker {
   readonly #sequences = new Map<string, Map<number, Fate>>()
   /** Numbers that came back, by sequence. */
   readonly #free = new Map<Map<number, Fate>, Set<number>>()
+  /** How often each number was rolled back, by sequence and number. It ends when the number is settled. */
+  readonly #rollbacks = new Map<Map<number, Fate>, Map<number, number>>()
   /** A number that came back may be in none of the ranges any more. */
   readonly #withRanges = new Set<string>()
 
@@ -58,7 +63,18 @@ export class Numbers implements Checker {
     const [from = 0, to = from] = value.split('..').map(Number)
     const fates = this.#of(namespace, name)
     const free = this.#free.get(fates)!
-    if (kind === 'sequence.issued' && free.size > 0 && !this.#withRanges.has(name)) {
+    const rollbacks = this.#rollbacks.get(fates) ?? new Map<number, number>()
+    this.#rollbacks.set(fates, rollbacks)
+    if (kind === 'sequence.returned' && event.reason === 'rolledBack')
+      rollbacks.set(from, (rollbacks.get(from) ?? 0) + 1)
+    // The trial of a number that is set aside passes to its successor.
+    if (kind === 'sequence.departed' && (rollbacks.get(from) ?? 0) >= TRIAL_AFTER && rollbacks.has(from + 1))
+      rollbacks.set(from + 1, TRIAL_AFTER)
+    if (kind === 'sequence.confirmed' || kind === 'sequence.gap') {
+      for (const number of rollbacks.keys()) if (from <= number && number <= to) rollbacks.delete(number)
+    }
+    const mayBeTrial = [...rollbacks.values()].some((count) => count >= TRIAL_AFTER)
+    if (kind === 'sequence.issued' && free.size > 0 && !mayBeTrial && !this.#withRanges.has(name)) {
       const first = Math.min(...free)
       if (from > first)
         this.#complain(`entry ${index}: ${from} of ${name} is issued before ${first}, which came back`)
@@ -100,6 +116,7 @@ function fateOf({ kind, reason }: LedgerEvent, before: Fate | undefined): Fate |
     case 'sequence.confirmed':
       return before === 'reserved' || before === 'issued' || before === 'inDoubt' ? 'confirmed' : undefined
     case 'sequence.returned':
+      if (reason === 'undone') return before === 'gap' ? 'free' : undefined
       // O25: only somebody who has evidence gives it back.
       if (before === 'inDoubt') return reason === 'rolledBack' ? 'free' : undefined
       return before === 'reserved' || before === 'issued' ? 'free' : undefined

@@ -1,0 +1,116 @@
+import type { ResultOf, Session } from '@tranca/client'
+import { withoutBlankEnds } from '@tranca/protocol'
+import type { Command } from 'commander'
+import { type Kit, leaf } from '../command-kit.ts'
+import type { Context } from '../context.ts'
+import { usage } from '../errors.ts'
+import { LONG_WORK } from '../numbering/batches.ts'
+import { type ScopeOptions, scopeOf, scopeOptions } from './sequence-options.ts'
+import { needReason } from './sequence-set.ts'
+import { valueMeant } from './sequence-value.ts'
+
+type DeclareOptions = ScopeOptions & { readonly reason?: string; readonly lost?: boolean }
+
+/** `sequence declare`: makes a gap record of free numbers, or of numbers whose documents are lost. */
+export function addDeclare(kit: Kit, sequence: Command): void {
+  leaf(
+    kit,
+    sequence,
+    {
+      name: 'declare',
+      help: 'help.sequence.declare',
+      args: [
+        ['<name>', 'argument.sequence'],
+        ['[from]', 'argument.from'],
+        ['[to]', 'argument.to'],
+      ],
+      options: [['--reason <text>', 'option.reason'], ['--lost', 'option.declareLost'], ...scopeOptions],
+      shared: 'namespace',
+      examples: [
+        "tranca sequence declare invoices 000000017 --reason 'form spoiled by the printer'",
+        "tranca sequence declare invoices 000000017 000000019 --reason 'three forms lost in transit'",
+        "tranca sequence declare nf 000000003 --company 01 --branch 0101 --reason 'canceled before sending'",
+        "tranca sequence declare nf --lost --reason 'lost in a failover of the database'",
+      ],
+      exits: ['ok', 'refused', 'usage', 'unreachable', 'timeout'],
+    },
+    declare,
+  )
+}
+
+async function declare(
+  context: Context,
+  options: DeclareOptions,
+  name: string,
+  first: string | undefined,
+  last: string | undefined,
+): Promise<void> {
+  const { out, owner, timeoutMs } = context
+  const reason = needReason(options.reason)
+  if (first === undefined) {
+    if (options.lost !== true) throw usage(context.texts.get('declare.noNumber'))
+    return declareKnown(context, options, name, reason)
+  }
+  const from = await valueMeant(context, options, name, first)
+  const to = last === undefined ? from : await valueMeant(context, options, name, last)
+  const op = options.lost === true ? 'sequence.declareLost' : 'sequence.gap'
+  const { count } = await context.withSession((session) =>
+    session.request(
+      { op, owner, name, scope: scopeOf(options), from, to, reason },
+      { deadlineMs: timeoutMs },
+    ),
+  )
+  out.data({ name, from, to, count, reason }, () => out.say('say.declared', { name, from, to, count }))
+}
+
+/** Declares the numbers that the checks of the databases have found to be lost. */
+async function declareKnown(
+  context: Context,
+  options: ScopeOptions,
+  name: string,
+  reason: string,
+): Promise<void> {
+  const { out, owner, timeoutMs: deadlineMs } = context
+  const gaps = await context.withSession(async (session) => {
+    // All are read first, because each declaration shortens the cluster's list.
+    const lost = await readLost(session, options, name)
+    const declared = []
+    for (const { scope, from, to } of lost) {
+      const request = { op: 'sequence.declareLost', owner, name, scope, from, to, reason } as const
+      declared.push({ scope, from, to, ...(await session.request(request, { deadlineMs })) })
+    }
+    return declared
+  }, LONG_WORK)
+  out.data({ name, gaps, reason }, () => {
+    if (gaps.length === 0) out.say('declare.noneLost', { name })
+    for (const { scope, from, to, count } of gaps) {
+      const counter = [name, scope.company, scope.branch, scope.period].filter(Boolean).join('/')
+      out.say('say.declared', { name: counter, from, to, count })
+    }
+  })
+}
+
+/** A table that was emptied says nothing about the documents, so its numbers are left out. */
+async function readLost(session: Session, options: ScopeOptions, name: string) {
+  const request = { op: 'sequence.databases', namespace: session.namespace } as const
+  const lost = []
+  for (let after: number | undefined = 0; after !== undefined; ) {
+    const page: ResultOf<'sequence.databases'> = await session.request({ ...request, after })
+    for (const { database, missing, moreRanges, isEmptied } of page.databases) {
+      if (isEmptied) continue
+      const all = [...missing]
+      for (let isCut = moreRanges > 0; isCut; ) {
+        const [rest] = (await session.request({ ...request, database, skip: all.length })).databases
+        all.push(...(rest?.missing ?? []))
+        isCut = rest !== undefined && rest.missing.length > 0 && rest.moreRanges > 0
+      }
+      lost.push(...all)
+    }
+    after = page.next
+  }
+  const isAsked = (scope: Required<ScopeOptions>) =>
+    (['company', 'branch', 'period'] as const).every(
+      (part) => withoutBlankEnds(options[part] ?? scope[part]) === withoutBlankEnds(scope[part]),
+    )
+  return lost.filter((one) => one.name === name && isAsked(one.scope))
+}

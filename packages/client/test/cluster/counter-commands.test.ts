@@ -1,0 +1,198 @@
+// Needs: databases
+// What an administrator does about a stuck counter, lost numbers and a copy for tests, with the real programs.
+import { spawnSync } from 'node:child_process'
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { connect } from '@tranca/client'
+import { startDevCluster } from '@tranca/dev-cluster'
+import { MariaDb } from '@tranca/drills/mariadb'
+import { Postgres } from '@tranca/drills/postgres'
+import type pg from 'pg'
+import t from 'tap'
+
+t.setTimeout(800_000)
+
+const root = fileURLToPath(new URL('../../../../../', import.meta.url))
+const folder = t.testdir()
+const [postgres, mariadb, cluster] = await Promise.all([
+  Postgres.open(),
+  MariaDb.open(),
+  startDevCluster({ directory: join(folder, 'cluster'), members: 1, ports: 'free' }),
+])
+t.teardown(() => Promise.all([postgres.close(), mariadb.close(), cluster.close()]))
+await cluster.whenReady({ timeoutMs: 300_000 })
+
+function shell(script: string) {
+  const tranca = `tranca() { "${process.execPath}" "${root}packages/cli/bin/tranca.js" "$@"; }`
+  const { host, port, user, password } = postgres.address
+  const env = {
+    PATH: process.env.PATH,
+    HOME: folder,
+    TRANCA_ADDRESSES: cluster.addresses.join(','),
+    TRANCA_TIMEOUT: '60s',
+    ...{ PGHOST: host, PGPORT: String(port), PGUSER: user, PGPASSWORD: password },
+    MYSQL_PWD: mariadb.address.password,
+  }
+  const { status, stdout, stderr } = spawnSync('bash', ['-ec', `${tranca}\n${script}`], {
+    env,
+    encoding: 'utf8',
+  })
+  return { status, stdout, said: (stdout + stderr).replace(/\s+/g, ' ') }
+}
+
+function succeed(script: string): string {
+  const { status, stdout, said } = shell(script)
+  if (status !== 0) throw new Error(`${script}: ${said}`)
+  return stdout
+}
+
+const spec = { kind: 'gapless', digits: 'decimal', width: 6, start: '000001' } as const
+
+/** Starts an ERP, posts invoices and ends it. Returns the number of each invoice, or the error. */
+async function post(database: string, namespace: string, count: number, name = 'nf'): Promise<string[]> {
+  const pool = postgres.pool({ database })
+  const session = await connect({ addresses: cluster.addresses, namespace, ttlMs: 120_000 })
+  try {
+    const numbers = await session.numbers(pool)
+    const sequence = session.owner('erp').sequence(name, { company: '01', spec })
+    const results: string[] = []
+    for (let at = 0; at < count; at += 1) {
+      const posted = numbers.transaction(async (connection, draw) => {
+        const { text } = await draw(sequence)
+        await (connection as pg.PoolClient).query('INSERT INTO invoice VALUES ($1)', [text])
+        return text
+      })
+      results.push(await posted.catch((error: Error) => error.message))
+    }
+    numbers.close()
+    return results
+  } finally {
+    await session.close()
+    await pool.end()
+  }
+}
+
+const create = (database: string) =>
+  succeed(`createdb ${database}; psql -X ${database} -c 'CREATE TABLE invoice (number TEXT PRIMARY KEY)'`)
+
+await t.test(
+  'imported numbers are set aside, and the advice of doctor works when it is pasted',
+  async (t) => {
+    create('imported')
+    succeed(`psql -X imported -c "INSERT INTO invoice VALUES ('000001'), ('000002')"`)
+    const results = await post('imported', 'shop 1', 50, "Ana's nf")
+    t.ok(results.filter((one) => /duplicate key/.test(one)).length <= 16)
+    t.match(results.at(-1), /^\d{6}$/)
+    for (const verb of [
+      /run: (tranca sequence confirm .*?) ;/,
+      /run: (tranca sequence rollback .*? -n 'shop 1')/,
+    ]) {
+      succeed(verb.exec(shell('tranca doctor').said)![1]!)
+    }
+    t.notMatch(shell('tranca doctor').said, /set aside/)
+  },
+)
+
+await t.test('a copy for tests posts at once, two nights in a row', async (t) => {
+  const script = /```sh\n(dropdb.*?)```/s.exec(readFileSync(join(root, 'docs/sequences.md'), 'utf8'))![1]!
+  create('prod')
+  for (const first of [21, 42]) {
+    await post('prod', 'production', 20)
+    succeed(script)
+    t.strictSame((await post('stag', 'staging', 3)).map(Number), [first, first + 1, first + 2])
+    t.match(await post('stag', 'production', 1), [/staging, because this database is a copy for tests/])
+    t.strictSame((await post('prod', 'production', 1)).map(Number), [first])
+  }
+  succeed('tranca sequence copy --from production -n staging -- psql -X stag')
+  t.strictSame(await post('stag', 'staging', 1), ['000045'], 'the command alone can be repeated')
+
+  const state = () =>
+    succeed(
+      `psql -XAt prod -c "SELECT * FROM tranca_numbers WHERE counter NOT LIKE '#mark%' ORDER BY 1, 2"; tranca sequence list -o json`,
+    )
+  const before = state()
+  for (const [slip, answer] of [
+    ['--from production -n staging -- psql -X prod', /may be production/],
+    ['--from staging -n production -- psql -X stag', /has its own sequences/],
+    ['--from prod -n staging -- psql -X stag', /a namespace that has sequences/],
+    ['--from production -n staging -- psql -X nowhere', /"nowhere" does not exist/],
+    ['--from production -n staging', /query tool/],
+  ] as const) {
+    const { status, said } = shell(`tranca sequence copy ${slip}`)
+    t.ok(status !== 0 && answer.test(said), said)
+  }
+  t.equal(state(), before)
+})
+
+await t.test('the same on MariaDB', async (t) => {
+  const { host, port, user, database } = mariadb.address
+  const login = `--no-defaults -h ${host} -P ${port} -u ${user}`
+  const session = await connect({ addresses: cluster.addresses, namespace: 'maria', ttlMs: 120_000 })
+  const pool = mariadb.pool({})
+  const numbers = await session.numbers(pool)
+  await numbers.transaction((_, draw) => draw(session.owner('erp').sequence('nf', { spec })))
+  await session.close()
+  await pool.end()
+  succeed(
+    `mariadb ${login} -e 'CREATE DATABASE stag'; mariadb-dump ${login} ${database} | mariadb ${login} stag`,
+  )
+  const copy = (name: string) =>
+    `tranca sequence copy --from maria -n maria-test -- mariadb ${login} -vv ${name}`
+  t.match(shell(copy(database)).said, /may be production/)
+  succeed(copy('stag'))
+  t.equal(JSON.parse(succeed('tranca sequence get nf -n maria-test -o json')).next, '000002')
+})
+
+await t.test('lost numbers are declared, exported and reported', async (t) => {
+  create('lossy')
+  await post('lossy', 'lossy', 9)
+  const counter = 'nf --company 01 -n lossy'
+  const declare = `tranca sequence declare ${counter} 7 9 --reason 'lost in a failover of the database'`
+  t.match(shell(declare).said, /add --lost/)
+  succeed(`${declare} --lost`)
+  const issuer = '--uf 35 --cnpj 12.345.678/0001-95 --series 1'
+  t.match(
+    succeed(`tranca sequence gaps ${counter} --export inutnfe ${issuer}`),
+    '<nNFIni>7</nNFIni><nNFFin>9</nNFFin>',
+  )
+  succeed(`tranca sequence report ${counter} --out "$HOME/report.json"`)
+  const { confirmed, gaps } = JSON.parse(readFileSync(join(folder, 'report.json'), 'utf8'))
+  t.strictSame([confirmed, gaps.length, gaps[0].count, gaps[0].wasConfirmed], [6, 1, 3, true])
+})
+
+await t.test(
+  'without a range, it declares what the cluster knows as lost, and the finding ends',
+  async (t) => {
+    create('behind')
+    await post('behind', 'behind', 6)
+    succeed('createdb -T behind earlier')
+    await post('behind', 'behind', 3)
+    succeed("dropdb behind; psql -X postgres -c 'ALTER DATABASE earlier RENAME TO behind'")
+    const pool = postgres.pool({ database: 'behind' })
+    const session = await connect({ addresses: cluster.addresses, namespace: 'behind', ttlMs: 120_000 })
+    const numbers = await session.numbers(pool)
+    const countMissing = async () => {
+      const { databases } = await session.request({ op: 'sequence.databases', namespace: 'behind' })
+      return databases.flatMap(({ missing }) => missing).reduce((sum, { count }) => sum + count, 0)
+    }
+    for (const endMs = Date.now() + 30_000; (await countMissing()) < 3 && Date.now() < endMs; )
+      await numbers.settleDoubts()
+    const declare = "tranca sequence declare nf --lost -n behind --reason 'lost in a restore of the database'"
+    t.match(shell(declare).said, 'nf/01: 000007 to 000009 (3)')
+    t.equal(await countMissing(), 0)
+    t.match(shell(declare).said, 'knows no lost documents')
+    await session.close()
+    await pool.end()
+  },
+)
+
+await t.test('the command line shows and reads a prefix with a period', async (t) => {
+  succeed("tranca sequence configure inv --kind fast --width 5 --reset year --number-prefix 'INV/{year}/'")
+  t.equal(succeed('tranca sequence next inv --period 2025'), 'INV/2025/00001\n')
+  t.match(succeed('tranca sequence list --prefix inv'), 'INV/2025/00002')
+  t.match(succeed('tranca sequence lookup inv INV/2025/00001 --period 2025'), 'issued')
+  t.match(shell('tranca sequence lookup inv INV/2025/00001 --period 2024').said, 'Add: --period 2025')
+  t.match(shell("tranca sequence configure inv --number-prefix 'INV/{month}/'").said, 'exactly the period')
+  t.match(shell('tranca sequence configure inv --number-prefix INV/2026/').said, 'get the same text')
+})

@@ -1,0 +1,76 @@
+import { expect } from '@tranca/tool/internal'
+import type { SessionCommand } from '../operation.ts'
+import { type Found, invalid } from '../result.ts'
+import { recordCounter } from './changes.ts'
+import { advance, countBetween, reaches, successor } from './digits.ts'
+import type { Doubt } from './doubts.ts'
+import { lookAtGap } from './gap.ts'
+import type { Counter } from './sequence.ts'
+
+// sequence.declareLost: a database went back in time, and the documents of these numbers are gone. They become gap records
+// that can be declared. The same range again changes nothing.
+
+interface Looked extends Found {
+  readonly counter: Counter
+  readonly doubts: readonly Doubt[]
+}
+
+export const sequenceDeclareLost: SessionCommand<'sequence.declareLost', Looked> = {
+  look({ sequences }, session, request) {
+    const place = lookAtGap(sequences, session, request)
+    if (!place.ok) return place
+    const { counter, spec } = place
+    const { name, from, to } = request
+    if (counter === undefined) return invalid('scope', name, expect('usedCounter'))
+    const { first = spec.start, last } = counter
+    const issued = expect('issuedNumber', { first, last })
+    if (from < first || !reaches(from, last, spec.digits)) return invalid('from', from, issued)
+    if (to > last || !reaches(from, to, spec.digits)) return invalid('to', to, issued)
+    const isInRange = ({ value }: { readonly value: string }) => from <= value && value <= to
+    const doubts = [...sequences.doubts.all()].filter((one) => one.counter === counter && isInRange(one))
+    const [open] = [
+      ...[...counter.reserved.values()].filter(isInRange),
+      ...doubts.filter(({ document }) => document !== 'databaseBehind'),
+    ]
+      .map(({ value }) => value)
+      .sort()
+    if (open !== undefined) return invalid('from', from, expect('settledRange', { open }))
+    return { ok: true, counter, doubts }
+  },
+
+  take(state, session, { owner, from, to, reason }, { counter, doubts }) {
+    const { sequences } = state
+    const { digits } = counter.sequence.spec
+    for (const doubt of doubts) sequences.doubts.remove(doubt)
+    for (const [first, last] of [...counter.free.ranges()]) {
+      if (first <= to && from <= last) counter.free.remove(first > from ? first : from, last < to ? last : to)
+    }
+    let count = 0
+    for (const run of withoutGaps(counter, from, to)) {
+      const numbers = countBetween(run.from, run.to, digits)
+      const gap = { ...run, numbers, kind: 'declared', reason, wasConfirmed: true } as const
+      count += sequences.recordGap(counter, gap, session, owner)
+    }
+    if (count > 0)
+      recordCounter(state, 'sequence.gap', session, counter, { change: `${from}..${to}`, reason })
+    return { ok: true, value: { count } }
+  },
+}
+
+/** The parts of a range that no gap record covers. */
+function withoutGaps({ gaps, sequence }: Counter, from: string, to: string): { from: string; to: string }[] {
+  const { digits } = sequence.spec
+  const covered = gaps
+    .map(({ record }) => record)
+    .filter((gap) => gap.from <= to && from <= gap.to)
+    .sort((a, b) => (a.from < b.from ? -1 : 1))
+  const runs: { from: string; to: string }[] = []
+  let at = from
+  for (const gap of covered) {
+    if (at < gap.from)
+      runs.push({ from: at, to: advance(at, countBetween(at, gap.from, digits) - 2n, digits)! })
+    if (gap.to >= to) return runs
+    if (gap.to >= at) at = successor(gap.to, digits)!
+  }
+  return [...runs, { from: at, to }]
+}

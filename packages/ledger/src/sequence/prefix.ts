@@ -1,0 +1,79 @@
+import { periodPartsIn, prefixOf, splitPeriodPrefix } from '@tranca/protocol/internal'
+import { expect } from '@tranca/tool/internal'
+import type { SequenceSpec } from '../contract.ts'
+import type { Core } from '../core.ts'
+import { PERIOD_PREFIX_LEVEL } from '../levels.ts'
+import { invalid, type Refusal } from '../result.ts'
+import type { Sequence } from './sequence.ts'
+
+const PAST_PREFIXES_MAX = 16
+
+const placeholders = {
+  never: '',
+  year: '{year}',
+  month: '{year} {month}',
+  day: '{year} {month} {day}',
+} as const
+
+/** A prefix that the sequence has already keeps its meaning. In a new one, placeholders count. */
+export function withPrefixKind({ level }: Core, spec: SequenceSpec, before?: SequenceSpec): SequenceSpec {
+  const hasPeriodPrefix =
+    before?.prefix === spec.prefix
+      ? before.hasPeriodPrefix === true
+      : level >= PERIOD_PREFIX_LEVEL && periodPartsIn(spec.prefix).length > 0
+  const { hasPeriodPrefix: _asked, ...plain } = spec
+  return hasPeriodPrefix ? { ...plain, hasPeriodPrefix } : plain
+}
+
+/** With less than the whole period, two numbers would have one text. More than the period is not known of a number. */
+export function checkPrefix(core: Core, spec: SequenceSpec, before?: SequenceSpec): Refusal | undefined {
+  const { prefix, reset, hasPeriodPrefix } = withPrefixKind(core, spec, before)
+  if (hasPeriodPrefix !== true) return undefined
+  const named = periodPartsIn(prefix).map((part) => `{${part}}`)
+  if (named.join(' ') === placeholders[reset]) return undefined
+  const expected =
+    reset === 'never'
+      ? expect('prefixWithoutPeriod')
+      : expect('prefixOfPeriod', { reset, parts: placeholders[reset] })
+  return invalid('spec.prefix', prefix, expected)
+}
+
+/** Refuses a prefix with a period that would give one period the texts that an earlier prefix gave to another. */
+export function checkPrefixChange(sequence: Sequence, spec: SequenceSpec): Refusal | undefined {
+  if (spec.hasPeriodPrefix !== true || spec.prefix === sequence.spec.prefix) return undefined
+  for (const period of periodsOf(sequence)) {
+    for (const prefix of periodPrefixesOf(sequence)) {
+      const text = prefixOf({ prefix, hasPeriodPrefix: true }, period)
+      const other = periodWith(spec, text)
+      if (other !== undefined && other !== period)
+        return invalid('spec.prefix', spec.prefix, expect('prefixOfOnePeriod', { text, period, other }))
+    }
+  }
+  return undefined
+}
+
+/** A printed prefix that numbers of two periods may share after this change. */
+export function sharedPrefixOf(sequence: Sequence, spec: SequenceSpec): string | undefined {
+  const { spec: before } = sequence
+  if (spec.reset === 'never' || spec.prefix === before.prefix || sequence.counters.size === 0)
+    return undefined
+  if (spec.hasPeriodPrefix !== true) return spec.prefix
+  // Nobody knows which periods have used the fixed prefix.
+  const own = before.hasPeriodPrefix === true ? undefined : periodWith(spec, before.prefix)
+  return own !== undefined && periodsOf(sequence).some((period) => period !== own) ? before.prefix : undefined
+}
+
+/** The prefixes with a period that the sequence has or had, the present one last. */
+export function periodPrefixesOf({ spec, pastPrefixes }: Sequence): readonly string[] {
+  if (spec.hasPeriodPrefix !== true) return pastPrefixes
+  return [...pastPrefixes.filter((one) => one !== spec.prefix), spec.prefix].slice(-PAST_PREFIXES_MAX)
+}
+
+function periodWith(spec: SequenceSpec, text: string): string | undefined {
+  const found = splitPeriodPrefix(spec, text)
+  return found?.rest === '' ? found.period : undefined
+}
+
+function periodsOf({ counters }: Sequence): string[] {
+  return [...new Set([...counters.keys()].map((key) => key.slice(key.lastIndexOf('\0') + 1)))].sort()
+}

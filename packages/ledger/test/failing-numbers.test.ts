@@ -1,0 +1,248 @@
+import type { ResultOf } from '@tranca/protocol'
+import t from 'tap'
+import { GAPLESS, granted, outcome, SCOPE, World } from './kit.ts'
+
+const text = (number: number) => String(number).padStart(6, '0')
+const about = { owner: 'u', name: 'nf', scope: SCOPE } as const
+
+/** An ERP with a unique key on its numbers. */
+function erp(level = 6) {
+  const world = new World()
+  world.ledger.applyDuty({ op: 'level.raised', level })
+  const client = world.open('erp')
+  client.do({ op: 'sequence.define', name: 'nf', spec: GAPLESS })
+  const documents = new Set<string>()
+  let last = 0
+  const send: typeof client.do = (request) => client.do(request, last++ === 0 ? [] : [last - 1])
+  const draw = () => granted(send({ op: 'sequence.reserve', ...about })) as { value: string; id: number }
+  const end = ({ value, id }: { value: string; id: number }, isGood: boolean) => {
+    const isStored = isGood && !documents.has(value)
+    if (isStored) documents.add(value)
+    granted(send({ op: isStored ? 'sequence.confirm' : 'sequence.rollback', ...about, value, id }))
+    return isStored
+  }
+  const post = (isGood = true) => end(draw(), isGood)
+  const query = <T>(read: object) =>
+    granted(world.query({ namespace: 'erp', limit: 1_000, ...read } as never)) as T
+  return {
+    world,
+    send,
+    documents,
+    draw,
+    end,
+    post,
+    /** Returns how many have failed. */
+    postMany: (count: number, isGood = true) =>
+      Array.from({ length: count }, () => post(isGood)).filter((ok) => !ok).length,
+    imported(from: number, to: number) {
+      for (let number = from; number <= to; number++) documents.add(text(number))
+    },
+    ensure: (number: number, op: 'sequence.ensureAtLeast' | 'sequence.set' = 'sequence.ensureAtLeast') =>
+      send({ op, ...about, value: text(number), reason: 'imported' }),
+    setAside: () =>
+      query<ResultOf<'sequence.inDoubt'>>({ op: 'sequence.inDoubt', prefix: '' }).numbers.map(({ value }) =>
+        Number(value),
+      ),
+    gaps: () =>
+      query<ResultOf<'sequence.gaps'>>({ op: 'sequence.gaps', name: 'nf' }).gaps.map(({ from, to }) => [
+        Number(from),
+        Number(to),
+      ]),
+    attention: () =>
+      query<ResultOf<'sequence.list'>>({ op: 'sequence.list', prefix: '', only: 'attention' }).sequences,
+    hasNoHole: () => [...documents].sort().at(-1) === text(documents.size),
+  }
+}
+
+function seeded(seed: number): () => number {
+  let state = seed
+  return () => {
+    state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0
+    return state / 2 ** 32
+  }
+}
+
+t.test('one user alone gets past imported numbers, and they are set aside', async (t) => {
+  const { world, post, postMany, imported, setAside, attention } = erp()
+  postMany(3)
+  imported(4, 5)
+  let failed = 0
+  for (let at = 0; at < 50; at++) {
+    world.failOver()
+    if (!post()) failed += 1
+  }
+  t.equal(failed, 16)
+  t.strictSame(setAside(), [4, 5])
+  t.match(attention()[0]!.setAside, { count: 2, value: '000004' })
+  t.equal(postMany(50), 0)
+})
+
+t.test('below level 6 the smallest free number is always next, and a jump leaves it', async (t) => {
+  const { world, postMany, imported, ensure } = erp(5)
+  imported(1, 2)
+  t.equal(postMany(50), 50)
+  ensure(2)
+  t.equal(postMany(5), 5)
+  t.notMatch(JSON.stringify(world.rows()), /rollbacks|jumpGapsFrom/)
+})
+
+for (const users of [1, 4, 16]) {
+  t.test(`${users} users with 30% of rollbacks: only imported numbers are set aside`, async (t) => {
+    const { world, draw, end, imported, setAside, postMany, hasNoHole } = erp()
+    const random = seeded(users)
+    postMany(3)
+    imported(4, 8)
+    imported(500, 500)
+    const open = Array.from({ length: users }, draw)
+    for (let step = 0; step < 3_000; step++) {
+      const at = Math.floor(random() * users)
+      end(open[at]!, random() >= 0.3)
+      open[at] = draw()
+    }
+    for (const number of open) end(number, true)
+    world.failOver()
+    postMany(100)
+    t.strictSame(
+      setAside().sort((a, b) => a - b),
+      [4, 5, 6, 7, 8, 500],
+    )
+    t.ok(hasNoHole())
+  })
+}
+
+t.test('after any number of failures without a cause in the number, all numbers come back', async (t) => {
+  for (const failures of [4, 5, 6, 20, 36, 37, 150, 210, 450]) {
+    const { postMany, setAside, hasNoHole, attention } = erp()
+    postMany(3)
+    postMany(failures, false)
+    t.equal(attention().length, failures >= 37 ? 1 : 0)
+    t.equal(postMany(33), 0)
+    t.strictSame([setAside(), hasNoHole(), attention()], [[], true, []], `${failures} failures`)
+  }
+})
+
+t.test('a bad document that is retried between good ones sets nothing aside', async (t) => {
+  for (const retries of [1, 2, 3, 5, 8]) {
+    for (const good of [1, 2, 3]) {
+      const { postMany, setAside, hasNoHole } = erp()
+      postMany(6, false)
+      for (let round = 0; round < 30; round++) {
+        postMany(good)
+        postMany(retries, false)
+      }
+      postMany(40)
+      t.strictSame([setAside(), hasNoHole()], [[], true], `${retries} retries, ${good} good`)
+    }
+  }
+})
+
+t.test('a trial waits if there is no other number, and a chain has none', async (t) => {
+  const range = {
+    prefix: '',
+    from: '000001',
+    to: '000002',
+    validFrom: '2026-01-01',
+    validUntil: '2027-01-01',
+    attachment: '',
+  }
+  for (const [request, expected] of [
+    [{ op: 'sequence.authorize', ...about, ranges: [range], reason: 'resolution 1' }, [1, 2, 1]],
+    [{ op: 'sequence.configure', name: 'nf', chained: true }, [1, 1, 1]],
+  ] as const) {
+    const { send, draw, end } = erp()
+    granted(send(request))
+    const values = Array.from({ length: 7 }, () => {
+      const number = draw()
+      end(number, false)
+      return Number(number.value)
+    })
+    t.strictSame(values.slice(4), expected)
+  }
+})
+
+for (const op of ['sequence.ensureAtLeast', 'sequence.set'] as const) {
+  t.test(`${op} cures a counter after any number of failures`, async (t) => {
+    for (const failures of [1, 5, 6, 7, 12]) {
+      const { world, postMany, imported, ensure, gaps, setAside } = erp()
+      postMany(3)
+      imported(4, 5)
+      postMany(failures)
+      granted(ensure(5, op))
+      world.failOver()
+      t.equal(postMany(20), 0, `after ${failures}`)
+      t.strictSame([gaps()[0]![0], gaps().at(-1)![1], setAside()], [4, 5, []])
+    }
+  })
+}
+
+t.test('the cure works while its caller still has the number', async (t) => {
+  const { draw, end, imported, ensure, postMany, setAside } = erp()
+  imported(1, 2)
+  const number = draw()
+  ensure(2)
+  end(number, true)
+  t.strictSame([postMany(5), setAside()], [0, [1]])
+})
+
+t.test('a program that reports its own largest number leaves free numbers alone', async (t) => {
+  const { draw, end, ensure, postMany, hasNoHole } = erp()
+  const [first, second] = [draw(), draw()]
+  end(first, false)
+  end(second, true)
+  t.strictSame(granted(ensure(2)), { value: '000002', moved: false })
+  t.equal(outcome(ensure(0, 'sequence.set')), 'backwards')
+  postMany(1)
+  t.ok(hasNoHole())
+})
+
+t.test('to take a jump back frees the numbers that it took', async (t) => {
+  const { world, send, draw, end, ensure, gaps } = erp()
+  const numbers = [draw(), draw(), draw(), draw()]
+  for (const [at, number] of numbers.entries()) end(number, at === 1)
+  ensure(900)
+  t.strictSame(gaps(), [
+    [1, 1],
+    [3, 4],
+    [5, 900],
+  ])
+  world.failOver()
+  granted(send({ op: 'sequence.undo', ...about, reason: 'a test record' }))
+  world.failOver()
+  t.strictSame(
+    [gaps(), [draw(), draw(), draw(), draw()].map(({ value }) => Number(value))],
+    [[], [1, 3, 4, 5]],
+  )
+})
+
+t.test('lost numbers become gap records, once', async (t) => {
+  const { world, send, draw, end, postMany, gaps } = erp()
+  const declare = (from: number, to: number) =>
+    send({
+      op: 'sequence.declareLost',
+      ...about,
+      from: text(from),
+      to: text(to),
+      reason: 'lost in a failover',
+    })
+  postMany(8)
+  const [free, open] = [draw(), draw()]
+  end(free, false)
+  t.strictSame([declare(0, 2), declare(2, 11), declare(2, 10)].map(outcome), [
+    'invalid',
+    'invalid',
+    'invalid',
+  ])
+  end(open, true)
+  t.strictSame(
+    [declare(4, 5), declare(2, 10), declare(2, 10)].map((one) => granted(one).count),
+    [2, 7, 0],
+  )
+  world.failOver()
+  t.strictSame(gaps(), [
+    [4, 5],
+    [2, 3],
+    [6, 10],
+  ])
+  const report = JSON.parse(granted(send({ op: 'sequence.attest', ...about })).report as string)
+  t.strictSame([report.confirmed, report.gaps[0].wasConfirmed, draw().value], [1, true, '000011'])
+})

@@ -1,0 +1,25 @@
+import { operation } from '../operation.ts'
+import { count, name } from '../schema/scalars.ts'
+import { told } from '../schema/schema.ts'
+import { owner, reason, settledScope, value } from './shapes.ts'
+
+/** Declares confirmed numbers as a gap, because their documents are gone. */
+export const sequenceDeclareLost = operation({
+  code: 174,
+  name: 'sequence.declareLost',
+  kind: 'command',
+  role: 'admin',
+  level: 6,
+  doc: 'Records numbers whose documents are lost as a declared gap, although they are confirmed. It also takes free numbers, and doubts that are held because their database went back. Numbers with a gap record stay as they are. The reason has 15 to 255 characters.',
+  fields: { owner, name, scope: settledScope, from: value, to: value, reason },
+  result: { count: told(count, 'How many numbers had no gap record before.') },
+  example: {
+    owner: 'fiscal',
+    name: 'nf',
+    scope: { company: '01', branch: '0101', period: '2026' },
+    from: '000101',
+    to: '000103',
+    reason: 'lost in a failover of the database',
+  },
+  exampleResult: { count: 3 },
+})
