@@ -198,6 +198,8 @@ namespace Tranca
             headers.AcceptLanguage.ParseAdd(language);
             if (token != null) headers.Authorization = new AuthenticationHeaderValue("Bearer", token);
             if (Session != null) headers.Add("Tranca-Session", Session);
+            var mark = gateways.Mark;
+            if (mark != null) headers.TryAddWithoutValidation("Tranca-Mark", mark);
             // Names may have letters that no header takes.
             if (request.Owner != null) headers.Add("Tranca-Owner", Uri.EscapeDataString(request.Owner));
             if (request.Key != null) headers.Add("Idempotency-Key", request.Key);
@@ -209,6 +211,7 @@ namespace Tranca
         /// </summary>
         private bool Learn(HttpResponseMessage answer, long sentMs, int jumps)
         {
+            if (answer.Headers.TryGetValues("Tranca-Mark", out var marks)) gateways.Mark = marks.First();
             if (!answer.Headers.TryGetValues("Tranca-Safe-Ms", out var values)) return jumps == Deadline.Jumps;
             var safeMs = long.Parse(values.First(), CultureInfo.InvariantCulture);
             isAlone = safeMs == 0;

@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Concurrent;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
@@ -13,11 +14,16 @@ namespace Tranca
     {
         private const int AddressesMax = 16;
         private const int AnswersMax = 100;
+        private const int MarksMax = 64;
 
         /// <summary>Tests replace it.</summary>
         internal static Func<string, IPAddress[]> Resolver = Dns.GetHostAddresses;
 
+        /// <summary>All clients with the same gateways share a mark, so a new session shows what a lost one has seen.</summary>
+        private static readonly ConcurrentDictionary<string, string> Marks = new ConcurrentDictionary<string, string>();
+
         private readonly Uri[] all;
+        private readonly string markKey;
         private readonly HttpMessageHandler given;
         /// <summary>Tells whether there is a proxy.</summary>
         private readonly HttpMessageHandler probe;
@@ -41,9 +47,21 @@ namespace Tranca
             }
         }
 
+        /// <summary>The last mark that the cluster gave to this process. It proves later how far the cluster had come.</summary>
+        internal string Mark
+        {
+            get => Marks.TryGetValue(markKey, out var mark) ? mark : null;
+            set
+            {
+                if (!Marks.ContainsKey(markKey) && Marks.Count >= MarksMax) Marks.TryRemove(Marks.Keys.First(), out _);
+                Marks[markKey] = value;
+            }
+        }
+
         internal Gateways(Uri[] all, ClientOptions options)
         {
             this.all = all;
+            markKey = string.Join(" ", all.Select(gateway => gateway.AbsoluteUri).OrderBy(uri => uri, StringComparer.Ordinal));
             files = new TlsFiles(options);
             given = options.Handler;
             probe = given ?? new HttpClientHandler();

@@ -155,6 +155,7 @@ OPERATIONS = {
         Row("session", "key", "request"),
         Row(("state", OneOf("unknown", "waiting", "done", "refused")), "result", "cause", "id"),
     ),
+    "mark.show": Operation(21, "local", Row("mark"), Row()),
     "session.get": Operation(
         24,
         "read",
@@ -1823,6 +1824,7 @@ OPERATIONS = {
                     "semaphores",
                     "sequences",
                     "held",
+                    ("setBack", Keyed("atMs", "proof", "witness")),
                     "inDoubt",
                     "unsettled",
                     "issuedTwice",
@@ -2529,4 +2531,5 @@ EVENTS = {
     9: ("handOver", Row("node", "address", "name")),
     10: ("revoked", Row("session", "owner", "token", "reason")),
     11: ("watchProgress", Row("watch", "revision")),
+    12: ("mark", Row("mark")),
 }

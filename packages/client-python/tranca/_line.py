@@ -208,7 +208,7 @@ class Line:
             if options.tls is not None:
                 connection = options.context().wrap_socket(connection, server_hostname=options.server_name or host)
             line = cls(address, connection)
-            hi = {"min": _contract.VERSION, "max": _contract.VERSION, "features": ["resume", "watch"]}
+            hi = {"min": _contract.VERSION, "max": _contract.VERSION, "features": ["resume", "watch", "marks"]}
             hi.update(client=options.client, software="tranca-python/0.2.0", auth=options.token)
             if relay:
                 hi["relay"] = True

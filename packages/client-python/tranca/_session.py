@@ -20,6 +20,7 @@ from ._clock import LOOK_S, moment
 from ._codes import Codes
 from ._holdings import Holding, Holdings, Key, lock_keys
 from ._line import BROKEN, EVENT, OK, PING, PONG, REFUSED, Line, frame
+from ._marks import keep_mark, show_mark
 from ._pending import Pending
 from ._search import NO_ANSWER, Search, describe
 from ._standbys import Standbys
@@ -539,6 +540,7 @@ class Session:
             self._standbys.follow(self._line, self.members)
 
     def _bind(self):
+        show_mark(self._given, self._line)
         self._last_id += 1
         identity = self._last_id
         outstanding = [number for number, one in self._table.items() if one.is_command and one.sent is not None]
@@ -764,7 +766,9 @@ class Session:
             return
         name, schema = _contract.EVENTS[kind]
         event = schema.read(row)
-        if name == "members":
+        if name == "mark":
+            keep_mark(self._given, event["mark"])
+        elif name == "members":
             self._learn(event["members"])
         elif name == "draining" or (name == "leader" and event.get("node") != self._line.welcome["node"]):
             self._drop("it does not lead")
@@ -781,6 +785,8 @@ class Session:
                 self._on_takeover()
             elif event["reason"] == "revoked":
                 self._lose(REVOKED)
+            elif event["reason"] == "setBack":
+                self._lose("the cluster was set back to older data")
             elif event["reason"] == "ended":
                 self._lose("an administrator ended the session")
             else:

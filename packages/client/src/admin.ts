@@ -48,8 +48,10 @@ export type NodeHealth = ResultOf<'health'>['health']
 /** Operations that need no session. */
 export type AdminOperationName = Exclude<
   AdminName | ReadName | LocalName | 'session.begin',
-  'hello' | 'watch.start' | 'watch.stop' | 'backup.read' | 'node.alarms'
+  'hello' | 'watch.start' | 'watch.stop' | 'backup.read' | 'node.alarms' | 'mark.show'
 >
+
+const MARKS_MAX = 32
 
 const withoutSession: ReadonlySet<string> = new Set(['session.begin'])
 
@@ -81,6 +83,8 @@ export class Admin {
   /** Numbers that the leader has given to watches. They are valid only on its connection. */
   readonly #watchNumbers = new Map<number, Watch>()
   readonly #host: WatchHost
+  /** The last marks of other programs. Requests are sent again to the next leader, so these are, too. */
+  #marks: readonly Uint8Array[] = []
   #lastId = 0
   #link: Link | undefined
   /**
@@ -159,6 +163,17 @@ export class Admin {
     }
     const call = { op: 'session.call', session, key, request, command: bytes, leaseMs } as const
     return this.#ask<ResultOf<N>>(call, operationNamed(command.op), options, to.onRepeated)
+  }
+
+  /** @internal For a gateway: the last mark that this process got from the cluster. */
+  get mark(): Uint8Array | undefined {
+    return this.#settings.lastMark?.bytes
+  }
+
+  /** @internal For a gateway: shows the mark of a caller, ahead of all later requests. */
+  showMark(mark: Uint8Array): void {
+    this.#marks = [...this.#marks.slice(1 - MARKS_MAX), mark]
+    this.#link?.showMark(mark)
   }
 
   /** @param operation decides how the answer is read */
@@ -341,6 +356,7 @@ export class Admin {
 
   #onLeader(link: Link): void {
     this.#link = link
+    for (const mark of this.#marks) link.showMark(mark)
     const waiting = [...this.#outstanding.values()]
     // Watches go first: nothing may fall between a watch and a read that was made after it.
     for (const watch of this.#watches) watch.start()

@@ -2,4 +2,5 @@
 
 export { prefixOf } from '@tranca/protocol/internal'
 export { type Dialect, dialects } from './database/dialects.ts'
+export { lastMarkOf } from './last-mark.ts'
 export { collect, pagesOf, type Reader } from './lists.ts'

@@ -4,6 +4,7 @@ import type { Clock } from './clock.ts'
 import { Dialer, type DialOptions } from './dialer.ts'
 import { DueTimer } from './due-timer.ts'
 import { type AddressReports, ConnectionError, RefusedError } from './errors.ts'
+import type { LastMark } from './last-mark.ts'
 import { LeaderSilence } from './leader-silence.ts'
 import type { Limits } from './limits.ts'
 import type { Answer, LeaderHint, Link, LinkOwner } from './link.ts'
@@ -39,6 +40,8 @@ export interface SearchOptions extends DialOptions {
   readonly keepAliveMs: number
   /** While a leader serves, a connection to each other member stays open. */
   readonly standby: boolean
+  /** Takes the marks of the cluster. Each new leader is shown the last one. */
+  readonly lastMark?: LastMark
 }
 
 /**
@@ -208,6 +211,7 @@ export class LeaderSearch implements LinkOwner {
 
   onEvent(link: Link, event: ServerEvent): void {
     if (event.event === 'members') this.#onMembers(link, event.members)
+    else if (event.event === 'mark') this.#onMark(event.mark)
     else if (event.event === 'handOver') this.#expect(link, event)
     else if (link === this.#leader) this.#owner.onEvent(event)
   }
@@ -316,7 +320,14 @@ export class LeaderSearch implements LinkOwner {
     this.#directAtMs = this.#clock.now() + this.#limits.directMs
     this.#dropDials()
     this.#standbys.begin()
+    const mark = this.#options.lastMark?.bytes
+    if (mark !== undefined) link.showMark(mark)
     this.#owner.onLeader(link)
+  }
+
+  #onMark(mark: Uint8Array): void {
+    const { lastMark } = this.#options
+    if (lastMark !== undefined) lastMark.bytes = mark
   }
 
   /** Follows a node's hint: dials at once if there is no connection to the named node yet. */

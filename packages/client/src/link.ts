@@ -178,6 +178,11 @@ export class Link {
     return this.#sent()
   }
 
+  /** Nobody waits for the answer, so it needs no number of its own. */
+  showMark(mark: Uint8Array): void {
+    if (this.#welcome?.features.includes('marks')) this.send(helloId, [], { op: 'mark.show', mark })
+  }
+
   ping(): void {
     encodePing(this.#writer, ++this.#nonce)
     this.pingedMs = this.#sent(true)

@@ -2,6 +2,7 @@ import { hostname } from 'node:os'
 import { versions, limits as wireLimits } from '@tranca/protocol'
 import { type Clock, systemClock } from './clock.ts'
 import { InvalidRequestError } from './errors.ts'
+import { type LastMark, lastMarkOf } from './last-mark.ts'
 import { defaultLimits, delayMaxMs, type Limits } from './limits.ts'
 import type { Behalf, Greeting } from './link.ts'
 import { type AnyRequest, checkEncodable } from './operations.ts'
@@ -74,6 +75,7 @@ export interface ConnectSettings {
   readonly tracer: Tracer | undefined
   readonly standby: boolean
   readonly hello: Greeting
+  readonly lastMark?: LastMark
 }
 
 export interface SessionSettings extends ConnectSettings {
@@ -118,6 +120,7 @@ export function resolveConnectOptions(options: ConnectOptions): ConnectSettings 
     tracer: options.tracer,
     standby: options.standby ?? false,
     hello: { client, auth: options.auth, behalf: options.behalf, from: options.from },
+    lastMark: lastMarkOf(options.clock ?? systemClock, addresses),
   }
 }
 

@@ -8,6 +8,7 @@ const notForSessions: ReadonlySet<string> = new Set<OperationName>([
   'session.close',
   'watch.start',
   'watch.stop',
+  'mark.show',
 ])
 
 /** Whether a program may send it in a session. Of the operations that manage the cluster, only one that changes nothing. */

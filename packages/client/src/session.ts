@@ -614,7 +614,9 @@ export class Session extends EventEmitter<SessionEvents> implements Caller {
     if (event.event === 'revoked' && event.session === this.#session) this.#holdings.revoked(event)
     if (event.event !== 'sessionLost' || event.session !== this.#session) return
     if (event.reason === 'revoked' && !this.#isClosing) this.#lose('revoked', REVOKED)
-    else if (event.reason === 'ended' && !this.#isClosing) {
+    else if (event.reason === 'setBack' && !this.#isClosing) {
+      this.#lose('expired', 'the cluster was set back to older data')
+    } else if (event.reason === 'ended' && !this.#isClosing) {
       this.#lose('expired', 'an administrator ended the session')
     } else if (event.reason !== 'resumed') this.#onUnknown()
     else if (this.#bound !== undefined) this.#onTakenOver(this.#bound)

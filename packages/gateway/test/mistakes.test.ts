@@ -138,6 +138,8 @@ async function say(t: Test, request: string, more: readonly string[]): Promise<s
   return text
 }
 
+const marks = { give: () => undefined }
+
 await t.test('a session is safe only if the cluster has heard from it', async (t) => {
   const cases: readonly (readonly [error: Error, isSafe: boolean])[] = [
     [new RefusedError('lock.acquire', 'held', { name: 'A', holders: [] }), true],
@@ -157,7 +159,11 @@ await t.test('a session is safe only if the cluster has heard from it', async (t
     const send = () => Promise.reject(error)
     const route = commandRoutes.find(({ op }) => op === 'lock.acquire')!
     const exchange = new Exchange(request, response, String)
-    await t.rejects(runCommand(exchange, new Map(), { send } as never, { route }), error, error.message)
+    await t.rejects(
+      runCommand(exchange, new Map(), { send, marks } as never, { route }),
+      error,
+      error.message,
+    )
     t.equal(response.hasHeader('tranca-safe-ms'), isSafe, error.message)
   }
 })
@@ -180,7 +186,9 @@ await t.test('the lease of a script is the life of its session, and it can renew
   const route = commandRoutes.find(({ op }) => op === 'lock.acquire')!
   t.teardown(() => response.emit('close'))
   const send = (_op: string, _exchange: Exchange, work: (one: typeof admin) => unknown) => work(admin)
-  await runCommand(new Exchange(request, response, String), new Map(), { admin, send } as never, { route })
+  await runCommand(new Exchange(request, response, String), new Map(), { admin, send, marks } as never, {
+    route,
+  })
   t.equal(response.statusCode, 202)
   t.match(response.getHeader('tranca-session'), /^7-60000-/, 'also if it must ask again')
 })

@@ -404,6 +404,16 @@ t.test('whenever an ERP is not served, a finding says so and names the cause', (
       ['outage sequencesHeld'],
     ],
     [
+      'set back to older data',
+      { status: { 1: { held: 4, setBack: { atMs: 1_795_262_400_000, proof: 'less', witness: 'n2, n3' } } } },
+      ['bad setBackLess', 'outage sequencesHeld'],
+    ],
+    [
+      'set back, without any counter',
+      { status: { 1: { setBack: { atMs: 1_795_262_400_000, proof: 'ahead', witness: 'app-1' } } } },
+      ['bad setBackAhead'],
+    ],
+    [
       'after an emergency',
       { status: { 1: { unsettled: 1, issuedTwice: 2 } } },
       ['bad issuedTwice', 'outage unsettled'],

@@ -32,6 +32,32 @@ export type Loss = {
   readonly by: string
   /** Namespaces of which it was accepted that numbers may go on, in order: new counters begin there again. */
   readonly accepted: readonly string[]
+  /** Nobody restored it: the cluster found that it was set back. `proof` is `less` or `ahead`, as in the history. */
+  readonly setBack?: { readonly proof: string; readonly witness: string }
+}
+
+/** One term of this history. */
+type Term = {
+  readonly term: number
+  readonly nonce: string
+  /** The last entry that the ledger had applied before this term. */
+  readonly after: number
+}
+
+/** What tells this history from another one of the same cluster. */
+type Lineage = {
+  /** The secret with which leaders sign their marks. */
+  readonly key: string
+  /** The oldest comes first. */
+  readonly terms: readonly Term[]
+}
+
+/** The last time that the cluster found that it was set back. */
+type SetBack = {
+  /** As the second of a restore. */
+  readonly second: number
+  /** The members that proved it, as in the duty. */
+  readonly members: readonly { readonly id: number; readonly start: number }[]
 }
 
 /**
@@ -46,6 +72,8 @@ export class Core implements Row {
   timeMs = 0
   wallMs = 0
   index = 0
+  /** The index before the entry that is being applied. */
+  indexBefore = 0
   /** Of the entry that is being applied. */
   stampTerm = 0
   /** The term of the last `leader.start`. */
@@ -69,6 +97,8 @@ export class Core implements Row {
   /** The feature level that all members have: it only grows. */
   level = 1
   loss: Loss | undefined
+  lineage: Lineage | undefined
+  setBack: SetBack | undefined
   #sharedToken = 0
   dirtyAt = -1
   stored = false
@@ -84,6 +114,7 @@ export class Core implements Row {
       stamp.index > this.index,
       `entry ${stamp.index} applied after entry ${this.index}: each is applied once`,
     )
+    this.indexBefore = this.index
     this.index = stamp.index
     this.stampTerm = stamp.term
     if (stamp.timeMs > this.timeMs) this.timeMs = stamp.timeMs
@@ -192,6 +223,8 @@ export class Core implements Row {
       incarnation: this.incarnation,
       ...(this.level > 1 && { level: this.level }),
       ...(this.loss && { loss: this.loss }),
+      ...(this.lineage && { lineage: this.lineage }),
+      ...(this.setBack && { setBack: this.setBack }),
     }
   }
 }

@@ -36,6 +36,8 @@ import {
 import type { Duties, Duty } from './operation.ts'
 import { sequencesHeld } from './recovery/hold.ts'
 import { firstIncarnation } from './recovery/incarnation.ts'
+import { marksBegun, noteTerm } from './recovery/lineage.ts'
+import { clusterSetBack } from './recovery/set-back.ts'
 import { DONE } from './result.ts'
 import { sessionExpire } from './session/expire.ts'
 
@@ -45,6 +47,7 @@ const leaderStart: Duty<'leader.start'> = (state, { nonce }) => {
   // Leaders of the first release wrote no nonce.
   if (nonce !== '' && isLedByFormat1(core)) leaveFormat1(state)
   core.term = core.stampTerm
+  noteTerm(core, nonce)
   if (nonce !== '' && core.incarnation === '') core.incarnation = firstIncarnation(nonce)
   return DONE
 }
@@ -95,5 +98,7 @@ export const duties: Duties = {
   'hardlock.verifier': hardlockVerifier,
   'hardlock.proved': hardlockProved,
   'sequences.held': sequencesHeld,
+  'marks.begun': marksBegun,
+  'cluster.setBack': clusterSetBack,
   'level.raised': levelRaised,
 }

@@ -28,6 +28,7 @@ import type { LockDelay } from './lock/lock.ts'
 import type { MemberRow } from './member/tables.ts'
 import type { AnswerTo, AnyCommand } from './operation.ts'
 import { reads } from './reads.ts'
+import { type Position, type PositionVerdict, positionOf, verdictOnPosition } from './recovery/lineage.ts'
 import { restoreRows } from './restore.ts'
 import { invalid, type Refusal, type Result, refuse } from './result.ts'
 import type { Change, RowEntry } from './rows.ts'
@@ -129,6 +130,30 @@ export class Ledger {
   /** What the restore that began this incarnation may have lost. */
   get loss(): Loss | undefined {
     return this.#core.loss
+  }
+
+  /** The secret with which leaders sign marks. Undefined below feature level 6. */
+  get markKey(): string | undefined {
+    return this.#core.lineage?.key
+  }
+
+  /** How far this ledger has come. Undefined below feature level 6. */
+  get position(): Position | undefined {
+    return positionOf(this.#core)
+  }
+
+  /** Whether the history of this ledger has passed a position. */
+  verdictOn(position: Position): PositionVerdict {
+    return verdictOnPosition(this.#core, position)
+  }
+
+  /** The cluster was set back, and counters still wait for an administrator. Without any counter, one must accept the loss. */
+  get unresolvedSetBack(): ResultOf<'status'>['status']['setBack'] {
+    const { loss } = this.#core
+    if (loss?.setBack === undefined) return undefined
+    const { counters, held } = this.#state.sequences
+    const isResolved = held === 0 && (counters.size > 0 || loss.accepted.length > 0)
+    return isResolved ? undefined : { atMs: Math.max(0, Math.floor(loss.wallMs)), ...loss.setBack }
   }
 
   /** Begins an entry: time advances, and what is due happens, earliest first. */

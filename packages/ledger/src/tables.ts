@@ -60,7 +60,18 @@ const coreShape = rowOf({
   /** Absent at level 1, which the first version does not write. */
   level: optional(count),
   /** Absent in a cluster that was never restored. */
-  loss: optional(record({ index: count, wallMs: ms, by: text, accepted: list(text) })),
+  loss: optional(
+    record({
+      index: count,
+      wallMs: ms,
+      by: text,
+      accepted: list(text),
+      setBack: optional(record({ proof: text, witness: text })),
+    }),
+  ),
+  /** These two are absent below level 6. */
+  lineage: optional(record({ key: text, terms: list(record({ term: count, nonce: text, after: count })) })),
+  setBack: optional(record({ second: count, members: list(record({ id: count, start: count })) })),
 })
 type CoreRow = TypeOf<typeof coreShape>
 
@@ -83,6 +94,8 @@ const coreTable: Table<'x', CoreRow> = {
       core.incarnation = row.incarnation
       core.level = row.level ?? 1
       core.loss = row.loss
+      core.lineage = row.lineage
+      core.setBack = row.setBack
       core.stored = true
     }
   },

@@ -241,6 +241,8 @@ export const limits = {
   callsPerWaitMax: 16,
   /** A watch hears this soon how far the node has looked for it. */
   watchProgressMs: 200,
+  /** Marks of one connection that wait until this node serves. A gateway shows those of its callers. */
+  unjudgedMarksMax: 64,
   /** Watches of one connection. */
   watchesPerConnectionMax: 64,
   /** A starting member waits no longer for the word of a member that is there and does not answer. */

@@ -151,6 +151,7 @@ t.test('rights by namespace: which request of which role reaches what', async (t
     'license.rulesVersions',
     'license.usage',
     'license.validity',
+    'mark.show',
     'member.add',
     'member.drain',
     'member.list',

@@ -1,4 +1,12 @@
-import { type Admin, connect, openAdmin, type Session, type SessionOptions } from '@tranca/client'
+import {
+  type Admin,
+  connect,
+  openAdmin,
+  type Session,
+  type SessionOptions,
+  systemClock,
+} from '@tranca/client'
+import { lastMarkOf } from '@tranca/client/internal'
 import { featureLevel } from '@tranca/protocol'
 import { freePorts } from '@tranca/tool/free-ports'
 import { until } from '@tranca/tool/until'
@@ -195,6 +203,11 @@ export class TestCluster {
     })
     this.#sessions.push(session)
     return session
+  }
+
+  /** From now on the clients of this process are like those of a new one: they remember nothing of the cluster. */
+  forgetMark(): void {
+    lastMarkOf(systemClock, this.addresses).bytes = undefined
   }
 
   async status(id: number) {

@@ -31,7 +31,9 @@ for (const order of [
         return members.find((one) => one.id === id)?.starts === 2
       })
     }
+    await session.close()
     await Promise.all([1, 2, 3].map((id) => cluster.stopNode(id)))
+    cluster.forgetMark()
     for (const id of [1, 2, 3]) {
       rmSync(cluster.dataOf(id), { recursive: true })
       cpSync(`${cluster.dataOf(id)}-copy`, cluster.dataOf(id), { recursive: true })
@@ -43,7 +45,9 @@ for (const order of [
         return health.reasons.length > 0 || health.ok
       })
     }
-    t.equal(await take(), '000003', 'the last copy had two numbers; the third was taken after it was made')
+    const later = (await cluster.session()).owner('u').sequence('SC5')
+    // The last copy had two numbers. The third was taken after it was made.
+    await t.rejects(later.reserve(), { code: 'sequenceHeld', detail: { last: '000002' } })
     await until('all vote', async () => {
       const { members } = await cluster.status(await cluster.leader())
       return members.every(({ role }) => role === 'voter')

@@ -107,6 +107,7 @@ await t.test(
     await setLast(cluster, '000003')
     await cluster.stopNode(1)
 
+    cluster.forgetMark()
     const old = [await cluster.startNode(2), await cluster.startNode(3)]
     t.equal(await reserve(cluster), '000004', 'they have never met the restored member')
     await t.rejects(planRestore({ config: cluster.configOf(1), from: [cluster.dataOf(1)] }), {
@@ -200,6 +201,7 @@ await t.test('two histories among the sources are refused, and nothing is chosen
   await reserve(cluster)
   await cluster.whenEqual()
   for (const id of [2, 1]) await cluster.stopNode(id)
+  cluster.forgetMark()
   // The copy and the member that was away know nothing of it, and go on from where they were.
   rmSync(cluster.dataOf(2), { recursive: true })
   cpSync(old, cluster.dataOf(2), { recursive: true })

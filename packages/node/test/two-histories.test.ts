@@ -60,6 +60,9 @@ async function fork(t: Test, trial: Trial): Promise<void> {
     }
   }
   const issued = await take(trial.after)
+  // No client remembers the numbers that will be lost.
+  await session.close()
+  cluster.forgetMark()
   await cluster.whenEqual()
   for (const id of [1, 2, 3]) await cluster.crashNode(id)
   const held = await heldBy(cluster.dataOf(1))
@@ -89,9 +92,11 @@ async function fork(t: Test, trial: Trial): Promise<void> {
   })
   const one = await healthOf(1)
   t.match(one.reasons.join(), /tranca node repair|accepts nothing/, 'what to do')
-  // Those that serve go on, and what the first one holds stays as it is.
-  await (await again.reserve()).confirm()
+  // Those that serve go on as after a restore, and what the first one holds stays as it is.
   const leader = await cluster.leader()
+  await until('the sequences are held', async () => (await cluster.status(leader)).held === 1)
+  t.match((await cluster.status(leader)).setBack, { proof: 'ahead', witness: 'n1' })
+  await (await cluster.session()).owner('v').lock('A')
   t.not(leader, 1)
   const { members } = await cluster.status(leader)
   t.match(
@@ -117,7 +122,7 @@ const trials: readonly Trial[] = [
     electionsAfterCopy: false,
     isCut: true,
     before: 60,
-    after: 4,
+    after: 30,
     again: 60,
   },
   {

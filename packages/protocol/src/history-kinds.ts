@@ -139,6 +139,11 @@ const contents = {
   'hardlock.struck': { name: 'the serial of the hardlock, which counts no more' },
   'hardlock.accepted': { name: 'the serial of the hardlock, which was struck and counts again' },
   'cluster.restored': { value: 'the log index of the state that was restored' },
+  'cluster.setBack': {
+    name: 'the members that had less than before, or the client or member that had seen more',
+    value: 'the last log index before that was found',
+    reason: '`less` (a majority had less than before) or `ahead` (somebody had seen more)',
+  },
   'sequences.held': {},
   'backup.read': member,
   'member.invited': member,

@@ -29,6 +29,10 @@ export const limits = {
   authSizeMax: 4_096,
   /** Keys of sessions, and of commands that come without a session, bytes. */
   sessionKeySize: 16,
+  /** Bytes of a mark. */
+  markSizeMax: 256,
+  /** Bytes of the name of whoever proved that the cluster was set back. */
+  witnessSizeMax: 768,
   /** Answered ids that one request may acknowledge. */
   acksMax: 65_536,
   /** Ids that one resume may name as still without an answer. */

@@ -171,7 +171,8 @@ export class ApplicationServer {
       if (response.headers.get('content-type') === 'application/problem+json') {
         this.problem = JSON.parse(text.toString())
       } else if (text.length > 0) this.result = JSON.parse(text.toString())
-      head.value = `HTTP/1.1 ${response.status} ${response.statusText}\r\n`
+      const fields = [...response.headers].map(([name, value]) => `${name}: ${value}\r\n`)
+      head.value = `HTTP/1.1 ${response.status} ${response.statusText}\r\n${fields.join('')}`
       return text.toString('latin1')
     } catch (error) {
       this.#failure = ((error as Error).cause as Error | undefined)?.message ?? String(error)

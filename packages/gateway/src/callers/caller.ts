@@ -15,6 +15,7 @@ import { isRecorded } from '@tranca/tool/internal'
 import { limits } from '../limits.ts'
 import { addressOf } from './audit-trail.ts'
 import { currentTransport } from './current-transport.ts'
+import { Marks } from './marks.ts'
 import { Releases } from './releases.ts'
 
 /** How the gateway itself reaches the nodes. */
@@ -37,6 +38,7 @@ export type Proof =
 export class Caller {
   readonly admin: Admin
   readonly releases: Releases
+  readonly marks: Marks
   /** Requests that wait for an answer, and open streams. */
   requests = 0
   streams = 0
@@ -94,6 +96,7 @@ export class Caller {
         onDenied(refusal)
       },
     })
+    this.marks = new Marks(this.admin)
     this.releases = new Releases(this.admin)
   }
 

@@ -46,7 +46,9 @@ export class Callers {
   async of(exchange: Exchange): Promise<Caller> {
     const proof = await this.#proofOf(exchange)
     try {
-      return await this.prove(proof)
+      const caller = await this.prove(proof)
+      caller.marks.show(exchange)
+      return caller
     } catch (error) {
       const isUnknown = proof.kind === 'none' && error instanceof HttpError && error.status === 401
       const socket = exchange.request.socket as TLSSocket

@@ -73,6 +73,7 @@ const INTRODUCTION = `A session and a key for each command are all that a progra
 
 - **Exactly once:** after a time-out or a 502, 503 or 504, send the same request again with the same \`Idempotency-Key\`. It gets the first answer. A new attempt gets a new key.
 - **Time:** each answer has \`Tranca-Safe-Ms\`. Counted from the moment when the request was sent, the program may rely on what it holds for this time.
+- **Old data:** send the last \`Tranca-Mark\` that the program got with each request, also with those of a new session. So the cluster notices if it was set back.
 - **Waiting:** a request is held open for up to 25 s. Then the answer is 202, and \`GET /v1/requests/{request}\` continues to wait.`
 
 const parameters = {
@@ -105,6 +106,10 @@ const headers = {
     description:
       'The program may rely on what it holds for this time, counted from the moment when it sent the request.',
     schema: { type: 'integer' },
+  },
+  'Tranca-Mark': {
+    description: 'How far the cluster has come. Send the last one in the same header of each request.',
+    schema: { type: 'string' },
   },
   'Tranca-Replayed': {
     description: '`true`: this is the first answer to an earlier request with the same key.',

@@ -44,7 +44,7 @@ export async function checkHoldings(
   }
   // Also the end of the session ends the wait: then this is refused, and the answer is 410.
   if (lost.length > 0 || releases?.signal.aborted) await renew(exchange, caller, session)
-  told(exchange, session, { heard })
+  told(exchange, caller, session, { heard })
   const takings = releases?.takings ?? []
   exchange.send(200, { lost: lost.map((index) => ({ index, ...causeOf(holdings[index]!, takings) })) })
 }

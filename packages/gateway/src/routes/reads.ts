@@ -69,6 +69,7 @@ const none: ReadonlySet<OperationName> = new Set([
   'hello',
   'watch.start',
   'watch.stop',
+  'mark.show',
   'backup.read',
   'node.alarms',
   'history.note',

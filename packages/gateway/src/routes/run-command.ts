@@ -97,7 +97,7 @@ export async function runCommand(
     const afterMs = hold === atOnce ? 0 : Math.floor(performance.now() - beganMs)
     return ownerMs === 0 ? Number.POSITIVE_INFINITY : safeMs(ownerMs, { afterMs })
   }
-  const say = () => told(exchange, session, { isRepeated, heard, leftMs: leftMs() })
+  const say = () => told(exchange, caller, session, { isRepeated, heard, leftMs: leftMs() })
   try {
     const result: Values = await caller.send(route.op, exchange, (admin) =>
       admin.call(to, command as unknown as Command, hold),
@@ -134,10 +134,12 @@ interface Told {
 /** What the answer says about the session, and whether it is an earlier answer. */
 export function told(
   { response }: Exchange,
+  { marks }: Caller,
   { ttlMs }: SessionRef,
   { isRepeated = false, heard = atFirst, leftMs = Number.POSITIVE_INFINITY }: Told = {},
 ): void {
   response.setHeader('tranca-safe-ms', Math.min(leftMs, safeMs(ttlMs, heard)))
+  marks.give(response)
   if (isRepeated) response.setHeader('tranca-replayed', 'true')
 }
 
@@ -154,12 +156,12 @@ const unheard: ReadonlySet<string> = new Set<Cause>(['sessionUnknown', 'badKey',
 /** @throws TrancaError if the cluster does not answer: then nobody knows whether the request waits */
 async function stillWaiting(
   exchange: Exchange,
-  { admin }: Caller,
+  caller: Caller,
   session: SessionRef,
   leftMs: number,
 ): Promise<void> {
-  await admin.call(session, { op: 'session.renew' }, { deadlineMs: limits.lastWordMs })
-  told(exchange, session, { heard: { afterMs: holdMsOf(exchange) }, leftMs })
+  await caller.admin.call(session, { op: 'session.renew' }, { deadlineMs: limits.lastWordMs })
+  told(exchange, caller, session, { heard: { afterMs: holdMsOf(exchange) }, leftMs })
   const key = exchange.header('idempotency-key')!
   exchange.response.setHeader('location', `/v1/requests/${encodeURIComponent(key)}`)
   exchange.send(202, { state: 'waiting', request: key })

@@ -34,7 +34,7 @@ export function addSessionRoutes(router: Router, callers: Callers, emergency: Em
       ? { session: UNKNOWN_SESSION, ttlMs: Number(ttlMs), key: newKey() }
       : await beginSession(exchange, caller, fields).catch(inWords([[/^installation$/, 'type']]))
     if (isAlone) withoutCluster(exchange)
-    else told(exchange, session)
+    else told(exchange, caller, session)
     exchange.send(200, { session: writeSession(session), ttlMs: session.ttlMs })
   })
   router.add('PUT', '/v1/sessions/{session}/alive', async (exchange, parameters) => {
@@ -71,7 +71,7 @@ export function addSessionRoutes(router: Router, callers: Callers, emergency: Em
       return exchange.send(200, local.own)
     }
     const answer = await caller.admin.call(session, keep, { signal }).catch(inWords([[/^owners/, 'alive']]))
-    told(exchange, session)
+    told(exchange, caller, session)
     exchange.send(200, answer)
   })
   router.add('GET', '/v1/requests/{request}', async (exchange, parameters) => {
@@ -98,9 +98,9 @@ const optional: ReadonlySet<string> = new Set(['lockDelayMs', 'codesMax'])
 const FIELDS = 'one of the fields namespace, client, type, ttlMs, key, lockDelayMs, codesMax'
 
 /** A sign of life. */
-export async function renew(exchange: Exchange, { admin }: Caller, session: SessionRef): Promise<void> {
-  await admin.call(session, { op: 'session.renew' }, { signal: exchange.signal })
-  told(exchange, session)
+export async function renew(exchange: Exchange, caller: Caller, session: SessionRef): Promise<void> {
+  await caller.admin.call(session, { op: 'session.renew' }, { signal: exchange.signal })
+  told(exchange, caller, session)
 }
 
 /** Looks again and again, for as long as a request is held open: the request itself waits in the ledger. */
@@ -119,7 +119,7 @@ async function awaitRequest(
     const asked = { op: 'request.get', session: id, key, request } as const
     const { id: _, ...found } = await caller.admin.request(asked, { signal })
     if (found.state !== 'waiting' || performance.now() >= untilMs) {
-      told(exchange, session, { heard })
+      told(exchange, caller, session, { heard })
       exchange.send(found.state === 'waiting' ? 202 : 200, toJson(found))
       return
     }

@@ -9,8 +9,14 @@ const GAPS_SOON_MS = 10 * 86_400_000
 /** A daily comparison may fail once. */
 const RECONCILED_AGE_MAX_MS = 50 * 3_600_000
 
-export function checkStoppedNumbers({ best: { held, inDoubt, issuedTwice, unsettled } }: Facts): Finding[] {
+export function checkStoppedNumbers({
+  best: { held, inDoubt, issuedTwice, unsettled, setBack },
+}: Facts): Finding[] {
   const findings: Finding[] = []
+  if (setBack !== undefined) {
+    const { atMs, proof, witness } = setBack
+    findings.push(bad(proof === 'less' ? 'setBackLess' : 'setBackAhead', { atMs, witness }))
+  }
   if (held > 0) findings.push(outage('sequencesHeld', { count: held }))
   if (issuedTwice > 0) findings.push(bad('issuedTwice', { count: issuedTwice }))
   if (unsettled > 0) findings.push(outage('unsettled', { count: unsettled }))

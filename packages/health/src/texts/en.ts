@@ -172,6 +172,10 @@ export const en = {
     '{name} ({product}): {used:number} of {total:number} in use. {queued:number} {queued:request waits|requests wait} for a unit.',
   moreProducts:
     '{count:number} more {count:product is|products are} full or nearly full. The list of licenses has them all.',
+  setBackLess:
+    'The cluster was set back to older data, for example by replicas or snapshots: on {atMs:moment}, {witness} had less than before. It has ended all sessions and holds all sequences. Correct the numbers as after a restore. If it has no sequences, run: tranca sequence set --accept --reason TEXT',
+  setBackAhead:
+    'The cluster was set back to older data, for example by replicas or snapshots: on {atMs:moment}, {witness} proved that it had come further. It has ended all sessions and holds all sequences. Look in the ERP for numbers that came twice before that, and correct the numbers as after a restore. If it has no sequences, run: tranca sequence set --accept --reason TEXT',
   sequencesHeld:
     '{count:number} {count:counter gives|counters give} no numbers since the restore. Enter the last numbers that the ERP has used. Begin with: tranca sequence list --held',
   unsettled:

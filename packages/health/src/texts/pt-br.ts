@@ -179,6 +179,10 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
     '{name} ({product}): {used:number} de {total:number} em uso. {queued:number} {queued:pedido espera|pedidos esperam} por uma unidade.',
   moreProducts:
     'Mais {count:number} {count:produto cheio ou quase cheio|produtos cheios ou quase cheios}. A lista de licenças mostra todos.',
+  setBackLess:
+    'O cluster voltou a dados mais antigos, por exemplo por réplicas ou snapshots: em {atMs:moment}, {witness} tinham menos dados do que antes. Ele encerrou todas as sessões e retém todas as sequências. Corrija os números como após uma restauração. Se ele não tem sequências, execute: tranca sequence set --accept --reason TEXTO',
+  setBackAhead:
+    'O cluster voltou a dados mais antigos, por exemplo por réplicas ou snapshots: em {atMs:moment}, {witness} provou que ele já tinha ido além. Ele encerrou todas as sessões e retém todas as sequências. Procure no ERP números que saíram duas vezes antes disso e corrija os números como após uma restauração. Se ele não tem sequências, execute: tranca sequence set --accept --reason TEXTO',
   sequencesHeld:
     '{count:number} {count:contador não emite|contadores não emitem} números desde a restauração. Informe os últimos números que o ERP usou. Comece com: tranca sequence list --held',
   unsettled:

@@ -169,6 +169,13 @@ export class History {
     if (isCopy === true && this.target !== undefined) this.sendTo(undefined, by)
   }
 
+  /** The lost entries may have had lines, whose ids are now used again. */
+  setBack(note: HistoryNote): void {
+    const last = this.#last
+    this.write('cluster.setBack', note)
+    this.#writeHole('restored', `${last + 1}..`)
+  }
+
   delivery(): Delivery | undefined {
     if (this.target === undefined) return undefined
     const { url, format, sent, failure, hole: known } = this.target

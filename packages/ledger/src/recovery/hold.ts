@@ -1,3 +1,4 @@
+import type { Loss } from '../core.ts'
 import { gapReasons } from '../frozen-texts.ts'
 import { namespaceOf } from '../names.ts'
 import type { Duty } from '../operation.ts'
@@ -38,9 +39,9 @@ export const sequencesHeld: Duty<'sequences.held'> = (state, { servedMs }) => {
  */
 export function holdNumbers(
   { sequences, core }: State,
-  { index, wallMs, by }: { index: number; wallMs: number; by: string },
+  { index, wallMs, by, setBack }: Omit<Loss, 'accepted'>,
 ): void {
-  core.loss = { index, wallMs, by, accepted: [] }
+  core.loss = { index, wallMs, by, accepted: [], ...(setBack && { setBack }) }
   for (const doubt of sequences.doubts.all()) {
     doubt.isRestored = true
     core.rows.mark(doubt)

@@ -1,4 +1,5 @@
 import type { RowEntry } from '../rows.ts'
+import type { State } from '../state.ts'
 import { numberOf } from './incarnation.ts'
 
 /** The distance that values jump in a restore, if they do not follow the clock. */
@@ -51,6 +52,21 @@ export interface KnownState {
  */
 export function restoreSecond(wallMs: number, known: readonly KnownState[]): number {
   return 1 + Math.max(1, secondsOf(wallMs - EPOCH_MS), ...known.map((state) => reachedBy(state, wallMs)))
+}
+
+/** Raises all counters above the values that lost entries may have given out. */
+export function jumpCounters(
+  { core, licenses }: State,
+  { second = 0, by }: { readonly second?: number; readonly by: string },
+): void {
+  for (const counter of timedCounters) {
+    const timed = second * RATES[counter]
+    core[counter] = timed > core[counter] ? timed : core[counter] + JUMPS[counter]
+  }
+  core.memberId += JUMPS.memberId
+  const { book } = licenses
+  const { version, rules, usageDays } = book
+  if (version > 0) book.replace(core, { version: version + JUMPS.rulesVersion, rules, usageDays, by })
 }
 
 /** Whether a clock that shows `wallMs` contradicts a state whose last entry is of `stateMs`. */

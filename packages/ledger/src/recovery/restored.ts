@@ -11,7 +11,7 @@ import { closeSession } from '../session/close.ts'
 import { State } from '../state.ts'
 import { rowsOf } from '../tables.ts'
 import { holdNumbers } from './hold.ts'
-import { JUMPS, RATES, timedCounters } from './jumps.ts'
+import { JUMPS, jumpCounters } from './jumps.ts'
 
 /** The facts with which a restored state begins. */
 export interface Restoration {
@@ -72,7 +72,7 @@ export function restored(rows: Iterable<RowEntry>, restoration: Restoration): Re
   const index = restoration.index + 1
   const sessions = [...state.sessions.table.values()]
   core.advance({ index, term: restoration.term, timeMs: core.timeMs, wallMs })
-  jump(state, restoration)
+  jumpCounters(state, restoration)
   core.term = restoration.term + JUMPS.term
   const before = core.incarnation
   core.incarnation = incarnation
@@ -85,7 +85,11 @@ export function restored(rows: Iterable<RowEntry>, restoration: Restoration): Re
   state.history.restored(before, restoration)
   holdNumbers(state, { index: restoration.index, wallMs, by })
   state.licenses.delegated.giveUpAll(0, 0)
-  if (restoration.isCopy === true) state.activation.end('copied')
+  if (restoration.isCopy === true) {
+    state.activation.end('copied')
+    // The copy gets a key of its own, so neither cluster believes the marks of the other.
+    core.lineage = undefined
+  }
   for (const { id } of state.members.list()) state.members.remove(id, wallMs, by)
   for (const member of members) state.members.set(member, by)
   checkState(state)
@@ -99,14 +103,3 @@ export function restored(rows: Iterable<RowEntry>, restoration: Restoration): Re
 }
 
 const nobody: Sink = { answer: () => {}, event: () => {} }
-
-function jump({ core, licenses }: State, { second = 0, by }: Restoration): void {
-  for (const counter of timedCounters) {
-    const timed = second * RATES[counter]
-    core[counter] = timed > core[counter] ? timed : core[counter] + JUMPS[counter]
-  }
-  core.memberId += JUMPS.memberId
-  const { book } = licenses
-  const { version, rules, usageDays } = book
-  if (version > 0) book.replace(core, { version: version + JUMPS.rulesVersion, rules, usageDays, by })
-}

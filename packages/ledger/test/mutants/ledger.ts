@@ -598,7 +598,7 @@ export const mutants: readonly Mutant[] = [
     id: 'restored-new-counters-not-held',
     bug: 'after a restore a sequence that began in what was lost begins again',
     file: `${src}/recovery/hold.ts`,
-    find: 'core.loss = { index, wallMs, by, accepted: [] }',
+    find: 'core.loss = { index, wallMs, by, accepted: [], ...(setBack && { setBack }) }',
     replace: '',
     catchers: ['table:ledger/restored', 'table:ledger/model'],
   },
@@ -621,7 +621,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'restored-tokens-do-not-jump',
     bug: 'fencing tokens after a restore repeat those that were lost',
-    file: `${src}/recovery/restored.ts`,
+    file: `${src}/recovery/jumps.ts`,
     find: 'of timedCounters) {',
     replace: 'of timedCounters.slice(1)) {',
     catchers: ['table:ledger/restored', 'table:ledger/model'],

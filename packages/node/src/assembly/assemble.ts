@@ -62,6 +62,7 @@ function partsOf(context: NodeContext, security: Security, built: Built): Parts 
     waiting,
     membership,
     membership.levels,
+    built.setBack,
     hardlocks,
     new Drain(context, admin),
     new PlannedHandOvers(context, admin),
@@ -146,7 +147,8 @@ function replicaPortsOf({ fail }: NodeContext, node: NodeControl, built: Built):
     leadershipChanged: (now, before) => {
       for (const part of node.parts().with('leadershipChanged')) part.leadershipChanged(now, before)
     },
-    firstDuties: () => [membership, hardlocks, licenses, history].flatMap((part) => part.firstDuties()),
+    firstDuties: () =>
+      [membership, built.setBack, hardlocks, licenses, history].flatMap((part) => part.firstDuties()),
     serving: () => {
       for (const part of node.parts().with('serving')) part.serving()
     },

@@ -19,6 +19,7 @@ import { ClusterAdmin } from '../members/cluster-admin.ts'
 import type { NodeContext } from '../parts/context.ts'
 import { FrameKind } from '../peers/frames.ts'
 import { Backups } from '../recovery/backups.ts'
+import { SetBack } from '../recovery/set-back.ts'
 import { RefusedClients } from '../security/refused-clients.ts'
 import type { Security } from '../security/security.ts'
 import type { NodeControl } from './node-control.ts'
@@ -38,6 +39,7 @@ export interface ServiceParts {
   readonly clocks: WallClocks
   readonly licenses: LicenseDuties
   readonly backups: Backups
+  readonly setBack: SetBack
   readonly address: Address | undefined
   readonly admin: ClusterAdmin
   readonly activation: Activation
@@ -70,6 +72,7 @@ export function buildServices(
   const clocks = new WallClocks(context, (member, words) => void hub.send(member, FrameKind.clock, [[words]]))
   const licenses = new LicenseDuties(context, vendor, (voters) => clocks.medianMs(voters))
   const backups = new Backups(context)
+  const setBack = new SetBack(context, membership)
   const { virtualAddress } = config
   const address =
     virtualAddress &&
@@ -130,6 +133,7 @@ export function buildServices(
     sessionHeard: (session) => sessions.heard(session),
     sessionOpened: (one) => sessions.opened(one),
     sessionConnected: (session, stream) => lostSessions.connected(session, stream),
+    marks: setBack,
     arrivals: refusedClients,
     credentialShown: (principal) => credentialList.shown(principal),
     licenseDenied: (cause) => licenses.denied(cause),
@@ -143,6 +147,7 @@ export function buildServices(
     clocks,
     licenses,
     backups,
+    setBack,
     address,
     admin,
     activation,

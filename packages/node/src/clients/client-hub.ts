@@ -68,6 +68,8 @@ export class ClientHub implements ConnectionHost {
   readonly #callWaits = new CallWaits()
   /** Connections that have not heard of the last change of the leader. */
   readonly #untold = new Set<Connection>()
+  /** Marks that were shown while this node did not serve. */
+  readonly #unjudged = new Map<Connection, Uint8Array[]>()
   #cancelNews: Cancel | undefined
   #unsent: Connection[] = []
   #status: { readonly atMs: number; readonly value: object } | undefined
@@ -128,11 +130,11 @@ export class ClientHub implements ConnectionHost {
   /** A waiting command has been granted, refused or ended by the ledger. */
   answerWaiting(session: number, id: number, result: Result): void {
     for (const [caller, asked] of this.#callWaits.take(session, id)) {
-      this.#answer(caller, asked.operation, asked.id, result)
+      this.#answerCommand(caller, asked.operation, asked.id, result)
     }
     const connection = this.#bySession.get(session)
     const operation = connection?.noLongerWaits(id)
-    if (connection && operation !== undefined) this.#answer(connection, operation, id, result)
+    if (connection && operation !== undefined) this.#answerCommand(connection, operation, id, result)
   }
 
   /** Sessions that the ledger has ended lose their connection's voice. */
@@ -152,7 +154,7 @@ export class ClientHub implements ConnectionHost {
       this.#unbind(connection)
       // Whoever closed it has the answer to that, and nobody else speaks for it.
       if (kind === 'session.closed') return
-      const reason = kind === 'session.ended' ? 'ended' : 'expired'
+      const reason = kind === 'session.ended' ? event.value || 'ended' : 'expired'
       connection.event({ event: 'sessionLost', session: event.session, reason })
     }
   }
@@ -300,6 +302,28 @@ export class ClientHub implements ConnectionHost {
     connection.refuse(id, result.cause, result.detail)
   }
 
+  /** The mark goes first, so a client that has seen the answer can prove it. */
+  #answerCommand(connection: Connection, operation: OperationName, id: number, result: Result): void {
+    if (connection.keepsMarks) connection.sendMark(this.#services.marks?.mark())
+    this.#answer(connection, operation, id, result)
+  }
+
+  /** This node has begun to serve. Commands that came earlier still wait, so a lost mark takes effect before them. */
+  judgeMarks(): void {
+    for (const [{ who }, marks] of this.#unjudged)
+      for (const mark of marks) this.#services.marks?.judge(mark, who)
+    this.#unjudged.clear()
+  }
+
+  #showMark(connection: Connection, id: number, { mark }: RequestOf<'mark.show'>): void {
+    if (this.#replica()?.isServing) this.#services.marks?.judge(mark, connection.who)
+    else {
+      const marks = [...(this.#unjudged.get(connection) ?? []), Uint8Array.from(mark)]
+      this.#unjudged.set(connection, marks.slice(-limits.unjudgedMarksMax))
+    }
+    connection.answer('mark.show', id, {})
+  }
+
   // ConnectionHost
 
   originOf(connection: Connection): ClientProposal['origin'] {
@@ -313,7 +337,7 @@ export class ClientHub implements ConnectionHost {
         }
         if (call && this.#replica()!.ledger.isRepeated) connection.event({ event: 'repeated', request: id })
         this.#applied(connection, op, result)
-        this.#answer(connection, op, id, result)
+        this.#answerCommand(connection, op, id, result)
       },
       dropped: ({ id }) => connection.refuse(id, 'uncertain'),
     }
@@ -521,6 +545,8 @@ export class ClientHub implements ConnectionHost {
         if (noted === undefined) return connection.refuse(id, 'internal')
         return this.#later(connection, id, request.op, noted)
       }
+      case 'mark.show':
+        return this.#showMark(connection, id, request)
       case 'watch.start':
         return this.#startWatch(connection, id, request)
       case 'watch.stop':
@@ -579,6 +605,7 @@ export class ClientHub implements ConnectionHost {
     this.#callWaits.forget(connection)
     this.#reception.certificates.closed(connection)
     this.#connections.delete(connection)
+    this.#unjudged.delete(connection)
     this.#untold.delete(connection)
     if (this.#bySession.get(connection.session) === connection) this.#bySession.delete(connection.session)
   }

@@ -3,6 +3,7 @@ import type { AdminRequest, RequestOf } from '@tranca/protocol'
 import type { Stream } from '../environment/transport.ts'
 import type { HistoryNotes } from '../history/history-notes.ts'
 import type { LeaderHint } from '../parts/address-book.ts'
+import type { SetBack } from '../recovery/set-back.ts'
 import type { Principal } from '../security/access.ts'
 import type { RefusedClients } from '../security/refused-clients.ts'
 
@@ -46,6 +47,8 @@ export interface ClientServices {
   credentialShown?(principal: Principal): void
   /** Gets what belongs into the history, and does not pass the ledger. */
   readonly history?: Pick<HistoryNotes, 'take' | 'refused' | 'backupRead'>
+  /** Signs the marks for clients, and judges those that they show. */
+  readonly marks?: Pick<SetBack, 'mark' | 'judge'>
   sessionConnected?(session: number, stream: Stream): void
   helloDenied(): void
   /** Counts a bug that ended a request or a connection. */

@@ -1,4 +1,5 @@
 import type { CredentialsView, Ledger, LedgerEvent, Result } from '@tranca/ledger'
+import type { DutyRequest } from '@tranca/protocol'
 import type { Sentence } from '@tranca/tool/sentences'
 import { listenAddresses } from '../config/load.ts'
 import { isVirtual } from '../config/virtual-address.ts'
@@ -130,7 +131,14 @@ export class Clients implements Part {
     if (now.leader !== before.leader) this.#hub.leaderChanged(before.role === 'leader')
   }
 
+  applied({ op }: DutyRequest): void {
+    // The revision has jumped, as in a restore.
+    const { revision } = this.#context.ledger()
+    if (op === 'cluster.setBack' && revision !== this.#watches.latest) this.#watches.reset(revision)
+  }
+
   serving(): void {
+    this.#hub.judgeMarks()
     this.#hub.leaderChanged(true)
   }
 

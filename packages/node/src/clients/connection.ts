@@ -76,7 +76,10 @@ type SessionRequest = RequestOf<'session.open' | 'session.resume'>
 export class Connection implements Worker {
   /** Its client reads some answers in an earlier form. */
   isOfFirstRelease = false
+  /** Its client keeps the marks of the cluster. */
+  keepsMarks = false
   readonly stream: ClientStream
+  #markSent: Uint8Array | undefined
   #session = 0
   #generation = 0
   /** The open or resume that says for which session this connection speaks: it carries one. */
@@ -334,6 +337,13 @@ export class Connection implements Worker {
       this.#endWatch(event.watch, event.change.revision)
     }
     this.#wantFlush()
+  }
+
+  /** Sends the mark, unless it is the one that was sent last. */
+  sendMark(mark: Uint8Array | undefined): void {
+    if (mark === undefined || mark === this.#markSent) return
+    this.#markSent = mark
+    this.event({ event: 'mark', mark })
   }
 
   /** The event of this revision cannot be sent: the watch would have a hole, and one from here on the same. */

@@ -69,6 +69,7 @@ export class Reception {
     this.#services.arrivals?.accepted(arrivalOf(connection.stream, hi))
     this.#noteCertificate(connection, hi, principal)
     connection.isOfFirstRelease = isFirstReleaseClient(hi)
+    connection.keepsMarks = hi.features.includes('marks')
     const vouched = this.#vouchedOf(connection.stream, hi)
     connection.welcome(principal, hi.client, hi.software, vouched)
     if (hi.relay !== true || !this.#relay(connection, { id, hi, principal, vouched }))

@@ -65,6 +65,11 @@ export class Histories {
     return [...this.#peers].filter(([, { doubt }]) => doubt?.isActive).map(([id]) => id)
   }
 
+  /** The member shows less than is remembered of it, and has not said so itself. */
+  isDoubted(id: NodeId): boolean {
+    return this.#peer(id).doubt !== undefined
+  }
+
   isForked(id: NodeId): boolean {
     const { forkIndex, reportsFork } = this.#peer(id)
     return forkIndex !== undefined || reportsFork

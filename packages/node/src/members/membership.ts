@@ -24,6 +24,7 @@ import { FeatureLevels } from './feature-levels.ts'
 import { foundingRows } from './founding.ts'
 import { Histories } from './histories.ts'
 import type { LogEnd } from './log-end.ts'
+import { verdictOn } from './log-points.ts'
 import { MemberDuties } from './member-duties.ts'
 import { PeerMemory } from './memory.ts'
 import { Moves } from './moves.ts'
@@ -62,6 +63,10 @@ export class Membership implements Part {
   readonly #run: string
   readonly #founders: string
   readonly #memory = new PeerMemory()
+  /** The last greeting of each other member. An answer does not count, because it may be older. */
+  readonly #greetings = new Map<number, Hello>()
+  /** What each other member said last, in a greeting or in an answer. */
+  readonly #latest = new Map<number, Hello>()
   readonly #place: OwnPlace
   readonly #strangers: OtherIncarnations
   readonly #hold: SequenceHold
@@ -164,6 +169,7 @@ export class Membership implements Part {
     const running = replica()
     const oldServedMs = this.#hold.pendingMs
     const afterMs = probeAfterMs(config)
+    const { position } = ledger()
     return {
       version: PEER_VERSION,
       level: environment.featureLevel,
@@ -194,6 +200,7 @@ export class Membership implements Part {
         writtenMs: Math.floor(storedWallMs(storage.log) || ledger().wallMs),
       },
       ...(oldServedMs !== undefined && { oldServedMs }),
+      ...(position && { position }),
       ...(afterMs !== undefined && { probeAfterMs: afterMs }),
       electorate: running
         ? { index: running.applied, voters: running.confState.voters }
@@ -204,6 +211,7 @@ export class Membership implements Part {
   /** Another member has greeted this one: what is remembered of it, and how its log stands to this one's. */
   greeted(hello: Hello): Accepted {
     this.#heard(hello)
+    this.#greetings.set(hello.id, hello)
     this.histories.met(hello, this.#memory.of(hello.id))
     this.duties.onHello(hello)
     // It belongs to a cluster by now: an empty node asks again whether it founded it as well.
@@ -245,6 +253,32 @@ export class Membership implements Part {
     const latest = this.#memory.generationOf(id)
     if (generation >= latest) return undefined
     return `another machine has replaced '${name}' at ${peer} (generation ${latest}, and this one has ${generation})`
+  }
+
+  /** The members, this one included, that have lost data and not yet caught up; each with the start at which that was found. */
+  withLess(): { id: number; start: number }[] {
+    return [this.hello(), ...this.#greetings.values()].flatMap((hello) => {
+      const { id, joined, standing, starts } = hello
+      if (this.histories.isDoubted(id)) return [{ id, start: starts }]
+      // A member may not have heard yet of its promotion.
+      const hasLess =
+        standing === 'joining' && joined.as !== 'new' && !isPromoted(hello, this.#memory.of(id).promoted)
+      return hasLess ? [{ id, start: joined.at }] : []
+    })
+  }
+
+  /** The members that know committed entries which this log does not have. A leader has all, unless the cluster lost some. */
+  ahead(): Hello[] {
+    const { log } = this.#context.storage
+    const { ledger, raft } = this.#context.replica()!
+    // A slow disk may not have the last entries, or may still have some that they replace.
+    if (log.durableEnd.term !== raft.term) return []
+    return [...this.#latest.values()].filter(({ log: { committed }, position }) => {
+      if (committed.index > raft.lastIndex || verdictOn(log, committed) === 'other') return true
+      // The log may be cut. In the current term, a follower may apply an entry a moment before its leader.
+      if (position === undefined || position.nonce === ledger.position?.nonce) return false
+      return ledger.verdictOn(position) === 'lost'
+    })
   }
 
   /** Where the log ends, as far as it is durable. */
@@ -310,6 +344,8 @@ export class Membership implements Part {
   }
 
   memberRemoved(id: number): void {
+    this.#greetings.delete(id)
+    this.#latest.delete(id)
     this.duties.forget(id)
     this.histories.forget(id)
     this.#place.forget(id)
@@ -337,6 +373,7 @@ export class Membership implements Part {
   }
 
   #heard(hello: Hello): void {
+    this.#latest.set(hello.id, hello)
     this.levels.heard(hello)
     if (hello.oldServedMs !== undefined) this.#hold.served(hello.oldServedMs)
   }

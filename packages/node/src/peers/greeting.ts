@@ -72,6 +72,16 @@ export const helloSchema = z.object({
   wall: z.object({ nowMs: z.int(), writtenMs: z.int() }).optional(),
   /** When an earlier incarnation served last; absent once the cluster has held its sequences for that. */
   oldServedMs: z.int().min(0).max(8.64e15).optional(),
+  /** How far its ledger has come. Absent below feature level 6. */
+  position: z
+    .object({
+      incarnation: z.int().min(0),
+      epoch: z.int().min(0),
+      term: z.int().min(0),
+      nonce: z.string().max(64),
+      index: z.int().min(0),
+    })
+    .optional(),
   /** See `probeAfterMs`. Absent also in greetings of versions that know no probes. */
   probeAfterMs: z.int().min(1).optional(),
   /** The voters as of the last entry that it has applied; absent if it belongs to nothing. */

@@ -291,6 +291,13 @@ export class Replica {
     return true
   }
 
+  /** As {@link proposeDuty}, but ahead of all commands that are not in the log yet. */
+  proposeFirst(command: DutyRequest): boolean {
+    if (!this.proposeDuty(command)) return false
+    this.#queue.unshift(this.#queue.pop()!)
+    return true
+  }
+
   /** @deprecated Use {@link proposeDuty}. */
   proposeInternal(command: InternalCommand): void {
     this.proposeDuty(dutyOfInternal(command))

@@ -60,4 +60,20 @@ export const mutants: readonly Mutant[] = [
     replace: '',
     catchers: ['table:simulator/copies'],
   },
+  {
+    id: 'set-back-majority-ignored',
+    bug: 'a new leader serves on although a majority has less than before',
+    file: `${src}/recovery/set-back.ts`,
+    find: 'if (less.length <= voters.length / 2) return undefined',
+    replace: 'if (less.length <= voters.length) return undefined',
+    catchers: ['table:node/set-back'],
+  },
+  {
+    id: 'set-back-mark-ignored',
+    bug: 'a cluster goes on although a client shows a mark of lost entries',
+    file: `${src}/recovery/set-back.ts`,
+    find: "if (verdict !== 'reached') return verdict === 'lost'",
+    replace: "if (verdict !== 'reached') return false",
+    catchers: ['table:simulator/set-backs', 'table:node/set-back'],
+  },
 ]

@@ -3,6 +3,7 @@ import { activationAnswered } from './activation-answered.ts'
 import { activationAsked } from './activation-asked.ts'
 import { activationBegun } from './activation-begun.ts'
 import { activationReleased } from './activation-released.ts'
+import { clusterSetBack } from './cluster-set-back.ts'
 import { credentialSeen } from './credential-seen.ts'
 import { hardlockEnrolled } from './hardlock-enrolled.ts'
 import { hardlockEscrow } from './hardlock-escrow.ts'
@@ -22,6 +23,7 @@ import { licenseNotValidated } from './license-not-validated.ts'
 import { licenseRestrict } from './license-restrict.ts'
 import { licenseTokenIssued } from './license-token-issued.ts'
 import { licenseValidated } from './license-validated.ts'
+import { marksBegun } from './marks-begun.ts'
 import { memberDrainEnded } from './member-drain-ended.ts'
 import { memberDrained } from './member-drained.ts'
 import { memberPromoted } from './member-promoted.ts'
@@ -70,6 +72,8 @@ const dutyList = [
   hardlockVerifier,
   hardlockProved,
   sequencesHeld,
+  marksBegun,
+  clusterSetBack,
   levelRaised,
 ] as const
 

@@ -24,7 +24,11 @@ const contents = {
   'session.resumed': client,
   'session.closed': client,
   'session.expired': client,
-  'session.ended': { ...client, reason: 'why an administrator ended it' },
+  'session.ended': {
+    ...client,
+    value: '`setBack`, if it ended because the cluster was set back',
+    reason: 'why an administrator ended it',
+  },
   'lock.granted': { ...lock, token: 'of the grant' },
   'lock.released': { ...lock, token: 'of the grant' },
   'lock.downgraded': { ...lock, token: 'of the grant' },

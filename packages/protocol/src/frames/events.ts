@@ -1,4 +1,12 @@
-import { leader, memberAddresses, memberId, sessionId, token, toldAddress } from '../operations/shapes.ts'
+import {
+  leader,
+  mark,
+  memberAddresses,
+  memberId,
+  sessionId,
+  token,
+  toldAddress,
+} from '../operations/shapes.ts'
 import { type Row, row, struct } from '../schema/containers.ts'
 import { count, word } from '../schema/scalars.ts'
 import { type FieldNode, type Fields, type Input, type Output, optional, told } from '../schema/schema.ts'
@@ -74,7 +82,7 @@ const sessionLost = event({
     session: sessionId,
     reason: told(
       word,
-      '`expired`, `ended` by an administrator, `revoked` with its certificate or token, or `resumed` on another connection.',
+      '`expired`, `ended` by an administrator, `revoked` with its certificate or token, `setBack` with the cluster, or `resumed` on another connection.',
     ),
   },
   example: { session: 17, reason: 'expired' },
@@ -159,6 +167,14 @@ const watchProgress = event({
   example: { watch: 1, revision: 5_200 },
 })
 
+const marked = event({
+  code: 12,
+  name: 'mark',
+  doc: 'Comes before the answers to commands, if the client has the feature `marks`. Keep the last one for `mark.show`, also when the session ends.',
+  fields: { mark },
+  example: { mark: Uint8Array.from({ length: 16 }, (_, i) => i) },
+})
+
 export const eventList = [
   leaderChanged,
   watched,
@@ -171,6 +187,7 @@ export const eventList = [
   handOver,
   revoked,
   watchProgress,
+  marked,
 ] as const
 
 type Listed = (typeof eventList)[number]

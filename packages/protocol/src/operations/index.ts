@@ -60,6 +60,7 @@ import { lockDowngrade } from './lock-downgrade.ts'
 import { lockGet } from './lock-get.ts'
 import { lockList } from './lock-list.ts'
 import { lockRelease } from './lock-release.ts'
+import { markShow } from './mark-show.ts'
 import { memberAdd } from './member-add.ts'
 import { memberDrain } from './member-drain.ts'
 import { memberList } from './member-list.ts'
@@ -172,6 +173,7 @@ export const operationList = [
   sessionRenew,
   ownerKeep,
   requestGet,
+  markShow,
   sessionGet,
   sessionList,
   lockAcquire,

@@ -1,6 +1,6 @@
 import { limits } from '../limits.ts'
 import { list, readField, readOptional, struct } from '../schema/containers.ts'
-import { boolean, count, integer, name, oneOf, signed, text, word } from '../schema/scalars.ts'
+import { boolean, bytes, count, integer, name, oneOf, signed, text, word } from '../schema/scalars.ts'
 import { byDefault, optional, type Schema, since, told } from '../schema/schema.ts'
 
 // Parts that several operations share: sessions, locks and sequences.
@@ -20,6 +20,10 @@ export const drainForMs = byDefault(
 )
 /** Random, in hexadecimal digits. */
 export const nonce = text({ min: 1, max: 64, plain: true })
+export const mark = told(
+  bytes({ min: 1, max: limits.markSizeMax }),
+  'How far the cluster has come. Only members can read it.',
+)
 /** An address from a node. It was checked when it was configured or added. */
 export const toldAddress = text({ min: 1, max: limits.addressSizeMax, plain: true })
 export const memberAddresses = list(toldAddress, { max: limits.membersMax })

@@ -99,6 +99,17 @@ const report = map({
   semaphores: byDefault(count, 0),
   sequences: byDefault(count, 0),
   held: byDefault(count, 0, 'Number of counters that issue nothing since a restore.'),
+  setBack: optional(
+    map({
+      atMs: told(count, 'When it was found.'),
+      proof: told(word, '`less` or `ahead`, as in the history.'),
+      witness: told(
+        word,
+        'The members that had less than before, or the client or member that had seen more.',
+      ),
+    }),
+    'The cluster was set back to older data, and an administrator has not yet corrected the numbers.',
+  ),
   inDoubt: byDefault(count, 0, 'Numbers in doubt: see `sequence.inDoubt`.'),
   unsettled: byDefault(count, 0, 'Counters that issue nothing because an emergency could not be settled.'),
   issuedTwice: byDefault(count, 0, 'Numbers that an emergency may have put on two documents.'),

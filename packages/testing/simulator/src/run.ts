@@ -16,6 +16,7 @@ import { liar } from './faults/liar.ts'
 import { faults, Nemesis } from './faults/nemesis.ts'
 import { silentCut } from './faults/network.ts'
 import { restoreAndFail, restoreFaults } from './faults/restores.ts'
+import { setBackAndGoOn, setBackFaults } from './faults/set-backs.ts'
 import { Calls } from './history/calls.ts'
 import { compareRows, lastWord, sequencesOf, settleDoubts } from './rest.ts'
 import { TwoHistories } from './two-histories.ts'
@@ -79,6 +80,7 @@ const addressShare = 2 ** 48
 const remotesShare = 2 ** 49
 const clientsShare = 2 ** 50
 const restoresShare = 2 ** 39
+const setBacksShare = 2 ** 38
 /** A run that goes on for so many events turns in a circle. */
 const eventsMax = 2_000_000
 
@@ -232,6 +234,11 @@ export async function runSeed({ seed, trace }: RunOptions): Promise<Verdict> {
   if (!isBroken() && !isTorn && !dongles && cluster.present.length >= 3 && restores.chance(0.3)) {
     const trouble = await restoreAndFail({ world, cluster }, restores.pick(restoreFaults), restores)
     if (trouble !== undefined) world.complain('restores', trouble)
+  }
+  const setBacks = new Random(seed + setBacksShare)
+  if (!isBroken() && !isTorn && !dongles && cluster.present.length >= 3 && setBacks.chance(0.15)) {
+    const trouble = await setBackAndGoOn({ world, cluster }, setBacks.pick(setBackFaults), setBacks)
+    if (trouble !== undefined) world.complain('set back', trouble)
   }
   const chance = new Random(seed + copiesShare)
   // Of two histories one stays out: there is no cluster of which every member comes back.

@@ -50,6 +50,10 @@ export class KitCluster {
   dropsEvents = false
   /** False: the nodes name no term, like those of earlier releases. */
   namesTerms = true
+  /** True: the nodes have the feature `marks`. */
+  sendsMarks = false
+  /** The last mark that a client got. */
+  mark: Uint8Array | undefined
   readonly #ledger: Ledger
   readonly #sessions = new Map<number, Session>()
   readonly #waiting = new Map<string, { readonly line: Line; readonly op: OperationName }>()
@@ -298,10 +302,12 @@ export class KitCluster {
     const { operation } = request
     if (operation.op === 'hello') {
       line.hasGreeted = true
+      line.keepsMarks = operation.hi.features.includes('marks')
       return { ok: true, value: { welcome: this.#welcome(node) } } as never
     }
     if (operation.op === 'watch.start') return this.watches.start(line, operation)
     if (operation.op === 'watch.stop') return this.watches.stop(operation.watch)
+    if (operation.op === 'mark.show' && this.sendsMarks) return { ok: true, value: {} }
     if (request.kind === 'local') return { ok: false, cause: 'unknownOperation', detail: {} } as never
     if (node !== this.#leader) {
       const leader = this.#hint()
@@ -327,6 +333,10 @@ export class KitCluster {
     )
     if (result?.ok === false && (result.cause === 'idReused' || result.cause === 'tooManyOutstanding')) {
       this.complaints.push(`${operation.op} under id ${id}: ${result.cause}`)
+    }
+    if (this.sendsMarks && line.keepsMarks && result?.ok) {
+      this.mark = Buffer.from(`entry ${this.#index}`)
+      line.event({ event: 'mark', mark: this.mark })
     }
     if (isBinding && result?.ok) this.#bind(line, result.value as never)
     if (operation.op === 'session.close' && result?.ok) {
@@ -383,7 +393,7 @@ export class KitCluster {
     const leader = isStranger ? undefined : this.#hint()
     return {
       version: 1,
-      features: ['watch', 'resume'],
+      features: ['watch', 'resume', ...(this.sendsMarks ? ['marks'] : [])],
       cluster: isStranger ? 'another' : 'kit',
       node: node + 1,
       name: `k${node + 1}`,

@@ -27,6 +27,7 @@ export class Line {
   session = 0
   generation = 0
   hasGreeted = false
+  keepsMarks = false
   /** It had a session at some time: requests that cross the news of its end are no fault. */
   wasBound = false
   isOpen = true

@@ -17,6 +17,8 @@ export interface HttpArrived {
   /** Its Idempotency-Key: only commands have one. */
   readonly key: string | undefined
   readonly session: string | undefined
+  /** Its Tranca-Mark. */
+  readonly mark?: string | undefined
   readonly body: string
   readonly atMs: number
 }
@@ -60,6 +62,8 @@ export class RudeGateways {
   /** Rules of docs/http.md that the client broke. */
   readonly complaints: string[] = []
   conduct: (arrived: HttpArrived) => HttpConduct | undefined = () => undefined
+  /** The Tranca-Mark of each answer that had one. */
+  readonly marks: string[] = []
   readonly #servers: Server[] = []
   readonly #commands = new Map<string, string>()
   readonly #agent = new Agent({ keepAlive: true })
@@ -104,12 +108,17 @@ export class RudeGateways {
     const socket = asked.socket
     const body = await textOf(asked).catch(() => undefined)
     if (body === undefined) return
-    const { 'idempotency-key': key, 'tranca-session': session } = asked.headers as Record<string, string>
+    const {
+      'idempotency-key': key,
+      'tranca-session': session,
+      'tranca-mark': mark,
+    } = asked.headers as Record<string, string>
     const arrived = {
       gateway,
       what: `${asked.method} ${asked.url}`,
       key,
       session,
+      mark,
       body: body.toString(),
       atMs: performance.now(),
     }
@@ -120,6 +129,7 @@ export class RudeGateways {
     if (conduct.delayMs !== undefined) await new Promise((resolve) => setTimeout(resolve, conduct.delayMs))
     await conduct.until?.()
     if (conduct.isSilent) return
+    if (answer?.headers?.['tranca-mark'] !== undefined) this.marks.push(String(answer.headers['tranca-mark']))
     if (conduct.cutAt !== undefined || answer === undefined) cut(socket, answer, conduct.cutAt ?? 0)
     else response.writeHead(answer.status, answer.headers).end(answer.body)
   }

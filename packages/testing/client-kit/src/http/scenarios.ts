@@ -56,6 +56,21 @@ const names = ['a ', ' a', 'SC5/000123', 'ação & <b>"1"</b>', 'x%2Fy?z=#', '..
 
 export const httpScenarios: readonly Scenario<HttpStage>[] = [
   {
+    name: 'marks',
+    expects: 'a request shows the mark of the last answer',
+    async run({ gateways, open, next }) {
+      await open()
+      await next()
+      const known = gateways.marks.length
+      await next()
+      const { mark = '' } = gateways.arrived.findLast(isCommand)!
+      // A sign of life may have brought a later one.
+      if (!gateways.marks.slice(known - 1).includes(mark))
+        throw new Unexpected('Tranca-Mark was missing, or old')
+      return 'it was shown'
+    },
+  },
+  {
     name: 'gone-gateway',
     expects: 'an address where nobody listens does not keep the client from the next',
     async run({ gateways, open, next }) {

@@ -35,6 +35,35 @@ export const leaders: readonly Scenario[] = [
     },
   },
   {
+    name: 'marks',
+    expects:
+      'the last mark is shown before a session is resumed, and before the process opens its next session',
+    async run({ cluster, open, next, done }) {
+      const expectShownBefore = async (op: string, step: () => Promise<void>): Promise<void> => {
+        const [last, known] = [cluster.mark, cluster.arrived.length]
+        if (last === undefined) throw new Unexpected('hello did not name the feature marks')
+        await step()
+        const arrived = cluster.arrived.slice(known)
+        const at = arrived.findLastIndex((one) => one.op === op)
+        const before = arrived.slice(0, at).findLast(({ line }) => line === arrived[at]?.line)
+        const shown = before?.request.operation
+        if (shown?.op !== 'mark.show' || Buffer.compare(shown.mark, last) !== 0) {
+          throw new Unexpected(`${op} did not come right after mark.show with the last mark`)
+        }
+      }
+      cluster.sendsMarks = true
+      await open()
+      await next()
+      await expectShownBefore('session.resume', () => {
+        cluster.lead(1)
+        return next()
+      })
+      await done('close')
+      await expectShownBefore('session.open', open)
+      return 'it was shown both times'
+    },
+  },
+  {
     name: 'other-cluster',
     expects: 'an address that belongs to another cluster by now does not end the session',
     async run({ cluster, open, next }) {

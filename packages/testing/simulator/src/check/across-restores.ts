@@ -8,8 +8,6 @@ export interface Issued {
   readonly number: number
 }
 
-const growing = ['token', 'session', 'reservation'] as const
-
 /**
  * What the ERP sees across all incarnations of a cluster: no number comes twice, and fencing tokens, the ids of sessions and
  * reservations, and the incarnation only grow. The other checkers know one log only.
@@ -29,9 +27,16 @@ export class AcrossRestores {
   }
 
   issued(issued: Issued): void {
-    if (this.#numbers.has(issued.number)) this.#complain(`number ${issued.number} is issued twice`)
-    this.#numbers.add(issued.number)
-    for (const what of growing) this.#grows(what, issued[what])
+    this.issuedInOpenSession(issued)
+    this.#grows('session', issued.session)
+  }
+
+  /** The session may be older than that of the document before. */
+  issuedInOpenSession({ number, reservation, token }: Issued): void {
+    if (this.#numbers.has(number)) this.#complain(`number ${number} is issued twice`)
+    this.#numbers.add(number)
+    this.#grows('token', token)
+    this.#grows('reservation', reservation)
   }
 
   /** An old majority has never met the restored cluster. Nothing is promised of it, but the ERP uses its numbers. */
@@ -43,7 +48,7 @@ export class AcrossRestores {
     this.#grows('incarnation', Number.parseInt(incarnation, 10))
   }
 
-  #grows(what: (typeof growing)[number] | 'incarnation', value: number): void {
+  #grows(what: 'token' | 'session' | 'reservation' | 'incarnation', value: number): void {
     const last = this.#last[what]
     if (value <= last || !Number.isSafeInteger(value)) this.#complain(`${what} ${value} comes after ${last}`)
     this.#last[what] = value

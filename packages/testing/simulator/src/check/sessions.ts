@@ -63,6 +63,11 @@ export class Sessions implements Checker {
     if ('op' in command) {
       if (command.op === 'leader.start') this.#term = at.term
       else if (command.op === 'session.expire') this.#ended(at.index, command)
+      // These checkers know one log, in which nothing is lost. No fault of a minority may look like a loss.
+      else if (command.op === 'cluster.setBack')
+        this.#complain(
+          `entry ${at.index}: the cluster takes itself for set back, because of ${command.witness}`,
+        )
       return
     }
     const { op } = command.operation

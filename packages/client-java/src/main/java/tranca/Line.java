@@ -185,7 +185,7 @@ final class Line {
     long version = Contract.PROTOCOL.numbers.get("version");
     hi.put("min", version);
     hi.put("max", version);
-    hi.put("features", Arrays.asList("resume", "watch"));
+    hi.put("features", Arrays.asList("resume", "watch", "marks"));
     hi.put("client", options.client);
     hi.put("software", "tranca-java/0.2.0");
     hi.put("auth", options.token);

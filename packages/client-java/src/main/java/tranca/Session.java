@@ -489,6 +489,7 @@ final class Session implements Line.Receiver {
   }
 
   private void bind() {
+    Marks.show(given, line);
     if (number == 0) {
       binding = opened;
     } else {
@@ -714,6 +715,9 @@ final class Session implements Line.Receiver {
     if (kind == null) return;
     Map<String, Object> event = kind.row.read(row);
     switch (kind.name) {
+      case "mark":
+        Marks.keep(given, (byte[]) event.get("mark"));
+        break;
       case "members":
         learn((List<?>) event.get("members"));
         break;
@@ -735,6 +739,7 @@ final class Session implements Line.Receiver {
         if (!event.get("session").equals(number)) break;
         if ("resumed".equals(event.get("reason"))) onTakeover();
         else if ("revoked".equals(event.get("reason"))) lose(REVOKED);
+        else if ("setBack".equals(event.get("reason"))) lose("the cluster was set back to older data");
         else if ("ended".equals(event.get("reason"))) lose("an administrator ended the session");
         else lose("the cluster has ended the session");
         break;

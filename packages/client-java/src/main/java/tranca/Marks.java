@@ -1,0 +1,37 @@
+package tranca;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * The last mark that each cluster gave to this process. It proves later how far the cluster had come. All sessions with the
+ * same addresses share a mark, so a new session shows what a lost one has seen.
+ */
+final class Marks {
+  private static final int CLUSTERS_MAX = 64;
+  private static final Map<Set<String>, byte[]> LAST = new ConcurrentHashMap<>();
+
+  private Marks() {}
+
+  static void keep(Collection<String> addresses, byte[] mark) {
+    Set<String> cluster = Set.copyOf(addresses);
+    if (LAST.put(cluster, mark) != null) return;
+    for (Set<String> other : LAST.keySet()) {
+      if (LAST.size() > CLUSTERS_MAX && !other.equals(cluster)) LAST.remove(other);
+    }
+  }
+
+  /** Nobody waits for the answer, so the request needs no number of its own. */
+  static void show(Collection<String> addresses, Line line) {
+    byte[] mark = LAST.get(Set.copyOf(addresses));
+    if (mark == null || !((List<?>) line.welcome.getOrDefault("features", List.of())).contains("marks")) return;
+    Contract.Operation operation = Contract.PROTOCOL.operation("mark.show");
+    List<Object> request = new ArrayList<>(List.of(operation.code, 0, List.of()));
+    request.addAll(operation.request.write(Map.of("mark", mark)));
+    line.send(Line.frame(request));
+  }
+}

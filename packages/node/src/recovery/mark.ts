@@ -1,0 +1,49 @@
+import { createHmac, timingSafeEqual } from 'node:crypto'
+import type { Position } from '@tranca/ledger'
+
+/** What a leader gives its clients, so that they can show later how far the cluster had come. */
+export interface Mark extends Position {
+  readonly wallMs: number
+  /** The running checksum of the log at `index`, if the leader knew it. */
+  readonly sum: number | undefined
+}
+
+// mark = incarnation epoch term index wallMs sum nonce signature
+// The six numbers are float64, and an unknown sum is NaN. Only members read a mark, so clients never depend on this form.
+
+const NUMBERS_SIZE = 6 * 8
+const SIGNATURE_SIZE = 12
+
+export function signMark(mark: Mark, key: string): Buffer {
+  const { incarnation, epoch, term, index, wallMs, sum = Number.NaN, nonce } = mark
+  const size = NUMBERS_SIZE + Buffer.byteLength(nonce)
+  const bytes = Buffer.allocUnsafe(size + SIGNATURE_SIZE)
+  let offset = 0
+  for (const value of [incarnation, epoch, term, index, wallMs, sum])
+    offset = bytes.writeDoubleBE(value, offset)
+  bytes.write(nonce, offset)
+  signatureOf(bytes.subarray(0, size), key).copy(bytes, size)
+  return bytes
+}
+
+/** Undefined for all bytes that were not signed with this key. */
+export function readMark(given: Uint8Array, key: string): Mark | undefined {
+  const size = given.length - SIGNATURE_SIZE
+  if (size < NUMBERS_SIZE) return undefined
+  const bytes = Buffer.from(given.buffer, given.byteOffset, size)
+  if (!timingSafeEqual(signatureOf(bytes, key), given.subarray(size))) return undefined
+  const number = (at: number) => bytes.readDoubleBE(8 * at)
+  return {
+    incarnation: number(0),
+    epoch: number(1),
+    term: number(2),
+    index: number(3),
+    wallMs: number(4),
+    sum: Number.isNaN(number(5)) ? undefined : number(5),
+    nonce: bytes.toString('utf8', NUMBERS_SIZE),
+  }
+}
+
+function signatureOf(bytes: Uint8Array, key: string): Buffer {
+  return createHmac('sha256', key).update(bytes).digest().subarray(0, SIGNATURE_SIZE)
+}

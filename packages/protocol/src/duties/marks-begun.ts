@@ -1,0 +1,18 @@
+import { duty } from '../operation.ts'
+import { nonce } from '../operations/shapes.ts'
+import { told } from '../schema/schema.ts'
+
+/** The cluster gets the key with which it signs its marks. */
+export const marksBegun = duty({
+  code: 270,
+  name: 'marks.begun',
+  level: 6,
+  doc: 'The cluster gets the key with which it signs the marks for its clients. Nothing happens if it has one.',
+  fields: {
+    key: told(nonce, 'Random and secret.'),
+    nonce: told(nonce, 'Random: it names the current term.'),
+  },
+  result: {},
+  example: { key: '5f1c0ade9f2c41d07be6a3584f1d77c0', nonce: '9f2c41d07be6a358' },
+  exampleResult: {},
+})
