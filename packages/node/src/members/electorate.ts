@@ -41,8 +41,9 @@ export function storedElectorates(
 export function storedPromotion(
   log: Pick<Storage, 'entries' | 'firstIndex' | 'lastIndex'>,
   id: NodeId,
+  lastIndex = log.lastIndex(),
 ): number {
-  const [from, to] = [log.firstIndex(), log.lastIndex() + 1]
+  const [from, to] = [log.firstIndex(), Math.min(lastIndex, log.lastIndex()) + 1]
   const entries = from < to ? log.entries(from, to, Number.POSITIVE_INFINITY) : []
   if (typeof entries === 'string') return 0
   const starts = entries.map((entry) =>

@@ -132,6 +132,11 @@ export class Membership implements Part {
     this.#memory.founded(new Map(founding))
     for (const member of ledger().members()) this.#memory.remember(member.id, member)
     for (const mark of storedMarks(storage.log)) this.#memory.remember(mark.id, mark)
+    // A member that has not heard of its promotion asks for it once, and that may be before this node applies its log.
+    for (const id of confState.learners) {
+      const promoted = storedPromotion(storage.log, id, storage.log.hardState.commit)
+      this.#memory.remember(id, { ...this.#memory.of(id), promoted })
+    }
     const own = { starts: storage.starts, joined }
     const isJoining = storage.rejoining && !isPromoted(own, this.#knownPromotion())
     this.standing = new OwnStanding({
