@@ -1,4 +1,4 @@
-import { type Admin, connect, openAdmin } from '@tranca/client'
+import { type Admin, connect, openAdmin, type RefusedError, SessionLostError } from '@tranca/client'
 import type { Random } from '@tranca/tool'
 import type { Panel } from './check/panel.ts'
 import type { Cluster } from './cluster/cluster.ts'
@@ -70,7 +70,12 @@ export class TwoHistories {
     knower!.restartMs = this.#world.schedule.nowMs
     const admin = openAdmin(this.#cluster.clientAddresses, this.#clientOptions())
     for (const member of [knower!, ...others]) await this.#complains(admin, member)
-    await this.#work(1)
+    // The majority ends all sessions once, when it learns of the lost entries.
+    await this.#work(1).catch((error: unknown) => {
+      if (error instanceof SessionLostError || (error as RefusedError).code === 'sessionUnknown')
+        return this.#work(1)
+      throw error
+    })
     await admin.close()
   }
 
