@@ -53,6 +53,7 @@ const numeric: ReadonlySet<string> = new Set([
   'amount',
   'documents',
   'differences',
+  'unused',
 ])
 
 /** Data goes to stdout, as a table or as JSON. Messages for people go to stderr, and are silent with `json`. */

@@ -285,6 +285,89 @@ await t.test('one file has several branches and periods, written in several ways
   t.equal((await run(all, '--branch', '101')).code, 0)
 })
 
+await t.test(
+  'series are not mixed, and a number that a repair has marked must keep its document',
+  async (t) => {
+    const nf = counter('series')
+    await nf.use(2)
+    await (await nf.reserve()).rollback()
+    const run = (...args: string[]) =>
+      tranca(['sequence', 'reconcile', 'series', '--grace', '0', ...args], here)
+    const both = file('series', 'F2_DOC|F2_SERIE', '1|1  ', '2|001', '1|2', '2|2', '3|2', '(5 rows)')
+    t.match(await run(both, '--repair'), { code: exitCodes.usage, stderr: /line 4: .* series '1' and '2'/ })
+    t.match(await run(both, '--series', '1'), { code: 0, stdout: /Documents: 2\. Differences: 0/ })
+    t.match(await run(file('bare', 1), '--series', '1'), {
+      code: exitCodes.usage,
+      stderr: /needs the column "series"/,
+    })
+    t.strictSame(shown(await compare('series', [1, 2, 3], { repair: true })), ['free 000003 repaired'])
+    await nf.use(1)
+    t.strictSame(shown(await compare('series', [1, 2, 3, 4])), [])
+    t.strictSame(shown(await compare('series', [1, 2, 4])), ['lost 000003'])
+  },
+)
+
+await t.test('a moment belongs to the period that it has at the offset of the sequence', async (t) => {
+  const form = { reset: 'month', utcOffsetMinutes: -180 } as const
+  await counter('zones', form, { period: '2020-11' }).use(1)
+  await counter('zones', form, { period: '2020-12' }).use(1)
+  const november = [
+    '2020-12-01 00:30:00+00',
+    '2020-12-01T02:59:59.999Z',
+    '2020-12-01 08:00:00.0000000 +05:30',
+    '2020-11-30 23:59:59',
+    '2020-12-01 12:30 AM UTC',
+    new Date('2020-12-01T00:30:01Z'),
+  ]
+  const december = [
+    '2020-12-01 03:00:00+00',
+    '2020-11-30 22:00:00-05',
+    '2020-12-01 00:30:00',
+    new Date(2020, 11, 1),
+    new Date('2020-12-01'),
+  ]
+  for (const [at, period] of november.entries()) {
+    const documents = [
+      { number: 1, period },
+      { number: 1, period: december[at] ?? '2020-12' },
+    ]
+    t.strictSame(shown(await compare('zones', documents)), [], JSON.stringify(documents))
+  }
+  await t.rejects(compare('zones', [{ number: 1, period: '2020-12-01 00:30:00 CET' }]), /is no period/)
+  await counter('eve', { ...form, reset: 'year' }, { period: '2020' }).use(2)
+  const eve = ['01/01/2021 00:30:00 UTC', '15/06/2020 10:00:00 CEST'].map((period, at) => ({
+    number: at + 1,
+    period,
+  }))
+  t.strictSame(shown(await compare('eve', eve)), [])
+})
+
+await t.test(
+  'the prefixes of several years are read in one run, and amendments are passed over',
+  async (t) => {
+    for (const period of ['2019', '2020', '2021'])
+      await counter('inv', { reset: 'year', prefix: 'INV/2021/' }, { period }).use(1)
+    const run = (...args: string[]) => tranca(['sequence', 'reconcile', 'inv', '--grace', '0', ...args], here)
+    const numbers = ['INV/2019/000001', 'INV/2020/000.001', 'INV/2021/000001', 'INV/2021/000001-1']
+    const dated = file(
+      'dated',
+      'number,period',
+      ...numbers.map((number) => `${number},${number.slice(4, 8)}`),
+    )
+    const clean = { code: 0, stdout: /passed over.*: 1\.\nDocuments: 3\. Differences: 0/ }
+    t.match(await run(dated, '--number-prefix', 'INV/2019/', '--number-prefix', 'INV/2020/'), clean)
+    t.match(await run(file('undated', ...numbers), '--number-prefix', 'INV/{year}/'), clean)
+    await t.rejects(compare('inv', [{ number: '000001-1', period: 2021 }]), /'000001-1' is no number/)
+  },
+)
+
+await t.test('a table above the limit is refused before it is read', async (t) => {
+  t.match(await tranca(['sequence', 'reconcile', 'nf', file('huge', 1), '--rows', '20000001'], here), {
+    code: exitCodes.usage,
+    stderr: /more than \d+ documents/,
+  })
+})
+
 await t.test('an empty, cut or old input is not clean, and repairs nothing', async (t) => {
   const cut = counter('cut')
   await cut.use(2)

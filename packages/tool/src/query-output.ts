@@ -1,4 +1,5 @@
 import { parseRows } from './csv.ts'
+import { FAILURE, FOOTER, isStatus, plainLine, RULE, unquoted, VERTICAL, withoutTabs } from './query-lines.ts'
 import {
   asTyped,
   checkCells,
@@ -13,6 +14,10 @@ import { catalog, SentenceError } from './sentences.ts'
 const { say } = catalog(
   {
     titles: 'no line has the title of the column "{title}": name it so in the query',
+    title: 'line {line}: none of the titles {titles} names the column "{title}": name it so in the query',
+    vertical: 'line {line}: each value has a line of its own, expected a table: turn off the expanded output',
+    failed: 'line {line}: the query has failed: {text}',
+    otherTitles: 'line {line}: a result with other titles begins: give each one as a file of its own',
     twice: 'line {line}: the columns "{first}" and "{second}" mean the same',
     cells: "line {line}: '{text}' has {cells} cells, expected {count}",
     quote: 'line {line}: a quote is missing',
@@ -22,6 +27,12 @@ const { say } = catalog(
   },
   {
     titles: 'nenhuma linha tem o título da coluna "{title}": dê esse nome a ela na consulta',
+    title:
+      'linha {line}: nenhum dos títulos {titles} indica a coluna "{title}": dê esse nome a ela na consulta',
+    vertical: 'linha {line}: cada valor ocupa uma linha, esperava-se uma tabela: desligue a saída expandida',
+    failed: 'linha {line}: a consulta falhou: {text}',
+    otherTitles:
+      'linha {line}: começa um resultado com outros títulos: informe cada um em um arquivo próprio',
     twice: 'linha {line}: as colunas "{first}" e "{second}" significam o mesmo',
     cells: "linha {line}: '{text}' tem {cells} células, esperavam-se {count}",
     quote: 'linha {line}: faltam aspas',
@@ -37,6 +48,10 @@ export interface QueryColumns<Column extends string> {
   /** The column that is needed, and its usual title. An output of one column may have any title, or none. */
   readonly main: NoInfer<Column>
   readonly mainTitle: string
+  /** Titles that name the main column only if no other title does. */
+  readonly otherMainTitles?: RegExp
+  /** The titles that are also known by their first letters: SQL*Plus cuts a title to the width of its column. */
+  readonly wholeTitles?: readonly string[]
   /** Whether the first line of such an output is a value, and no title. */
   isValue(text: string): boolean
 }
@@ -46,10 +61,6 @@ export type QueryRow<Column extends string> = { readonly line: number } & Readon
   Partial<Record<Column, string>>
 >
 
-/** `(3 rows)` of psql, `(3 rows affected)` of sqlcmd, `3 rows in set (0.01 sec)` of mysql, and `3 rows selected.` of SQL*Plus. */
-const FOOTER =
-  /^\((\d+) (?:rows?|linhas?|registros?|filas?)\b[^()]*(?:\(s\)[^()]*)*\)$|^(\d+) (?:rows? (?:in set|selected)|linhas? selecionadas?)\b/
-const RULE = /^(?=.*-)[-+|,;\s]+$/
 /** `mysql -v` repeats each statement between two such lines. */
 const ECHO_RULE = '-'.repeat(14)
 /** What `mysql -vv` says of a statement without rows. */
@@ -59,6 +70,7 @@ const separators = [';', ',', '\t', '|'] as const
 /** Lines that one cell in quotes may have. */
 const QUOTED_LINES_MAX = 10_000
 const SHOWN_MAX = 40
+const MESSAGE_MAX = 120
 
 interface Layout<Column extends string> {
   /** The line of the titles; undefined: there is none. */
@@ -70,11 +82,13 @@ interface Layout<Column extends string> {
   split(line: string): string[]
   /** How a complete output ends, if it always has an end. */
   readonly end?: 'footer' | 'border'
+  /** Of columns with a fixed width. */
+  readonly widths?: readonly number[]
 }
 
 /**
- * Reads the result of a query as it arrives, in the forms of psql, mysql and sqlcmd, or as CSV. Results of several queries with
- * the same titles may follow each other.
+ * Reads the result of a query as it arrives, in the forms of psql, mysql, sqlite3, sqlcmd and SQL*Plus, or as CSV. Pages, and
+ * results of several queries with the same titles, may follow each other.
  */
 export class QueryOutput<Column extends string> {
   rows = 0
@@ -84,7 +98,11 @@ export class QueryOutput<Column extends string> {
   #layout: Layout<Column> | undefined
   /** Rows since the titles or the last footer. */
   #uncounted = 0
-  /** Empty lines among them. */
+  /** Rows before those titles that no footer has counted: earlier pages, or another query. */
+  #earlier = 0
+  /** The last line since the end of the result that was taken for a message of the tool. */
+  #messageLine: number | undefined
+  /** Empty lines among the rows. */
   #blanks = 0
   #isEnded = false
   #hasUncounted = false
@@ -98,7 +116,7 @@ export class QueryOutput<Column extends string> {
   /** The program that wrote the output has marked its end, so no row is missing. */
   get isComplete(): boolean {
     const isEnded = this.#statement === undefined ? this.#isEnded : this.#statement === 'counted'
-    return isEnded && !this.#hasUncounted
+    return isEnded && !this.#hasUncounted && this.#earlier === 0
   }
 
   /**
@@ -117,7 +135,7 @@ export class QueryOutput<Column extends string> {
         throw new SentenceError(say('cut', { line: line + lines.length - 1 }))
       if (line === 1 && lines[0]?.trimEnd() === ECHO_RULE) this.#statement = 'counted'
       waiting = waiting.concat(
-        this.#statement === undefined ? lines : lines.map((one) => this.#withoutEcho(one)),
+        lines.map((one) => plainLine(this.#statement === undefined ? one : this.#withoutEcho(one))),
       )
       if (this.#layout === undefined && this.#statement !== undefined) {
         const at = waiting.findIndex((one) => one.trim() !== '')
@@ -161,7 +179,10 @@ export class QueryOutput<Column extends string> {
     const rows: QueryRow<Column>[] = []
     const add = (at: number, cells?: string[]) => {
       const text = lines[at]!
-      if (this.#isRow(text.trim(), first + at)) this.#addRow(rows, cells ?? split(text), text, first + at)
+      if (!this.#isRow(text.trim(), first + at)) return
+      const found = cells ?? split(text)
+      if (!this.#isEnded || !this.#isMessage(text.trim(), found, first + at))
+        this.#addRow(rows, found, text, first + at)
     }
     const body = separator === undefined ? '' : lines.slice(begin).join('\n')
     if (separator !== undefined) checkCells(body, separator, first + begin)
@@ -185,28 +206,53 @@ export class QueryOutput<Column extends string> {
     if (text === header) {
       if (end !== undefined && this.#uncounted > 0 && !this.#isEnded)
         throw new SentenceError(say('noFooter', { line: line - 1 }))
-      // The count of a later query says nothing of these rows.
-      if (this.#uncounted > 0 && !this.#isEnded) this.#hasUncounted = true
+      this.#earlier += this.#uncounted > 0 && !this.#isEnded ? this.#uncounted : 0
       this.#begin(false)
       return false
     }
-    if (/^[-+]/.test(text) && RULE.test(text)) {
+    if (/^[-+|]/.test(text) && RULE.test(text)) {
       if (end === 'border' && this.#uncounted > 0) this.#isEnded = true
+      // Only a border comes before its titles.
+      if (end !== 'border' && this.#messageLine !== undefined)
+        throw new SentenceError(say('otherTitles', { line: this.#messageLine }))
       return false
     }
     const footer = FOOTER.exec(text)
-    if (footer === null) return true
-    const [said, rows] = [Number(footer[1] ?? footer[2]), this.#uncounted]
-    if (said < rows || said > rows + this.#blanks) throw new SentenceError(say('count', { line, said, rows }))
-    this.rows += said - rows
+    if (footer === null) return !isStatus(text)
+    const said = Number(footer[1] ?? footer[2])
+    const [all, rows] = [this.#earlier + this.#uncounted, this.#uncounted]
+    const counted = [all, rows].find((some) => some <= said && said <= some + this.#blanks)
+    if (counted === undefined) throw new SentenceError(say('count', { line, said, rows: all }))
+    // The count of a later query says nothing of the earlier rows.
+    if (counted < all) this.#hasUncounted = true
+    this.rows += said - counted
+    this.#earlier = 0
     this.#begin(true)
+    return false
+  }
+
+  /** After the end of a result, a tool may say anything in words. Rows after such words would have unknown titles. */
+  #isMessage(text: string, cells: readonly string[], line: number): boolean {
+    const { count, places, separator } = this.#layout!
+    if (FAILURE.test(text)) throw new SentenceError(say('failed', { line, text: text.slice(0, MESSAGE_MAX) }))
+    const value = cells[places.find(([column]) => column === this.#columns.main)![1]]?.trim() ?? ''
+    const isLabeled = /^\p{L}[\p{L} ]*: /u.test(text)
+    const isRow = cells.length === count && !/\s/.test(value) && this.#columns.isValue(value)
+    const hasCells = /[|\t]/.test(text) || (separator !== undefined && cells.length > 1)
+    if (isLabeled || (/^\p{L}/u.test(text) && !isRow && !hasCells)) {
+      this.#messageLine = line
+      return true
+    }
+    if (this.#messageLine !== undefined)
+      throw new SentenceError(say('otherTitles', { line: this.#messageLine }))
     return false
   }
 
   #begin(isEnded: boolean): void {
     this.#isEnded = isEnded
+    this.#messageLine = undefined
     this.#uncounted = 0
-    this.#blanks = 0
+    if (this.#earlier === 0) this.#blanks = 0
   }
 
   #addRow(rows: QueryRow<Column>[], cells: readonly string[], text: string, line: number): void {
@@ -222,7 +268,7 @@ export class QueryOutput<Column extends string> {
     this.rows += 1
     const row: Record<string, string | number> = { line }
     for (const [column, at] of places) {
-      const cell = asTyped(cells[at]!)
+      const cell = asTyped(unquoted(cells[at]!))
       row[column] = NULL.test(cell) ? '' : cell
     }
     rows.push(row as QueryRow<Column>)
@@ -230,28 +276,27 @@ export class QueryOutput<Column extends string> {
 
   /** Returns the position of the first line after the titles. */
   #findLayout(lines: readonly string[], first: number): number {
-    const { titles, main, mainTitle, isValue } = this.#columns
-    const columns = Object.keys(titles) as Column[]
+    const { main, mainTitle } = this.#columns
+    /** The first line that has several titles, none of them for the main column. */
+    let unknown: { line: number; titles: string } | undefined
     for (const [at, header] of lines.slice(0, TITLE_LINES_MAX).entries()) {
       if (header.length > TITLE_LINE_LENGTH_MAX || header.trim() === '' || RULE.test(header)) continue
-      for (const form of formsOf(header, lines[at + 1] ?? '')) {
+      if (VERTICAL.test(header.trim())) throw new SentenceError(say('vertical', { line: first + at }))
+      const isRuled = RULE.test(lines[at + 1] ?? '')
+      const forms = formsOf(header, lines[at + 1] ?? '')
+      for (const form of forms) {
         const found = form.separator === undefined ? form.split(header) : titlesIn(header, form.separator)
-        const texts = found
-          .slice(0, found.findLastIndex((title) => title.trim() !== '') + 1)
-          .map((title) => title.trim())
-        const isAlone = texts.length === 1 && RULE.test(lines[at + 1] ?? '')
-        const matches = (column: Column) =>
-          texts.flatMap((title, place) => (titles[column].test(plainTitle(title)) ? [place] : []))
-        if (!isAlone && matches(main).length === 0) continue
-        const places = isAlone
-          ? [[main, 0] as const]
-          : columns.flatMap((column) => {
-              const [place, second] = matches(column)
-              if (second === undefined) return place === undefined ? [] : [[column, place] as const]
-              throw new SentenceError(
-                say('twice', { line: first + at, first: texts[place!]!, second: texts[second]! }),
-              )
-            })
+        const texts = found.slice(0, found.findLastIndex((title) => title.trim() !== '') + 1).map(unquoted)
+        const named = texts.filter((title) => title !== '')
+        const places =
+          named.length === 1 && isRuled && form === forms[0]
+            ? [[main, texts.length - 1] as const]
+            : this.#placesOf(texts, form, first + at)
+        if (places.length === 0) {
+          if (named.length > 1 && (isRuled || named.every((title) => /^[\p{L}_]/u.test(title))))
+            unknown ??= { line: first + at, titles: named.join(', ').slice(0, MESSAGE_MAX) }
+          continue
+        }
         this.unused = texts.filter(
           (title, place) => title !== '' && !places.some(([, used]) => used === place),
         )
@@ -259,10 +304,40 @@ export class QueryOutput<Column extends string> {
         return at + 1
       }
     }
-    const at = lines.findIndex((line) => line.trim() !== '')
+    const failed = lines.findIndex((line) => FAILURE.test(line))
+    if (failed !== -1)
+      throw new SentenceError(
+        say('failed', { line: first + failed, text: lines[failed]!.slice(0, MESSAGE_MAX) }),
+      )
+    if (unknown !== undefined) throw new SentenceError(say('title', { ...unknown, title: mainTitle }))
+    return this.#takeAsOneColumn(lines)
+  }
+
+  /** Where each column is. Empty: these are not the titles, because the main column is missing. */
+  #placesOf(texts: readonly string[], { widths }: Form, line: number): (readonly [Column, number])[] {
+    const { titles, main, otherMainTitles, wholeTitles = [] } = this.#columns
+    const plain = texts.map((text, place) => {
+      const title = plainTitle(text)
+      const isCut = text.length === widths?.[place] && /^[A-Z]{2,}$/.test(text)
+      return (isCut && wholeTitles.find((whole) => whole.startsWith(title))) || title
+    })
+    const matches = (form: RegExp | undefined) =>
+      plain.flatMap((title, place) => (form?.test(title) ? [place] : []))
+    const ofMain = [titles[main], otherMainTitles].map(matches).find((places) => places.length > 0)
+    if (ofMain === undefined) return []
+    return (Object.keys(titles) as Column[]).flatMap((column) => {
+      const [place, second] = column === main ? ofMain : matches(titles[column])
+      if (second === undefined) return place === undefined ? [] : [[column, place] as const]
+      throw new SentenceError(say('twice', { line, first: texts[place!]!, second: texts[second]! }))
+    })
+  }
+
+  #takeAsOneColumn(lines: readonly string[]): number {
+    const { main, mainTitle, isValue } = this.#columns
+    const at = lines.findIndex((line) => line.trim() !== '' && !isStatus(line.trim()))
     const [top = '', next = ''] = lines
       .slice(at)
-      .map((line) => asTyped(line.trim().replace(/^"(.*)"$/, '$1')))
+      .map((line) => asTyped(unquoted(line).replace(/^"(.*)"$/, '$1')))
     const hasTitle = !isValue(top)
     if (/[;,\t|]/.test(top) || (hasTitle && !(/^\S+$/.test(top) && isValue(next))))
       throw new SentenceError(say('titles', { title: mainTitle }))
@@ -276,7 +351,7 @@ export class QueryOutput<Column extends string> {
   }
 }
 
-type Form = Pick<Layout<never>, 'separator' | 'split' | 'end'>
+type Form = Pick<Layout<never>, 'separator' | 'split' | 'end' | 'widths'>
 
 function csvForm(separator: (typeof separators)[number]): Form {
   return { separator, split: (line) => line.split(separator) }
@@ -289,7 +364,16 @@ function formsOf(header: string, below: string): Form[] {
   const isRuled = RULE.test(below) && below.startsWith('-')
   if (isRuled && header.startsWith(' ') && /^[-+]+\s*$/.test(below))
     return [{ end: 'footer', split: (line) => line.split('|') }]
-  if (isRuled && /^[- ]+$/.test(below)) return [{ split: splitterOf(below) }]
+  if (isRuled && /^[- ]+$/.test(below))
+    return [
+      {
+        split: splitterOf(below),
+        widths: below
+          .trim()
+          .split(/ +/)
+          .map(({ length }) => length),
+      },
+    ]
   const counts = (separator: (typeof separators)[number]) => titlesIn(header, separator).length
   return separators.toSorted((a, b) => counts(b) - counts(a)).map(csvForm)
 }
@@ -298,7 +382,8 @@ function formsOf(header: string, below: string): Form[] {
 function splitterOf(rule: string): Form['split'] {
   const begins = [...rule.matchAll(/-+/g)].map(({ index }) => index)
   if (begins.length === 1) return (line) => [line]
-  return (line) => {
+  return (tabbed) => {
+    const line = withoutTabs(tabbed)
     const isPadded =
       line.length >= begins.at(-1)! - 1 && begins.slice(1).every((at) => (line[at - 1] ?? ' ') === ' ')
     const words = line.split(' ')

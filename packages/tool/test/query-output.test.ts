@@ -6,6 +6,8 @@ const columns = {
   titles: { number: /^number$/, branch: /^branch$/ },
   main: 'number',
   mainTitle: 'number',
+  otherMainTitles: /_cod$/,
+  wholeTitles: ['number', 'branch'],
   isValue: (text: string) => /^\d+$/.test(text),
 } as const
 
@@ -38,6 +40,25 @@ await t.test('the forms of psql, mysql and sqlcmd give the same rows', async (t)
     ['Invoices\n\n"note";"Number";"Branch"\n"a\nb";"7";"01"\n;12;\n', false],
     ['branch|number\n01|7\n(1 row)\nbranch|number\n|12\n(1 row)\n', true],
     ['branch|number\n01|7\nbranch|number\n|12\n(1 row)\n', false],
+    [
+      '\nBR NUMBER\n-- ------\n01      7\n\n\fBR NUMBER\n-- ------\n       12\n\n2 linhas selecionadas.\n\nSQL> exit\n',
+      true,
+    ],
+    [
+      'BRANCH\t NUMBER\n-------- ------\n01\t      7\n\t     12\n\n2 rows selected.\n\nDisconnected from Oracle 19c\n',
+      true,
+    ],
+    ['branch za1_cod\n------ -------\n01     7      \n       12     \n\n(2 rows affected)\n', true],
+    [
+      'branch number\n------ ------\n01     7     \n       12    \n(2 rows affected)\n\nCompletion time: 2026-01-02T09:00:00\n',
+      true,
+    ],
+    ['BEGIN\nbranch|number\n01|7\n|12\n(2 rows)\nTempo: 1,026 ms\nCLOSE CURSOR\nCOMMIT\n', true],
+    ['Timing is on.\nbranch,number\n01,7\n,12\nTime: 0.5 ms\nCOMMIT\n', false],
+    ['┌────┬────┐\n│ branch │ number │\n├────┼────┤\n│ 01 │ 7 │\n│    │ 12 │\n└────┴────┘\n', true],
+    ['| branch | number |\n|--------|--------|\n| 01     | 7      |\n|        | 12     |\n', false],
+    ["'branch','number'\n'01',7\nNULL,12\n", false],
+    ['branch;number\n="01";"=""7"""\n;="12"\n', false],
   ]
   for (const [text, isComplete] of forms)
     t.strictSame(await read(text), { rows: ['01/7', '/12'], isComplete }, text)
@@ -61,7 +82,12 @@ await t.test('the statements that mysql -vv repeats are no rows, and each needs 
 })
 
 await t.test('one column may have any title, or none', async (t) => {
-  for (const text of ['7\n12\n', 'c5_num\n7\n12\n', ' ?column? \n----------\n  7\n\n 12\n(3 rows)\n']) {
+  for (const text of [
+    '7\n12\n',
+    'BEGIN\n7\n12\nCOMMIT\n',
+    'c5_num\n7\n12\n',
+    ' ?column? \n----------\n  7\n\n 12\n(3 rows)\n',
+  ]) {
     t.strictSame((await read(text)).rows, ['-/7', '-/12'], text)
   }
 })
@@ -76,6 +102,19 @@ await t.test('an output that is cut, or is none, is refused with its cause', asy
     ['branch,number\n01,4,711\n', /has 3 cells/],
     ['branch,number\n"01,7\n', /line 2: a quote is missing/],
     ['01|7\n02|8\n', /no line has the title/],
+    [
+      'branch amount\n------ ------\n01     7\n',
+      /line 1: none of the titles branch, amount names the column "number"/,
+    ],
+    ['branch,amount\n01,7\n', /none of the titles branch, amount/],
+    [
+      'BR NUMBER\n-- ------\n01      7\n\nBR NUMBER\n-- ------\n01      8\n\n3 rows selected.\n',
+      /had 3 rows, and 2/,
+    ],
+    ['number\n7\n(1 row)\nERROR:  relation "b" does not exist\n', /line 4: the query has failed: ERROR/],
+    ['ERRO:  a relação "b" não existe\n', /line 1: the query has failed/],
+    ['number\n7\n(1 row)\namount\n8\n(1 row)\n', /line 4: a result with other titles/],
+    ['-[ RECORD 1 ]\nnumber | 7\n', /turn off the expanded output/],
     ['number,Number\n1,2\n', /mean the same/],
   ]
   for (const [text, cause] of cases) await t.rejects(read(text), cause, text)

@@ -1,4 +1,5 @@
 import { ReconcileError, type Reconciliation, reconcile } from '@tranca/client'
+import { documentsMax } from '@tranca/client/internal'
 import { printable } from '@tranca/tool'
 import type { Command } from 'commander'
 import { type Kit, leaf } from '../command-kit.ts'
@@ -8,6 +9,7 @@ import { Exit, usage } from '../errors.ts'
 import { exitCodes } from '../exit-codes.ts'
 import { LONG_WORK } from '../numbering/batches.ts'
 import { DocumentFiles } from '../numbering/documents.ts'
+import { wrapped } from '../numbering/wrapped.ts'
 import { wholeNumber } from '../numbers.ts'
 import { rowLimit, warnOfMore } from '../pages.ts'
 import type { TextKey, TextValues } from '../texts/index.ts'
@@ -18,18 +20,17 @@ interface Options extends ScopeOptions {
   readonly from?: string
   readonly to?: string
   readonly forget?: boolean
-  readonly numberPrefix?: string
+  readonly series?: string
+  readonly numberPrefix?: readonly string[]
   readonly grace?: string
   readonly rows?: string
   readonly repair?: boolean
   readonly limit?: string
 }
 
-const LINE_WIDTH = 80
-
 /** `sequence reconcile`: compares a sequence with the numbers in the application's own table. */
 export function addReconcile(kit: Kit, sequence: Command): void {
-  leaf(
+  const command = leaf(
     kit,
     sequence,
     {
@@ -43,6 +44,7 @@ export function addReconcile(kit: Kit, sequence: Command): void {
         ['--company <code>', 'option.reconcileCompany'],
         ['--branch <code>', 'option.reconcileBranch'],
         ['--period <period>', 'option.reconcilePeriod'],
+        ['--series <series>', 'option.reconcileSeries'],
         ['--since <period>', 'option.reconcileSince'],
         ['--from <number>', 'option.reconcileFrom'],
         ['--to <number>', 'option.reconcileTo'],
@@ -63,6 +65,9 @@ export function addReconcile(kit: Kit, sequence: Command): void {
     },
     run,
   )
+  command.options
+    .find(({ long }) => long === '--number-prefix')!
+    .argParser((prefix, earlier: readonly string[] = []) => [...earlier, prefix])
 }
 
 async function run(
@@ -72,9 +77,12 @@ async function run(
   files: readonly string[],
 ): Promise<void> {
   const { texts } = context
-  const { company, branch, period, since, from, to, forget, numberPrefix: prefix, repair } = options
+  const { company, branch, period, series, since, from, to, forget, numberPrefix: prefix, repair } = options
   const limit = rowLimit(options.limit)
   const rows = wholeNumber('--rows', options.rows, 1, Number.MAX_SAFE_INTEGER)
+  const isWhole = [company, branch, period, series, since].every((one) => one === undefined)
+  if (isWhole && (rows ?? 0) > documentsMax())
+    throw usage(texts.get('reconcile.tooMany', { field: 'documents', expected: documentsMax() }))
   const input = new DocumentFiles(context, files)
   const graceMs = options.grace === undefined ? input.graceMs : parseDuration(options.grace)
   async function* documents() {
@@ -83,7 +91,7 @@ async function run(
       throw usage(texts.get('reconcile.otherCount', { rows, count: input.rows }))
     if (repair && rows === undefined && !input.isComplete) throw usage(texts.get('reconcile.needsCount'))
   }
-  const settings = { company, branch, period, since, from, to, forget, prefix, repair, graceMs }
+  const settings = { company, branch, period, series, since, from, to, forget, prefix, repair, graceMs }
   const result = await context
     .withSession(
       (session) => reconcile(session, name, documents, { ...settings, ageMs: input.ageMs() }),
@@ -101,7 +109,7 @@ async function run(
 }
 
 function show({ out, texts }: Context, result: Reconciliation, limit: number): void {
-  const { name, counters, differences, doubts, drafts } = result
+  const { name, counters, differences, doubts, drafts, amendments } = result
   const paragraph = (key: TextKey, values?: TextValues) =>
     out.raw(wrapped(texts.get(key, { name, ...values })))
   const parts = (['company', 'branch', 'period'] as const).filter((part) =>
@@ -145,10 +153,7 @@ function show({ out, texts }: Context, result: Reconciliation, limit: number): v
     if (sum(field) > 0) paragraph(`reconcile.${field}`, { count: sum(field) })
   }
   if (drafts > 0) paragraph('reconcile.drafts', { count: drafts })
+  if (amendments > 0) paragraph('reconcile.amendments', { count: amendments })
   paragraph('reconcile.total', { documents: sum('documents'), differences: sum('differences') })
   warnOfMore(out, limit, Math.max(counters.length, findings.length))
-}
-
-function wrapped(text: string): string {
-  return printable(text).replace(new RegExp(`(\\S.{0,${LINE_WIDTH - 1}}|\\S+)(?: +|$)`, 'g'), '$1\n')
 }

@@ -1,6 +1,6 @@
 import type { Session } from '@tranca/client'
 import type { Context } from '../context.ts'
-import { complaint } from '../errors.ts'
+import { complaint, usage } from '../errors.ts'
 import { LONG_WORK } from '../numbering/batches.ts'
 import {
   compare,
@@ -9,6 +9,7 @@ import {
   readNumberingFile,
   setCounters,
 } from '../numbering/transfer.ts'
+import { releaseHeld } from './sequence-held.ts'
 import {
   DEFAULT_WIDTH,
   type DefinitionOptions,
@@ -19,7 +20,14 @@ import {
 import { valueMeant } from './sequence-value.ts'
 
 export type SetOptions = ScopeOptions &
-  DefinitionOptions & { readonly reason?: string; readonly file?: string; readonly accept?: boolean }
+  DefinitionOptions & {
+    readonly reason?: string
+    readonly file?: string
+    readonly accept?: boolean
+    readonly tables?: readonly string[]
+    readonly allDatabases?: boolean
+    readonly namespace?: string
+  }
 
 /** Sets one counter, many counters from a file, or releases the counters held since a restore. */
 export async function setSequences(
@@ -29,6 +37,20 @@ export async function setSequences(
   value: string | undefined,
 ): Promise<void> {
   const reason = needReason(options.reason)
+  const { tables: files, allDatabases: hasAllDatabases = false, namespace } = options
+  if (files !== undefined) {
+    const flag = (['file', 'company', 'branch', 'period'] as const).find((one) => options[one] !== undefined)
+    const given = name ?? (flag && `--${flag}`)
+    if (given !== undefined) throw usage(context.texts.get('held.notWithTables', { given }))
+    return releaseHeld(context, {
+      files,
+      namespace,
+      reason,
+      hasAllDatabases,
+      accepts: options.accept === true,
+    })
+  }
+  if (hasAllDatabases) throw usage(context.texts.get('held.needsTables'))
   if (options.file === undefined && options.accept !== true) {
     if (name === undefined || value === undefined)
       throw complaint('missing', { flag: '<name> and <value>, --file or --accept' })

@@ -14,6 +14,7 @@ import { addDatabases } from './sequence-databases.ts'
 import { addDeclare } from './sequence-declare.ts'
 import { addLookup, listInDoubt } from './sequence-doubt.ts'
 import { addGaps } from './sequence-gaps.ts'
+import { listHeld } from './sequence-held.ts'
 import { addImport } from './sequence-import.ts'
 import { addJumps } from './sequence-jump.ts'
 import {
@@ -108,6 +109,8 @@ export function addSequence(kit: Kit, program: Command): void {
       options: [
         ['--reason <text>', 'option.reason'],
         ['--file <csv>', 'option.numbersFile'],
+        ['--tables <files...>', 'option.numberTables'],
+        ['--all-databases', 'option.allDatabases'],
         ['--accept', 'option.accept'],
         ...scopeOptions,
         ...definitionOptions,
@@ -116,6 +119,7 @@ export function addSequence(kit: Kit, program: Command): void {
       examples: [
         "tranca sequence set invoices 000001200 --reason 'largest number in the old system'",
         "tranca sequence set nf 000000100 --company 01 --branch 0101 --reason 'numbers taken over'",
+        "tranca sequence set --tables north.txt south.txt --reason 'restored from the backup'",
         "tranca sequence set --file numbers.csv --accept --reason 'compared with the ERP'",
         "tranca sequence set codes 00A --kind gapless --digits soma1 --width 3 --reason 'start after import'",
       ],
@@ -139,6 +143,7 @@ type ListOptions = {
   readonly prefix?: string
   readonly limit?: string
   readonly held?: boolean
+  readonly namespace?: string
   readonly inDoubt?: boolean
   readonly export?: string
 }
@@ -156,6 +161,8 @@ async function list(context: Context, options: ListOptions): Promise<void> {
   const isWhole = options.limit === undefined && (isCsv || options.held === true)
   const limit = isWhole ? Number.MAX_SAFE_INTEGER : rowLimit(options.limit)
   const { prefix = '', held = false } = options
+  if (held && !isCsv && out.form === 'table')
+    return listHeld(context, { namespace: options.namespace, prefix, limit })
   const { rows, total } = await context.withAdmin((admin) =>
     collect(
       admin,

@@ -1,17 +1,17 @@
-import { createReadStream, fstatSync, type Stats, statSync } from 'node:fs'
 import type { DocumentNumber } from '@tranca/client'
+import { DOCUMENT_SIZE, documentsMax } from '@tranca/client/internal'
 import { printable } from '@tranca/tool'
-import { QueryOutput } from '@tranca/tool/internal'
-import { FileError } from '@tranca/tool/saved-text'
 import type { Context } from '../context.ts'
-import { failed, usage } from '../errors.ts'
+import { usage } from '../errors.ts'
+import { QueryFile } from './query-files.ts'
 
-const STDIN = '-'
 /** A query in a pipe begins with this process. The time of a file is that of the query's end. */
 const PIPE_GRACE_MS = 5_000
 const FILE_GRACE_MS = 60_000
 /** The system takes the time of a file from a coarse clock. */
 const FILE_TIME_SLACK_MS = 100
+/** The limit is announced when the rows reach this share of it. */
+const ANNOUNCED_SHARE = 0.1
 
 const columns = {
   titles: {
@@ -20,9 +20,13 @@ const columns = {
     company: /^(?:cod\.?[ _]?)?(?:company|empresa)(?:_id)?$/,
     branch: /^(?:cod\.?[ _]?|[a-z][a-z0-9]{1,2}_)?(?:branch|filial)(?:_id)?$/,
     period: /^(?:period|periodo|year|ano)$/,
+    series:
+      /^(?:(?:invoice|document|doc|[a-z][a-z0-9]{1,2})[ _])?series?(?:[ _](?:d[ao][ _])?(?:nota|nfe?|documento))?$/,
   },
   main: 'number',
   mainTitle: 'number',
+  otherMainTitles: /^[a-z][a-z0-9]{1,2}_(?:cod|codigo|nfiscal)$/,
+  wholeTitles: ['number', 'numero', 'company', 'empresa', 'branch', 'filial', 'period', 'series'],
   isValue: (text: string) => /\d/.test(text) && !/^[a-z]\w*_[a-z]\w*$/i.test(text),
 } as const
 
@@ -34,19 +38,14 @@ export class DocumentFiles {
   /** Each one has the end that its program writes after the last row. */
   isComplete = true
   readonly #context: Context
-  readonly #files: readonly { readonly file: string; readonly stats: Stats }[]
+  readonly #files: readonly QueryFile<keyof typeof columns.titles>[]
 
   /** @param files none: standard input */
   constructor(context: Context, files: readonly string[]) {
     this.#context = context
-    this.#files = (files.length === 0 ? [STDIN] : files).map((file) => {
-      if (file === STDIN && process.stdin.isTTY) throw usage(context.texts.get('reconcile.noInput'))
-      try {
-        return { file, stats: file === STDIN ? fstatSync(0) : statSync(file) }
-      } catch (error) {
-        throw failed(file, error)
-      }
-    })
+    this.#files = (files.length === 0 ? [undefined] : files).map(
+      (file) => new QueryFile<keyof typeof columns.titles>(context, columns, file),
+    )
   }
 
   get graceMs(): number {
@@ -63,16 +62,17 @@ export class DocumentFiles {
 
   async *read(): AsyncGenerator<DocumentNumber> {
     const { out, texts } = this.#context
-    for (const { file, stats } of this.#files) {
-      this.label = file === STDIN ? 'stdin' : file
-      const output = new QueryOutput<keyof typeof columns.titles>(columns)
-      try {
-        const chunks = file === STDIN ? process.stdin : createReadStream(file)
-        for await (const rows of output.read(chunks, this.label, !stats.isFile())) {
-          for (const row of rows) yield row as DocumentNumber
+    const max = documentsMax()
+    let isAnnounced = false
+    for (const file of this.#files) {
+      const { output } = file
+      this.label = file.label
+      for await (const rows of file.read()) {
+        if (!isAnnounced && this.rows + output.rows >= max * ANNOUNCED_SHARE) {
+          out.warn('reconcile.large', { max, megabytes: Math.round((max * DOCUMENT_SIZE) / 1e6) })
+          isAnnounced = true
         }
-      } catch (error) {
-        throw error instanceof FileError ? error : failed(this.label, error)
+        for (const row of rows) yield row as DocumentNumber
       }
       if (output.rows === 0 && !output.isComplete)
         throw usage(`${this.label}: ${texts.get('reconcile.empty')}`)

@@ -6,6 +6,7 @@ import { databasesEn } from './databases.ts'
 import { declarationsEn } from './declarations.ts'
 import { hardlockEn } from './hardlock.ts'
 import { healthEn } from './health.ts'
+import { numberTablesEn } from './number-tables.ts'
 import { reconcileEn } from './reconcile.ts'
 import { revocationEn } from './revocation.ts'
 import { setupEn } from './setup.ts'
@@ -22,6 +23,7 @@ export const en = {
   ...declarationsEn,
   ...databasesEn,
   ...reconcileEn,
+  ...numberTablesEn,
   ...setupEn,
   // --- the program ---
   'program.about': 'Locks, licenses and numbers for ERP servers, from a replicated cluster.',
@@ -60,7 +62,8 @@ export const en = {
   'option.reservationId':
     "id of the reservation, as shown by 'sequence list --in-doubt': also for numbers of others",
   'option.evidence': 'for a number in doubt: what proves that no valid document has it',
-  'option.held': 'only counters that are held since a restore',
+  'option.held':
+    'only counters that are held since a restore; the table shows all namespaces unless -n names one',
   'option.exportNumbers': 'write a file for sequence set --file: csv',
   'option.help': 'show help',
   'option.version': 'show the version',

@@ -7,6 +7,7 @@ import { declarationsPtBr } from './declarations.ts'
 import type { TextKey } from './en.ts'
 import { hardlockPtBr } from './hardlock.ts'
 import { healthPtBr } from './health.ts'
+import { numberTablesPtBr } from './number-tables.ts'
 import { reconcilePtBr } from './reconcile.ts'
 import { revocationPtBr } from './revocation.ts'
 import { setupPtBr } from './setup.ts'
@@ -23,6 +24,7 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   ...declarationsPtBr,
   ...databasesPtBr,
   ...reconcilePtBr,
+  ...numberTablesPtBr,
   ...setupPtBr,
   // --- o programa ---
   'program.about': 'Travas, licenças e números para servidores de ERP, em um cluster replicado.',
@@ -61,7 +63,8 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'option.reservationId':
     "id da reserva, como em 'sequence list --in-doubt'; vale também para números de outros",
   'option.evidence': 'para um número em dúvida: o que prova que nenhum documento válido o tem',
-  'option.held': 'só os contadores retidos desde uma restauração',
+  'option.held':
+    'só os contadores retidos desde uma restauração; a tabela mostra todos os namespaces, a menos que -n indique um',
   'option.exportNumbers': 'grava um arquivo para sequence set --file: csv',
   'option.help': 'mostra a ajuda',
   'option.version': 'mostra a versão',

@@ -2,7 +2,7 @@
 export const reconcileEn = {
   'help.sequence.reconcile': "Compare a sequence with the numbers in the ERP's own table",
   'argument.documents':
-    'output of psql, mysql or sqlcmd, or CSV, with the column number, and company, branch and period if they count (default: standard input)',
+    'output of a query tool, or CSV, with the column number, and company, branch, period and series if they count (default: standard input)',
   'option.reconcileCompany': 'only this company',
   'option.reconcileBranch': 'only this branch',
   'option.reconcilePeriod': 'only this period, such as 2026 or 2026-11',
@@ -10,7 +10,9 @@ export const reconcileEn = {
   'option.reconcileFrom': 'the first number to compare, if older documents are archived',
   'option.reconcileTo': 'the last number to compare',
   'option.reconcileForget': 'also forget earlier differences in periods and numbers that are left out',
-  'option.reconcilePrefix': 'a prefix that the sequence had in the past',
+  'option.reconcilePrefix':
+    'a prefix that the sequence had in the past; it may name its period, and may be repeated',
+  'option.reconcileSeries': 'only the documents of this series',
   'option.reconcileGrace':
     'numbers confirmed this shortly before the export may be in flight (pipe: 5s, file: 1m); 0 only while the ERP stands still',
   'option.reconcileRows': 'how many rows the query had, if its output does not say it',
@@ -20,15 +22,22 @@ export const reconcileEn = {
   'reconcile.noInput': 'Name a file with the numbers of the documents, or pipe a query into this command.',
   'reconcile.empty': 'there is no document with a number to compare: did the query fail?',
   'reconcile.outside':
-    'The options leave out every document (documents: {count}). Check --from, --to, --since, --period, --company and --branch.',
+    'The options leave out every document (documents: {count}). Check --from, --to, --since, --period, --series, --company and --branch.',
   'reconcile.earlier':
     "'tranca doctor' still reports earlier differences: this run has not covered them all. Compare everything, or add --forget if their documents are archived.",
   'reconcile.number': "line {line}: '{value}' is no number of this sequence, expected one like {expected}",
-  'reconcile.period': "line {line}: '{value}' is no period, expected one like {expected}",
+  'reconcile.period':
+    "line {line}: '{value}' is no period, expected one like {expected}, a day, or a moment whose time zone is an offset",
   'reconcile.code': "line {line}: '{value}' is no {field}, expected up to {expected} printable characters",
   'reconcile.ambiguous': "line {line}: {field} '{value}' may be any of {expected}",
   'reconcile.field':
     'The column "{field}" is missing, and the sequence has several: {expected}. Add it to the query, or give --{field}.',
+  'reconcile.series':
+    "line {line}: one counter has documents of the series '{expected}' and '{value}'. Choose the series of this sequence with --series. If all series share its numbers, leave the column out.",
+  'reconcile.noSeries': 'line {line}: --series needs the column "series". Add it to the query.',
+  'reconcile.large':
+    'This is a large table. One run takes up to {max} documents, which need up to {megabytes} MB. If there are more, compare one company, branch or period at a time.',
+  'reconcile.amendments': 'Amendments that were passed over (a number with a suffix such as -1): {count}.',
   'reconcile.option': "--{field}: '{value}', expected something like {expected}",
   'reconcile.range':
     '--from and --to need one counter, and there are {value}. Choose it with --company, --branch and --period.',
@@ -91,7 +100,7 @@ export const reconcileEn = {
 export const reconcilePtBr: Readonly<Record<keyof typeof reconcileEn, string>> = {
   'help.sequence.reconcile': 'Compara uma sequência com os números da tabela do próprio ERP',
   'argument.documents':
-    'saída do psql, mysql ou sqlcmd, ou CSV, com a coluna numero e, se contarem, empresa, filial e periodo (padrão: entrada padrão)',
+    'saída de uma ferramenta de consulta, ou CSV, com a coluna numero e, se contarem, empresa, filial, periodo e serie (padrão: entrada padrão)',
   'option.reconcileCompany': 'só esta empresa',
   'option.reconcileBranch': 'só esta filial',
   'option.reconcilePeriod': 'só este período, como 2026 ou 2026-11',
@@ -99,7 +108,9 @@ export const reconcilePtBr: Readonly<Record<keyof typeof reconcileEn, string>> =
   'option.reconcileFrom': 'o primeiro número a comparar, se os documentos antigos foram arquivados',
   'option.reconcileTo': 'o último número a comparar',
   'option.reconcileForget': 'esquece também as diferenças anteriores nos períodos e números deixados de fora',
-  'option.reconcilePrefix': 'um prefixo que a sequência teve no passado',
+  'option.reconcilePrefix':
+    'um prefixo que a sequência teve no passado; pode indicar o período, e pode ser repetido',
+  'option.reconcileSeries': 'só os documentos desta série',
   'option.reconcileGrace':
     'números confirmados até este tempo antes da exportação podem estar em andamento (pipe: 5s, arquivo: 1m); 0 só com o ERP parado',
   'option.reconcileRows': 'quantas linhas a consulta teve, se a saída não diz',
@@ -110,17 +121,24 @@ export const reconcilePtBr: Readonly<Record<keyof typeof reconcileEn, string>> =
     'Informe um arquivo com os números dos documentos, ou ligue uma consulta a este comando com um pipe.',
   'reconcile.empty': 'não há documento com número para comparar: a consulta falhou?',
   'reconcile.outside':
-    'As opções deixam todos os documentos de fora (documentos: {count}). Confira --from, --to, --since, --period, --company e --branch.',
+    'As opções deixam todos os documentos de fora (documentos: {count}). Confira --from, --to, --since, --period, --series, --company e --branch.',
   'reconcile.earlier':
     "O 'tranca doctor' ainda mostra diferenças anteriores: esta execução não abrangeu todas. Compare tudo, ou acrescente --forget se os documentos delas foram arquivados.",
   'reconcile.number':
     "linha {line}: '{value}' não é um número desta sequência, esperava-se algo como {expected}",
-  'reconcile.period': "linha {line}: '{value}' não é um período, esperava-se algo como {expected}",
+  'reconcile.period':
+    "linha {line}: '{value}' não é um período, esperava-se algo como {expected}, um dia, ou um instante com o fuso em horas, como -03:00",
   'reconcile.code':
     "linha {line}: '{value}' não serve para {field}, esperavam-se até {expected} caracteres imprimíveis",
   'reconcile.ambiguous': "linha {line}: {field} '{value}' pode ser qualquer um de {expected}",
   'reconcile.field':
     'Falta a coluna "{field}", e a sequência tem mais de um valor: {expected}. Inclua-a na consulta ou informe --{field}.',
+  'reconcile.series':
+    "linha {line}: um contador tem documentos das séries '{expected}' e '{value}'. Escolha a série desta sequência com --series. Se todas as séries usam os números dela, tire a coluna da consulta.",
+  'reconcile.noSeries': 'linha {line}: --series precisa da coluna "serie". Acrescente-a à consulta.',
+  'reconcile.large':
+    'Esta tabela é grande. Uma execução aceita até {max} documentos, que ocupam até {megabytes} MB. Se houver mais, compare uma empresa, filial ou período de cada vez.',
+  'reconcile.amendments': 'Retificações ignoradas (um número com um sufixo como -1): {count}.',
   'reconcile.option': "--{field}: '{value}', esperava-se algo como {expected}",
   'reconcile.range':
     '--from e --to precisam de um só contador, e há {value}. Escolha-o com --company, --branch e --period.',

@@ -2,7 +2,7 @@ import { successor } from '@tranca/protocol'
 import { advance, countBetween, reaches } from '@tranca/protocol/internal'
 import type { ResultOf } from '../operations.ts'
 import type { Spec } from './cells.ts'
-import type { Difference } from './types.ts'
+import { type Difference, REPAIR_OWNER } from './types.ts'
 
 // The comparison of one counter with its documents. Nothing here asks the cluster.
 
@@ -156,11 +156,7 @@ class Comparison {
       const isDue = atMs <= readMs - graceMs || (atMs <= readMs && laterId <= latestId)
       return !isDue && !includes(values, from)
     })
-    const inFlight: Visitor = {
-      onHole: (_from, _to, count) => {
-        this.#inFlight += count
-      },
-    }
+    const inFlight = this.#tooNew()
     const visitors: Record<Run['state'], Visitor> = {
       free: { onDocument: (value) => this.#add('free', value) },
       stranded: { onHole: (from, to, count) => this.#add('missing', from, to, count) },
@@ -191,6 +187,9 @@ class Comparison {
       if (state === 'used' && gap.owner === EMERGENCY) {
         // The cluster takes these for used without knowing it.
         visitor = gap.wallMs <= readMs - graceMs ? this.#confirmed() : {}
+      } else if (state === 'used' && gap.filing?.owner === REPAIR_OWNER) {
+        // A document had each number at that moment, so every later reading must have it too.
+        visitor = gap.filing.wallMs <= readMs ? this.#confirmed() : this.#tooNew()
       } else if (state === 'used' || state === 'reopened') visitor = foreign
       else if (gap.kind === 'unauthorized') {
         visitor = elsewhere.some(({ from, to }) => from <= gap.from && gap.to <= to)
@@ -214,6 +213,14 @@ class Comparison {
       if (next <= to) next = successor(to, this.#digits)
     }
     if (next !== undefined) this.#walk({ from: next, to: range.to }, range, visitor)
+  }
+
+  #tooNew(): Visitor {
+    return {
+      onHole: (_from, _to, count) => {
+        this.#inFlight += count
+      },
+    }
   }
 
   #confirmed(): Visitor {

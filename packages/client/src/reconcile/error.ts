@@ -9,6 +9,9 @@ const problems = {
   code: "line {line}: '{value}' is no {field}, expected up to {expected} printable characters",
   ambiguous: "line {line}: the {field} '{value}' may be any of {expected}",
   field: 'the documents have no {field}, and the sequence has several: {expected}',
+  series:
+    "line {line}: one counter has documents of the series '{expected}' and '{value}': choose one with the option series",
+  noSeries: 'line {line}: the option series needs documents with a series',
   option: "{field}: '{value}', expected something like {expected}",
   range: 'from and to need one counter, and there are {value}: give company, branch and period',
   tooOld:

@@ -51,7 +51,7 @@ export async function reconcile(
   if (spec.kind === 'gapless' && spec.reset === 'never') {
     for (const { scope } of counters) ranges.set(scopeKey(scope), await reader.ranges(scope))
   }
-  const prefixes = [spec, ...[...ranges.values()].flat(), options].map(({ prefix = '' }) => prefix)
+  const prefixes = [spec, ...[...ranges.values()].flat(), options].flatMap(({ prefix = '' }) => prefix)
   const sorter = new Sorter(
     spec,
     prefixes,
@@ -61,6 +61,7 @@ export async function reconcile(
   const [from, to] = [sorter.bound('from'), sorter.bound('to')]
   for await (const one of await source())
     sorter.add(typeof one === 'object' && one !== null ? one : { number: one })
+  sorter.finish()
   if ((from ?? to) !== undefined && sorter.piles.size > 1)
     throw new ReconcileError('range', { value: sorter.piles.size })
 
@@ -99,6 +100,7 @@ export async function reconcile(
     differences,
     doubts,
     drafts: sorter.drafts,
+    amendments: sorter.amendments,
     isRecorded: kept !== undefined,
     hasEarlierDifferences: (kept ?? 0) > 0,
   }

@@ -1,11 +1,10 @@
 import { RefusedError } from '../errors.ts'
 import type { Fault, Gap } from './compare.ts'
 import type { Doubt } from './read-cluster.ts'
-import type { OldDoubt, Requester, Scope } from './types.ts'
+import { type OldDoubt, REPAIR_OWNER as OWNER, type Requester, type Scope } from './types.ts'
 
 // The repairs that cannot put a number on a second document, or declare a used one as unused.
 
-const OWNER = 'reconcile'
 const USED_REASON = 'used, not a gap: found on a document by a reconciliation'
 const EVIDENCE = 'on no document in a reconciliation'
 /** The key with which a client puts a number into doubt when its transaction was lost. */

@@ -1,9 +1,12 @@
 import { limits } from '@tranca/protocol'
-import { looseCode, periodOf, type Spec, valueIn } from './cells.ts'
+import { looseCode, periodOf, type Spec, textOfDate, valueIn } from './cells.ts'
 import { ReconcileError } from './error.ts'
+import { copyOf, documentsMax } from './memory.ts'
+import { PeriodPrefixes } from './period-prefixes.ts'
 import type { DocumentNumber, ReconcileOptions, Scope } from './types.ts'
 
-const DOCUMENTS_MAX = 20_000_000
+/** Some ERPs give the amendment of a document the number of the original with such a suffix. */
+const AMENDMENT = /-\d{1,2}$/
 const COUNTERS_MAX = 100_000
 const QUOTED_MAX = 40
 const NAMED_MAX = 5
@@ -25,10 +28,17 @@ export class Sorter {
   readonly asked: { readonly company?: string; readonly branch?: string }
   documents = 0
   drafts = 0
-  /** Documents of counters that are not compared. */
+  amendments = 0
+  /** Documents of counters and series that are not compared. */
   others = 0
   readonly #spec: Spec
   readonly #prefixes: readonly string[]
+  readonly #periodPrefixes: PeriodPrefixes
+  readonly #documentsMax = documentsMax()
+  /** The series of each counter's first document. */
+  readonly #series = new Map<Pile, string>()
+  /** Why the first amendment is no number. */
+  #firstAmendment: ReconcileError | undefined
   readonly #options: ReconcileOptions
   readonly #scopes: readonly Scope[]
   readonly #codes: Readonly<Record<'company' | 'branch', readonly string[]>>
@@ -42,6 +52,7 @@ export class Sorter {
     this.#prefixes = [...new Set(prefixes.map((one) => one.trim()))]
       .filter(Boolean)
       .sort((a, b) => b.length - a.length)
+    this.#periodPrefixes = new PeriodPrefixes(spec, options.prefix)
     this.#options = options
     this.#scopes = scopes
     this.#codes = { company: distinct(scopes, 'company'), branch: distinct(scopes, 'branch') }
@@ -68,29 +79,50 @@ export class Sorter {
       this.drafts += 1
       return
     }
-    const pile = this.#find(document, line)
+    const series = textOf(document.series)
+    const prefixed = this.#periodPrefixes.split(text ?? '')
+    const pile = this.#isOfSeries(series, line) ? this.#find(document, line, prefixed?.period) : null
     if (pile === null) {
       this.others += 1
       return
     }
-    const value = valueIn(text ?? '', this.#spec, this.#prefixes)
+    if (series !== undefined) this.#checkSeries(pile, series, line)
+    const number = prefixed?.rest ?? text ?? ''
+    const value = valueIn(number, this.#spec, this.#prefixes)
     // A double has lost the last digits of such a number.
     if (
       value === undefined ||
       (typeof document.number === 'number' && !Number.isSafeInteger(document.number))
     ) {
-      throw new ReconcileError('number', { line, value: quoted(text), expected: this.#example() })
+      const error = () =>
+        new ReconcileError('number', { line, value: quoted(text), expected: this.#example() })
+      const isAmendment =
+        AMENDMENT.test(number) &&
+        valueIn(number.replace(AMENDMENT, ''), this.#spec, this.#prefixes) !== undefined
+      if (!isAmendment) throw error()
+      this.amendments += 1
+      this.#firstAmendment ??= error()
+      return
     }
-    if (++this.documents > DOCUMENTS_MAX)
-      throw new ReconcileError('tooMany', { field: 'documents', expected: DOCUMENTS_MAX })
-    pile.values.push(value)
+    if (++this.documents > this.#documentsMax)
+      throw new ReconcileError('tooMany', { field: 'documents', expected: this.#documentsMax })
+    pile.values.push(copyOf(value))
+  }
+
+  /** Call it after the last document. If all numbers have a suffix, it is part of their form, and no sign of an amendment. */
+  finish(): void {
+    if (this.documents === 0 && this.#firstAmendment !== undefined) throw this.#firstAmendment
   }
 
   /** The value of the option `from` or `to`. */
   bound(field: 'from' | 'to'): string | undefined {
     const text = this.#options[field]
     if (text === undefined) return undefined
-    const value = valueIn(text.trim(), this.#spec, this.#prefixes)
+    const value = valueIn(
+      this.#periodPrefixes.split(text.trim())?.rest ?? text.trim(),
+      this.#spec,
+      this.#prefixes,
+    )
     if (value !== undefined) return value
     throw new ReconcileError('option', { field, value: quoted(text), expected: this.#example() })
   }
@@ -99,9 +131,24 @@ export class Sorter {
     return this.#spec.prefix + this.#spec.start
   }
 
-  #find(document: DocumentNumber, line: number): Pile | null {
+  #isOfSeries(series: string | undefined, line: number): boolean {
+    const { series: asked } = this.#options
+    if (asked === undefined) return true
+    if (series === undefined) throw new ReconcileError('noSeries', { line })
+    return series === asked || looseCode(series) === looseCode(asked.trim())
+  }
+
+  #checkSeries(pile: Pile, series: string, line: number): void {
+    const first = this.#series.get(pile)
+    if (first === undefined) this.#series.set(pile, copyOf(series))
+    else if (first !== series && looseCode(first) !== looseCode(series))
+      throw new ReconcileError('series', { line, value: quoted(series), expected: quoted(first) })
+  }
+
+  /** @param named the period in the number's prefix: it tells the counter better than the date of the document */
+  #find(document: DocumentNumber, line: number, named: string | undefined): Pile | null {
     const [company, branch] = [textOf(document.company), textOf(document.branch)]
-    const period = this.#period(textOf(document.period), line)
+    const period = named ?? this.#period(textOf(document.period), line)
     const key = `${company}\0${branch}\0${period}`
     let pile = this.#found.get(key)
     if (pile !== undefined) return pile
@@ -120,7 +167,7 @@ export class Sorter {
     const { reset } = this.#spec
     if (reset === 'never') return ''
     if (text === undefined) return undefined
-    const period = periodOf(text, reset)
+    const period = periodOf(text, this.#spec)
     if (period !== undefined) return period
     throw new ReconcileError('period', { line, value: quoted(text), expected: periodExamples[reset] })
   }
@@ -178,7 +225,8 @@ function distinct(scopes: readonly Scope[], field: keyof Scope): string[] {
   return [...new Set(scopes.map((scope) => scope[field].trim()))]
 }
 
-function textOf(cell: DocumentNumber['company']): string | undefined {
+function textOf(cell: DocumentNumber['period']): string | undefined {
+  if (cell instanceof Date) return textOfDate(cell)
   return cell === undefined ? undefined : String(cell ?? '').trim()
 }
 

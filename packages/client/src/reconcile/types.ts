@@ -4,6 +4,9 @@ import type { Session } from '../session.ts'
 export type Requester = Pick<Session, 'request' | 'namespace'>
 export type Scope = ResultOf<'sequence.list'>['sequences'][number]['scope']
 
+/** The owner that marks a gap as used because a document has its numbers. That document must stay. */
+export const REPAIR_OWNER = 'reconcile'
+
 type Cell = string | number | bigint | null
 
 /** One document. Its number may have the prefix, and may have lost its zeros; so may company and branch. */
@@ -12,8 +15,13 @@ export interface DocumentNumber {
   readonly number: Cell
   readonly company?: Cell | undefined
   readonly branch?: Cell | undefined
-  /** The period, or a day in it: `2026-11-21`, `20261121`. */
-  readonly period?: Cell | undefined
+  /**
+   * The period, or a day or moment in it: `2026-11-21`, `20261121`. A moment with a time zone is converted to the offset of the
+   * sequence, and so is a `Date`. A `Date` at midnight, local or in UTC, is that day: drivers give a DATE column so.
+   */
+  readonly period?: Cell | Date | undefined
+  /** Each series has its own numbers, so the documents of one counter must have the same one. */
+  readonly series?: Cell | undefined
   /** Where it is in the input, for errors. Default: its position. */
   readonly line?: number
 }
@@ -30,6 +38,8 @@ export interface ReconcileOptions {
   readonly company?: string | undefined
   readonly branch?: string | undefined
   readonly period?: string | undefined
+  /** Only the documents of this series are compared. */
+  readonly series?: string | undefined
   /** Earlier periods are not compared: their documents were archived. */
   readonly since?: string | undefined
   /** Only these numbers of one counter are compared. */
@@ -37,8 +47,8 @@ export interface ReconcileOptions {
   readonly to?: string | undefined
   /** Also drops the recorded differences in periods and numbers that are not compared: their documents were archived. */
   readonly forget?: boolean | undefined
-  /** A prefix that the sequence had in the past. */
-  readonly prefix?: string | undefined
+  /** Prefixes that the sequence had in the past. One may name its period, such as `INV/{year}/`. */
+  readonly prefix?: string | readonly string[] | undefined
   /** How long before this call the documents were read. Default 0. */
   readonly ageMs?: number | undefined
   /**
@@ -113,6 +123,8 @@ export interface Reconciliation {
   readonly doubts: readonly OldDoubt[]
   /** Documents without a number. */
   readonly drafts: number
+  /** Documents whose number is that of another one with a suffix, such as `00001-1`. They are passed over. */
+  readonly amendments: number
   /** False: the cluster is below feature level 5, and `doctor` does not know of this result. */
   readonly isRecorded: boolean
   /** `doctor` still reports an earlier result, because some of its differences are outside of what was compared. */

@@ -8,6 +8,7 @@ import { connect } from '@tranca/client'
 import { startDevCluster } from '@tranca/dev-cluster'
 import { MariaDb } from '@tranca/drills/mariadb'
 import { Postgres } from '@tranca/drills/postgres'
+import { counterKey } from '@tranca/protocol'
 import t from 'tap'
 
 t.setTimeout(800_000)
@@ -58,7 +59,8 @@ for (const database of [postgres, mariadb]) {
 await t.test('a lost number is found in each form of output', async (t) => {
   const { host, port, user, database } = mariadb.address
   const mysql = `mariadb --no-defaults -h ${host} -P ${port} -u ${user} ${database}`
-  for (const program of ['psql -c', 'psql -A -c', 'psql --csv -c', `${mysql} -e`, `${mysql} -t -e`]) {
+  const boxed = "psql -P linestyle=unicode -P border=2 -c '\\timing' -c BEGIN -c"
+  for (const program of ['psql -c', 'psql -A -c', 'psql --csv -c', boxed, `${mysql} -e`, `${mysql} -t -e`]) {
     const { status, stdout, stderr } = shell(
       `${program} 'SELECT * FROM invoice' | tranca sequence reconcile nf`,
     )
@@ -85,4 +87,28 @@ await t.test('the daily script passes, and fails when its query does', async (t)
   await postgres.query("INSERT INTO invoice VALUES ('01', 101, 2)")
   t.match(shell(script), { status: 0, stdout: /Documents: 3\. Differences: 0\./ })
   t.match(shell(script, { PGDATABASE: 'gone' }), { status: 2, stderr: /did the query fail/ })
+})
+
+await t.test('the query of the page about recovery brings a counter to its table', async (t) => {
+  const query = /"(SELECT \* FROM tranca_numbers .*?)"/.exec(
+    readFileSync(join(root, 'docs/recovery.md'), 'utf8'),
+  )![1]!
+  const { host, port, user, database } = mariadb.address
+  const programs = [
+    [postgres, 'psql -c', '000000004'],
+    [mariadb, `mariadb --no-defaults -h ${host} -P ${port} -u ${user} ${database} -e`, '000000005'],
+  ] as const
+  const key = counterKey('production', 'nf', { ...about.scope, period: '' })
+  const erp = await connect({ addresses: cluster.addresses, namespace: 'production', ttlMs: 600_000 })
+  t.teardown(() => erp.close())
+  for (const [server, program, value] of programs) {
+    const pool = server.pool({})
+    ;(await erp.numbers(pool)).close()
+    await pool.end()
+    await server.query(`INSERT INTO tranca_numbers VALUES ('${key}', '${value}', 9, 0, 0)`)
+    t.match(shell(`${program} "${query}" | tranca sequence set --tables - --reason restored`), {
+      status: 0,
+      stdout: new RegExp(`production +nf +01 +0101 +${value} +0`),
+    })
+  }
 })

@@ -1,0 +1,130 @@
+import { printable } from '@tranca/tool'
+import type { Context } from '../context.ts'
+import { Exit } from '../errors.ts'
+import { exitCodes } from '../exit-codes.ts'
+import { LONG_WORK } from '../numbering/batches.ts'
+import { type CounterName, listCountersOf, listNamespaces } from '../numbering/counter-keys.ts'
+import { readNumberTables, TABLE_QUERY } from '../numbering/number-tables.ts'
+import { release } from '../numbering/release.ts'
+import { largestOf, planReleases, type Remaining } from '../numbering/release-plan.ts'
+import { wrapped } from '../numbering/wrapped.ts'
+import { warnOfMore } from '../pages.ts'
+import type { TextKey, TextValues } from '../texts/index.ts'
+
+// The counters that a restore holds, in all namespaces unless `--namespace` names one.
+
+interface Released extends CounterName {
+  readonly last: string
+  /** Lost numbers that no table has. */
+  readonly unused: number
+}
+
+interface Outcome {
+  readonly released: readonly Released[]
+  readonly remaining: readonly Remaining[]
+  /** Namespaces in which new counters may begin now. */
+  readonly accepted: readonly string[]
+}
+
+/** `sequence list --held`, for people. */
+export async function listHeld(
+  context: Context,
+  options: { readonly namespace: string | undefined; readonly prefix: string; readonly limit: number },
+): Promise<void> {
+  const { out } = context
+  const { namespace, prefix, limit } = options
+  const namespaces = await namespacesOf(context, namespace)
+  const held = await context.withAdmin((admin) => listCountersOf(admin, namespaces, { prefix, only: 'held' }))
+  showCounters(context, held.slice(0, limit), ['last', 'held'], (one) => [one.last, one.heldFrom])
+  warnOfMore(out, limit, held.length)
+  if (held.length > 0) out.say('held.advice', { query: TABLE_QUERY })
+}
+
+/** `sequence set --tables`. */
+export async function releaseHeld(
+  context: Context,
+  options: {
+    readonly files: readonly string[]
+    readonly namespace: string | undefined
+    readonly reason: string
+    readonly hasAllDatabases: boolean
+    readonly accepts: boolean
+  },
+): Promise<void> {
+  const { owner } = context
+  const { files, reason, hasAllDatabases, accepts } = options
+  const tables = await readNumberTables(context, files)
+  const namespaces = await namespacesOf(context, options.namespace)
+  const plan = await context.withAdmin((admin) =>
+    planReleases(admin, tables, { namespaces, hasAllDatabases, nowMs: context.io.now() }),
+  )
+  // With one namespace, a key without a namespace is most likely of another one.
+  const remaining = plan.remaining.filter((one) => one.namespace !== '' || options.namespace === undefined)
+  const released: Released[] = []
+  const accepted: string[] = []
+  for (const namespace of namespaces) {
+    const counters = plan.releases.filter((one) => one.namespace === namespace)
+    const isAccepted = accepts && !remaining.some((one) => [namespace, ''].includes(one.namespace))
+    if (counters.length === 0 && !isAccepted) continue
+    const session = await context.connect({ ...LONG_WORK, namespace })
+    try {
+      for (const counter of counters) {
+        const { name, scope, isHeld } = counter
+        const [last, unused] = [largestOf(counter), await release(session, counter, { owner, reason })]
+        if (isHeld || last !== counter.last) released.push({ namespace, name, scope, last, unused })
+      }
+      if (isAccepted) await session.request({ op: 'sequence.accept', owner, name: '', reason })
+    } finally {
+      await session.close()
+    }
+    if (isAccepted) accepted.push(namespace)
+  }
+  const outcome = { released, remaining, accepted }
+  context.out.data(outcome, () => show(context, outcome))
+  if (remaining.length > 0) throw new Exit(exitCodes.refused)
+}
+
+function namespacesOf(context: Context, only: string | undefined): Promise<string[]> | string[] {
+  return only === undefined ? context.withAdmin((admin) => listNamespaces(admin, context.namespace)) : [only]
+}
+
+function show(context: Context, { released, remaining, accepted }: Outcome): void {
+  const { out, texts } = context
+  const paragraph = (key: TextKey, values?: TextValues) => out.raw(`${wrapped(texts.get(key, values))}\n`)
+  if (released.length > 0) {
+    paragraph('held.released')
+    showCounters(context, released, ['last', 'unused'], (one) => [one.last, one.unused])
+    out.line('')
+    if (released.some(({ unused }) => unused > 0)) paragraph('held.unused')
+  }
+  for (const obstacle of new Set(remaining.map((one) => one.obstacle))) {
+    paragraph(`held.${obstacle}`)
+    const counters = remaining.filter((one) => one.obstacle === obstacle)
+    showCounters(context, counters, ['last'], (one) => [one.last])
+    out.line('')
+  }
+  if (accepted.length > 0) paragraph('held.accepted', { namespaces: printable(accepted.join(', ')) })
+  else if (released.length > 0) paragraph('held.newCounters')
+  out.line(texts.get('held.total', { released: released.length, remaining: remaining.length }))
+}
+
+/** Company, branch and period are shown only if a counter has one. */
+function showCounters<Counter extends CounterName>(
+  { out }: Context,
+  counters: readonly Counter[],
+  titles: Parameters<Context['out']['table']>[0],
+  cellsOf: (counter: Counter) => readonly (string | number | undefined)[],
+): void {
+  const parts = (['company', 'branch', 'period'] as const).filter((part) =>
+    counters.some(({ scope }) => scope[part] !== ''),
+  )
+  out.table(
+    ['namespace', 'name', ...parts, ...titles],
+    counters.map((one) => [
+      one.namespace,
+      one.name,
+      ...parts.map((part) => one.scope[part]),
+      ...cellsOf(one),
+    ]),
+  )
+}

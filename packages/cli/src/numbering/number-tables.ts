@@ -1,0 +1,132 @@
+import { copyOf, documentsMax } from '@tranca/client/internal'
+import { printable } from '@tranca/tool'
+import type { QueryRow } from '@tranca/tool/internal'
+import type { Context } from '../context.ts'
+import { usage } from '../errors.ts'
+import type { TextKey, TextValues } from '../texts/index.ts'
+import { QueryFile } from './query-files.ts'
+
+/** It works on every engine. Its last row is the count of the others, so any form of output shows whether it is complete. */
+export const TABLE_QUERY =
+  "SELECT * FROM tranca_numbers UNION ALL SELECT '#rows', '#', COUNT(*), 0, 0 FROM tranca_numbers"
+
+/** What the tables `tranca_numbers` know of one counter. */
+export interface CounterRows {
+  /** The committed numbers in ascending order, each once. Empty: the counter has only tombstones. */
+  used: string[]
+  /** Those of `used` that emergency mode has issued. */
+  readonly emergency: Set<string>
+  /** Numbers with a tombstone. A later transaction may have used them. */
+  readonly aborted: Set<string>
+  /** The smallest used number that is too young for pruning. */
+  recentFrom: string | undefined
+}
+
+export interface NumberTables {
+  /** By the key that `counterKey` of the protocol gives. */
+  readonly counters: ReadonlyMap<string, CounterRows>
+  /** The ids of the databases that were read. */
+  readonly databases: ReadonlySet<number>
+}
+
+/** Clients prune rows after 90 days. */
+export const UNPRUNED_MS = 80 * 86_400_000
+const COUNTER_KEY = /^[\w./-]*#[0-9a-f]{16}$/
+const WHOLE_NUMBER = /^-?\d+(?:[.,]0+)?$/
+const QUOTED_MAX = 60
+
+const columns = {
+  titles: {
+    counter: /^counter$/,
+    serial_no: /^serial_no$/,
+    reservation: /^reservation$/,
+    aborted: /^aborted$/,
+    reserved_ms: /^reserved_ms$/,
+  },
+  main: 'counter',
+  mainTitle: 'counter',
+  isValue: (text: string) => text.includes('#'),
+} as const
+
+type Column = keyof typeof columns.titles
+
+/**
+ * Reads the outputs of {@link TABLE_QUERY}, one for each database.
+ *
+ * @param files `-` is standard input
+ * @throws CliError if an output is cut off, or is not of this query
+ */
+export async function readNumberTables(context: Context, files: readonly string[]): Promise<NumberTables> {
+  const reader = new TableReader(context)
+  for (const file of files.map((one) => new QueryFile<Column>(context, columns, one))) await reader.read(file)
+  const { counters, databases } = reader
+  for (const rows of counters.values())
+    rows.used = rows.used.sort().filter((value, at, all) => value !== all[at - 1])
+  return { counters, databases }
+}
+
+class TableReader {
+  readonly counters = new Map<string, CounterRows>()
+  readonly databases = new Set<number>()
+  readonly #context: Context
+  readonly #recentMs: number
+  readonly #rowsMax = documentsMax()
+  #rows = 0
+  #label = ''
+
+  constructor(context: Context) {
+    this.#context = context
+    this.#recentMs = context.io.now() - UNPRUNED_MS
+  }
+
+  async read(file: QueryFile<Column>): Promise<void> {
+    this.#label = file.label
+    const before = this.#rows
+    let expected: number | undefined
+    for await (const rows of file.read()) {
+      for (const row of rows) {
+        if (row.counter === '#rows') expected = (expected ?? 0) + this.#number(row, 'reservation')
+        else this.#add(row)
+      }
+    }
+    const count = this.#rows - before
+    if (expected === undefined && !file.output.isComplete) throw this.#error('tables.uncounted')
+    if (expected !== undefined && expected !== count) throw this.#error('tables.cut', { expected, count })
+  }
+
+  #add(row: QueryRow<Column>): void {
+    if (++this.#rows > this.#rowsMax) throw this.#error('tables.tooMany', { max: this.#rowsMax })
+    const counter = this.#cell(row, 'counter', /^#|#[0-9a-f]{16}$/)
+    if (counter === '#database') this.databases.add(this.#number(row, 'reservation'))
+    if (counter.startsWith('#')) return
+    let rows = this.counters.get(counter)
+    if (rows === undefined) {
+      rows = { used: [], emergency: new Set(), aborted: new Set(), recentFrom: undefined }
+      this.counters.set(copyOf(this.#cell(row, 'counter', COUNTER_KEY)), rows)
+    }
+    const value = copyOf(this.#cell(row, 'serial_no', /^[0-9A-Z]+$/))
+    if (this.#number(row, 'aborted') !== 0) {
+      rows.aborted.add(value)
+      return
+    }
+    rows.used.push(value)
+    if (this.#number(row, 'reservation') < 0) rows.emergency.add(value)
+    if (this.#number(row, 'reserved_ms') >= this.#recentMs && value < (rows.recentFrom ?? '~'))
+      rows.recentFrom = value
+  }
+
+  #number(row: QueryRow<Column>, column: Column): number {
+    return Number.parseInt(this.#cell(row, column, WHOLE_NUMBER), 10)
+  }
+
+  #cell(row: QueryRow<Column>, column: Column, form: RegExp): string {
+    const cell = row[column]
+    if (cell === undefined) throw this.#error('tables.column', { column })
+    if (form.test(cell)) return cell
+    throw this.#error('tables.cell', { line: row.line, column, value: printable(cell.slice(0, QUOTED_MAX)) })
+  }
+
+  #error(key: TextKey, values?: TextValues): Error {
+    return usage(`${this.#label}: ${this.#context.texts.get(key, { query: TABLE_QUERY, ...values })}`)
+  }
+}

@@ -1,0 +1,78 @@
+/** The commands that read the tables `tranca_numbers`. */
+export const numberTablesEn = {
+  'option.numberTables':
+    "release held counters of all namespaces by the table tranca_numbers: one file for each database, or - for a pipe; 'sequence list --held' shows the query",
+  'option.allDatabases':
+    'with --tables: no database is missing, so a number that no table has was never used',
+  'column.unused': 'UNUSED',
+  'held.advice':
+    '\nTo release them, save the output of this query in each database of the ERP:\n  {query}\nThen run:\n  tranca sequence set --tables FILE... --reason TEXT',
+  'held.released': 'These counters go on after the largest number in the tables:',
+  'held.unused':
+    "Unused numbers are not issued again. 'tranca sequence gaps NAME -n NAMESPACE' lists them for the tax authority.",
+  'held.noRows':
+    "Still held, because no table has them. Add the missing database. If they use no table, find the largest number in the ERP, and give it to 'tranca sequence set'.",
+  'held.otherDatabase':
+    'Still held, because a database that uses them is missing. Run the command again with the files of all databases.',
+  'held.tableBehind':
+    "Still held, because the cluster has confirmed larger numbers than the tables have. Add the missing database, or run the query again on the primary. Otherwise find the largest number in the ERP, and give it to 'tranca sequence set'.",
+  'held.holes':
+    'Still held, because some of their numbers are in no table. Add the missing database. If none is missing, run the command again with --all-databases.',
+  'held.misfit':
+    'Not changed, because a table has a number that the sequence cannot issue. Check that the file is from this ERP, and that no program has changed it.',
+  'held.unknown':
+    "The tables have these counters, and the cluster does not know their sequence or their exact names. Make each one with 'tranca sequence set', its last number, and the options of its definition.",
+  'held.newCounters':
+    'A counter that does not exist yet, such as that of the next period, is still held. If none has begun without a table since the backup, run the command again with --accept.',
+  'held.accepted': 'New counters may begin in: {namespaces}.',
+  'held.total': 'Released: {released}. Left: {remaining}.',
+  'held.needsTables': '--all-databases needs --tables.',
+  'held.notWithTables': '--tables sets all counters that the tables have, and takes no {given}.',
+  'tables.uncounted':
+    'the output does not say how many rows it has, so it may be cut off. Use this query:\n{query}',
+  'tables.cut': 'the table has {expected} rows, and {count} have arrived. Run the query again.',
+  'tables.column': 'the column "{column}" is missing. Use this query:\n{query}',
+  'tables.cell':
+    "line {line}: '{value}' is no value of the column {column}. Give the output as the database prints it, with all digits (SQL*Plus: SET NUMWIDTH 20 LINESIZE 300).",
+  'tables.tooMany':
+    'there are more than {max} rows. Give Node more memory with NODE_OPTIONS=--max-old-space-size=4096, or read some counters at a time.',
+} as const
+
+export const numberTablesPtBr: Readonly<Record<keyof typeof numberTablesEn, string>> = {
+  'option.numberTables':
+    "libera os contadores retidos de todos os namespaces pela tabela tranca_numbers: um arquivo para cada banco, ou - para um pipe; 'sequence list --held' mostra a consulta",
+  'option.allDatabases':
+    'com --tables: não falta nenhum banco, então um número que nenhuma tabela tem nunca foi usado',
+  'column.unused': 'SEM USO',
+  'held.advice':
+    '\nPara liberá-los, salve a saída desta consulta em cada banco do ERP:\n  {query}\nDepois execute:\n  tranca sequence set --tables ARQUIVO... --reason TEXTO',
+  'held.released': 'Estes contadores continuam depois do maior número das tabelas:',
+  'held.unused':
+    "Os números sem uso não são emitidos de novo. 'tranca sequence gaps NOME -n NAMESPACE' os lista para a inutilização.",
+  'held.noRows':
+    "Ainda retidos, porque nenhuma tabela os tem. Acrescente o banco que falta. Se eles não usam tabela, veja no ERP o maior número e informe-o a 'tranca sequence set'.",
+  'held.otherDatabase':
+    'Ainda retidos, porque falta um banco que os usa. Repita o comando com os arquivos de todos os bancos.',
+  'held.tableBehind':
+    "Ainda retidos, porque o cluster confirmou números maiores que os das tabelas. Acrescente o banco que falta, ou repita a consulta no primário. Senão, veja no ERP o maior número e informe-o a 'tranca sequence set'.",
+  'held.holes':
+    'Ainda retidos, porque alguns números deles não estão em nenhuma tabela. Acrescente o banco que falta. Se não falta nenhum, repita o comando com --all-databases.',
+  'held.misfit':
+    'Não alterados, porque uma tabela tem um número que a sequência não pode emitir. Confira se o arquivo é deste ERP e se nenhum programa o alterou.',
+  'held.unknown':
+    "As tabelas têm estes contadores, e o cluster não conhece a sequência ou os nomes exatos deles. Crie cada um com 'tranca sequence set', o último número e as opções da definição.",
+  'held.newCounters':
+    'Um contador que ainda não existe, como o do próximo período, continua retido. Se nenhum começou sem tabela depois do backup, repita o comando com --accept.',
+  'held.accepted': 'Contadores novos podem começar em: {namespaces}.',
+  'held.total': 'Liberados: {released}. Restantes: {remaining}.',
+  'held.needsTables': '--all-databases precisa de --tables.',
+  'held.notWithTables': '--tables define todos os contadores que as tabelas têm, e não aceita {given}.',
+  'tables.uncounted':
+    'a saída não diz quantas linhas tem, e pode estar incompleta. Use esta consulta:\n{query}',
+  'tables.cut': 'a tabela tem {expected} linhas, e chegaram {count}. Execute a consulta de novo.',
+  'tables.column': 'falta a coluna "{column}". Use esta consulta:\n{query}',
+  'tables.cell':
+    "linha {line}: '{value}' não é um valor da coluna {column}. Informe a saída como o banco a mostra, com todos os dígitos (SQL*Plus: SET NUMWIDTH 20 LINESIZE 300).",
+  'tables.tooMany':
+    'há mais de {max} linhas. Dê mais memória ao Node com NODE_OPTIONS=--max-old-space-size=4096, ou leia alguns contadores de cada vez.',
+}

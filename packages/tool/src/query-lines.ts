@@ -1,0 +1,43 @@
+// The lines that query tools print around their rows, in English and Portuguese.
+
+/** `(3 rows)` of psql, `(3 rows affected)` of sqlcmd, `3 rows in set (0.01 sec)` of mysql, and `3 rows selected.` of SQL*Plus. */
+export const FOOTER =
+  /^\((\d+) (?:rows?|linhas?|registros?|filas?)\b[^()]*(?:\(s\)[^()]*)*\)$|^(\d+) (?:rows? (?:in set|selected)|linhas? selecionadas?)\b/
+export const RULE = /^(?=.*-)[-+|,;\s]+$/
+/** An error of the database that was written to the same stream as the rows. */
+export const FAILURE =
+  /^(?:psql:.*?: *)?(?:ERROR?|FATAL|(?:Parse|Runtime) error|Error|Msg \d+|Mensagem \d+|(?:ORA|SP2)-\d+)\b/
+/** `psql -x`, `mysql -E` and `sqlite3 -line` print each value on a line of its own. */
+export const VERTICAL = /^(?:[-+]+\[ \p{L}+ 1 \]|\*+ 1\. row \*|[a-z_]\w* = \w*$)/u
+
+/** The tag of a statement without rows, a time, a remark, or a prompt. */
+const STATUS =
+  /^(?:(?:BEGIN|START TRANSACTION|COMMIT|ROLLBACK|SET|RESET|LOCK TABLE)$|(?:Time|Tempo|Run Time|Elapsed|Decorrido|Completion time|Hor(?:a|ário) d[ae] conclusão|NOTICE|NOTA|WARNING|Warning|AVISO|Aviso): |SQL>)/
+/** What a tool says of its settings, such as `Timing is on.` */
+const REMARK = /^\p{Lu}\p{Ll}* [\p{L} ]+\.$/u
+const BOX = /[\u2500-\u257f]/g
+const TAB_SIZE = 8
+
+/** Such a line is no row, wherever it stands. */
+export const isStatus = (text: string): boolean => STATUS.test(text) || REMARK.test(text)
+
+/** The line with `-`, `|` and `+` for the characters that draw a box, and without the form feed that begins a page. */
+export function plainLine(line: string): string {
+  return line
+    .replace(/^\f/, '')
+    .replace(BOX, (character) => ('─━═'.includes(character) ? '-' : '│┃║'.includes(character) ? '|' : '+'))
+}
+
+/** SQL*Plus pads its columns with tabs. */
+export function withoutTabs(line: string): string {
+  if (!line.includes('\t')) return line
+  return line
+    .split('\t')
+    .reduce((left, part) => left + ' '.repeat(TAB_SIZE - (left.length % TAB_SIZE)) + part)
+}
+
+/** Without the marks that keep a value a text: `="0001"` for spreadsheets, and `'0001'` of `sqlite3 -quote`. */
+export function unquoted(cell: string): string {
+  const text = cell.trim()
+  return text[0] === '=' || text[0] === "'" ? text.replace(/^="(.*)"$|^'(.*)'$/, '$1$2') : text
+}
