@@ -7,6 +7,7 @@ const generators = [
   ['packages/protocol/dist/test/kit/files.js', 'golden'],
   ...['advpl', 'dotnet', 'java', 'python'].map((name) => [`packages/client-${name}/dist/test/contract.js`]),
   ['packages/cli/dist/test/commands-page.js'],
+  ['packages/testing/drills/dist/src/erp/careless/differences-main.js'],
   // With TRANCA_UPDATE, this test writes the table of packages.
   ['packages/tool/dist/test/rooms.test.js'],
 ]

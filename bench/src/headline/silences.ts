@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { javaProgram } from '@tranca/drills/erp/table/programs'
+import { javaProgram } from '@tranca/drills/erp/drivers/programs'
 import { median } from '@tranca/drills/median'
 import { etcd } from '@tranca/drills/peers/etcd'
 import { gapText, measureGaps, medianGap, type PeerFault, type PeerGaps } from '@tranca/drills/peers/gaps'

@@ -1,19 +1,13 @@
 import { createInterface } from 'node:readline'
 import { setTimeout as after } from 'node:timers/promises'
+import type { Act, Step } from '@tranca/drills/erp/drivers/protocol'
 import { Connection, type Engine } from './advpl/database.ts'
 import { ApplicationServer } from './advpl/server.ts'
 import type { Thread } from './advpl/thread.ts'
 import { readProgram } from './advpl/tree.ts'
 import { source } from './source.ts'
 
-// The library as a worker of the drill `careless`, in the interpreter of this folder. Each act is a thread with a connection.
-
-type Step = readonly [kind: string, given?: unknown]
-interface Act {
-  readonly id: number
-  readonly form: 'transaction' | 'draw' | 'autocommit'
-  readonly steps: readonly Step[]
-}
+// The library as a test driver of the drills, in the interpreter of this folder. Each act is a thread with a connection.
 
 const { env } = process
 const roundMs = 2_000
@@ -26,12 +20,11 @@ const address = {
   database: env.ERP_DATABASE!,
 }
 const server = new ApplicationServer(
-  // The drill counts in `nf`, which is no ALIAS.FIELD.
-  readProgram(source.replace('cAlias + "." + cField', '"nf"')),
+  // The names of the drills' sequences are no ALIAS.FIELD.
+  readProgram(source.replace('cAlias + "." + cField', 'cAlias')),
   env.TRANCA_URL!,
   { namespace: env.TRANCA_NAMESPACE!, token: env.TRANCA_TOKEN ?? '' },
 )
-const width = () => [Number(env.ERP_WIDTH ?? 6), 0]
 const say = (answer: object) => process.stdout.write(`${JSON.stringify(answer)}\n`)
 
 /** The settler has one of the connections. */
@@ -47,7 +40,7 @@ class Failure extends Error {
   }
 }
 
-function answerOf(error: unknown): object {
+function answerOf(error: unknown): { error: string; message: string } {
   return { error: error instanceof Failure ? error.code : 'driver', message: String(error) }
 }
 
@@ -55,65 +48,85 @@ async function failureOf(thread: Thread): Promise<Failure> {
   return new Failure(String(await thread.run('U_TrCode')), String(await thread.run('U_TrError')))
 }
 
-async function inThread(user: string, id: number, work: (thread: Thread) => Promise<void>): Promise<void> {
-  const connection = await Connection.open(engine, address)
-  const functions = { ...connection.functions, tamsx3: width }
+async function inThread(
+  user: string,
+  id: number,
+  { sequence, at }: Partial<Act>,
+  work: (thread: Thread) => Promise<void>,
+): Promise<void> {
+  const connection = await Connection.open(engine, { ...address, ...at })
+  const functions = { ...connection.functions, tamsx3: () => [sequence?.width ?? 0, 0] }
   try {
-    await work(server.thread(user, { id, company: '', branch: '', functions }))
+    await work(server.thread(user, { id, company: sequence?.company ?? '', branch: '', functions }))
   } finally {
     server.threads.delete(id)
     await connection.close()
   }
 }
 
-async function play(thread: Thread, steps: readonly Step[], drawn: string[]): Promise<void> {
-  for (const [kind, given] of steps) {
-    if (kind === 'draw') {
-      drawn.push(String(await thread.run('U_TrDraw', 'nf', 'nf')))
-      if (drawn.at(-1) === '') throw await failureOf(thread)
-    } else if (kind === 'sleep') await after(Number(given))
-    else if (kind === 'fail') throw new Failure('failed', 'the act fails')
-    else if (kind === 'nested') await transaction(thread, given as Step[], drawn).catch(() => undefined)
-    else {
-      const result = await thread.run('TCSqlExec', String(given).replaceAll('{number}', drawn.at(-1) ?? ''))
-      if (result !== 0 && kind === 'sql') throw new Error(String(await thread.run('TCSqlError')))
-    }
+/** What the steps of one act share. */
+interface Work {
+  readonly thread: Thread
+  readonly name: string
+  readonly numbers: string[]
+  late?: readonly Step[]
+}
+
+async function play(work: Work, steps: readonly Step[]): Promise<void> {
+  const { thread, name, numbers } = work
+  for (const step of steps) {
+    if (step[0] === 'draw') {
+      const number = String(await thread.run('U_TrDraw', name, name))
+      if (number === '') throw await failureOf(thread)
+      numbers.push(number)
+    } else if (step[0] === 'sql') {
+      const sql = step[1].replace('{number}', numbers.at(-1) ?? '').replace('{emergency}', 'false')
+      if ((await thread.run('TCSqlExec', sql)) !== 0) throw new Error(String(await thread.run('TCSqlError')))
+    } else if (step[0] === 'sleep') await after(step[1])
+    else if (step[0] === 'fail') throw new Failure('failed', 'the user gives up')
+    else if (step[0] === 'try') await play(work, step[1]).catch(() => undefined)
+    else if (step[0] === 'nested') await transaction(work, step[1])
+    else if (step[0] === 'batch') await play(work, step[1])
+    else if (step[0] === 'late') work.late = step[1]
+    else throw new Error(`AdvPL has no step ${step[0]}`)
   }
 }
 
 /** As the README shows it. */
-async function transaction(thread: Thread, steps: readonly Step[], drawn: string[]): Promise<void> {
+async function transaction(work: Work, steps: readonly Step[]): Promise<void> {
+  const { thread } = work
   await thread.run('BeginTran')
   let failure: unknown
   try {
-    await play(thread, steps, drawn)
+    await play(work, steps)
     if ((await thread.run('U_TrVerify')) === false) throw await failureOf(thread)
   } catch (error) {
     failure = error
     await thread.run('DisarmTransaction')
   }
   if ((await thread.run('EndTran')) === -19) failure ??= new Error(String(await thread.run('TCSqlError')))
-  await thread.run('U_TrSettle')
+  await thread.run('U_TrSettle', failure === undefined)
   if (failure !== undefined) throw failure
 }
 
-async function perform({ id, form, steps }: Act): Promise<void> {
+async function perform(act: Act): Promise<void> {
   if (--free < 0) await new Promise<void>((resolve) => waiting.push(resolve))
-  try {
-    const work = form === 'autocommit' ? play : transaction
-    await inThread(`u${id}`, id + 2, (thread) => work(thread, steps, []))
-    say({ id })
-  } catch (error) {
-    say({ id, ...answerOf(error) })
-  } finally {
-    free++
-    waiting.shift()?.()
-  }
+  const { id, form, sequence, steps } = act
+  const answer = { id, numbers: [] }
+  const note = (error: unknown): void => void Object.assign(answer, answerOf(error))
+  await inThread(`u${id}`, id + 2, act, async (thread) => {
+    const work: Work = { thread, name: sequence.name, numbers: answer.numbers }
+    await (form === 'autocommit' ? play : transaction)(work, steps).catch(note)
+    await play(work, work.late ?? []).catch((error) => Object.assign(answer, { late: answerOf(error).error }))
+  }).catch(note)
+  say(answer)
+  free++
+  waiting.shift()?.()
 }
 
 /** One round of the settler and the keeper. */
 function round(): Promise<void> {
-  return inThread('job', 1, async (thread) => {
+  return inThread('job', 1, {}, async (thread) => {
     await thread.run('U_TrKeep')
     if ((await thread.run('U_TrSettleDoubts')) === false) throw await failureOf(thread)
   })
@@ -125,7 +138,7 @@ try {
   say(answerOf(error))
   process.exit()
 }
-say({ ready: true })
+say({})
 void (async () => {
   for (;;) await after(roundMs).then(round).catch(console.error)
 })()

@@ -1,4 +1,4 @@
-// Made from packages/client/src/database/dialects.ts, which explains each statement: do not edit.
+// Made from packages/client/src/database/dialects.ts, which explains each statement, and mistake-texts.ts: do not edit.
 namespace Tranca
 {
     internal sealed class Dialect
@@ -324,5 +324,25 @@ namespace Tranca
                 Verify = "",
             },
         };
+    }
+
+    internal static class Mistake
+    {
+        internal static TrancaException NotInTransaction(string detail = "", System.Exception cause = null) =>
+            new TrancaException("notInTransaction", "the connection of the draw is in no transaction, so the number would not roll back with its document: draw on the connection of the transaction, not on its pool or with autocommit{}".Replace("{}", detail), cause);
+        internal static TrancaException NestedTransaction(string detail = "", System.Exception cause = null) =>
+            new TrancaException("nestedTransaction", "transaction was called inside another transaction: use the draw of the outer one, or numbers.draw{}".Replace("{}", detail), cause);
+        internal static TrancaException TransactionEnded(string detail = "", System.Exception cause = null) =>
+            new TrancaException("invalid", "{}: its transaction has ended: expected a call inside `work`".Replace("{}", detail), cause);
+        internal static TrancaException SharedConnection(string detail = "", System.Exception cause = null) =>
+            new TrancaException("sharedConnection", "the connection that settles numbers is in the application's transaction: open the numbers with a pool, or a source of new connections{}".Replace("{}", detail), cause);
+        internal static TrancaException TransactionFailed(string detail = "", System.Exception cause = null) =>
+            new TrancaException("transactionLost", "the transaction cannot commit ({}): its connection broke, or its error was swallowed. Repeat all of it".Replace("{}", detail), cause);
+        internal static TrancaException TransactionLost(string detail = "", System.Exception cause = null) =>
+            new TrancaException("transactionLost", "the transaction of the draw has ended early, by a deadlock, DDL, or a COMMIT or ROLLBACK of the program: unless its document is stored, repeat the whole transaction, never one statement. tranca sequence reconcile settles its numbers in doubt{}".Replace("{}", detail), cause);
+        internal static TrancaException CounterBehind(string detail = "", System.Exception cause = null) =>
+            new TrancaException("database", "10000 numbers in a row of {} are on documents already: set the counter with tranca sequence set".Replace("{}", detail), cause);
+        internal static TrancaException LevelTooLow(string detail = "", System.Exception cause = null) =>
+            new TrancaException("levelTooLow", "numbers in a transaction need a newer cluster: upgrade its members{}".Replace("{}", detail), cause);
     }
 }

@@ -77,9 +77,9 @@ namespace Tranca
             }
             catch (Exception error) when (Sql.IsFailure(error))
             {
-                throw TransactionLost(" " + error.Message, error);
+                throw Mistake.TransactionFailed(error.Message, error);
             }
-            throw TransactionLost(await KeepInDoubtAsync().ConfigureAwait(false));
+            throw Mistake.TransactionLost("." + await KeepInDoubtAsync().ConfigureAwait(false));
         }
 
         /// <summary>
@@ -153,12 +153,6 @@ namespace Tranca
             {
                 return " " + Text + " may be issued again (" + error.Code + "): make sure that no document has it.";
             }
-        }
-
-        internal static TrancaException TransactionLost(string more, Exception cause = null)
-        {
-            const string mistake = "The transaction of the draw has failed or ended before its COMMIT, for example after a swallowed error.";
-            return new TrancaException("transactionLost", mistake + " Unless its document is stored, repeat the whole transaction." + more, cause);
         }
     }
 }

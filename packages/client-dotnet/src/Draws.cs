@@ -43,7 +43,7 @@ namespace Tranca
                 if (connection == null)
                 {
                     throw new ArgumentException(
-                        "transaction: it is null or has ended, expected an open transaction", NumberTable.NotInTransaction());
+                        "transaction: it is null or has ended, expected an open transaction", Mistake.NotInTransaction());
                 }
                 var sql = new Sql(connection, transaction);
                 for (var skips = 0; skips < SkipsMax; skips++)
@@ -53,12 +53,11 @@ namespace Tranca
                     var id = await table.UseAsync(sql, number.Reservation.Row).ConfigureAwait(false);
                     // Emergency mode, or a cluster before its restore, has used it; or this process slept and was shut out.
                     if (id == null) continue;
-                    if (Drawn.Take(1).Any(first => first.TransactionId != id)) throw DrawnNumber.TransactionLost("");
+                    if (Drawn.Take(1).Any(first => first.TransactionId != id)) throw Mistake.TransactionLost();
                     number.DrawnIn(sql, id);
                     return number;
                 }
-                var problem = SkipsMax + " numbers in a row of " + sequence.Name + " are on documents already";
-                throw new TrancaException("database", problem + ": set the counter with tranca sequence set");
+                throw Mistake.CounterBehind(sequence.Name);
             }
             finally
             {

@@ -124,12 +124,7 @@ namespace Tranca
             var isHome = identity.Accepts(place);
             if (isHome && await place.IsInsideAsync(sql, Dialect).ConfigureAwait(false) != false) return place.Transaction;
             await sql.ExecuteAsync(Dialect.DeleteRow, row).ConfigureAwait(false);
-            throw isHome ? NotInTransaction() : Elsewhere(place);
-        }
-
-        internal static TrancaException NotInTransaction()
-        {
-            return new TrancaException("notInTransaction", "A draw needs an open transaction: this one is null or has ended.");
+            throw isHome ? Mistake.NotInTransaction() : Elsewhere(place);
         }
 
         /// <summary>Only the holder may ask, because it can be a dirty read.</summary>
@@ -237,7 +232,7 @@ namespace Tranca
         private async Task<Place> MustBeOutsideAsync(Sql sql)
         {
             var place = await Place.ReadAsync(sql, Dialect).ConfigureAwait(false);
-            if (await place.IsInsideAsync(sql, Dialect).ConfigureAwait(false) == true) throw Shared(null);
+            if (await place.IsInsideAsync(sql, Dialect).ConfigureAwait(false) == true) throw Mistake.SharedConnection();
             // Plain SQL cannot keep a read from being dirty.
             sql.CommitsEach = Dialect.Detect == ""
                 || (Dialect.ReadAutocommit != "" && await sql.CountAsync(Dialect.ReadAutocommit).ConfigureAwait(false) == 0);
@@ -260,7 +255,7 @@ namespace Tranca
                 catch (InvalidOperationException error) when (wasOpen && connection.State != ConnectionState.Closed)
                 {
                     // Most providers refuse a command without the transaction that its connection is in.
-                    throw Shared(error);
+                    throw Mistake.SharedConnection(cause: error);
                 }
                 await work(sql).ConfigureAwait(false);
             }
@@ -287,12 +282,6 @@ namespace Tranca
                 connection.Dispose();
                 throw;
             }
-        }
-
-        private static TrancaException Shared(Exception cause)
-        {
-            const string mistake = "The settler's connection is in the application's transaction.";
-            return new TrancaException("sharedConnection", mistake + " Give NumbersAsync a source of new connections.", cause);
         }
 
         private TrancaException Elsewhere(Place place)

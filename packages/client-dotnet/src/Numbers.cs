@@ -49,7 +49,7 @@ namespace Tranca
         public async Task<T> TransactionAsync<T>(Func<DbTransaction, Draw, Task<T>> work, IsolationLevel? isolation = null)
         {
             // It would wait for a second connection while it holds one.
-            if (outer.Value?.IsOpen == true) throw Nested();
+            if (outer.Value?.IsOpen == true) throw Mistake.NestedTransaction();
             using (var connection = await table.ConnectAsync().ConfigureAwait(false))
             {
                 return await RunAsync(connection, work, isolation, connection.Close).ConfigureAwait(false);
@@ -66,7 +66,11 @@ namespace Tranca
         public async Task<T> TransactionAsync<T>(
             DbConnection connection, Func<DbTransaction, Draw, Task<T>> work, IsolationLevel? isolation = null)
         {
-            if (running.ContainsKey(connection)) throw new InvalidOperationException(Nested().Message, Nested());
+            if (running.ContainsKey(connection))
+            {
+                var nested = Mistake.NestedTransaction();
+                throw new InvalidOperationException(nested.Message, nested);
+            }
             return await RunAsync(connection, work, isolation, null).ConfigureAwait(false);
         }
 
@@ -176,11 +180,11 @@ namespace Tranca
             {
                 // Programs know the provider's error for a connection that has broken.
                 if (!marked.IsConnected) throw;
-                throw DrawnNumber.TransactionLost(" " + error.Message, error);
+                throw Mistake.TransactionFailed(error.Message, error);
             }
             var notes = "";
             foreach (var number in drawn) notes += await number.KeepInDoubtAsync().ConfigureAwait(false);
-            throw DrawnNumber.TransactionLost(notes);
+            throw Mistake.TransactionLost("." + notes);
         }
 
         private static Func<DbTransaction, Draw, Task<bool>> WithResult(Func<DbTransaction, Draw, Task> work)
@@ -190,12 +194,6 @@ namespace Tranca
                 await work(transaction, draw).ConfigureAwait(false);
                 return true;
             };
-        }
-
-        private static TrancaException Nested()
-        {
-            return new TrancaException("nestedTransaction",
-                "TransactionAsync was called inside another one: pass on its transaction and draw.");
         }
     }
 }

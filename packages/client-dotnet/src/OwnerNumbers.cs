@@ -149,7 +149,7 @@ namespace Tranca
             var result = await NumberAsync("reserve", "gapless", sequence, more, cancellation).ConfigureAwait(false);
             if (result["row"] != null) return new DrawnNumber(settler, table, new BoundReservation(caller, Name, result), result);
             await new ReservedNumber(caller, Name, result).RollbackAsync().ConfigureAwait(false);
-            throw new TrancaException("levelTooLow", "Numbers in a transaction need a newer cluster: upgrade its members.");
+            throw Mistake.LevelTooLow();
         }
 
         private async Task<JObject> NumberAsync(string verb, string kind, Sequence sequence, object more, CancellationToken cancellation)

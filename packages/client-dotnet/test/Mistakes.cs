@@ -35,27 +35,6 @@ internal static class Mistakes
             }));
             await OpenTransactionAsync(args[0], args[1]);
             await OneConnectionAsync();
-            await SayAsync("rolled back in the middle", () => numbers.TransactionAsync(async (transaction, draw) =>
-            {
-                await DrawAsync(transaction);
-                Execute(transaction.Connection, transaction, "ROLLBACK");
-            }));
-            await SayAsync("committed in the middle", () => numbers.TransactionAsync(async (transaction, draw) =>
-            {
-                await DrawAsync(transaction);
-                Execute(transaction.Connection, transaction, "COMMIT");
-            }));
-            await SayAsync("verify", async () =>
-            {
-                using (var connection = Open(settings))
-                using (var transaction = connection.BeginTransaction())
-                {
-                    await DrawAsync(transaction);
-                    await last.VerifyAsync();
-                    Execute(connection, transaction, "ROLLBACK");
-                    await last.VerifyAsync();
-                }
-            });
             await CopyAsync(args[3]);
         }
     }

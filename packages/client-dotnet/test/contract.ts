@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
-import { dialects } from '@tranca/client/internal'
+import { dialects, mistakeTexts } from '@tranca/client/internal'
 
 // Makes Dialect.cs of the dialects of @tranca/client: `npm run contract -w @tranca/client-dotnet`.
 
@@ -18,7 +18,7 @@ export function dialectText(): string {
   const literal = (sql: string | string[]): string =>
     typeof sql === 'string' ? JSON.stringify(sql) : `new string[] { ${sql.map(literal).join(', ')} }`
   return [
-    '// Made from packages/client/src/database/dialects.ts, which explains each statement: do not edit.',
+    '// Made from packages/client/src/database/dialects.ts, which explains each statement, and mistake-texts.ts: do not edit.',
     'namespace Tranca',
     '{',
     '    internal sealed class Dialect',
@@ -36,6 +36,15 @@ export function dialectText(): string {
       '            },',
     ]),
     '        };',
+    '    }',
+    '',
+    '    internal static class Mistake',
+    '    {',
+    ...Object.entries(mistakeTexts).map(
+      ([name, { code, text }]) =>
+        `        internal static TrancaException ${name[0]!.toUpperCase()}${name.slice(1)}(string detail = "", System.Exception cause = null) =>\n` +
+        `            new TrancaException("${code}", ${JSON.stringify(text.includes('{}') ? text : `${text}{}`)}.Replace("{}", detail), cause);`,
+    ),
     '    }',
     '}',
     '',

@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
-import { dialects } from '@tranca/client/internal'
+import { dialects, mistakeTexts } from '@tranca/client/internal'
 import {
   eventList,
   type FieldNode,
@@ -16,7 +16,7 @@ import {
 // the signs mean.
 
 const folder = new URL('../../src/main/resources/tranca/', import.meta.url)
-const resources = { 'contract.txt': contractText, 'dialects.txt': dialectsText }
+const resources = { 'contract.txt': contractText, 'dialects.txt': dialectsText, 'mistakes.txt': mistakesText }
 
 /** The resources that differ from their sources. */
 export function staleResources(): string[] {
@@ -34,6 +34,11 @@ function dialectsText(): string {
     ),
   ])
   return ['// Made from packages/client/src/database/dialects.ts: do not edit.', ...lines, ''].join('\n')
+}
+
+function mistakesText(): string {
+  const lines = Object.entries(mistakeTexts).map(([name, { code, text }]) => `${name} ${code} ${text}`)
+  return ['// Made from packages/client/src/database/mistake-texts.ts: do not edit.', ...lines, ''].join('\n')
 }
 
 function contractText(): string {

@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
-import { dialects } from '@tranca/client/internal'
+import { dialects, mistakeTexts } from '@tranca/client/internal'
 import {
   eventList,
   type FieldNode,
@@ -64,11 +64,16 @@ export function dialectsText(): string {
     return `    Dialect(\n${lines.join('')}    ),\n`
   })
   return [
-    '"""The SQL of each engine. Made from packages/client/src/database/dialects.ts, which explains it: do not edit."""\n',
+    '"""The SQL of each engine, and the code and text of each mistake. Made from packages/client/src/database: do not edit."""\n',
     'from typing import NamedTuple\n\n',
     'class Dialect(NamedTuple):',
     ...fields.map(({ name, type }) => `    ${snake(name)}: ${type}`),
     `\n\nDIALECTS = [\n${entries.join('')}]\n`,
+    'MISTAKES = {',
+    ...Object.entries(mistakeTexts).map(
+      ([name, { code, text }]) => `    "${name}": ("${code}", ${quoted(text)}),`,
+    ),
+    '}\n',
   ].join('\n')
 }
 

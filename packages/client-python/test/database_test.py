@@ -152,7 +152,7 @@ class Cases(unittest.TestCase):
             raise KeyError("the order is wrong")
         self.assertEqual((number.committed, self.state("000001"), self.state("000002")), (False, "confirmed", "free"))
         self.assertEqual(self.post(), "000002")
-        with self.assertRaisesRegex(ValueError, "after the end of its transaction"):
+        with self.assertRaisesRegex(ValueError, "its transaction has ended"):
             draw(self.nf)
 
     def test_the_first_way_needs_one_connection_in_any_mode(self) -> None:
@@ -618,17 +618,6 @@ class PostgreSQL(Server):
         query(self.db, f"INSERT INTO {table} SELECT * FROM tranca_numbers")
         self.db.commit()
         return lambda: self.connect(suffix="_copy")
-
-    def test_a_swallowed_error_fails_the_commit_and_gives_the_number_back(self) -> None:
-        from psycopg2 import DataError, pool
-
-        connections = pool.ThreadedConnectionPool(1, 2, options=f"-c search_path={self.schema}")
-        self.addCleanup(connections.closeall)
-        with self.fails("transactionLost"), self.client.numbers(connections).transaction() as tx:
-            number = tx.draw(self.nf)
-            with suppress(DataError):
-                query(tx.connection, "SELECT 1 / 0")
-        self.assertEqual((number.committed, self.state("000001")), (False, "free"))
 
     def test_independent_serializable_transactions_commit(self) -> None:
         with closing(self.connect()) as other:

@@ -1,4 +1,4 @@
-"""The SQL of each engine. Made from packages/client/src/database/dialects.ts, which explains it: do not edit."""
+"""The SQL of each engine, and the code and text of each mistake. Made from packages/client/src/database: do not edit."""
 
 from typing import NamedTuple
 
@@ -326,3 +326,14 @@ DIALECTS = [
         use="INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) SELECT CAST(:counter AS VARCHAR(100)), CAST(:value AS VARCHAR(64)), CAST(:reservation AS NUMERIC(19)), 0, CAST(:reservedMs AS NUMERIC(19)) FROM tranca_numbers WHERE counter = '#database' AND NOT EXISTS (SELECT 1 FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND aborted IN (0, :reservation))",
     ),
 ]
+
+MISTAKES = {
+    "notInTransaction": ("notInTransaction", "the connection of the draw is in no transaction, so the number would not roll back with its document: draw on the connection of the transaction, not on its pool or with autocommit"),
+    "nestedTransaction": ("nestedTransaction", "transaction was called inside another transaction: use the draw of the outer one, or numbers.draw"),
+    "transactionEnded": ("invalid", "{}: its transaction has ended: expected a call inside `work`"),
+    "sharedConnection": ("sharedConnection", "the connection that settles numbers is in the application's transaction: open the numbers with a pool, or a source of new connections"),
+    "transactionFailed": ("transactionLost", "the transaction cannot commit ({}): its connection broke, or its error was swallowed. Repeat all of it"),
+    "transactionLost": ("transactionLost", "the transaction of the draw has ended early, by a deadlock, DDL, or a COMMIT or ROLLBACK of the program: unless its document is stored, repeat the whole transaction, never one statement. tranca sequence reconcile settles its numbers in doubt"),
+    "counterBehind": ("database", "10000 numbers in a row of {} are on documents already: set the counter with tranca sequence set"),
+    "levelTooLow": ("levelTooLow", "numbers in a transaction need a newer cluster: upgrade its members"),
+}

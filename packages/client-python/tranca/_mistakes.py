@@ -4,49 +4,47 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
+from ._dialects import MISTAKES
 from .errors import TrancaError
 
 _FORGET = "DELETE FROM tranca_numbers WHERE counter IN ('#server', '#catalog', '#schema'"
+
+
+def describe(name: str, detail: str = "") -> tuple[str, str]:
+    """The code and the message that all clients have."""
+    code, text = MISTAKES[name]
+    return code, text.replace("{}", detail)
 
 
 class NotInTransaction(TrancaError, ValueError):
     """Programs also catch it as a ValueError."""
 
     def __init__(self, problem: str = "autocommit is on and no transaction has begun") -> None:
-        cure = "draw inside the transaction of the document, on its connection"
-        message = f"connection: {problem}, so the number would not roll back with its document: {cure}"
-        super().__init__("notInTransaction", message)
+        code, message = describe("notInTransaction")
+        super().__init__(code, f"{message} ({problem})")
 
 
 class TransactionEnded(TrancaError, ValueError):
     """Programs also catch it as a ValueError."""
 
     def __init__(self, what: str) -> None:
-        super().__init__("invalid", f"{what} was called after the end of its transaction")
+        super().__init__(*describe("transactionEnded", what))
 
 
 def nested_transaction() -> TrancaError:
-    cure = "use the draw of the outer one, or numbers.draw"
-    return TrancaError("nestedTransaction", f"transaction was called inside another transaction: {cure}")
+    return TrancaError(*describe("nestedTransaction"))
 
 
 def shared_connection() -> TrancaError:
-    cure = "give client.numbers a pool, or a function that opens a new connection"
-    return TrancaError("sharedConnection", f"a connection of the library is in the application's transaction: {cure}")
+    return TrancaError(*describe("sharedConnection"))
 
 
 def transaction_failed(cause: Exception) -> TrancaError:
-    cure = "do not swallow its errors, and repeat all of it"
-    return TrancaError("transactionLost", f"the transaction cannot commit ({str(cause).strip()}): {cure}")
+    return TrancaError(*describe("transactionFailed", str(cause).strip()))
 
 
 def transaction_lost() -> TrancaError:
-    problem = "the transaction of the draw has ended early, by a deadlock, DDL, or a COMMIT or ROLLBACK of the program"
-    cure = (
-        "unless its document is stored, repeat the whole transaction, never one statement. "
-        "tranca sequence reconcile settles its numbers in doubt"
-    )
-    return TrancaError("transactionLost", f"{problem}: {cure}")
+    return TrancaError(*describe("transactionLost"))
 
 
 def wrong_database(part: str, found: str, expected: Iterable[str]) -> TrancaError:

@@ -7,6 +7,7 @@ from contextlib import contextmanager, suppress
 from typing import Any
 
 from ._dbapi import Connect, Connection
+from ._mistakes import TransactionEnded
 from .errors import TrancaError
 
 # These give one connection to two users, or serve only one thread.
@@ -69,6 +70,9 @@ class Source:
         with suppress(Exception):  # It is broken already.
             if hasattr(connection, "invalidate"):
                 connection.invalidate()
+            elif hasattr(connection, "in_atomic_block"):
+                # Django would connect again.
+                connection.connect = _refuse
             elif any(kind.__module__.startswith("psycopg") for kind in type(self._source).__mro__):
                 connection.close()
 
@@ -89,6 +93,10 @@ def _ends_of(source: Any) -> tuple[Connect, Callable[[Connection], object]]:
         if callable(getattr(source, take, None)):
             return getattr(source, take), _close
     raise TypeError(f"numbers: {type(source).__name__}, expected a pool, an engine, or a function that opens a connection")
+
+
+def _refuse() -> None:
+    raise TransactionEnded("connection")
 
 
 def _close(connection: Connection) -> None:

@@ -10,7 +10,7 @@ from weakref import WeakValueDictionary
 
 from ._dbapi import Connection, autocommit, driver_of, has_begun, is_autocommit
 from ._identity import must_be_idle, state_of
-from ._mistakes import NotInTransaction, TransactionEnded, nested_transaction, transaction_lost
+from ._mistakes import NotInTransaction, TransactionEnded, describe, nested_transaction, transaction_lost
 from ._session import Session
 from ._settler import DrawnNumber, Settler
 from ._source import Source
@@ -213,7 +213,8 @@ class Numbers:
             self._table.delete_row(connection, number._row)
             drawn.pop()
             self._declare_gap(number, f"out of order: the application has counted up to {after}")
-        raise TrancaError("counterBehind", f"{SKIPS_MAX} numbers of {sequence.name!r} in a row were not usable: draw again")
+        # Programs know this client's own code.
+        raise TrancaError("counterBehind", describe("counterBehind", sequence.name)[1])
 
     def _reserve(self, sequence: Sequence, after: str | None) -> DrawnNumber:
         terms = {"ttlMs": RESERVATION_TTL_MS, "spec": sequence.spec, "seedIfAbsent": sequence.seed or after or None}
@@ -222,7 +223,7 @@ class Numbers:
         counter["scope"]["period"] = result["period"]
         if "row" not in result:
             self._session.request("sequence.rollback", {**counter, "value": result["value"], "id": result["id"]})
-            raise TrancaError("levelTooLow", "the cluster cannot draw numbers inside a transaction: upgrade all its members")
+            raise TrancaError(*describe("levelTooLow"))
         return DrawnNumber(self._settler, counter, result)
 
     def _settle_after(self, sequence: Sequence, after: str) -> None:

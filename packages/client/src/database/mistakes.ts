@@ -1,4 +1,5 @@
 import { TrancaError } from '../errors.ts'
+import { mistakeTexts } from './mistake-texts.ts'
 import { messageOf } from './sql.ts'
 
 // The mistakes that would lose a number, or put it on two documents. Each error names its cure.
@@ -7,13 +8,18 @@ const FORGET = "DELETE FROM tranca_numbers WHERE counter IN ('#server', '#catalo
 const TEST_COPY =
   'If it is a copy for tests, run: tranca sequence copy --from PRODUCTION_NAMESPACE -n TEST_NAMESPACE -- QUERY_TOOL'
 
+/** An error that all clients have. */
+export function mistake(
+  name: keyof typeof mistakeTexts,
+  detail = '',
+  options?: { cause: unknown },
+): TrancaError {
+  const { code, text } = mistakeTexts[name]
+  return new TrancaError(code, text.split('{}').join(detail), options)
+}
+
 export function notInTransaction(): TrancaError {
-  const problem =
-    'the connection of the draw is in no transaction, so the number would not roll back with its document'
-  return new TrancaError(
-    'notInTransaction',
-    `${problem}: draw on the connection of the transaction, not on its pool`,
-  )
+  return mistake('notInTransaction')
 }
 
 export function poolAsConnection(): TrancaError {
@@ -25,40 +31,25 @@ export function poolAsConnection(): TrancaError {
 }
 
 export function nestedTransaction(): TrancaError {
-  const problem = 'transaction was called inside another transaction'
-  return new TrancaError('nestedTransaction', `${problem}: use the draw of the outer one, or numbers.draw`)
+  return mistake('nestedTransaction')
 }
 
 export function transactionEnded(what: string): TrancaError {
-  return new TrancaError('invalid', `${what}: its transaction has ended: expected a call inside \`work\``)
+  return mistake('transactionEnded', what)
 }
 
 export function sharedConnection(who: 'settler' | 'transaction'): TrancaError {
-  const problem =
-    who === 'settler'
-      ? "the connection that settles numbers is in the application's transaction: give session.numbers a pool"
-      : 'two transactions use one connection at the same time: give each one its own'
-  return new TrancaError('sharedConnection', problem)
+  const problem = 'two transactions use one connection at the same time: give each one its own'
+  return who === 'settler' ? mistake('sharedConnection') : new TrancaError('sharedConnection', problem)
 }
 
 /** The database has refused to go on, so nothing was committed. */
 export function transactionFailed(cause: unknown): TrancaError {
-  const problem = `the transaction cannot commit (${messageOf(cause)})`
-  return new TrancaError(
-    'transactionLost',
-    `${problem}: its connection broke, or its error was swallowed. Repeat all of it`,
-    {
-      cause,
-    },
-  )
+  return mistake('transactionFailed', messageOf(cause), { cause })
 }
 
 export function transactionLost(cause?: unknown): TrancaError {
-  const problem =
-    'the transaction of the draw has ended early, by a deadlock, DDL, or a COMMIT or ROLLBACK of the program'
-  const cure =
-    'unless its document is stored, repeat the whole transaction, never one statement. tranca sequence reconcile settles its numbers in doubt'
-  return new TrancaError('transactionLost', `${problem}: ${cure}`, { cause })
+  return mistake('transactionLost', '', { cause })
 }
 
 export function wrongDatabase(part: string, found: string, expected: readonly string[]): TrancaError {

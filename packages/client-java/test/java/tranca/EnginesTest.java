@@ -129,24 +129,6 @@ public final class EnginesTest {
   }
 
   @Test
-  public void workThatGoesOnAfterARollbackIsNotCommitted() throws SQLException {
-    Numbers.ConnectionWork<Object, RuntimeException> victim = (connection, draw) -> {
-      String text = draw.next(tranca.owner("ana"), INVOICES).text();
-      // As the database does with the victim of a deadlock.
-      connection.createStatement().execute("ROLLBACK");
-      return insert(connection, text);
-    };
-    fails("transactionLost", () -> {
-      if (isGeneric()) inSpring(() -> victim.run(DataSourceUtils.getConnection(numbers.dataSource()), this::drawInSpring));
-      else numbers.transaction(victim);
-    });
-    assertEquals(List.of(), invoices());
-    assertEquals("transactionLost", tranca.owner("ana").inDoubt(INVOICES).get(0).document());
-    assertEquals(0, numbers.settleDoubts());
-    assertEquals("02", numbers.transaction(this::post));
-  }
-
-  @Test
   public void aCopyIsRefusedUntilSomebodySaysWhatItIs() throws SQLException {
     // Plain SQL cannot ask where it is.
     assertEquals(isGeneric(), column(pool, "SELECT counter FROM tranca_numbers").equals(List.of("#database")));

@@ -74,30 +74,6 @@ public final class NumbersTest {
   }
 
   @Test
-  public void aSavepointTakesItsNumberBack() throws SQLException {
-    numbers.transaction(connection, draw -> {
-      post(draw);
-      Savepoint savepoint = connection.setSavepoint();
-      post(draw);
-      connection.rollback(savepoint);
-      return post(draw);
-    });
-    assertEquals(List.of("confirmed", "free", "confirmed"), states("000001", "000002", "000003"));
-    assertEquals(Settlement.RETURNED, drawn.get(1).settle());
-  }
-
-  @Test
-  public void aSwallowedErrorFailsTheTransactionAndReturnsTheNumber() throws SQLException {
-    TrancaException error = assertThrows(TrancaException.class, () -> numbers.transaction(connection, draw -> {
-      post(draw);
-      return assertThrows(SQLException.class, () -> execute("SELECT 1 / 0"));
-    }));
-    assertEquals("transactionLost", error.code());
-    assertEquals(List.of(), invoices());
-    assertEquals(List.of("free"), states("000001"));
-  }
-
-  @Test
   public void aCommitThatTheDatabaseRefusesReturnsTheNumber() throws SQLException {
     SQLException error = assertThrows(SQLException.class, () -> numbers.transaction(connection, draw -> {
       execute("INSERT INTO invoice VALUES (NULL, 1), (NULL, 1)");
@@ -148,7 +124,7 @@ public final class NumbersTest {
     Owner owner = tranca.owner("ana");
     IllegalArgumentException error =
         assertThrows(IllegalArgumentException.class, () -> numbers.draw(connection, owner, INVOICES));
-    assertEquals("connection: autocommit is on, expected an open transaction", error.getMessage());
+    assertEquals(Mistake.of("notInTransaction").getMessage(), error.getMessage());
     Numbers.Draw late = numbers.transaction(connection, draw -> draw);
     assertThrows(IllegalStateException.class, () -> late.next(owner, INVOICES));
     assertEquals("000001", numbers.transaction(connection, this::post));

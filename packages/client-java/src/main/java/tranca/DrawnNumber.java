@@ -134,10 +134,7 @@ public final class DrawnNumber {
 
   /** @param cause why the transaction does not answer; null: it is another one */
   static TrancaException transactionLost(SQLException cause) {
-    String what = cause == null ? "has ended: a deadlock, COMMIT, ROLLBACK or DDL in the middle" : "has failed: " + cause.getMessage();
-    TrancaException error = new TrancaException(
-        "transactionLost", "the transaction of the draw " + what + ". After an error, repeat the whole transaction, not one statement");
-    if (cause != null) error.initCause(cause);
-    return error;
+    if (cause == null) return Mistake.of("transactionLost");
+    return (TrancaException) Mistake.of("transactionFailed", cause.getMessage()).initCause(cause);
   }
 }

@@ -5,7 +5,7 @@ public final class NotInTransactionException extends IllegalArgumentException {
   private static final long serialVersionUID = 1;
 
   NotInTransactionException() {
-    super("connection: autocommit is on, expected an open transaction");
+    super(Mistake.of("notInTransaction").getMessage());
   }
 
   /** As {@link TrancaException#code}. */

@@ -202,7 +202,7 @@ final class NumberTable {
   /** Refuses a connection that has work of the application. Otherwise it ends the transaction that its own question began. */
   static Place mustBeOutside(Statements sql) throws SQLException {
     Place place = Place.of(sql);
-    if (place.isInside(sql)) throw sharedConnection();
+    if (place.isInside(sql)) throw Mistake.of("sharedConnection");
     if (!sql.connection.getAutoCommit()) sql.connection.rollback();
     return place;
   }
@@ -258,10 +258,5 @@ final class NumberTable {
   private TrancaException wrongDatabase(List<String> parts) {
     return new TrancaException("wrongDatabase", "the connection is at " + Place.describe(parts) + ", but the numbers were opened at "
         + describePlace() + ": open one Numbers for each database, with a DataSource that always leads there");
-  }
-
-  private static TrancaException sharedConnection() {
-    return new TrancaException("sharedConnection",
-        "the DataSource gave a connection that is in the application's transaction: give Tranca the pool itself");
   }
 }

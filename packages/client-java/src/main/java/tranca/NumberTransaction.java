@@ -62,7 +62,10 @@ final class NumberTransaction implements Numbers.Draw {
   public DrawnNumber next(Owner owner, Sequence sequence) throws SQLException {
     guard.lock();
     try {
-      if (!isOpen) throw new IllegalStateException("draw: its transaction has ended, expected a call inside the work");
+      if (!isOpen) {
+        TrancaException ended = Mistake.of("transactionEnded", "draw");
+        throw new IllegalStateException(ended.getMessage(), ended);
+      }
       DrawnNumber number = numbers.draw(connection, owner, sequence, reserved, isPooled);
       if (id == null) id = number.transaction;
       if (!id.equals(number.transaction)) lost = DrawnNumber.transactionLost(null);

@@ -112,8 +112,7 @@ public final class Numbers implements AutoCloseable {
   }
 
   private static TrancaException nested() {
-    return new TrancaException("nestedTransaction",
-        "transaction was called inside another transaction: pass the outer one's draw on, or call draw on its connection");
+    return Mistake.of("nestedTransaction");
   }
 
   /**
@@ -172,8 +171,7 @@ public final class Numbers implements AutoCloseable {
       // Without a row: emergency mode, or a cluster before its restore, has used it; or this process slept and was shut out.
       if (number.transaction != null) return number;
     }
-    String problem = SKIPS_MAX + " numbers in a row of " + sequence.fields.get("name") + " are on documents already";
-    throw new TrancaException("database", problem + ": set the counter with tranca sequence set");
+    throw Mistake.of("counterBehind", sequence.fields.get("name"));
   }
 
   private DrawnNumber reserve(Connection connection, Owner owner, Sequence sequence) {
@@ -184,7 +182,7 @@ public final class Numbers implements AutoCloseable {
     fields.putAll(Map.of("name", asked.get("name"), "value", result.get("value"), "id", result.get("id")));
     if (result.get("row") == null) {
       owner.session.request("sequence.rollback", fields);
-      throw new TrancaException("levelTooLow", "numbers in a transaction need a newer cluster: upgrade its members");
+      throw Mistake.of("levelTooLow");
     }
     return new DrawnNumber(this, connection, new BoundReservation(owner.session, fields, Fields.of(result.get("row"))), result);
   }

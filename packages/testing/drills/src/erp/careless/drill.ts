@@ -1,48 +1,81 @@
 import { Random } from '@tranca/tool'
 import { type Check, defineDrill } from '../../runner.ts'
-import { clients, engines, levels, type Setting, Site } from './site.ts'
+import type { DriverName } from '../drivers/programs.ts'
+import { engines } from './cases.ts'
+import { Company } from './company.ts'
+import { levels, type Setting, Site } from './site.ts'
 import { Trial } from './trial.ts'
 
 const ROUNDS = 4
 /** Most of a trial is a wait for its long transaction. */
 const AT_A_TIME = 6
 
+const choices: Readonly<Record<DriverName, string>> = {
+  typescript: 'pg and mysql2',
+  emergency: 'the same, with emergency mode',
+  python: 'SQLAlchemy, with psycopg2 and PyMySQL',
+  java: 'HikariCP',
+  dotnet: 'ODBC, on Mono',
+  advpl: 'in the interpreter of its tests',
+  psycopg2: 'Python with its pool; only the cases',
+  psycopg: 'Python with psycopg 3 and its pool; only the cases',
+  pyodbc: 'Python; only the cases',
+  django: 'Python; only the cases',
+}
+/** They have the client of `python`, so the mix and the kill would show nothing new. */
+const STACKS: readonly DriverName[] = ['psycopg2', 'psycopg', 'pyodbc', 'django']
+
 export const careless = defineDrill({
   name: 'careless',
-  summary: 'a careless application, on two databases at each isolation level',
-  about: `A careless application posts invoices with each client, on PostgreSQL and MariaDB, at each isolation level. It has
-    a pool of three, long transactions, swallowed errors, deadlocks, nested transactions and draws without one. It is
-    killed, its database is copied, and it loses the cluster. The verdict is SQL on its tables: no number twice, none lost,
-    no hang, and each mistake is named.`,
+  summary: 'the cases of all clients, and a careless application, on two databases',
+  about: `Each client runs the one list of cases, on PostgreSQL and MariaDB, at each isolation level: savepoints, swallowed
+    errors, late tasks, a copy, a lost COMMIT, a failover. Then a careless application with a pool of three mixes them on one
+    counter. It is killed, its database is copied, and it loses the cluster. The verdict is SQL on its tables: no number
+    twice, none lost, no hang, and each mistake is named.`,
   needs: ['erp-table'],
   isSeeded: true,
-  names: { label: 'CLIENT', choices: Object.fromEntries(clients.map((client) => [client, ''])) },
-  options: { short: { about: 'each client with one engine and level, and each mistake twice' } },
-  async run({ short }, { names, seed, directory, signal, say, defer }) {
+  names: { label: 'CLIENT', choices },
+  options: {
+    short: { about: 'each client with one engine and level, and each case in one of its forms' },
+    cases: { about: 'only the cases, in all their forms, on each engine with one level' },
+    python: { about: "the interpreter for Python's stacks (default: Debian's)", text: 'PROGRAM' },
+  },
+  async run({ short, cases, python }, { names, seed, directory, signal, say, defer }) {
     const random = new Random(seed)
-    const settings = clients
+    const settings = (Object.keys(choices) as DriverName[])
       .filter((client) => names.length === 0 || names.includes(client))
       .flatMap((client): Setting[] => {
-        const all = engines.flatMap((engine) => levels.map((level) => ({ client, engine, level })))
+        const all = engines
+          .filter((engine) => engine === 'postgresql' || !client.startsWith('psycopg'))
+          .flatMap((engine) =>
+            (cases ? [random.pick(levels)] : levels).map((level) => ({ client, engine, level })),
+          )
         return short ? [random.pick(all)] : all
       })
     const row = (first: string, ...cells: (string | number)[]): string =>
-      `  ${first.padEnd(40)}${cells.map((cell) => String(cell).padStart(9)).join('')}`
+      `  ${first.padEnd(42)}${cells.map((cell) => String(cell).padStart(9)).join('')}`
     say(row('client, engine, level', 'acts', 'invoices', 'named'))
     const site = await Site.open(directory, signal)
     defer(() => site.close())
+    site.python = python
     const queue = settings.map((setting) => ({ setting, random: random.fork() }))
     const checks: Check[] = []
     const work = async (): Promise<void> => {
       for (let next = queue.shift(); next !== undefined; next = queue.shift()) {
-        const trial = new Trial(site, next.setting, await site.serverOf(next.setting), next.random)
-        const { acts, invoices, named, broken } = await trial.run(short ? 1 : ROUNDS)
+        const rounds = cases || STACKS.includes(next.setting.client) ? 0 : short ? 1 : ROUNDS
+        const trial = new Trial(
+          await Company.open(site, next.setting),
+          { allForms: !short, rounds },
+          next.random,
+        )
+        const { acts, invoices, named, broken } = await trial.run()
         const promise = Object.values(next.setting).join(', ')
         say(row(promise, acts, invoices, named))
         checks.push({ promise, violations: broken })
       }
     }
-    for (const end of await Promise.allSettled(Array.from({ length: AT_A_TIME }, work))) {
+    const workers = short ? settings.length : AT_A_TIME
+    for (const end of await Promise.allSettled(Array.from({ length: workers }, work))) {
       if (end.status === 'rejected') throw end.reason
     }
     return checks

@@ -2,35 +2,19 @@ import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
 import { type AddressInfo, createServer, type Server } from 'node:net'
 import { connect } from 'node:tls'
-import { fileURLToPath } from 'node:url'
 import type { MariaDb } from '../../mariadb.ts'
 import type { Postgres } from '../../postgres.ts'
 import { Rig } from '../../rig.ts'
-import { advplWorker } from './advpl.ts'
-import { dotnetWorker } from './dotnet.ts'
-import { javaWorker } from './java.ts'
-import { pythonWorker } from './python.ts'
+import type { Program } from '../drivers/driver.ts'
+import { type DriverName, drivers } from '../drivers/programs.ts'
+import type { Engine } from './cases.ts'
 
-const nodeWorker = [process.execPath, fileURLToPath(new URL('workers/worker-main.js', import.meta.url))]
-
-const programs = {
-  typescript: async () => nodeWorker,
-  emergency: async () => [...nodeWorker, 'emergency'],
-  python: pythonWorker,
-  java: javaWorker,
-  dotnet: dotnetWorker,
-  advpl: advplWorker,
-} satisfies Record<string, (folder: string) => Promise<readonly string[]>>
-
-export type Client = keyof typeof programs
-export const clients = Object.keys(programs) as Client[]
-export const engines = ['postgresql', 'mariadb'] as const
 export const levels = ['READ UNCOMMITTED', 'READ COMMITTED', 'REPEATABLE READ', 'SERIALIZABLE'] as const
 
 /** One client on one engine at one isolation level. */
 export interface Setting {
-  readonly client: Client
-  readonly engine: (typeof engines)[number]
+  readonly client: DriverName
+  readonly engine: Engine
   readonly level: (typeof levels)[number]
 }
 
@@ -39,8 +23,10 @@ export class Site {
   readonly directory: string
   readonly cluster: Rig
   readonly signal: AbortSignal
+  /** The interpreter of the drivers in Python; undefined: Debian's. */
+  python: string | undefined
   readonly #servers = new Map<string, Promise<Postgres | MariaDb>>()
-  readonly #commands = new Map<Client, Promise<readonly string[]>>()
+  readonly #programs = new Map<DriverName, Promise<Program>>()
   #relay: Server | undefined
 
   private constructor(directory: string, cluster: Rig, signal: AbortSignal) {
@@ -55,7 +41,7 @@ export class Site {
     return site
   }
 
-  /** What every worker needs to reach the cluster. */
+  /** What every driver needs to reach the cluster. */
   get env(): Record<string, string> {
     const { addresses, credentials, token, vendorPublicKey } = this.cluster
     return {
@@ -81,10 +67,11 @@ export class Site {
     return server
   }
 
-  commandOf(client: Client): Promise<readonly string[]> {
-    const command = this.#commands.get(client) ?? programs[client](this.directory)
-    this.#commands.set(client, command)
-    return command
+  programOf(client: DriverName): Promise<Program> {
+    const workshop = { folder: this.directory, signal: this.signal, python: this.python }
+    const program = this.#programs.get(client) ?? drivers[client](workshop)
+    this.#programs.set(client, program)
+    return program
   }
 
   async close(): Promise<void> {
@@ -93,7 +80,7 @@ export class Site {
     await this.cluster.close()
   }
 
-  /** The workers that speak HTTP reach the gateway's HTTPS through a relay on loopback. */
+  /** The drivers that speak HTTP reach the gateway's HTTPS through a relay on loopback. */
   async #openGateway(): Promise<void> {
     const { hostname: host, port } = new URL((await this.cluster.openGateways(1)).urls[0]!)
     const ca = readFileSync(this.cluster.credentials.ca)

@@ -1,13 +1,13 @@
 import { connect, reconcile } from '@tranca/client'
-import type { MariaDb } from '../../mariadb.ts'
-import type { Postgres } from '../../postgres.ts'
-import { complaintOf, type KindName } from './acts.ts'
-import type { Setting, Site } from './site.ts'
-import type { Answer } from './worker.ts'
+import type { Answer, Form } from '../drivers/protocol.ts'
+import { complaintOf } from './acts.ts'
+import type { CaseName } from './cases.ts'
+import type { Company } from './company.ts'
 
 export interface Played extends Answer {
   readonly id: number
-  readonly kind: KindName
+  readonly name: CaseName
+  readonly form: Form
 }
 
 export interface Result {
@@ -18,48 +18,37 @@ export interface Result {
   readonly broken: readonly string[]
 }
 
-interface Judged {
-  readonly site: Site
-  readonly server: Postgres | MariaDb
-  readonly namespace: string
-  readonly databases: readonly string[]
-  readonly setting: Setting
-}
-
 const counter = { name: 'nf', scope: { company: '', branch: '' } }
-const LOST = 'transactionLost'
+export const LOST = 'transactionLost'
 
 /** The numbers that a living client must still settle. */
-export async function unsettledOf({ cluster: { admin } }: Site, namespace: string): Promise<number> {
+export async function unsettledOf({ site, name: namespace }: Company): Promise<number> {
+  const { admin } = site.cluster
   const { reserved } = await admin.request({ op: 'sequence.get', namespace, ...counter })
   const { numbers } = await admin.request({ op: 'sequence.inDoubt', namespace, limit: 1_000 })
-  return reserved.length + numbers.filter(({ document }) => document !== LOST).length
+  return (
+    reserved.length +
+    numbers.filter(({ name, document }) => name === counter.name && document !== LOST).length
+  )
 }
 
 /** Holds the application's tables against the cluster, and against what each act was told. */
-export async function judge(
-  { site, server, namespace, databases, setting }: Judged,
-  played: readonly Played[],
-): Promise<Result> {
+export async function judge(company: Company, played: readonly Played[]): Promise<Result> {
+  const { site, server, name: namespace, copyName, setting } = company
   const { admin } = site.cluster
   const read = (database: string) =>
     server.query<{ number: string; act: number }>('SELECT number, act FROM invoice', database)
   const isEmergency = setting.client === 'emergency'
   const lost = new Set(played.filter(({ error }) => error === LOST).map(({ id }) => id))
+  const hasRow = new Set(played.filter(({ name }) => name === 'committedEarly').map(({ id }) => id))
+  const all = (await Promise.all([namespace, copyName].map(read))).flat()
   // Without the cluster, nobody can keep the number of a lost transaction in doubt. Only the error tells of it.
-  const invoices = (await Promise.all(databases.map(read)))
-    .flat()
-    .filter(({ act }) => !(isEmergency && lost.has(act)))
+  const invoices = all.filter(({ act }) => !(isEmergency && lost.has(act) && !hasRow.has(act)))
   const broken: string[] = []
-  for (const { id, kind, error, message } of played) {
-    // Emergency draws compete for one number. The database may refuse one of them, and says so.
-    if (isEmergency && error === 'conflict') continue
-    // AdvPL gets no count of inserted rows, so it reads its row. At this level, that read can fail the draw or the COMMIT.
-    const mayConflict = setting.client === 'advpl' && setting.level === 'SERIALIZABLE'
-    if (mayConflict && (error === 'database' || error === LOST)) continue
-    const complaint = complaintOf(kind, error, invoices.filter(({ act }) => act === id).length)
-    if (complaint !== undefined)
-      broken.push(`${kind} (act ${id}) ${complaint}${message ? `: ${message}` : ''}`)
+  for (const answer of played.filter((one) => !company.excuses(one))) {
+    const { id, name, form } = answer
+    const complaint = complaintOf(name, setting, answer, { rows: all.filter(({ act }) => act === id).length })
+    if (complaint !== undefined) broken.push(`${name} as ${form} (act ${id}) ${complaint}`)
   }
   const { last = '' } = await admin.request({ op: 'sequence.get', namespace, ...counter })
   let doubts = 0
@@ -79,16 +68,16 @@ export async function judge(
   }
   const heard = played
     .filter(({ id }) => lost.has(id))
-    .reduce((sum, { kind }) => sum + (kind === 'nested' ? 2 : 1), 0)
+    .reduce((sum, { numbers = [] }) => sum + numbers.length, 0)
   if (doubts > heard) broken.push(`${doubts} numbers are in doubt, and the application has heard of ${heard}`)
-  broken.push(...(await prove({ site, namespace }, invoices)))
+  broken.push(...(await prove(company, invoices)))
   const named = played.filter(({ error }) => error !== undefined && error !== 'failed').length
   return { acts: played.length, invoices: invoices.length, named, broken }
 }
 
 /** `reconcile` settles what the lost transactions have left. Then it must find two mistakes that no library can notice. */
 async function prove(
-  { site, namespace }: Pick<Judged, 'site' | 'namespace'>,
+  { site, name: namespace }: Company,
   invoices: readonly { readonly number: string }[],
 ): Promise<string[]> {
   const { addresses, members } = site.cluster

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
+import type { Program } from '../drivers/driver.ts'
 import { limits } from './limits.ts'
-import type { Program } from './programs.ts'
 import type { Site } from './site.ts'
 import { type Point, points, type Release } from './trap.ts'
 import type { Worker } from './worker.ts'

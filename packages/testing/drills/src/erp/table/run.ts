@@ -3,10 +3,11 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { Random } from '@tranca/tool'
 import { Postgres } from '../../postgres.ts'
 import { Rig } from '../../rig.ts'
+import type { Program } from '../drivers/driver.ts'
+import { drivers, nodeProgram } from '../drivers/programs.ts'
 import { type Fault, kills, Lane, slowFaults } from './lane.ts'
 import { limits } from './limits.ts'
 import { clientsOf, type OutageParts, outages } from './outages.ts'
-import { dotnetProgram, javaProgram, nodeProgram, type Program, pythonProgram } from './programs.ts'
 import { Site, StallError } from './site.ts'
 import { checkTwice, countRows, judge, SCHEMA, some, unsettledOf, type Verdict } from './verdict.ts'
 
@@ -35,9 +36,9 @@ export async function runDrill(options: RunOptions): Promise<RunResult> {
   try {
     const programs = {
       typescript: nodeProgram(unsafe === 'numbers' ? 'ledger' : 'table'),
-      python: pythonProgram(directory),
-      java: await javaProgram(directory, signal),
-      dotnet: await dotnetProgram(directory, signal),
+      python: await drivers.psycopg2({ folder: directory, signal }),
+      java: await drivers.java({ folder: directory, signal }),
+      dotnet: await drivers.dotnet({ folder: directory, signal }),
     }
     const postgres = await Postgres.open()
     closers.unshift(() => postgres.close())

@@ -1,12 +1,12 @@
 import { mkdirSync } from 'node:fs'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Postgres } from '../../postgres.ts'
 import type { Rig } from '../../rig.ts'
-import { limits, WIDTH } from './limits.ts'
-import type { Program } from './programs.ts'
+import type { Program } from '../drivers/driver.ts'
+import { limits, NAMESPACE } from './limits.ts'
 import { Trap } from './trap.ts'
-import { EXIT_LOST, Worker } from './worker.ts'
+import { Worker } from './worker.ts'
 
 export interface SiteParts {
   readonly directory: string
@@ -42,39 +42,40 @@ export class Site {
     this.writeEmergencyKey()
     const { ca, cert, key } = cluster.credentials
     this.#env = {
-      ...postgres.env,
+      ERP_ENGINE: 'postgresql',
+      ERP_HOST: postgres.address.host,
+      ERP_PORT: String(postgres.address.port),
+      ERP_USER: postgres.address.user,
+      ERP_PASSWORD: postgres.address.password,
+      ERP_DATABASE: postgres.address.database,
+      ERP_POOL: '2',
+      TRANCA_NAMESPACE: NAMESPACE,
       TRANCA_ADDRESSES: cluster.addresses.join(),
       TRANCA_CA: ca,
       TRANCA_CERT: cert,
       TRANCA_KEY: key,
-      ERP_GATEWAY: gatewayUrl,
+      TRANCA_URL: gatewayUrl,
       ERP_GATEWAY_CERT: cluster.gatewayCertificate,
-      ERP_TOKEN: cluster.token,
+      TRANCA_TOKEN: cluster.token,
       ERP_VENDOR_KEY: cluster.vendorPublicKey,
       ERP_EMERGENCY_KEY: this.#emergencyKey,
       ERP_TTL_MS: String(limits.sessionTtlMs),
-      ERP_PAUSE_MS: String(limits.pauseMs),
-      ERP_WIDTH: String(WIDTH),
+      ERP_EMERGENCY_MS: String(limits.emergencyAfterMs),
     }
   }
 
   /** Starts a worker. Its invoices have `client` in the column of that name. */
-  async start(client: string, { command, env }: Program): Promise<Worker> {
+  async start(client: string, program: Program): Promise<Worker> {
     const trap = await Trap.open(this.postgres.address)
     if (this.signal.aborted) trap.close()
     this.signal.throwIfAborted()
-    const program = { command, env: { ...this.#env, ...env, ERP_CLIENT: client } }
-    const worker = new Worker(
-      `${client}-${++this.#starts}`,
-      program,
-      trap,
-      join(this.#directory, `${client}.log`),
-    )
+    const env = { ...this.#env, ERP_JOURNAL: join(dirname(this.#emergencyKey), client) }
+    const [name, log] = [`${client}-${++this.#starts}`, join(this.#directory, `${client}.log`)]
+    const worker = new Worker({ name, client, program, env, trap, log })
     this.workers.add(worker)
     void worker.ended.then((code) => {
       this.workers.delete(worker)
-      if (![null, 0, EXIT_LOST].includes(code))
-        this.crashes.push(`${worker.name} ended with exit code ${code}`)
+      if (code !== null && code !== 0) this.crashes.push(`${worker.name} ended with exit code ${code}`)
     })
     return worker
   }

@@ -1,57 +1,66 @@
-import { type ChildProcess, spawn } from 'node:child_process'
-import { closeSync, openSync } from 'node:fs'
-import type { Program } from './programs.ts'
+import { appendFileSync } from 'node:fs'
+import { setTimeout as delay } from 'node:timers/promises'
+import { DRIVER_ENDED, Driver, type Program } from '../drivers/driver.ts'
+import type { Act, Step } from '../drivers/protocol.ts'
+import { counter, limits, WIDTH } from './limits.ts'
 import type { Trap } from './trap.ts'
 
-/** A worker ends with this code if it has lost its session, or finds no cluster or database at its start. */
-export const EXIT_LOST = 3
-
-/**
- * One process that posts invoices until its input ends. Its transactions pass through its trap.
- *
- * The workers of all languages read the same variables: `PG*`, `TRANCA_*` and `ERP_*` (see `Site`). Each rolls every fifth
- * transaction back, and connects to the database again after an error.
- */
-export class Worker {
+export interface WorkerParts {
   /** The name of its session. */
   readonly name: string
+  /** Its invoices have this in the column `client`. */
+  readonly client: string
+  readonly program: Program
+  readonly env: Readonly<Record<string, string>>
   readonly trap: Trap
-  /** The exit code, or null after a signal. */
-  readonly ended: Promise<number | null>
-  readonly #child: ChildProcess
+  readonly log: string
+}
 
-  constructor(name: string, { command, env }: Program, trap: Trap, log: string) {
+/**
+ * A test driver that posts invoices, and rolls every fifth one back. Its transactions pass through its trap. It ends when it
+ * has lost its session, or finds no cluster or database at its start.
+ */
+export class Worker extends Driver {
+  readonly name: string
+  readonly trap: Trap
+
+  constructor({ name, client, program, env, trap, log }: WorkerParts) {
+    super(program, { ...env, ERP_WORKER: name }, log)
     this.name = name
     this.trap = trap
-    const file = openSync(log, 'a')
-    this.#child = spawn(command[0]!, command.slice(1), {
-      env: { ...process.env, ...env, ERP_WORKER: name, ERP_PORT: String(trap.port) },
-      stdio: ['pipe', file, file],
-    })
-    closeSync(file)
-    this.#child.stdin!.on('error', () => undefined)
-    this.ended = new Promise<number | null>((resolve) => {
-      this.#child.once('exit', resolve).once('error', () => resolve(127))
-    }).finally(() => trap.close())
+    void this.ended.then(() => trap.close())
+    const at = { port: trap.port, database: env.ERP_DATABASE! }
+    void this.#post(client, at, (message) => appendFileSync(log, `${name}: ${message}\n`))
   }
 
-  get pid(): number {
-    return this.#child.pid!
+  async #post(client: string, at: NonNullable<Act['at']>, log: (message: string) => void): Promise<void> {
+    const sequence = { name: counter.name, company: counter.scope.company, width: WIDTH }
+    let answer = await this.started
+    for (let id = 1, goesOn = answer.error === undefined; ; id += 1) {
+      if (answer.message !== undefined && answer.error !== 'failed') log(answer.message)
+      if (!goesOn) break
+      answer = await this.play({ id, form: 'borrowed', sequence, at, steps: stepsOf(client, id) })
+      goesOn = answer.error !== DRIVER_ENDED && !answer.isLost
+      await delay(limits.pauseMs)
+    }
+    await this.stop()
   }
+}
 
-  async kill(): Promise<void> {
-    this.#child.kill('SIGKILL')
-    await this.ended
-  }
-
-  freeze(): void {
-    this.#child.kill('SIGSTOP')
-  }
-
-  /** The worker goes on, if it is frozen. It completes its transaction, and ends. */
-  async stop(): Promise<void> {
-    this.#child.stdin!.end()
-    this.#child.kill('SIGCONT')
-    await this.ended
-  }
+function stepsOf(client: string, id: number): Step[] {
+  // Two holders of the lock would write the same serial. The pause makes that likely.
+  const closing: Step[] = [
+    ['lock', 'closing'],
+    ['sql', `INSERT INTO closing SELECT coalesce(max(serial), 0) + 1, '${client}' FROM closing`],
+    ['sleep', limits.pauseMs],
+  ]
+  return [
+    ...(client.startsWith('emergency') ? closing : []),
+    ['draw'],
+    [
+      'sql',
+      `INSERT INTO invoice (number, client, is_emergency) VALUES ('{number}', '${client}', {emergency})`,
+    ],
+    ...(id % 5 === 0 ? [['fail'] as const] : []),
+  ]
 }

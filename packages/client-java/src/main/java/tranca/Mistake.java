@@ -1,0 +1,32 @@
+package tranca;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** The errors that all clients have for numbers in a transaction. A line of `mistakes.txt` is a name, a code and a text. */
+final class Mistake {
+  private static final List<String> LINES = load();
+
+  private Mistake() {}
+
+  static TrancaException of(String name) {
+    return of(name, "");
+  }
+
+  static TrancaException of(String name, Object detail) {
+    String[] parts = LINES.stream().filter(line -> line.startsWith(name + " ")).findFirst().orElseThrow().split(" ", 3);
+    return new TrancaException(parts[1], parts[2].replace("{}", String.valueOf(detail)));
+  }
+
+  private static List<String> load() {
+    try (InputStream file = Mistake.class.getResourceAsStream("mistakes.txt")) {
+      return new String(file.readAllBytes(), StandardCharsets.UTF_8).lines().collect(Collectors.toList());
+    } catch (IOException error) {
+      throw new UncheckedIOException(error);
+    }
+  }
+}

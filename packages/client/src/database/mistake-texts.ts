@@ -1,0 +1,34 @@
+// The mistakes that would lose a number, or put it on two documents. Each text names its cure, and `{}` stands for one detail.
+// The clients for Python, Java and .NET are made from this data.
+
+export const mistakeTexts = {
+  notInTransaction: {
+    code: 'notInTransaction',
+    text: 'the connection of the draw is in no transaction, so the number would not roll back with its document: draw on the connection of the transaction, not on its pool or with autocommit',
+  },
+  nestedTransaction: {
+    code: 'nestedTransaction',
+    text: 'transaction was called inside another transaction: use the draw of the outer one, or numbers.draw',
+  },
+  transactionEnded: { code: 'invalid', text: '{}: its transaction has ended: expected a call inside `work`' },
+  sharedConnection: {
+    code: 'sharedConnection',
+    text: "the connection that settles numbers is in the application's transaction: open the numbers with a pool, or a source of new connections",
+  },
+  transactionFailed: {
+    code: 'transactionLost',
+    text: 'the transaction cannot commit ({}): its connection broke, or its error was swallowed. Repeat all of it',
+  },
+  transactionLost: {
+    code: 'transactionLost',
+    text: 'the transaction of the draw has ended early, by a deadlock, DDL, or a COMMIT or ROLLBACK of the program: unless its document is stored, repeat the whole transaction, never one statement. tranca sequence reconcile settles its numbers in doubt',
+  },
+  counterBehind: {
+    code: 'database',
+    text: '10000 numbers in a row of {} are on documents already: set the counter with tranca sequence set',
+  },
+  levelTooLow: {
+    code: 'levelTooLow',
+    text: 'numbers in a transaction need a newer cluster: upgrade its members',
+  },
+} as const

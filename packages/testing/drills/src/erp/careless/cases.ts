@@ -1,0 +1,151 @@
+import type { Form, Step } from '../drivers/protocol.ts'
+
+// What every client must do with numbers in a transaction. A new rule needs one case here, and every driver runs it.
+
+export const engines = ['postgresql', 'mariadb'] as const
+export type Engine = (typeof engines)[number]
+
+/**
+ * What happens between the program and its database.
+ *
+ * - `commitLost`, `answerLost`: the connection breaks before the COMMIT arrives, or before its answer does.
+ * - `failover`: the COMMIT succeeds. Then its rows are gone, and so is the connection.
+ * - `noCounts`: PostgreSQL reports 0 inserted rows, as drivers do for SQL Server with NOCOUNT.
+ * - `copy`: the program's connection leads to a copy of the database.
+ */
+export type Fault = 'commitLost' | 'answerLost' | 'failover' | 'noCounts' | 'copy'
+
+export interface Outcome {
+  /** Absent: the act ends without an error. */
+  readonly error?: string
+  /** The documents that are stored. */
+  readonly rows: number
+  /** Of the numbers 1, 2, ... of a new counter, when all are settled. There are no others. */
+  readonly states: readonly ('confirmed' | 'free' | 'inDoubt')[]
+  /** The errors that the late task may end with. */
+  readonly late?: readonly string[]
+}
+
+export interface Case {
+  /** The drill fills in `{table}`, `{act}`, and two rows of the stock, `{mine}` and `{yours}`. */
+  readonly steps: readonly Step[]
+  readonly fault?: Fault
+  readonly outcome: Outcome
+  /** MariaDB goes on after a failed statement, and has no id of a transaction. */
+  readonly onMariadb?: Outcome
+  /** Other outcomes that are right too, because timing or the database driver decides. */
+  readonly or?: readonly Outcome[]
+  /** Absent: all but `autocommit`. */
+  readonly forms?: readonly Form[]
+  /** With the form `hook`, only a real framework can do it. */
+  readonly needsFramework?: true
+}
+
+/** Longer than a reservation and one round of the settler. */
+const LONG: Step = ['sleep', 13_000]
+const DRAW: Step = ['draw']
+const FAIL: Step = ['fail']
+const INSERT: Step = ['sql', "INSERT INTO {table} VALUES ('{number}', {act})"]
+const STORE = [DRAW, INSERT] as const
+const sql = (text: string): Step => ['sql', text]
+const swallow = (...steps: Step[]): Step => ['try', steps]
+const change = (row: string): Step => swallow(sql(`UPDATE stock SET amount = amount + 1 WHERE id = ${row}`))
+
+const stored: Outcome = { rows: 1, states: ['confirmed'] }
+const returned = (error: string): Outcome => ({ error, rows: 0, states: ['free'] })
+const lost = (rows: number, ...states: Outcome['states']): Outcome => ({
+  error: 'transactionLost',
+  rows,
+  states,
+})
+const secondStored: Outcome = { rows: 1, states: ['free', 'confirmed'] }
+
+export const cases = {
+  commit: { steps: STORE, outcome: stored },
+  two: { steps: [...STORE, ...STORE], outcome: { rows: 2, states: ['confirmed', 'confirmed'] } },
+  rollback: { steps: [...STORE, FAIL], outcome: returned('failed') },
+  batch: { steps: [['batch', STORE]], outcome: stored, forms: ['transaction'] },
+  autocommit: {
+    steps: STORE,
+    outcome: { error: 'notInTransaction', rows: 0, states: [] },
+    forms: ['autocommit'],
+    or: [returned('notInTransaction')],
+  },
+
+  savepointKept: { steps: [['savepoint', STORE]], outcome: stored },
+  savepointUndone: {
+    steps: [swallow(['savepoint', [...STORE, FAIL]]), ...STORE],
+    outcome: secondStored,
+    forms: ['transaction', 'borrowed', 'hook'],
+    needsFramework: true,
+  },
+  /** The first statement of the work is a savepoint, which a driver may take for the transaction. */
+  savepointFirst: { steps: [['savepoint', [INSERT]], DRAW, FAIL], outcome: returned('failed') },
+  /** The framework does not see this savepoint. */
+  savepointInSql: {
+    steps: [sql('SAVEPOINT plain'), ...STORE, sql('ROLLBACK TO SAVEPOINT plain'), ...STORE],
+    outcome: secondStored,
+    onMariadb: lost(0, 'inDoubt', 'free'),
+    forms: ['hook'],
+    needsFramework: true,
+  },
+
+  /** PostgreSQL would answer the COMMIT with a ROLLBACK, and no error. */
+  swallowedError: {
+    steps: [...STORE, swallow(sql('SELECT * FROM missing'))],
+    outcome: returned('transactionLost'),
+    onMariadb: stored,
+  },
+  /** The program begins again, and keeps the number. */
+  restart: {
+    steps: [DRAW, ...[sql('ROLLBACK'), sql('BEGIN'), INSERT, sql('COMMIT')].map((step) => swallow(step))],
+    outcome: lost(1, 'inDoubt'),
+  },
+  rolledBackEarly: { steps: [DRAW, sql('ROLLBACK')], outcome: lost(0, 'inDoubt') },
+  committedEarly: { steps: [...STORE, sql('COMMIT')], outcome: lost(1, 'confirmed'), forms: ['transaction'] },
+  nested: {
+    steps: [...STORE, ['nested', STORE]],
+    outcome: returned('nestedTransaction'),
+    forms: ['transaction'],
+  },
+  nestedFails: {
+    steps: [...STORE, swallow(['nested', [...STORE, FAIL]])],
+    outcome: stored,
+    forms: ['transaction'],
+  },
+
+  /** The number has returned, so this statement would put it on a second document. */
+  lateStatement: {
+    steps: [DRAW, ['late', [INSERT]], FAIL],
+    outcome: { ...returned('failed'), late: ['invalid', 'driver'] },
+    forms: ['transaction'],
+  },
+  lateDraw: {
+    steps: [...STORE, ['late', [DRAW]]],
+    outcome: { ...stored, late: ['invalid'] },
+    forms: ['transaction', 'borrowed'],
+  },
+
+  commitLost: { steps: STORE, fault: 'commitLost', outcome: returned('driver') },
+  answerLost: { steps: STORE, fault: 'answerLost', outcome: { ...stored, error: 'driver' } },
+  /** The document may be at the tax authority. A framework may report that its connection broke after the COMMIT. */
+  failover: {
+    steps: STORE,
+    fault: 'failover',
+    outcome: { rows: 0, states: ['confirmed'] },
+    or: [{ error: 'driver', rows: 0, states: ['confirmed'] }],
+  },
+  noCounts: { steps: STORE, fault: 'noCounts', outcome: stored },
+  copy: { steps: STORE, fault: 'copy', outcome: returned('wrongDatabase'), forms: ['borrowed'] },
+
+  /** It needs two at a time. The victim repeats its statement, and goes on. */
+  deadlock: {
+    steps: [DRAW, change('{mine}'), ['sleep', 100], change('{yours}'), change('{yours}'), swallow(INSERT)],
+    outcome: stored,
+    or: [lost(0, 'inDoubt'), lost(1, 'inDoubt')],
+  },
+  longCommit: { steps: [...STORE, LONG], outcome: stored },
+  longRollback: { steps: [...STORE, LONG, FAIL], outcome: returned('failed') },
+} as const satisfies Readonly<Record<string, Case>>
+
+export type CaseName = keyof typeof cases

@@ -1,0 +1,68 @@
+import type { DriverName } from '../drivers/programs.ts'
+import type { CaseName, Outcome } from './cases.ts'
+
+/** Where a client does not do what a case says. */
+interface Difference {
+  readonly driver: DriverName
+  /** The client, as the documentation calls it. */
+  readonly client: string
+  /** The outcome in place of the case's; null: the client cannot run the case. */
+  readonly cases: Partial<Record<CaseName, Outcome | null>>
+  readonly en: string
+  readonly pt: string
+}
+
+const lateDraw: Outcome = { rows: 1, states: ['confirmed'], late: ['notInTransaction'] }
+
+/** The section "What each client has" shows this list: `npm run generate`. */
+export const differences: readonly Difference[] = [
+  {
+    driver: 'dotnet',
+    client: '.NET',
+    cases: { lateDraw },
+    en: 'A draw after the end of its transaction has the code `notInTransaction`, not `invalid`.',
+    pt: 'Tirar um número depois do fim da transação dá o código `notInTransaction`, e não `invalid`.',
+  },
+  {
+    driver: 'advpl',
+    client: 'AdvPL',
+    cases: { lateDraw, lateStatement: null },
+    en: 'The connection belongs to the thread. After `End Transaction`, a draw fails with `notInTransaction`, but a statement commits.',
+    pt: 'A conexão é da thread. Depois de `End Transaction`, tirar um número falha com `notInTransaction`, mas um comando é gravado.',
+  },
+  {
+    driver: 'advpl',
+    client: 'AdvPL',
+    cases: {
+      nested: { rows: 2, states: ['confirmed', 'confirmed'] },
+      nestedFails: { error: 'transactionLost', rows: 0, states: ['inDoubt', 'inDoubt'] },
+      savepointKept: null,
+      savepointUndone: null,
+      savepointFirst: null,
+      savepointInSql: null,
+    },
+    en: 'Transactions nest, and have no savepoints. `DisarmTransaction` in an inner one gives `transactionLost` in the outer one.',
+    pt: 'As transações se aninham, e não têm savepoints. `DisarmTransaction` em uma interna dá `transactionLost` na externa.',
+  },
+  {
+    driver: 'advpl',
+    client: 'AdvPL',
+    cases: { committedEarly: { rows: 1, states: ['confirmed'] } },
+    en: 'A COMMIT in the middle of the transaction is not noticed. The number is confirmed.',
+    pt: 'Um COMMIT no meio da transação não é notado. O número é confirmado.',
+  },
+  {
+    driver: 'advpl',
+    client: 'AdvPL',
+    cases: { copy: { error: 'databaseCopied', rows: 0, states: [] } },
+    en: 'A draw in a copy of the database has the code `databaseCopied`, not `wrongDatabase`.',
+    pt: 'Tirar um número em uma cópia do banco dá o código `databaseCopied`, e não `wrongDatabase`.',
+  },
+  {
+    driver: 'emergency',
+    client: 'TypeScript',
+    cases: { autocommit: null, savepointInSql: null },
+    en: 'With emergency mode, only `transaction` draws. A framework cannot begin and end the transaction.',
+    pt: 'Com o modo de emergência, só `transaction` tira números. Um framework não pode iniciar e terminar a transação.',
+  },
+]

@@ -1,0 +1,71 @@
+import { once } from 'node:events'
+import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net'
+import type { Act, Answer } from '../drivers/protocol.ts'
+import type { Fault } from './cases.ts'
+
+interface Plan {
+  readonly fault: Fault
+  /** Removes what the act has committed. */
+  readonly forget: () => Promise<void>
+}
+
+/** A proxy between the drivers and their database. It finds the connection of an act by a comment, and causes its fault. */
+export class FaultProxy {
+  readonly #server: Server
+  readonly #plans = new Map<number, Plan>()
+
+  private constructor({ host, port }: { host: string; port: number }) {
+    this.#server = createServer({ noDelay: true }, (driver) =>
+      this.#join(driver, connect({ host, port, noDelay: true })),
+    )
+  }
+
+  static async open(database: { host: string; port: number }): Promise<FaultProxy> {
+    const proxy = new FaultProxy(database)
+    await once(proxy.#server.listen(0, database.host), 'listening')
+    return proxy
+  }
+
+  get port(): number {
+    return (this.#server.address() as AddressInfo).port
+  }
+
+  /** The fault ends with the act, so no later one finds a broken connection in the pool. */
+  async play(act: Act, plan: Plan, play: (act: Act) => Promise<Answer>): Promise<Answer> {
+    const marker = `UPDATE stock SET amount = 0 WHERE 0 = 1 /* act ${act.id} */`
+    this.#plans.set(act.id, plan)
+    return play({ ...act, steps: [['sql', marker], ...act.steps] }).finally(() => this.#plans.delete(act.id))
+  }
+
+  /** The connections that are open end with their driver. */
+  close(): void {
+    this.#server.close()
+  }
+
+  #join(driver: Socket, database: Socket): void {
+    let [id, hasCommit] = [0, false]
+    const cut = (): void => void [driver, database].map((socket) => socket.destroy())
+    for (const socket of [driver, database]) socket.on('error', cut)
+    driver.once('close', () => database.end())
+    database.once('close', () => driver.end())
+    driver.on('data', (bytes: Buffer) => {
+      const text = bytes.toString('latin1')
+      const marked = /\/\* act (\d+) \*\//.exec(text)
+      if (marked) [id, hasCommit] = [Number(marked[1]), false]
+      const fault = this.#plans.get(id)?.fault
+      if (fault === 'failover' && hasCommit) return cut()
+      hasCommit ||= /\bCOMMIT\b/.test(text)
+      if (fault === 'commitLost' && hasCommit) cut()
+      else database.write(bytes)
+    })
+    let passed: Promise<unknown> = Promise.resolve()
+    database.on('data', (bytes: Buffer) => {
+      const plan = this.#plans.get(id)
+      if (plan?.fault === 'answerLost' && hasCommit) return cut()
+      if (plan?.fault === 'failover' && hasCommit) passed = passed.then(plan.forget).catch(cut)
+      const count = plan?.fault === 'noCounts' ? bytes.indexOf('INSERT 0 1\0') : -1
+      if (count >= 0) bytes.write('INSERT 0 0', count)
+      passed = passed.then(() => driver.write(bytes))
+    })
+  }
+}

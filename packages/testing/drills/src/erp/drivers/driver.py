@@ -1,0 +1,140 @@
+"""The test driver in Python: see protocol.ts. Its argument names one of the stacks."""
+
+from __future__ import annotations
+
+import json
+import os
+import sys
+import threading
+import time
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager, nullcontext, suppress
+from typing import Any
+
+from stacks import STACKS, Stack, Tools, sql_savepoint
+from tranca import Client, DrawnNumber, Sequence, TrancaError, connect, spec, tls
+
+env = os.environ
+writing = threading.Lock()
+
+
+class Act:
+    def __init__(self, tranca: Client, stack: Stack, act: dict[str, Any]) -> None:
+        self._tranca, self._stack, self._act = tranca, stack, act
+        self._numbers = stack.numbers(tranca)
+        name, company, width = (act["sequence"][field] for field in ("name", "company", "width"))
+        self._sequence = tranca.owner(f"u{act['id']}").sequence(name, company=company, spec=spec(width=width))
+        self._drawn: list[str] = []
+        self._late: Callable[[], None] | None = None
+
+    def play(self) -> None:
+        answer: dict[str, Any] = {"id": self._act["id"], "numbers": self._drawn}
+        try:
+            with self._begin(self._act["form"]) as tools:
+                self._run(self._act["steps"], tools)
+        except Exception as error:
+            answer.update(describe(error))
+        try:
+            if self._late is not None:
+                self._late()
+        except Exception as error:
+            answer["late"] = describe(error)["error"]
+        write({**answer, "isLost": self._tranca.is_lost})
+
+    def _begin(self, form: str) -> Any:
+        if form == "transaction":
+            return self._transaction(None)
+        if form == "borrowed":
+            return self._borrowed()
+        return (self._stack.framework(self._tranca) if form == "hook" else None) or self._by_hand(form)
+
+    @contextmanager
+    def _transaction(self, connection: Any) -> Iterator[Tools]:
+        with self._numbers.transaction(connection) as tx:
+            yield Tools(tx.connection, tx.draw, lambda: self._stack.savepoint(tx.connection))
+
+    @contextmanager
+    def _borrowed(self) -> Iterator[Tools]:
+        with self._stack.take(self._act.get("at")) as connection, self._transaction(connection) as tools:
+            yield tools
+
+    @contextmanager
+    def _by_hand(self, form: str) -> Iterator[Tools]:
+        drawn: list[DrawnNumber] = []
+        committed = False
+        with self._stack.take(None, autocommit=form == "autocommit") as connection:
+
+            def draw(sequence: Sequence) -> DrawnNumber:
+                drawn.append(self._numbers.draw(connection, sequence))
+                return drawn[-1]
+
+            try:
+                yield Tools(connection, draw, lambda: sql_savepoint(connection))
+                for number in drawn:
+                    number.verify()
+                connection.commit()
+                committed = True
+            except Exception:
+                with suppress(Exception):
+                    connection.rollback()
+                raise
+            finally:
+                for number in drawn:
+                    (number.settle_later if form == "hook" else number.settle)(committed)
+
+    def _run(self, steps: list[Any], tools: Tools) -> None:
+        for kind, *given in steps:
+            self._step(kind, given[0] if given else None, tools)
+
+    def _step(self, kind: str, given: Any, tools: Tools) -> None:
+        if kind == "draw":
+            self._drawn.append(tools.draw(self._sequence).text)
+        elif kind == "fail":
+            raise TrancaError("failed", "the user gives up")
+        elif kind == "sql":
+            tools.connection.cursor().execute(given.replace("{number}", "".join(self._drawn[-1:])).replace("{emergency}", "false"))
+        elif kind == "sleep":
+            time.sleep(given / 1000)
+        elif kind == "nested":
+            with self._transaction(tools.connection) as inner:
+                self._run(given, inner)
+        elif kind == "late":
+            self._late = lambda: self._run(given, tools)
+        else:
+            pipeline = getattr(tools.connection, "pipeline", nullcontext)
+            blocks: dict[str, Any] = {"try": lambda: suppress(Exception), "savepoint": tools.savepoint, "batch": pipeline}
+            with blocks[kind]():
+                self._run(given, tools)
+
+
+def main() -> None:
+    files = tls(env["TRANCA_CA"], env.get("TRANCA_CERT"), env.get("TRANCA_KEY")) if env.get("TRANCA_CA") else None
+    session: dict[str, Any] = {"client": env["ERP_WORKER"], "ttl_ms": int(env["ERP_TTL_MS"]), "tls": files}
+    try:
+        stack = STACKS[sys.argv[1]]()
+        tranca = connect(env["TRANCA_ADDRESSES"], env["TRANCA_NAMESPACE"], **session)
+        stack.start(tranca)
+    except Exception as error:
+        write(describe(error))
+        return
+    write({})
+    with tranca:
+        threads: list[threading.Thread] = []
+        for line in sys.stdin:
+            threads = [*filter(threading.Thread.is_alive, threads), threading.Thread(target=Act(tranca, stack, json.loads(line)).play)]
+            threads[-1].start()
+        for thread in threads:
+            thread.join()
+
+
+def describe(error: Exception) -> dict[str, Any]:
+    return {"error": error.code if isinstance(error, TrancaError) else "driver", "message": repr(error)}
+
+
+def write(answer: dict[str, Any]) -> None:
+    with writing:
+        print(json.dumps(answer), flush=True)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,223 @@
+import { readFileSync } from 'node:fs'
+import { setTimeout as delay } from 'node:timers/promises'
+import { connect, type DrawnNumber, type EmergencyNumber, type Fallback, type Numbers } from '@tranca/client'
+import mysql from 'mysql2/promise'
+import pg from 'pg'
+import type { Act } from './protocol.ts'
+
+/** How the driver in TypeScript draws its numbers. `ledger` and `fallback` are the unsafe ways, without the table. */
+export type Way = 'table' | 'emergency' | 'ledger' | 'fallback'
+
+export interface Drawn {
+  readonly text: string
+  readonly isEmergency?: boolean
+}
+
+/** What the steps of an act have inside their transaction. */
+export interface Tools {
+  query(sql: string): Promise<unknown>
+  draw(): Promise<Drawn>
+  lock?(name: string): Promise<unknown>
+}
+
+/** An application that is connected to Tranca. */
+export interface Erp {
+  play(act: Act, work: (tools: Tools) => Promise<void>): Promise<void>
+  isLost(): boolean
+  close(): Promise<void>
+}
+
+type Query = Tools['query']
+interface Connection {
+  query: Query
+  release(): void
+}
+type Settled = Record<'confirm' | 'rollback', () => Promise<void>>
+
+const env = process.env as Record<string, string>
+const place = {
+  addresses: env.TRANCA_ADDRESSES!,
+  namespace: env.TRANCA_NAMESPACE!,
+  client: env.ERP_WORKER!,
+  ttlMs: Number(env.ERP_TTL_MS),
+  ...(env.TRANCA_CA && {
+    tls: {
+      ca: readFileSync(env.TRANCA_CA),
+      cert: readFileSync(env.TRANCA_CERT!),
+      key: readFileSync(env.TRANCA_KEY!),
+    },
+  }),
+}
+const pools = new Map<string, pg.Pool | mysql.Pool>()
+const pool = poolAt()
+
+export const ways: Readonly<Record<Way, () => Promise<Erp>>> = {
+  async table() {
+    const session = await connect(place)
+    const numbers = (await session.numbers(pool, { onError: console.error })) as Numbers<Connection>
+    const play: Erp['play'] = (act, work) => {
+      const sequence = session.owner(`u${act.id}`).sequence(act.sequence.name, optionsOf(act))
+      if (act.form === 'transaction')
+        return numbers.transaction((own, draw) =>
+          work({ query: (sql) => own.query(sql), draw: () => draw(sequence) }),
+        )
+      return withConnection(act, (query, connection) =>
+        act.form === 'borrowed'
+          ? numbers.transaction(query, (draw) => work({ query, draw: () => draw(sequence) }))
+          : byHand(act, query, () => numbers.draw(connection, sequence), work),
+      )
+    }
+    return { play, isLost: () => session.signal.aborted, close: () => session.close() }
+  },
+
+  async emergency() {
+    const erp = await connectWithEmergency({ database: { pool, sequences: ['nf', 'cases'] } })
+    erp.on('backgroundError', console.error)
+    await erp.owner('start').transaction(async () => undefined)
+    const play: Erp['play'] = (act, work) => {
+      const [owner, { name }] = [erp.owner(`u${act.id}`), act.sequence]
+      if (act.form === 'transaction')
+        return owner.transaction((own: Connection, draw, lock) =>
+          work({ query: (sql) => own.query(sql), draw: () => draw(name, optionsOf(act)), lock }),
+        )
+      return withConnection(act, (query) =>
+        owner.transaction(query, (draw, lock) =>
+          work({ query, draw: () => draw(name, optionsOf(act)), lock }),
+        ),
+      )
+    }
+    return { play, isLost: () => false, close: () => erp.close() }
+  },
+
+  /** The number returns if the process dies between COMMIT and confirm. */
+  async ledger() {
+    const session = await connect(place)
+    const play: Erp['play'] = async (act, work) => {
+      const number = await session.owner('clerk').sequence(act.sequence.name, optionsOf(act)).reserve()
+      await withoutTable(act, number, (query) => work({ query, draw: async () => number }))
+    }
+    return { play, isLost: () => session.signal.aborted, close: () => session.close() }
+  },
+
+  /** The processes that still have the cluster do not ask the fallback. */
+  async fallback() {
+    const erp = await connectWithEmergency({ fallback: fallbackOn(pool as pg.Pool) })
+    const clerk = erp.owner('clerk')
+    const play: Erp['play'] = (act, work) =>
+      clerk.withLock('closing', async () => {
+        const number = await clerk.number(act.sequence.name, optionsOf(act))
+        const drawn = { text: number.text, isEmergency: erp.status === 'emergency' }
+        await withoutTable(act, number, (query) =>
+          work({ query, draw: async () => drawn, lock: async () => undefined }),
+        )
+      })
+    return { play, isLost: () => false, close: () => erp.close() }
+  },
+}
+
+function connectWithEmergency(
+  way: { fallback: Fallback } | { database: { pool: object; sequences: string[] } },
+) {
+  const afterMs = Number(env.ERP_EMERGENCY_MS)
+  const files = { file: env.ERP_EMERGENCY_KEY!, ...(env.ERP_JOURNAL && { journal: env.ERP_JOURNAL }) }
+  const vendorPublicKey = readFileSync(env.ERP_VENDOR_KEY!, 'utf8')
+  return connect({
+    ...place,
+    ttlMs: afterMs,
+    emergency: { vendorPublicKey, ...files, afterMs, lookMs: 500, ...way },
+  })
+}
+
+function optionsOf({ sequence: { company, width } }: Act) {
+  return {
+    company,
+    spec: { kind: 'gapless', digits: 'decimal', width, start: '1'.padStart(width, '0') },
+  } as const
+}
+
+function poolAt(at?: Act['at']): pg.Pool | mysql.Pool {
+  const { port = Number(env.ERP_PORT), database = env.ERP_DATABASE! } = at ?? {}
+  const access = { host: env.ERP_HOST!, port, database, user: env.ERP_USER!, password: env.ERP_PASSWORD! }
+  const [key, size] = [`${port} ${database}`, Number(env.ERP_POOL)]
+  if (pools.has(key)) return pools.get(key)!
+  const created =
+    env.ERP_ENGINE === 'postgresql'
+      ? new pg.Pool({ ...access, max: size })
+          .on('error', () => undefined)
+          .on('connect', (connection) => connection.on('error', console.error))
+      : mysql.createPool({ ...access, connectionLimit: size })
+  pools.set(key, created)
+  return created
+}
+
+async function withConnection(act: Act, work: (query: Query, connection: Connection) => Promise<void>) {
+  const source = poolAt(act.at)
+  const connection: Connection = await (source instanceof pg.Pool ? source.connect() : source.getConnection())
+  try {
+    await work((sql) => connection.query(sql), connection)
+  } finally {
+    connection.release()
+  }
+}
+
+async function inTransaction(query: Query, work: () => Promise<void>, begins = true): Promise<void> {
+  try {
+    if (begins) await query('BEGIN')
+    await work()
+    await query('COMMIT')
+  } catch (error) {
+    await query('ROLLBACK').catch(() => undefined)
+    throw error
+  }
+}
+
+async function byHand(
+  { form }: Act,
+  query: Query,
+  draw: () => Promise<DrawnNumber>,
+  work: (tools: Tools) => Promise<void>,
+): Promise<void> {
+  const drawn: DrawnNumber[] = []
+  const verified = async (): Promise<void> => {
+    await work({ query, draw: async () => drawn[drawn.push(await draw()) - 1]! })
+    for (const number of drawn) await number.verify()
+  }
+  let end = {}
+  try {
+    await inTransaction(query, verified, form !== 'autocommit')
+    end = { committed: true }
+  } finally {
+    await Promise.all(drawn.map((number) => (form === 'hook' ? number.settleLater(end) : number.settle(end))))
+  }
+}
+
+async function withoutTable(act: Act, number: Settled, work: (query: Query) => Promise<void>): Promise<void> {
+  try {
+    await withConnection(act, (query) => inTransaction(query, () => work(query)))
+  } catch (error) {
+    await number.rollback()
+    throw error
+  }
+  await number.confirm()
+}
+
+/** The lock is a row, and the next number follows the largest invoice. */
+function fallbackOn(database: pg.Pool): Fallback {
+  let last: EmergencyNumber | undefined
+  return {
+    async lock() {
+      const take = 'INSERT INTO fallback_lock VALUES (1) ON CONFLICT DO NOTHING RETURNING id'
+      while ((await database.query(take)).rows.length === 0) await delay(25)
+    },
+    async unlock() {
+      await database.query('DELETE FROM fallback_lock')
+    },
+    async number(asked) {
+      const { rows } = await database.query<{ number: string }>('SELECT max(number) AS number FROM invoice')
+      const { number } = rows[0]!
+      last = { ...asked, value: String(Number(number) + 1).padStart(number.length, '0') }
+      return last.value
+    },
+    end: async () => (last === undefined ? [] : [last]),
+  }
+}

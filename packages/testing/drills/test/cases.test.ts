@@ -1,0 +1,27 @@
+import { readFileSync } from 'node:fs'
+import t from 'tap'
+import { complaintOf } from '../src/erp/careless/acts.ts'
+import { pages, withDifferences } from '../src/erp/careless/differences-page.ts'
+
+t.test('the documentation shows the known differences: npm run generate', async (t) => {
+  for (const page of pages) {
+    const text = readFileSync(page.url, 'utf8')
+    t.equal(text, withDifferences(text, page))
+  }
+})
+
+t.test(
+  'a case is broken by another error, other rows, another state or a late task that succeeds',
+  async (t) => {
+    const setting = { client: 'python', engine: 'postgresql' } as const
+    const [answer, found] = [
+      { error: 'failed', late: 'driver' },
+      { rows: 0, states: ['free'] },
+    ]
+    t.equal(complaintOf('lateStatement', setting, answer, found), undefined)
+    t.match(complaintOf('lateStatement', setting, { ...answer, error: 'driver' }, found), '"error":"driver"')
+    t.match(complaintOf('lateStatement', setting, answer, { ...found, rows: 1 }), '"rows":1')
+    t.match(complaintOf('lateStatement', setting, answer, { ...found, states: ['confirmed'] }), '"confirmed"')
+    t.match(complaintOf('lateStatement', setting, { error: 'failed' }, found), 'expected')
+  },
+)
