@@ -33,7 +33,7 @@ import tranca.sqlalchemy
 from django.conf import settings
 from django.db import connections, transaction
 from sqlalchemy.orm import Session
-from tranca import _settler, _table
+from tranca import _settler, _table, _table_check
 from tranca._dbapi import _bound, is_autocommit, query
 from tranca._dialects import DIALECTS
 from tranca._identity import must_be_idle
@@ -44,7 +44,7 @@ PATIENCE_S = 120
 SPEC = tranca.spec(width=6)
 
 # The tests look at the cluster right after a call, also on a busy machine.
-_settler.ANSWER_S = _settler.SETTLE_S = _settler.STEP_S = PATIENCE_S
+_settler.ANSWER_S = _settler.SETTLE_S = _settler.STEP_S = _table_check.ANSWER_S = PATIENCE_S
 _settler.POLL_S = 0.2
 
 settings.configure(DATABASES={"default": {}})
@@ -364,13 +364,13 @@ class Cases(unittest.TestCase):
             self.assertEqual((number.text, number.committed, self.state("000001")), ("000001", arrives, state))
 
     def test_a_transaction_needs_no_second_connection(self) -> None:
-        pool = mock.Mock(side_effect=self.connect)
+        pool = Pool(self.connect, 1)
         self.numbers = self.client.numbers(pool)
-        pool.reset_mock()
+        self.addCleanup(pool.putconn, pool.getconn())
         with self.assertRaises(KeyError), self.numbers.transaction(self.db) as draw:
             draw(self.nf)
             raise KeyError("the order is wrong")
-        self.assertEqual((self.post(), pool.call_count), ("000001", 0))
+        self.assertEqual(self.post(), "000001")
 
     def test_another_client_settles_the_numbers_of_a_lost_holder(self) -> None:
         holder, numbers = self.open()

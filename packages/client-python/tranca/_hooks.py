@@ -37,12 +37,19 @@ class OpenNumbers:
 
     def confirm(self) -> None:
         """The COMMIT has succeeded, and its connection is still taken."""
-        for number in self.kept:
-            if number._drawn_in is not None:
-                connection, table = driver_of(number._drawn_in[0]), number._settler.table
-                number._confirm(table.has_committed(connection, number._row, number._is_kept))
+        numbers, self.kept = self.kept, []
+        for number in numbers:
+            if number._drawn_in is None:
+                continue
+            connection, table = driver_of(number._drawn_in[0]), number._settler.table
+            is_stored = table.has_committed(connection, number._row, number._is_kept)
+            # If the row was missed only after the COMMIT, a proxy may have changed the server in between.
+            number.settle_later(True if is_stored else number._is_kept)
 
-    def settle(self, has_ended: bool) -> None:
+    def settle(self, has_ended: bool, may_commit: bool = False) -> None:
+        """For all that `confirm` has not taken. `may_commit`: the hook does not see how the transaction ends."""
+        for number in self._undone if may_commit else [*self.kept, *self._undone]:
+            number._is_uncommitted = True
         numbers, self.kept, self._undone = [*self.kept, *self._undone], [], []
         for number in numbers:
             number._settler.settle_soon(number, 0.0 if has_ended else RETRY_S[0])

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import secrets
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from typing import NamedTuple
 
@@ -14,6 +14,9 @@ from .errors import TrancaError
 
 PARTS = ("server", "catalog", "schema")
 GENERIC = DIALECTS[-1]
+
+# Decides whether the table with this dialect and id may be used on a server that it has not recorded.
+MayMove = Callable[[Dialect, int], bool]
 
 
 class State(NamedTuple):
@@ -36,6 +39,10 @@ class Identity:
             if found != "-" and not self.places[part] & {found, "*"}:
                 return part, found, self.places[part]
         return None
+
+    def is_other_server(self, place: Sequence[str]) -> bool:
+        """Whether only the server differs, as it does after a failover."""
+        return self.mismatch(place) is not None and self.mismatch(("-", *place[1:])) is None
 
 
 def table_statements() -> list[str]:
@@ -67,7 +74,7 @@ def must_be_idle(connection: Connection, dialect: Dialect) -> State:
     return state
 
 
-def open_database(connection: Connection) -> tuple[Dialect, Identity]:
+def open_database(connection: Connection, may_move: MayMove | None) -> tuple[Dialect, Identity]:
     _must_not_be_atomic(connection)
     dialect = _detect(connection)
     if dialect is GENERIC:
@@ -76,10 +83,10 @@ def open_database(connection: Connection) -> tuple[Dialect, Identity]:
         dialect = _detect(connection)
     if dialect is not GENERIC:
         must_be_idle(connection, dialect)
-    return dialect, identify(connection, dialect)
+    return dialect, identify(connection, dialect, may_move)
 
 
-def identify(connection: Connection, dialect: Dialect) -> Identity:
+def identify(connection: Connection, dialect: Dialect, may_move: MayMove | None) -> Identity:
     """Creates what is missing. Another process may do the same now, so a failure counts only if it is still missing."""
     try:
         identity = _read(connection, dialect)
@@ -93,6 +100,11 @@ def identify(connection: Connection, dialect: Dialect) -> Identity:
     missing = [sql for part, found, sql in zip(PARTS, place, dialect.insert_place) if found != "-" and not identity.places[part]]
     errors = [attempt(connection, sql) for sql in missing]
     identity = (_read(connection, dialect) if missing else None) or identity
+    has_moved = bool(identity.places["server"]) and identity.is_other_server(place)
+    if has_moved and may_move is not None and may_move(dialect, identity.database):
+        # It fails if another process was quicker, or on a replica. The comparison below tells which.
+        attempt(connection, dialect.insert_place[0])
+        identity = _read(connection, dialect) or identity
     wrong = identity.mismatch(place)
     if wrong is not None and not wrong[2]:
         raise TrancaError("database", f"cannot write the {wrong[0]} into the table tranca_numbers: {_causes(errors)}")
@@ -131,7 +143,12 @@ def _detect(connection: Connection) -> Dialect:
 
 def _read(connection: Connection, dialect: Dialect) -> Identity | None:
     with short_transaction(connection):
-        rows = query(connection, dialect.read_identity)
+        return read_identity(connection, dialect)
+
+
+def read_identity(connection: Connection, dialect: Dialect) -> Identity | None:
+    """It neither commits nor rolls back."""
+    rows = query(connection, dialect.read_identity)
     keys = [texts(row[:2]) for row in rows]
     places = {part: {value for counter, value in keys if counter == f"#{part}"} for part in PARTS}
     return next((Identity(int(row[2]), places) for key, row in zip(keys, rows) if key[0] == "#database"), None)

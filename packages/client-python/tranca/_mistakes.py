@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Iterable
 
 from ._dialects import MISTAKES
 from .errors import TrancaError
 
 _FORGET = "DELETE FROM tranca_numbers WHERE counter IN ('#server', '#catalog', '#schema'"
+_TEST_COPY = "If it is a copy for tests, run: tranca sequence copy --from PRODUCTION_NAMESPACE -n TEST_NAMESPACE -- QUERY_TOOL"
 
 
 def describe(name: str, detail: str = "") -> tuple[str, str]:
@@ -47,18 +49,29 @@ def transaction_lost() -> TrancaError:
     return TrancaError(*describe("transactionLost"))
 
 
+def unread_row() -> TrancaError:
+    return TrancaError("database", "a row that was just written cannot be read: do reads go to a replica?")
+
+
 def wrong_database(part: str, found: str, expected: Iterable[str]) -> TrancaError:
-    problem = f"this connection has the {part} {found!r}, and the numbers belong to {_quoted(expected)}"
-    cure = f"open them once for each database and schema. After a move or a failover, run: {_FORGET})"
+    problem = f"this connection has the {part} {_quoted([found])}, and the numbers belong to {_quoted(expected)}"
+    cure = f"open them once for each database and schema. After a move, run: {_FORGET})"
     return TrancaError("wrongDatabase", f"{problem}: {cure}")
 
 
 def database_copied(part: str, found: str, expected: Iterable[str]) -> TrancaError:
-    problem = f"tranca_numbers was made in the {part} {_quoted(expected)}, and is in {found!r} now"
-    moved = f"If the database was moved, restored or has failed over, run: {_FORGET})"
-    copied = f"If it is a copy that lives beside its original, run: {_FORGET}, '#database')"
-    return TrancaError("databaseCopied", f"{problem}.\n{moved}\n{copied}")
+    problem = f"tranca_numbers was made in the {part} {_quoted(expected)}, and is in {_quoted([found])} now"
+    moved = f"If it has replaced its original, by a move, a restore or a failover, run: {_FORGET})"
+    copied = f"If it is a second database for real documents, run: {_FORGET}, '#database')"
+    return TrancaError("databaseCopied", f"{problem}.\n{_TEST_COPY}\n{moved}\n{copied}")
+
+
+def original_in_use(database: int) -> TrancaError:
+    """A physical copy is in the place of its original."""
+    problem = f"another database with the id {database} is in use, and this tranca_numbers lacks its latest rows"
+    original = "If this is the real one, stop the programs of the other one, and start again"
+    return TrancaError("databaseCopied", f"{problem}.\n{_TEST_COPY}\n{original}")
 
 
 def _quoted(texts: Iterable[str]) -> str:
-    return " or ".join(map(repr, sorted(texts)))
+    return " or ".join(json.dumps(text, ensure_ascii=False) for text in sorted(texts))

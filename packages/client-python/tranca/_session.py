@@ -139,9 +139,7 @@ class Session:
         with such an exception. `holding` is what the request is to be granted, or gives back."""
         if operation not in _contract.OPERATIONS:
             raise ValueError(f"{operation!r} is no operation of the protocol")
-        if "namespace" in _contract.OPERATIONS[operation].request.fields:
-            fields = {"namespace": self._terms["namespace"], **fields}
-        pending = Pending(operation, fields)
+        pending = Pending(operation, self.with_namespace(operation, fields))
         pending.holding, pending.form = holding, form
         if cannot_wait():
             return self._queue(pending, on_done)
@@ -156,6 +154,10 @@ class Session:
             if (yield from self._leave(pending, error)) and on_done is not None:
                 on_done()
             raise
+
+    def with_namespace(self, operation: str, fields: dict) -> dict:
+        has_namespace = "namespace" in _contract.OPERATIONS[operation].request.fields
+        return {"namespace": self._terms["namespace"], **fields} if has_namespace else fields
 
     def send(self, operation: str, fields: dict, holding: Optional[Holding] = None) -> Future:
         """A command that goes on without its caller."""

@@ -8,7 +8,7 @@ from collections import Counter, deque
 from collections.abc import Iterator
 from contextlib import suppress
 from itertools import islice
-from typing import Any
+from typing import Any, Optional
 
 from ._dbapi import Connection, time_limit
 from ._identity import state_of
@@ -17,6 +17,7 @@ from ._session import Session
 from ._source import Source
 from ._steps import Future, Steps
 from ._table import KEEP_MS, Outcome, Row, Table
+from ._table_check import TableCheck
 from ._threads import call_back, cannot_wait, log
 from .errors import Closed
 
@@ -40,12 +41,15 @@ HOLDER_PENDING_MAX = 50
 OWNER = "settler"
 # The document key of a number whose transaction ended early.
 LOST = "transactionLost"
+# The holder's evidence. It returns a number also after its table has gone back in time.
+NOT_COMMITTED = "notCommitted"
 
 
 class DrawnNumber:
     """A number that was drawn inside a transaction of the database. `text` is what is printed.
 
     `committed` is None until the number is settled. Then it is the database's answer, also if COMMIT raised an error.
+    It stays None if a failover may have lost the number's row.
     """
 
     def __init__(self, settler: Settler, counter: dict[str, Any], result: dict[str, Any]) -> None:
@@ -64,6 +68,8 @@ class DrawnNumber:
         self._is_lost = False
         # `verify` has found that a COMMIT would store the row. None: the engine could not be asked.
         self._is_kept: bool | None = False
+        # This process holds the number, and knows that no COMMIT of it has succeeded.
+        self._is_uncommitted = False
 
     def verify(self) -> None:
         """Call it just before COMMIT, unless a savepoint has undone the draw.
@@ -89,25 +95,29 @@ class DrawnNumber:
             raise transaction_lost()
         self._is_kept = True
 
-    def settle(self, committed: bool = False) -> bool | None:
+    def settle(self, committed: bool | None = None) -> bool | None:
         """Call it after COMMIT or ROLLBACK. It confirms the number or gives it back, and returns `committed`.
 
         `committed=True` says that `verify` and the COMMIT have succeeded. Then the number never returns, even if the database
-        fails over and loses the transaction. Otherwise the table decides.
+        fails over and loses the transaction. `committed=False` says that it was rolled back, or that its COMMIT failed.
+        Without the argument the table decides, and after a failover the number may stay in doubt.
 
         It waits for five seconds at most, and never raises an error. If it fails, or if nobody calls it, any client of this
         database settles the number later.
         """
-        self._settler.wait_for_answer(*self._confirm(committed))
+        self._settler.wait_for_answer(*self._note(committed))
         self._settler.wait_for([self])
         return self.committed
 
-    def settle_later(self, committed: bool = False) -> None:
+    def settle_later(self, committed: bool | None = None) -> None:
         """As `settle`, without a wait: for the hooks of a framework."""
-        self._confirm(committed)
+        self._note(committed)
         self._settler.settle_soon(self)
 
-    def _confirm(self, committed: bool) -> list[Future]:
+    def _note(self, committed: bool | None) -> list[Future]:
+        """Takes note of what the holder has seen, and confirms a number that is known to be stored."""
+        if committed is not None:
+            self._is_uncommitted = not committed
         is_known = committed and self._is_kept is not False and self.committed is None
         return [self._settler.report(self, "used")] if is_known else []
 
@@ -121,14 +131,19 @@ class _Job:
         self.tried = Future()
 
 
+# Numbers whose rows are missing, each with its caller's job. A failover may have lost the rows, so they wait for a check.
+_Missing = list[tuple[DrawnNumber, Optional[_Job]]]
+
+
 class Settler:
     """Settles the numbers of one database in the background, with at most one connection. The rounds end with the session.
 
     Callers only append to a queue, so a finalizer may hand a number over at any point.
     """
 
-    def __init__(self, session: Session, table: Table, source: Source) -> None:
+    def __init__(self, session: Session, table: Table, source: Source, check: TableCheck) -> None:
         self.table = table
+        self._check = check
         self._session = session
         self._source = source
         self._handed: deque[_Job] = deque()
@@ -138,6 +153,7 @@ class Settler:
         self._tried: dict[int, float] = {}
         self._pruning: Iterator[None] | None = None
         self._must_look = False
+        self._must_check = False
         self._news = Future()
         self._step_since: float | None = None
         self._connection: Connection | None = None
@@ -184,20 +200,31 @@ class Settler:
             number._is_lost = True
             answer = self._session.send("sequence.depart", {**fields, "document": LOST})
         elif outcome == "aborted":
-            answer = self._session.send("sequence.rollback", {**fields, "database": self.table.database})
+            evidence = NOT_COMMITTED if number._is_uncommitted else None
+            answer = self._session.send("sequence.rollback", {**fields, "database": self.table.database, "evidence": evidence})
         else:
             answer = self._session.send("sequence.confirm", fields)
-        if outcome is not None:
+        # The cluster keeps such a number in doubt if its table has gone back in time.
+        may_be_held = outcome == "aborted" and not number._is_uncommitted
+        if outcome is not None and not may_be_held:
             number.committed = outcome == "used"
+        handled = Future()
 
-        def complain() -> None:
+        def on_answer() -> None:
             # With these codes, another client was quicker.
             is_settled = outcome is not None and getattr(answer.error, "code", "") in ("notReserved", "reservationLost")
             if answer.error is not None and not is_settled:
                 call_back(warn, number, answer.error)
+            if may_be_held and number.committed is None and not (answer.result or {}).get("held"):
+                number.committed = False
+            handled.settle()
 
-        answer.listen(complain)
-        return answer
+        answer.listen(on_answer)
+        return handled
+
+    def check_table(self, connection: Connection) -> None:
+        """It comes between finding that a row is missing and reporting that, unless the holder knows the reason."""
+        self._check.run(connection, self.table.dialect, self.table.database)
 
     def wait_for_answer(self, *answers: Future) -> None:
         until = time.monotonic() + ANSWER_S
@@ -212,6 +239,8 @@ class Settler:
                 "sequence.inDoubt", {"database": database, "limit": PAGE_SIZE, "after": after, **filters}
             )
             self._settled_before_ms = page.get("settledBeforeMs")
+            if self._check.is_due(self.table.dialect, page) or self.table.has_moved:
+                self._must_check = True
             for entry in page["numbers"]:
                 # An earlier version of the cluster ignores the filter.
                 if entry.get("database") == database:
@@ -257,8 +286,9 @@ class Settler:
             if has_ended:
                 # The database still answers the callers of `settle`.
                 self._round[0].clear()
-                self._pruning = None
-            if any(job.due <= now for job in later) or self._round[0] or self._pruning is not None or self._must_look:
+                self._pruning, self._must_check = None, False
+            has_work = self._round[0] or self._pruning is not None or self._must_look or self._must_check
+            if has_work or any(job.due <= now for job in later):
                 later = self._batch(later)
             elif later or not has_ended:
                 news.wait(min([POLL_S, *(job.due - now for job in later)]))
@@ -272,38 +302,45 @@ class Settler:
         """Gives the jobs that are left."""
         now = time.monotonic()
         due, left = deque(job for job in jobs if job.due <= now), [job for job in jobs if job.due > now]
+        missing: _Missing = []
+        must_check, self._must_check = self._must_check, False
         self._must_look, self._step_since = False, now
         try:
             with self._source.lease() as connection:
                 self.table.guard(connection)
                 with time_limit(connection):
-                    self._use(connection, due, left)
+                    self._use(connection, due, left, missing)
+                if missing or must_check:
+                    self._step_since = None
+                    self.check_table(connection)
+            while missing:
+                self._finish(*missing.pop(), "aborted")
             self._last_failure = ""
         except Exception as error:  # Each driver has its own errors.
             self._fail(error)
             self._round[0].clear()
             self._pruning = None
+            due.extend(job for _, job in missing if job is not None)
             while due:
                 self._postpone(due.popleft(), error, left)
         finally:
             self._step_since = self._connection = None
         return [*due, *left]
 
-    def _use(self, connection: Connection, due: deque[_Job], left: list[_Job]) -> None:
+    def _use(self, connection: Connection, due: deque[_Job], left: list[_Job], missing: _Missing) -> None:
         """Callers come first. The round has a share of each batch, so that they cannot starve it."""
         self._connection, until = connection, time.monotonic() + BATCH_S
         while due and time.monotonic() < until:
             job = due.popleft()
             try:
-                self.try_settle(connection, job.number).listen(job.tried.settle)
-                job.tried.listen(lambda job=job: self._unfinished.discard(job))  # type: ignore[misc]
+                self._decide(connection, job.number, job, missing)
             except Exception as error:  # Each driver has its own errors.
                 self._postpone(job, error, left)
         until = max(until, time.monotonic() + BATCH_S / 2)
-        while self._step_of_round(connection) and time.monotonic() < until:
+        while self._step_of_round(connection, missing) and time.monotonic() < until:
             pass
 
-    def _step_of_round(self, connection: Connection) -> bool:
+    def _step_of_round(self, connection: Connection, missing: _Missing) -> bool:
         """False: there is nothing more to do."""
         doubts, pending = self._round
         while doubts:
@@ -312,7 +349,7 @@ class Settler:
                 continue
             is_first, self._tried[number.id] = not self._tried.get(number.id), time.monotonic()
             try:
-                self.try_settle(connection, number)
+                self._decide(connection, number, None, missing)
             except Exception as error:  # Each driver has its own errors.
                 pending[number._holder] += 1
                 if is_first:
@@ -326,17 +363,34 @@ class Settler:
             self._pruning = None
         return False
 
-    def try_settle(self, connection: Connection, number: DrawnNumber) -> Future:
-        """Gives the cluster's answer. Raises the driver's error while the number's transaction is open."""
+    def _decide(self, connection: Connection, number: DrawnNumber, job: _Job | None, missing: _Missing) -> None:
+        """Raises the driver's error while the number's transaction is open."""
         self._step_since = time.monotonic()
-        return self.report(number, self.table.decide(connection, number._row))
+        outcome = self.table.decide(connection, number._row)
+        if outcome == "aborted" and not number._is_uncommitted:
+            missing.append((number, job))
+        else:
+            self._finish(number, job, outcome)
+
+    def _finish(self, number: DrawnNumber, job: _Job | None, outcome: Outcome) -> None:
+        answer = self.report(number, outcome)
+        if job is not None:
+            answer.listen(job.tried.settle)
+            job.tried.listen(lambda: self._unfinished.discard(job))
 
     def _postpone(self, job: _Job, error: Exception, left: list[_Job]) -> None:
         job.tried.settle()
-        if job.attempts < len(RETRY_S) and not self._session.has_ended:
-            job.due = time.monotonic() + RETRY_S[job.attempts]
-            job.attempts += 1
+        now, attempts = time.monotonic(), job.attempts
+        job.attempts += 1
+        if attempts < len(RETRY_S) and not self._session.has_ended:
+            job.due = now + RETRY_S[attempts]
             left.append(job)
+        elif job.number._is_uncommitted and not self._session.has_ended:
+            # After a failover only this process can return the number. All such jobs share one batch in each round.
+            job.due = (now // POLL_S + 1) * POLL_S
+            left.append(job)
+            if attempts == len(RETRY_S):
+                warn(job.number, error)
         else:
             self._unfinished.discard(job)
             warn(job.number, error)

@@ -12,9 +12,8 @@ from dataclasses import dataclass
 from typing import Literal
 
 from ._dbapi import Connection, Values, execute, has_begun, query, short_transaction
-from ._identity import attempt, identify, must_be_idle, open_database, state_of, texts
-from ._mistakes import NotInTransaction, wrong_database
-from .errors import TrancaError
+from ._identity import MayMove, attempt, identify, must_be_idle, open_database, read_identity, state_of, texts
+from ._mistakes import NotInTransaction, unread_row, wrong_database
 
 KEEP_MS = 90 * 86_400_000
 
@@ -39,8 +38,10 @@ class Row:
 class Table:
     """The table of one database."""
 
-    def __init__(self, connection: Connection) -> None:
-        self.dialect, self._identity = open_database(connection)
+    def __init__(self, connection: Connection, may_move: MayMove | None = None) -> None:
+        self.dialect, self._identity = open_database(connection, may_move)
+        # A draw has met another server with this table, and `guard` has not followed it yet.
+        self.has_moved = False
         self._gives_rows = bool(self.dialect.use_and_place)
 
     @property
@@ -66,6 +67,10 @@ class Table:
             is_inserted = bool(execute(connection, self.dialect.use, row.values)) or self.has_row(connection, row)
         state = state_of(connection, self.dialect)
         wrong = self._identity.mismatch(state.place)
+        if self._identity.is_other_server(state.place):
+            there = read_identity(connection, self.dialect)
+            if there is not None and there.database == self.database:
+                self.has_moved, wrong = True, None
         if wrong is None and not is_inserted:
             return None
         if wrong is None and state.is_inside is not False:
@@ -98,11 +103,12 @@ class Table:
         execute(connection, self.dialect.delete_row, row.values)
 
     def guard(self, connection: Connection) -> None:
-        """Makes sure that the library may use this connection for itself. It follows a database that was declared as moved."""
+        """Makes sure that the library may use this connection for itself. It follows a failover, and a declared move."""
         wrong = self._identity.mismatch(must_be_idle(connection, self.dialect).place)
         connection.commit()
+        self.has_moved = False
         if wrong is not None:
-            identity = identify(connection, self.dialect)
+            identity = identify(connection, self.dialect, lambda _, database: database == self.database)
             if identity.database != self.database:
                 raise wrong_database(*wrong)
             self._identity = identity
@@ -118,7 +124,7 @@ class Table:
             error = attempt(connection, self.dialect.tombstone, row.values)
             aborted = self.read(connection, row)
             if aborted is None:
-                raise error or TrancaError("database", "a row that was just written cannot be read: do reads go to a replica?")
+                raise error or unread_row()
         if aborted == 0:
             return "used"
         return "taken" if self.is_used(connection, row) else "aborted"

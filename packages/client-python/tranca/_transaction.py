@@ -28,6 +28,8 @@ class Attempt:
         self._is_sqlite = table.dialect.name == "sqlite"
         self._is_marked = False
         self._used: dict[Row, str] = {}
+        # The rows that a COMMIT which succeeded may have stored. A connection of the application may commit at any time.
+        self._exposed: set[Row] = set()
 
     def begin(self) -> None:
         # In SQLite, an early BEGIN would turn the application's reads into locks that its writes cannot upgrade.
@@ -43,6 +45,8 @@ class Attempt:
         transaction = self._table.use(self.connection, row)
         if transaction is not None:
             self._used[row] = transaction
+            if self._is_borrowed:
+                self._exposed.add(row)
         return transaction
 
     def commit(self) -> None:
@@ -52,7 +56,9 @@ class Attempt:
             raise transaction_lost()
         kept = {row: self._table.keeps_row(self.connection, row) for row in self._used}
         self.may_have_committed = True
+        self._exposed = set(suspects)
         self.connection.commit()
+        self._exposed = {row for row in kept if kept[row] is not False}
         self.has_ended = True
         self.committed = {row for row in kept if self._table.has_committed(self.connection, row, kept[row])}
 
@@ -60,6 +66,14 @@ class Attempt:
         with suppress(Exception):  # The first error says more.
             self.connection.rollback()
             self.has_ended = True
+            # The connection has lasted, so its server still has whatever the block has committed.
+            if self._exposed:
+                with short_transaction(self.connection):
+                    self._exposed = {row for row in self._exposed if self._table.has_row(self.connection, row)}
+
+    def is_uncommitted(self, row: Row) -> bool:
+        """After the end: whether it is known without the table that no COMMIT of this row has succeeded."""
+        return row not in self._exposed and row not in self.lost
 
     def outcome(self, connection: Connection, row: Row) -> Outcome | None:
         """After the end, for a row that is not known as committed. None: the number must stay in doubt."""

@@ -11,6 +11,7 @@ from ._session import Session
 from ._source import Source
 from ._steps import BLOCKING, Block, Steps, call
 from ._table import Table
+from ._table_check import TableCheck
 from ._threads import cannot_wait, warn_of_green_threads
 from ._tls import tls
 from .database import Numbers
@@ -125,13 +126,13 @@ class Client(Block):
             if connect not in self._numbers:
                 if len(self._numbers) >= DATABASES_MAX:
                     raise ValueError(f"connect: more than {DATABASES_MAX} functions, expected the same one for each database")
-                source, table = Source(connect), self._tables.get(connect)
+                source, table, check = Source(connect), self._tables.get(connect), TableCheck(self._session)
                 if table is None:
                     with source.lease_beside_pool() as connection:
-                        table = Table(connection)
+                        table = check.open_table(connection)
                     if len(self._tables) < DATABASES_MAX:
                         self._tables[connect] = table
-                self._numbers[connect] = Numbers(self._session, source, table)
+                self._numbers[connect] = Numbers(self._session, source, table, check)
             return self._numbers[connect]
         finally:
             self._numbers_lock.release()

@@ -16,6 +16,7 @@ from ._settler import DrawnNumber, Settler
 from ._source import Source
 from ._steps import Future
 from ._table import Row, Table
+from ._table_check import TableCheck
 from ._transaction import Attempt
 from .errors import Refused, TrancaError
 from .sequence import Sequence
@@ -56,11 +57,11 @@ class Transaction:
 class Numbers:
     """The result of `Client.numbers`. All threads may use it."""
 
-    def __init__(self, session: Session, source: Source, table: Table) -> None:
+    def __init__(self, session: Session, source: Source, table: Table, check: TableCheck | None = None) -> None:
         self._session = session
         self._source = source
         self._table = table
-        self._settler = Settler(session, table, source)
+        self._settler = Settler(session, table, source, check or TableCheck(session))
         # The latest result of `draw` on each connection, by its `id`.
         self._latest: WeakValueDictionary[int, DrawnNumber] = WeakValueDictionary()
 
@@ -100,7 +101,7 @@ class Numbers:
 
     def draw(self, connection: Connection, sequence: Sequence, after: str | None = None) -> DrawnNumber:
         """Draws inside the open transaction of a framework. Call `number.verify()` before its COMMIT. Then call
-        `number.settle(committed=True)` after a COMMIT that succeeded, and `number.settle()` after any other end.
+        `number.settle(committed=True)` after a COMMIT that succeeded, and `number.settle(committed=False)` after any other end.
 
         `after` keeps documents in the order of their numbers. It is the last value that the application has used, read under a
         lock that lasts until the end of the transaction; "" if there is none yet. The result is larger. A smaller number that
@@ -118,7 +119,7 @@ class Numbers:
         finally:
             for other in drawn:
                 if other is not number:
-                    other.settle_later()
+                    other.settle_later(committed=False)
 
     def _enter(self, stack: ExitStack, connection: Connection | None) -> Attempt:
         me, is_borrowed = (threading.get_ident(), self.database), connection is not None
@@ -154,12 +155,14 @@ class Numbers:
         """It never has two connections at a time."""
         attempt, connection = transaction._attempt, transaction._attempt.connection
         may_return = False
+        reported: list[DrawnNumber] = []
         for number in transaction._drawn:
             if number._row in attempt.committed:
                 answers.append(self._settler.report(number, "used"))
             elif number._drawn_in is not None:
                 may_return = True
             number._drawn_in = None
+            number._is_uncommitted = attempt.is_uncommitted(number._row)
         with suppress(Exception):  # The settler tries again, and reports its error.
             if may_return and not transaction._is_borrowed:
                 # A thread of the block may still have both the number and the connection. Its statement must fail.
@@ -170,11 +173,15 @@ class Numbers:
                     self._table.guard(connection)
             for number in transaction._drawn if attempt.has_ended else ():
                 if number.committed is None:
-                    answers.append(self._settler.report(number, attempt.outcome(connection, number._row)))
+                    outcome = attempt.outcome(connection, number._row)
+                    if outcome == "aborted" and not number._is_uncommitted:
+                        self._settler.check_table(connection)
+                    answers.append(self._settler.report(number, outcome))
+                    reported.append(number)
         for number in transaction._drawn:
             if number._row in attempt.lost and number.committed is None and not number._is_lost:
                 answers.append(self._settler.report(number, None))
-            else:
+            elif number not in reported:
                 number.settle_later()
 
     def _draw(
@@ -232,6 +239,7 @@ class Numbers:
         self._settler.wait_for([number for entry, number in found if sequence.includes(entry) and number.value > after])
 
     def _declare_gap(self, number: DrawnNumber, reason: str) -> None:
+        number._is_uncommitted = True
         self._settler.report(number, "aborted")
         try:
             self._session.request("sequence.gap", {**number._counter, "from": number.value, "to": number.value, "reason": reason})

@@ -81,13 +81,13 @@ def _follow(connection: Any) -> OpenNumbers:
     commit, rollback, close = connection.commit, connection.rollback, connection.close
     savepoint, savepoint_rollback = connection.savepoint, connection.savepoint_rollback
 
-    def end(*steps: Callable[[], object]) -> None:
+    def end(*steps: Callable[[], object], may_commit: bool = False) -> None:
         try:
             for step in steps:
                 step()
         finally:
             counts.clear()
-            numbers.settle(has_ended=True)
+            numbers.settle(has_ended=True, may_commit=may_commit)
 
     def on_savepoint() -> str | None:
         name: str | None = savepoint()
@@ -103,6 +103,6 @@ def _follow(connection: Any) -> OpenNumbers:
     verified_commit = (lambda: numbers.verify(rollback), commit, numbers.confirm)
     connection.commit = lambda: commit() if connection.in_atomic_block else end(*verified_commit)
     connection.rollback = lambda: rollback() if connection.in_atomic_block else end(rollback)
-    connection.close = lambda: end(close)
+    connection.close = lambda: end(close, may_commit=not connection.in_atomic_block)
     connection.savepoint, connection.savepoint_rollback = on_savepoint, on_savepoint_rollback
     return numbers

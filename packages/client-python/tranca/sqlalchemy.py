@@ -60,11 +60,11 @@ def _follow(connection: Any) -> OpenNumbers:
         try:
             on_commit(connection)
         finally:
-            on_end()
+            on_end(may_commit=True)
 
-    def on_end(*_: object, has_ended: bool = False) -> None:
+    def on_end(*_: object, has_ended: bool = False, may_commit: bool = False) -> None:
         counts.clear()
-        numbers.settle(has_ended)
+        numbers.settle(has_ended, may_commit)
 
     def confirming(commit: Callable[..., None]) -> Callable[..., None]:
         def commit_and_confirm(*arguments: Any, **options: Any) -> None:

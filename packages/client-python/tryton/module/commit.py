@@ -10,6 +10,7 @@ class CommitHook:
 
     def __init__(self) -> None:
         self.numbers: list[tranca.DrawnNumber] = []
+        self._aborted: set[tranca.DrawnNumber] = set()
 
     def __eq__(self, other: object) -> bool:
         return isinstance(other, CommitHook)
@@ -24,7 +25,13 @@ class CommitHook:
             number.settle(committed=True)
 
     def tpc_abort(self, _transaction: object) -> None:
+        """It comes before the ROLLBACK, also after a COMMIT that failed."""
+        self._aborted.update(self.numbers)
         self.numbers = []
+
+    def settle(self, number: tranca.DrawnNumber) -> None:
+        """When the transaction has given its connection back."""
+        number.settle(committed=False if number in self._aborted else None)
 
     def tpc_begin(self, _transaction: object) -> None:
         """Nothing happens in the other phases."""

@@ -175,8 +175,9 @@ def _draw(sequence: Any, number_next: int | None, is_alone: bool) -> int:
     with _as_user_error(sequence):
         counter = cluster.client(database).owner("sequences").sequence(sequence.tranca_name, spec=SPEC, seed=last or None)
         number = cluster.numbers(database).draw(transaction.connection, counter, last if is_alone else None)
-    transaction.join(CommitHook()).numbers.append(number)
-    transaction.atexit(number.settle)
+    hook = transaction.join(CommitHook())
+    hook.numbers.append(number)
+    transaction.atexit(hook.settle, number)
     return int(number.value) * int(increment) + int(remainder)
 
 

@@ -131,7 +131,8 @@ public final class EnginesTest {
   @Test
   public void aCopyIsRefusedUntilSomebodySaysWhatItIs() throws SQLException {
     // Plain SQL cannot ask where it is.
-    assertEquals(isGeneric(), column(pool, "SELECT counter FROM tranca_numbers").equals(List.of("#database")));
+    List<String> identity = column(pool, "SELECT counter FROM tranca_numbers WHERE counter NOT LIKE '#mark%'");
+    assertEquals(isGeneric(), identity.equals(List.of("#database")));
     if (isGeneric()) return;
     DataSource copy = newDatabase(true);
     tranca.numbers(copy).close();

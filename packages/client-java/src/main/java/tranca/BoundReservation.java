@@ -8,6 +8,8 @@ import java.util.Set;
 final class BoundReservation {
   /** With these refusals, somebody else has settled the number before. */
   private static final Set<String> SETTLED_BEFORE = Set.of("notReserved", "reservationLost");
+  /** The holder's evidence. It returns a number also after its table has gone back in time. */
+  private static final String NOT_COMMITTED = "notCommitted";
 
   final long id;
   final String value;
@@ -15,6 +17,8 @@ final class BoundReservation {
   final Map<String, Object> row;
   /** What the database has said; null: nothing yet. */
   volatile NumberTable.Outcome outcome;
+  private volatile boolean hasNoCommit;
+  private volatile boolean mayHaveDocument;
   private final Session session;
   private final Map<String, Object> fields;
 
@@ -30,23 +34,52 @@ final class BoundReservation {
     this.row = Map.of("counter", row.get("counter"), "value", value, "reservation", id, "reservedMs", row.get("reservedMs"));
   }
 
+  /** This process holds the number, and knows that no COMMIT of it has succeeded. */
+  void noteNoCommit() {
+    hasNoCommit = true;
+  }
+
+  /** Whether the number may return without a check of the table. */
+  boolean isUncommitted() {
+    return hasNoCommit && !mayHaveDocument;
+  }
+
   /** Sends the outcome to the cluster. The result waits for the answer, so many reports can be on their way at a time. */
   Runnable report(long database) {
     Map<String, Object> asked = new HashMap<>(fields);
     boolean isAborted = outcome == NumberTable.Outcome.ABORTED;
     if (isAborted) asked.put("database", database);
+    if (isAborted && isUncommitted()) asked.put("evidence", NOT_COMMITTED);
     Pending sent = session.start(isAborted ? "sequence.rollback" : "sequence.confirm", asked);
+    return () -> await(sent);
+  }
+
+  /**
+   * As {@link #report}, when only the table says that the number was not committed. The cluster keeps it in doubt if the table
+   * has gone back in time, so the outcome comes with the answer.
+   */
+  Runnable reportMissing(long database) {
+    Map<String, Object> asked = new HashMap<>(fields);
+    asked.put("database", database);
+    Pending sent = session.start("sequence.rollback", asked);
     return () -> {
-      try {
-        session.await(sent, Wait.UNINTERRUPTIBLE);
-      } catch (RefusedException refusal) {
-        if (!SETTLED_BEFORE.contains(refusal.code())) throw refusal;
-      }
+      boolean isHeld = Boolean.TRUE.equals(await(sent).get("held"));
+      if (!isHeld && outcome == null) outcome = NumberTable.Outcome.ABORTED;
     };
+  }
+
+  private Map<String, Object> await(Pending sent) {
+    try {
+      return session.await(sent, Wait.UNINTERRUPTIBLE);
+    } catch (RefusedException refusal) {
+      if (!SETTLED_BEFORE.contains(refusal.code())) throw refusal;
+      return Map.of();
+    }
   }
 
   /** A document may have the number without its row. It stays in doubt until a person or `reconcile` decides. */
   void leaveInDoubt() {
+    mayHaveDocument = true;
     Map<String, Object> asked = new HashMap<>(fields);
     asked.put("document", "transactionLost");
     session.request("sequence.depart", asked);

@@ -83,7 +83,8 @@ public final class DrawnNumber {
 
   /**
    * As {@link #settle()}. True says that {@link #verify} and the COMMIT have succeeded. Then the number never returns, even if
-   * the database fails over and loses the transaction.
+   * the database fails over and loses the transaction. False says that it was rolled back, or that its COMMIT failed. Without the
+   * argument the table decides, and after a failover the number may stay in doubt.
    */
   public Settlement settle(boolean committed) {
     if (confirms(committed)) numbers.settler.report(List.of(reservation));
@@ -112,7 +113,15 @@ public final class DrawnNumber {
     }
   }
 
+  /** Just after a COMMIT that succeeded. If the row is missed only now, a proxy may have changed the server in between. */
+  void settleAfterCommit() {
+    boolean isStored = wasStored();
+    if (isStored || kept == NumberTable.Kept.NO) settleLater(isStored);
+    else settleLater();
+  }
+
   private boolean confirms(boolean committed) {
+    if (!committed) reservation.noteNoCommit();
     if (!committed || kept == NumberTable.Kept.NO || !isOpen()) return false;
     reservation.outcome = NumberTable.Outcome.USED;
     return true;

@@ -11,7 +11,11 @@ import java.util.TreeSet;
 /** The id of a database, and the places where it may be. A copy has the rows of its original, but is somewhere else. */
 final class Identity {
   private static final int ID_MAX = 999_999_999;
-  private static final String FORGET = "DELETE FROM tranca_numbers WHERE counter IN ('#server', '#catalog', '#schema'";
+
+  /** Decides whether the table with this id may be used on a server that it has not recorded. */
+  interface MayMove {
+    boolean test(Statements sql, long id) throws SQLException;
+  }
 
   /** Null: the table has none. */
   final Long id;
@@ -64,19 +68,24 @@ final class Identity {
   }
 
   /** Ties the id to the place of this connection, unless it has one. The code `databaseCopied`: it has another one. */
-  Identity at(Statements sql) throws SQLException {
+  Identity at(Statements sql, MayMove mayMove) throws SQLException {
     List<String> here = Place.of(sql).parts;
     Identity known = this;
     for (int at = 0; at < here.size(); at++) {
-      String part = Place.PARTS.get(at);
-      if (here.get(at).equals("-")) continue;
-      if (!known.allowed.containsKey(part)) known = record(sql, at);
-      if (known.allows(part, here.get(at))) continue;
-      throw new TrancaException("databaseCopied", "tranca_numbers belongs to the " + part + " " + known.allowed.get(part)
-          + ", but is in " + here.get(at) + ". If the database was moved, restored or failed over: " + FORGET
-          + "). If it is a new database of its own: " + FORGET + ", '#database')");
+      if (!here.get(at).equals("-") && !known.allowed.containsKey(Place.PARTS.get(at))) known = record(sql, at);
     }
-    return new Identity(id, here, known.allowed);
+    if (known.isOtherServer(here) && mayMove.test(sql, id)) {
+      try {
+        sql.execute(sql.dialect.all("insertPlace").get(0), Map.of());
+      } catch (SQLException error) {
+        // Another process was quicker, or this is a replica. The comparison below tells which.
+      }
+      known = read(sql);
+    }
+    int wrong = known.mismatch(here, 0);
+    if (wrong < 0) return new Identity(id, here, known.allowed);
+    String part = Place.PARTS.get(wrong);
+    throw Mistake.databaseCopied(part, here.get(wrong), known.allowed.getOrDefault(part, Set.of()));
   }
 
   private static Identity record(Statements sql, int part) throws SQLException {
@@ -90,10 +99,20 @@ final class Identity {
   }
 
   boolean isAt(List<String> parts) {
-    for (int at = 0; at < parts.size(); at++) {
-      if (!parts.get(at).equals(place.get(at)) && !allows(Place.PARTS.get(at), parts.get(at))) return false;
+    return mismatch(parts, 0) < 0;
+  }
+
+  /** Whether only the server differs, as it does after a failover. */
+  boolean isOtherServer(List<String> parts) {
+    return !isAt(parts) && mismatch(parts, 1) < 0;
+  }
+
+  /** The first part from `first` on that is not allowed; -1: there is none. */
+  private int mismatch(List<String> parts, int first) {
+    for (int at = first; at < parts.size(); at++) {
+      if (!parts.get(at).equals("-") && !allows(Place.PARTS.get(at), parts.get(at))) return at;
     }
-    return true;
+    return -1;
   }
 
   private boolean allows(String part, String value) {

@@ -44,6 +44,8 @@ final class NumberTable {
   /** Tells this database from others that use the same sequences. */
   final long id;
   final Dialect dialect;
+  /** A draw has met another server with this table, and {@link #guarded} has not followed it yet. */
+  volatile boolean hasMoved;
   private volatile Identity identity;
   /** False since an INSERT has written its row without giving it. */
   private volatile boolean givesRows = true;
@@ -56,8 +58,13 @@ final class NumberTable {
     this.identity = identity;
   }
 
-  /** Recognizes the engine, creates the table if it is missing, and refuses a copy. */
+  /** Without a cluster to ask, another server counts as a copy. */
   static NumberTable open(Connection connection) throws SQLException {
+    return open(connection, (sql, id) -> false);
+  }
+
+  /** Recognizes the engine, creates the table if it is missing, and refuses a copy. */
+  static NumberTable open(Connection connection, Identity.MayMove mayMove) throws SQLException {
     Dialect dialect = detect(connection);
     if (dialect == Dialect.GENERIC) {
       Identity.readOrCreate(new Statements(connection, dialect).within(STATEMENT_TIMEOUT_S).alone());
@@ -71,7 +78,7 @@ final class NumberTable {
     if (dialect.has("isUnsafe") && sql.finds("isUnsafe", Map.of())) {
       throw new TrancaException("database", "the table tranca_numbers is not transactional: make it a logged table, or one of InnoDB");
     }
-    return new NumberTable(dialect, identity.at(sql));
+    return new NumberTable(dialect, identity.at(sql, mayMove));
   }
 
   private static Dialect detect(Connection connection) {
@@ -124,7 +131,9 @@ final class NumberTable {
       if (sql.execute("use", row) <= 0 && !sql.finds("hasRow", row)) return null;
     }
     Place place = Place.of(sql);
-    boolean isHere = identity.isAt(place.parts);
+    boolean isMoved = identity.isOtherServer(place.parts) && Long.valueOf(id).equals(Identity.read(sql).id);
+    if (isMoved) hasMoved = true;
+    boolean isHere = isMoved || identity.isAt(place.parts);
     if (isHere && !place.isOutside()) {
       if (isPooled) isPoolProven = true;
       return place.transaction;
@@ -187,6 +196,7 @@ final class NumberTable {
     Statements unguarded = on(connection).within(DECIDE_TIMEOUT_S).announcing(beforeEach);
     Place place = mustBeOutside(unguarded.within(STATEMENT_TIMEOUT_S));
     Statements sql = unguarded.alone();
+    hasMoved = false;
     if (!identity.isAt(place.parts)) follow(sql.within(STATEMENT_TIMEOUT_S), place.parts);
     // The other dialects have reads that are never dirty.
     boolean isDirty = dialect == Dialect.GENERIC && connection.getTransactionIsolation() == Connection.TRANSACTION_READ_UNCOMMITTED;
@@ -207,7 +217,7 @@ final class NumberTable {
     return place;
   }
 
-  /** The database is somewhere else now. That is accepted if its table says that it was moved. */
+  /** The database is somewhere else now. That is accepted after a failover, or if its table says that it was moved. */
   private void follow(Statements sql, List<String> parts) throws SQLException {
     Identity found;
     try {
@@ -216,7 +226,7 @@ final class NumberTable {
       throw (TrancaException) wrongDatabase(parts).initCause(error);
     }
     if (!Long.valueOf(id).equals(found.id)) throw wrongDatabase(parts);
-    identity = found.at(sql);
+    identity = found.at(sql, (same, own) -> true);
   }
 
   /**

@@ -25,6 +25,7 @@ final class NumberTransaction implements Numbers.Draw {
   private boolean hasEnded;
   /** A COMMIT has failed. It may still take effect, also if the driver has connected again for the ROLLBACK. */
   private boolean isUncertain;
+  private boolean hasCommitted;
   /** The transaction of a draw has ended behind our back. */
   private TrancaException lost;
   /** Of a lost transaction: a document may have them without their rows. */
@@ -53,6 +54,9 @@ final class NumberTransaction implements Numbers.Draw {
       rollback(error);
       throw error;
     } finally {
+      for (DrawnNumber number : reserved) {
+        if (!mayBeStored(number)) number.reservation.noteNoCommit();
+      }
       // Turning autocommit on would commit a transaction that is still open.
       if (hasEnded) finish(wasAutoCommit);
     }
@@ -108,10 +112,17 @@ final class NumberTransaction implements Numbers.Draw {
     isUncertain = true;
     connection.commit();
     isUncertain = false;
+    hasCommitted = true;
     hasEnded = true;
     for (DrawnNumber number : reserved) {
       if (number.wasStored()) number.reservation.outcome = NumberTable.Outcome.USED;
     }
+  }
+
+  /** After the end: whether a COMMIT that succeeded may have stored the number, or a document with it. */
+  private boolean mayBeStored(DrawnNumber number) {
+    if (hasCommitted) return number.kept != NumberTable.Kept.NO;
+    return lost != null && id.equals(number.transaction);
   }
 
   private void rollback(Throwable cause) {
@@ -133,14 +144,14 @@ final class NumberTransaction implements Numbers.Draw {
     }
   }
 
-  /** For the numbers that no COMMIT of ours has stored. */
+  /** For the numbers that no COMMIT of ours has stored. One that needs a check of the table is left to the settler. */
   private void decide() throws SQLException {
     List<BoundReservation> missing = new ArrayList<>();
     for (DrawnNumber number : reserved) {
       if (number.reservation.outcome != null) continue;
       if (table.hasCommitted(connection, number.reservation.row)) number.reservation.outcome = NumberTable.Outcome.USED;
       else if (lost != null && id.equals(number.transaction)) doubtful.add(number);
-      else missing.add(number.reservation);
+      else if (number.reservation.isUncommitted()) missing.add(number.reservation);
     }
     if (missing.isEmpty()) return;
     table.guarded(connection, () -> {}, sql -> {

@@ -53,10 +53,13 @@ public final class Numbers implements AutoCloseable {
   Numbers(Session session, DataSource source, Consumer<Exception> onError) throws SQLException {
     pool = Spring.poolOf(source);
     tracked = TrackedConnection.around(pool);
+    TableCheck check = new TableCheck(session);
+    List<Exception> errors = new ArrayList<>();
     try (Connection connection = pool.getConnection()) {
-      table = NumberTable.open(connection);
+      table = check.openTable(connection, errors::add);
     }
-    settler = new Settler(session, pool, table, onError);
+    settler = new Settler(session, pool, table, check, onError);
+    errors.forEach(settler::log);
     settler.wake();
   }
 
@@ -140,7 +143,7 @@ public final class Numbers implements AutoCloseable {
       if (tracker != null) tracker.add(number);
       return number;
     } finally {
-      reserved.forEach(DrawnNumber::settleLater);
+      for (DrawnNumber unused : reserved) unused.settleLater(false);
     }
   }
 

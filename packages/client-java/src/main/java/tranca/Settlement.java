@@ -6,6 +6,9 @@ public enum Settlement {
   CONFIRMED,
   /** The transaction has not committed the number, and never will. Another document gets it. */
   RETURNED,
-  /** The database did not answer, or the transaction is still open. Any living client settles the number later. */
+  /**
+   * The database did not answer, or the transaction is still open. Any living client settles the number later. After a failover
+   * it may also wait for an administrator.
+   */
   PENDING
 }

@@ -7,9 +7,11 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -24,9 +26,9 @@ import javax.sql.DataSource;
 
 /**
  * Settles the numbers of one database by what its table says: those that callers hand over, and those of lost holders. It also
- * prunes the table. Every living client runs one.
+ * checks and prunes the table. Every living client runs one.
  *
- * <p>One thread does it with one connection, in short batches. It never waits for the cluster while it has the connection.
+ * <p>One thread does it with one connection, in short batches. Only a check waits for the cluster while it has the connection.
  */
 final class Settler {
   private static final long ROUND_NS = TimeUnit.SECONDS.toNanos(2);
@@ -53,6 +55,8 @@ final class Settler {
     /** Session and owner of a doubt; null for a number that a caller has handed over. */
     final Object holder;
     final CompletableFuture<Void> done = new CompletableFuture<>();
+    /** The table lacks the row, and a failover may have lost it. So the report waits for a check of the table. */
+    boolean isMissing;
 
     Attempt(BoundReservation number, Object holder) {
       this.number = number;
@@ -63,6 +67,7 @@ final class Settler {
   private final Session session;
   private final DataSource source;
   private final NumberTable table;
+  private final TableCheck check;
   private final Consumer<Exception> onError;
   private final BlockingQueue<Attempt> handed = new LinkedBlockingQueue<>(HANDED_MAX);
   /** One for each caller that waits in {@link #settleDoubts}. */
@@ -80,11 +85,14 @@ final class Settler {
   private Map<Long, Long> triedAt = new HashMap<>();
   private long attempts;
   private final Map<Object, Integer> openOfHolder = new HashMap<>();
+  /** Uncommitted numbers for which the database has not answered. After a failover, only this process can return them. */
+  private final Set<BoundReservation> unanswered = new LinkedHashSet<>();
 
-  Settler(Session session, DataSource source, NumberTable table, Consumer<Exception> onError) {
+  Settler(Session session, DataSource source, NumberTable table, TableCheck check, Consumer<Exception> onError) {
     this.session = session;
     this.source = source;
     this.table = table;
+    this.check = check;
     this.onError = onError;
   }
 
@@ -143,7 +151,12 @@ final class Settler {
 
   /** Tells the cluster the outcomes that are known. If it does not hear one now, a later round reports it. */
   void report(List<BoundReservation> numbers) {
+    report(numbers, List.of());
+  }
+
+  private void report(List<BoundReservation> numbers, List<BoundReservation> missing) {
     List<Runnable> answers = new ArrayList<>();
+    for (BoundReservation number : missing) logging(() -> answers.add(number.reportMissing(table.id)));
     for (BoundReservation number : numbers) {
       if (number.outcome != null) logging(() -> answers.add(number.report(table.id)));
     }
@@ -230,7 +243,13 @@ final class Settler {
     for (Attempt doubt : doubts) triedAt.put(doubt.number.id, before.getOrDefault(doubt.number.id, 0L));
     doubts.sort(Comparator.comparing(doubt -> triedAt.get(doubt.number.id)));
     openOfHolder.clear();
-    work(new ArrayDeque<>(doubts));
+    boolean isCheckDue = check.isDue(table.dialect, page) || table.hasMoved;
+    unanswered.removeIf(number -> number.outcome != null);
+    Deque<Attempt> all = new ArrayDeque<>();
+    for (BoundReservation number : unanswered) all.add(new Attempt(number, OWNER));
+    all.addAll(doubts);
+    work(all);
+    if (isCheckDue && !isStopped) withConnection(this::checkTable);
     Long settledBeforeMs = (Long) page.get("settledBeforeMs");
     if (settledBeforeMs != null && System.nanoTime() - pruneAtNs >= 0) prune(settledBeforeMs - KEPT_MS);
     return (int) doubts.stream().filter(doubt -> doubt.number.outcome == null).count();
@@ -249,17 +268,36 @@ final class Settler {
       if (isStopped) doubts.clear();
       if (handed.isEmpty() && doubts.isEmpty()) return;
       List<Attempt> batch = new ArrayList<>();
-      if (withConnection(sql -> decideBatch(sql, doubts, batch)) == null) {
+      List<BoundReservation> missing = withConnection(sql -> checkMissing(sql, decideBatch(sql, doubts, batch)));
+      if (missing == null) {
         // The database is away: a later round finds them all again.
         handed.drainTo(batch);
         doubts.clear();
       }
       List<BoundReservation> numbers = new ArrayList<>();
-      for (Attempt attempt : batch) numbers.add(attempt.number);
-      report(numbers);
+      for (Attempt attempt : batch) {
+        BoundReservation number = attempt.number;
+        numbers.add(number);
+        if (number.outcome == null && number.isUncommitted() && unanswered.size() < HANDED_MAX) unanswered.add(number);
+      }
+      report(numbers, missing == null ? List.of() : missing);
       for (Attempt attempt : batch) attempt.done.complete(null);
     } while (!doubts.isEmpty());
     if (!handed.isEmpty()) wakeUps.release();
+  }
+
+  /** Gives the numbers whose rows are missing, after one check for all of them. */
+  private List<BoundReservation> checkMissing(Statements sql, List<Attempt> batch) throws SQLException {
+    List<BoundReservation> missing = new ArrayList<>();
+    for (Attempt attempt : batch) {
+      if (attempt.isMissing) missing.add(attempt.number);
+    }
+    if (!missing.isEmpty()) checkTable(sql);
+    return missing;
+  }
+
+  private TableCheck.Result checkTable(Statements sql) throws SQLException {
+    return check.run(sql, table.id, null);
   }
 
   private List<Attempt> decideBatch(Statements sql, Deque<Attempt> doubts, List<Attempt> batch) {
@@ -283,7 +321,10 @@ final class Settler {
     batch.add(attempt);
     long startedNs = System.nanoTime();
     try {
-      if (attempt.number.outcome == null) attempt.number.outcome = table.decide(sql, attempt.number.row);
+      if (attempt.number.outcome != null) return;
+      NumberTable.Outcome outcome = table.decide(sql, attempt.number.row);
+      attempt.isMissing = outcome == NumberTable.Outcome.ABORTED && !attempt.number.isUncommitted();
+      if (!attempt.isMissing) attempt.number.outcome = outcome;
     } catch (SQLException | RuntimeException error) {
       boolean wasLong = System.nanoTime() - startedNs >= STEP_NS;
       if (attempt.holder != null) openOfHolder.merge(attempt.holder, wasLong ? OPEN_OF_HOLDER_MAX : 1, Integer::sum);

@@ -54,6 +54,8 @@ final class TrackedConnection implements InvocationHandler {
     if (argument == TrackedConnection.class) return name.equals("unwrap") ? this : (Object) name.equals("isWrapperFor");
     boolean commits = name.equals("commit") || (name.equals("setAutoCommit") && argument.equals(true));
     boolean ends = commits || name.equals("close") || (name.equals("rollback") && argument == null);
+    // Some drivers commit when they are closed.
+    boolean mayCommitUnseen = name.equals("close") && !drawn.isEmpty() && !connection.isClosed();
     try {
       if (commits) verify();
       Object result = forward(connection, proxy, method, args);
@@ -63,7 +65,7 @@ final class TrackedConnection implements InvocationHandler {
       else if (name.equals("rollback") && savepoints.containsKey(argument)) takeBack(savepoints.get(argument));
       return result;
     } finally {
-      if (ends) end();
+      if (ends) end(mayCommitUnseen);
     }
   }
 
@@ -86,16 +88,20 @@ final class TrackedConnection implements InvocationHandler {
   }
 
   private void confirm() {
-    for (DrawnNumber number : drawn) number.settleLater(number.wasStored());
+    List<DrawnNumber> committed = List.copyOf(drawn);
     drawn.clear();
+    committed.forEach(DrawnNumber::settleAfterCommit);
   }
 
   private void takeBack(int kept) {
     for (DrawnNumber number : drawn.subList(kept, drawn.size())) number.isTakenBack = true;
   }
 
-  private void end() {
-    drawn.forEach(DrawnNumber::settleLater);
+  private void end(boolean mayHaveCommitted) {
+    for (DrawnNumber number : drawn) {
+      if (mayHaveCommitted) number.settleLater();
+      else number.settleLater(false);
+    }
     drawn.clear();
     savepoints.clear();
   }

@@ -1,0 +1,127 @@
+package tranca;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/** Lets the cluster compare a table with what it remembers. The cluster says which rows to count, and it alone decides. */
+final class TableCheck {
+  /** How long a check waits for each answer of the cluster. */
+  private static final Wait ANSWER = Wait.UNINTERRUPTIBLE.atMost(TimeUnit.SECONDS.toNanos(2));
+
+  enum Result {
+    CHECKED,
+    COPY,
+    /** The cluster is below feature level 6. */
+    NOT_OFFERED
+  }
+
+  private final Session session;
+  /** Whether the last list of doubts had `checkDue`; null: there was none yet. */
+  private volatile Boolean isOffered;
+  private volatile boolean hasPassed;
+
+  TableCheck(Session session) {
+    this.session = session;
+  }
+
+  /** A table in its recorded place opens also without an answer: the settler checks it later. A copy gives `databaseCopied`. */
+  NumberTable openTable(Connection connection, Consumer<Exception> onError) throws SQLException {
+    NumberTable table = NumberTable.open(connection, (sql, id) -> run(sql, id, "otherServer") == Result.CHECKED);
+    try {
+      if (hasPassed || table.guarded(connection, () -> {}, sql -> run(sql, table.id, "samePlace")) != Result.COPY) return table;
+    } catch (SQLException | TrancaException error) {
+      onError.accept(error);
+      return table;
+    }
+    throw Mistake.originalInUse(table.id);
+  }
+
+  /** Takes note of an answer to sequence.inDoubt, and returns whether it asks for a check. */
+  boolean isDue(Dialect dialect, Map<String, Object> page) {
+    isOffered = page.containsKey("checkDue");
+    return Boolean.TRUE.equals(page.get("checkDue")) && !isFinal(dialect);
+  }
+
+  /**
+   * After an error of the database or the cluster, nothing was checked.
+   *
+   * @param sql commits each statement
+   * @param start null, except when the table is opened
+   */
+  Result run(Statements sql, long database, String start) throws SQLException {
+    if (isFinal(sql.dialect)) return Result.CHECKED;
+    if (isOffered == null) isDue(sql.dialect, ask("sequence.inDoubt", Map.of("database", database, "limit", 1)));
+    if (!isOffered) return Result.NOT_OFFERED;
+    Map<String, Object> request = new HashMap<>(Map.of("database", database));
+    if (start != null) request.put("start", start);
+    Map<String, Object> answer = ask("sequence.checkTable", request);
+    for (Object inserted = ""; answer.get("task") != null; ) {
+      Map<String, Object> task = Fields.of(answer.get("task"));
+      pause((Long) task.get("waitMs"));
+      if (!task.get("mark").equals(inserted)) {
+        inserted = task.get("mark");
+        sql.execute("tombstone", Map.of("counter", task.get("counter"), "value", inserted, "reservation", 0L, "reservedMs", 0L));
+      }
+      Map<String, Object> report = new HashMap<>(request);
+      report.putAll(Map.of("task", task, "counts", count(sql, task), "timeline", timeline(sql)));
+      answer = ask("sequence.checkTable", report);
+    }
+    if ("copy".equals(answer.get("verdict"))) return Result.COPY;
+    if (!"checked".equals(answer.get("verdict"))) {
+      throw new TrancaException("database", "a row that was just written cannot be read: do reads go to a replica?");
+    }
+    hasPassed = true;
+    if (answer.get("prune") != null) {
+      Map<String, Object> prune = Fields.of(answer.get("prune"));
+      sql.execute("deleteMarks", Map.of("marks", prune.get("counter"), "mark", prune.get("mark")));
+    }
+    return Result.CHECKED;
+  }
+
+  /** A file of SQLite does not go back while it is open, and each write would lock the application out. */
+  private boolean isFinal(Dialect dialect) {
+    return dialect.name.equals("sqlite") && hasPassed;
+  }
+
+  private Map<String, Object> ask(String operation, Map<String, ?> fields) {
+    return session.await(session.start(operation, fields), ANSWER);
+  }
+
+  /** The list ends early if a statement does not see the new mark, as on a lagging replica. */
+  private static List<Long> count(Statements sql, Map<String, Object> task) throws SQLException {
+    List<Long> counts = new ArrayList<>();
+    for (Object one : (List<?>) task.get("spans")) {
+      Map<String, Object> span = Fields.of(one);
+      Map<String, Object> values = Map.of("counter", span.get("counter"), "value", span.get("from"), "last", span.get("to"),
+          "marks", task.get("counter"), "mark", task.get("mark"));
+      List<List<String>> rows = sql.within(NumberTable.STATEMENT_TIMEOUT_S).select("countSpan", values);
+      if (rows.isEmpty()) break;
+      counts.add(Statements.number(rows.get(0).get(0)));
+    }
+    return counts;
+  }
+
+  private static String timeline(Statements sql) {
+    try {
+      return sql.dialect.has("timeline") ? sql.select("timeline", Map.of()).get(0).get(0) : "-";
+    } catch (SQLException error) {
+      // Some hosted editions of PostgreSQL do not show their timeline. The marks work without it.
+      return "-";
+    }
+  }
+
+  private static void pause(long ms) {
+    try {
+      if (ms > 0) Thread.sleep(ms);
+    } catch (InterruptedException error) {
+      Thread.currentThread().interrupt();
+      throw new TrancaException("aborted", "sequence.checkTable: the thread was interrupted");
+    }
+  }
+}
