@@ -157,6 +157,8 @@ async function draws(t: Test, engine: Engine, database: Postgres | MariaDb): Pro
   await t.test(
     'the job prunes old rows, and keeps the largest number and the aborted reservations',
     async (t) => {
+      // Its check counts the rows that are about to look old. Otherwise the cluster would miss them.
+      t.equal(await order(false), '000009 true free')
       await query("UPDATE tranca_numbers SET reserved_ms = 1 WHERE serial_no <> '000005'")
       let rounds = 0
       const job = await start('job', server, (own) => ({
@@ -229,5 +231,24 @@ async function draws(t: Test, engine: Engine, database: Postgres | MariaDb): Pro
     t.equal(await settler.run('U_TrSettleDoubts'), false)
     await query(/DELETE [^)]*\)/.exec(String(await settler.run('U_TrError')))![0])
     t.equal(await order(), '000012 true confirmed')
+  })
+
+  await t.test('after a loss, only a thread that knows of its rollback returns a number', async (t) => {
+    let isAway = false
+    const knowing = await start('eva', server, (own) => ({
+      ...own,
+      tcsqltoarr: (...given) => (isAway ? -19 : own.tcsqltoarr!(...given)),
+    }))
+    t.strictSame([await ana.run('U_Open'), await knowing.run('U_Open')], ['000013', '000014'])
+    await ana.run('U_Close', false)
+    await knowing.run('U_Close', false)
+    await query("DELETE FROM tranca_numbers WHERE counter LIKE '#mark%'")
+    t.equal(await ana.run('U_TrSettle'), false)
+    t.equal(await ana.run('U_TrCode'), 'inDoubt')
+    isAway = true
+    t.equal(await knowing.run('U_TrSettle', false), false)
+    isAway = false
+    t.equal(await knowing.run('U_TrSettle'), true, 'the next call tries again')
+    t.strictSame([await stateOf('000013'), await stateOf('000014')], ['inDoubt', 'free'])
   })
 }

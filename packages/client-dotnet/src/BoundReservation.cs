@@ -34,19 +34,25 @@ namespace Tranca
             return caller.SendAsync(Request.Command(path + "/depart", owner, new { document }, HttpMethod.Put));
         }
 
-        /// <summary>Reports to the cluster what the database has recorded.</summary>
-        internal async Task ReportAsync(Outcome outcome, long database)
+        /// <summary>
+        /// Reports to the cluster what the database has recorded. False: the table has gone back in time, so the number stays in
+        /// doubt. That does not happen if its holder knows that it <paramref name="isUncommitted"/>.
+        /// </summary>
+        internal async Task<bool> ReportAsync(Outcome outcome, long database, bool isUncommitted)
         {
+            var why = new JObject { ["database"] = database };
+            if (isUncommitted) why["evidence"] = "notCommitted";
             var report = outcome == Outcome.Aborted
-                ? Request.Command(path + "/rollback", owner, new { database }, HttpMethod.Put)
+                ? Request.Command(path + "/rollback", owner, why, HttpMethod.Put)
                 : Request.Command(path + "/confirm", owner, null, HttpMethod.Put);
             try
             {
-                await caller.SendAsync(report).ConfigureAwait(false);
+                return (bool?)(await caller.SendAsync(report).ConfigureAwait(false))["held"] != true;
             }
             catch (RefusedException refusal) when (refusal.Code == "notReserved" || refusal.Code == "reservationLost")
             {
                 // Somebody else has settled the number before.
+                return true;
             }
         }
     }

@@ -136,7 +136,9 @@ namespace Tranca
         public async Task<Numbers> NumbersAsync(Func<DbConnection> connect, Action<Exception> onError = null)
         {
             onError = onError ?? (error => Trace.TraceInformation("Tranca: a number is settled later: {0}", error.Message));
-            return new Numbers(caller, await NumberTable.OpenAsync(connect).ConfigureAwait(false), onError);
+            var log = Settler.Harmless(onError);
+            var check = new TableCheck(caller, log);
+            return new Numbers(caller, await NumberTable.OpenAsync(connect, check).ConfigureAwait(false), check, log);
         }
 
         /// <summary>Call it once a minute with all users who are still there. The others lose what they hold.</summary>

@@ -7,7 +7,10 @@ namespace Tranca
     /// <summary>What became of a number that was drawn in a transaction.</summary>
     public enum Settlement
     {
-        /// <summary>The database did not answer, or the transaction is still open. Any living client settles the number later.</summary>
+        /// <summary>
+        /// The database did not answer, or the transaction is still open. Any living client settles the number later. After a
+        /// failover it may also wait for an administrator.
+        /// </summary>
         Pending,
         /// <summary>The transaction has committed the number.</summary>
         Confirmed,
@@ -21,6 +24,9 @@ namespace Tranca
         private readonly Settler settler;
         private readonly NumberTable table;
         private volatile Settlement settlement;
+        private volatile bool isUncommitted;
+        /// <summary>The transaction has ended early, perhaps by a COMMIT that the library did not see.</summary>
+        private volatile bool isLost;
         /// <summary>In the transaction of the draw.</summary>
         private Sql sql;
 
@@ -46,6 +52,13 @@ namespace Tranca
 
         /// <summary>Whether a COMMIT would store the row, as found just before it. Null: the engine could not be asked.</summary>
         internal bool? IsKept { get; private set; } = false;
+
+        /// <summary>The holder knows that no COMMIT with the row has succeeded. So the number returns also after a failover.</summary>
+        internal bool IsUncommitted
+        {
+            get { return isUncommitted && !isLost; }
+            set { isUncommitted = value; }
+        }
 
         internal DrawnNumber(Settler settler, NumberTable table, BoundReservation reservation, JObject result)
         {
@@ -95,10 +108,12 @@ namespace Tranca
 
         /// <summary>
         /// As <see cref="SettleAsync()"/>. True says that <see cref="VerifyAsync"/> and the COMMIT have succeeded. Then the number
-        /// never returns, even if the database fails over and loses the transaction.
+        /// never returns, even if the database fails over and loses the transaction. False says that the transaction was rolled
+        /// back, or that its COMMIT has failed. Without either, a number may stay in doubt after a failover.
         /// </summary>
         public async Task<Settlement> SettleAsync(bool committed)
         {
+            IsUncommitted = !committed;
             if (!committed || IsKept == false || settlement != Settlement.Pending) return await SettleAsync().ConfigureAwait(false);
             await settler.ConfirmAsync(this).ConfigureAwait(false);
             return settlement;
@@ -135,6 +150,7 @@ namespace Tranca
         /// <summary>After the transaction was lost. Returns a sentence about the number.</summary>
         internal async Task<string> KeepInDoubtAsync()
         {
+            isLost = true;
             try
             {
                 if (await table.HasRowAsync(sql, Reservation.Row).ConfigureAwait(false)) return "";

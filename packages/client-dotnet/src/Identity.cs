@@ -67,6 +67,17 @@ namespace Tranca
             return Enumerable.Range(0, Parts.Length).All(at => Accepts(at, place.Parts[at]));
         }
 
+        /// <summary>Whether only the server differs, as it does after a failover.</summary>
+        internal bool IsOtherServer(Place place)
+        {
+            return Enumerable.Range(0, Parts.Length).All(at => Accepts(at, place.Parts[at]) == (at > 0));
+        }
+
+        internal static async Task<long> ReadIdAsync(Sql sql, Dialect dialect)
+        {
+            return IdOf(await sql.QueryAsync(dialect.ReadIdentity).ConfigureAwait(false));
+        }
+
         /// <summary>Creates the table and the id if they are missing. Each statement fails if another process was quicker.</summary>
         internal static async Task CreateAsync(Sql sql, Dialect dialect)
         {
@@ -76,7 +87,7 @@ namespace Tranca
             {
                 try
                 {
-                    if (IdOf(await sql.QueryAsync(dialect.ReadIdentity).ConfigureAwait(false)) != 0) return;
+                    if (await ReadIdAsync(sql, dialect).ConfigureAwait(false) != 0) return;
                 }
                 catch (DbException error)
                 {
@@ -91,11 +102,20 @@ namespace Tranca
             throw new TrancaException("database", "The table tranca_numbers cannot be read or created: " + why, failure);
         }
 
-        /// <summary>A table that has no home yet gets this one.</summary>
-        internal static async Task<Identity> ReadAsync(Sql sql, Dialect dialect)
+        /// <summary>
+        /// A table that has no home yet gets this one. <paramref name="mayMove"/> decides whether the table with an id may be used
+        /// on a server that it has not recorded.
+        /// </summary>
+        internal static async Task<Identity> ReadAsync(Sql sql, Dialect dialect, Func<long, Task<bool>> mayMove)
         {
             var place = await Place.ReadAsync(sql, dialect).ConfigureAwait(false);
             var found = new Identity(await sql.QueryAsync(dialect.ReadIdentity).ConfigureAwait(false), place);
+            if (found.homes.Contains(Parts[0]) && found.IsOtherServer(place) && await mayMove(found.Id).ConfigureAwait(false))
+            {
+                // It fails if another process was quicker, or on a replica. The comparison below tells which.
+                await sql.TryAsync(dialect.InsertPlace[0]).ConfigureAwait(false);
+                found = new Identity(await sql.QueryAsync(dialect.ReadIdentity).ConfigureAwait(false), place);
+            }
             for (var at = 0; at < Parts.Length; at++)
             {
                 if (found.Accepts(at, place.Parts[at])) continue;
@@ -121,12 +141,8 @@ namespace Tranca
 
         private TrancaException Copied(int at)
         {
-            const string delete = "DELETE FROM tranca_numbers WHERE counter IN ('#server', '#catalog', '#schema'";
-            return new TrancaException(
-                "databaseCopied",
-                "tranca_numbers was made in the " + Parts[at].Substring(1) + " '" + string.Join("', '", homes[Parts[at]])
-                + "', and is now in '" + Place.Parts[at] + "'. If the database was moved, restored or failed over: " + delete
-                + "). If it is a new database of its own: " + delete + ", '#database').");
+            var made = "the " + Parts[at].Substring(1) + " \"" + string.Join("\" or \"", homes[Parts[at]]) + "\"";
+            return Mistake.DatabaseCopied(made + ", and is in \"" + Place.Parts[at] + "\" now");
         }
 
         private static long IdOf(List<object[]> rows)

@@ -1,6 +1,7 @@
 using System;
 using System.Data;
 using System.Data.Common;
+using System.Globalization;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
@@ -33,6 +34,7 @@ namespace Tranca
         private volatile Identity identity;
         /// <summary>False since an INSERT has written its row without giving it.</summary>
         private volatile bool givesRows = true;
+        private volatile bool hasMoved;
 
         internal Dialect Dialect { get; private set; }
 
@@ -40,6 +42,9 @@ namespace Tranca
         internal long Id => identity.Id;
 
         internal Place Place => identity.Place;
+
+        /// <summary>A connection has reached this table on another server, and no check has followed yet.</summary>
+        internal bool HasMoved => hasMoved;
 
         private NumberTable(Func<DbConnection> connect)
         {
@@ -65,13 +70,16 @@ namespace Tranca
             using (ExecutionContext.SuppressFlow()) return Task.Run(work);
         }
 
-        /// <summary>Finds the dialect, and creates the table if it is missing. Many processes may do that at once.</summary>
-        internal static Task<NumberTable> OpenAsync(Func<DbConnection> connect)
+        /// <summary>
+        /// Finds the dialect, and creates the table if it is missing. Many processes may do that at once. With a
+        /// <paramref name="check"/>, the cluster says whether this is the database or a copy.
+        /// </summary>
+        internal static Task<NumberTable> OpenAsync(Func<DbConnection> connect, TableCheck check = null)
         {
             var table = new NumberTable(connect);
             return WithoutContext(async () =>
             {
-                await table.BorrowAsync(table.OpenAsync, sql => Task.CompletedTask);
+                await table.BorrowAsync(connection => table.OpenAsync(connection, check), sql => Task.CompletedTask);
                 return table;
             });
         }
@@ -92,13 +100,22 @@ namespace Tranca
         {
             var sql = new Sql(connection) { TimeoutS = StatementTimeoutS };
             var place = await MustBeOutsideAsync(sql).ConfigureAwait(false);
-            if (!identity.Accepts(place))
+            var known = identity;
+            if (!known.Accepts(place))
             {
-                var moved = mayMove ? await Identity.ReadAsync(sql, Dialect).ConfigureAwait(false) : null;
+                var follows = await HasFailedOverAsync(sql, known, place).ConfigureAwait(false) || mayMove;
+                var moved = follows ? await Identity.ReadAsync(sql, Dialect, id => Task.FromResult(id == Id)).ConfigureAwait(false) : null;
                 identity = moved?.Id == Id ? moved : throw Elsewhere(place);
             }
             sql.TimeoutS = DecideTimeoutS;
             return sql;
+        }
+
+        /// <summary>The connection has passed <see cref="GuardAsync"/>.</summary>
+        internal async Task CheckAsync(TableCheck check, Sql sql)
+        {
+            await check.RunAsync(Id, Dialect, sql).ConfigureAwait(false);
+            hasMoved = false;
         }
 
         /// <summary>
@@ -121,7 +138,8 @@ namespace Tranca
                 if (count != 1 && !await HasRowAsync(sql, row).ConfigureAwait(false)) return null;
             }
             var place = await Place.ReadAsync(sql, Dialect).ConfigureAwait(false);
-            var isHome = identity.Accepts(place);
+            var known = identity;
+            var isHome = known.Accepts(place) || await HasFailedOverAsync(sql, known, place).ConfigureAwait(false);
             if (isHome && await place.IsInsideAsync(sql, Dialect).ConfigureAwait(false) != false) return place.Transaction;
             await sql.ExecuteAsync(Dialect.DeleteRow, row).ConfigureAwait(false);
             throw isHome ? Mistake.NotInTransaction() : Elsewhere(place);
@@ -193,7 +211,15 @@ namespace Tranca
             return await sql.ExecuteAsync(Dialect.Prune, last).ConfigureAwait(false) != 0;
         }
 
-        private async Task<Sql> OpenAsync(DbConnection connection)
+        /// <summary>Whether only the server differs, and it has this table. Another thread may replace the identity meanwhile.</summary>
+        private async Task<bool> HasFailedOverAsync(Sql sql, Identity known, Place place)
+        {
+            if (!known.IsOtherServer(place) || await Identity.ReadIdAsync(sql, Dialect).ConfigureAwait(false) != Id) return false;
+            hasMoved = true;
+            return true;
+        }
+
+        private async Task<Sql> OpenAsync(DbConnection connection, TableCheck check)
         {
             var sql = new Sql(connection) { TimeoutS = StatementTimeoutS };
             Dialect = await DetectAsync(sql).ConfigureAwait(false);
@@ -209,7 +235,16 @@ namespace Tranca
             {
                 throw new TrancaException("database", "The table tranca_numbers is not transactional: expected InnoDB, or a logged table.");
             }
-            identity = await Identity.ReadAsync(sql, Dialect).ConfigureAwait(false);
+            var isChecked = false;
+            identity = await Identity.ReadAsync(sql, Dialect, async id =>
+            {
+                if (check != null) isChecked = await check.RunAsync(id, Dialect, sql, "otherServer").ConfigureAwait(false) == CheckResult.Checked;
+                return isChecked;
+            }).ConfigureAwait(false);
+            if (check != null && !isChecked && await check.IsCopyAsync(Id, Dialect, sql).ConfigureAwait(false))
+            {
+                throw Mistake.OriginalInUse(Id.ToString(CultureInfo.InvariantCulture));
+            }
             return sql;
         }
 

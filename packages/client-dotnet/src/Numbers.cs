@@ -30,10 +30,10 @@ namespace Tranca
         /// <summary>The transaction whose work has made this call.</summary>
         private readonly AsyncLocal<Draws> outer = new AsyncLocal<Draws>();
 
-        internal Numbers(Caller caller, NumberTable table, Action<Exception> onError)
+        internal Numbers(Caller caller, NumberTable table, TableCheck check, Action<Exception> onError)
         {
             this.table = table;
-            settler = new Settler(caller, table, onError);
+            settler = new Settler(caller, table, check, onError);
             _ = NumberTable.WithoutContext(settler.RunAsync);
         }
 
@@ -112,7 +112,7 @@ namespace Tranca
             }
             finally
             {
-                foreach (var number in draws.Reserved.Except(draws.Drawn)) number.SettleLater();
+                foreach (var number in draws.Reserved.Except(draws.Drawn)) number.SettleLater(false);
             }
         }
 

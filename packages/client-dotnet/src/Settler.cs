@@ -13,7 +13,8 @@ namespace Tranca
 {
     /// <summary>
     /// Settles the numbers of one database by what its table says. In the background it also settles those of lost holders, and
-    /// prunes the table. Every living client runs one. It has at most one connection, and none while it waits for the cluster.
+    /// checks and prunes the table. Every living client runs one. It has at most one connection. Only a check keeps it while it
+    /// waits for the cluster.
     /// </summary>
     internal sealed class Settler
     {
@@ -34,11 +35,14 @@ namespace Tranca
 
         private readonly Caller caller;
         private readonly NumberTable table;
+        private readonly TableCheck check;
         private readonly Action<Exception> onError;
         private readonly Stopwatch clock = Stopwatch.StartNew();
         private readonly SemaphoreSlim connectionTurn = new SemaphoreSlim(1);
         private readonly SemaphoreSlim roundTurn = new SemaphoreSlim(1);
         private readonly Queue<Job> handed = new Queue<Job>();
+        /// <summary>Uncommitted numbers for which the database has not answered. After a failover, only this process can return them.</summary>
+        private readonly HashSet<DrawnNumber> unanswered = new HashSet<DrawnNumber>();
         private bool isDraining;
         /// <summary>When each open doubt was tried last, by its id: the one that has waited longest comes first.</summary>
         private Dictionary<long, long> triedMs = new Dictionary<long, long>();
@@ -47,11 +51,28 @@ namespace Tranca
         private TimeSpan pruneAt = TimeSpan.FromHours(1);
         private volatile bool isStopped;
 
-        internal Settler(Caller caller, NumberTable table, Action<Exception> onError)
+        internal Settler(Caller caller, NumberTable table, TableCheck check, Action<Exception> onError)
         {
             this.caller = caller;
             this.table = table;
+            this.check = check;
             this.onError = onError;
+        }
+
+        /// <summary>A broken log must not fail a transaction that has committed.</summary>
+        internal static Action<Exception> Harmless(Action<Exception> log)
+        {
+            return error =>
+            {
+                try
+                {
+                    log(error);
+                }
+                catch (Exception)
+                {
+                    // There is nobody else to tell.
+                }
+            };
         }
 
         /// <summary>Begins with a round, and goes on until the session ends.</summary>
@@ -102,6 +123,7 @@ namespace Tranca
         /// </summary>
         internal async Task SettleEndedAsync(List<DrawnNumber> numbers, DbConnection ended, bool isCommitted, Action giveBack)
         {
+            foreach (var number in numbers) number.IsUncommitted = !isCommitted || number.IsKept == false;
             var jobs = numbers.Where(number => !number.IsUndecidable).Select(number => new Job(number)).ToList();
             if (ended != null && jobs.Count > 0)
             {
@@ -134,7 +156,7 @@ namespace Tranca
             }).ConfigureAwait(false);
             foreach (var job in jobs)
             {
-                if (job.Outcome == null) SettleLater(job.Drawn);
+                if (job.Outcome == null || job.NeedsCheck) SettleLater(job.Drawn);
                 else await ReportAsync(job).ConfigureAwait(false);
             }
         }
@@ -163,7 +185,10 @@ namespace Tranca
                     left -= doubts.Count;
                 }
                 while ((long?)page["next"] != null);
+                var isDue = check.IsDue(table.Dialect, page) || table.HasMoved;
+                Retry();
                 left += await SettleDoubtsAsync(doubts).ConfigureAwait(false);
+                if (isDue && !isStopped) await TryAsync(() => WithConnectionAsync(sql => table.CheckAsync(check, sql))).ConfigureAwait(false);
                 var settledBeforeMs = (long?)page["settledBeforeMs"];
                 if (settledBeforeMs != null && clock.Elapsed >= pruneAt)
                 {
@@ -176,6 +201,17 @@ namespace Tranca
             {
                 roundTurn.Release();
             }
+        }
+
+        private void Retry()
+        {
+            DrawnNumber[] numbers;
+            lock (unanswered)
+            {
+                numbers = unanswered.ToArray();
+                unanswered.Clear();
+            }
+            foreach (var number in numbers) number.SettleLater();
         }
 
         private long TriedMs(Job job)
@@ -249,7 +285,7 @@ namespace Tranca
                 lock (handed)
                 {
                     // Without a connection they all stay open.
-                    while (batch.Count == 0 && handed.Count > 0) handed.Dequeue().Done.TrySetResult(true);
+                    while (batch.Count == 0 && handed.Count > 0) End(handed.Dequeue());
                     isDraining = handed.Count > 0;
                     if (!isDraining) return true;
                 }
@@ -260,18 +296,22 @@ namespace Tranca
         private async Task<List<Job>> DecideAsync(Func<Job> next)
         {
             var batch = new List<Job>();
+            var isChecked = false;
             await TryAsync(() => WithConnectionAsync(async sql =>
             {
                 var endMs = clock.ElapsedMilliseconds + BatchMs;
                 do
                 {
                     var job = next();
-                    if (job == null) return;
+                    if (job == null) break;
                     batch.Add(job);
                     await TryAsync(async () => job.Decide(await table.DecideAsync(sql, job.Number.Row)));
                 }
                 while (clock.ElapsedMilliseconds < endMs);
+                if (batch.Any(job => job.NeedsCheck)) await table.CheckAsync(check, sql);
+                isChecked = true;
             })).ConfigureAwait(false);
+            foreach (var job in batch.Where(one => one.NeedsCheck && !isChecked)) job.Decide(null);
             return batch;
         }
 
@@ -298,7 +338,16 @@ namespace Tranca
         /// <summary>If the cluster does not hear it now, a later round reports it.</summary>
         private async Task ReportAsync(Job job)
         {
-            if (job.Outcome != null) await TryAsync(() => job.Number.ReportAsync(job.Outcome.Value, table.Id)).ConfigureAwait(false);
+            if (job.Outcome != null) await TryAsync(() => job.ReportAsync(table.Id)).ConfigureAwait(false);
+            End(job);
+        }
+
+        private void End(Job job)
+        {
+            lock (unanswered)
+            {
+                if (job.Outcome == null && job.IsUncommitted && unanswered.Count < QueueMax) unanswered.Add(job.Drawn);
+            }
             job.Done.TrySetResult(true);
         }
 
@@ -316,15 +365,7 @@ namespace Tranca
 
         private void Fail(Exception error)
         {
-            if (isStopped || (error as TrancaException)?.Code == "closed") return;
-            try
-            {
-                onError(error);
-            }
-            catch (Exception)
-            {
-                // A broken log must not fail a transaction that has committed.
-            }
+            if (!isStopped && (error as TrancaException)?.Code != "closed") onError(error);
         }
 
         /// <summary>A number to settle: a doubt of some holder, or one that this program has drawn.</summary>
@@ -333,7 +374,12 @@ namespace Tranca
             internal BoundReservation Number { get; }
             internal string Holder { get; }
             internal DrawnNumber Drawn { get; }
+            internal bool IsUncommitted { get; }
             internal Outcome? Outcome { get; private set; }
+
+            /// <summary>A failover may have lost the missing row. So the table is checked between tombstone and rollback.</summary>
+            internal bool NeedsCheck => Outcome == Tranca.Outcome.Aborted && !IsUncommitted;
+
             internal TaskCompletionSource<bool> Done { get; } =
                 new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -346,12 +392,20 @@ namespace Tranca
             internal Job(DrawnNumber drawn) : this(drawn.Reservation, "")
             {
                 Drawn = drawn;
+                IsUncommitted = drawn.IsUncommitted;
             }
 
             internal void Decide(Outcome? outcome)
             {
                 Outcome = outcome;
-                if (outcome != null) Drawn?.Decided(outcome.Value);
+                if (outcome != null && !NeedsCheck) Drawn?.Decided(outcome.Value);
+            }
+
+            internal async Task ReportAsync(long database)
+            {
+                var outcome = Outcome.Value;
+                if (await Number.ReportAsync(outcome, database, IsUncommitted).ConfigureAwait(false)) Drawn?.Decided(outcome);
+                else Outcome = null;
             }
         }
     }

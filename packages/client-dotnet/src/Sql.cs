@@ -13,6 +13,9 @@ namespace Tranca
     {
         internal string Counter;
         internal string Value;
+        internal string Last;
+        internal string Marks;
+        internal string Mark;
         internal long Reservation;
         internal long ReservedMs;
     }
@@ -123,6 +126,9 @@ namespace Tranca
             {
                 case "counter": return row.Counter;
                 case "value": return row.Value;
+                case "last": return row.Last;
+                case "marks": return row.Marks;
+                case "mark": return row.Mark;
                 case "reservedMs": return row.ReservedMs;
                 default: return row.Reservation;
             }

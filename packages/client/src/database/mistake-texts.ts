@@ -1,6 +1,10 @@
 // The mistakes that would lose a number, or put it on two documents. Each text names its cure, and `{}` stands for one detail.
 // The clients for Python, Java and .NET are made from this data.
 
+export const FORGET = "DELETE FROM tranca_numbers WHERE counter IN ('#server', '#catalog', '#schema'"
+const TEST_COPY =
+  'If it is a copy for tests, run: tranca sequence copy --from PRODUCTION_NAMESPACE -n TEST_NAMESPACE -- QUERY_TOOL'
+
 export const mistakeTexts = {
   notInTransaction: {
     code: 'notInTransaction',
@@ -22,6 +26,14 @@ export const mistakeTexts = {
   transactionLost: {
     code: 'transactionLost',
     text: 'the transaction of the draw has ended early, by a deadlock, DDL, or a COMMIT or ROLLBACK of the program: unless its document is stored, repeat the whole transaction, never one statement. tranca sequence reconcile settles its numbers in doubt',
+  },
+  databaseCopied: {
+    code: 'databaseCopied',
+    text: `tranca_numbers was made in {}.\n${TEST_COPY}\nIf it has replaced its original, by a move, a restore or a failover, run: ${FORGET})\nIf it is a second database for real documents, run: ${FORGET}, '#database')`,
+  },
+  originalInUse: {
+    code: 'databaseCopied',
+    text: `another database with the id {} is in use, and this tranca_numbers lacks its latest rows.\n${TEST_COPY}\nIf this is the real one, stop the programs of the other one, and start again`,
   },
   counterBehind: {
     code: 'database',

@@ -1,12 +1,8 @@
 import { TrancaError } from '../errors.ts'
-import { mistakeTexts } from './mistake-texts.ts'
+import { FORGET, mistakeTexts } from './mistake-texts.ts'
 import { messageOf } from './sql.ts'
 
 // The mistakes that would lose a number, or put it on two documents. Each error names its cure.
-
-const FORGET = "DELETE FROM tranca_numbers WHERE counter IN ('#server', '#catalog', '#schema'"
-const TEST_COPY =
-  'If it is a copy for tests, run: tranca sequence copy --from PRODUCTION_NAMESPACE -n TEST_NAMESPACE -- QUERY_TOOL'
 
 /** An error that all clients have. */
 export function mistake(
@@ -59,21 +55,13 @@ export function wrongDatabase(part: string, found: string, expected: readonly st
 }
 
 export function databaseCopied(part: string, found: string, expected: readonly string[]): TrancaError {
-  const problem = `tranca_numbers was made in the ${part} ${quoted(expected)}, and is in ${JSON.stringify(found)} now`
-  const moved = `If it has replaced its original, by a move, a restore or a failover, run: ${FORGET})`
-  const copied = `If it is a second database for real documents, run: ${FORGET}, '#database')`
-  return new TrancaError('databaseCopied', `${problem}.\n${TEST_COPY}\n${moved}\n${copied}`, {
-    detail: { part, found },
-  })
+  const places = `the ${part} ${quoted(expected)}, and is in ${JSON.stringify(found)} now`
+  return mistake('databaseCopied', places, { detail: { part, found } })
 }
 
 /** A physical copy is in the place of its original. */
 export function originalInUse(database: number): TrancaError {
-  const problem = `another database with the id ${database} is in use, and this tranca_numbers lacks its latest rows`
-  const original = 'If this is the real one, stop the programs of the other one, and start again'
-  return new TrancaError('databaseCopied', `${problem}.\n${TEST_COPY}\n${original}`, {
-    detail: { part: 'mark', found: String(database) },
-  })
+  return mistake('originalInUse', String(database), { detail: { part: 'mark', found: String(database) } })
 }
 
 function quoted(texts: readonly string[]): string {

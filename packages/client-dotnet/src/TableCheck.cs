@@ -1,0 +1,159 @@
+using System;
+using System.Data.Common;
+using System.Linq;
+using System.Net.Http;
+using System.Threading.Tasks;
+using Newtonsoft.Json.Linq;
+using static System.FormattableString;
+
+namespace Tranca
+{
+    internal enum CheckResult
+    {
+        Checked,
+        Copy,
+        /// <summary>The cluster is below feature level 6.</summary>
+        NotOffered,
+    }
+
+    /// <summary>
+    /// Lets the cluster compare a table with what it remembers (docs/going-back.md). The cluster says which rows to count, and it
+    /// alone decides.
+    /// </summary>
+    internal sealed class TableCheck
+    {
+        /// <summary>How long a check waits for each answer of the cluster, while it holds a connection.</summary>
+        private const int AnswerMs = 2000;
+        private const int StatementTimeoutS = 15;
+
+        private readonly Caller caller;
+        private readonly Action<Exception> onError;
+        /// <summary>Whether the last list of doubts had <c>checkDue</c>.</summary>
+        private volatile bool isOffered;
+        private volatile bool isOfferKnown;
+        private volatile bool hasPassed;
+
+        internal TableCheck(Caller caller, Action<Exception> onError)
+        {
+            this.caller = caller;
+            this.onError = onError;
+        }
+
+        /// <summary>Takes note of an answer to <c>sequence.inDoubt</c>, and returns whether it asks for a check.</summary>
+        internal bool IsDue(Dialect dialect, JObject page)
+        {
+            var isDue = (bool?)page["checkDue"];
+            isOffered = isDue != null;
+            isOfferKnown = true;
+            return isDue == true && !IsFinal(dialect);
+        }
+
+        /// <summary>For a table in its recorded place. It opens also without an answer, because the background checks it later.</summary>
+        internal async Task<bool> IsCopyAsync(long database, Dialect dialect, Sql sql)
+        {
+            try
+            {
+                return await RunAsync(database, dialect, sql, "samePlace").ConfigureAwait(false) == CheckResult.Copy;
+            }
+            catch (Exception error) when (error is TrancaException || Sql.IsFailure(error))
+            {
+                onError(error);
+                return false;
+            }
+        }
+
+        /// <summary>The connection must be in no transaction. After an error of the database or the cluster, nothing was checked.</summary>
+        internal async Task<CheckResult> RunAsync(long database, Dialect dialect, Sql sql, string start = null)
+        {
+            if (IsFinal(dialect)) return CheckResult.Checked;
+            if (!isOfferKnown)
+            {
+                var read = new Request(HttpMethod.Get, Invariant($"/v1/ops/sequence.inDoubt?database={database}&limit=1"));
+                IsDue(dialect, await SendAsync(read).ConfigureAwait(false));
+            }
+            if (!isOffered) return CheckResult.NotOffered;
+            sql.TimeoutS = StatementTimeoutS;
+            var fields = new JObject { ["database"] = database };
+            if (start != null) fields["start"] = start;
+            string inserted = null;
+            while (true)
+            {
+                var answer = await SendAsync(Request.Operation("sequence.checkTable", null, fields)).ConfigureAwait(false);
+                var task = answer["task"] as JObject;
+                if (task == null) return await EndAsync(dialect, sql, answer).ConfigureAwait(false);
+                await Task.Delay((int)task["waitMs"]).ConfigureAwait(false);
+                var mark = new Row { Counter = (string)task["counter"], Value = (string)task["mark"] };
+                if (mark.Value != inserted) await sql.ExecuteAsync(dialect.Tombstone, mark).ConfigureAwait(false);
+                inserted = mark.Value;
+                fields["task"] = task;
+                fields["counts"] = await CountAsync(dialect, sql, task["spans"], mark).ConfigureAwait(false);
+                fields["timeline"] = await TimelineAsync(dialect, sql).ConfigureAwait(false);
+            }
+        }
+
+        private async Task<CheckResult> EndAsync(Dialect dialect, Sql sql, JObject answer)
+        {
+            var verdict = (string)answer["verdict"];
+            if (verdict == "copy") return CheckResult.Copy;
+            if (verdict != "checked")
+            {
+                throw new TrancaException("database", "a row that was just written cannot be read: do reads go to a replica?");
+            }
+            hasPassed = true;
+            var prune = answer["prune"] as JObject;
+            if (prune == null) return CheckResult.Checked;
+            var oldest = new Row { Marks = (string)prune["counter"], Mark = (string)prune["mark"] };
+            var failure = await sql.TryAsync(dialect.DeleteMarks, oldest).ConfigureAwait(false);
+            if (failure != null) onError(failure);
+            return CheckResult.Checked;
+        }
+
+        /// <summary>The list ends early if a statement has not seen the mark, as on a replica that lags.</summary>
+        private static async Task<JArray> CountAsync(Dialect dialect, Sql sql, JToken spans, Row mark)
+        {
+            var counts = new JArray();
+            foreach (var span in spans)
+            {
+                var values = new Row
+                {
+                    Counter = (string)span["counter"],
+                    Value = (string)span["from"],
+                    Last = (string)span["to"],
+                    Marks = mark.Counter,
+                    Mark = mark.Value,
+                };
+                var rows = await sql.QueryAsync(dialect.CountSpan, values).ConfigureAwait(false);
+                if (rows.Count == 0) break;
+                counts.Add(new JValue(Sql.Whole(rows[0][0])));
+            }
+            return counts;
+        }
+
+        private static async Task<string> TimelineAsync(Dialect dialect, Sql sql)
+        {
+            if (dialect.Timeline == "") return "-";
+            try
+            {
+                var rows = await sql.QueryAsync(dialect.Timeline).ConfigureAwait(false);
+                return rows.Select(row => Sql.Text(row[0])).FirstOrDefault(text => text != "") ?? "-";
+            }
+            catch (DbException)
+            {
+                // Some hosted editions of PostgreSQL do not show their timeline. The marks work without it.
+                return "-";
+            }
+        }
+
+        private Task<JObject> SendAsync(Request request)
+        {
+            request.PatienceMs = AnswerMs;
+            return caller.SendAsync(request);
+        }
+
+        /// <summary>A file of SQLite does not go back while it is open, and each write would lock the application out.</summary>
+        private bool IsFinal(Dialect dialect)
+        {
+            return dialect.Name == "sqlite" && hasPassed;
+        }
+    }
+}

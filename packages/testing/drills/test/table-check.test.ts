@@ -1,0 +1,152 @@
+// Needs: dotnet, databases
+// The clients that speak HTTP, with a table that is copied, changes its server, and goes back in time.
+import { once } from 'node:events'
+import { type AddressInfo, connect, createServer } from 'node:net'
+import { join } from 'node:path'
+import { dialects } from '@tranca/client/internal'
+import { until } from '@tranca/tool/until'
+import t, { type Test } from 'tap'
+import { Site } from '../src/erp/careless/site.ts'
+import { Driver } from '../src/erp/drivers/driver.ts'
+import type { DriverName } from '../src/erp/drivers/programs.ts'
+import type { Step } from '../src/erp/drivers/protocol.ts'
+import { Postgres } from '../src/postgres.ts'
+
+const clients: readonly DriverName[] = ['dotnet', 'advpl']
+
+t.setTimeout(600_000)
+
+const site = await Site.open(t.testdir(), new AbortController().signal)
+t.teardown(() => site.close())
+const [first, second] = await Promise.all([Postgres.open(), Postgres.open()])
+t.teardown(() => Promise.all([first.close(), second.close()]).then(() => undefined))
+
+const wait = (what: string, look: () => Promise<boolean>) => until(what, look, { pollMs: 100, timeoutMs: 90_000 })
+
+t.jobs = clients.length
+for (const client of clients) t.test(client, (t) => examine(t, client))
+
+async function examine(t: Test, client: DriverName): Promise<void> {
+  const erp = await openErp(t, client)
+  const { database, drawn, post, stateOf, start } = erp
+  let running = await start(first)
+  t.strictSame(await running.started, {})
+  t.equal(await post(running), '000001')
+
+  await erp.copy(first, second)
+  t.equal(await post(running), '000002')
+  const refusal = { error: 'databaseCopied', message: /tranca sequence copy --from/ }
+  t.match(await (await start(second, true)).started, refusal, 'a copy on another server is refused')
+  await second.query("DELETE FROM tranca_numbers WHERE counter = '#server'", database)
+  const inPlace = await (await start(second, true)).started
+  t.match(inPlace, refusal, 'and so is one that has the place of its original')
+  t.notMatch(inPlace.message, /DELETE/)
+
+  await erp.copy(first, second)
+  erp.failOver(second)
+  t.equal(await post(running), '000003', 'a running program follows a failover')
+  await wait('the new server is recorded', async () => (await erp.serversOf(second)) === 2)
+
+  await wait('the number is confirmed', async () => (await stateOf('000003')) === 'confirmed')
+  await running.stop()
+  await erp.copy(second, first)
+  const own = 'SELECT CAST(system_identifier AS text) FROM pg_control_system()'
+  await first.query(`DELETE FROM tranca_numbers WHERE counter = '#server' AND serial_no = (${own})`, database)
+  running = await start(first)
+  t.strictSame(await running.started, {}, 'and so does one that starts')
+  t.equal(await erp.serversOf(first), 2)
+  t.strictSame(await erp.missing(), [])
+
+  const doomed = await start(first)
+  await doomed.started
+  await erp.copy(first, second)
+  t.equal(await post(running), '000004')
+  const gate = first.pool({ database, max: 1, idleTimeoutMillis: 0 })
+  t.teardown(() => gate.end())
+  await gate.query('SELECT pg_advisory_lock(1)')
+  const stall: Step[] = [['draw'], ['sql', 'SELECT pg_advisory_xact_lock_shared(1)'], ['fail']]
+  void drawn(doomed, stall)
+  await wait('a number is open', async () => /reserved|inDoubt/.test(await stateOf('000005')))
+  const rolledBack = drawn(running, stall)
+  await wait('another one is open', async () => /reserved|inDoubt/.test(await stateOf('000006')))
+  erp.failOver(second)
+  t.equal(await post(running), '000007', 'new documents go on')
+  await wait('the loss is named', async () => (await erp.missing()).includes('000004'))
+  await doomed.kill()
+  await gate.query('SELECT pg_advisory_unlock(1)')
+  t.equal(await rolledBack, 'failed')
+  await wait('the doubt is held', async () => (await erp.missing()).includes('000005?'))
+  await wait('a holder returns what it has not committed', async () => (await stateOf('000006')) === 'free')
+  t.strictSame(await erp.missing(), ['000004', '000005?'])
+  t.strictSame([await post(running), await post(running)], ['000006', '000008'])
+}
+
+/** One database on both servers, and an address that leads to one of them. */
+async function openErp(t: Test, client: DriverName) {
+  const { admin } = site.cluster
+  const [database, namespace] = [client, client]
+  for (const server of [first, second]) await server.query(`CREATE DATABASE ${database}`)
+  for (const server of [first, second])
+    await server.query(`CREATE USER ${client} SUPERUSER PASSWORD '${first.address.password}'`)
+  await site.cluster.tranca('sequence', 'configure', 'nf', '--kind', 'gapless', '--width', '6', '-n', namespace)
+  let active = first
+  const relay = createServer({ noDelay: true }, (near) => {
+    const far = connect({ host: active.address.host, port: active.address.port, noDelay: true })
+    near.on('error', () => far.destroy()).pipe(far)
+    far.on('error', () => near.destroy()).pipe(near)
+  })
+  await once(relay.listen(0, '127.0.0.1'), 'listening')
+  t.teardown(() => void relay.close())
+  let acts = 0
+  const drawn = async (driver: Driver, steps: readonly Step[]) => {
+    const sequence = { name: 'nf', company: '', width: 6 }
+    const { error, numbers } = await driver.play({ id: ++acts, form: 'transaction', sequence, steps })
+    return error ?? numbers?.join()
+  }
+  return {
+    database,
+    drawn,
+    post: (driver: Driver) => drawn(driver, [['draw']]),
+    /** The drivers open a new connection for each use. */
+    failOver(server: Postgres) {
+      active = server
+    },
+    /** A program at the common address, which then leads to this server; or one that is connected directly. */
+    async start(server: Postgres, isDirect = false) {
+      if (!isDirect) active = server
+      const env = {
+        ...site.env,
+        TRANCA_NAMESPACE: namespace,
+        ERP_WORKER: client,
+        ERP_TTL_MS: '60000',
+        ERP_ENGINE: 'postgresql',
+        ERP_HOST: server.address.host,
+        ERP_PORT: String((isDirect ? server.address : (relay.address() as AddressInfo)).port),
+        ERP_USER: client,
+        ERP_PASSWORD: first.address.password,
+        ERP_DATABASE: database,
+        ERP_POOL: '4',
+      }
+      const driver = new Driver(await site.programOf(client), env, join(site.directory, `${client}.log`))
+      t.teardown(() => driver.kill())
+      return driver
+    },
+    async copy(from: Postgres, to: Postgres) {
+      const rows = JSON.stringify(await from.query('SELECT * FROM tranca_numbers', database))
+      await to.query('DROP TABLE IF EXISTS tranca_numbers', database)
+      await to.query(dialects[0]!.createTable, database)
+      const copied = `json_populate_recordset(NULL::tranca_numbers, '${rows}')`
+      await to.query(`INSERT INTO tranca_numbers SELECT * FROM ${copied}`, database)
+    },
+    serversOf: async (server: Postgres) =>
+      (await server.query("SELECT 1 FROM tranca_numbers WHERE counter = '#server'", database)).length,
+    async stateOf(value: string) {
+      const counter = { namespace, name: 'nf', scope: { company: '', branch: '' } }
+      return (await admin.request({ op: 'sequence.lookup', ...counter, value })).state
+    },
+    async missing() {
+      const { databases } = await admin.request({ op: 'sequence.databases', namespace })
+      return databases[0]!.missing.map(({ from, to, inDoubt }) => `${from}${to === from ? '' : `..${to}`}${inDoubt ? '?' : ''}`)
+    },
+  }
+}
