@@ -2,8 +2,8 @@
 
 export { prefixOf } from '@tranca/protocol/internal'
 export { type Dialect, dialects } from './database/dialects.ts'
-export { lastMarkOf } from './last-mark.ts'
 export { mistakeTexts } from './database/mistake-texts.ts'
+export { lastMarkOf } from './last-mark.ts'
 export { collect, pagesOf, type Reader } from './lists.ts'
 export { copyOf, DOCUMENT_SIZE, documentsMax } from './reconcile/memory.ts'
 export { REPAIR_OWNER } from './reconcile/types.ts'

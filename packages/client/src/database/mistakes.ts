@@ -8,7 +8,7 @@ import { messageOf } from './sql.ts'
 export function mistake(
   name: keyof typeof mistakeTexts,
   detail = '',
-  options?: { cause: unknown },
+  options?: ConstructorParameters<typeof TrancaError>[2],
 ): TrancaError {
   const { code, text } = mistakeTexts[name]
   return new TrancaError(code, text.split('{}').join(detail), options)

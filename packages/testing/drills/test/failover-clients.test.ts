@@ -22,7 +22,8 @@ const folder = t.testdir()
 const [first, second] = await Promise.all([Postgres.open(), Postgres.open()])
 t.teardown(() => Promise.all([first.close(), second.close()]))
 const { password, host } = first.address
-for (const server of [first, second]) await server.query(`CREATE ROLE shared SUPERUSER LOGIN PASSWORD '${password}'`)
+for (const server of [first, second])
+  await server.query(`CREATE ROLE shared SUPERUSER LOGIN PASSWORD '${password}'`)
 const cluster = await startDevCluster({ directory: join(folder, 'cluster'), members: 1, ports: 'free' })
 t.teardown(() => cluster.close())
 
@@ -48,9 +49,15 @@ async function openRelay() {
 }
 
 async function copyTable(database: string): Promise<void> {
-  const [{ rows }] = (await first.query('SELECT json_agg(t)::text AS rows FROM tranca_numbers t', database)) as [{ rows: string }]
+  const [{ rows }] = (await first.query(
+    'SELECT json_agg(t)::text AS rows FROM tranca_numbers t',
+    database,
+  )) as [{ rows: string }]
   const values = `json_populate_recordset(NULL::tranca_numbers, $rows$${rows}$rows$)`
-  await second.query(`DELETE FROM tranca_numbers; INSERT INTO tranca_numbers SELECT * FROM ${values}`, database)
+  await second.query(
+    `DELETE FROM tranca_numbers; INSERT INTO tranca_numbers SELECT * FROM ${values}`,
+    database,
+  )
 }
 
 async function until(what: string, isDone: () => Promise<boolean>): Promise<void> {
@@ -70,7 +77,13 @@ for (const client of ['python', 'django', 'java'] as const) {
     const start = (port: number, which = program): Driver => {
       const env = {
         ...{ TRANCA_ADDRESSES: cluster.addresses.join(), TRANCA_NAMESPACE: client, ERP_WORKER: client },
-        ...{ ERP_TTL_MS: '60000', ERP_ENGINE: 'postgresql', ERP_HOST: host, ERP_PORT: String(port), ERP_POOL: '3' },
+        ...{
+          ERP_TTL_MS: '60000',
+          ERP_ENGINE: 'postgresql',
+          ERP_HOST: host,
+          ERP_PORT: String(port),
+          ERP_POOL: '3',
+        },
         ...{ ERP_USER: 'shared', ERP_PASSWORD: password, ERP_DATABASE: client },
       }
       started.push(new Driver(which, env, join(folder, `${client}.log`)))
@@ -94,7 +107,8 @@ for (const client of ['python', 'django', 'java'] as const) {
     }
     const stateOf = async (value: string) => {
       const scope = { company: '', branch: '', period: '' }
-      return (await session.request({ op: 'sequence.lookup', namespace: client, name: 'nf', scope, value })).state
+      return (await session.request({ op: 'sequence.lookup', namespace: client, name: 'nf', scope, value }))
+        .state
     }
 
     for (const server of [first, second]) await server.query(`CREATE DATABASE ${client}`)
@@ -109,7 +123,11 @@ for (const client of ['python', 'django', 'java'] as const) {
     )
     t.equal(refusal!.error, 'databaseCopied', 'a copy is refused')
     const text = model!.message!.slice(model!.message!.indexOf('tranca_numbers was made'))
-    t.match(refusal!.message!.replaceAll('\\n', '\n').replaceAll('\\', ''), text, 'in the words of TypeScript')
+    t.match(
+      refusal!.message!.replaceAll('\\n', '\n').replaceAll('\\', ''),
+      text,
+      'in the words of TypeScript',
+    )
 
     // A complete copy of a server that has fallen silent is its successor.
     erp.freeze()
@@ -117,7 +135,10 @@ for (const client of ['python', 'django', 'java'] as const) {
     const successor = start(second.address.port)
     t.strictSame(await successor.started, {}, 'a program starts on another server without a statement')
     await successor.stop()
-    await second.query(`DELETE FROM tranca_numbers WHERE counter = '#server' AND serial_no = (${SERVER})`, client)
+    await second.query(
+      `DELETE FROM tranca_numbers WHERE counter = '#server' AND serial_no = (${SERVER})`,
+      client,
+    )
     relay.failOver(second)
     process.kill(erp.pid, 'SIGCONT')
     const lost = [await post(erp, 3), await post(erp, 3)].map(Number).sort((a, b) => a - b)

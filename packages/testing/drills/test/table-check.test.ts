@@ -21,7 +21,8 @@ t.teardown(() => site.close())
 const [first, second] = await Promise.all([Postgres.open(), Postgres.open()])
 t.teardown(() => Promise.all([first.close(), second.close()]).then(() => undefined))
 
-const wait = (what: string, look: () => Promise<boolean>) => until(what, look, { pollMs: 100, timeoutMs: 90_000 })
+const wait = (what: string, look: () => Promise<boolean>) =>
+  until(what, look, { pollMs: 100, timeoutMs: 90_000 })
 
 t.jobs = clients.length
 for (const client of clients) t.test(client, (t) => examine(t, client))
@@ -88,7 +89,17 @@ async function openErp(t: Test, client: DriverName) {
   for (const server of [first, second]) await server.query(`CREATE DATABASE ${database}`)
   for (const server of [first, second])
     await server.query(`CREATE USER ${client} SUPERUSER PASSWORD '${first.address.password}'`)
-  await site.cluster.tranca('sequence', 'configure', 'nf', '--kind', 'gapless', '--width', '6', '-n', namespace)
+  await site.cluster.tranca(
+    'sequence',
+    'configure',
+    'nf',
+    '--kind',
+    'gapless',
+    '--width',
+    '6',
+    '-n',
+    namespace,
+  )
   let active = first
   const relay = createServer({ noDelay: true }, (near) => {
     const far = connect({ host: active.address.host, port: active.address.port, noDelay: true })
@@ -146,7 +157,9 @@ async function openErp(t: Test, client: DriverName) {
     },
     async missing() {
       const { databases } = await admin.request({ op: 'sequence.databases', namespace })
-      return databases[0]!.missing.map(({ from, to, inDoubt }) => `${from}${to === from ? '' : `..${to}`}${inDoubt ? '?' : ''}`)
+      return databases[0]!.missing.map(
+        ({ from, to, inDoubt }) => `${from}${to === from ? '' : `..${to}`}${inDoubt ? '?' : ''}`,
+      )
     },
   }
 }

@@ -1,3 +1,4 @@
+import { counterKey } from '@tranca/protocol'
 import type { Driver } from '../drivers/driver.ts'
 import type { Act, Answer, Form } from '../drivers/protocol.ts'
 import { actOf, caseOf, complaintOf, WIDTH } from './acts.ts'
@@ -70,8 +71,12 @@ export class Examination {
       op: 'sequence.get',
       ...this.#counterOf(act),
     })
-    for (const { id, value } of reserved)
-      await company.query(`DELETE FROM tranca_numbers WHERE reservation = ${id} AND serial_no = '${value}'`)
+    const { namespace, name, scope } = this.#counterOf(act)
+    const counter = counterKey(namespace, name, { ...scope, period: '' })
+    for (const { value } of reserved)
+      await company.query(
+        `DELETE FROM tranca_numbers WHERE counter = '${counter}' AND serial_no = '${value}'`,
+      )
     await company.query(`DELETE FROM document WHERE act = ${act.id}`)
   }
 
