@@ -19,6 +19,8 @@ export interface Committed extends Pick<RequestOf<'sequence.reserve'>, 'name' | 
   confirm(): Promise<unknown>
 }
 
+type Work<T> = (session: Caller, options: CallOptions) => Promise<T>
+
 /** The part of a session that locks, licenses, sequences and semaphores need. */
 export interface Caller {
   readonly namespace: string
@@ -36,6 +38,8 @@ export interface Caller {
   readonly holdings?: Holdings | undefined
   /** @internal Without it, a transaction waits for the confirmations of its numbers. */
   readonly confirmations?: { add(number: Committed): boolean; flush(): void } | undefined
+  /** @internal Only a caller with one session after another has it: see {@link inSession}. */
+  withSession?<T>(what: string, options: CallOptions, work: Work<T>): Promise<T>
   /** @deprecated Pass {@link holdings} on. */
   follow?(
     owner: string,
@@ -43,4 +47,21 @@ export interface Caller {
   ): { readonly signal: AbortSignal }
   /** Returns a license when the caller does not wait for the answer. The session reports a failure. */
   giveBack(request: RequestOf<'license.checkin'>): Promise<ResultOf<'license.checkin'>>
+}
+
+/** Runs work whose result belongs to one session, such as a lock. The work gets the options for the rest of the call. */
+export function inSession<T>(caller: Caller, what: string, options: CallOptions, work: Work<T>): Promise<T> {
+  return caller.withSession === undefined ? work(caller, options) : caller.withSession(what, options, work)
+}
+
+/** Sends a request whose grant belongs to the session that answers it. */
+export function hold<N extends OperationName, T>(
+  caller: Caller,
+  request: RequestOf<N>,
+  options: CallOptions,
+  finish: (result: ResultOf<N>, session: Caller) => T,
+): Promise<T> {
+  return inSession(caller, request.op, options, (session, rest) =>
+    session.call<N, T>(request, rest, (result) => finish(result, session)),
+  )
 }

@@ -2,7 +2,7 @@ import { anySignal } from './any-signal.ts'
 import { besideLicense } from './beside-license.ts'
 import { type Borrowed, type BorrowOptions, borrowUnit } from './borrow.ts'
 import { Bundle, type BundlePart } from './bundle.ts'
-import type { Caller, CallOptions } from './caller.ts'
+import { type Caller, type CallOptions, hold, inSession } from './caller.ts'
 import { Code } from './code.ts'
 import { RefusedError } from './errors.ts'
 import { holdingsOf } from './holding/holdings.ts'
@@ -43,17 +43,15 @@ export class Owner {
   #lock(names: string | readonly string[], options: LockOptions, form: LockForm): Promise<Lock> {
     const list = (typeof names === 'string' ? [names] : names).map((name) => scopedName(name, options))
     const mode = options.mode ?? 'exclusive'
-    return takeLock(
-      this.#caller,
-      {
-        op: 'lock.acquire',
-        owner: this.name,
-        locks: list.map((name) => ({ name, mode })),
-        waitMs: options.waitMs ?? -1,
-        priority: options.priority ?? 0,
-      },
-      options,
-      form,
+    const request = {
+      op: 'lock.acquire',
+      owner: this.name,
+      locks: list.map((name) => ({ name, mode })),
+      waitMs: options.waitMs ?? -1,
+      priority: options.priority ?? 0,
+    } as const
+    return inSession(this.#caller, request.op, options, (session, rest) =>
+      takeLock(session, request, rest, form),
     )
   }
 
@@ -129,7 +127,8 @@ export class Owner {
   license(wanted: Wanted, options: LicenseOptions = {}): Promise<Grant> {
     const { user = '', group = '', company = '', host = '', lingerMs, idleMs, about } = options
     const module = typeof wanted === 'object' ? wanted.module : undefined
-    return this.#caller.call(
+    return hold(
+      this.#caller,
       {
         op: 'license.checkout',
         owner: this.name,
@@ -149,7 +148,7 @@ export class Owner {
         ...(about === undefined ? {} : { about }),
       },
       options,
-      (result) => new Grant(this.#caller, this.name, result),
+      (result, session) => new Grant(session, this.name, result),
     )
   }
 
@@ -200,10 +199,11 @@ export class Owner {
    * @throws RefusedError `exhausted` if none is free, and others
    */
   lease(product: number, max = 0, options: CallOptions & { readonly host?: string } = {}): Promise<Lease> {
-    return this.#caller.call(
+    return hold(
+      this.#caller,
       { op: 'license.lease', owner: this.name, product, max, host: options.host ?? '' },
       options,
-      (result) => new Lease(this.#caller, this.name, product, result),
+      (result, session) => new Lease(session, this.name, product, result),
     )
   }
 
@@ -244,10 +244,11 @@ export class Owner {
    * @throws RefusedError with the cause of the refused part; `detail.part` is the index of that part
    */
   bundle<const P extends readonly BundlePart[]>(parts: P, options: CallOptions = {}): Promise<Bundle<P>> {
-    return this.#caller.call(
+    return hold(
+      this.#caller,
       { op: 'bundle', owner: this.name, parts, waitMs: 0 },
       options,
-      (result) => new Bundle<P>(this.#caller, this.name, parts, result),
+      (result, session) => new Bundle<P>(session, this.name, parts, result),
     )
   }
 
@@ -281,10 +282,11 @@ export class Owner {
    */
   holdCode(code: string, options: CallOptions = {}): Promise<Code> {
     const { name: owner } = this
-    return this.#caller.call(
+    return hold(
+      this.#caller,
       { op: 'code.reserve', owner, code },
       options,
-      () => new Code(this.#caller, owner, code),
+      (_, session) => new Code(session, owner, code),
     )
   }
 

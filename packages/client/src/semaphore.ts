@@ -1,4 +1,4 @@
-import type { Caller, CallOptions } from './caller.ts'
+import { type Caller, type CallOptions, hold } from './caller.ts'
 import { Ending } from './ending.ts'
 import { Held } from './holding/held.ts'
 import type { Holding } from './holding/holding.ts'
@@ -84,7 +84,8 @@ export class Semaphore {
   /** @throws RefusedError `noPermits`, `timeout`, `unknownSemaphore`, `permitsExceedTotal`, `deadlock` */
   acquire(count = 1, options: AcquireOptions = {}): Promise<Permits> {
     const total = this.#total
-    return this.#caller.call(
+    return hold(
+      this.#caller,
       {
         op: 'semaphore.acquire',
         owner: this.owner,
@@ -94,7 +95,7 @@ export class Semaphore {
         waitMs: options.waitMs ?? -1,
       },
       options,
-      (result) => new Permits(this.#caller, { owner: this.owner, name: this.name, count, ...result }),
+      (result, session) => new Permits(session, { owner: this.owner, name: this.name, count, ...result }),
     )
   }
 

@@ -14,7 +14,8 @@ import {
 import { delayMaxMs } from '../limits.ts'
 import { type SessionOptions, TTL_DEFAULT_MS, within } from '../options.ts'
 import { systemRandom } from '../random.ts'
-import { Session } from '../session.ts'
+import type { Session } from '../session.ts'
+import { Sessions } from '../sessions.ts'
 import { EmergencyDatabase, type EmergencyDatabaseOptions } from './emergency-database.ts'
 import type { Fallback } from './fallback.ts'
 import { FallbackNumbers } from './fallback-numbers.ts'
@@ -78,7 +79,6 @@ export interface SteadyEvents {
  * ```
  */
 export class SteadySession extends EventEmitter<SteadyEvents> {
-  readonly #options: SessionOptions
   readonly #clock: Clock
   readonly #memory: Memory
   readonly #mode: EmergencyMode
@@ -87,8 +87,8 @@ export class SteadySession extends EventEmitter<SteadyEvents> {
   readonly #ports: SteadyPorts
   readonly #grants = new Set<SteadyGrant>()
   readonly #closed = new AbortController()
+  readonly #sessions: Sessions
   #closing: Promise<void> | undefined
-  #session: Session
 
   constructor(options: SessionOptions, emergency: EmergencyOptions) {
     super()
@@ -112,7 +112,6 @@ export class SteadySession extends EventEmitter<SteadyEvents> {
       onTwice: (number) => this.emit('numberTwice', number),
       onUnsettled: (number, error) => this.emit('unsettled', number, error),
     })
-    this.#options = options
     this.#clock = clock
     this.#memory = memory
     this.#journals = new JournalSettler({ folder, client, namespace, numbers, wallMs, onError })
@@ -142,8 +141,12 @@ export class SteadySession extends EventEmitter<SteadyEvents> {
         onError,
       },
     )
-    this.#session = this.#open()
+    this.#sessions = new Sessions(options, (session) => this.#follow(session))
     this.#mode.silent()
+  }
+
+  get #session(): Session {
+    return this.#sessions.latest
   }
 
   /** `searching`: requests wait for the cluster, or for the emergency. */
@@ -190,7 +193,7 @@ export class SteadySession extends EventEmitter<SteadyEvents> {
     this.#closed.abort(new ClosedError('the session was closed'))
     this.#mode.close()
     for (const grant of this.#grants) grant.end(this.#closed.signal.reason)
-    await this.#session.close(options)
+    await this.#sessions.close(options)
   }
 
   /** Does the work where it is possible now, and again elsewhere if that place goes away in between. */
@@ -246,8 +249,7 @@ export class SteadySession extends EventEmitter<SteadyEvents> {
     grant.signal.addEventListener('abort', () => this.#grants.delete(grant), { once: true })
   }
 
-  #open(): Session {
-    const session = new Session(this.#options)
+  #follow(session: Session): void {
     const answered = (): void => {
       if (session.status === 'live') this.#mode.answered()
     }
@@ -255,15 +257,12 @@ export class SteadySession extends EventEmitter<SteadyEvents> {
       // The cluster refuses this program: it is there, and no emergency.
       if (!(error instanceof RefusedError)) return
       this.#closed.abort(error)
+      this.#sessions.stop()
       this.#mode.close()
     })
     session.on('resumed', answered)
     session.on('uncertain', () => this.#mode.silent())
-    session.on('lost', () => {
-      if (!this.#closed.signal.aborted) this.#session = this.#open()
-      this.#mode.lost()
-    })
-    return session
+    session.on('lost', () => this.#mode.lost())
   }
 
   /** The cluster answers: first what was done without it, and then everything else. */

@@ -1,0 +1,144 @@
+import { setMaxListeners } from 'node:events'
+import { callTrouble } from './call-options.ts'
+import type { Caller, CallOptions, Committed } from './caller.ts'
+import type { Clock } from './clock.ts'
+import { ClosedError, DeadlineError, QueueFullError, SessionLostError, TrancaError } from './errors.ts'
+import type { Holdings } from './holding/holdings.ts'
+import type { AnyRequest, OperationName, RequestOf, ResultOf } from './operations.ts'
+import type { Session } from './session.ts'
+import type { Sessions } from './sessions.ts'
+
+type Finish = (result: never) => unknown
+
+interface Settings {
+  readonly namespace: string
+  readonly clock: Clock
+  readonly patienceMs: number
+  readonly waitingMax: number
+}
+
+/** Sends each call to the session of the moment, and lets it wait for a limited time while there is none. */
+export class ConnectorCaller implements Caller {
+  readonly namespace: string
+  readonly confirmations = {
+    add: (number: Committed): boolean => this.#sessions.current().confirmations.add(number),
+    flush: (): void => this.#sessions.current().confirmations.flush(),
+  }
+  readonly #sessions: Sessions
+  readonly #settings: Settings
+  readonly #closed = new AbortController()
+  #waiting = 0
+
+  constructor(sessions: Sessions, settings: Settings) {
+    setMaxListeners(Number.POSITIVE_INFINITY, this.#closed.signal)
+    this.#sessions = sessions
+    this.#settings = settings
+    this.namespace = settings.namespace
+  }
+
+  /** Fires only when the connector is closed, so background work outlives a session. */
+  get signal(): AbortSignal {
+    return this.#closed.signal
+  }
+
+  get holdings(): Holdings {
+    return this.#sessions.current().holdings
+  }
+
+  get isConnected(): boolean {
+    return isOpen(this.#sessions.current())
+  }
+
+  withSession<T>(
+    what: string,
+    options: CallOptions,
+    work: (session: Session, options: CallOptions) => Promise<T>,
+  ): Promise<T> {
+    if (this.signal.aborted) return Promise.reject(this.signal.reason)
+    const session = this.#sessions.current()
+    if (session.status !== 'opening') return work(session, options)
+    return this.#whenOpen(session, what, options).then((rest) => work(session, rest))
+  }
+
+  call<N extends OperationName>(request: RequestOf<N>, options: CallOptions): Promise<ResultOf<N>>
+  call<N extends OperationName, T>(
+    request: RequestOf<N>,
+    options: CallOptions,
+    finish: (result: ResultOf<N>) => T,
+  ): Promise<T>
+  call(request: AnyRequest, options: CallOptions, finish: Finish = (result) => result): Promise<unknown> {
+    // Without a session an owner holds nothing, so a user can sign out during an outage.
+    if (request.op === 'owner.release' && this.#sessions.current().status === 'opening') {
+      return Promise.resolve(finish({ released: 0 } as never))
+    }
+    if (request.op === 'sequence.confirm' && request.id !== undefined) return this.#confirm(request, finish)
+    return this.withSession(request.op, options, (session, rest) =>
+      session.call(request, rest, finish as () => unknown),
+    )
+  }
+
+  within<T>(promise: Promise<T>, what: string, options: CallOptions): Promise<T> {
+    return this.#sessions.current().within(promise, what, options)
+  }
+
+  giveBack(request: RequestOf<'license.checkin'>): Promise<ResultOf<'license.checkin'>> {
+    return this.#sessions.current().giveBack(request)
+  }
+
+  close(options: CallOptions): Promise<void> {
+    // The session first sends the confirmations that wait.
+    const closed = this.#sessions.close(options)
+    this.#closed.abort(new ClosedError('the connector was closed'))
+    return closed
+  }
+
+  /**
+   * Any session may confirm a number by its id, and a second confirmation does no harm. So it is sent until a session has
+   * delivered it, also after its caller has given up.
+   */
+  async #confirm(request: RequestOf<'sequence.confirm'>, finish: Finish): Promise<unknown> {
+    for (;;) {
+      const session = this.#sessions.current()
+      const answer = session.call(request, {}, finish as () => unknown)
+      try {
+        if (session.status === 'opening') {
+          answer.catch(() => undefined)
+          await this.#whenOpen(session, request.op, {})
+        }
+        return await answer
+      } catch (error) {
+        if (!(error instanceof SessionLostError) || this.signal.aborted) throw error
+      }
+    }
+  }
+
+  /** Gives the options for the rest of the call. */
+  async #whenOpen(session: Session, what: string, options: CallOptions): Promise<CallOptions> {
+    const { clock, patienceMs, waitingMax } = this.#settings
+    const trouble = callTrouble(what, options)
+    if (trouble !== undefined) throw trouble
+    if (this.#waiting >= waitingMax) throw new QueueFullError(what, waitingMax)
+    const { signal, deadlineMs = Number.POSITIVE_INFINITY } = options
+    const sinceMs = clock.now()
+    this.#waiting += 1
+    try {
+      await session.opened({ signal, deadlineMs: Math.min(deadlineMs, patienceMs) })
+    } catch (error) {
+      throw error instanceof DeadlineError && patienceMs < deadlineMs ? unreachable(what, error) : error
+    } finally {
+      this.#waiting -= 1
+    }
+    if (options.deadlineMs === undefined) return options
+    return { ...options, deadlineMs: Math.max(1, Math.ceil(sinceMs + deadlineMs - clock.now())) }
+  }
+}
+
+function isOpen({ status }: Session): boolean {
+  return status === 'live' || status === 'uncertain'
+}
+
+function unreachable(what: string, { detail }: DeadlineError): TrancaError {
+  const answers = Object.entries(detail.addresses ?? {}).map(([address, said]) => `${address}: ${said}`)
+  const message = `${what}: no leader was found within ${detail.deadlineMs} ms (${answers.join('; ')})`
+  return new TrancaError('unreachable', message, { detail })
+}
