@@ -344,7 +344,7 @@ class Cases(unittest.TestCase):
         number = numbers.draw(self.db, self.nf)
         self.db.commit()
         number.settle_later()
-        with mock.patch("tranca.client.FINISH_S", PATIENCE_S):
+        with mock.patch("tranca._databases.FINISH_S", PATIENCE_S):
             holder.close()
         self.assertEqual((number.committed, self.state("000001")), (True, "confirmed"))
 

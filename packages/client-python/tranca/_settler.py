@@ -10,10 +10,10 @@ from contextlib import suppress
 from itertools import islice
 from typing import Any, Optional
 
+from ._caller import Caller
 from ._dbapi import Connection, time_limit
 from ._identity import state_of
 from ._mistakes import TransactionEnded, transaction_failed, transaction_lost
-from ._session import Session
 from ._source import Source
 from ._steps import Future, Steps
 from ._table import KEEP_MS, Outcome, Row, Table
@@ -141,7 +141,7 @@ class Settler:
     Callers only append to a queue, so a finalizer may hand a number over at any point.
     """
 
-    def __init__(self, session: Session, table: Table, source: Source, check: TableCheck) -> None:
+    def __init__(self, session: Caller, table: Table, source: Source, check: TableCheck) -> None:
         self.table = table
         self._check = check
         self._session = session

@@ -6,11 +6,11 @@ import time
 from contextlib import suppress
 from typing import Any, Literal
 
+from ._caller import Caller
 from ._dbapi import Connection, Values, execute, query, short_transaction, time_limit
 from ._dialects import Dialect
 from ._identity import texts
 from ._mistakes import original_in_use, unread_row
-from ._session import Session
 from ._table import Row, Table
 from ._threads import log
 from .errors import TrancaError
@@ -25,7 +25,7 @@ CheckResult = Literal["checked", "copy", "notOffered"]
 class TableCheck:
     """The checks of one table by one session."""
 
-    def __init__(self, session: Session) -> None:
+    def __init__(self, session: Caller) -> None:
         self._session = session
         # Whether the last list of doubts had `checkDue`.
         self._is_offered: bool | None = None

@@ -93,7 +93,7 @@ def connect(addresses: str | Iterable[str], namespace: str, **options: Any) -> C
 
 
 class Connector(BaseConnector):
-    """As `tranca.Connector`: `await connector.client()`, `await connector.close()`."""
+    """As `tranca.Connector`: each call is awaited, except `owner` and `numbers`."""
 
     _runner = _Asyncio()
 
@@ -101,7 +101,7 @@ class Connector(BaseConnector):
         return Call(self._client())
 
     def close(self) -> Call:
-        return Call(self._close())
+        return Call(self._exit(False))
 
 
 def _connect(addresses: str | Iterable[str], namespace: str, options: dict[str, Any]) -> Steps[Client]:

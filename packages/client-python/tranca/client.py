@@ -1,31 +1,21 @@
 """The client: one session of one program, for all of its threads."""
 
+import math
 import os
 import socket
-import threading
-import time
 from typing import Any
 
+from ._databases import Databases
 from ._line import DialOptions, host_and_port
 from ._session import Session
-from ._source import Source
 from ._steps import BLOCKING, Block, Steps, call
-from ._table import Table
-from ._table_check import TableCheck
-from ._threads import cannot_wait, warn_of_green_threads
+from ._threads import warn_of_green_threads
 from ._tls import tls
 from .database import Numbers
-from .errors import TrancaError
 from .owner import Owner
 from .watch import Feed, Watch
 
 __all__ = ["Client", "connect", "tls"]
-
-DATABASES_MAX = 64
-# `close` waits this long for numbers that were handed to a settler.
-FINISH_S = 2.0
-# A caller that waits for the first `numbers()` of another thread may hold the connection that this one needs.
-OPEN_S = 20.0
 
 
 def connect(addresses, namespace, **options):
@@ -54,6 +44,7 @@ class Client(Block):
         standby=None,
         _runner=None,
         _tables=None,
+        _is_kept=False,
     ):
         """Waits until a leader has opened the session, for `patience_ms` at most: then Unreachable.
 
@@ -77,14 +68,13 @@ class Client(Block):
         terms.update(lockDelayMs=lock_delay_ms, codesMax=codes_max)
         warn_of_green_threads()
         self._patience_s = patience_ms / 1000
-        self._numbers: dict[Any, Numbers] = {}
-        # A connector keeps them, so that a request that holds a connection needs no second one after a lost session.
-        self._tables: dict[Any, Table] = {} if _tables is None else _tables
-        self._numbers_lock = threading.RLock()
         self._runner = _runner or BLOCKING
         on_lost = None if on_lost is None else self._runner.listener(on_lost)
         standby = tls is not None if standby is None else standby
-        self._session = Session(addresses, self._dialing, terms, self._patience_s, on_lost, standby)
+        # The session of a connector looks for the leader until it has found one.
+        patience_s = math.inf if _is_kept else self._patience_s
+        self._session = Session(addresses, self._dialing, terms, patience_s, on_lost, standby)
+        self._databases = Databases(self._session, {} if _tables is None else _tables)
         # A connector and `tranca.aio` name their runner, and wait for the session themselves.
         if _runner is None:
             BLOCKING.run(self._session.open())
@@ -117,25 +107,7 @@ class Client(Block):
 
         `connect` is the driver's pool, SQLAlchemy's engine, or a function that opens a DB-API connection. The first call creates
         the table `tranca_numbers` if it is missing, and starts to settle the numbers of processes that died."""
-        if connect in self._numbers:
-            return self._numbers[connect]
-        if not self._numbers_lock.acquire(timeout=OPEN_S):
-            cure = "call client.numbers at the start, before any request holds a connection"
-            raise TrancaError("database", f"another thread has not opened tranca_numbers within {OPEN_S:g} s: {cure}")
-        try:
-            if connect not in self._numbers:
-                if len(self._numbers) >= DATABASES_MAX:
-                    raise ValueError(f"connect: more than {DATABASES_MAX} functions, expected the same one for each database")
-                source, table, check = Source(connect), self._tables.get(connect), TableCheck(self._session)
-                if table is None:
-                    with source.lease_beside_pool() as connection:
-                        table = check.open_table(connection)
-                    if len(self._tables) < DATABASES_MAX:
-                        self._tables[connect] = table
-                self._numbers[connect] = Numbers(self._session, source, table, check)
-            return self._numbers[connect]
-        finally:
-            self._numbers_lock.release()
+        return self._databases.open(connect)
 
     @call
     def request(self, operation, **fields):
@@ -158,10 +130,8 @@ class Client(Block):
         return self._exit(False)
 
     def _exit(self, has_failed: bool) -> Steps[None]:
-        until = time.monotonic() + FINISH_S
         try:
-            for numbers in [] if cannot_wait() or self._session.has_ended else list(self._numbers.values()):
-                yield from numbers._settler.finish(until)
+            yield from self._databases.finish()
         except BaseException:
             # The session ends without its caller.
             next(self._session.close(), None)

@@ -1,71 +1,197 @@
-"""Gives a server a working client at any time: in each process that it forks, and after a lost session."""
+"""The client of a server: it starts without the cluster, and opens a new session whenever one is lost."""
 
 from __future__ import annotations
 
 import os
 import threading
+import time
 from collections.abc import Iterable
+from contextlib import suppress
 from typing import Any
 
-from ._steps import BLOCKING, Runner, Steps
+from ._databases import Databases
+from ._gateway import EmergencyGateway, Endpoint
+from ._sessions import Sessions
+from ._steps import BLOCKING, Block, Runner, Steps, call
 from ._table import Table
 from .client import Client
+from .database import Numbers
+from .errors import SessionLost
+from .owner import Owner
+
+# A call that waits for a session looks this often whether the gateway grants licenses.
+LOOK_S = 0.05
 
 
-class BaseConnector:
+class BaseConnector(Block):
     """What the blocking connector and that of `tranca.aio` share."""
 
     _runner: Runner
 
-    def __init__(self, addresses: str | Iterable[str], namespace: str, **options: Any) -> None:
+    def __init__(self, addresses: str | Iterable[str], namespace: str, *, emergency_gateway: str | None = None, **options: Any) -> None:
+        """Has the arguments of `connect`. While no session is open, a call waits for `patience_ms`, and then raises Unreachable.
+        `on_lost` is called for each lost session.
+
+        `emergency_gateway`: the URL of a gateway that grants licenses while no member answers (docs/emergency.md).
+        """
+        self.namespace = namespace
         self._addresses = addresses if isinstance(addresses, str) else list(addresses)
-        self._namespace = namespace
+        self._gateway_url = emergency_gateway
+        self._on_lost = options.pop("on_lost", None)
         self._options = options
         self._processes: dict[int, _Process] = {}
 
+    @property
+    def is_connected(self) -> bool:
+        """This process has an open session."""
+        return self._link().sessions.is_connected
+
+    def owner(self, name: str) -> Owner:
+        """A user or thread. Each of its calls uses the session of that moment, also after a fork."""
+        return _ConnectorOwner(self, name)
+
+    def numbers(self, connect: Any) -> Numbers:
+        """As `Client.numbers`. It needs no cluster to open, and settles numbers until the connector is closed. The result belongs
+        to this process, so ask for it after a fork."""
+        return self._link().databases.open(connect)
+
+    @call
+    def request(self, operation: str, **fields: Any) -> Steps[dict[str, Any]]:
+        """As `Client.request`."""
+        client = yield from self._client()
+        return (yield from client._session.ask(operation, fields))
+
     def _client(self) -> Steps[Client]:
+        return (yield from self._listening().sessions.live())
+
+    def _exit(self, has_failed: bool) -> Steps[None]:
         process = self._process()
         with process.lock:
-            if process.client is None or process.client._session.has_ended:
-                options = {**self._options, "_runner": self._runner, "_tables": process.tables}
-                process.client = Client(self._addresses, self._namespace, **options)
-            client = process.client
-        opened = client._session.opened
-        if not opened.is_done:
-            yield opened, None
-        opened.outcome()
-        return client
+            link, process.link = process.link, None
+        if link is not None:
+            yield from link.close()
 
-    def _close(self) -> Steps[None]:
-        client = self._process().client
-        if client is not None:
-            yield from client._exit(False)
+    def _listening(self) -> _Link:
+        """With `tranca.aio`, `on_lost` runs in the loop of the latest call."""
+        link = self._link()
+        if self._on_lost is not None and self._runner.is_async:
+            link.sessions.on_lost = self._runner.listener(self._on_lost)
+        return link
+
+    def _link(self) -> _Link:
+        process = self._process()
+        link = process.link
+        if link is not None:
+            return link
+        with process.lock:
+            if process.link is None:
+                options = {**self._options, "_runner": self._runner, "_tables": process.tables, "_is_kept": True}
+                sessions = Sessions(lambda: Client(self._addresses, self.namespace, **options))
+                sessions.on_lost = None if self._runner.is_async else self._on_lost
+                process.link = _Link(sessions, process.tables, self._open_gateway(sessions))
+            return process.link
+
+    def _open_gateway(self, sessions: Sessions) -> EmergencyGateway | None:
+        if self._gateway_url is None:
+            return None
+        dialing = sessions.current()._dialing
+        try:
+            endpoint = Endpoint(self._gateway_url, dialing)
+        except ValueError:
+            next(sessions.close(), None)
+            raise
+        terms = {"namespace": self.namespace, "client": dialing.client, "type": self._options.get("installation", "production")}
+        return EmergencyGateway(endpoint, terms, lambda: sessions.is_connected)
 
     def _process(self) -> _Process:
         # A child must not use the parent's connection, nor a lock that a thread of the parent held during the fork.
-        return self._processes.setdefault(os.getpid(), _Process())
+        return self._processes.get(os.getpid()) or self._processes.setdefault(os.getpid(), _Process())
 
 
 class Connector(BaseConnector):
-    """Has the arguments of `connect`, and connects at the first `client()`. It may be created before a fork."""
+    """Its owners and numbers stay valid through an outage. A lock or a license ends with the session that took it, and says so.
+
+    It begins to connect at its first use in each process, so it may be created before a fork.
+    """
 
     _runner = BLOCKING
 
     def client(self) -> Client:
-        """The client of this process. After a lost session it is a new one, which holds nothing of the old one.
-
-        Threads that ask at the same time share one attempt, and its error.
-        """
+        """The client of the moment, for example for `watch`. After a lost session it is a new one."""
         return BLOCKING.run(self._client())
 
     def close(self) -> None:
-        """Closes the client of this process. The next `client()` connects again."""
-        BLOCKING.run(self._close())
+        """Ends the session and the `Numbers` of this process. The next use connects again."""
+        BLOCKING.run(self._exit(False))
 
 
 class _Process:
     def __init__(self) -> None:
         # Nobody waits for the cluster under it. It is re-entrant because a finalizer may ask for the client.
         self.lock = threading.RLock()
-        self.client: Client | None = None
+        self.link: _Link | None = None
         self.tables: dict[Any, Table] = {}
+
+
+class _Link:
+    """What a connector has in one process, from its first use until it is closed."""
+
+    def __init__(self, sessions: Sessions, tables: dict[Any, Table], gateway: EmergencyGateway | None) -> None:
+        self.sessions = sessions
+        self.databases = Databases(sessions, tables)
+        self.gateway = gateway
+
+    def close(self) -> Steps[None]:
+        gateway = self.gateway
+        steps = [self.sessions.close(), *([] if gateway is None else [gateway.close()])]
+        try:
+            if self.sessions.is_connected:
+                yield from self.databases.finish()
+            while steps:
+                yield from steps.pop(0)
+        finally:
+            # If the caller leaves, the rest ends without it.
+            for rest in steps:
+                next(rest, None)
+
+
+class _ConnectorOwner(Owner):
+    def __init__(self, connector: BaseConnector, name: str) -> None:
+        super().__init__(connector, name, connector._runner)
+        self._connector = connector
+
+    def _live(self) -> Steps[Any]:
+        return (yield from self._connector._client())._session
+
+    def _hold(self, operation: str, fields: dict[str, Any], form: str | None = None, session: Any = None) -> Steps[Any]:
+        link = self._connector._listening()
+        if operation != "license.checkout" or link.gateway is None:
+            return (yield from super()._hold(operation, fields, form))
+        if link.sessions.is_connected:
+            # If the session is lost meanwhile, so is whatever it was granted.
+            with suppress(SessionLost):
+                return (yield from super()._hold(operation, fields, form))
+        granter = yield from _granter(link.sessions, link.gateway)
+        return (yield from super()._hold(operation, fields, form, granter))
+
+    def _exit(self, has_failed: bool) -> Steps[None]:
+        """Without a session an owner holds nothing there, so a user can sign out during an outage."""
+        link = self._connector._process().link
+        if link is not None and link.gateway is not None and link.gateway.session is not None:
+            yield from link.gateway.session.release(self.name)
+        if link is not None and link.sessions.is_connected:
+            yield from super()._exit(has_failed)
+
+
+def _granter(sessions: Sessions, gateway: EmergencyGateway) -> Steps[Any]:
+    """Waits until the cluster or the gateway grants licenses, and gives that session."""
+    client = sessions.current()
+    opened, until = client._session.opened, time.monotonic() + client._patience_s
+    while not opened.is_done:
+        if gateway.is_active:
+            return gateway.session
+        if time.monotonic() >= until:
+            raise sessions.unreachable({gateway.url: gateway.problem})
+        yield opened, LOOK_S
+    opened.outcome()
+    return client._session

@@ -8,10 +8,10 @@ from contextlib import ExitStack, contextmanager, suppress
 from typing import Any
 from weakref import WeakValueDictionary
 
+from ._caller import Caller
 from ._dbapi import Connection, autocommit, driver_of, has_begun, is_autocommit
 from ._identity import must_be_idle, state_of
 from ._mistakes import NotInTransaction, TransactionEnded, describe, nested_transaction, transaction_lost
-from ._session import Session
 from ._settler import DrawnNumber, Settler
 from ._source import Source
 from ._steps import Future
@@ -57,7 +57,7 @@ class Transaction:
 class Numbers:
     """The result of `Client.numbers`. All threads may use it."""
 
-    def __init__(self, session: Session, source: Source, table: Table, check: TableCheck | None = None) -> None:
+    def __init__(self, session: Caller, source: Source, table: Table, check: TableCheck | None = None) -> None:
         self._session = session
         self._source = source
         self._table = table

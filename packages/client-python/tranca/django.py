@@ -22,13 +22,14 @@ from ._settler import DrawnNumber
 from ._source import PoolOpener
 from .check import check_database
 from .client import Client
+from .connector import BaseConnector
 from .database import Numbers
 from .sequence import Sequence
 
 _T = TypeVar("_T")
 
 
-def draw(client: Client, sequence: Sequence, after: str | None = None, using: str = DEFAULT_DB_ALIAS) -> DrawnNumber:
+def draw(client: Client | BaseConnector, sequence: Sequence, after: str | None = None, using: str = DEFAULT_DB_ALIAS) -> DrawnNumber:
     """Call it inside `atomic`. `using` is the alias of the database that stores the document."""
     connection = connections[using]
     number = open_numbers(client, using).draw(connection, sequence, after)
@@ -38,7 +39,7 @@ def draw(client: Client, sequence: Sequence, after: str | None = None, using: st
     return number
 
 
-def open_numbers(client: Client, using: str = DEFAULT_DB_ALIAS) -> Numbers:
+def open_numbers(client: Client | BaseConnector, using: str = DEFAULT_DB_ALIAS) -> Numbers:
     """Starts to settle the numbers of processes that died. The first `draw` does that too."""
     return _outside_event_loop(lambda: client.numbers(_opener(using)))
 

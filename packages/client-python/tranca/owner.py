@@ -36,13 +36,19 @@ class Owner(Block):
         except Closed:
             pass  # That has given back everything.
 
-    def _ask(self, operation: str, **fields: Any) -> Steps[dict]:
-        return self._session.ask(operation, {"owner": self.name, **fields})
+    def _live(self) -> Steps[Any]:
+        """The session of a call. The owner of a connector may have to wait for it."""
+        yield from ()
+        return self._session
 
-    def _hold(self, operation: str, fields: dict, form: Optional[str] = None) -> Steps[tuple]:
-        holding = Holding()
-        result = yield from self._session.ask(operation, {"owner": self.name, **fields}, None, holding, form)
-        return holding, result
+    def _ask(self, operation: str, **fields: Any) -> Steps[dict]:
+        session = yield from self._live()
+        return (yield from session.ask(operation, {"owner": self.name, **fields}))
+
+    def _hold(self, operation: str, fields: dict, form: Optional[str] = None, session: Any = None) -> Steps[tuple]:
+        session, holding = session or (yield from self._live()), Holding()
+        result = yield from session.ask(operation, {"owner": self.name, **fields}, None, holding, form)
+        return session, holding, result
 
     # -- locks and codes -------------------------------------------------------------------------------------
 
@@ -68,9 +74,9 @@ class Owner(Block):
         if form in (ALONE, CHAIN) and not (names and has_wait):
             raise ValueError(f"names {names!r} and wait_ms {wait_ms!r}: expected at least one name, and a number")
         fields = {"locks": locks, "waitMs": wait_ms, "priority": priority}
-        holding, result = yield from self._hold("lock.acquire", fields, form)
+        session, holding, result = yield from self._hold("lock.acquire", fields, form)
         release = {"owner": self.name, "names": names, "token": result.get("token")}
-        return Lock(self._session, self._runner, holding, release, result)
+        return Lock(session, self._runner, holding, release, result)
 
     @call
     def reserve_code(self, code):
@@ -80,8 +86,8 @@ class Owner(Block):
     @call
     def hold_code(self, code: str) -> Steps[Code]:
         """As `reserve_code`, with an object that reports the loss of the code."""
-        holding, result = yield from self._hold("code.reserve", {"code": code})
-        return Code(self._session, self._runner, holding, {"owner": self.name, "code": code}, result)
+        session, holding, result = yield from self._hold("code.reserve", {"code": code})
+        return Code(session, self._runner, holding, {"owner": self.name, "code": code}, result)
 
     @call
     def release_code(self, code):
@@ -99,8 +105,8 @@ class Owner(Block):
     def permits(self, name, permits=1, total=None, wait_ms=WAIT_FOREVER):
         """Permits of a semaphore, all or none; `total` makes the semaphore if there is none."""
         fields = {"owner": self.name, "name": name, "permits": permits}
-        holding, result = yield from self._hold("semaphore.acquire", {**fields, "total": total, "waitMs": wait_ms})
-        return Permits(self._session, self._runner, holding, fields, result)
+        session, holding, result = yield from self._hold("semaphore.acquire", {**fields, "total": total, "waitMs": wait_ms})
+        return Permits(session, self._runner, holding, fields, result)
 
     @call
     def license(self, what=None, user="", group="", company="", host="", wait_ms=0, **more):
@@ -110,8 +116,8 @@ class Owner(Block):
         ERP: `license(module=7, user="ana")`."""
         wanted = {} if what is None else {"product": what} if isinstance(what, int) else {"feature": what}
         subject = {"user": user, "group": group, "company": company, "host": host}
-        holding, result = yield from self._hold("license.checkout", {**wanted, **subject, "waitMs": wait_ms, **more})
-        return Grant(self._session, self._runner, holding, {"owner": self.name, "grant": result["grant"]}, result)
+        session, holding, result = yield from self._hold("license.checkout", {**wanted, **subject, "waitMs": wait_ms, **more})
+        return Grant(session, self._runner, holding, {"owner": self.name, "grant": result["grant"]}, result)
 
     # -- numbers ---------------------------------------------------------------------------------------------
 
@@ -135,8 +141,8 @@ class Owner(Block):
 
     def _reserve(self, sequence: Sequence, ttl_ms: Optional[int]) -> Steps[Number]:
         terms = {"ttlMs": ttl_ms, "spec": sequence.spec, "seedIfAbsent": sequence.seed}
-        holding, result = yield from self._hold("sequence.reserve", {**sequence.fields, **terms})
-        return Number(self._session, self._runner, holding, sequence.fields, result)
+        session, holding, result = yield from self._hold("sequence.reserve", {**sequence.fields, **terms})
+        return Number(session, self._runner, holding, sequence.fields, result)
 
     def chain(self, name, company="", branch="", spec=None, seed=None, ttl_ms=None, wait_ms=WAIT_FOREVER, period=None):
         """The next number of a chained sequence, where each document has the hash of the one before. Others wait in a queue,
@@ -161,13 +167,14 @@ class Owner(Block):
         """Numbers whose documents were sent, also those of processes that are gone: ask the receiver of each
         `document`, then `confirm()` or `rollback(evidence)`. Without a `period`, it finds those of all periods."""
         found, after, sequence = [], None, self.sequence(name, company, branch, period=period)
+        session = yield from self._live()
         while True:
-            page = yield from self._session.ask("sequence.inDoubt", {"prefix": name, "limit": 1000, "after": after})
+            page = yield from session.ask("sequence.inDoubt", {"prefix": name, "limit": 1000, "after": after})
             for one in page["numbers"]:
                 if sequence.includes(one):
                     holding, counter = Holding(), {"owner": self.name, "name": name, "scope": one["scope"]}
                     holding.end.settle(None)
-                    found.append(Number(self._session, self._runner, holding, counter, {**one, "period": one["scope"]["period"]}))
+                    found.append(Number(session, self._runner, holding, counter, {**one, "period": one["scope"]["period"]}))
             after = page.get("next")
             if after is None:
                 return found

@@ -19,10 +19,11 @@ from ._hooks import OpenNumbers
 from ._mistakes import NotInTransaction
 from ._settler import DrawnNumber
 from .client import Client
+from .connector import BaseConnector
 from .sequence import Sequence
 
 
-def draw(client: Client, session: Any, sequence: Sequence, after: str | None = None) -> DrawnNumber:
+def draw(client: Client | BaseConnector, session: Any, sequence: Sequence, after: str | None = None) -> DrawnNumber:
     """`session` is the Session or the Connection that stores the document."""
     if not isinstance(session, Connection) and not callable(getattr(session, "connection", None)):
         raise NotInTransaction(f"{type(session).__name__} is neither a Session nor a Connection")

@@ -1,0 +1,22 @@
+"""What numbers need of the cluster. One session has it, and so has a connector with one session after another."""
+
+from __future__ import annotations
+
+from typing import Any, Protocol
+
+from ._steps import Future
+
+
+class Caller(Protocol):
+    @property
+    def has_ended(self) -> bool: ...
+
+    def wait_for_end(self, seconds: float) -> bool: ...
+
+    def with_namespace(self, operation: str, fields: dict[str, Any]) -> dict[str, Any]: ...
+
+    def request(self, operation: str, fields: dict[str, Any]) -> Any:
+        """Waits for the result."""
+
+    def send(self, operation: str, fields: dict[str, Any]) -> Future:
+        """A command that goes on without its caller."""

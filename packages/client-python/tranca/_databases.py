@@ -1,0 +1,58 @@
+"""The `Numbers` of one client or connector: one object for each database."""
+
+from __future__ import annotations
+
+import threading
+import time
+from typing import Any
+
+from ._caller import Caller
+from ._source import Source
+from ._steps import Steps
+from ._table import Table
+from ._table_check import TableCheck
+from ._threads import cannot_wait
+from .database import Numbers
+from .errors import TrancaError
+
+DATABASES_MAX = 64
+# `close` waits this long for numbers that were handed to a settler.
+FINISH_S = 2.0
+# A caller that waits for the first `numbers()` of another thread may hold the connection that this one needs.
+OPEN_S = 20.0
+
+
+class Databases:
+    def __init__(self, caller: Caller, tables: dict[Any, Table]) -> None:
+        """A connector keeps the `tables`, so that a request that holds a connection needs no second one in a new session."""
+        self._caller = caller
+        self._tables = tables
+        self._numbers: dict[Any, Numbers] = {}
+        self._lock = threading.RLock()
+
+    def open(self, connect: Any) -> Numbers:
+        if connect in self._numbers:
+            return self._numbers[connect]
+        if not self._lock.acquire(timeout=OPEN_S):
+            cure = "call client.numbers at the start, before any request holds a connection"
+            raise TrancaError("database", f"another thread has not opened tranca_numbers within {OPEN_S:g} s: {cure}")
+        try:
+            if connect not in self._numbers:
+                if len(self._numbers) >= DATABASES_MAX:
+                    raise ValueError(f"connect: more than {DATABASES_MAX} functions, expected the same one for each database")
+                source, table, check = Source(connect), self._tables.get(connect), TableCheck(self._caller)
+                if table is None:
+                    with source.lease_beside_pool() as connection:
+                        table = check.open_table(connection)
+                    if len(self._tables) < DATABASES_MAX:
+                        self._tables[connect] = table
+                self._numbers[connect] = Numbers(self._caller, source, table, check)
+            return self._numbers[connect]
+        finally:
+            self._lock.release()
+
+    def finish(self) -> Steps[None]:
+        """Before the session ends, the numbers that were handed to a settler get a moment."""
+        until = time.monotonic() + FINISH_S
+        for numbers in [] if cannot_wait() or self._caller.has_ended else list(self._numbers.values()):
+            yield from numbers._settler.finish(until)

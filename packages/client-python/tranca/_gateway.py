@@ -1,0 +1,256 @@
+"""Licenses from a gateway that has today's emergency key, while no member answers (docs/emergency.md).
+
+The gateway alone decides when an emergency begins. It serves only programs that it knew before, so this keeps a session there
+all the time. When the cluster is back, the gateway takes the licenses anew for that session.
+"""
+
+from __future__ import annotations
+
+import http.client
+import json
+import time
+import uuid
+from collections.abc import Callable
+from contextlib import suppress
+from typing import Any
+from urllib.parse import quote, urlsplit
+
+from ._holdings import Holding
+from ._line import DialOptions, is_loopback
+from ._steps import Future, Steps
+from ._threads import call_back, cannot_wait, log
+from ._tls import current_context
+from .errors import Closed, Refused, SessionLost, TrancaError, Unreachable
+
+TTL_S = 60.0
+RENEW_S = 10.0
+# While the cluster is away, the gateway is asked this often whether its emergency has begun.
+LOOK_S = 0.5
+ANSWER_S = 2.0
+# A command without an answer is sent this often, always with the same key.
+ATTEMPTS = 3
+ANSWER_SIZE_MAX = 1_048_576
+CHECK_SIZE_MAX = 1_000
+
+Fields = dict[str, Any]
+
+
+class Endpoint:
+    """The address of a gateway, with the credentials of the client."""
+
+    def __init__(self, url: str, dialing: DialOptions) -> None:
+        parts = urlsplit(url)
+        if parts.scheme not in ("http", "https") or not parts.hostname or parts.username or parts.path not in ("", "/"):
+            raise ValueError("emergency_gateway: expected http://host:port or https://host:port")
+        if parts.scheme == "http" and dialing.token is not None and not is_loopback(parts.netloc):
+            raise ValueError(f"emergency_gateway: a token for {url} is not sent without TLS, expected https://")
+        self.url = url
+        self._place = (parts.hostname, parts.port)
+        self._is_plain = parts.scheme == "http"
+        self._dialing = dialing
+
+    def call(self, method: str, path: str, body: Fields | None, headers: dict[str, str]) -> tuple[Fields, bool]:
+        """Gives the answer, and whether the gateway works without the cluster."""
+        tls, token = self._dialing.tls, self._dialing.token
+        context = None if tls is None else current_context(tls)[0]
+        connection = (
+            http.client.HTTPConnection(*self._place, timeout=ANSWER_S)
+            if self._is_plain
+            else http.client.HTTPSConnection(*self._place, timeout=ANSWER_S, context=context)
+        )
+        headers = {**headers, "Content-Type": "application/json", **({} if token is None else {"Authorization": f"Bearer {token}"})}
+        try:
+            connection.request(method, path, None if body is None else json.dumps(body), headers)
+            answer = connection.getresponse()
+            said = json.loads(answer.read(ANSWER_SIZE_MAX) or "{}")
+        except (OSError, ValueError, http.client.HTTPException) as error:
+            raise self._unreachable(str(error) or type(error).__name__) from error
+        finally:
+            connection.close()
+        if not isinstance(said, dict) or answer.status >= 500:
+            raise self._unreachable(f"it answered {answer.status}")
+        if answer.status == 410:
+            raise SessionLost("the cluster does not know the session of the emergency gateway")
+        if answer.status >= 300:
+            raise Refused(path.removeprefix("/v1/ops/"), said.get("type", "unknown"), said)
+        return said, answer.getheader("Tranca-Safe-Ms") == "0"
+
+    def _unreachable(self, said: str) -> Unreachable:
+        return Unreachable(f"the emergency gateway has not answered ({self.url}: {said})", {self.url: said})
+
+
+class GatewaySession:
+    """One session at the gateway. It has what a `Grant` needs of a session."""
+
+    def __init__(self, endpoint: Endpoint, name: str) -> None:
+        self._endpoint = endpoint
+        self._name = name
+        self._ended = Future()
+        self._heard = time.monotonic()
+        # The owner and the number of each grant.
+        self._grants: dict[Holding, tuple[str, int]] = {}
+
+    @property
+    def remaining(self) -> float:
+        return 0.0 if self.has_ended else max(0.0, self._heard + TTL_S - time.monotonic())
+
+    @property
+    def has_ended(self) -> bool:
+        return self._ended.is_done
+
+    def must_be_alive(self) -> None:
+        self._ended.outcome()
+
+    def forget(self, holding: Holding) -> None:
+        self._grants.pop(holding, None)
+
+    def ask(
+        self,
+        operation: str,
+        fields: Fields,
+        on_done: Callable[[], None] | None = None,
+        holding: Holding | None = None,
+        form: str | None = None,
+    ) -> Steps[Fields]:
+        """The command runs on a thread of its own, and goes on if its caller leaves."""
+        answer = Future()
+        call_back(self._run, operation, fields, holding, answer)
+        try:
+            if not cannot_wait():
+                yield answer, None
+        except BaseException:
+            if operation == "license.checkout":
+                answer.listen(lambda: self._undo(fields["owner"], holding, answer))
+            raise
+        result: Fields = answer.outcome()
+        if on_done is not None:
+            on_done()
+        return result
+
+    def release(self, owner: str) -> Steps[None]:
+        """Gives back the licenses of an owner."""
+        holdings = [holding for holding, (name, _) in self._grants.copy().items() if name == owner]
+        for holding in holdings:
+            self._lose(holding, "ownerReleased")
+        if holdings:
+            yield from self.ask("owner.release", {"owner": owner})
+
+    def renew(self) -> bool:
+        """Returns whether the gateway works without the cluster. If it does not, the cluster says which licenses are lost."""
+        asked = time.monotonic()
+        try:
+            _, is_alone = self._call("PUT", f"/v1/sessions/{self._name}/alive", None)
+        except TrancaError as error:
+            if self._grants and self.remaining == 0:
+                self._end(SessionLost(str(error)))
+            raise
+        self._heard = asked
+        grants = [] if is_alone else list(self._grants.copy().items())
+        for at in range(0, len(grants), CHECK_SIZE_MAX):
+            page = grants[at : at + CHECK_SIZE_MAX]
+            holdings = [{"kind": "license", "owner": owner, "grant": grant} for _, (owner, grant) in page]
+            for lost in self._call("POST", "/v1/holdings/check", {"holdings": holdings})[0]["lost"]:
+                self._lose(page[lost["index"]][0], lost.get("reason", "unknown"))
+        return is_alone
+
+    def close(self) -> None:
+        self._end(Closed())
+        with suppress(TrancaError):  # Then the session ends with its time to live.
+            self._endpoint.call("DELETE", f"/v1/sessions/{self._name}", None, {})
+
+    def _run(self, operation: str, fields: Fields, holding: Holding | None, answer: Future) -> None:
+        try:
+            result = self._command(operation, fields)
+        except Exception as error:  # The caller raises it.
+            answer.settle(error=error)
+            return
+        if holding is not None and operation == "license.checkout":
+            self._grants[holding] = (fields["owner"], result["grant"])
+        elif holding is not None:
+            self.forget(holding)
+        answer.settle(result)
+
+    def _command(self, operation: str, fields: Fields) -> Fields:
+        headers = {"Idempotency-Key": str(uuid.uuid4()), "Tranca-Owner": quote(fields["owner"], safe="")}
+        # In an emergency nobody waits in a queue.
+        body = {name: value for name, value in fields.items() if name not in ("owner", "waitMs")}
+        for _ in range(ATTEMPTS - 1):
+            with suppress(Unreachable):
+                return self._call("POST", f"/v1/ops/{operation}", body, headers)[0]
+        return self._call("POST", f"/v1/ops/{operation}", body, headers)[0]
+
+    def _call(self, method: str, path: str, body: Fields | None, headers: dict[str, str] | None = None) -> tuple[Fields, bool]:
+        self.must_be_alive()
+        try:
+            return self._endpoint.call(method, path, body, {**(headers or {}), "Tranca-Session": self._name})
+        except SessionLost as error:
+            self._end(error)
+            raise
+
+    def _undo(self, owner: str, holding: Holding | None, answer: Future) -> None:
+        if answer.error is None:
+            call_back(self._run, "license.checkin", {"owner": owner, "grant": answer.result["grant"]}, holding, Future())
+
+    def _lose(self, holding: Holding, reason: str) -> None:
+        holding.end.settle(reason)
+        self.forget(holding)
+
+    def _end(self, error: TrancaError) -> None:
+        self._ended.settle(error=error)
+        for holding in self._grants.copy():
+            self._lose(holding, "closed" if isinstance(error, Closed) else "sessionLost")
+
+
+class EmergencyGateway:
+    """Keeps a session at the gateway, on a thread of its own."""
+
+    def __init__(self, endpoint: Endpoint, terms: Fields, is_connected: Callable[[], bool]) -> None:
+        """`terms`: `namespace`, `client` and `type` of the session."""
+        self.session: GatewaySession | None = None
+        # The gateway has said last that it works without the cluster.
+        self.is_active = False
+        # Why it was not of use the last time.
+        self.problem = "no answer yet"
+        self.url = endpoint.url
+        self._endpoint = endpoint
+        self._terms = {**terms, "ttlMs": int(TTL_S * 1000)}
+        self._is_connected = is_connected
+        self._key = str(uuid.uuid4())
+        self._closed = Future()
+        call_back(self._keep)
+
+    def close(self) -> Steps[None]:
+        self._closed.settle()
+        session, done = self.session, Future()
+
+        def close_session() -> None:
+            if session is not None:
+                session.close()
+            done.settle()
+
+        call_back(close_session)
+        if not cannot_wait():
+            yield done, 2 * ANSWER_S
+
+    def _keep(self) -> None:
+        due = 0.0
+        while True:
+            if time.monotonic() >= due or self.is_active or not self._is_connected():
+                due = time.monotonic() + (RENEW_S if self._renew() else 0)
+            if self._closed.wait(LOOK_S):
+                return
+
+    def _renew(self) -> bool:
+        """False: it has failed."""
+        try:
+            if self.session is None or self.session.has_ended:
+                opened, _ = self._endpoint.call("POST", "/v1/sessions", {**self._terms, "key": self._key}, {})
+                self.session, self._key = GatewaySession(self._endpoint, opened["session"]), str(uuid.uuid4())
+            self.is_active, self.problem = self.session.renew(), "it is not in an emergency"
+        except (TrancaError, LookupError, TypeError) as error:  # The last two come from an answer of another program.
+            problem = error.detail["addresses"][self.url] if isinstance(error, Unreachable) else str(error)
+            if problem != self.problem and self._is_connected():
+                log.warning("the emergency gateway %s is not ready: %s", self.url, problem)
+            self.is_active, self.problem = False, problem
+            return False
+        return True

@@ -1,0 +1,137 @@
+"""One session after another, in one process."""
+
+from __future__ import annotations
+
+import threading
+from collections import deque
+from collections.abc import Callable
+from contextlib import suppress
+from typing import Any
+
+from ._search import describe
+from ._steps import BLOCKING, Future, Steps
+from ._threads import call_back
+from .client import Client
+from .errors import Closed, SessionLost, Unreachable
+
+# The pause after a refused session doubles between these limits.
+PAUSE_MIN_S = 0.1
+PAUSE_MAX_S = 5.0
+
+
+class Sessions:
+    """A session looks for the leader until it has found one. A lost session is followed by a new one at once, and a refused one
+    after a pause."""
+
+    def __init__(self, begin: Callable[[], Client]) -> None:
+        """`begin` gives a client whose session is being opened."""
+        self.on_lost: Callable[[Any], object] | None = None
+        self._begin = begin
+        self._closed = Future()
+        self._pause_s = PAUSE_MIN_S
+        # Each function sends a confirmation that has ended with its session.
+        self._undelivered: deque[Callable[[], None]] = deque()
+        # Nobody waits for the cluster under it. It is re-entrant because a finalizer may ask for the client.
+        self._lock = threading.RLock()
+        with self._lock:
+            self._open()
+
+    @property
+    def has_ended(self) -> bool:
+        return self._closed.is_done
+
+    @property
+    def is_connected(self) -> bool:
+        session = self._latest._session
+        return session.opened.is_done and not session.has_ended
+
+    def wait_for_end(self, seconds: float) -> bool:
+        return self._closed.wait(seconds)
+
+    def current(self) -> Client:
+        """Its session is open, is being opened, or was refused a moment ago."""
+        client = self._latest
+        session = client._session
+        if session.has_ended and isinstance(session._ended.error, (SessionLost, Closed)):
+            self._replace(client)
+        return self._latest
+
+    def live(self) -> Steps[Client]:
+        """Waits for an open session, for `patience_ms` at most."""
+        client = self.current()
+        opened = client._session.opened
+        if not opened.is_done:
+            yield opened, client._patience_s
+        if not opened.is_done:
+            raise self.unreachable()
+        opened.outcome()
+        return client
+
+    def unreachable(self, others: dict[str, str] | None = None) -> Unreachable:
+        answers = {**self._latest._session._last_answers(), **(others or {})}
+        return Unreachable(f"no leader was found ({describe(answers)})", answers)
+
+    def with_namespace(self, operation: str, fields: dict[str, Any]) -> dict[str, Any]:
+        return self._latest._session.with_namespace(operation, fields)
+
+    def request(self, operation: str, fields: dict[str, Any]) -> Any:
+        return BLOCKING.run(self.live())._session.request(operation, fields)
+
+    def send(self, operation: str, fields: dict[str, Any]) -> Future:
+        """Any session may confirm a number by its id, and a second confirmation does no harm. So a confirmation is sent until a
+        session has delivered it."""
+        if operation != "sequence.confirm":
+            return self.current()._session.send(operation, fields)
+        delivered = Future()
+
+        def attempt() -> None:
+            answer = self._latest._session.send(operation, fields)
+            answer.listen(lambda: on_answer(answer))
+
+        def on_answer(answer: Future) -> None:
+            if isinstance(answer.error, SessionLost) and not self.has_ended:
+                self._undelivered.append(attempt)
+                # The next session may have begun already.
+                if not self._latest._session.has_ended:
+                    self._deliver()
+            else:
+                delivered.settle(answer.result, answer.error)
+
+        self.current()
+        attempt()
+        return delivered
+
+    def close(self) -> Steps[None]:
+        with self._lock:
+            self._closed.settle()
+        yield from self._latest._exit(False)
+
+    def _open(self) -> None:
+        client = self._latest = self._begin()
+        # The listener runs on a thread of the session, which must not wait for a lock.
+        client._session._ended.listen(lambda: call_back(self._follow, client))
+
+    def _follow(self, client: Client) -> None:
+        session = client._session
+        error = session._ended.error
+        if isinstance(error, Closed):
+            return
+        if session.number != 0:
+            self._pause_s = PAUSE_MIN_S
+        if not isinstance(error, SessionLost):
+            self.wait_for_end(self._pause_s)
+            self._pause_s = min(2 * self._pause_s, PAUSE_MAX_S)
+        self._replace(client)
+        if isinstance(error, SessionLost) and self.on_lost is not None:
+            self.on_lost(error)
+
+    def _replace(self, ended: Client) -> None:
+        with self._lock:
+            if ended is self._latest and not self.has_ended:
+                self._open()
+        self._deliver()
+
+    def _deliver(self) -> None:
+        for _ in range(len(self._undelivered)):
+            with suppress(IndexError):  # Another thread has taken the last one.
+                self._undelivered.popleft()()
