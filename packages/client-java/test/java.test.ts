@@ -8,6 +8,7 @@ import { connect, openAdmin } from '@tranca/client'
 import { exampleKey, exampleOf, exampleProduct, runClient } from '@tranca/client-kit'
 import { startDevCluster } from '@tranca/dev-cluster'
 import { MariaDb } from '@tranca/drills/mariadb'
+import { outageLines, runThroughOutage } from '@tranca/drills/outage'
 import { Postgres } from '@tranca/drills/postgres'
 import { generateKeyPair } from '@tranca/license-key'
 import t from 'tap'
@@ -117,6 +118,17 @@ t.test('the client reads the golden vectors, and does what its pages say', { ski
     t.match(stdout, /^\S+ \d{6}\ntoken \d+\n$/, page)
   }
 })
+
+t.test(
+  'an application starts without the cluster, and gets licenses from the gateway in an outage',
+  { skip },
+  async (t) => {
+    const postgres = await Postgres.open()
+    t.teardown(() => postgres.close())
+    const command = ['java', ...quick, ...classPath, 'tranca.Outage', urlOf('postgresql', postgres.address)]
+    t.strictSame(await runThroughOutage(t.testdir(), command), outageLines)
+  },
+)
 
 t.test('the client passes the client kit', { skip }, async (t) => {
   const command = ['java', ...quick, '-Dfile.encoding=US-ASCII', ...classPath, 'tranca.Driver'].join(' ')

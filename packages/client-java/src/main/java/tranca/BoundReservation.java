@@ -19,14 +19,14 @@ final class BoundReservation {
   volatile NumberTable.Outcome outcome;
   private volatile boolean hasNoCommit;
   private volatile boolean mayHaveDocument;
-  private final Session session;
+  private final Caller session;
   private final Map<String, Object> fields;
 
   /**
    * @param fields owner, name, scope with its period, value and id
    * @param row as sequence.reserve and sequence.inDoubt give it
    */
-  BoundReservation(Session session, Map<String, Object> fields, Map<String, Object> row) {
+  BoundReservation(Caller session, Map<String, Object> fields, Map<String, Object> row) {
     this.session = session;
     this.fields = fields;
     id = (Long) fields.get("id");

@@ -25,7 +25,7 @@ final class Holding implements Holdable {
   volatile boolean isIntruder;
   /** By {@link Guarantee#elapsedNs}; null: it has no time to live. */
   volatile Long expiresNs;
-  private final Session session;
+  final Session session;
   /** Null, {@link #GIVEN_BACK} or the reason of the loss. */
   private final AtomicReference<String> end = new AtomicReference<>();
   private final CompletableFuture<String> lost = new CompletableFuture<>();

@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /** Units of a licensed product. */
-public final class License extends Held {
+public class License extends Held {
   private static final Pattern X86 =
       Pattern.compile("x86([-_]64)?|x64|amd64|ia32|i[3-6]86|i86pc", Pattern.CASE_INSENSITIVE);
 
@@ -38,7 +38,7 @@ public final class License extends Held {
     return product;
   }
 
-  /** `inUse` counts; `waived` shares a unit that the same user has already. */
+  /** `inUse` counts; `waived` shares a unit that the same user has already; `emergency` was granted without the cluster. */
   public String status() {
     return status;
   }

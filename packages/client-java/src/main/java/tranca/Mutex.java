@@ -39,11 +39,11 @@ public final class Mutex implements java.util.concurrent.locks.Lock {
     }
   }
 
-  private final Session session;
+  private final Caller session;
   private final Map<Map.Entry<Thread, String>, Entry> entries;
   private final String name;
 
-  Mutex(Session session, Entries entries, String name) {
+  Mutex(Caller session, Entries entries, String name) {
     this.session = session;
     this.entries = entries.all;
     this.name = Objects.requireNonNull(name, "mutex: null, expected a name");

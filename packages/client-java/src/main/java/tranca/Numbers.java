@@ -50,7 +50,7 @@ public final class Numbers implements AutoCloseable {
   private final DataSource pool;
   private final DataSource tracked;
 
-  Numbers(Session session, DataSource source, Consumer<Exception> onError) throws SQLException {
+  Numbers(Caller session, DataSource source, Consumer<Exception> onError) throws SQLException {
     pool = Spring.poolOf(source);
     tracked = TrackedConnection.around(pool);
     TableCheck check = new TableCheck(session);

@@ -21,15 +21,18 @@ public final class Owner implements AutoCloseable {
   /** So often the cluster may say that the owner has a lock of which this client knows nothing. */
   private static final int UNEXPLAINED_MAX = 2;
 
-  final Session session;
+  final Caller session;
+  /** Null: there is none. */
+  private final EmergencyGateway gateway;
   private final String name;
   private final boolean isReentrant;
 
-  Owner(Session session, String name) {
-    this(session, name, true);
+  Owner(Caller session, String name) {
+    this(session, null, name, true);
   }
 
-  private Owner(Session session, String name, boolean isReentrant) {
+  Owner(Caller session, EmergencyGateway gateway, String name, boolean isReentrant) {
+    this.gateway = gateway;
     this.isReentrant = isReentrant;
     this.session = session;
     this.name = Objects.requireNonNull(name, "owner: null, expected a name");
@@ -44,13 +47,17 @@ public final class Owner implements AutoCloseable {
    * in either form, and gets a new token. Default: true, so the owner enters a lock that it has.
    */
   public Owner reentrant(boolean isReentrant) {
-    return new Owner(session, name, isReentrant);
+    return new Owner(session, gateway, name, isReentrant);
   }
 
   /** Gives back everything that the owner holds, and ends what it waits for. */
   @Override
   public void close() {
-    session.giveBack(session.pendingOf("owner.release", Map.of("owner", name)));
+    if (gateway != null) gateway.release(name);
+    // Without a session an owner holds nothing there, so a user can sign out during an outage.
+    if (!session.isOpen()) return;
+    Session live = session.live(Wait.UNINTERRUPTIBLE);
+    live.giveBack(live.pendingOf("owner.release", Map.of("owner", name)));
   }
 
   // -- locks, codes and semaphores -----------------------------------------------------------------------------
@@ -97,26 +104,27 @@ public final class Owner implements AutoCloseable {
   }
 
   private Lock lock(Turns.Form form, String mode, Duration wait, Wait patience, String... names) {
+    Session live = session.live(patience);
     long startedNs = System.nanoTime();
     // Made first in any case: a wrong name is refused before a wait.
-    Pending request = lockRequest(mode, msOf(wait), names);
-    if (names.length == 0 || (form == Turns.Form.REENTRANT && Arrays.stream(names).noneMatch(one -> session.isHeldAlone(name, one)))) {
+    Pending request = lockRequest(live, mode, msOf(wait), names);
+    if (names.length == 0 || (form == Turns.Form.REENTRANT && Arrays.stream(names).noneMatch(one -> live.isHeldAlone(name, one)))) {
       Lock lock = lockOf(request, patience, names);
       if (!request.grants.isIntruder) return lock;
       lock.close();
     }
-    return lockInTurn(form, mode, msOf(wait), startedNs, patience, names);
+    return lockInTurn(live, form, mode, msOf(wait), startedNs, patience, names);
   }
 
-  private Lock lockInTurn(Turns.Form form, String mode, long waitMs, long startedNs, Wait patience, String... names) {
+  private Lock lockInTurn(Session live, Turns.Form form, String mode, long waitMs, long startedNs, Wait patience, String... names) {
     Turns.Turn turn = new Turns.Turn(name, List.of(names), form, waitMs != 0);
     Pending request = null;
     try {
       for (int unexplained = 0; unexplained <= UNEXPLAINED_MAX; unexplained = turn.obstacle == null ? unexplained + 1 : 0) {
         turn.obstacle = null;
         Wait limited = waitMs <= 0 ? patience : patience.atMost(TimeUnit.MILLISECONDS.toNanos(restOf(waitMs, startedNs)));
-        if (!session.enter(turn, limited)) throw turn.refusal("timeout");
-        request = lockRequest(mode, waitMs <= 0 ? waitMs : restOf(waitMs, startedNs), names);
+        if (!live.enter(turn, limited)) throw turn.refusal("timeout");
+        request = lockRequest(live, mode, waitMs <= 0 ? waitMs : restOf(waitMs, startedNs), names);
         request.grants.isAlone = form == Turns.Form.ALONE;
         Lock lock = lockOf(request, patience, names);
         if (!(form == Turns.Form.REENTRANT ? request.grants.isIntruder : lock.isReentry)) return lock;
@@ -125,7 +133,7 @@ public final class Owner implements AutoCloseable {
       }
       throw turn.refusal("held");
     } finally {
-      session.leave(turn, request);
+      live.leave(turn, request);
     }
   }
 
@@ -133,30 +141,32 @@ public final class Owner implements AutoCloseable {
     return Math.max(1, waitMs - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedNs));
   }
 
-  private Pending lockRequest(String mode, long waitMs, String... names) {
+  private Pending lockRequest(Session live, String mode, long waitMs, String... names) {
     List<Object> locks = new ArrayList<>();
     for (String one : names) {
       locks.add(Map.of("name", Objects.requireNonNull(one, "lock: null, expected a name"), "mode", mode));
     }
-    return granting("lock.acquire", Map.of("owner", name, "locks", locks, "waitMs", waitMs), "lock", names);
+    return granting(live, "lock.acquire", Map.of("owner", name, "locks", locks, "waitMs", waitMs), "lock", names);
   }
 
   private Lock lockOf(Pending request, Wait patience, String... names) {
-    Map<String, Object> result = session.request(request, patience);
+    Session live = request.grants.session;
+    Map<String, Object> result = live.request(request, patience);
     Map<String, Object> held = fields("names", List.of(names));
     held.put("token", result.get("token"));
-    return new Lock(session, request.grants, held, result);
+    return new Lock(live, request.grants, held, result);
   }
 
   /** A request whose grant is followed until it is given back or lost. */
-  private Pending granting(String operation, Map<String, ?> fields, String kind, String... names) {
-    return session.pendingOf(operation, fields).granting(new Holding(session, kind, name, Arrays.asList(names)));
+  private Pending granting(Session live, String operation, Map<String, ?> fields, String kind, String... names) {
+    return live.pendingOf(operation, fields).granting(new Holding(live, kind, name, Arrays.asList(names)));
   }
 
   /** A code as an object that knows whether it is still held. Refused `codeHeld` if another owner has it. */
   public Code holdCode(String code) {
-    Pending request = granting("code.reserve", fields("code", code), "code", code);
-    return new Code(session, request.grants, fields("code", code), session.request(request));
+    Session live = session.live(Wait.INTERRUPTIBLE);
+    Pending request = granting(live, "code.reserve", fields("code", code), "code", code);
+    return new Code(live, request.grants, fields("code", code), live.request(request));
   }
 
   /** MayIUseCode. Refused `codeHeld` if another owner has it. */
@@ -181,8 +191,9 @@ public final class Owner implements AutoCloseable {
     Map<String, Object> asked = new HashMap<>(held);
     asked.put("total", total);
     asked.put("waitMs", msOf(wait));
-    Pending request = granting("semaphore.acquire", asked, "semaphore", semaphore);
-    return new Permits(session, request.grants, held, session.request(request));
+    Session live = session.live(Wait.INTERRUPTIBLE);
+    Pending request = granting(live, "semaphore.acquire", asked, "semaphore", semaphore);
+    return new Permits(live, request.grants, held, live.request(request));
   }
 
   // -- licenses ------------------------------------------------------------------------------------------------
@@ -204,10 +215,15 @@ public final class Owner implements AutoCloseable {
   private License license(String kind, Object wanted, Map<String, ?> more) {
     Map<String, Object> asked = fields(kind, wanted);
     asked.putAll(more);
+    if (gateway != null) return gateway.license(asked, live -> checkOut(live, asked));
+    return checkOut(session.live(Wait.INTERRUPTIBLE), asked);
+  }
+
+  private License checkOut(Session live, Map<String, Object> asked) {
     // The fields may name another owner.
-    Holding holding = new Holding(session, "license", (String) asked.get("owner"), List.of(""));
-    Map<String, Object> result = session.request(session.pendingOf("license.checkout", asked).granting(holding));
-    return new License(session, holding, fields("grant", result.get("grant")), result);
+    Holding holding = new Holding(live, "license", (String) asked.get("owner"), List.of(""));
+    Map<String, Object> result = live.request(live.pendingOf("license.checkout", asked).granting(holding));
+    return new License(live, holding, fields("grant", result.get("grant")), result);
   }
 
   // -- numbers -------------------------------------------------------------------------------------------------
@@ -225,10 +241,11 @@ public final class Owner implements AutoCloseable {
   }
 
   private ReservedNumber reserve(Sequence sequence, Map<String, Object> asked) {
-    Pending request = granting("sequence.reserve", asked, "reservation", "");
-    Map<String, Object> result = session.request(request);
+    Session live = session.live(Wait.INTERRUPTIBLE);
+    Pending request = granting(live, "sequence.reserve", asked, "reservation", "");
+    Map<String, Object> result = live.request(request);
     Map<String, Object> scope = sequence.scopeIn(result.get("period"));
-    return new ReservedNumber(session, request.grants, (String) sequence.fields.get("name"), scope, result);
+    return new ReservedNumber(live, request.grants, (String) sequence.fields.get("name"), scope, result);
   }
 
   /** Makes the document of a chained sequence, with {@link ReservedNumber#previous}, and gives its hash. */
@@ -263,10 +280,11 @@ public final class Owner implements AutoCloseable {
     Map<String, Object> wanted = Fields.of(sequence.fields.get("scope"));
     String sequenceName = (String) sequence.fields.get("name");
     Object period = wanted.get("period");
+    Session live = session.live(Wait.INTERRUPTIBLE);
     List<ReservedNumber> found = new ArrayList<>();
     Map<String, Object> asked = new HashMap<>(Map.of("prefix", sequenceName, "limit", PAGE));
     do {
-      Map<String, Object> page = session.request("sequence.inDoubt", asked);
+      Map<String, Object> page = live.request("sequence.inDoubt", asked);
       for (Object one : (List<?>) page.get("numbers")) {
         Map<String, Object> number = Fields.of(one);
         Map<String, Object> scope = Fields.of(number.get("scope"));
@@ -276,9 +294,9 @@ public final class Owner implements AutoCloseable {
             && (period == null || period.equals("") || period.equals(scope.get("period")));
         if (!isOfSequence) continue;
         // A number in doubt belongs to nobody.
-        Holding none = new Holding(session, "reservation", name, List.of());
+        Holding none = new Holding(live, "reservation", name, List.of());
         none.giveBack();
-        found.add(new ReservedNumber(session, none, sequenceName, scope, number));
+        found.add(new ReservedNumber(live, none, sequenceName, scope, number));
       }
       asked.put("after", page.get("next"));
     } while (asked.get("after") != null);

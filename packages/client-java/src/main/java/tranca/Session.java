@@ -29,7 +29,7 @@ import java.util.function.Supplier;
  * outstanding, and these requests are sent again, in order, under their ids and with the same bytes (docs/protocol.md,
  * "Exactly once").
  */
-final class Session implements Line.Receiver {
+final class Session implements Caller, Line.Receiver {
   private static final int OUTSTANDING_MAX = 32_768;
   private static final long SILENCE_PING_NS = TimeUnit.MILLISECONDS.toNanos(300);
   private static final long SILENCE_MAX_NS = TimeUnit.MILLISECONDS.toNanos(600);
@@ -50,6 +50,8 @@ final class Session implements Line.Receiver {
   /** The addresses that were given, and those of the members that the leader named last. */
   final Collection<String> members;
   final Guarantee guarantee;
+  /** Completes on the session's thread, after all callers were told of the end. */
+  final CompletableFuture<Void> ended = new CompletableFuture<>();
   private final Set<String> given;
   private final DialOptions dialing;
   private final Map<String, Object> terms;
@@ -100,7 +102,7 @@ final class Session implements Line.Receiver {
   private int failures;
 
   /**
-   * Waits until a leader has opened the session.
+   * Begins to open the session: see {@link #awaitOpen}.
    *
    * @param terms the fields of session.open without its key
    * @param patienceMs how long the first leader may take: then UnreachableException
@@ -129,21 +131,54 @@ final class Session implements Line.Receiver {
     openUntilNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(patienceMs);
     opened = new Pending("session.open", this.terms);
     Threads.start("tranca-session", this::run);
-    try {
-      await(opened, Wait.INTERRUPTIBLE);
-    } catch (RuntimeException error) {
-      finish(ClosedException::new);
-      throw error;
-    }
   }
 
   // -- for callers ---------------------------------------------------------------------------------------------
+
+  /** False: the time is over, and the session still looks for the leader. */
+  boolean awaitOpen(Wait wait) {
+    try {
+      wait.on(opened.answer);
+      return true;
+    } catch (ExecutionException error) {
+      throw causeOf(error);
+    } catch (InterruptedException error) {
+      Thread.currentThread().interrupt();
+      throw aborted(opened);
+    } catch (TimeoutException error) {
+      return false;
+    }
+  }
+
+  /** @param others what else was asked, with its answer */
+  UnreachableException unreachable(Map<String, String> others) {
+    LastAnswers all = new LastAnswers();
+    answers.copy().forEach(all::record);
+    others.forEach(all::record);
+    return new UnreachableException("no leader was found" + all.describe(), all.copy());
+  }
+
+  /** Ends a session that nobody wants any more, without a wait. */
+  void discard() {
+    finish(ClosedException::new);
+  }
+
+  @Override
+  public Session live(Wait wait) {
+    return this;
+  }
+
+  @Override
+  public boolean isOpen() {
+    return true;
+  }
 
   /**
    * The namespace is that of the session, if no other is named. An interrupt ends a read, and a request whose grant can be given
    * back. Any other command waits for its answer, and leaves the interrupt for the caller.
    */
-  Map<String, Object> request(String operation, Map<String, ?> fields) {
+  @Override
+  public Map<String, Object> request(String operation, Map<String, ?> fields) {
     return request(pendingOf(operation, fields));
   }
 
@@ -151,8 +186,8 @@ final class Session implements Line.Receiver {
     return request(pending, Undo.isFinal(pending) ? Wait.UNINTERRUPTIBLE : Wait.INTERRUPTIBLE);
   }
 
-  /** Sends a request without a wait: {@link #await} gives its answer. */
-  Pending start(String operation, Map<String, ?> fields) {
+  @Override
+  public Pending start(String operation, Map<String, ?> fields) {
     Pending pending = pendingOf(operation, fields);
     submit(pending);
     return pending;
@@ -223,7 +258,8 @@ final class Session implements Line.Receiver {
     if (!post(() -> add(pending))) throw end.get();
   }
 
-  Map<String, Object> await(Pending pending, Wait wait) {
+  @Override
+  public Map<String, Object> await(Pending pending, Wait wait) {
     try {
       return wait.on(pending.answer);
     } catch (ExecutionException error) {
@@ -262,7 +298,8 @@ final class Session implements Line.Receiver {
   }
 
   /** It was lost or closed. */
-  boolean hasEnded() {
+  @Override
+  public boolean hasEnded() {
     return end != null;
   }
 
@@ -346,6 +383,7 @@ final class Session implements Line.Receiver {
       holdings.loseAll(endReason(), end.get());
       opened.answer.completeExceptionally(end.get());
       for (Pending pending : table.values()) pending.answer.completeExceptionally(end.get());
+      ended.complete(null);
     }
   }
 

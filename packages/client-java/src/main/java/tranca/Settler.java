@@ -64,7 +64,7 @@ final class Settler {
     }
   }
 
-  private final Session session;
+  private final Caller session;
   private final DataSource source;
   private final NumberTable table;
   private final TableCheck check;
@@ -88,7 +88,7 @@ final class Settler {
   /** Uncommitted numbers for which the database has not answered. After a failover, only this process can return them. */
   private final Set<BoundReservation> unanswered = new LinkedHashSet<>();
 
-  Settler(Session session, DataSource source, NumberTable table, TableCheck check, Consumer<Exception> onError) {
+  Settler(Caller session, DataSource source, NumberTable table, TableCheck check, Consumer<Exception> onError) {
     this.session = session;
     this.source = source;
     this.table = table;

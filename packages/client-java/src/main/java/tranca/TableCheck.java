@@ -21,12 +21,12 @@ final class TableCheck {
     NOT_OFFERED
   }
 
-  private final Session session;
+  private final Caller session;
   /** Whether the last list of doubts had `checkDue`; null: there was none yet. */
   private volatile Boolean isOffered;
   private volatile boolean hasPassed;
 
-  TableCheck(Session session) {
+  TableCheck(Caller session) {
     this.session = session;
   }
 

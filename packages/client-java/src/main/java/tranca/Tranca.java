@@ -9,7 +9,9 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import javax.sql.DataSource;
 
@@ -48,6 +50,9 @@ public final class Tranca implements AutoCloseable {
 
   /** How to connect. Only the namespace must be given. */
   public static final class Builder {
+    /** A session of a connector looks for the leader until it has found one. */
+    private static final long ENDLESS_MS = TimeUnit.DAYS.toMillis(36_500);
+
     private final Set<String> addresses = new LinkedHashSet<>();
     private final Map<String, Object> terms = new HashMap<>();
     private Duration patience = Duration.ofSeconds(30);
@@ -55,6 +60,7 @@ public final class Tranca implements AutoCloseable {
     private String serverName;
     private String token;
     private Boolean standby;
+    private String emergencyGateway;
     private Consumer<SessionLostException> onLost;
 
     private Builder(String text) {
@@ -100,7 +106,7 @@ public final class Tranca implements AutoCloseable {
       return set("codesMax", codes);
     }
 
-    /** How long `connect` and `watch` may look for a leader. Default: 30 s. */
+    /** How long `connect`, `watch` and each call of a connector may wait for a leader. Default: 30 s. */
     public Builder patience(Duration patience) {
       this.patience = patience;
       return this;
@@ -130,21 +136,57 @@ public final class Tranca implements AutoCloseable {
       return this;
     }
 
-    /** Called by a thread of its own when the session is lost: end the work that rests on its locks. */
+    /** Called by a thread of its own when a session is lost: end the work that rests on its locks. */
     public Builder onLost(Consumer<SessionLostException> onLost) {
       this.onLost = onLost;
       return this;
     }
 
+    /** The URL of a gateway that grants a {@link Connector} licenses while no member answers: see docs/emergency.md. */
+    public Builder emergencyGateway(String url) {
+      this.emergencyGateway = url;
+      return this;
+    }
+
+    /** Does not wait for the cluster, and opens a new session whenever one is lost. */
+    public Connector connector() {
+      DialOptions dialing = dialing();
+      GatewayEndpoint endpoint = emergencyGateway == null ? null : new GatewayEndpoint(emergencyGateway, dialing);
+      String namespace = (String) terms.get("namespace");
+      Duration limit = patience;
+      Sessions sessions = new Sessions(opener(dialing, ENDLESS_MS), TimeUnit.MILLISECONDS.toNanos(limit.toMillis()));
+      Map<String, Object> known = Map.of("namespace", namespace, "client", dialing.client, "type", terms.get("installation"));
+      EmergencyGateway gateway = endpoint == null ? null : new EmergencyGateway(endpoint, sessions, known);
+      return new Connector(sessions, gateway, session -> new Tranca(session, dialing, namespace, limit));
+    }
+
     /** Waits until a leader has opened the session. UnreachableException: none was found in time. */
     public Tranca connect() {
-      String namespace = (String) terms.get("namespace");
-      if (namespace == null) throw new IllegalArgumentException("namespace: it is missing, expected a name");
+      if (emergencyGateway != null) throw new IllegalArgumentException("emergencyGateway: it needs connector(), not connect()");
+      DialOptions dialing = dialing();
+      Session session = opener(dialing, patience.toMillis()).get();
+      try {
+        session.awaitOpen(Wait.INTERRUPTIBLE);
+      } catch (RuntimeException error) {
+        session.discard();
+        throw error;
+      }
+      return new Tranca(session, dialing, (String) terms.get("namespace"), patience);
+    }
+
+    private DialOptions dialing() {
+      if (terms.get("namespace") == null) throw new IllegalArgumentException("namespace: it is missing, expected a name");
       DialOptions dialing = new DialOptions((String) terms.get("client"), tls, serverName, token);
       for (String address : addresses) dialing.mustNotExpose(address);
+      return dialing;
+    }
+
+    /** Later changes of this builder do not reach it. */
+    private Supplier<Session> opener(DialOptions dialing, long patienceMs) {
       boolean wantsStandbys = standby == null ? tls != null : standby;
-      Session session = new Session(addresses, dialing, terms, patience.toMillis(), onLost, wantsStandbys);
-      return new Tranca(session, dialing, namespace, patience);
+      Map<String, Object> fixed = new HashMap<>(terms);
+      Consumer<SessionLostException> listener = onLost;
+      return () -> new Session(addresses, dialing, fixed, patienceMs, listener, wantsStandbys);
     }
 
     private Builder set(String field, Object value) {
@@ -180,8 +222,11 @@ public final class Tranca implements AutoCloseable {
    * @throws TrancaException `databaseCopied` if the table comes from another database
    */
   public Numbers numbers(DataSource source) throws SQLException {
-    System.Logger log = System.getLogger("tranca");
-    return numbers(source, error -> log.log(System.Logger.Level.INFO, "a number is settled later: " + error));
+    return numbers(source, Tranca::logSettling);
+  }
+
+  static void logSettling(Exception error) {
+    System.getLogger("tranca").log(System.Logger.Level.INFO, "a number is settled later: " + error);
   }
 
   /** @param onError hears why a number could not be settled yet. It is tried again, so this is for the log. */

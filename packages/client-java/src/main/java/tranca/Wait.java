@@ -13,7 +13,7 @@ final class Wait {
   static final Wait UNINTERRUPTIBLE = new Wait(false, Long.MAX_VALUE);
 
   final boolean isInterruptible;
-  private final long limitNs;
+  final long limitNs;
 
   private Wait(boolean isInterruptible, long limitNs) {
     this.isInterruptible = isInterruptible;

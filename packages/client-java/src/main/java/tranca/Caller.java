@@ -1,0 +1,21 @@
+package tranca;
+
+import java.util.Map;
+
+/** What owners and numbers need of the cluster. One {@link Session} has it, and so have the {@link Sessions} of a connector. */
+interface Caller {
+  /** The open session for a call. */
+  Session live(Wait wait);
+
+  /** Whether a call need not wait for a session. */
+  boolean isOpen();
+
+  boolean hasEnded();
+
+  Map<String, Object> request(String operation, Map<String, ?> fields);
+
+  /** Sends a request without a wait: {@link #await} gives its answer. */
+  Pending start(String operation, Map<String, ?> fields);
+
+  Map<String, Object> await(Pending pending, Wait wait);
+}

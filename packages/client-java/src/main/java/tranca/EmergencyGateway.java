@@ -1,0 +1,99 @@
+package tranca;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/**
+ * Licenses from a gateway that has today's emergency key, while no member answers (docs/emergency.md).
+ *
+ * <p>The gateway alone decides when an emergency begins. It serves only programs that it knew before, so a thread keeps a session
+ * there all the time. When the cluster is back, the gateway takes the licenses anew for that session.
+ */
+final class EmergencyGateway {
+  private static final long RENEW_NS = TimeUnit.SECONDS.toNanos(10);
+  /** While the cluster is away, the gateway is asked this often whether its emergency has begun. */
+  private static final long LOOK_MS = 500;
+  private static final Wait MOMENT = Wait.INTERRUPTIBLE.atMost(TimeUnit.MILLISECONDS.toNanos(50));
+
+  private final GatewayEndpoint endpoint;
+  private final Sessions sessions;
+  private final Map<String, Object> terms;
+  private final CountDownLatch closed = new CountDownLatch(1);
+  private volatile GatewaySession session;
+  /** The gateway has said last that it works without the cluster. */
+  private volatile boolean isActive;
+  /** Why it was not of use the last time. */
+  private volatile String problem = "no answer yet";
+
+  /** @param terms `namespace`, `client` and `type` of the session */
+  EmergencyGateway(GatewayEndpoint endpoint, Sessions sessions, Map<String, Object> terms) {
+    this.endpoint = endpoint;
+    this.sessions = sessions;
+    this.terms = new HashMap<>(terms);
+    this.terms.putAll(Map.of("ttlMs", GatewaySession.TTL_MS, "key", UUID.randomUUID().toString()));
+    Threads.start("tranca-gateway", this::keep);
+  }
+
+  /** Takes the license from the cluster or from the gateway, whichever grants licenses first. */
+  License license(Map<String, Object> asked, Function<Session, License> fromCluster) {
+    try {
+      if (sessions.isOpen()) return fromCluster.apply(sessions.current());
+    } catch (SessionLostException error) {
+      // Whatever the session was granted has ended with it.
+    }
+    Session opening = sessions.current();
+    // A wrong field is refused before the wait.
+    opening.pendingOf("license.checkout", asked);
+    for (long sinceNs = System.nanoTime(); !opening.awaitOpen(isActive ? MOMENT.atMost(0) : MOMENT); ) {
+      if (isActive) return session.checkOut(asked);
+      if (System.nanoTime() - sinceNs >= sessions.patienceNs) throw opening.unreachable(Map.of(endpoint.url, problem));
+    }
+    return fromCluster.apply(opening);
+  }
+
+  void release(String owner) {
+    if (session != null) session.release(owner);
+  }
+
+  void close() {
+    closed.countDown();
+    if (session != null) session.close();
+  }
+
+  private void keep() {
+    long dueNs = System.nanoTime();
+    try {
+      do {
+        if (System.nanoTime() - dueNs < 0 && !isActive && sessions.isOpen()) continue;
+        dueNs = System.nanoTime() + (renew() ? RENEW_NS : 0);
+      } while (!closed.await(LOOK_MS, TimeUnit.MILLISECONDS));
+    } catch (InterruptedException error) {
+      isActive = false;
+    }
+  }
+
+  /** False: it has failed. */
+  private boolean renew() {
+    try {
+      if (session == null || session.hasEnded()) {
+        session = new GatewaySession(endpoint, (String) endpoint.call("POST", "/v1/sessions", terms, Map.of()).fields.get("session"));
+        terms.put("key", UUID.randomUUID().toString());
+      }
+      isActive = session.renew();
+      problem = "it is not in an emergency";
+      return true;
+    } catch (RuntimeException error) {
+      String said = error instanceof UnreachableException ? ((UnreachableException) error).addresses().get(endpoint.url) : error.toString();
+      if (!said.equals(problem) && sessions.isOpen()) {
+        System.getLogger("tranca").log(System.Logger.Level.WARNING, "the emergency gateway " + endpoint.url + " is not ready: " + said);
+      }
+      isActive = false;
+      problem = said;
+      return false;
+    }
+  }
+}

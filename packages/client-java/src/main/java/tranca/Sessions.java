@@ -1,0 +1,143 @@
+package tranca;
+
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+
+/**
+ * One session after another. A session looks for the leader until it has found one. A lost session is followed by a new one at
+ * once, and a refused one after a pause.
+ */
+final class Sessions implements Caller {
+  /** The pause after a refused session doubles between these limits. */
+  private static final long PAUSE_MIN_MS = 100;
+  private static final long PAUSE_MAX_MS = 5_000;
+  /** When a session has been looking for the leader this long, nobody waits for the answer to a report any more. */
+  private static final long REPORT_NS = TimeUnit.SECONDS.toNanos(2);
+  private static final long LOOK_NS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  final long patienceNs;
+  private final Supplier<Session> begin;
+  /** Nobody waits for the cluster under it. A monitor would pin virtual threads. */
+  private final ReentrantLock guard = new ReentrantLock();
+  private volatile Session latest;
+  private volatile long begunNs;
+  private volatile long pauseMs = PAUSE_MIN_MS;
+  private volatile boolean isClosed;
+
+  /** @param begin gives a session that is being opened */
+  Sessions(Supplier<Session> begin, long patienceNs) {
+    this.begin = begin;
+    this.patienceNs = patienceNs;
+    replace(null);
+  }
+
+  /** It is open, is being opened, or was refused a moment ago. */
+  Session current() {
+    Session session = latest;
+    if (session.isLost()) replace(session);
+    return latest;
+  }
+
+  /** UnreachableException: none was open within the connector's patience. */
+  @Override
+  public Session live(Wait wait) {
+    Session session = current();
+    if (session.awaitOpen(wait.atMost(Math.min(wait.limitNs, patienceNs)))) return session;
+    if (wait.limitNs < patienceNs) throw new TrancaException(Wait.OVER, session.unreachable(Map.of()).getMessage());
+    throw session.unreachable(Map.of());
+  }
+
+  @Override
+  public boolean isOpen() {
+    Session session = current();
+    return session.number() != 0 && !session.hasEnded();
+  }
+
+  @Override
+  public boolean hasEnded() {
+    return isClosed;
+  }
+
+  @Override
+  public Map<String, Object> request(String operation, Map<String, ?> fields) {
+    return live(Wait.INTERRUPTIBLE).request(operation, fields);
+  }
+
+  @Override
+  public Pending start(String operation, Map<String, ?> fields) {
+    Pending delivered = latest.pendingOf(operation, fields);
+    deliver(delivered);
+    return delivered;
+  }
+
+  /** The request goes on after the wait. */
+  @Override
+  public Map<String, Object> await(Pending pending, Wait wait) {
+    for (long sinceNs = System.nanoTime(); ; ) {
+      try {
+        return Wait.UNINTERRUPTIBLE.atMost(LOOK_NS).on(pending.answer);
+      } catch (ExecutionException error) {
+        throw Session.causeOf(error);
+      } catch (InterruptedException | TimeoutException error) {
+        long nowNs = System.nanoTime();
+        if (!isOpen() && nowNs - begunNs >= REPORT_NS) throw latest.unreachable(Map.of());
+        if (nowNs - sinceNs >= wait.limitNs) {
+          throw new TrancaException(Wait.OVER, pending.operation.name + ": the cluster has not answered in time");
+        }
+      }
+    }
+  }
+
+  void close() {
+    guard.lock();
+    isClosed = true;
+    guard.unlock();
+    // A session that is not open has nobody to tell.
+    if (latest.number() == 0) latest.discard();
+    else latest.close();
+  }
+
+  /**
+   * Any session may confirm a number by its id, and a second confirmation does no harm. So a confirmation is sent until a session
+   * has delivered it.
+   */
+  private void deliver(Pending delivered) {
+    CompletableFuture<Map<String, Object>> answer;
+    try {
+      answer = current().start(delivered.operation.name, delivered.fields).answer;
+    } catch (TrancaException ended) {
+      answer = CompletableFuture.failedFuture(ended);
+    }
+    answer.whenComplete((result, error) -> {
+      boolean isRepeated = error instanceof SessionLostException && delivered.operation.name.equals("sequence.confirm");
+      if (isRepeated && !isClosed) deliver(delivered);
+      else if (error != null) delivered.answer.completeExceptionally(error);
+      else delivered.answer.complete(result);
+    });
+  }
+
+  private void replace(Session ended) {
+    guard.lock();
+    try {
+      if (isClosed || latest != ended) return;
+      Session next = begin.get();
+      begunNs = System.nanoTime();
+      latest = next;
+      next.ended.thenRun(() -> follow(next));
+    } finally {
+      guard.unlock();
+    }
+  }
+
+  private void follow(Session ended) {
+    if (ended.number() != 0) pauseMs = PAUSE_MIN_MS;
+    long delayMs = ended.isLost() ? 0 : pauseMs;
+    pauseMs = Math.min(2 * pauseMs, PAUSE_MAX_MS);
+    CompletableFuture.delayedExecutor(delayMs, TimeUnit.MILLISECONDS, Threads::runListener).execute(() -> replace(ended));
+  }
+}
