@@ -23,5 +23,14 @@ namespace Tranca
             return new ValueTask(CloseAsync());
         }
     }
+
+    public sealed partial class Connector : IAsyncDisposable
+    {
+        /// <summary>Ends the session, and opens no other.</summary>
+        public ValueTask DisposeAsync()
+        {
+            return new ValueTask(CloseAsync());
+        }
+    }
 }
 #endif

@@ -7,14 +7,14 @@ namespace Tranca
     /// <summary>A number that was reserved for a database: the values of its row there, and its name at the cluster.</summary>
     internal sealed class BoundReservation
     {
-        private readonly Caller caller;
+        private readonly ICaller caller;
         private readonly string owner;
         private readonly string path;
 
         internal Row Row { get; }
 
         /// <summary>From the answer to a reserve, or from an entry of the numbers in doubt.</summary>
-        internal BoundReservation(Caller caller, string owner, JToken number)
+        internal BoundReservation(ICaller caller, string owner, JToken number)
         {
             this.caller = caller;
             this.owner = owner;

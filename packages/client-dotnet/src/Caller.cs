@@ -20,7 +20,7 @@ namespace Tranca
     /// Sends requests to any gateway of the cluster. A request without an answer is sent again with the same key, so that the
     /// cluster executes it once (docs/http.md, "Three rules").
     /// </summary>
-    internal sealed class Caller : IDisposable
+    internal sealed class Caller : ICaller, IDisposable
     {
         /// <summary>A gateway answers within 10 s, and holds a request for events for 25 s.</summary>
         private const int AnswerMs = 12000;
@@ -57,18 +57,18 @@ namespace Tranca
         internal SessionLostException Loss => loss;
 
         /// <summary>The session was lost or closed.</summary>
-        internal bool HasEnded => loss != null || isClosed;
+        public bool HasEnded => loss != null || isClosed;
 
         /// <summary>Even <see cref="Send"/> may wait for the thread pool.</summary>
         internal bool NeedsPool => gateways.NeedsPool;
 
         internal long LeftMs => Deadline.LeftMs;
 
-        internal Caller(Uri[] addresses, ClientOptions options)
+        internal Caller(Uri[] addresses, ClientOptions options, TimeSpan patience)
         {
             gateways = new Gateways(addresses, options);
             ttlMs = (long)options.TimeToLive.TotalMilliseconds;
-            Deadline = new Deadline((long)options.Patience.TotalMilliseconds);
+            Deadline = new Deadline((long)patience.TotalMilliseconds);
             language = options.Language;
             token = options.Token;
         }
@@ -84,7 +84,7 @@ namespace Tranca
         }
 
         /// <summary>After a cancellation nobody knows what became of the request: so only a read may have one.</summary>
-        internal Task<JObject> SendAsync(Request request, CancellationToken cancellation = default(CancellationToken))
+        public Task<JObject> SendAsync(Request request, CancellationToken cancellation = default(CancellationToken))
         {
             return SendAsync(request, false, cancellation);
         }
@@ -152,8 +152,13 @@ namespace Tranca
             }
             if (isClosed) throw TrancaException.Closed();
             if (Session != null && (loss != null || LeftMs <= 0)) throw LoseBySilence();
+            throw Unreachable();
+        }
+
+        internal TrancaException Unreachable()
+        {
             var answers = gateways.Answers;
-            throw new TrancaException("unreachable", "No gateway has answered in time" + Listed(answers)) { Addresses = answers };
+            return new TrancaException("unreachable", "No gateway has answered in time" + Listed(answers)) { Addresses = answers };
         }
 
         private HttpResponseMessage Ask(Line line, Request request, int limitMs)
@@ -295,6 +300,12 @@ namespace Tranca
             return error is HttpRequestException || error is OperationCanceledException || error is IOException
                 || error is WebException || error is SocketException || error is ObjectDisposedException
                 || error is AuthenticationException;
+        }
+
+        /// <summary>Closes the connections of a lost session. Its requests still end with its loss.</summary>
+        internal void Disconnect()
+        {
+            gateways.Dispose();
         }
 
         /// <summary>Requests that are on their way end with <c>closed</c>.</summary>

@@ -35,6 +35,8 @@ namespace Tranca
             keeper = new Keeper(caller, grants, TimeSpan.FromMilliseconds(ttlMs / 3.0), () => Lost?.Invoke(this, EventArgs.Empty));
         }
 
+        internal Caller Caller => caller;
+
         /// <summary>Raised once, from a thread of its own, when the session is lost: end the work that rests on its locks.</summary>
         public event EventHandler Lost;
 
@@ -61,8 +63,19 @@ namespace Tranca
             string gateways, string @namespace, ClientOptions options, CancellationToken cancellationToken)
         {
             options = options ?? new ClientOptions();
+            var caller = CallerOf(gateways, options, options.Patience);
+            return await OpenAsync(caller, @namespace, options, cancellationToken).ConfigureAwait(false);
+        }
+
+        internal static Caller CallerOf(string gateways, ClientOptions options, TimeSpan patience)
+        {
             var addresses = gateways.Split(',').Select(address => ReadAddress(address.Trim(), options.Token)).ToArray();
-            var caller = new Caller(addresses, options);
+            return new Caller(addresses, options, patience);
+        }
+
+        internal static async Task<Client> OpenAsync(
+            Caller caller, string @namespace, ClientOptions options, CancellationToken cancellationToken)
+        {
             try
             {
                 var ttlMs = (long)options.TimeToLive.TotalMilliseconds;
@@ -133,7 +146,12 @@ namespace Tranca
 
 #endif
         /// <summary>The same, with a function that makes a new connection, open or not. The library disposes of it.</summary>
-        public async Task<Numbers> NumbersAsync(Func<DbConnection> connect, Action<Exception> onError = null)
+        public Task<Numbers> NumbersAsync(Func<DbConnection> connect, Action<Exception> onError = null)
+        {
+            return NumbersAsync(caller, connect, onError);
+        }
+
+        internal static async Task<Numbers> NumbersAsync(ICaller caller, Func<DbConnection> connect, Action<Exception> onError)
         {
             onError = onError ?? (error => Trace.TraceInformation("Tranca: a number is settled later: {0}", error.Message));
             var log = Settler.Harmless(onError);

@@ -22,7 +22,8 @@ namespace Tranca
         public int? CodesMax { get; set; }
 
         /// <summary>
-        /// How long <see cref="Client.ConnectAsync(string, string, ClientOptions)"/> may look for a gateway that answers.
+        /// How long <see cref="Client.ConnectAsync(string, string, ClientOptions)"/> may look for a gateway that answers, and
+        /// how long a call of a <see cref="Connector"/> waits for a session.
         /// </summary>
         public TimeSpan Patience { get; set; } = TimeSpan.FromSeconds(30);
 

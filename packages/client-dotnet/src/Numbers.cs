@@ -30,7 +30,7 @@ namespace Tranca
         /// <summary>The transaction whose work has made this call.</summary>
         private readonly AsyncLocal<Draws> outer = new AsyncLocal<Draws>();
 
-        internal Numbers(Caller caller, NumberTable table, TableCheck check, Action<Exception> onError)
+        internal Numbers(ICaller caller, NumberTable table, TableCheck check, Action<Exception> onError)
         {
             this.table = table;
             settler = new Settler(caller, table, check, onError);

@@ -16,6 +16,8 @@ namespace Tranca
         private readonly Caller caller;
         private readonly Grants grants;
         private readonly Holdings holdings;
+        /// <summary>Only the owner of a connector has them, and it has none of the fields above.</summary>
+        private readonly Sessions sessions;
 
         internal string Name { get; }
 
@@ -26,6 +28,15 @@ namespace Tranca
             holdings = grants.Holdings;
             Name = name;
         }
+
+        internal Owner(Sessions sessions, string name)
+        {
+            this.sessions = sessions;
+            Name = name;
+        }
+
+        /// <summary>For requests that any session may send.</summary>
+        private ICaller AnySession => (ICaller)sessions ?? caller;
 
         /// <summary>One lock or several, all or none; waits until they are free.</summary>
         public Task<Held> LockAsync(params string[] names)
@@ -154,6 +165,8 @@ namespace Tranca
         /// <summary>Gives back everything that this owner holds, and ends what it waits for.</summary>
         public Task ReleaseAllAsync()
         {
+            // Without a session an owner holds nothing, so a user can sign out during an outage.
+            if (sessions != null && sessions.Open == null) return Task.CompletedTask;
             return RequestAsync("owner.release", new { });
         }
 
@@ -173,6 +186,11 @@ namespace Tranca
             string operation, string path, JObject asked, CancellationToken cancellation, Action<Task> onAbandon = null)
         {
             cancellation.ThrowIfCancellationRequested();
+            if (sessions != null)
+            {
+                return await InSessionAsync(live => live.CommandAsync(operation, path, asked, cancellation, onAbandon), cancellation, operation)
+                    .ConfigureAwait(false);
+            }
             var request = Request.Command(path, Name, asked);
             if (operation == "owner.release") holdings.EndOwner(Name);
             if (operation == "code.release") holdings.GiveBackCodes(Name, (string)asked?["code"] ?? "");
@@ -185,10 +203,23 @@ namespace Tranca
 
         private async Task<Held> HoldAsync(string operation, object fields, CancellationToken cancellation, Action<Task> onAbandon = null)
         {
+            if (sessions != null)
+            {
+                return await InSessionAsync(live => live.HoldAsync(operation, fields, cancellation, onAbandon), cancellation, operation)
+                    .ConfigureAwait(false);
+            }
             var asked = Json.From(fields ?? new object());
             var watch = grants.Expect(operation, Name, asked);
             var result = await CommandAsync(operation, "/v1/ops/" + operation, asked, cancellation, onAbandon).ConfigureAwait(false);
             return new Held(this, grants, watch(result), operation, asked, result);
+        }
+
+        /// <summary>The owner of a connector leaves each call to the same owner of the open session.</summary>
+        private async Task<T> InSessionAsync<T>(Func<Owner, Task<T>> call, CancellationToken cancellation, string operation = "")
+        {
+            var worksAlone = operation == "license.checkout" || operation == "owner.release";
+            var client = await (worksAlone ? sessions.LiveAsync(cancellation) : sessions.WithClusterAsync(cancellation)).ConfigureAwait(false);
+            return await call(client.Owner(Name)).ConfigureAwait(false);
         }
 
         /// <summary>A wait that is computed from a deadline is negative when that has passed.</summary>

@@ -32,6 +32,10 @@ namespace Tranca
         /// <summary>The same, for any counter and any definition.</summary>
         public async Task<ReservedNumber> ReserveAsync(Sequence sequence, CancellationToken cancellationToken = default(CancellationToken))
         {
+            if (sessions != null)
+            {
+                return await InSessionAsync(live => live.ReserveAsync(sequence, cancellationToken), cancellationToken).ConfigureAwait(false);
+            }
             var more = new { ttlMs = (long?)sequence.ReservationTime?.TotalMilliseconds };
             var watch = grants.Expect("sequence.reserve", Name, null);
             var result = await NumberAsync("reserve", "gapless", sequence, more, cancellationToken).ConfigureAwait(false);
@@ -114,7 +118,7 @@ namespace Tranca
         /// <param name="reservation">What <see cref="ReservedNumber.Reservation"/> was.</param>
         public ReservedNumber Reservation(string reservation)
         {
-            return new ReservedNumber(caller, Name, new JObject { ["reservation"] = reservation });
+            return new ReservedNumber(AnySession, Name, new JObject { ["reservation"] = reservation });
         }
 
         /// <summary>
@@ -130,10 +134,10 @@ namespace Tranca
             do
             {
                 var read = new Request(HttpMethod.Get, next == null ? path : Invariant($"{path}&after={next}"));
-                var page = await caller.SendAsync(read, cancellationToken).ConfigureAwait(false);
+                var page = await AnySession.SendAsync(read, cancellationToken).ConfigureAwait(false);
                 foreach (var number in page["numbers"])
                 {
-                    if (Includes(sequence, number)) found.Add(new ReservedNumber(caller, Name, (JObject)number));
+                    if (Includes(sequence, number)) found.Add(new ReservedNumber(AnySession, Name, (JObject)number));
                 }
                 next = (long?)page["next"];
             }
@@ -147,8 +151,8 @@ namespace Tranca
         {
             var more = new { ttlMs = DrawTtlMs, database = table.Id };
             var result = await NumberAsync("reserve", "gapless", sequence, more, cancellation).ConfigureAwait(false);
-            if (result["row"] != null) return new DrawnNumber(settler, table, new BoundReservation(caller, Name, result), result);
-            await new ReservedNumber(caller, Name, result).RollbackAsync().ConfigureAwait(false);
+            if (result["row"] != null) return new DrawnNumber(settler, table, new BoundReservation(AnySession, Name, result), result);
+            await new ReservedNumber(AnySession, Name, result).RollbackAsync().ConfigureAwait(false);
             throw Mistake.LevelTooLow();
         }
 

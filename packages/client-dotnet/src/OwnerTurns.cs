@@ -14,6 +14,11 @@ namespace Tranca
 
         private async Task<Held> LockAsync(LockForm form, string mode, long waitMs, string[] names, CancellationToken cancellation)
         {
+            if (sessions != null)
+            {
+                return await InSessionAsync(live => live.LockAsync(form, mode, waitMs, names, cancellation), cancellation)
+                    .ConfigureAwait(false);
+            }
             var endMs = caller.Deadline.NowMs + waitMs;
             Func<long> leftMs = () => waitMs <= 0 ? waitMs : Math.Max(1, endMs - caller.Deadline.NowMs);
             if (form == LockForm.Reentrant && !names.Any(name => holdings.BarsReentry(Name, name, null)))

@@ -21,6 +21,9 @@ namespace Tranca
 
         internal bool IsForEvents => Path.StartsWith("/v1/events", StringComparison.Ordinal);
 
+        internal bool IsConfirmation =>
+            Path.StartsWith("/v1/reservations/", StringComparison.Ordinal) && Path.EndsWith("/confirm", StringComparison.Ordinal);
+
         /// <summary>How long it is tried. By default, as long as the session lives.</summary>
         internal int PatienceMs { get; set; } = int.MaxValue;
 

@@ -11,7 +11,7 @@ namespace Tranca
     /// </summary>
     public sealed class ReservedNumber
     {
-        private readonly Caller caller;
+        private readonly ICaller caller;
         private readonly string owner;
         private readonly Holdings holdings;
         /// <summary>Null: this client has not reserved it.</summary>
@@ -50,7 +50,7 @@ namespace Tranca
         /// </summary>
         public string LossReason => holding == null ? null : holdings.ReasonOf(holding);
 
-        internal ReservedNumber(Caller caller, string owner, JObject result, Holdings holdings = null, Holding holding = null)
+        internal ReservedNumber(ICaller caller, string owner, JObject result, Holdings holdings = null, Holding holding = null)
         {
             this.holdings = holdings;
             this.holding = holding;

@@ -33,7 +33,7 @@ namespace Tranca
         /// <summary>A cluster that is restored from a backup asks again about reservations of that time.</summary>
         private static readonly TimeSpan Kept = TimeSpan.FromDays(90);
 
-        private readonly Caller caller;
+        private readonly ICaller caller;
         private readonly NumberTable table;
         private readonly TableCheck check;
         private readonly Action<Exception> onError;
@@ -51,7 +51,7 @@ namespace Tranca
         private TimeSpan pruneAt = TimeSpan.FromHours(1);
         private volatile bool isStopped;
 
-        internal Settler(Caller caller, NumberTable table, TableCheck check, Action<Exception> onError)
+        internal Settler(ICaller caller, NumberTable table, TableCheck check, Action<Exception> onError)
         {
             this.caller = caller;
             this.table = table;

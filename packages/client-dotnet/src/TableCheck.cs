@@ -26,14 +26,14 @@ namespace Tranca
         private const int AnswerMs = 2000;
         private const int StatementTimeoutS = 15;
 
-        private readonly Caller caller;
+        private readonly ICaller caller;
         private readonly Action<Exception> onError;
         /// <summary>Whether the last list of doubts had <c>checkDue</c>.</summary>
         private volatile bool isOffered;
         private volatile bool isOfferKnown;
         private volatile bool hasPassed;
 
-        internal TableCheck(Caller caller, Action<Exception> onError)
+        internal TableCheck(ICaller caller, Action<Exception> onError)
         {
             this.caller = caller;
             this.onError = onError;

@@ -11,6 +11,7 @@ import { openAdmin } from '@tranca/client'
 import { kitKey, RudeGateways, runHttpClient } from '@tranca/client-kit'
 import { startDevCluster } from '@tranca/dev-cluster'
 import { MariaDb } from '@tranca/drills/mariadb'
+import { outageLines, runThroughOutage } from '@tranca/drills/outage'
 import { Postgres } from '@tranca/drills/postgres'
 import { openGateway } from '@tranca/gateway'
 import { generateKeyPair } from '@tranca/license-key'
@@ -82,6 +83,7 @@ for (const { name, missing, compile } of compilers) {
       'Mistakes.cs',
       'Rush.cs',
       'Holders.cs',
+      'Outage.cs',
     ].map((source) => join(room, 'test', source))
     for (const [page, main] of Object.entries(examples)) {
       sources.push(join(folder, `${main}.cs`))
@@ -94,6 +96,11 @@ for (const { name, missing, compile } of compilers) {
     for (const [page, main] of Object.entries(examples)) {
       t.match(await say(main), /^\S+ \d{6}\ntoken \d+\n$/, page)
     }
+
+    t.test('an application starts without the cluster, and goes on after an outage', async (t) => {
+      const outage = [command!, ...program, 'Outage', await createDatabase()]
+      t.strictSame(await runThroughOutage(t.testdir(), outage), outageLines)
+    })
 
     t.test('a number is confirmed if its transaction commits, and returns if not', async (t) => {
       const printed = await say('Invoices', gateway.url, `invoices-${randomUUID()}`, await createDatabase())

@@ -1,0 +1,203 @@
+using System;
+using System.Diagnostics;
+using System.Threading;
+using System.Threading.Tasks;
+using Newtonsoft.Json.Linq;
+
+namespace Tranca
+{
+    /// <summary>
+    /// One session after another. A lost session is followed by a new one at once, and an attempt that fails by another one after
+    /// a pause.
+    /// </summary>
+    internal sealed class Sessions : ICaller
+    {
+        /// <summary>The pause after a failed attempt doubles between these limits.</summary>
+        private const int PauseMinMs = 100;
+        private const int PauseMaxMs = 5000;
+        private const int LookMs = 100;
+        /// <summary>How long one attempt looks for a gateway. Callers have their own limit.</summary>
+        private static readonly TimeSpan Attempt = TimeSpan.FromSeconds(30);
+
+        private readonly Func<Caller> newCaller;
+        private readonly string @namespace;
+        private readonly ClientOptions options;
+        private readonly Action onLost;
+        private readonly CancellationTokenSource closed = new CancellationTokenSource();
+        private readonly object guard = new object();
+        /// <summary>It fails only if the cluster refuses the session, or the connector is closed.</summary>
+        private TaskCompletionSource<Client> opened = NewSource();
+        /// <summary>Of the latest attempt. It knows what each address has answered.</summary>
+        private volatile Caller searching;
+
+        internal Sessions(string gateways, string @namespace, ClientOptions options, Action onLost)
+        {
+            this.@namespace = @namespace;
+            this.options = options;
+            this.onLost = onLost;
+            newCaller = () => Client.CallerOf(gateways, options, Attempt);
+            // A wrong address or file is an error of the constructor.
+            searching = newCaller();
+            Start(searching);
+        }
+
+        public bool HasEnded => closed.IsCancellationRequested;
+
+        /// <summary>Null: no session is open.</summary>
+        internal Client Open
+        {
+            get
+            {
+                var current = Current();
+                return current.Status == TaskStatus.RanToCompletion && !HasEnded ? current.Result : null;
+            }
+        }
+
+        /// <summary>Waits for an open session, at most for the patience of the options.</summary>
+        internal async Task<Client> LiveAsync(CancellationToken cancellation, int limitMs = int.MaxValue)
+        {
+            if (HasEnded) throw TrancaException.Closed();
+            var current = Current();
+            if (current.IsCompleted) return await current.ConfigureAwait(false);
+            using (var timer = CancellationTokenSource.CreateLinkedTokenSource(cancellation))
+            {
+                var patienceMs = (int)Math.Max(0, Math.Min(options.Patience.TotalMilliseconds, limitMs));
+                await Task.WhenAny(current, Task.Delay(patienceMs, timer.Token)).ConfigureAwait(false);
+                timer.Cancel();
+            }
+            cancellation.ThrowIfCancellationRequested();
+            if (!current.IsCompleted) throw searching.Unreachable();
+            return await current.ConfigureAwait(false);
+        }
+
+        /// <summary>The same, for what a gateway does not do in an emergency. There the request would wait all day.</summary>
+        internal async Task<Client> WithClusterAsync(CancellationToken cancellation, int limitMs = int.MaxValue)
+        {
+            var waited = Stopwatch.StartNew();
+            Func<int> leftMs = () => (int)(Math.Min(options.Patience.TotalMilliseconds, limitMs) - waited.ElapsedMilliseconds);
+            while (true)
+            {
+                var client = await LiveAsync(cancellation, leftMs()).ConfigureAwait(false);
+                if (!client.Caller.IsAlone) return client;
+                if (leftMs() <= 0) throw new TrancaException("unreachable", "No member answers: the gateway grants only licenses.");
+                await Task.Delay(LookMs, cancellation).ConfigureAwait(false);
+            }
+        }
+
+        public async Task<JObject> SendAsync(Request request, CancellationToken cancellation = default(CancellationToken))
+        {
+            if (request.IsConfirmation) return await ConfirmAsync(request).ConfigureAwait(false);
+            var client = await WithClusterAsync(cancellation, request.PatienceMs).ConfigureAwait(false);
+            return await client.Caller.SendAsync(request, cancellation).ConfigureAwait(false);
+        }
+
+        /// <summary>Gives the client that must be closed; null: there is none.</summary>
+        internal Client Stop()
+        {
+            closed.Cancel();
+            lock (guard)
+            {
+                opened.TrySetException(TrancaException.Closed());
+                return opened.Task.Status == TaskStatus.RanToCompletion ? opened.Task.Result : null;
+            }
+        }
+
+        /// <summary>The caller waits only while a session is open. The confirmation goes on without it.</summary>
+        private async Task<JObject> ConfirmAsync(Request request)
+        {
+            var sessionless = new TaskCompletionSource<JObject>(TaskCreationOptions.RunContinuationsAsynchronously);
+            var delivered = DeliverAsync(request, () => sessionless.TrySetResult(null));
+            await Task.WhenAny(delivered, sessionless.Task).ConfigureAwait(false);
+            if (delivered.IsCompleted) return await delivered.ConfigureAwait(false);
+            _ = delivered.ContinueWith(task => task.Exception, TaskScheduler.Default);
+            throw searching.Unreachable();
+        }
+
+        /// <summary>
+        /// Any session may confirm a number by its id, and a second confirmation does no harm. So it is sent until a session has
+        /// delivered it.
+        /// </summary>
+        private async Task<JObject> DeliverAsync(Request request, Action onWait)
+        {
+            while (true)
+            {
+                var current = Current();
+                if (!current.IsCompleted) onWait();
+                var client = await current.ConfigureAwait(false);
+                // A gateway in an emergency cannot confirm it, and keeps its session all day.
+                if (client.Caller.IsAlone) onWait();
+                try
+                {
+                    return await client.Caller.SendAsync(request).ConfigureAwait(false);
+                }
+                catch (SessionLostException) when (!HasEnded)
+                {
+                    // The next session sends it again.
+                }
+            }
+        }
+
+        /// <summary>A session that has ended is replaced first.</summary>
+        private Task<Client> Current()
+        {
+            lock (guard)
+            {
+                var task = opened.Task;
+                if (HasEnded || task.Status != TaskStatus.RanToCompletion || !task.Result.Caller.HasEnded) return task;
+                opened = NewSource();
+                task.Result.Caller.Disconnect();
+                Start(null);
+                return opened.Task;
+            }
+        }
+
+        /// <summary>The work must not join a transaction of whoever has noticed the loss.</summary>
+        private void Start(Caller first)
+        {
+            _ = NumberTable.WithoutContext(() => OpenAsync(first));
+        }
+
+        private async Task<bool> OpenAsync(Caller caller)
+        {
+            for (var pauseMs = PauseMinMs; !HasEnded; pauseMs = Math.Min(2 * pauseMs, PauseMaxMs), caller = null)
+            {
+                try
+                {
+                    searching = caller = caller ?? newCaller();
+                    return await AdoptAsync(await Client.OpenAsync(caller, @namespace, options, closed.Token).ConfigureAwait(false));
+                }
+                catch (Exception error)
+                {
+                    var isAway = (error as TrancaException)?.Code == "unreachable";
+                    if (!isAway) lock (guard) opened.TrySetException(error);
+                }
+                await Task.WhenAny(Task.Delay(pauseMs, closed.Token)).ConfigureAwait(false);
+                lock (guard)
+                {
+                    if (opened.Task.Exception != null && !HasEnded) opened = NewSource();
+                }
+            }
+            return false;
+        }
+
+        private async Task<bool> AdoptAsync(Client client)
+        {
+            client.Lost += (sender, nothing) =>
+            {
+                Current();
+                onLost();
+            };
+            lock (guard)
+            {
+                if (!HasEnded) return opened.TrySetResult(client);
+            }
+            await client.CloseAsync().ConfigureAwait(false);
+            return false;
+        }
+
+        private static TaskCompletionSource<Client> NewSource()
+        {
+            return new TaskCompletionSource<Client>(TaskCreationOptions.RunContinuationsAsynchronously);
+        }
+    }
+}
