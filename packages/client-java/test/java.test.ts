@@ -90,7 +90,7 @@ t.test('the client reads the golden vectors, and does what its pages say', { ski
     adminKey: cluster.tls?.admin.key,
   }
   const defined = Object.entries(properties).map(([name, value]) => `-D${name}=${value}`)
-  const tests = ['Golden', 'Client', 'Connection', 'Mutex', 'Numbers', 'Engines'].map(
+  const tests = ['Golden', 'Json', 'Client', 'Connection', 'Mutex', 'Numbers', 'Engines'].map(
     (name) => `tranca.${name}Test`,
   )
   const told = await run('java', [...quick, ...defined, ...classPath, 'org.junit.runner.JUnitCore', ...tests])
@@ -126,7 +126,7 @@ t.test(
     const postgres = await Postgres.open()
     t.teardown(() => postgres.close())
     const command = ['java', ...quick, ...classPath, 'tranca.Outage', urlOf('postgresql', postgres.address)]
-    t.strictSame(await runThroughOutage(t.testdir(), command), outageLines)
+    t.strictSame(await runThroughOutage(t.testdir(), command, { tls: true }), outageLines)
   },
 )
 

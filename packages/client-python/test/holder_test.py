@@ -293,6 +293,22 @@ class Asyncio(unittest.IsolatedAsyncioTestCase):
         self.assertNotEqual((await connector.client()).session, client.session)
         await connector.close()
 
+    async def test_the_owner_of_a_connector_outlives_its_session(self) -> None:
+        lost: asyncio.Queue[tranca.TrancaError] = asyncio.Queue()
+        async with aio.Connector(ADDRESSES, self.client.namespace, on_lost=lost.put) as connector:
+            maria = connector.owner("maria")
+            lock = await maria.lock("a")
+            await self.client.request("session.end", session=(await connector.client()).session, reason="a test of a lost session")
+            self.assertEqual(((await lost.get()).code, lock.loss_reason), ("sessionLost", "sessionLost"))
+            again = await maria.lock("a")
+            with self.assertRaises(tranca.SessionLost):
+                await lock.release()
+            self.assertTrue(again.is_held)
+
+    async def test_a_wrong_emergency_gateway_is_named(self) -> None:
+        with self.assertRaisesRegex(ValueError, "^emergency_gateway: expected http"):
+            await aio.Connector(ADDRESSES, "test", emergency_gateway=ADDRESSES).client()
+
     async def test_the_wrong_kind_of_block_is_named(self) -> None:
         for block in (self.one.lock("a"), self.one):
             with self.assertRaisesRegex(TypeError, "async with"), block:

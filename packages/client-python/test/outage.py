@@ -50,6 +50,7 @@ connector = tranca.Connector(
     "outage",
     ttl_ms=4_000,
     patience_ms=200,
+    tls=tranca.tls(*(os.environ[f"TRANCA_{name}"] for name in ("CA", "CERT", "KEY"))),
     on_lost=lambda _: lost.set(),
     emergency_gateway=os.environ["TRANCA_URL"],
 )

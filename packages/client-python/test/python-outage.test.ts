@@ -13,6 +13,9 @@ t.test(
   async (t) => {
     const directory = t.testdir()
     const command = ['python3', '-B', join(folder, 'test/outage.py'), join(directory, 'erp.db')]
-    t.strictSame(await runThroughOutage(directory, command, { PYTHONPATH: folder }), outageLines)
+    t.strictSame(
+      await runThroughOutage(directory, command, { env: { PYTHONPATH: folder }, tls: true }),
+      outageLines,
+    )
   },
 )

@@ -177,10 +177,10 @@ class _ConnectorOwner(Owner):
     def _exit(self, has_failed: bool) -> Steps[None]:
         """Without a session an owner holds nothing there, so a user can sign out during an outage."""
         link = self._connector._process().link
-        if link is not None and link.gateway is not None and link.gateway.session is not None:
-            yield from link.gateway.session.release(self.name)
         if link is not None and link.sessions.is_connected:
             yield from super()._exit(has_failed)
+        if link is not None and link.gateway is not None and link.gateway.session is not None:
+            yield from link.gateway.session.release(self.name)
 
 
 def _granter(sessions: Sessions, gateway: EmergencyGateway) -> Steps[Any]:

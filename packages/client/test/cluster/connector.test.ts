@@ -12,7 +12,10 @@ await t.test('an application starts without the cluster, and goes on after an ou
   const postgres = await Postgres.open()
   t.teardown(() => postgres.close())
   const program = fileURLToPath(new URL('outage-program.js', import.meta.url))
-  t.strictSame(await runThroughOutage(t.testdir(), [process.execPath, program], postgres.env), outageLines)
+  t.strictSame(
+    await runThroughOutage(t.testdir(), [process.execPath, program], { env: postgres.env }),
+    outageLines,
+  )
 })
 
 await t.test('a call without a session names the cause of its end', async (t) => {

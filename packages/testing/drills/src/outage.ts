@@ -1,13 +1,13 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { rmSync, writeFileSync } from 'node:fs'
+import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { setTimeout as pause } from 'node:timers/promises'
 import { openAdmin } from '@tranca/client'
 import { exampleKey } from '@tranca/client-kit'
-import { startDevCluster } from '@tranca/dev-cluster'
-import { openGateway } from '@tranca/gateway'
+import { type DevCluster, startDevCluster } from '@tranca/dev-cluster'
+import { type GatewayOptions, openGateway } from '@tranca/gateway'
 import { dayOf, formatKeyFile, generateKeyPair, signKey } from '@tranca/license-key'
 
 const PROGRAM_MS = 120_000
@@ -27,7 +27,8 @@ export const outageLines: readonly string[] = [
 
 /**
  * Runs a program whose cluster is down at its start, and gives the lines that it printed. It finds the member in TRANCA_ADDRESSES,
- * and a separate gateway in TRANCA_URL. It steers with these lines, and reads a line when the step is done:
+ * and a separate gateway in TRANCA_URL. With `tls`, its files are in TRANCA_CA, TRANCA_CERT and TRANCA_KEY.
+ * It steers with these lines, and reads a line when the step is done:
  *
  * - `?start`: the member starts, and the emergency key is removed.
  * - `?stop N`: the member is killed, once it has N sessions.
@@ -36,16 +37,16 @@ export const outageLines: readonly string[] = [
 export async function runThroughOutage(
   folder: string,
   [command, ...args]: readonly string[],
-  env: Readonly<Record<string, string>> = {},
+  { env = {}, tls = false }: { readonly env?: Readonly<Record<string, string>>; readonly tls?: boolean } = {},
 ): Promise<string[]> {
   const vendor = generateKeyPair()
   const [vendorPublicKey, file] = [join(folder, 'vendor.pem'), join(folder, 'today.json')]
   writeFileSync(vendorPublicKey, vendor.publicKeyPem)
   const directory = join(folder, 'outage')
-  const cluster = await startDevCluster({ directory, members: 1, ports: 'free', vendorPublicKey })
+  const cluster = await startDevCluster({ directory, members: 1, ports: 'free', vendorPublicKey, tls })
   const { addresses } = cluster
   const { name } = cluster.members[0]!
-  const admin = openAdmin(addresses, { deadlineMs: PROGRAM_MS })
+  const admin = openAdmin(addresses, { ...cluster.network, deadlineMs: PROGRAM_MS })
   const emergency = {
     file,
     journal: folder,
@@ -53,7 +54,7 @@ export async function runThroughOutage(
     afterMs: 0,
     lookMs: LOOK_MS,
   }
-  const gateway = await openGateway({ listen: '127.0.0.1:0', cluster: { nodes: addresses }, emergency })
+  const gateway = await openGateway({ listen: '127.0.0.1:0', ...reachOf(cluster), emergency })
   const steps: Readonly<Record<string, (count: number) => Promise<void>>> = {
     '?start': async () => {
       rmSync(file, { force: true })
@@ -79,8 +80,10 @@ export async function runThroughOutage(
     await admin.request({ op: 'key.install', file: exampleKey(vendor.privateKeyPem) })
     await cluster.kill(name)
     const places = { TRANCA_ADDRESSES: addresses.join(), TRANCA_URL: gateway.url }
+    const { ca, client } = cluster.tls ?? {}
+    const files = client && { TRANCA_CA: ca, TRANCA_CERT: client.cert, TRANCA_KEY: client.key }
     const child = spawn(command!, args, {
-      env: { ...process.env, ...env, ...places },
+      env: { ...process.env, ...env, ...places, ...files },
       stdio: ['pipe', 'pipe', 'inherit'],
       timeout: PROGRAM_MS,
     })
@@ -98,4 +101,18 @@ export async function runThroughOutage(
     await Promise.all([admin.close(), gateway.close()])
     await cluster.close()
   }
+}
+
+/** With TLS, the gateway has the member's certificate, and knows programs by theirs. */
+function reachOf({
+  addresses: nodes,
+  members,
+  tls,
+}: DevCluster): Pick<GatewayOptions, 'cluster' | 'credentials'> {
+  if (tls === undefined) return { cluster: { nodes } }
+  const { cert, key } = tls.member(members[0]!.name)
+  const options = { ca: readFileSync(tls.ca), cert: readFileSync(cert), key: readFileSync(key) }
+  const files = { version: 1, options }
+  const identify = () => ({ name: 'erp', role: 'client' }) as const
+  return { cluster: { nodes, tls: options }, credentials: { ...files, refresh: () => files, identify } }
 }

@@ -4,6 +4,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -28,6 +29,7 @@ final class Outage {
     pool.setUrl(args[0]);
     CountDownLatch lost = new CountDownLatch(1);
     Connector tranca = Tranca.at(System.getenv("TRANCA_ADDRESSES")).namespace("outage").timeToLive(Duration.ofSeconds(4))
+        .tls(Tls.files(fileOf("CA"), fileOf("CERT"), fileOf("KEY")))
         .patience(Duration.ofMillis(200)).onLost(error -> lost.countDown()).emergencyGateway(System.getenv("TRANCA_URL")).connector();
     Numbers numbers = tranca.numbers(pool, error -> {});
     DataSource source = numbers.dataSource();
@@ -87,6 +89,10 @@ final class Outage {
     List<Object> users = new ArrayList<>();
     for (Object grant : (List<?>) tranca.request("license.grants", Map.of()).get("grants")) users.add(Fields.of(grant).get("user"));
     return users;
+  }
+
+  private static Path fileOf(String name) {
+    return Path.of(System.getenv("TRANCA_" + name));
   }
 
   private static void ask(String step) throws IOException {

@@ -53,11 +53,12 @@ public final class Owner implements AutoCloseable {
   /** Gives back everything that the owner holds, and ends what it waits for. */
   @Override
   public void close() {
-    if (gateway != null) gateway.release(name);
     // Without a session an owner holds nothing there, so a user can sign out during an outage.
-    if (!session.isOpen()) return;
-    Session live = session.live(Wait.UNINTERRUPTIBLE);
-    live.giveBack(live.pendingOf("owner.release", Map.of("owner", name)));
+    if (session.isOpen()) {
+      Session live = session.live(Wait.UNINTERRUPTIBLE);
+      live.giveBack(live.pendingOf("owner.release", Map.of("owner", name)));
+    }
+    if (gateway != null) gateway.release(name);
   }
 
   // -- locks, codes and semaphores -----------------------------------------------------------------------------

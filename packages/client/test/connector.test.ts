@@ -1,0 +1,57 @@
+import t from 'tap'
+import { Connector } from '../src/index.ts'
+import { fakeCluster } from './fake-cluster.ts'
+
+await t.test(
+  'a refused session is asked for again, ever more slowly, and calls get the refusal',
+  async (t) => {
+    const { world, cluster, reach } = fakeCluster()
+    const askedMs: number[] = []
+    cluster.fate = ({ operation }) => {
+      if (operation.op !== 'session.open') return 'pass'
+      askedMs.push(world.now())
+      return { refuse: 'sessionsExceeded' }
+    }
+    const tranca = new Connector({ ...reach, namespace: 'test' })
+    const user = tranca.owner('u')
+    await t.rejects(world.until(user.lock('a')), { code: 'sessionsExceeded' })
+    await t.rejects(world.until(user.lock('a')), { code: 'sessionsExceeded' })
+    await world.pass(20_000)
+    const pauses = askedMs.slice(1).map((atMs, before) => Math.floor((atMs - askedMs[before]!) / 100))
+    t.strictSame(pauses, [1, 2, 4, 8, 16, 32, 50, 50])
+    cluster.fate = () => 'pass'
+    await world.untilTrue(() => tranca.isConnected, 6_000)
+    t.ok((await world.until(user.lock('a'))).isHeld)
+    await world.until(tranca.close())
+  },
+)
+
+await t.test(
+  'an owner goes on after each outage of more than a minute, and a lost lock releases no new one',
+  async (t) => {
+    const { world, network, cluster, reach } = fakeCluster()
+    const tranca = new Connector({ ...reach, namespace: 'test' })
+    const events: string[] = []
+    tranca.on('connected', () => events.push('connected')).on('lost', ({ code }) => events.push(code))
+    const user = tranca.owner('u')
+    for (const name of ['a', 'b']) {
+      const lock = await world.until(user.lock(name, { reentrant: false }))
+      for (const node of cluster.nodes) {
+        node.isUp = false
+        node.cutAll()
+      }
+      await world.pass(40_000)
+      t.equal(lock.lossReason, 'sessionLost')
+      await t.rejects(world.until(user.lock(name), 31_000), { code: 'unreachable' })
+      const waiting = user.lock(`${name}2`)
+      for (const node of cluster.nodes) node.isUp = true
+      t.ok((await world.until(waiting)).isHeld)
+      await t.rejects(world.until(lock.release()), { code: 'sessionLost' })
+    }
+    t.strictSame(events, ['connected', 'sessionLost', 'connected', 'sessionLost', 'connected'])
+    await world.until(tranca.close())
+    const dials = network.dialed.length
+    await world.pass(60_000)
+    t.equal(network.dialed.length, dials, 'nothing is dialed after the end')
+  },
+)
