@@ -8,6 +8,7 @@ import { connect, openAdmin } from '@tranca/client'
 import { exampleKey, exampleOf, exampleProduct, runClient } from '@tranca/client-kit'
 import { startDevCluster } from '@tranca/dev-cluster'
 import { MariaDb } from '@tranca/drills/mariadb'
+import { outageLines, runThroughOutage } from '@tranca/drills/outage'
 import { Postgres } from '@tranca/drills/postgres'
 import { generateKeyPair } from '@tranca/license-key'
 import t from 'tap'
@@ -89,7 +90,7 @@ t.test('the client reads the golden vectors, and does what its pages say', { ski
     adminKey: cluster.tls?.admin.key,
   }
   const defined = Object.entries(properties).map(([name, value]) => `-D${name}=${value}`)
-  const tests = ['Golden', 'Client', 'Connection', 'Mutex', 'Numbers', 'Engines'].map(
+  const tests = ['Golden', 'Json', 'Client', 'Connection', 'Mutex', 'Numbers', 'Engines'].map(
     (name) => `tranca.${name}Test`,
   )
   const told = await run('java', [...quick, ...defined, ...classPath, 'org.junit.runner.JUnitCore', ...tests])
@@ -117,6 +118,17 @@ t.test('the client reads the golden vectors, and does what its pages say', { ski
     t.match(stdout, /^\S+ \d{6}\ntoken \d+\n$/, page)
   }
 })
+
+t.test(
+  'an application starts without the cluster, and gets licenses from the gateway in an outage',
+  { skip },
+  async (t) => {
+    const postgres = await Postgres.open()
+    t.teardown(() => postgres.close())
+    const command = ['java', ...quick, ...classPath, 'tranca.Outage', urlOf('postgresql', postgres.address)]
+    t.strictSame(await runThroughOutage(t.testdir(), command, { tls: true }), outageLines)
+  },
+)
 
 t.test('the client passes the client kit', { skip }, async (t) => {
   const command = ['java', ...quick, '-Dfile.encoding=US-ASCII', ...classPath, 'tranca.Driver'].join(' ')

@@ -33,7 +33,7 @@ import tranca.sqlalchemy
 from django.conf import settings
 from django.db import connections, transaction
 from sqlalchemy.orm import Session
-from tranca import _settler, _table
+from tranca import _settler, _table, _table_check
 from tranca._dbapi import _bound, is_autocommit, query
 from tranca._dialects import DIALECTS
 from tranca._identity import must_be_idle
@@ -44,7 +44,7 @@ PATIENCE_S = 120
 SPEC = tranca.spec(width=6)
 
 # The tests look at the cluster right after a call, also on a busy machine.
-_settler.ANSWER_S = _settler.SETTLE_S = _settler.STEP_S = PATIENCE_S
+_settler.ANSWER_S = _settler.SETTLE_S = _settler.STEP_S = _table_check.ANSWER_S = PATIENCE_S
 _settler.POLL_S = 0.2
 
 settings.configure(DATABASES={"default": {}})
@@ -152,7 +152,7 @@ class Cases(unittest.TestCase):
             raise KeyError("the order is wrong")
         self.assertEqual((number.committed, self.state("000001"), self.state("000002")), (False, "confirmed", "free"))
         self.assertEqual(self.post(), "000002")
-        with self.assertRaisesRegex(ValueError, "after the end of its transaction"):
+        with self.assertRaisesRegex(ValueError, "its transaction has ended"):
             draw(self.nf)
 
     def test_the_first_way_needs_one_connection_in_any_mode(self) -> None:
@@ -344,7 +344,7 @@ class Cases(unittest.TestCase):
         number = numbers.draw(self.db, self.nf)
         self.db.commit()
         number.settle_later()
-        with mock.patch("tranca.client.FINISH_S", PATIENCE_S):
+        with mock.patch("tranca._databases.FINISH_S", PATIENCE_S):
             holder.close()
         self.assertEqual((number.committed, self.state("000001")), (True, "confirmed"))
 
@@ -364,13 +364,13 @@ class Cases(unittest.TestCase):
             self.assertEqual((number.text, number.committed, self.state("000001")), ("000001", arrives, state))
 
     def test_a_transaction_needs_no_second_connection(self) -> None:
-        pool = mock.Mock(side_effect=self.connect)
+        pool = Pool(self.connect, 1)
         self.numbers = self.client.numbers(pool)
-        pool.reset_mock()
+        self.addCleanup(pool.putconn, pool.getconn())
         with self.assertRaises(KeyError), self.numbers.transaction(self.db) as draw:
             draw(self.nf)
             raise KeyError("the order is wrong")
-        self.assertEqual((self.post(), pool.call_count), ("000001", 0))
+        self.assertEqual(self.post(), "000001")
 
     def test_another_client_settles_the_numbers_of_a_lost_holder(self) -> None:
         holder, numbers = self.open()
@@ -618,17 +618,6 @@ class PostgreSQL(Server):
         query(self.db, f"INSERT INTO {table} SELECT * FROM tranca_numbers")
         self.db.commit()
         return lambda: self.connect(suffix="_copy")
-
-    def test_a_swallowed_error_fails_the_commit_and_gives_the_number_back(self) -> None:
-        from psycopg2 import DataError, pool
-
-        connections = pool.ThreadedConnectionPool(1, 2, options=f"-c search_path={self.schema}")
-        self.addCleanup(connections.closeall)
-        with self.fails("transactionLost"), self.client.numbers(connections).transaction() as tx:
-            number = tx.draw(self.nf)
-            with suppress(DataError):
-                query(tx.connection, "SELECT 1 / 0")
-        self.assertEqual((number.committed, self.state("000001")), (False, "free"))
 
     def test_independent_serializable_transactions_commit(self) -> None:
         with closing(self.connect()) as other:

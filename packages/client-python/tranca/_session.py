@@ -20,6 +20,7 @@ from ._clock import LOOK_S, moment
 from ._codes import Codes
 from ._holdings import Holding, Holdings, Key, lock_keys
 from ._line import BROKEN, EVENT, OK, PING, PONG, REFUSED, Line, frame
+from ._marks import keep_mark, show_mark
 from ._pending import Pending
 from ._search import NO_ANSWER, Search, describe
 from ._standbys import Standbys
@@ -138,9 +139,7 @@ class Session:
         with such an exception. `holding` is what the request is to be granted, or gives back."""
         if operation not in _contract.OPERATIONS:
             raise ValueError(f"{operation!r} is no operation of the protocol")
-        if "namespace" in _contract.OPERATIONS[operation].request.fields:
-            fields = {"namespace": self._terms["namespace"], **fields}
-        pending = Pending(operation, fields)
+        pending = Pending(operation, self.with_namespace(operation, fields))
         pending.holding, pending.form = holding, form
         if cannot_wait():
             return self._queue(pending, on_done)
@@ -155,6 +154,10 @@ class Session:
             if (yield from self._leave(pending, error)) and on_done is not None:
                 on_done()
             raise
+
+    def with_namespace(self, operation: str, fields: dict) -> dict:
+        has_namespace = "namespace" in _contract.OPERATIONS[operation].request.fields
+        return {"namespace": self._terms["namespace"], **fields} if has_namespace else fields
 
     def send(self, operation: str, fields: dict, holding: Optional[Holding] = None) -> Future:
         """A command that goes on without its caller."""
@@ -539,6 +542,7 @@ class Session:
             self._standbys.follow(self._line, self.members)
 
     def _bind(self):
+        show_mark(self._given, self._line)
         self._last_id += 1
         identity = self._last_id
         outstanding = [number for number, one in self._table.items() if one.is_command and one.sent is not None]
@@ -764,7 +768,9 @@ class Session:
             return
         name, schema = _contract.EVENTS[kind]
         event = schema.read(row)
-        if name == "members":
+        if name == "mark":
+            keep_mark(self._given, event["mark"])
+        elif name == "members":
             self._learn(event["members"])
         elif name == "draining" or (name == "leader" and event.get("node") != self._line.welcome["node"]):
             self._drop("it does not lead")
@@ -781,6 +787,8 @@ class Session:
                 self._on_takeover()
             elif event["reason"] == "revoked":
                 self._lose(REVOKED)
+            elif event["reason"] == "setBack":
+                self._lose("the cluster was set back to older data")
             elif event["reason"] == "ended":
                 self._lose("an administrator ended the session")
             else:

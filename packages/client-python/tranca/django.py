@@ -22,13 +22,14 @@ from ._settler import DrawnNumber
 from ._source import PoolOpener
 from .check import check_database
 from .client import Client
+from .connector import BaseConnector
 from .database import Numbers
 from .sequence import Sequence
 
 _T = TypeVar("_T")
 
 
-def draw(client: Client, sequence: Sequence, after: str | None = None, using: str = DEFAULT_DB_ALIAS) -> DrawnNumber:
+def draw(client: Client | BaseConnector, sequence: Sequence, after: str | None = None, using: str = DEFAULT_DB_ALIAS) -> DrawnNumber:
     """Call it inside `atomic`. `using` is the alias of the database that stores the document."""
     connection = connections[using]
     number = open_numbers(client, using).draw(connection, sequence, after)
@@ -38,7 +39,7 @@ def draw(client: Client, sequence: Sequence, after: str | None = None, using: st
     return number
 
 
-def open_numbers(client: Client, using: str = DEFAULT_DB_ALIAS) -> Numbers:
+def open_numbers(client: Client | BaseConnector, using: str = DEFAULT_DB_ALIAS) -> Numbers:
     """Starts to settle the numbers of processes that died. The first `draw` does that too."""
     return _outside_event_loop(lambda: client.numbers(_opener(using)))
 
@@ -81,13 +82,13 @@ def _follow(connection: Any) -> OpenNumbers:
     commit, rollback, close = connection.commit, connection.rollback, connection.close
     savepoint, savepoint_rollback = connection.savepoint, connection.savepoint_rollback
 
-    def end(*steps: Callable[[], object]) -> None:
+    def end(*steps: Callable[[], object], may_commit: bool = False) -> None:
         try:
             for step in steps:
                 step()
         finally:
             counts.clear()
-            numbers.settle(has_ended=True)
+            numbers.settle(has_ended=True, may_commit=may_commit)
 
     def on_savepoint() -> str | None:
         name: str | None = savepoint()
@@ -103,6 +104,6 @@ def _follow(connection: Any) -> OpenNumbers:
     verified_commit = (lambda: numbers.verify(rollback), commit, numbers.confirm)
     connection.commit = lambda: commit() if connection.in_atomic_block else end(*verified_commit)
     connection.rollback = lambda: rollback() if connection.in_atomic_block else end(rollback)
-    connection.close = lambda: end(close)
+    connection.close = lambda: end(close, may_commit=not connection.in_atomic_block)
     connection.savepoint, connection.savepoint_rollback = on_savepoint, on_savepoint_rollback
     return numbers

@@ -19,10 +19,11 @@ from ._hooks import OpenNumbers
 from ._mistakes import NotInTransaction
 from ._settler import DrawnNumber
 from .client import Client
+from .connector import BaseConnector
 from .sequence import Sequence
 
 
-def draw(client: Client, session: Any, sequence: Sequence, after: str | None = None) -> DrawnNumber:
+def draw(client: Client | BaseConnector, session: Any, sequence: Sequence, after: str | None = None) -> DrawnNumber:
     """`session` is the Session or the Connection that stores the document."""
     if not isinstance(session, Connection) and not callable(getattr(session, "connection", None)):
         raise NotInTransaction(f"{type(session).__name__} is neither a Session nor a Connection")
@@ -60,11 +61,11 @@ def _follow(connection: Any) -> OpenNumbers:
         try:
             on_commit(connection)
         finally:
-            on_end()
+            on_end(may_commit=True)
 
-    def on_end(*_: object, has_ended: bool = False) -> None:
+    def on_end(*_: object, has_ended: bool = False, may_commit: bool = False) -> None:
         counts.clear()
-        numbers.settle(has_ended)
+        numbers.settle(has_ended, may_commit)
 
     def confirming(commit: Callable[..., None]) -> Callable[..., None]:
         def commit_and_confirm(*arguments: Any, **options: Any) -> None:

@@ -125,6 +125,7 @@ const contents = {
     reason: 'the text in the request',
   },
   'sequence.set': { ...counter, value: 'company/branch/period, and the last number before and after' },
+  'sequence.copied': { name: 'the namespace that was copied for tests', value: 'how many counters' },
   'sequence.accepted': { ...counter, name: 'the sequence; empty: all', value: 'how many counters were held' },
   'sequence.databaseAccepted': {
     name: 'the id of the database',
@@ -138,6 +139,11 @@ const contents = {
   'hardlock.struck': { name: 'the serial of the hardlock, which counts no more' },
   'hardlock.accepted': { name: 'the serial of the hardlock, which was struck and counts again' },
   'cluster.restored': { value: 'the log index of the state that was restored' },
+  'cluster.setBack': {
+    name: 'the members that had less than before, or the client or member that had seen more',
+    value: 'the last log index before that was found',
+    reason: '`less` (a majority had less than before) or `ahead` (somebody had seen more)',
+  },
   'sequences.held': {},
   'backup.read': member,
   'member.invited': member,

@@ -1,19 +1,21 @@
 import { TrancaError } from '../errors.ts'
+import { FORGET, mistakeTexts } from './mistake-texts.ts'
 import { messageOf } from './sql.ts'
 
 // The mistakes that would lose a number, or put it on two documents. Each error names its cure.
 
-const FORGET = "DELETE FROM tranca_numbers WHERE counter IN ('#server', '#catalog', '#schema'"
-const TEST_COPY =
-  'If it is a copy for tests, run: tranca sequence copy --from PRODUCTION_NAMESPACE -n TEST_NAMESPACE -- QUERY_TOOL'
+/** An error that all clients have. */
+export function mistake(
+  name: keyof typeof mistakeTexts,
+  detail = '',
+  options?: ConstructorParameters<typeof TrancaError>[2],
+): TrancaError {
+  const { code, text } = mistakeTexts[name]
+  return new TrancaError(code, text.split('{}').join(detail), options)
+}
 
 export function notInTransaction(): TrancaError {
-  const problem =
-    'the connection of the draw is in no transaction, so the number would not roll back with its document'
-  return new TrancaError(
-    'notInTransaction',
-    `${problem}: draw on the connection of the transaction, not on its pool`,
-  )
+  return mistake('notInTransaction')
 }
 
 export function poolAsConnection(): TrancaError {
@@ -25,40 +27,25 @@ export function poolAsConnection(): TrancaError {
 }
 
 export function nestedTransaction(): TrancaError {
-  const problem = 'transaction was called inside another transaction'
-  return new TrancaError('nestedTransaction', `${problem}: use the draw of the outer one, or numbers.draw`)
+  return mistake('nestedTransaction')
 }
 
 export function transactionEnded(what: string): TrancaError {
-  return new TrancaError('invalid', `${what}: its transaction has ended: expected a call inside \`work\``)
+  return mistake('transactionEnded', what)
 }
 
 export function sharedConnection(who: 'settler' | 'transaction'): TrancaError {
-  const problem =
-    who === 'settler'
-      ? "the connection that settles numbers is in the application's transaction: give session.numbers a pool"
-      : 'two transactions use one connection at the same time: give each one its own'
-  return new TrancaError('sharedConnection', problem)
+  const problem = 'two transactions use one connection at the same time: give each one its own'
+  return who === 'settler' ? mistake('sharedConnection') : new TrancaError('sharedConnection', problem)
 }
 
 /** The database has refused to go on, so nothing was committed. */
 export function transactionFailed(cause: unknown): TrancaError {
-  const problem = `the transaction cannot commit (${messageOf(cause)})`
-  return new TrancaError(
-    'transactionLost',
-    `${problem}: its connection broke, or its error was swallowed. Repeat all of it`,
-    {
-      cause,
-    },
-  )
+  return mistake('transactionFailed', messageOf(cause), { cause })
 }
 
 export function transactionLost(cause?: unknown): TrancaError {
-  const problem =
-    'the transaction of the draw has ended early, by a deadlock, DDL, or a COMMIT or ROLLBACK of the program'
-  const cure =
-    'unless its document is stored, repeat the whole transaction, never one statement. tranca sequence reconcile settles its numbers in doubt'
-  return new TrancaError('transactionLost', `${problem}: ${cure}`, { cause })
+  return mistake('transactionLost', '', { cause })
 }
 
 export function wrongDatabase(part: string, found: string, expected: readonly string[]): TrancaError {
@@ -68,21 +55,13 @@ export function wrongDatabase(part: string, found: string, expected: readonly st
 }
 
 export function databaseCopied(part: string, found: string, expected: readonly string[]): TrancaError {
-  const problem = `tranca_numbers was made in the ${part} ${quoted(expected)}, and is in ${JSON.stringify(found)} now`
-  const moved = `If it has replaced its original, by a move, a restore or a failover, run: ${FORGET})`
-  const copied = `If it is a second database for real documents, run: ${FORGET}, '#database')`
-  return new TrancaError('databaseCopied', `${problem}.\n${TEST_COPY}\n${moved}\n${copied}`, {
-    detail: { part, found },
-  })
+  const places = `the ${part} ${quoted(expected)}, and is in ${JSON.stringify(found)} now`
+  return mistake('databaseCopied', places, { detail: { part, found } })
 }
 
 /** A physical copy is in the place of its original. */
 export function originalInUse(database: number): TrancaError {
-  const problem = `another database with the id ${database} is in use, and this tranca_numbers lacks its latest rows`
-  const original = 'If this is the real one, stop the programs of the other one, and start again'
-  return new TrancaError('databaseCopied', `${problem}.\n${TEST_COPY}\n${original}`, {
-    detail: { part: 'mark', found: String(database) },
-  })
+  return mistake('originalInUse', String(database), { detail: { part: 'mark', found: String(database) } })
 }
 
 function quoted(texts: readonly string[]): string {

@@ -172,6 +172,10 @@ export const en = {
     '{name} ({product}): {used:number} of {total:number} in use. {queued:number} {queued:request waits|requests wait} for a unit.',
   moreProducts:
     '{count:number} more {count:product is|products are} full or nearly full. The list of licenses has them all.',
+  setBackLess:
+    'The cluster was set back to older data, for example by replicas or snapshots: on {atMs:moment}, {witness} had less than before. It has ended all sessions and holds all sequences. Correct the numbers as after a restore. If it has no sequences, run: tranca sequence set --accept --reason TEXT',
+  setBackAhead:
+    'The cluster was set back to older data, for example by replicas or snapshots: on {atMs:moment}, {witness} proved that it had come further. It has ended all sessions and holds all sequences. Look in the ERP for numbers that came twice before that, and correct the numbers as after a restore. If it has no sequences, run: tranca sequence set --accept --reason TEXT',
   sequencesHeld:
     '{count:number} {count:counter gives|counters give} no numbers since the restore. Enter the last numbers that the ERP has used. Begin with: tranca sequence list --held',
   unsettled:
@@ -184,15 +188,20 @@ export const en = {
     'Sequence {name} has used {percent}% of its numbers. Numbers left: {left:number}. Agree on a new prefix or series with the vendor of the ERP.',
   moreSequences:
     '{count:number} more {count:sequence is|sequences are} near the end. The list of sequences has them all.',
+  numberSetAside:
+    "Number {value} of {name} failed again and again, and is set aside (numbers set aside: {count:number}). If a document has it, run: tranca sequence confirm {word} {value} --id {id}{options} ; if none has it, run: tranca sequence rollback {word} {value} --id {id} --evidence 'on no document'{options}",
+  counterFailing:
+    "Every number of {name} is rolled back, and none is confirmed. If the database works, documents may have these numbers already, from {value} on. Then run this, with the largest number in use for NUMBER: tranca sequence set {word} NUMBER --reason 'in use'{options}",
+  moreFailingNumbers: '{count:number} more {count:counter has|counters have} numbers that fail.',
   numbersStranded:
-    '{name} has {count:number} free {count:number that|numbers that} no document will get. A later one is in use, so this is a hole. See it, and declare it: tranca sequence gaps {sequence}',
+    '{name} has {count:number} free {count:number that|numbers that} no document will get. A later one is in use, so this is a hole. See it, and declare it: tranca sequence gaps {target}',
   moreStranded:
     '{count:number} more {count:counter has|counters have} free numbers that no document will get.',
   reconciled: 'The sequences agreed with {count:number} {count:document|documents} {ageMs:duration} ago.',
   documentsDiffer:
-    '{count:number} {count:number of|numbers of} {name} did not agree with the documents {ageMs:duration} ago. To see which, and what to do: tranca sequence reconcile {sequence}',
+    '{count:number} {count:number of|numbers of} {name} did not agree with the documents {ageMs:duration} ago. To see which, and what to do: tranca sequence reconcile {target}',
   reconciledLongAgo:
-    '{name} was last compared with its documents {ageMs:duration} ago. Check the daily job that runs: tranca sequence reconcile {sequence}',
+    '{name} was last compared with its documents {ageMs:duration} ago. Check the daily job that runs: tranca sequence reconcile {target}',
   moreReconciliations:
     '{count:number} more {count:comparison|comparisons} with the documents found differences, or {count:is|are} old.',
   gapsDue:

@@ -60,6 +60,7 @@ import { lockDowngrade } from './lock-downgrade.ts'
 import { lockGet } from './lock-get.ts'
 import { lockList } from './lock-list.ts'
 import { lockRelease } from './lock-release.ts'
+import { markShow } from './mark-show.ts'
 import { memberAdd } from './member-add.ts'
 import { memberDrain } from './member-drain.ts'
 import { memberList } from './member-list.ts'
@@ -90,7 +91,9 @@ import { sequenceBind } from './sequence-bind.ts'
 import { sequenceCheckTable } from './sequence-check-table.ts'
 import { sequenceConfigure } from './sequence-configure.ts'
 import { sequenceConfirm } from './sequence-confirm.ts'
+import { sequenceCopy } from './sequence-copy.ts'
 import { sequenceDatabases } from './sequence-databases.ts'
+import { sequenceDeclareLost } from './sequence-declare-lost.ts'
 import { sequenceDefine } from './sequence-define.ts'
 import { sequenceDepart } from './sequence-depart.ts'
 import { sequenceEmergencyUse } from './sequence-emergency-use.ts'
@@ -170,6 +173,7 @@ export const operationList = [
   sessionRenew,
   ownerKeep,
   requestGet,
+  markShow,
   sessionGet,
   sessionList,
   lockAcquire,
@@ -197,6 +201,8 @@ export const operationList = [
   sequenceGap,
   sequenceConfigure,
   sequenceUndo,
+  sequenceDeclareLost,
+  sequenceCopy,
   sequenceBind,
   sequenceEmergencyUse,
   sequenceAuthorize,

@@ -58,6 +58,8 @@ export const historyEn = {
   'history.site.removed': 'site {name} was removed',
   'history.policy.set': 'the information for refused users was changed: version {value}',
   'history.sequences.held': 'all sequences were held: members from before the restore had served again',
+  'history.cluster.setBack':
+    'the cluster had been set back to older data, as {name} showed: sessions ended, and sequences were held',
   'history.cluster.restored': 'the cluster was restored from a state at entry {value}',
   'history.times': '{text} ({count} times)',
   'history.license.assigned': '{value} became a named user of product {name}',
@@ -95,6 +97,7 @@ export const historyEn = {
   'history.site.lent': 'this site got {value} more units',
   'history.site.gaveBack': 'this site gave {value} units back',
   'history.sequence.set': "a counter of the sequence '{name}' was set ({value}): {reason}",
+  'history.sequence.copied': '{value} counters were copied from namespace {name} for tests',
   'history.sequence.accepted': '{value} held counters of {name} go on: {reason}',
   'unnamed.sequence.accepted': 'all sequences',
   'history.sequence.databaseAccepted':
@@ -189,6 +192,8 @@ export const historyPtBr: Readonly<Record<keyof typeof historyEn, string>> = {
   'history.policy.set': 'mudaram as informações para os usuários recusados: versão {value}',
   'history.sequences.held':
     'todas as sequências foram retidas: membros de antes da restauração voltaram a atender',
+  'history.cluster.setBack':
+    'o cluster tinha voltado a dados mais antigos, conforme {name}: as sessões terminaram e as sequências foram retidas',
   'history.cluster.restored': 'o cluster foi restaurado a partir de um estado na entrada {value}',
   'history.times': '{text} ({count} vezes)',
   'history.license.assigned': '{value} passou a ser usuário nomeado do produto {name}',
@@ -226,6 +231,7 @@ export const historyPtBr: Readonly<Record<keyof typeof historyEn, string>> = {
   'history.site.lent': 'esta filial recebeu mais {value} unidades',
   'history.site.gaveBack': 'esta filial devolveu {value} unidades',
   'history.sequence.set': "um contador da sequência '{name}' foi ajustado ({value}): {reason}",
+  'history.sequence.copied': '{value} contadores foram copiados do namespace {name} para testes',
   'history.sequence.accepted': '{value} contadores retidos de {name} continuam: {reason}',
   'unnamed.sequence.accepted': 'todas as sequências',
   'history.sequence.databaseAccepted':

@@ -50,13 +50,16 @@ public final class Numbers implements AutoCloseable {
   private final DataSource pool;
   private final DataSource tracked;
 
-  Numbers(Session session, DataSource source, Consumer<Exception> onError) throws SQLException {
+  Numbers(Caller session, DataSource source, Consumer<Exception> onError) throws SQLException {
     pool = Spring.poolOf(source);
     tracked = TrackedConnection.around(pool);
+    TableCheck check = new TableCheck(session);
+    List<Exception> errors = new ArrayList<>();
     try (Connection connection = pool.getConnection()) {
-      table = NumberTable.open(connection);
+      table = check.openTable(connection, errors::add);
     }
-    settler = new Settler(session, pool, table, onError);
+    settler = new Settler(session, pool, table, check, onError);
+    errors.forEach(settler::log);
     settler.wake();
   }
 
@@ -112,8 +115,7 @@ public final class Numbers implements AutoCloseable {
   }
 
   private static TrancaException nested() {
-    return new TrancaException("nestedTransaction",
-        "transaction was called inside another transaction: pass the outer one's draw on, or call draw on its connection");
+    return Mistake.of("nestedTransaction");
   }
 
   /**
@@ -141,7 +143,7 @@ public final class Numbers implements AutoCloseable {
       if (tracker != null) tracker.add(number);
       return number;
     } finally {
-      reserved.forEach(DrawnNumber::settleLater);
+      for (DrawnNumber unused : reserved) unused.settleLater(false);
     }
   }
 
@@ -172,8 +174,7 @@ public final class Numbers implements AutoCloseable {
       // Without a row: emergency mode, or a cluster before its restore, has used it; or this process slept and was shut out.
       if (number.transaction != null) return number;
     }
-    String problem = SKIPS_MAX + " numbers in a row of " + sequence.fields.get("name") + " are on documents already";
-    throw new TrancaException("database", problem + ": set the counter with tranca sequence set");
+    throw Mistake.of("counterBehind", sequence.fields.get("name"));
   }
 
   private DrawnNumber reserve(Connection connection, Owner owner, Sequence sequence) {
@@ -184,7 +185,7 @@ public final class Numbers implements AutoCloseable {
     fields.putAll(Map.of("name", asked.get("name"), "value", result.get("value"), "id", result.get("id")));
     if (result.get("row") == null) {
       owner.session.request("sequence.rollback", fields);
-      throw new TrancaException("levelTooLow", "numbers in a transaction need a newer cluster: upgrade its members");
+      throw Mistake.of("levelTooLow");
     }
     return new DrawnNumber(this, connection, new BoundReservation(owner.session, fields, Fields.of(result.get("row"))), result);
   }
