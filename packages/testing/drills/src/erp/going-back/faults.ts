@@ -1,0 +1,188 @@
+// The ways in which a party goes back in time. Each one includes what the manual tells an administrator to do.
+import { cpSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { setTimeout as delay } from 'node:timers/promises'
+import type { DevMember } from '@tranca/dev-cluster'
+import type { Random } from '@tranca/tool'
+import { until } from '@tranca/tool/until'
+import type { Rig } from '../../rig.ts'
+import type { Erp } from './erp.ts'
+import { findingsOf, PATIENCE_MS, whenPosting } from './judge.ts'
+import type { Loss } from './verdict.ts'
+
+/** A number that is open for ten seconds may be settled by any client. */
+const RESERVATION_MS = 10_000
+/** As docs/recovery.md has it. */
+const TABLE_QUERY =
+  "SELECT * FROM tranca_numbers UNION ALL SELECT '#rows', '#', COUNT(*), 0, 0 FROM tranca_numbers"
+
+export interface Scene {
+  readonly rig: Rig
+  readonly erps: readonly Erp[]
+  readonly random: Random
+  readonly directory: string
+  readonly signal: AbortSignal
+  /** How far the party goes back. */
+  readonly lostMs: number
+  readonly say: (line: string) => void
+}
+
+export interface Fault {
+  readonly about: string
+  readonly loses: Loss
+  play(scene: Scene): Promise<void>
+}
+
+export const faults = {
+  failover: {
+    about: 'a standby is cut off, and later promoted',
+    loses: 'commits',
+    async play(scene) {
+      const standbys = await openStandbys(scene)
+      await Promise.all(standbys.map((standby) => standby.cutOff()))
+      await work(scene)
+      await changeServer(scene, standbys)
+    },
+  },
+  switchover: {
+    about: 'a standby that has everything is promoted; some programs are stopped meanwhile',
+    loses: 'open',
+    async play(scene) {
+      const standbys = await openStandbys(scene)
+      const stopped = scene.erps.filter(() => scene.random.chance(0.5))
+      scene.say(`stopped: ${stopped.map(({ name }) => name).join(', ') || 'none'}`)
+      await Promise.all(stopped.map((erp) => erp.stop()))
+      await changeServer(scene, standbys)
+      for (const erp of stopped) erp.start()
+    },
+  },
+  restore: {
+    about: 'all programs are stopped, and a dump is restored',
+    loses: 'commits',
+    async play(scene) {
+      const restores = await Promise.all(databasesOf(scene).map((databases) => databases.backUp()))
+      await work(scene)
+      await Promise.all(scene.erps.map((erp) => erp.stop()))
+      await Promise.all(restores.map((restore) => restore()))
+      for (const erp of scene.erps) erp.start()
+    },
+  },
+  'two-members': {
+    about: 'older copies of two members start',
+    loses: 'nothing',
+    play: (scene) => setBackMembers(scene, 2),
+  },
+  'all-members': {
+    about: 'older copies of all members start',
+    loses: 'nothing',
+    play: (scene) => setBackMembers(scene, 3),
+  },
+  freeze: {
+    about: 'a program is frozen with open numbers, while another one settles them',
+    loses: 'nothing',
+    async play(scene) {
+      const { erps, random, signal, lostMs } = scene
+      const frozen = await driversOf(scene)
+      for (const driver of frozen) driver.freeze()
+      // Without their transactions, the numbers return and go to other documents.
+      for (const erp of erps) if (random.chance(0.5)) erp.reconnect()
+      const others = erps.map((erp) => erp.start())
+      await delay(RESERVATION_MS + lostMs, undefined, { signal })
+      await whenPosting(erps, signal)
+      for (const { pid } of frozen) process.kill(pid, 'SIGCONT')
+      await Promise.all(others.map((server) => server.stop()))
+    },
+  },
+  kill: {
+    about: 'a program is killed with open numbers, and starts again',
+    loses: 'nothing',
+    async play(scene) {
+      await Promise.all((await driversOf(scene)).map((driver) => driver.kill()))
+    },
+  },
+} satisfies Record<string, Fault>
+
+export type FaultName = keyof typeof faults
+
+/** The time that will be lost. Each ERP posts documents in it. */
+async function work({ erps, lostMs, signal }: Scene): Promise<void> {
+  await Promise.all([whenPosting(erps, signal), delay(lostMs, undefined, { signal })])
+}
+
+function databasesOf({ erps }: Scene) {
+  return [...new Set(erps.map(({ databases }) => databases))]
+}
+
+function openStandbys(scene: Scene) {
+  return Promise.all(databasesOf(scene).map((databases) => databases.openStandby()))
+}
+
+async function changeServer({ erps }: Scene, standbys: readonly { promote(): Promise<void> }[]) {
+  for (const erp of erps) erp.port.lead(undefined)
+  await Promise.all(standbys.map((standby) => standby.promote()))
+  for (const erp of erps) erp.reconnect()
+}
+
+function driversOf({ erps, signal }: Scene) {
+  const options = { signal, timeoutMs: PATIENCE_MS }
+  return Promise.all(erps.map((erp) => until(`${erp.name} runs`, () => erp.servers[0]?.driver, options)))
+}
+
+async function setBackMembers(scene: Scene, count: number): Promise<void> {
+  const { rig, random, signal, say } = scene
+  const { members: cluster, admin } = rig
+  const copied = random.sample(cluster.members, count)
+  const others = cluster.members.filter((member) => !copied.includes(member))
+  const each = (act: (member: DevMember) => unknown) => Promise.all(copied.map(act))
+  const statusOf = async ({ client }: DevMember) => (await admin.ask(client, 'status')).status
+  const options = { signal, timeoutMs: PATIENCE_MS, pollMs: 200 }
+
+  // A snapshot of a virtual machine has the disk of one moment.
+  await each(({ name }) => cluster.kill(name, 'SIGSTOP'))
+  await each(({ data }) => cpSync(data, `${data}-old`, { recursive: true }))
+  await each(({ name }) => cluster.kill(name, 'SIGCONT'))
+  await work(scene)
+  await each(({ name }) => cluster.kill(name))
+  // A leader that stays in office has lost nothing.
+  for (const member of others)
+    await until('nobody leads', async () => (await statusOf(member)).role !== 'leader', options)
+  for (const { data } of copied) {
+    rmSync(data, { recursive: true })
+    cpSync(`${data}-old`, data, { recursive: true })
+    rmSync(`${data}-old`, { recursive: true })
+  }
+  await each(({ name }) => cluster.restart(name))
+  await cluster.leader(options)
+
+  const { values } = await until(
+    'doctor says that the cluster was set back',
+    async () => (await findingsOf(rig)).find(({ code }) => code.startsWith('setBack')),
+    options,
+  )
+  say(`copies of ${copied.map(({ name }) => name).join(', ')}; witness: ${values.witness}`)
+  await releaseCounters(scene)
+  const { members } = await statusOf(await cluster.leader(options))
+  for (const { name, config } of others) {
+    if (!['forked', 'doubted'].includes(members.find((one) => one.name === name)?.progress ?? '')) continue
+    say(`${name} has another history, and is repaired`)
+    await cluster.stop(name)
+    await rig.tranca('node', 'repair', '--config', config)
+    await cluster.restart(name)
+  }
+  const hasVotes = async () => {
+    const status = await statusOf(await cluster.leader(options))
+    return status.members.every(({ role, progress }) => role === 'voter' && progress !== 'forked')
+  }
+  await until('all members vote', hasVotes, options)
+}
+
+async function releaseCounters({ rig, erps, directory }: Scene): Promise<void> {
+  const files = await Promise.all(
+    erps.map(async ({ name, databases }) => {
+      const file = join(directory, `${name}.table`)
+      writeFileSync(file, await databases.print(name, TABLE_QUERY))
+      return file
+    }),
+  )
+  await rig.tranca('sequence', 'set', '--tables', ...files, '--all-databases', '--accept', '--reason', 'set back')
+}

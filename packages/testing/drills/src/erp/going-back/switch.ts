@@ -1,0 +1,46 @@
+import { once } from 'node:events'
+import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
+
+const HOST = '127.0.0.1'
+
+/** The one port at which programs reach their database, whichever server has it. */
+export class Switch {
+  readonly #server = createServer({ noDelay: true }, (program) => this.#accept(program))
+  readonly #sockets = new Set<Socket>()
+  #target: number | undefined
+
+  static async open(): Promise<Switch> {
+    const opened = new Switch()
+    await once(opened.#server.listen(0, HOST), 'listening')
+    return opened
+  }
+
+  get port(): number {
+    return (this.#server.address() as AddressInfo).port
+  }
+
+  /** Breaks all connections. New ones lead to this port on loopback, or nowhere. */
+  lead(target: number | undefined): void {
+    this.#target = target
+    for (const socket of this.#sockets) socket.destroy()
+  }
+
+  close(): void {
+    this.lead(undefined)
+    this.#server.close()
+  }
+
+  #accept(program: Socket): void {
+    if (this.#target === undefined) return void program.destroy()
+    const server = connect({ host: HOST, port: this.#target, noDelay: true })
+    for (const socket of [program, server]) {
+      this.#sockets.add(socket)
+      socket.once('close', () => this.#sockets.delete(socket))
+      socket.on('error', () => {
+        program.destroy()
+        server.destroy()
+      })
+    }
+    program.pipe(server).pipe(program)
+  }
+}

@@ -1,0 +1,83 @@
+import type { Answer } from '../drivers/protocol.ts'
+import type { Commit } from './erp.ts'
+
+/** `commits`: each database loses some. `open`: none, but the server changes, so open numbers may stay in doubt. */
+export type Loss = 'commits' | 'open' | 'nothing'
+
+/** What is known of one ERP after a fault. */
+export interface Evidence {
+  /** The log of all COMMITs that its programs saw. */
+  readonly commits: readonly Commit[]
+  /** The acts that this fault has broken. */
+  readonly broken: readonly Answer[]
+  /** What earlier faults have lost. */
+  readonly declared: ReadonlySet<string>
+  readonly invoices: readonly Commit[]
+  /** The cluster has checked the table since the fault. */
+  readonly isChecked: boolean
+  /** Numbers of before the end of the fault that clients have yet to settle. */
+  readonly unsettled: readonly string[]
+  /** Confirmed numbers that the cluster reports as lost. */
+  readonly reported: readonly string[]
+  /** Numbers that it keeps in doubt, because they may be lost. */
+  readonly held: readonly string[]
+  /** Numbers that its gap records show as not used. */
+  readonly unused: readonly string[]
+}
+
+export interface Verdict {
+  /** Seen COMMITs that the database lacks. */
+  readonly gone: number
+  readonly lost: number
+  readonly doubts: number
+  /** Violations that time cannot mend. */
+  readonly wrong: readonly string[]
+  /** Violations, if they last. */
+  readonly awaited: readonly string[]
+}
+
+export function verdictOn(evidence: Evidence, loss: Loss): Verdict {
+  const { commits, broken, declared, invoices, reported, held } = evidence
+  const stored = new Set(numbersOf(invoices))
+  const acts = new Set(invoices.map(({ act }) => act))
+  const gone = numbersOf(commits.filter(({ act, number }) => !acts.has(act) && !declared.has(number)))
+  const named = new Set([...reported, ...held])
+  const seen = new Set(gone)
+  const maybeCommitted = new Set([...gone, ...broken.flatMap(({ numbers = [] }) => numbers)])
+  // A draw that fails does not tell its number, so only the count of the broken acts limits the doubts.
+  const unseen = held.filter((number) => !seen.has(number))
+  const hasTooManyDoubts = unseen.length > (loss === 'nothing' ? 0 : broken.length)
+  const documents = new Map([...invoices, ...commits].map(({ act, number }) => [`${act} ${number}`, number]))
+  const wrong = [
+    ...listed('on two documents', repeated([...documents.values()])),
+    ...listed('issued again after it was declared as lost', [...declared].filter(among(stored))),
+    ...listed('reported as lost, but in the database', [...named].filter(among(stored))),
+    ...listed('an unused gap, but in the database', evidence.unused.filter(among(stored))),
+    ...listed('gone, although this fault loses no COMMIT', loss === 'commits' ? [] : gone),
+    ...(loss === 'commits' && gone.length === 0 ? ['the fault has lost no COMMIT, so it shows nothing'] : []),
+  ]
+  const awaited = [
+    ...listed('lost, and not reported', gone.filter(outside(named))),
+    ...listed('reported as lost, but never committed', reported.filter(outside(maybeCommitted))),
+    ...listed('in doubt, although no act was broken for it', hasTooManyDoubts ? unseen : []),
+    ...listed('not settled', evidence.unsettled),
+    ...(evidence.isChecked ? [] : ['no client has checked the table']),
+  ]
+  return { gone: gone.length, lost: reported.length, doubts: held.length, wrong, awaited }
+}
+
+const among = (numbers: ReadonlySet<string>) => (number: string) => numbers.has(number)
+const outside = (numbers: ReadonlySet<string>) => (number: string) => !numbers.has(number)
+
+function numbersOf(commits: readonly Commit[]): string[] {
+  return commits.map(({ number }) => number)
+}
+
+function repeated(numbers: string[]): string[] {
+  return numbers.sort().filter((number, at) => number === numbers[at - 1])
+}
+
+function listed(problem: string, numbers: readonly string[]): string[] {
+  if (numbers.length === 0) return []
+  return [`${problem}: ${numbers.slice(0, 5).join(', ')}${numbers.length > 5 ? `... (${numbers.length})` : ''}`]
+}
