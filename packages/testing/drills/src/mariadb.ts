@@ -32,7 +32,10 @@ export class MariaDb {
   }
 
   /** Makes a server with the empty database `erp`. @throws DrillError `CANNOT` if it is not installed */
-  static async open(settings: Readonly<Record<string, string | number>> = {}): Promise<MariaDb> {
+  static async open(
+    settings: Readonly<Record<string, string | number>> = {},
+    password = randomBytes(16).toString('hex'),
+  ): Promise<MariaDb> {
     const program = process.env.TRANCA_MYSQLD ?? MARIADB
     if (!existsSync(program)) {
       throw new DrillError(
@@ -41,7 +44,6 @@ export class MariaDb {
       )
     }
     const [ports] = await choosePorts('free', 1)
-    const password = randomBytes(16).toString('hex')
     const address = { host: HOST, port: ports!.client, user: USER, password, database: 'erp' }
     const server = new MariaDb(address, mkdtempSync(join(tmpdir(), 'tranca-mariadb-')))
     try {

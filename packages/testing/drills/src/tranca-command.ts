@@ -2,16 +2,28 @@ import type { DevTls } from '@tranca/dev-cluster'
 import { run } from 'tranca'
 import { DrillError } from './errors.ts'
 
+interface Cluster {
+  readonly addresses: readonly string[]
+  readonly tls: DevTls | undefined
+}
+
 /**
  * Runs a command of `tranca` as an administrator types it.
  *
  * @returns its standard output
  * @throws DrillError `COMMAND_FAILED` with what it said
  */
-export async function tranca(
+export async function tranca(args: readonly string[], cluster: Cluster): Promise<string> {
+  const { code, stdout, stderr } = await trancaEnd(args, cluster)
+  if (code === 0) return stdout
+  throw new DrillError('COMMAND_FAILED', `tranca ${args.join(' ')}: exit code ${code}: ${stderr}${stdout}`)
+}
+
+/** The same for a command whose exit code is part of its answer. */
+export async function trancaEnd(
   args: readonly string[],
-  { addresses, tls }: { readonly addresses: readonly string[]; readonly tls: DevTls | undefined },
-): Promise<string> {
+  { addresses, tls }: Cluster,
+): Promise<{ code: number; stdout: string; stderr: string }> {
   const stdout: string[] = []
   const stderr: string[] = []
   const code = await run(args, {
@@ -27,9 +39,5 @@ export async function tranca(
     now: () => Date.now(),
     onSignal: () => () => undefined,
   })
-  if (code === 0) return stdout.join('')
-  throw new DrillError(
-    'COMMAND_FAILED',
-    `tranca ${args.join(' ')}: exit code ${code}: ${[...stderr, ...stdout].join('')}`,
-  )
+  return { code, stdout: stdout.join(''), stderr: stderr.join('') }
 }

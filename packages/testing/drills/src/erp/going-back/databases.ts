@@ -85,7 +85,7 @@ async function onPostgres(names: readonly string[], rig: Rig, context: Context):
 async function onMariaDb(names: readonly string[], rig: Rig, context: Context): Promise<Databases> {
   const { directory, signal } = context
   let servers = 0
-  const open = () => rig.openMariaDb({ 'log-bin': 'binlog', 'server-id': ++servers })
+  const open = (password?: string) => rig.openMariaDb({ 'log-bin': 'binlog', 'server-id': ++servers }, password)
   let primary = await open()
   const run = ({ address: { host, port, user }, env }: MariaDb, program: string, ...args: string[]) => {
     const access = ['--no-defaults', `--host=${host}`, `--port=${port}`, `--user=${user}`]
@@ -100,8 +100,8 @@ async function onMariaDb(names: readonly string[], rig: Rig, context: Context): 
       return primary
     },
     async openStandby() {
-      const replica = await open()
       const { host, port, user, password } = primary.address
+      const replica = await open(password)
       const source = `MASTER_HOST='${host}', MASTER_PORT=${port}, MASTER_USER='${user}', MASTER_PASSWORD='${password}'`
       await replica.query(`CHANGE MASTER TO ${source}, MASTER_SSL=0`)
       await dump('--master-data')

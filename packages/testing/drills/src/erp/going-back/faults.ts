@@ -163,7 +163,7 @@ async function setBackMembers(scene: Scene, count: number): Promise<void> {
   await releaseCounters(scene)
   const { members } = await statusOf(await cluster.leader(options))
   for (const { name, config } of others) {
-    if (!['forked', 'doubted'].includes(members.find((one) => one.name === name)?.progress ?? '')) continue
+    if (!['forked', 'doubted'].includes(members.find((one) => one.name === name)?.state ?? '')) continue
     say(`${name} has another history, and is repaired`)
     await cluster.stop(name)
     await rig.tranca('node', 'repair', '--config', config)
@@ -171,7 +171,7 @@ async function setBackMembers(scene: Scene, count: number): Promise<void> {
   }
   const hasVotes = async () => {
     const status = await statusOf(await cluster.leader(options))
-    return status.members.every(({ role, progress }) => role === 'voter' && progress !== 'forked')
+    return status.members.every(({ role, state }) => role === 'voter' && state !== 'forked')
   }
   await until('all members vote', hasVotes, options)
 }
