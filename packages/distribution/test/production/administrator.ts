@@ -67,7 +67,7 @@ export class Administrator {
   /** Enters the largest number of the ERPs' own records. */
   async correctNumbers(): Promise<void> {
     const { erps, machines } = this.#site
-    for (const step of commandsOf(join(this.#docs, 'recovery.md'), 'Correct the numbers')) {
+    for (const step of commandsOf(join(this.#docs, 'recovery.md'), 'Counters without a table')) {
       const [, edited] = /^vi (\S+)/.exec(step.command) ?? []
       if (edited === undefined) {
         await runStep(machines, {
