@@ -1,5 +1,6 @@
 // Needs: databases
 // What an administrator does about a stuck counter, lost numbers and a copy for tests, with the real programs.
+import { AsyncResource } from 'node:async_hooks'
 import { spawnSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -50,21 +51,37 @@ function succeed(script: string): string {
 const spec = { kind: 'gapless', digits: 'decimal', width: 6, start: '000001' } as const
 
 /** Starts an ERP, posts invoices and ends it. Returns the number of each invoice, or the error. */
-async function post(database: string, namespace: string, count: number, name = 'nf'): Promise<string[]> {
+async function post(
+  database: string,
+  namespace: string,
+  count: number,
+  name = 'nf',
+  atOnce = 1,
+): Promise<string[]> {
   const pool = postgres.pool({ database })
   const session = await connect({ addresses: cluster.addresses, namespace, ttlMs: 120_000 })
   try {
     const numbers = await session.numbers(pool)
     const sequence = session.owner('erp').sequence(name, { company: '01', spec })
     const results: string[] = []
-    for (let at = 0; at < count; at += 1) {
-      const posted = numbers.transaction(async (connection, draw) => {
-        const { text } = await draw(sequence)
-        await (connection as pg.PoolClient).query('INSERT INTO invoice VALUES ($1)', [text])
-        return text
-      })
-      results.push(await posted.catch((error: Error) => error.message))
+    const elsewhere = new AsyncResource('another user')
+    const postOne = (whenDrawn: () => Promise<unknown>): Promise<string> =>
+      numbers
+        .transaction(async (connection, draw) => {
+          const { text } = await draw(sequence)
+          await whenDrawn()
+          await (connection as pg.PoolClient).query('INSERT INTO invoice VALUES ($1)', [text])
+          return text
+        })
+        .catch((error: Error) => error.message)
+    // Each of the first `atOnce` invoices keeps its number open until the next one has ended.
+    const postNested = async (left: number): Promise<void> => {
+      results.push(
+        await postOne(async () => left > 1 && elsewhere.runInAsyncScope(postNested, null, left - 1)),
+      )
     }
+    await postNested(atOnce)
+    while (results.length < count) await postNested(1)
     numbers.close()
     return results
   } finally {
@@ -81,8 +98,8 @@ await t.test(
   async (t) => {
     create('imported')
     succeed(`psql -X imported -c "INSERT INTO invoice VALUES ('000001'), ('000002')"`)
-    const results = await post('imported', 'shop 1', 50, "Ana's nf")
-    t.ok(results.filter((one) => /duplicate key/.test(one)).length <= 16)
+    const results = await post('imported', 'shop 1', 50, "Ana's nf", 3)
+    t.ok(results.filter((one) => /duplicate key/.test(one)).length <= 18)
     t.match(results.at(-1), /^\d{6}$/)
     for (const verb of [
       /run: (tranca sequence confirm .*?) ;/,

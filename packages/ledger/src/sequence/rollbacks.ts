@@ -1,6 +1,6 @@
 import { count, flag, list, optional, record, type TypeOf, text } from '../row-shape.ts'
 
-/** After this many rollbacks of one number, its trial begins. */
+/** After this many rollbacks of one number, its trial begins, if a larger number was confirmed meanwhile. */
 const TRIAL_AFTER = 5
 /** In so many rounds of a trial the number must fail, and others succeed. Then it is set aside. */
 const ROUNDS = 7
@@ -16,8 +16,13 @@ const CYCLE = 200
 export const rollbacksField = record({
   /** Rollbacks since the last confirmation. */
   inARow: count,
-  /** Ascending. `isInUse`: a jump has passed the number while it was reserved. */
-  numbers: list(record({ value: text, rollbacks: count, isInUse: optional(flag) })),
+  /**
+   * Ascending. `isInUse`: a jump has passed the number while it was reserved. `isOvertaken`: a larger number was confirmed
+   * after its first rollback.
+   */
+  numbers: list(
+    record({ value: text, rollbacks: count, isInUse: optional(flag), isOvertaken: optional(flag) }),
+  ),
   /** `waitsFor`: how many other numbers must be confirmed before this one is issued again. */
   trial: optional(record({ value: text, rounds: count, waitsFor: count })),
 })
@@ -27,6 +32,7 @@ type RollbacksRow = TypeOf<typeof rollbacksField>
  * The recent rollbacks of one counter. A number that a document already has fails for each holder, and is the first to be issued
  * again. A bad document and a database that is down look the same, so a trial tells them apart: the numbers that came back are
  * passed over until another one is confirmed, and then the failing number is issued again. They all stay free meanwhile.
+ * Only a number that is already out of order gets a trial, so an application that draws one number at a time keeps its order.
  */
 export class Rollbacks {
   #inARow: number
@@ -70,11 +76,12 @@ export class Rollbacks {
       this.#numbers = this.#numbers.filter(({ isInUse }) => isInUse)
       return false
     }
-    const rollbacks = (this.#find(value)?.rollbacks ?? 0) + 1
-    this.#remember({ value, rollbacks })
+    const before = this.#find(value)
+    const rollbacks = (before?.rollbacks ?? 0) + 1
+    this.#remember({ ...before, value, rollbacks })
     const trial = this.#trial
     if (trial === undefined) {
-      if (rollbacks >= TRIAL_AFTER) this.#trial = { value, rounds: 0, waitsFor: 1 }
+      if (rollbacks >= TRIAL_AFTER && before?.isOvertaken) this.#trial = { value, rounds: 0, waitsFor: 1 }
     } else if (trial.value !== value) {
       // Other numbers fail too, so the cause may be the document.
       if (trial.waitsFor > 0) this.#trial = { ...trial, rounds: Math.max(0, trial.rounds - 1) }
@@ -96,6 +103,7 @@ export class Rollbacks {
   noteConfirmation(value: string): void {
     this.#inARow = 0
     this.forget(value, value)
+    this.#numbers = this.#numbers.map((one) => (one.value < value ? { ...one, isOvertaken: true } : one))
     const trial = this.#trial
     if (trial !== undefined && trial.waitsFor > 0) this.#trial = { ...trial, waitsFor: trial.waitsFor - 1 }
   }

@@ -255,13 +255,12 @@ export class Sequences {
     this.keepRollbacks(counter, rollbacks)
   }
 
-  /** Returns true if the number has lost its trial. The documents of a chain keep their order, so it has no trials. */
+  /** Returns true if the number has lost its trial. */
   #noteRollback(counter: Counter, value: string): boolean {
-    const { spec, isChained } = counter.sequence
+    const { spec } = counter.sequence
     if (this.core.level < TRIAL_LEVEL) return false
     const rollbacks = counter.rollbacks ?? new Rollbacks()
     const hasLost = rollbacks.noteRollback(value, successor(value, spec.digits))
-    if (isChained) rollbacks.forget(value, value)
     this.keepRollbacks(counter, rollbacks)
     return hasLost
   }
