@@ -333,7 +333,7 @@ class Settler:
         while due and time.monotonic() < until:
             job = due.popleft()
             try:
-                self._decide(connection, job.number, job, missing)
+                self.try_settle(connection, job.number, job, missing)
             except Exception as error:  # Each driver has its own errors.
                 self._postpone(job, error, left)
         until = max(until, time.monotonic() + BATCH_S / 2)
@@ -349,7 +349,7 @@ class Settler:
                 continue
             is_first, self._tried[number.id] = not self._tried.get(number.id), time.monotonic()
             try:
-                self._decide(connection, number, None, missing)
+                self.try_settle(connection, number, None, missing)
             except Exception as error:  # Each driver has its own errors.
                 pending[number._holder] += 1
                 if is_first:
@@ -363,7 +363,7 @@ class Settler:
             self._pruning = None
         return False
 
-    def _decide(self, connection: Connection, number: DrawnNumber, job: _Job | None, missing: _Missing) -> None:
+    def try_settle(self, connection: Connection, number: DrawnNumber, job: _Job | None, missing: _Missing) -> None:
         """Raises the driver's error while the number's transaction is open."""
         self._step_since = time.monotonic()
         outcome = self.table.decide(connection, number._row)
