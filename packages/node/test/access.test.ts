@@ -116,7 +116,9 @@ t.test('rights by namespace: which request of which role reaches what', async (t
     if (reached === undefined) free.add(op)
     const asked = (example as { namespace?: string }).namespace
     if (asked && op !== 'license.list') t.equal(reached, asked, op)
-    if (kind === 'command' && !asked && !/^(session|request)\./.test(op)) t.equal(reached, 'own', op)
+    // A copy reads another namespace than the one of its session.
+    if (op === 'sequence.copy') t.equal(reached, '', op)
+    else if (kind === 'command' && !asked && !/^(session|request)\./.test(op)) t.equal(reached, 'own', op)
   }
   // A new operation that reaches names of a namespace does not belong here.
   t.strictSame([...free].sort(), [

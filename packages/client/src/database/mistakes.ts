@@ -5,7 +5,7 @@ import { messageOf } from './sql.ts'
 // The mistakes that would lose a number, or put it on two documents. Each error names its cure.
 
 /** An error that all clients have. */
-export function mistake(
+function mistake(
   name: keyof typeof mistakeTexts,
   detail = '',
   options?: ConstructorParameters<typeof TrancaError>[2],

@@ -24,7 +24,7 @@ export const RATES = { token: 250_000, order: 250_000, revision: 250_000, sessio
 
 export type TimedCounter = keyof typeof RATES
 
-export const timedCounters = Object.keys(RATES) as readonly TimedCounter[]
+const timedCounters = Object.keys(RATES) as readonly TimedCounter[]
 
 /** Second 0. Tokens have at most 15 digits until the year 2146. */
 const EPOCH_MS = Date.UTC(2020, 0, 1)
