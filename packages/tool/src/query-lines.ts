@@ -9,6 +9,8 @@ export const FAILURE =
   /^(?:psql:.*?: *)?(?:ERROR?|FATAL|(?:Parse|Runtime) error|Error|Msg \d+|Mensagem \d+|(?:ORA|SP2)-\d+)\b/
 /** `psql -x`, `mysql -E` and `sqlite3 -line` print each value on a line of its own. */
 export const VERTICAL = /^(?:[-+]+\[ \p{L}+ 1 \]|\*+ 1\. row \*|[a-z_]\w* = \w*$)/u
+/** The first line of `psql -H`, `mysql -X` or `sqlite3 -json`. */
+export const MARKUP = /^(?:<(?:table|tr|\?xml)\b|\[?\{")/i
 
 /** The tag of a statement without rows, a time, a remark, or a prompt. */
 const STATUS =

@@ -1,5 +1,15 @@
 import { parseRows } from './csv.ts'
-import { FAILURE, FOOTER, isStatus, plainLine, RULE, unquoted, VERTICAL, withoutTabs } from './query-lines.ts'
+import {
+  FAILURE,
+  FOOTER,
+  isStatus,
+  MARKUP,
+  plainLine,
+  RULE,
+  unquoted,
+  VERTICAL,
+  withoutTabs,
+} from './query-lines.ts'
 import {
   asTyped,
   checkCells,
@@ -13,20 +23,26 @@ import { catalog, SentenceError } from './sentences.ts'
 
 const { say } = catalog(
   {
-    titles: 'no line has the title of the column "{title}": name it so in the query',
+    titles:
+      'no line has the title of the column "{title}": name it so in the query, and print the titles (sqlite3 with -header, psql without -t, mariadb without -N)',
+    markup: 'line {line}: this is HTML, XML or JSON, expected a table of text or CSV',
     title: 'line {line}: none of the titles {titles} names the column "{title}": name it so in the query',
     vertical: 'line {line}: each value has a line of its own, expected a table: turn off the expanded output',
     failed: 'line {line}: the query has failed: {text}',
     otherTitles: 'line {line}: a result with other titles begins: give each one as a file of its own',
     twice: 'line {line}: the columns "{first}" and "{second}" mean the same',
-    cells: "line {line}: '{text}' has {cells} cells, expected {count}",
-    quote: 'line {line}: a quote is missing',
+    cells:
+      "line {line}: '{text}' has {cells} cells, expected {count}: if a value has a separator or a line break, leave its column out",
+    quote: 'line {line}: a quote is missing: if a value has a quote, leave its column out',
     count: 'line {line}: the query had {said} rows, and {rows} have arrived',
     cut: 'the output breaks off in line {line}: did the query fail?',
-    noFooter: 'the output ends after line {line} without its count of rows: did the query fail?',
+    noFooter:
+      'the output ends after line {line} without its count of rows: did the query fail, or is the footer turned off?',
   },
   {
-    titles: 'nenhuma linha tem o título da coluna "{title}": dê esse nome a ela na consulta',
+    titles:
+      'nenhuma linha tem o título da coluna "{title}": dê esse nome a ela na consulta e mostre os títulos (sqlite3 com -header, psql sem -t, mariadb sem -N)',
+    markup: 'linha {line}: isto é HTML, XML ou JSON, esperava-se uma tabela de texto ou CSV',
     title:
       'linha {line}: nenhum dos títulos {titles} indica a coluna "{title}": dê esse nome a ela na consulta',
     vertical: 'linha {line}: cada valor ocupa uma linha, esperava-se uma tabela: desligue a saída expandida',
@@ -34,11 +50,13 @@ const { say } = catalog(
     otherTitles:
       'linha {line}: começa um resultado com outros títulos: informe cada um em um arquivo próprio',
     twice: 'linha {line}: as colunas "{first}" e "{second}" significam o mesmo',
-    cells: "linha {line}: '{text}' tem {cells} células, esperavam-se {count}",
-    quote: 'linha {line}: faltam aspas',
+    cells:
+      "linha {line}: '{text}' tem {cells} células, esperavam-se {count}: se um valor tem um separador ou uma quebra de linha, tire a coluna dele",
+    quote: 'linha {line}: faltam aspas: se um valor tem aspas, tire a coluna dele',
     count: 'linha {line}: a consulta teve {said} linhas, e chegaram {rows}',
     cut: 'a saída é interrompida na linha {line}: a consulta falhou?',
-    noFooter: 'a saída termina após a linha {line} sem a contagem de linhas: a consulta falhou?',
+    noFooter:
+      'a saída termina após a linha {line} sem a contagem de linhas: a consulta falhou, ou o rodapé está desligado?',
   },
 )
 
@@ -65,6 +83,7 @@ export type QueryRow<Column extends string> = { readonly line: number } & Readon
 const ECHO_RULE = '-'.repeat(14)
 /** What `mysql -vv` says of a statement without rows. */
 const NO_ROWS = /^(?:Empty set|Query OK)\b/
+const BORDER = /^\+-[-+]*\+\s*$/
 const NULL = /^(?:NULL|\\N|\(null\))$/i
 const separators = [';', ',', '\t', '|'] as const
 /** Lines that one cell in quotes may have. */
@@ -281,7 +300,10 @@ export class QueryOutput<Column extends string> {
     let unknown: { line: number; titles: string } | undefined
     for (const [at, header] of lines.slice(0, TITLE_LINES_MAX).entries()) {
       if (header.length > TITLE_LINE_LENGTH_MAX || header.trim() === '' || RULE.test(header)) continue
+      if (MARKUP.test(header)) throw new SentenceError(say('markup', { line: first + at }))
       if (VERTICAL.test(header.trim())) throw new SentenceError(say('vertical', { line: first + at }))
+      // The titles of a box are inside it. Above its top are only a caption or the tool's messages.
+      if (BORDER.test(lines[at + 1] ?? '') && !header.startsWith('|')) continue
       const isRuled = RULE.test(lines[at + 1] ?? '')
       const forms = formsOf(header, lines[at + 1] ?? '')
       for (const form of forms) {
@@ -359,8 +381,7 @@ function csvForm(separator: (typeof separators)[number]): Form {
 
 /** The ways in which a line may be one of titles, the most likely first. */
 function formsOf(header: string, below: string): Form[] {
-  if (/^\+-[-+]*\+\s*$/.test(below))
-    return [{ end: 'border', split: (line) => line.trim().slice(1, -1).split('|') }]
+  if (BORDER.test(below)) return [{ end: 'border', split: (line) => line.trim().slice(1, -1).split('|') }]
   const isRuled = RULE.test(below) && below.startsWith('-')
   if (isRuled && header.startsWith(' ') && /^[-+]+\s*$/.test(below))
     return [{ end: 'footer', split: (line) => line.split('|') }]

@@ -29,6 +29,7 @@ await t.test('the forms of psql, mysql and sqlcmd give the same rows', async (t)
     [' branch | number \n--------+--------\n 01     |      7\n        |     12\n(2 rows)\n\n', true],
     ['branch|number\n01|7\n|12\n(2 linhas)\n', true],
     ['branch,number\n01,7\n,12\n', false],
+    ['Time: 0.1 ms\n┌──┬──┐\n│ branch │ number │\n├──┼──┤\n│ 01 │ 7 │\n│ │ 12 │\n└──┴──┘\n(2 rows)\n', true],
     ['branch\tnumber\n01\t7\nNULL\t12\n', false],
     ['+----+----+\n| branch | number |\n+----+----+\n| 01 |  7 |\n| NULL | 12 |\n+----+----+\n', true],
     [
@@ -101,7 +102,9 @@ await t.test('an output that is cut, or is none, is refused with its cause', asy
     ['branch,number\n01,7\nMsg 1205\n', /line 3: 'Msg 1205' has 1 cells, expected 2/],
     ['branch,number\n01,4,711\n', /has 3 cells/],
     ['branch,number\n"01,7\n', /line 2: a quote is missing/],
-    ['01|7\n02|8\n', /no line has the title/],
+    ['01|7\n02|8\n', /no line has the title.*sqlite3 with -header/],
+    ['<table border="1">\n  <tr>\n', /line 1: this is HTML/],
+    ['[{"branch":"01","number":7}]\n', /line 1: this is HTML, XML or JSON/],
     [
       'branch amount\n------ ------\n01     7\n',
       /line 1: none of the titles branch, amount names the column "number"/,
