@@ -1,8 +1,8 @@
 import { limits } from '@tranca/protocol'
+import { periodPartsIn, prefixOf, splitPeriodPrefix } from '@tranca/protocol/internal'
 import { looseCode, periodOf, type Spec, textOfDate, valueIn } from './cells.ts'
 import { ReconcileError } from './error.ts'
 import { copyOf, documentsMax } from './memory.ts'
-import { PeriodPrefixes } from './period-prefixes.ts'
 import type { DocumentNumber, ReconcileOptions, Scope } from './types.ts'
 
 /** Some ERPs give the amendment of a document the number of the original with such a suffix. */
@@ -33,7 +33,8 @@ export class Sorter {
   others = 0
   readonly #spec: Spec
   readonly #prefixes: readonly string[]
-  readonly #periodPrefixes: PeriodPrefixes
+  /** Those of the prefixes that name their period, such as `INV/{year}/`. */
+  readonly #periodPrefixes: readonly { readonly prefix: string; readonly hasPeriodPrefix: true }[]
   readonly #documentsMax = documentsMax()
   /** The series of each counter's first document. */
   readonly #series = new Map<Pile, string>()
@@ -52,7 +53,9 @@ export class Sorter {
     this.#prefixes = [...new Set(prefixes.map((one) => one.trim()))]
       .filter(Boolean)
       .sort((a, b) => b.length - a.length)
-    this.#periodPrefixes = new PeriodPrefixes(spec, options.prefix)
+    this.#periodPrefixes = this.#prefixes
+      .filter((prefix) => periodPartsIn(prefix).length > 0)
+      .map((prefix) => ({ prefix, hasPeriodPrefix: true }))
     this.#options = options
     this.#scopes = scopes
     this.#codes = { company: distinct(scopes, 'company'), branch: distinct(scopes, 'branch') }
@@ -80,7 +83,7 @@ export class Sorter {
       return
     }
     const series = textOf(document.series)
-    const prefixed = this.#periodPrefixes.split(text ?? '')
+    const prefixed = this.#split(text ?? '')
     const pile = this.#isOfSeries(series, line) ? this.#find(document, line, prefixed?.period) : null
     if (pile === null) {
       this.others += 1
@@ -118,17 +121,24 @@ export class Sorter {
   bound(field: 'from' | 'to'): string | undefined {
     const text = this.#options[field]
     if (text === undefined) return undefined
-    const value = valueIn(
-      this.#periodPrefixes.split(text.trim())?.rest ?? text.trim(),
-      this.#spec,
-      this.#prefixes,
-    )
+    const value = valueIn(this.#split(text.trim())?.rest ?? text.trim(), this.#spec, this.#prefixes)
     if (value !== undefined) return value
     throw new ReconcileError('option', { field, value: quoted(text), expected: this.#example() })
   }
 
+  /** Undefined: the text has no prefix with a period. Its `period` is undefined if the prefix names too little of it. */
+  #split(text: string): { readonly period: string | undefined; readonly rest: string } | undefined {
+    for (const form of this.#periodPrefixes) {
+      const found = splitPeriodPrefix(form, text)
+      // Only the length tells a prefix of digits from a bare number.
+      if (found === undefined || (/^\d+$/.test(text) && found.rest.length !== this.#spec.width)) continue
+      return { period: periodOf(found.period, this.#spec), rest: found.rest.trim() }
+    }
+    return undefined
+  }
+
   #example(): string {
-    return this.#spec.prefix + this.#spec.start
+    return prefixOf(this.#spec, periodExamples[this.#spec.reset]) + this.#spec.start
   }
 
   #isOfSeries(series: string | undefined, line: number): boolean {
