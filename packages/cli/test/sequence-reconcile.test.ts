@@ -226,6 +226,55 @@ await t.test('old doubts are looked up, and settled if the documents can decide'
   t.match(await trancaJson(['sequence', 'get', 'doubted'], here), { next: '000004', inDoubt: 2 })
 })
 
+await t.test('no number returns that a database may have lost when it went back', async (t) => {
+  const database = 7
+  const about = { owner, name: 'behind', scope: { company: '', branch: '' } }
+  /** The table has every mark that it is asked for, or only the new one. */
+  async function checkTable(count: 0 | 1) {
+    const request = { op: 'sequence.checkTable', database } as const
+    let { task } = await session.request(request)
+    while (task !== undefined)
+      ({ task } = await session.request({ ...request, task, counts: task.spans.map(() => count) }))
+  }
+  const behind = counter('behind')
+  await behind.use(1)
+  const draw = () => session.request({ op: 'sequence.reserve', ...about, database })
+  const open = [await draw(), await draw()]
+  await (await behind.reserve()).depart('transactionLost')
+  await checkTable(1)
+  await checkTable(0)
+  for (const { value, id } of open)
+    t.match(await session.request({ op: 'sequence.rollback', ...about, value, id: id!, database }), {
+      held: true,
+    })
+
+  const repair = (...numbers: number[]) =>
+    tranca(
+      [
+        'sequence',
+        'reconcile',
+        'behind',
+        file('behind', ...numbers),
+        '--rows',
+        `${numbers.length}`,
+        '--grace',
+        '0',
+        '--repair',
+      ],
+      here,
+    )
+  const state = () => trancaJson(['sequence', 'get', 'behind'], here)
+  t.match(
+    (await repair(1)).stdout,
+    /000002 +1 +database went back.*000004 +1 +in doubt, no document.*--lost/s,
+  )
+  t.match(await state(), { next: '000005', inDoubt: 3 })
+  t.match((await repair(1, 3)).stdout, /000003 +1 +now confirmed/)
+  await trancaJson(['sequence', 'declare', 'behind', '2', '--lost', '--reason', 'lost in failover'], here)
+  t.match(await repair(1, 3), { code: 0, stdout: /000004 +1 +in doubt, no document/ })
+  t.match(await state(), { next: '000005', inDoubt: 1 })
+})
+
 await t.test('letters follow the order of the sequence', async (t) => {
   const letters = counter('letters', { digits: 'soma1', width: 3, start: '998' })
   await letters.use(5)
@@ -360,6 +409,16 @@ await t.test(
     await t.rejects(compare('inv', [{ number: '000001-1', period: 2021 }]), /'000001-1' is no number/)
   },
 )
+
+await t.test('a prefix that names its period tells the counter of each document', async (t) => {
+  for (const period of ['2020-11', '2020-12'])
+    await counter('named', { reset: 'month', prefix: '{month}{year}' }, { period }).use(2)
+  const documents = ['112020000001', { number: '112020000002', period: '2020-12-01' }, '122020000002']
+  t.strictSame(shown(await compare('named', documents)), ['lost 2020-12 000001'])
+  const past = ['A/2020/000001', 'A/2020/000002'].map((number) => ({ number, period: '2020-12' }))
+  t.strictSame(shown(await compare('named', past, { prefix: 'A/{year}/', period: '2020-12' })), [])
+  await t.rejects(compare('named', [{ number: 'X', period: '2020-12' }]), /expected one like 112026000001/)
+})
 
 await t.test('a table above the limit is refused before it is read', async (t) => {
   t.match(await tranca(['sequence', 'reconcile', 'nf', file('huge', 1), '--rows', '20000001'], here), {

@@ -1,5 +1,5 @@
 import { ReconcileError, type Reconciliation, reconcile } from '@tranca/client'
-import { documentsMax } from '@tranca/client/internal'
+import { DATABASE_BEHIND, documentsMax } from '@tranca/client/internal'
 import { printable } from '@tranca/tool'
 import type { Command } from 'commander'
 import { type Kit, leaf } from '../command-kit.ts'
@@ -129,7 +129,8 @@ function show({ out, texts }: Context, result: Reconciliation, limit: number): v
   const findings = [
     ...differences.map((one) => ({ ...one, word: one.isRepaired ? 'repaired' : one.kind }) as const),
     ...doubts.map((one) => {
-      const word = one.isRepaired ? one.verdict! : one.isOnDocument ? 'doubtUsed' : 'doubtUnused'
+      const unused = one.document === DATABASE_BEHIND ? 'doubtBehind' : 'doubtUnused'
+      const word = one.isRepaired ? one.verdict! : one.isOnDocument ? 'doubtUsed' : unused
       return { ...one, from: one.value, to: one.value, count: 1, word } as const
     }),
   ]

@@ -25,7 +25,8 @@ export const reconcileEn = {
     'The options leave out every document (documents: {count}). Check --from, --to, --since, --period, --series, --company and --branch.',
   'reconcile.earlier':
     "'tranca doctor' still reports earlier differences: this run has not covered them all. Compare everything, or add --forget if their documents are archived.",
-  'reconcile.number': "line {line}: '{value}' is no number of this sequence, expected one like {expected}",
+  'reconcile.number':
+    "line {line}: '{value}' is no number of this sequence, expected one like {expected}. For a prefix of the past, give --number-prefix.",
   'reconcile.period':
     "line {line}: '{value}' is no period, expected one like {expected}, a day, or a moment whose time zone is an offset",
   'reconcile.code': "line {line}: '{value}' is no {field}, expected up to {expected} printable characters",
@@ -58,13 +59,14 @@ export const reconcileEn = {
   'reconcile.is.missing': 'missing, no gap record',
   'reconcile.is.doubtUsed': 'in doubt, on a document',
   'reconcile.is.doubtUnused': 'in doubt, no document',
+  'reconcile.is.doubtBehind': 'database went back',
   'reconcile.is.repaired': 'now recorded as used',
   'reconcile.is.confirm': 'now confirmed',
   'reconcile.is.rollback': 'now given back',
   'reconcile.do.twice':
     'On two documents: cancel one of them in the ERP, or give it a new number. Then find the program that stored it.',
   'reconcile.do.lost':
-    'Confirmed, no document: first check that the query has all databases, and also canceled documents. If so, the number is lost. Declare it as unused with the ERP, and keep a canceled document for it.',
+    "Confirmed, no document: first check that the query has all databases, and also canceled documents. If so, the number is lost. Make it a gap with 'tranca sequence declare {name} FROM TO --lost'. Or declare it as unused with the ERP, and keep a canceled document for it.",
   'reconcile.do.free':
     'On a document, but free: the next document would get this number too. Run this command again with --repair now.',
   'reconcile.do.inGap':
@@ -76,7 +78,9 @@ export const reconcileEn = {
   'reconcile.do.doubtUsed':
     "In doubt, on a document: --repair confirms it, unless the document was sent. For that one, ask its receiver, and use 'tranca sequence confirm'.",
   'reconcile.do.doubtUnused':
-    "In doubt, no document: --repair gives it back if its transaction was lost, and no confirmed number lacks a document. For other ones, see 'tranca sequence list --in-doubt'.",
+    "In doubt, no document: --repair gives it back if its transaction was lost, and the counter has lost no document. For other ones, see 'tranca sequence list --in-doubt'.",
+  'reconcile.do.doubtBehind':
+    "Database went back: it may have lost a document with this number, so --repair never gives it back. Enter the document again, or make the number a gap with 'tranca sequence declare {name} NUMBER --lost'.",
   'reconcile.firstUnknown':
     'A counter does not know its first number, so the comparison began at the smallest one that is known. Give --from to begin elsewhere.',
   'reconcile.foreign': 'Documents from before the counter began, or from a jump: {count}.',
@@ -125,7 +129,7 @@ export const reconcilePtBr: Readonly<Record<keyof typeof reconcileEn, string>> =
   'reconcile.earlier':
     "O 'tranca doctor' ainda mostra diferenças anteriores: esta execução não abrangeu todas. Compare tudo, ou acrescente --forget se os documentos delas foram arquivados.",
   'reconcile.number':
-    "linha {line}: '{value}' não é um número desta sequência, esperava-se algo como {expected}",
+    "linha {line}: '{value}' não é um número desta sequência, esperava-se algo como {expected}. Para um prefixo do passado, informe --number-prefix.",
   'reconcile.period':
     "linha {line}: '{value}' não é um período, esperava-se algo como {expected}, um dia, ou um instante com o fuso em horas, como -03:00",
   'reconcile.code':
@@ -158,13 +162,14 @@ export const reconcilePtBr: Readonly<Record<keyof typeof reconcileEn, string>> =
   'reconcile.is.missing': 'falta, sem registro',
   'reconcile.is.doubtUsed': 'em dúvida, em documento',
   'reconcile.is.doubtUnused': 'em dúvida, sem documento',
+  'reconcile.is.doubtBehind': 'o banco voltou no tempo',
   'reconcile.is.repaired': 'agora consta como usado',
   'reconcile.is.confirm': 'agora confirmado',
   'reconcile.is.rollback': 'agora devolvido',
   'reconcile.do.twice':
     'Em dois documentos: cancele um deles no ERP ou dê a ele um número novo. Depois, procure o programa que o gravou.',
   'reconcile.do.lost':
-    'Confirmado, sem documento: confira primeiro se a consulta inclui todos os bancos e também os documentos cancelados. Se sim, o número se perdeu. Inutilize-o pelo ERP e mantenha um documento cancelado para ele.',
+    "Confirmado, sem documento: confira primeiro se a consulta inclui todos os bancos e também os documentos cancelados. Se sim, o número se perdeu. Transforme-o em lacuna com 'tranca sequence declare {name} DE ATÉ --lost'. Ou inutilize-o pelo ERP e mantenha um documento cancelado para ele.",
   'reconcile.do.free':
     'Em documento, mas livre: o próximo documento também receberia este número. Repita este comando agora com --repair.',
   'reconcile.do.inGap':
@@ -176,7 +181,9 @@ export const reconcilePtBr: Readonly<Record<keyof typeof reconcileEn, string>> =
   'reconcile.do.doubtUsed':
     "Em dúvida, em documento: --repair o confirma, a menos que o documento tenha sido enviado. Nesse caso, consulte o destinatário e use 'tranca sequence confirm'.",
   'reconcile.do.doubtUnused':
-    "Em dúvida, sem documento: --repair o devolve se a transação dele se perdeu e todo número confirmado tem documento. Para os outros, veja 'tranca sequence list --in-doubt'.",
+    "Em dúvida, sem documento: --repair o devolve se a transação dele se perdeu e o contador não perdeu nenhum documento. Para os outros, veja 'tranca sequence list --in-doubt'.",
+  'reconcile.do.doubtBehind':
+    "O banco voltou no tempo: ele pode ter perdido um documento com este número, por isso --repair nunca o devolve. Lance o documento de novo, ou transforme o número em lacuna com 'tranca sequence declare {name} NÚMERO --lost'.",
   'reconcile.firstUnknown':
     'Um contador não conhece seu primeiro número, por isso a comparação começou no menor número conhecido. Informe --from para começar em outro ponto.',
   'reconcile.foreign': 'Documentos anteriores ao início do contador, ou de um salto: {count}.',

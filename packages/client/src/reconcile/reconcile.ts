@@ -5,6 +5,7 @@ import { type CounterResult, record, spanCompared } from './record.ts'
 import { Repairs, verdictOf } from './repair.ts'
 import { type Pile, Sorter, scopeKey } from './sorter.ts'
 import {
+  DATABASE_BEHIND,
   type Difference,
   type DocumentSource,
   differenceKinds,
@@ -123,14 +124,21 @@ async function judgeDoubts(
   untilMs: number,
   repairs: Repairs | undefined,
 ): Promise<OldDoubt[]> {
+  const all = await reader.doubts()
+  const behind = new Set(
+    all.filter(({ document }) => document === DATABASE_BEHIND).map(({ scope }) => scopeKey(scope)),
+  )
   const counters = new Map(
     compared.map((one) => {
-      const isComplete = one.documents > 0 && one.faults.every(({ kind }) => kind !== 'lost')
-      return [scopeKey(one.scope), { ...one, isComplete }]
+      const key = scopeKey(one.scope)
+      const isComplete =
+        one.documents > 0 && !behind.has(key) && one.faults.every(({ kind }) => kind !== 'lost')
+      const lastLossMs = one.gaps.reduce((ms, gap) => (gap.wasConfirmed ? Math.max(ms, gap.wallMs) : ms), 0)
+      return [key, { ...one, isComplete, lastLossMs }]
     }),
   )
   const doubts: OldDoubt[] = []
-  for (const doubt of await reader.doubts()) {
+  for (const doubt of all) {
     const { id, scope, value, document, sinceMs } = doubt
     const counter = counters.get(scopeKey(scope))
     if (
@@ -141,7 +149,7 @@ async function judgeDoubts(
     )
       continue
     const isOnDocument = includes(counter.values, value)
-    const verdict = verdictOf(doubt, isOnDocument, counter.isComplete)
+    const verdict = verdictOf(doubt, isOnDocument, counter.isComplete && counter.lastLossMs < sinceMs)
     const isRepaired = (await repairs?.settle(doubt, verdict)) ?? false
     doubts.push({ id, scope, value, document, isOnDocument, ...(verdict && { verdict }), isRepaired })
   }

@@ -1,7 +1,7 @@
 import { RefusedError } from '../errors.ts'
 import type { Fault, Gap } from './compare.ts'
 import type { Doubt } from './read-cluster.ts'
-import { type OldDoubt, REPAIR_OWNER as OWNER, type Requester, type Scope } from './types.ts'
+import { DATABASE_BEHIND, type OldDoubt, REPAIR_OWNER as OWNER, type Requester, type Scope } from './types.ts'
 
 // The repairs that cannot put a number on a second document, or declare a used one as unused.
 
@@ -21,11 +21,12 @@ const overtaken: ReadonlySet<string> = new Set([
 
 /**
  * A document that was sent needs the answer of its receiver. A number whose database decides may be in a transaction that is
- * still open.
+ * still open. A database that went back may have lost a document that has left the company, so its number never returns.
  *
- * @param isComplete every confirmed number of the counter is on a document, so no documents seem to be left out
+ * @param isComplete no documents of the counter seem to be left out, or to be lost since the doubt began
  */
 export function verdictOf(doubt: Doubt, isOnDocument: boolean, isComplete: boolean): OldDoubt['verdict'] {
+  if (doubt.document === DATABASE_BEHIND) return isOnDocument ? 'confirm' : undefined
   const isOwn = doubt.document === TRANSACTION_LOST || doubt.setAside === true
   if (isOnDocument) return isOwn || doubt.database !== undefined ? 'confirm' : undefined
   return isOwn && isComplete && doubt.database === undefined ? 'rollback' : undefined

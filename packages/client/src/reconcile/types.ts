@@ -7,6 +7,9 @@ export type Scope = ResultOf<'sequence.list'>['sequences'][number]['scope']
 /** The owner that marks a gap as used because a document has its numbers. That document must stay. */
 export const REPAIR_OWNER = 'reconcile'
 
+/** The key with which the cluster holds a number in doubt, because its database went back in time. */
+export const DATABASE_BEHIND = 'databaseBehind'
+
 type Cell = string | number | bigint | null
 
 /** One document. Its number may have the prefix, and may have lost its zeros; so may company and branch. */
