@@ -795,6 +795,32 @@ t.test('a database that lacks numbers, has a twin or is a second one', async (t)
   t.strictSame(found({ second: { first: 6, drawn: missing, waiting: [] } }), ['warn secondDatabase'])
 })
 
+t.test('numbers that are only held in doubt are a warning, and not lost', async (t) => {
+  const scope = { company: '01', branch: '', period: '' }
+  const lost = { name: 'nf', scope, from: '000004', to: '000009', count: 6, inDoubt: false }
+  const held = { name: 'nf', scope, from: '000010', to: '000011', count: 2, inDoubt: true }
+  const whole = { namespace: 'p', database: 7, client: 'erp', sinceMs: nowMs, isIncomplete: false }
+  const facts = (missing: object[], moreRanges = 0) => {
+    const databases = [{ ...whole, isEmptied: false, missing, moreRanges }]
+    return cluster({ examination: { 1: { wallMs: nowMs, databases } } })
+  }
+  t.strictSame(troubles(facts([held])), ['warn numbersHeld'])
+  t.strictSame(troubles(facts([held], 3)).toSorted(), ['warn moreNumbersLost', 'warn numbersHeld'])
+  const both = diagnose(facts([lost, held])).filter(({ values }) => values.database === '7')
+  t.strictSame(
+    both.map(({ severity, code, values }) => [severity, code, values.count, values.numbers]),
+    [
+      ['bad', 'numbersLost', 6, '000004..000009'],
+      ['warn', 'numbersHeld', 2, '000010..000011'],
+    ],
+  )
+  for (const language of ['en', 'pt-BR'] as const) {
+    const [ofLost, ofHeld] = both.map((finding) => describe(finding, style(language)).advice)
+    t.match(ofLost, 'tranca sequence declare nf --lost --company 01 -n p --reason')
+    t.match(ofHeld, 'tranca sequence rollback nf 000010 --company 01 -n p --evidence')
+  }
+})
+
 t.test('the audit trail: a target that fails, and a hole for a week', async (t) => {
   const working = { target: 'tls://logs', format: 'syslog', sent: 7, waiting: 3, uncounted: 0 }
   const found = (more: object) =>

@@ -118,6 +118,19 @@ for (const digits of ['decimal', 'soma1']) {
   })
 }
 
+t.test('neighbors are one range, and the confirmed numbers come before the doubts', async (t) => {
+  const { a, b, draw, settle, post, missing } = open()
+  const primary: Table = new Set()
+  check(a, primary)
+  const standby = new Set(primary)
+  const unknown = [draw(), draw(), draw()]
+  post(primary, 2)
+  unknown.push(draw())
+  check(b, standby)
+  for (const number of unknown) settle('rollback', number, { database: DATABASE }, b)
+  t.strictSame(missing(), ['000004..000005', '000001..000003?', '000006..000006?'])
+})
+
 t.test('another timeline holds a number of which nobody knows the end', async (t) => {
   const { a, b, draw, settle } = open()
   const table: Table = new Set()

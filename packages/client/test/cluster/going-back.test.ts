@@ -76,7 +76,7 @@ await t.test('PostgreSQL: a standby that lacks commits takes over', async (t) =>
   t.equal(await unknown.settle(), 'pending')
   await erp.session.owner('u').release()
   await erp.numbers.settleDoubts()
-  t.strictSame(await erp.missing(), ['000002..000003', '000004..000004?', '000005..000005?'])
+  t.strictSame(await erp.missing(), ['000002..000003', '000004..000005?'])
   t.equal(await erp.post(), '000007')
   const timelines = await standby.query('SELECT LEFT(pg_walfile_name(pg_current_wal_lsn()), 8) AS id')
   t.strictSame(timelines, [{ id: '00000002' }])

@@ -1,6 +1,6 @@
 import { examined, type Facts } from '../facts.ts'
 import { bad, type Finding, warn } from '../finding.ts'
-import { shellWord } from './command-words.ts'
+import { optionsOf, shellWord } from './command-words.ts'
 
 type Database = NonNullable<ReturnType<typeof examined>[number]['databases']>[number]
 type Numbers = Database['missing']
@@ -8,24 +8,38 @@ type Numbers = Database['missing']
 /** What the checks of the tables `tranca_numbers` have found, in all namespaces. */
 export function checkDatabases(facts: Facts): Finding[] {
   const leader = examined(facts).find(({ name }) => facts.isLed && name === facts.best.name)
-  return (leader?.databases ?? []).flatMap(findingsOf)
+  const findings = (leader?.databases ?? []).flatMap(findingsOf)
+  // An alarm shows only its first lines, so the warnings come last.
+  return findings.sort((a, b) => Number(a.severity === 'warn') - Number(b.severity === 'warn'))
 }
 
 function findingsOf(found: Database): Finding[] {
   const { missing, isEmptied, isIncomplete, moreRanges, twinMs, aheadMs, second } = found
   const [database, namespace] = [String(found.database), shellWord(found.namespace)]
   const about = { name: `${found.namespace}/${database}`, database, namespace }
-  const findings = [...byCounter(missing)].map(([counter, numbers]) =>
-    bad(isEmptied ? 'tableEmptied' : 'numbersLost', {
+  const valuesOf = (ranges: Numbers) =>
+    [...byCounter(ranges)].map(([counter, numbers]) => ({
       ...about,
       name: `${about.name}/${counter}`,
       counter,
       count: numbers.reduce((sum, { count }) => sum + count, 0),
       numbers: rangesOf(numbers),
-      sequence: argumentsOf(numbers[0]!),
-    }),
-  )
-  if (moreRanges > 0) findings.push(bad('moreNumbersLost', { ...about, count: moreRanges }))
+      word: shellWord(numbers[0]!.name),
+      from: numbers[0]!.from,
+      to: numbers[0]!.to,
+      options: optionsOf(found.namespace, numbers[0]!.scope),
+    }))
+  // A number in doubt was only open when the table changed. Nobody has seen its COMMIT.
+  const [lost, held] = [missing.filter(({ inDoubt }) => !inDoubt), missing.filter(({ inDoubt }) => inDoubt)]
+  const findings = isEmptied
+    ? valuesOf(missing).map((values) => bad('tableEmptied', values))
+    : [
+        ...valuesOf(lost).map((values) => bad('numbersLost', values)),
+        ...valuesOf(held).map((values) => warn('numbersHeld', values)),
+      ]
+  // The list ends with the doubts, so after one of them only doubts are left out.
+  if (moreRanges > 0)
+    findings.push((held.length > 0 ? warn : bad)('moreNumbersLost', { ...about, count: moreRanges }))
   if (isIncomplete) findings.push(bad('lostNumbersUnknown', about))
   if (twinMs !== undefined) findings.push(bad('databaseTwice', about))
   if (aheadMs !== undefined) findings.push(bad('tableAhead', about))
@@ -55,15 +69,4 @@ function rangesOf(numbers: Numbers): string {
 function listOf(numbers: Numbers): string {
   const lists = [...byCounter(numbers)].map(([counter, ranges]) => `${counter} ${rangesOf(ranges)}`)
   return lists.join('; ') || '-'
-}
-
-/** The range as the arguments of a command. */
-function argumentsOf({ name, scope, from, to }: Numbers[number]): string {
-  const options = Object.entries(scope).filter(([, value]) => value !== '')
-  return [
-    shellWord(name),
-    from,
-    to,
-    ...options.map(([option, value]) => `--${option} ${shellWord(value)}`),
-  ].join(' ')
 }

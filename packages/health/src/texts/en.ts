@@ -289,9 +289,11 @@ export const en = {
   timerIdle:
     '{unit} has not run for minutes on the machine of {name}. Run there: systemctl enable --now {unit}',
   numbersLost:
-    'Database {database} has lost {count:number} {count:number|numbers} of {counter}: {numbers}. Their documents may have left the company. Make each range a gap, beginning with: tranca sequence declare {sequence} --lost -n {namespace} --reason "lost by the database". If you enter the documents again instead: tranca sequence databases --accept {database} -n {namespace} --reason "entered again"',
+    'Database {database} has lost {count:number} {count:number|numbers} of {counter}: {numbers}. Their documents may have left the company. Make them gaps: tranca sequence declare {word} --lost{options} --reason "lost by the database". If you enter the documents again instead: tranca sequence databases --accept {database} -n {namespace} --reason "entered again"',
+  numbersHeld:
+    'Database {database} changed its server or went back with {count:number} open {count:number|numbers} of {counter}: {numbers}. No COMMIT is known for them, so they stay in doubt. Make them gaps: tranca sequence declare {word} --lost{options} --reason "open in a failover". If the database has lost nothing, you can return each one instead: tranca sequence rollback {word} {from}{options} --evidence "on no document"',
   tableEmptied:
-    'The table tranca_numbers of database {database} was emptied or made anew, and lacks {count:number} {count:number|numbers} of {counter}: {numbers}. Keep it out of your migrations. If the documents are there: tranca sequence databases --accept {database} -n {namespace} --reason "new table". If not, for each range: tranca sequence declare {sequence} --lost -n {namespace} --reason "lost by the database"',
+    'The table tranca_numbers of database {database} was emptied or made anew, and lacks {count:number} {count:number|numbers} of {counter}: {numbers}. Keep it out of your migrations. If the documents are there: tranca sequence databases --accept {database} -n {namespace} --reason "new table". If not, for each range: tranca sequence declare {word} {from} {to} --lost{options} --reason "lost by the database"',
   moreNumbersLost:
     'Database {database} lacks {count:number} more {count:range|ranges} of numbers. To see all: tranca sequence databases -n {namespace}',
   lostNumbersUnknown:

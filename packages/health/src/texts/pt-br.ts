@@ -299,9 +299,11 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
   timerIdle:
     '{unit} não é executado há minutos na máquina de {name}. Execute nela: systemctl enable --now {unit}',
   numbersLost:
-    'O banco {database} perdeu {count:number} {count:número|números} de {counter}: {numbers}. Os documentos podem já ter saído da empresa. Transforme cada faixa em lacuna, começando por: tranca sequence declare {sequence} --lost -n {namespace} --reason "perdidos pelo banco de dados". Se preferir lançar os documentos de novo: tranca sequence databases --accept {database} -n {namespace} --reason "lançados de novo"',
+    'O banco {database} perdeu {count:number} {count:número|números} de {counter}: {numbers}. Os documentos podem já ter saído da empresa. Transforme-os em lacunas: tranca sequence declare {word} --lost{options} --reason "perdidos pelo banco de dados". Se preferir lançar os documentos de novo: tranca sequence databases --accept {database} -n {namespace} --reason "lançados de novo"',
+  numbersHeld:
+    'O banco {database} mudou de servidor ou voltou no tempo com {count:number} {count:número|números} de {counter} em aberto: {numbers}. Sem COMMIT conhecido, ficam em dúvida. Transforme-os em lacunas: tranca sequence declare {word} --lost{options} --reason "em aberto em um failover". Se o banco não perdeu nada, pode devolver cada um: tranca sequence rollback {word} {from}{options} --evidence "em nenhum documento"',
   tableEmptied:
-    'A tabela tranca_numbers do banco {database} foi esvaziada ou recriada, e não tem {count:number} {count:número|números} de {counter}: {numbers}. Deixe-a fora das migrações. Se os documentos existem: tranca sequence databases --accept {database} -n {namespace} --reason "tabela nova". Se não, para cada faixa: tranca sequence declare {sequence} --lost -n {namespace} --reason "perdidos pelo banco de dados"',
+    'A tabela tranca_numbers do banco {database} foi esvaziada ou recriada, e não tem {count:number} {count:número|números} de {counter}: {numbers}. Deixe-a fora das migrações. Se os documentos existem: tranca sequence databases --accept {database} -n {namespace} --reason "tabela nova". Se não, para cada faixa: tranca sequence declare {word} {from} {to} --lost{options} --reason "perdidos pelo banco de dados"',
   moreNumbersLost:
     'O banco {database} não tem mais {count:number} {count:faixa|faixas} de números. Para ver todas: tranca sequence databases -n {namespace}',
   lostNumbersUnknown:

@@ -8,7 +8,7 @@ import { cap, scopeOf } from '../sequence/sequences.ts'
 import type { State } from '../state.ts'
 import type { Confirmed, Database } from './database.ts'
 import { isHeld } from './held-doubts.ts'
-import type { Range } from './ranges.ts'
+import { type Range, Ranges } from './ranges.ts'
 import { markCounter, markText } from './task.ts'
 
 export type DatabaseView = ResultOf<'sequence.databases'>['databases'][number]
@@ -71,20 +71,15 @@ function viewOf(state: State, database: Database, wallMs: number, skip: number):
     [...state.sequences.doubts.all()]
       .filter(isWanted)
       .map(({ counter, value }) => ({ counter, from: value, to: value, inDoubt: true }))
+  // The confirmed numbers come first, so a list that is cut never hides them behind doubts.
   const missing = [
-    ...listed(({ lost }) => lost.list),
-    ...doubts((one) => isHeld(one) && isOf(one, namespace, id)),
+    ...joined(listed(({ lost }) => lost.list)),
+    ...joined(doubts((one) => isHeld(one) && isOf(one, namespace, id))),
   ]
   const second = isSecond(database) && {
     first: first!,
-    drawn: numbersOf(
-      listed(({ found, unchecked }) => [...found.list, ...unchecked.list]),
-      0,
-    ),
-    waiting: numbersOf(
-      doubts((one) => isOf(one, namespace, first!)),
-      0,
-    ),
+    drawn: numbersOf(joined(listed(({ found, unchecked }) => [...found.list, ...unchecked.list])), 0),
+    waiting: numbersOf(joined(doubts((one) => isOf(one, namespace, first!))), 0),
   }
   return {
     namespace,
@@ -112,8 +107,21 @@ function signsOf({ core }: State, { value: { twinMs, aheadMs } }: Database, wall
   }
 }
 
-function numbersOf(ranges: Listed[], skip: number): DatabaseView['missing'] {
+/** Sorts ranges of one kind, and makes one of those that touch. */
+function joined(ranges: Listed[]): Listed[] {
   ranges.sort((a, b) => byCodeUnits(a.counter.key, b.counter.key) || byCodeUnits(a.from, b.from))
+  const sets = new Map<Counter, Ranges>()
+  for (const range of ranges) {
+    const set = sets.get(range.counter) ?? new Ranges(range.counter.sequence.spec.digits)
+    sets.set(range.counter, set)
+    set.add(range)
+  }
+  return [...sets].flatMap(([counter, { list }]) =>
+    list.map((range) => ({ ...range, counter, inDoubt: ranges[0]!.inDoubt })),
+  )
+}
+
+function numbersOf(ranges: readonly Listed[], skip: number): DatabaseView['missing'] {
   return ranges.slice(skip, skip + RANGES_MAX).map(({ counter, from, to, inDoubt }) => ({
     name: nameOf(counter.sequence.key),
     scope: scopeOf(counter),

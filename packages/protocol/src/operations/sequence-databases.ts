@@ -11,7 +11,7 @@ const numbers = struct({
   from: value,
   to: value,
   count,
-  inDoubt: told(boolean, 'It is one number in doubt. Otherwise the numbers are confirmed.'),
+  inDoubt: told(boolean, 'The numbers are in doubt. Otherwise they are confirmed.'),
 })
 
 /** What the cluster knows of one database. */
@@ -24,7 +24,7 @@ export const databaseView = struct({
   checkedMs: optional(wallMs, 'Its last check. Absent: only clients of earlier releases use it.'),
   missing: told(
     many(numbers),
-    'Confirmed numbers that its table lacks, and numbers that may have been committed before it went back.',
+    'Confirmed numbers that its table lacks, and then numbers that may have been committed before it went back.',
   ),
   isEmptied: told(boolean, 'The table had no mark at all, so the documents may still be there.'),
   isIncomplete: told(boolean, 'More numbers may be missing than the cluster could remember.'),
