@@ -680,6 +680,13 @@ class MariaDB(Server):
         rival.join()
         self.assertEqual((self.column("SELECT number FROM invoice"), self.state("000001")), ([], "inDoubt"))
 
+    def test_a_connection_that_breaks_is_no_mistake_of_the_program(self) -> None:
+        with self.assertRaisesRegex(tranca.TrancaError, "its connection broke"), self.numbers.transaction() as tx:
+            tx.draw(self.nf)
+            with suppress(Exception):
+                query(tx.connection, "KILL CONNECTION_ID()")
+        self.until(lambda: self.state("000001") == "free")
+
     def test_a_table_without_transactions_is_refused(self) -> None:
         query(self.db, "ALTER TABLE tranca_numbers ENGINE = MyISAM")
         with self.fails("database"):

@@ -103,13 +103,12 @@ class Attempt:
         if not self._used:
             return []
         if self._is_marked:
-            try:
+            with suppress(Exception):  # Each driver has its own errors.
                 query(self.connection, self._table.dialect.verify)
-            except Exception:  # Each driver has its own errors.
-                return list(self._used)
-            return []
+                return []
+        # A connection that broke has lost its savepoint too, but that is no mistake of the program.
         try:
             now = state_of(self.connection, self._table.dialect).transaction
         except Exception as error:  # Each driver has its own errors.
             raise transaction_failed(error) from error
-        return [row for row, transaction in self._used.items() if transaction != now]
+        return [row for row, transaction in self._used.items() if self._is_marked or transaction != now]

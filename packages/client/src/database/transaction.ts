@@ -144,7 +144,11 @@ export class Transaction {
   async #verify(): Promise<void> {
     const { verify } = this.table.dialect
     if (verify !== '')
-      return void (await this.connection.run(verify).catch((error: unknown) => this.#lose(error)))
+      return void (await this.connection.run(verify).catch(async (error: unknown) => {
+        // A connection that broke has lost its savepoint too, but that is no mistake of the program.
+        await this.table.state(this.connection).catch(() => Promise.reject(transactionFailed(error)))
+        this.#lose(error)
+      }))
     const transaction = await this.table.transactionId(this.connection).catch((error: unknown) => {
       throw transactionFailed(error)
     })

@@ -345,6 +345,19 @@ await t.test('a deadlock victim that repeats its statement stores nothing', asyn
   t.strictSame(await erp.invoices(), ['000002'])
 })
 
+await t.test('a connection that breaks before the COMMIT is no mistake of the program', async (t) => {
+  const erp = await openErp(t, mariadb)
+  const broken = erp.numbers.transaction(async (connection, draw) => {
+    await connection.query(insert((await draw(erp.sequence)).text))
+    await t.rejects(connection.query('KILL CONNECTION_ID()'))
+  })
+  await t.rejects(broken, { code: 'transactionLost', message: /its connection broke/ })
+  await erp.expire()
+  await erp.numbers.settleDoubts()
+  t.strictSame(await erp.sequence.inDoubt(), [])
+  t.equal(await erp.post(), '000001')
+})
+
 await t.test("a draw in another tenant's schema is refused", async (t) => {
   const erp = await openErp(t, postgres)
   await postgres.query(
