@@ -4,7 +4,7 @@ import { type AddressInfo, createServer, type Server } from 'node:net'
 import { connect } from 'node:tls'
 import type { MariaDb } from '../../mariadb.ts'
 import type { Postgres } from '../../postgres.ts'
-import { Rig } from '../../rig.ts'
+import { Rig, type RigOptions } from '../../rig.ts'
 import type { Program } from '../drivers/driver.ts'
 import { type DriverName, drivers } from '../drivers/programs.ts'
 import type { Engine } from './cases.ts'
@@ -35,8 +35,8 @@ export class Site {
     this.signal = signal
   }
 
-  static async open(directory: string, signal: AbortSignal): Promise<Site> {
-    const site = new Site(directory, await Rig.open(directory, signal), signal)
+  static async open(directory: string, signal: AbortSignal, options?: RigOptions): Promise<Site> {
+    const site = new Site(directory, await Rig.open(directory, signal, options), signal)
     await site.#openGateway().catch((error: unknown) => site.close().then(() => Promise.reject(error)))
     return site
   }

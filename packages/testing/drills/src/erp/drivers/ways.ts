@@ -154,7 +154,9 @@ async function withConnection(act: Act, work: (query: Query, connection: Connect
   const source = poolAt(act.at)
   const connection: Connection = await (source instanceof pg.Pool ? source.connect() : source.getConnection())
   try {
-    await work((sql) => connection.query(sql), connection)
+    // The rows of mysql2 are the first element of its result.
+    const query: Query = (sql) => connection.query(sql).then((all) => (Array.isArray(all) ? all[0] : all))
+    await work(query, connection)
   } finally {
     connection.release()
   }
@@ -182,7 +184,7 @@ async function byHand(
     await work({ query, draw: async () => drawn[drawn.push(await draw()) - 1]! })
     for (const number of drawn) await number.verify()
   }
-  let end = {}
+  let end = { committed: false }
   try {
     await inTransaction(query, verified, form !== 'autocommit')
     end = { committed: true }

@@ -1,13 +1,16 @@
 import { Random } from '@tranca/tool'
-import { NotInTimeError } from '@tranca/tool/until'
+import { NotInTimeError, until } from '@tranca/tool/until'
 import { checkChoice } from '../../drill-options.ts'
 import { type Check, type DrillContext, defineDrill } from '../../runner.ts'
 import { engines } from '../careless/cases.ts'
 import { Site } from '../careless/site.ts'
+import { Calendar } from './calendar.ts'
 import { openDatabases } from './databases.ts'
 import { Erp, nameOf, type Setting } from './erp.ts'
-import { type Fault, type FaultName, faults, type Scene } from './faults.ts'
-import { findingsOf, Judge, whenPosting } from './judge.ts'
+import { type Fault, type FaultName, faults, type Scene, WAITED_MS_MAX } from './faults.ts'
+import { Judge, PATIENCE_MS, whenPosting } from './judge.ts'
+import { alarmsOf, findingsOf } from './reports.ts'
+import { uncured, unreported } from './verdict.ts'
 
 const clients = {
   typescript: 'pg and mysql2',
@@ -18,15 +21,15 @@ const clients = {
 } as const
 const faultNames = Object.keys(faults) as FaultName[]
 const SHORT: readonly FaultName[] = ['failover', 'all-members']
-/** Less than the time between two checks of a table, a little more, and several checks. */
-const LOST_SECONDS = [0, 3, 10]
+/** Less than the time between two checks of a table, a little more, several checks, and a day. */
+const LOST_SECONDS = [0, 3, 10, 86_400]
 
 export const goingBack = defineDrill({
   name: 'going-back',
   summary: 'the database, the cluster or a client goes back in time',
   about: `Each client posts invoices on PostgreSQL and on MariaDB, all at the same time. The judge is a log of the COMMITs that
-    the programs saw. No number is in it twice, the cluster reports each lost one by itself and no other, and new documents
-    go on. The faults come in a seeded order. ${faultNames.map((name) => `${name}: ${faults[name].about}.`).join(' ')}`,
+    the programs saw. No number is in it twice, doctor and the alarm name each lost one and no other, new documents
+    go on, and doctor ends well after its own advice. The faults come in a seeded order. ${faultNames.map((name) => `${name}: ${faults[name].about}.`).join(' ')}`,
   needs: ['erp-table'],
   isSeeded: true,
   names: { label: 'CLIENT', choices: clients },
@@ -34,7 +37,7 @@ export const goingBack = defineDrill({
     short: { about: `each client on one engine; ${SHORT.join(' and ')}, by a moment` },
     engine: { about: 'only this engine', choices: engines },
     faults: { about: 'only these faults, in this order, with commas between them', text: 'LIST' },
-    lost: { about: 'seconds by which a party goes back (default: 0, 3 or 10)', range: [0, 86_400] },
+    lost: { about: 'seconds by which a party goes back (default: 0, 3, 10 or a day)', range: [0, 86_400] },
   },
   async run({ short, engine, faults: list, lost }, context) {
     const { names, seed, directory, signal, say, defer } = context
@@ -47,7 +50,9 @@ export const goingBack = defineDrill({
       .flatMap((client, at) =>
         (short ? [offered[at % offered.length]!] : offered).map((engine) => ({ client, engine })),
       )
-    const site = await Site.open(directory, signal)
+    const losses = planned.map(() => 1_000 * (lost ?? (short ? 0 : random.pick(LOST_SECONDS))))
+    const calendar = new Calendar(directory, Math.max(...losses) > WAITED_MS_MAX)
+    const site = await Site.open(directory, signal, calendar.rigOptions)
     defer(() => site.close())
     const rig = site.cluster
     const erps = await openErps(settings, site, random, context)
@@ -56,10 +61,10 @@ export const goingBack = defineDrill({
     await whenPosting(erps, signal)
 
     const checks: Check[] = []
-    for (const name of planned as readonly FaultName[]) {
-      const seconds = lost ?? (short ? 0 : random.pick(LOST_SECONDS))
-      say(`\n${name}: ${faults[name].about} (--lost ${seconds})`)
-      const parts = { rig, erps, directory, signal, random: random.fork(), lostMs: 1_000 * seconds }
+    for (const [at, name] of (planned as readonly FaultName[]).entries()) {
+      const lostMs = losses[at]!
+      say(`\n${name}: ${faults[name].about} (--lost ${lostMs / 1_000})`)
+      const parts = { rig, erps, calendar, directory, signal, random: random.fork(), lostMs }
       const scene = { ...parts, say: (line: string) => say(`  ${line}`) }
       const violations = await play(faults[name], scene, judges).catch((error: unknown) => {
         if (error instanceof NotInTimeError) return [error.message]
@@ -94,22 +99,35 @@ async function openErps(settings: readonly Setting[], site: Site, random: Random
 
 /** Returns the violations. */
 async function play(fault: Fault, scene: Scene, judges: readonly Judge[]): Promise<string[]> {
-  const { rig, erps, signal, say } = scene
+  const { rig, erps, calendar, directory, signal, say } = scene
   const row = (first: string, ...cells: (string | number)[]) =>
     say(`${first.padEnd(24)}${cells.map((cell) => String(cell).padStart(10)).join('')}`)
   await fault.play(scene)
   const [verdicts] = await Promise.all([
-    Promise.all(judges.map((judge) => judge.judge(fault.loses))),
+    Promise.all(judges.map((judge) => judge.judge(fault.loses, calendar))),
     whenPosting(erps, signal),
   ])
-  const findings = await findingsOf(rig)
+  const [findings, alarms] = [await findingsOf(rig), await alarmsOf(rig, directory)]
   row('', 'COMMITs', 'gone', 'reported', 'in doubt')
   const violations = judges.flatMap((judge, at) => {
     const { name, commits } = judge.erp
     const verdict = verdicts[at]!
     row(name, commits.length, verdict.gone, verdict.lost, verdict.doubts)
-    return [...verdict.wrong, ...verdict.awaited, ...judge.compare(findings, verdict)].map((text) => `${name}: ${text}`)
+    return [...verdict.wrong, ...verdict.awaited, ...unreported(name, verdict, findings, alarms)].map(
+      (text) => `${name}: ${text}`,
+    )
   })
-  if (violations.length === 0) await Promise.all(judges.map((judge) => judge.declare()))
-  return violations
+  if (violations.length > 0) return violations
+  await Promise.all(judges.map((judge) => judge.cure(fault.loses)))
+  let remaining: string[] = []
+  const isCured = async () => {
+    remaining = uncured(await findingsOf(rig))
+    return remaining.length === 0
+  }
+  await until('doctor ends well', isCured, { signal, timeoutMs: PATIENCE_MS, pollMs: 1_000 }).catch(
+    (error: unknown) => {
+      if (!(error instanceof NotInTimeError)) throw error
+    },
+  )
+  return remaining
 }

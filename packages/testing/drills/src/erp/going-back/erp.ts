@@ -133,7 +133,7 @@ export class Erp {
     const steps: Step[] = [
       ['draw'],
       ['sql', `INSERT INTO invoice VALUES ('{number}', ${id})`],
-      ['sleep', random.integer(0, 300)],
+      ['sleep', random.integer(0, 800)],
     ]
     if (random.chance(0.1)) steps.push(['fail'])
     const sequence = { name: SEQUENCE, company: '', width: WIDTH }

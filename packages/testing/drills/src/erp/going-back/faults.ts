@@ -6,12 +6,16 @@ import type { DevMember } from '@tranca/dev-cluster'
 import type { Random } from '@tranca/tool'
 import { until } from '@tranca/tool/until'
 import type { Rig } from '../../rig.ts'
+import type { Calendar } from './calendar.ts'
 import type { Erp } from './erp.ts'
-import { findingsOf, PATIENCE_MS, whenPosting } from './judge.ts'
+import { PATIENCE_MS, whenPosting } from './judge.ts'
+import { alarmsOf, findingsOf } from './reports.ts'
 import type { Loss } from './verdict.ts'
 
 /** A number that is open for ten seconds may be settled by any client. */
 const RESERVATION_MS = 10_000
+/** So much of the lost time really passes. The members' clocks skip the rest. */
+export const WAITED_MS_MAX = 10_000
 /** As docs/recovery.md has it. */
 const TABLE_QUERY =
   "SELECT * FROM tranca_numbers UNION ALL SELECT '#rows', '#', COUNT(*), 0, 0 FROM tranca_numbers"
@@ -19,6 +23,7 @@ const TABLE_QUERY =
 export interface Scene {
   readonly rig: Rig
   readonly erps: readonly Erp[]
+  readonly calendar: Calendar
   readonly random: Random
   readonly directory: string
   readonly signal: AbortSignal
@@ -81,14 +86,14 @@ export const faults = {
     about: 'a program is frozen with open numbers, while another one settles them',
     loses: 'nothing',
     async play(scene) {
-      const { erps, random, signal, lostMs } = scene
+      const { erps, random, signal } = scene
       const frozen = await driversOf(scene)
       for (const driver of frozen) driver.freeze()
       // Without their transactions, the numbers return and go to other documents.
       for (const erp of erps) if (random.chance(0.5)) erp.reconnect()
       const others = erps.map((erp) => erp.start())
-      await delay(RESERVATION_MS + lostMs, undefined, { signal })
-      await whenPosting(erps, signal)
+      await delay(RESERVATION_MS, undefined, { signal })
+      await work(scene)
       for (const { pid } of frozen) process.kill(pid, 'SIGCONT')
       await Promise.all(others.map((server) => server.stop()))
     },
@@ -105,8 +110,12 @@ export const faults = {
 export type FaultName = keyof typeof faults
 
 /** The time that will be lost. Each ERP posts documents in it. */
-async function work({ erps, lostMs, signal }: Scene): Promise<void> {
-  await Promise.all([whenPosting(erps, signal), delay(lostMs, undefined, { signal })])
+async function work({ rig, erps, calendar, lostMs, signal }: Scene): Promise<void> {
+  const waitedMs = Math.min(lostMs, WAITED_MS_MAX)
+  await Promise.all([whenPosting(erps, signal), delay(waitedMs, undefined, { signal })])
+  if (lostMs === waitedMs) return
+  await calendar.skip(lostMs - waitedMs, rig, signal)
+  await whenPosting(erps, signal)
 }
 
 function databasesOf({ erps }: Scene) {
@@ -154,12 +163,13 @@ async function setBackMembers(scene: Scene, count: number): Promise<void> {
   await each(({ name }) => cluster.restart(name))
   await cluster.leader(options)
 
-  const { values } = await until(
+  const { values, text } = await until(
     'doctor says that the cluster was set back',
     async () => (await findingsOf(rig)).find(({ code }) => code.startsWith('setBack')),
     options,
   )
   say(`copies of ${copied.map(({ name }) => name).join(', ')}; witness: ${values.witness}`)
+  await until('the alarm says so', async () => (await alarmsOf(rig, scene.directory)).includes(text), options)
   await releaseCounters(scene)
   const { members } = await statusOf(await cluster.leader(options))
   for (const { name, config } of others) {
@@ -184,5 +194,14 @@ async function releaseCounters({ rig, erps, directory }: Scene): Promise<void> {
       return file
     }),
   )
-  await rig.tranca('sequence', 'set', '--tables', ...files, '--all-databases', '--accept', '--reason', 'set back')
+  await rig.tranca(
+    'sequence',
+    'set',
+    '--tables',
+    ...files,
+    '--all-databases',
+    '--accept',
+    '--reason',
+    'set back',
+  )
 }

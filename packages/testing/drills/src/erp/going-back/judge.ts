@@ -3,30 +3,14 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { collect } from '@tranca/client/internal'
 import { NotInTimeError, until } from '@tranca/tool/until'
 import type { Rig } from '../../rig.ts'
-import { trancaEnd } from '../../tranca-command.ts'
+import type { Calendar } from './calendar.ts'
 import { type Erp, SEQUENCE } from './erp.ts'
 import { type Evidence, type Loss, type Verdict, verdictOn } from './verdict.ts'
 
 /** What takes longer has not happened, even on a busy machine. */
-export const PATIENCE_MS = 45_000
-const POLL_MS = 500
+export const PATIENCE_MS = 90_000
+const POLL_MS = 1_000
 const DOCUMENTS = 3
-
-interface Finding {
-  readonly code: string
-  readonly values: Readonly<Record<string, string | number>>
-}
-
-interface Missing {
-  readonly from: string
-  readonly to: string
-  readonly inDoubt: boolean
-}
-
-export async function findingsOf(rig: Rig): Promise<Finding[]> {
-  const { stdout } = await trancaEnd(['doctor', '-o', 'json'], { addresses: rig.addresses, tls: rig.members.tls })
-  return JSON.parse(stdout).findings
-}
 
 /** Resolves when each ERP has committed documents that began after this call. @throws NotInTimeError */
 export async function whenPosting(erps: readonly Erp[], signal: AbortSignal): Promise<void> {
@@ -57,38 +41,47 @@ export class Judge {
     this.#signal = signal
   }
 
-  /** Call it after a fault. The load goes on, and the cluster gets time to find the loss. */
-  async judge(loss: Loss): Promise<Verdict> {
-    const sinceMs = Date.now()
+  /**
+   * Call it after a fault. The load goes on, and the cluster gets time to find the loss. It also holds numbers that are open
+   * while it counts, so a second verdict waits for those.
+   */
+  async judge(loss: Loss, calendar: Calendar): Promise<Verdict> {
+    const verdict = await this.#await(loss, calendar.nowMs())
+    const isFinal = loss === 'nothing' || verdict.wrong.length + verdict.awaited.length > 0
+    return isFinal ? verdict : this.#await(loss, calendar.nowMs())
+  }
+
+  async #await(loss: Loss, sinceMs: number): Promise<Verdict> {
+    const endMs = Date.now() + PATIENCE_MS
     for (;;) {
       const verdict = verdictOn(await this.#gather(sinceMs), loss)
       const { wrong, awaited } = verdict
-      if (wrong.length > 0 || awaited.length === 0 || Date.now() > sinceMs + PATIENCE_MS) return verdict
+      if (wrong.length > 0 || awaited.length === 0 || Date.now() > endMs) return verdict
       await delay(POLL_MS, undefined, { signal: this.#signal })
     }
   }
 
-  /** `doctor` must name as many lost numbers as `sequence databases` lists. */
-  compare(findings: readonly Finding[], { lost, doubts }: Verdict): string[] {
-    const named = findings
-      .filter(({ code, values }) => code === 'numbersLost' && values.namespace === this.erp.name)
-      .reduce((sum, { values }) => sum + Number(values.count), 0)
-    return named === lost + doubts ? [] : [`doctor names ${named} lost numbers, expected ${lost + doubts}`]
-  }
-
-  /** Makes gaps of the reported numbers, as `doctor` advises. */
-  async declare(): Promise<void> {
+  /** Does what `doctor` advises: numbers return if the database has lost nothing, and otherwise they become gaps. */
+  async cure(loss: Loss): Promise<void> {
     const { name, broken } = this.erp
-    for (const range of (await this.#database())?.missing ?? []) {
-      const options = ['--lost', '-n', name, '--reason', 'lost by the database']
-      await this.#rig.tranca('sequence', 'declare', SEQUENCE, range.from, range.to, ...options)
-      for (const number of numbersIn(range)) this.#declared.add(number)
+    const numbers = ((await this.#database())?.missing ?? []).flatMap(numbersIn)
+    const run = (verb: string, ...args: string[]) =>
+      this.#rig.tranca('sequence', verb, SEQUENCE, ...args, '-n', name)
+    if (loss === 'open')
+      for (const number of numbers) await run('rollback', number, '--evidence', 'on no document')
+    else if (numbers.length > 0) {
+      await run('declare', '--lost', '--reason', 'lost by the database')
+      for (const number of numbers) this.#declared.add(number)
     }
     this.#brokenBefore = broken.length
   }
 
-  async #database(): Promise<{ database: number; checkedMs?: number; missing: Missing[] } | undefined> {
-    return JSON.parse(await this.#rig.tranca('sequence', 'databases', '-n', this.erp.name, '-o', 'json'))[0]
+  async #database() {
+    const { databases } = await this.#rig.admin.request({
+      op: 'sequence.databases',
+      namespace: this.erp.name,
+    })
+    return databases[0]
   }
 
   /** The table is read last: it has every COMMIT and every confirmed number that was not lost. */
@@ -96,8 +89,13 @@ export class Judge {
     const { erp } = this
     const { admin } = this.#rig
     const namespace = erp.name
-    const [known] = (await admin.request({ op: 'sequence.databases', namespace })).databases
-    const asked = { op: 'sequence.inDoubt', namespace, database: known?.database ?? 1, reserved: true } as const
+    const known = await this.#database()
+    const asked = {
+      op: 'sequence.inDoubt',
+      namespace,
+      database: known?.database ?? 1,
+      reserved: true,
+    } as const
     const open = (await collect(admin, asked, 'numbers')).rows
     const { missing = [] } = (await this.#database()) ?? {}
     const gaps = (await collect(admin, { op: 'sequence.gaps', namespace, name: SEQUENCE }, 'gaps')).rows
@@ -116,7 +114,7 @@ export class Judge {
   }
 }
 
-function numbersIn({ from, to }: Pick<Missing, 'from' | 'to'>): string[] {
+function numbersIn({ from, to }: { readonly from: string; readonly to: string }): string[] {
   const length = Number(to) - Number(from) + 1
   return Array.from({ length }, (_, at) => String(Number(from) + at).padStart(from.length, '0'))
 }

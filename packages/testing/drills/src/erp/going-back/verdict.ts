@@ -1,5 +1,6 @@
 import type { Answer } from '../drivers/protocol.ts'
 import type { Commit } from './erp.ts'
+import type { Finding } from './reports.ts'
 
 /** `commits`: each database loses some. `open`: none, but the server changes, so open numbers may stay in doubt. */
 export type Loss = 'commits' | 'open' | 'nothing'
@@ -66,6 +67,33 @@ export function verdictOn(evidence: Evidence, loss: Loss): Verdict {
   return { gone: gone.length, lost: reported.length, doubts: held.length, wrong, awaited }
 }
 
+/** `doctor` must name as many lost and held numbers of a namespace as the cluster lists, and the alarm must say the same. */
+export function unreported(
+  namespace: string,
+  { lost, doubts }: Pick<Verdict, 'lost' | 'doubts'>,
+  findings: readonly Finding[],
+  alarms: readonly string[],
+): string[] {
+  return Object.entries({ numbersLost: lost, numbersHeld: doubts }).flatMap(([code, count]) => {
+    const own = findings.filter((one) => one.code === code && one.values.namespace === namespace)
+    const named = own.reduce((sum, { values }) => sum + Number(values.count), 0)
+    return [
+      ...(named === count ? [] : [`${code}: doctor names ${named} numbers, expected ${count}`]),
+      ...(own.every(({ text }) => alarms.includes(text)) ? [] : [`${code}: no alarm was sent`]),
+    ]
+  })
+}
+
+/** What `doctor` must not say after the cure: anything bad, anything of a database, or that a program has made a mistake. */
+export function uncured(findings: readonly Finding[]): string[] {
+  return findings
+    .filter(
+      ({ severity, values, problem }) =>
+        severity === 'bad' || 'database' in values || problem?.code === 'transactionLost',
+    )
+    .map(({ text }) => `after the cure, doctor says: ${text}`)
+}
+
 const among = (numbers: ReadonlySet<string>) => (number: string) => numbers.has(number)
 const outside = (numbers: ReadonlySet<string>) => (number: string) => !numbers.has(number)
 
@@ -79,5 +107,7 @@ function repeated(numbers: string[]): string[] {
 
 function listed(problem: string, numbers: readonly string[]): string[] {
   if (numbers.length === 0) return []
-  return [`${problem}: ${numbers.slice(0, 5).join(', ')}${numbers.length > 5 ? `... (${numbers.length})` : ''}`]
+  return [
+    `${problem}: ${numbers.slice(0, 5).join(', ')}${numbers.length > 5 ? `... (${numbers.length})` : ''}`,
+  ]
 }
