@@ -37,7 +37,7 @@ export const reconcileEn = {
     "line {line}: one counter has documents of the series '{expected}' and '{value}'. Choose the series of this sequence with --series. If all series share its numbers, leave the column out.",
   'reconcile.noSeries': 'line {line}: --series needs the column "series". Add it to the query.',
   'reconcile.large':
-    'This is a large table. One run takes up to {max} documents, which need up to {megabytes} MB. If there are more, compare one company, branch or period at a time.',
+    'This is a large table. One run takes up to {max} documents, and allows {megabytes} MB of the heap for their numbers. If there are more, compare one company, branch or period at a time.',
   'reconcile.amendments': 'Amendments that were passed over (a number with a suffix such as -1): {count}.',
   'reconcile.option': "--{field}: '{value}', expected something like {expected}",
   'reconcile.range':
@@ -141,7 +141,7 @@ export const reconcilePtBr: Readonly<Record<keyof typeof reconcileEn, string>> =
     "linha {line}: um contador tem documentos das séries '{expected}' e '{value}'. Escolha a série desta sequência com --series. Se todas as séries usam os números dela, tire a coluna da consulta.",
   'reconcile.noSeries': 'linha {line}: --series precisa da coluna "serie". Acrescente-a à consulta.',
   'reconcile.large':
-    'Esta tabela é grande. Uma execução aceita até {max} documentos, que ocupam até {megabytes} MB. Se houver mais, compare uma empresa, filial ou período de cada vez.',
+    'Esta tabela é grande. Uma execução aceita até {max} documentos, e prevê {megabytes} MB do heap para os números deles. Se houver mais, compare uma empresa, filial ou período de cada vez.',
   'reconcile.amendments': 'Retificações ignoradas (um número com um sufixo como -1): {count}.',
   'reconcile.option': "--{field}: '{value}', esperava-se algo como {expected}",
   'reconcile.range':
