@@ -20,7 +20,7 @@ const clients = {
   advpl: 'in the interpreter of its tests',
 } as const
 const faultNames = Object.keys(faults) as FaultName[]
-const SHORT: readonly FaultName[] = ['failover', 'all-members']
+const SHORT: readonly FaultName[] = ['failover']
 /** Less than the time between two checks of a table, a little more, several checks, and a day. */
 const LOST_SECONDS = [0, 3, 10, 86_400]
 

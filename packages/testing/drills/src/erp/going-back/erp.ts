@@ -11,6 +11,8 @@ import type { Databases } from './databases.ts'
 import { Switch } from './switch.ts'
 
 export const SEQUENCE = 'nf'
+/** The error of an act whose user gives up. */
+const GIVEN_UP = 'failed'
 const WIDTH = 7
 const USERS = 3
 const SESSION_MS = 15_000
@@ -36,7 +38,10 @@ export class Erp {
   readonly databases: Databases
   readonly port: Switch
   readonly commits: Commit[] = []
-  /** Acts that ended with an error other than their user's own. Their COMMIT may have happened. */
+  /**
+   * Acts that ended with an error other than their user's own: their COMMIT may have happened. Also those that a user gave
+   * up, if their process ended before the number came again: only that process knew that it had not committed.
+   */
   readonly broken: Answer[] = []
   lastAct = 0
   readonly #site: Site
@@ -100,15 +105,20 @@ export class Erp {
         const started = await driver.started
         let isAlive = started.error === undefined
         if (!isAlive) await this.#noteError(started)
+        const givenUp = new Map<string | undefined, Answer>()
         const user = async (random: Random): Promise<void> => {
           while (isWanted && isAlive) {
-            const { error, isLost, id } = await this.#post(driver, random)
+            const answer = await this.#post(driver, random)
+            const { error, isLost, id, numbers } = answer
+            if (error === GIVEN_UP) givenUp.set(numbers?.[0], answer)
+            else givenUp.delete(numbers?.[0])
             if (isLost || id === undefined) isAlive = false
             else if (error === undefined) server.driver = driver
           }
         }
         await Promise.all(Array.from({ length: USERS }, () => user(this.#random.fork())))
         server.driver = undefined
+        this.broken.push(...givenUp.values())
         await driver.stop()
         this.#drivers.delete(driver)
       }
@@ -142,7 +152,7 @@ export class Erp {
     const line = JSON.stringify({ at: new Date().toISOString(), pid: driver.pid, form, ...answer })
     appendFileSync(join(this.#site.directory, `${this.name}.acts`), `${line}\n`)
     if (answer.error === undefined) this.commits.push({ number: answer.numbers![0]!, act: id })
-    else if (answer.error !== 'failed') await this.#noteError(answer)
+    else if (answer.error !== GIVEN_UP) await this.#noteError(answer)
     return answer
   }
 
