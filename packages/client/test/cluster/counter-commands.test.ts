@@ -74,13 +74,14 @@ async function post(
           return text
         })
         .catch((error: Error) => error.message)
-    // Each of the first `atOnce` invoices keeps its number open until the next one has ended.
+    // In the first two rounds, each of `atOnce` invoices keeps its number open until the next one has ended.
     const postNested = async (left: number): Promise<void> => {
       results.push(
         await postOne(async () => left > 1 && elsewhere.runInAsyncScope(postNested, null, left - 1)),
       )
     }
     await postNested(atOnce)
+    if (atOnce > 1) await postNested(atOnce)
     while (results.length < count) await postNested(1)
     numbers.close()
     return results
@@ -99,7 +100,7 @@ await t.test(
     create('imported')
     succeed(`psql -X imported -c "INSERT INTO invoice VALUES ('000001'), ('000002')"`)
     const results = await post('imported', 'shop 1', 50, "Ana's nf", 3)
-    t.ok(results.filter((one) => /duplicate key/.test(one)).length <= 18)
+    t.ok(results.filter((one) => /duplicate key/.test(one)).length <= 20)
     t.match(results.at(-1), /^\d{6}$/)
     for (const verb of [
       /run: (tranca sequence confirm .*?) ;/,

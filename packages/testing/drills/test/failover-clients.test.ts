@@ -90,11 +90,13 @@ for (const client of ['python', 'django', 'java'] as const) {
       return started.at(-1)!
     }
     let id = 0
+    // Django's programs draw inside its own `atomic`.
+    const usual: Form = client === 'django' ? 'hook' : 'transaction'
     const play = (driver: Driver, form: Form, ...steps: Step[]) =>
       driver.play({ id: ++id, form, sequence, steps: [['draw'], ...steps] })
     /** A pool may first hand out the connections that a failover has broken. */
     const post = async (driver: Driver, broken = 0): Promise<string> => {
-      const { error, message, numbers } = await play(driver, 'transaction')
+      const { error, message, numbers } = await play(driver, usual)
       if (error === 'driver' && broken > 0) return post(driver, broken - 1)
       if (error !== undefined) throw new Error(`${error}: ${message}`)
       return numbers![0]!
@@ -147,8 +149,8 @@ for (const client of ['python', 'django', 'java'] as const) {
     t.strictSame(await missing(false), [])
 
     const open: Step = ['sql', 'SELECT pg_sleep(600)']
-    const acts = [play(erp, 'transaction', open), play(erp, 'hook', open)]
-    void play(doomed, 'transaction', open)
+    const acts = [play(erp, usual, open), play(erp, 'hook', open)]
+    void play(doomed, usual, open)
     const sleepers = `SELECT 1 FROM pg_stat_activity WHERE datname = '${client}' AND wait_event = 'PgSleep'`
     await until('three transactions are open', async () => (await second.query(sleepers)).length === 3)
     doomed.freeze()
