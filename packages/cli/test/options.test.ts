@@ -91,13 +91,14 @@ const moreLines = [
   'site run --once --center 127.0.0.1:1',
 ]
 
-/** Options that are read only beyond what is here (a device, a vendor, a backup, Windows), or from a copy. */
+/** Options that are read only beyond what is here (a device, a vendor, a backup, a database, Windows), or from a copy. */
 const unreached: Readonly<Record<string, readonly string[]>> = {
   'hardlock probe': ['tpm', 'ownerPasswordFile', 'cloneFile', 'soft', 'license'],
   'hardlock enroll': ['config', 'tpm', 'ownerPasswordFile', 'cloneFile', 'soft'],
   'sequence rollback': ['evidence'],
   'sequence authorize': ['validFrom', 'validUntil', 'kind', 'digits', 'width', 'start', 'reset', 'seed'],
   'sequence gaps': ['out'],
+  'sequence copy': ['namespace', 'ca', 'cert', 'key', 'tokenFile', 'serverName'],
   'license borrow': ['out'],
   'license token': ['out'],
   'key release': ['yes'],

@@ -108,9 +108,8 @@ async function readLost(session: Session, options: ScopeOptions, name: string) {
     }
     after = page.next
   }
+  const given = (['company', 'branch', 'period'] as const).filter((part) => options[part] !== undefined)
   const isAsked = (scope: Required<ScopeOptions>) =>
-    (['company', 'branch', 'period'] as const).every(
-      (part) => withoutBlankEnds(options[part] ?? scope[part]) === withoutBlankEnds(scope[part]),
-    )
+    given.every((part) => withoutBlankEnds(options[part]!) === withoutBlankEnds(scope[part]))
   return lost.filter((one) => one.name === name && isAsked(one.scope))
 }
