@@ -209,7 +209,7 @@ await t.test('the command line shows and reads a prefix with a period', async (t
   succeed("tranca sequence configure inv --kind fast --width 5 --reset year --number-prefix 'INV/{year}/'")
   t.equal(succeed('tranca sequence next inv --period 2025'), 'INV/2025/00001\n')
   t.match(succeed('tranca sequence list --prefix inv'), 'INV/2025/00002')
-  t.match(succeed('tranca sequence lookup inv INV/2025/00001 --period 2025'), 'issued')
+  t.match(succeed('tranca sequence lookup inv INV/2025/00001 --period 2025'), /(?<!not )issued/)
   t.match(shell('tranca sequence lookup inv INV/2025/00001 --period 2024').said, 'Add: --period 2025')
   t.match(shell("tranca sequence configure inv --number-prefix 'INV/{month}/'").said, 'exactly the period')
   t.match(shell('tranca sequence configure inv --number-prefix INV/2026/').said, 'get the same text')
