@@ -811,12 +811,16 @@ t.test('numbers that are only held in doubt are a warning, and not lost', async 
     both.map(({ severity, code, values }) => [severity, code, values.count, values.numbers]),
     [
       ['bad', 'numbersLost', 6, '000004..000009'],
-      ['warn', 'numbersHeld', 2, '000010..000011'],
+      ['warn', 'numbersMaybeLost', 2, '000010..000011'],
     ],
   )
   for (const language of ['en', 'pt-BR'] as const) {
-    const [ofLost, ofHeld] = both.map((finding) => describe(finding, style(language)).advice)
+    const onlyHeld = diagnose(facts([held])).filter(({ code }) => code === 'numbersHeld')
+    const [ofLost, ofMaybeLost, ofHeld] = [...both, ...onlyHeld].map(
+      (finding) => describe(finding, style(language)).advice,
+    )
     t.match(ofLost, 'tranca sequence declare nf --lost --company 01 -n p --reason')
+    t.notMatch(ofMaybeLost, 'rollback')
     t.match(ofHeld, 'tranca sequence rollback nf 000010 --company 01 -n p --evidence')
   }
 })

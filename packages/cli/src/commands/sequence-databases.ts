@@ -81,7 +81,7 @@ async function list(context: Context, options: Options): Promise<void> {
       ]),
     )
     const rows = databases.flatMap(({ database, missing }) =>
-      missing.map(({ name, scope, from, to }) => [
+      missing.map(({ name, scope, from, to, inDoubt }) => [
         String(database),
         name,
         scope.company,
@@ -89,8 +89,9 @@ async function list(context: Context, options: Options): Promise<void> {
         scope.period,
         from,
         to,
+        context.texts.get(inDoubt ? 'word.number.inDoubt' : 'word.number.confirmed'),
       ]),
     )
-    if (rows.length > 0) out.table(['id', 'name', 'company', 'branch', 'period', 'from', 'to'], rows)
+    if (rows.length > 0) out.table(['id', 'name', 'company', 'branch', 'period', 'from', 'to', 'state'], rows)
   })
 }

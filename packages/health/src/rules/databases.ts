@@ -31,11 +31,13 @@ function findingsOf(found: Database): Finding[] {
     }))
   // A number in doubt was only open when the table changed. Nobody has seen its COMMIT.
   const [lost, held] = [missing.filter(({ inDoubt }) => !inDoubt), missing.filter(({ inDoubt }) => inDoubt)]
+  // After a known loss their documents may be lost too, so nobody is advised to return them.
+  const heldCode = lost.length > 0 ? 'numbersMaybeLost' : 'numbersHeld'
   const findings = isEmptied
     ? valuesOf(missing).map((values) => bad('tableEmptied', values))
     : [
         ...valuesOf(lost).map((values) => bad('numbersLost', values)),
-        ...valuesOf(held).map((values) => warn('numbersHeld', values)),
+        ...valuesOf(held).map((values) => warn(heldCode, values)),
       ]
   // The list ends with the doubts, so after one of them only doubts are left out.
   if (moreRanges > 0)

@@ -290,6 +290,8 @@ export const en = {
     '{unit} has not run for minutes on the machine of {name}. Run there: systemctl enable --now {unit}',
   numbersLost:
     'Database {database} has lost {count:number} {count:number|numbers} of {counter}: {numbers}. Their documents may have left the company. Make them gaps: tranca sequence declare {word} --lost{options} --reason "lost by the database". If you enter the documents again instead: tranca sequence databases --accept {database} -n {namespace} --reason "entered again"',
+  numbersMaybeLost:
+    'Database {database} may also have lost {count:number} {count:number|numbers} of {counter} that {count:was|were} open: {numbers}. Do not return them, because their documents may have left the company. Make them gaps: tranca sequence declare {word} --lost{options} --reason "lost by the database"',
   numbersHeld:
     'Database {database} changed its server or went back with {count:number} open {count:number|numbers} of {counter}: {numbers}. No COMMIT is known for them, so they stay in doubt. Make them gaps: tranca sequence declare {word} --lost{options} --reason "open in a failover". If the database has lost nothing, you can return each one instead: tranca sequence rollback {word} {from}{options} --evidence "on no document"',
   tableEmptied:

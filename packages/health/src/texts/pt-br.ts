@@ -300,6 +300,8 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
     '{unit} não é executado há minutos na máquina de {name}. Execute nela: systemctl enable --now {unit}',
   numbersLost:
     'O banco {database} perdeu {count:number} {count:número|números} de {counter}: {numbers}. Os documentos podem já ter saído da empresa. Transforme-os em lacunas: tranca sequence declare {word} --lost{options} --reason "perdidos pelo banco de dados". Se preferir lançar os documentos de novo: tranca sequence databases --accept {database} -n {namespace} --reason "lançados de novo"',
+  numbersMaybeLost:
+    'O banco {database} pode ter perdido também {count:number} {count:número|números} de {counter} em aberto: {numbers}. Não os devolva, pois os documentos podem já ter saído da empresa. Transforme-os em lacunas: tranca sequence declare {word} --lost{options} --reason "perdidos pelo banco de dados"',
   numbersHeld:
     'O banco {database} mudou de servidor ou voltou no tempo com {count:number} {count:número|números} de {counter} em aberto: {numbers}. Sem COMMIT conhecido, ficam em dúvida. Transforme-os em lacunas: tranca sequence declare {word} --lost{options} --reason "em aberto em um failover". Se o banco não perdeu nada, pode devolver cada um: tranca sequence rollback {word} {from}{options} --evidence "em nenhum documento"',
   tableEmptied:

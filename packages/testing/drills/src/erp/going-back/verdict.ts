@@ -74,7 +74,8 @@ export function unreported(
   findings: readonly Finding[],
   alarms: readonly string[],
 ): string[] {
-  return Object.entries({ numbersLost: lost, numbersHeld: doubts }).flatMap(([code, count]) => {
+  const counts = { numbersLost: lost, [lost > 0 ? 'numbersMaybeLost' : 'numbersHeld']: doubts }
+  return Object.entries(counts).flatMap(([code, count]) => {
     const own = findings.filter((one) => one.code === code && one.values.namespace === namespace)
     const named = own.reduce((sum, { values }) => sum + Number(values.count), 0)
     return [
