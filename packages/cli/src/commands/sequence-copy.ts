@@ -7,6 +7,11 @@ import type { Context } from '../context.ts'
 import { usage } from '../errors.ts'
 import { QueryTool } from '../numbering/query-tool.ts'
 
+interface Options {
+  readonly from?: string
+  readonly namespace?: string
+}
+
 const PARTS = ['server', 'catalog', 'schema'] as const
 const INSERT = 'INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms)'
 const rowsNamed = (name: string) => `FROM tranca_numbers WHERE counter = '#${name}'`
@@ -28,17 +33,15 @@ export function addCopy(kit: Kit, sequence: Command): void {
       ],
       exits: ['ok', 'refused', 'usage', 'unreachable', 'timeout'],
     },
-    (context, options: { readonly from?: string }) => copy(context, options, kit.afterDashes),
+    (context, options: Options) => copy(context, options, kit.afterDashes),
   ).usage('[options] -- <tool> [arguments...]')
 }
 
-async function copy(
-  context: Context,
-  { from }: { readonly from?: string },
-  words: readonly string[],
-): Promise<void> {
-  const { out, texts, namespace, timeoutMs: deadlineMs } = context
-  if (from === undefined || words.length === 0) throw usage(texts.get('copy.incomplete'))
+async function copy(context: Context, { from, namespace }: Options, words: readonly string[]): Promise<void> {
+  const { out, texts, timeoutMs: deadlineMs } = context
+  // The default namespace is that of production, so it never becomes a copy without being named.
+  if (from === undefined || namespace === undefined || words.length === 0)
+    throw usage(texts.get('copy.incomplete'))
   const tool = new QueryTool(context, words)
   if (tool.selectNumber('0') === undefined) throw tool.failure()
   const dialect = dialects.find(({ detect }) => detect === '' || tool.selectNumber(detect) === 1)!

@@ -368,7 +368,7 @@ export const en = {
     "The cluster knows no lost documents of '{name}'. If you know some, name their first and last number.",
   'option.copyFrom': 'the namespace of production; after --, name a tool that runs SQL in the copy',
   'copy.incomplete':
-    'Name the namespace of production and the query tool, for example: tranca sequence copy --from production -n staging -- psql -X stag',
+    'Name the namespace of production, the namespace for tests and the query tool, for example: tranca sequence copy --from production -n staging -- psql -X stag',
   'copy.toolFailed': '{tool} could not read or change the table tranca_numbers: {text}',
   'copy.isOriginal':
     'This database is in the place that its table tranca_numbers has recorded, so it may be production. Nothing was changed. If it is a physical copy, or has the server and name of its original, run this in the copy and try again: {sql}',

@@ -380,7 +380,7 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
     "O cluster não conhece documentos perdidos de '{name}'. Se você conhece, informe o primeiro e o último número.",
   'option.copyFrom': 'o namespace da produção; depois de --, indique uma ferramenta que executa SQL na cópia',
   'copy.incomplete':
-    'Informe o namespace da produção e a ferramenta de consulta, por exemplo: tranca sequence copy --from production -n staging -- psql -X stag',
+    'Informe o namespace da produção, o namespace de testes e a ferramenta de consulta, por exemplo: tranca sequence copy --from production -n staging -- psql -X stag',
   'copy.toolFailed': '{tool} não conseguiu ler ou alterar a tabela tranca_numbers: {text}',
   'copy.isOriginal':
     'Este banco de dados está no lugar registrado na sua tabela tranca_numbers, então pode ser a produção. Nada foi alterado. Se é uma cópia física, ou tem o servidor e o nome do original, execute isto na cópia e tente de novo: {sql}',

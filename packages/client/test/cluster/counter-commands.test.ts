@@ -136,6 +136,7 @@ await t.test('a copy for tests posts at once, two nights in a row', async (t) =>
     ['--from prod -n staging -- psql -X stag', /a namespace that has sequences/],
     ['--from production -n staging -- psql -X nowhere', /"nowhere" does not exist/],
     ['--from production -n staging', /query tool/],
+    ['--from staging -- psql -X stag', /the namespace for tests/],
   ] as const) {
     const { status, said } = shell(`tranca sequence copy ${slip}`)
     t.ok(status !== 0 && answer.test(said), said)
