@@ -6,7 +6,7 @@ export const numberTablesEn = {
     'with --tables: no database is missing, so a number that no table has was never used',
   'column.unused': 'UNUSED',
   'held.advice':
-    '\nTo release them, save the output of this query in each database of the ERP:\n  {query}\nThen run:\n  tranca sequence set --tables FILE... --reason TEXT',
+    '\nTo release them, save the output of this query in each database of the ERP:\n  {query}\nThen run:\n  tranca sequence set --tables FILE... --reason TEXT\nIf a database went back in time too, its table lacks the last numbers. Then\nset its counters by hand, above the last document that has left the company.',
   'held.released': 'These counters go on after the largest number in the tables:',
   'held.unused':
     "Unused numbers are not issued again. 'tranca sequence gaps NAME -n NAMESPACE' lists them for the tax authority.",
@@ -45,7 +45,7 @@ export const numberTablesPtBr: Readonly<Record<keyof typeof numberTablesEn, stri
     'com --tables: não falta nenhum banco, então um número que nenhuma tabela tem nunca foi usado',
   'column.unused': 'SEM USO',
   'held.advice':
-    '\nPara liberá-los, salve a saída desta consulta em cada banco do ERP:\n  {query}\nDepois execute:\n  tranca sequence set --tables ARQUIVO... --reason TEXTO',
+    '\nPara liberá-los, salve a saída desta consulta em cada banco do ERP:\n  {query}\nDepois execute:\n  tranca sequence set --tables ARQUIVO... --reason TEXTO\nSe um banco também voltou no tempo, faltam os últimos números na tabela dele.\nDefina esses contadores à mão, acima do último documento que saiu da empresa.',
   'held.released': 'Estes contadores continuam depois do maior número das tabelas:',
   'held.unused':
     "Os números sem uso não são emitidos de novo. 'tranca sequence gaps NOME -n NAMESPACE' os lista para a inutilização.",
