@@ -120,6 +120,7 @@ await t.test('a copy for tests posts at once, two nights in a row', async (t) =>
     succeed(script)
     t.strictSame((await post('stag', 'staging', 3)).map(Number), [first, first + 1, first + 2])
     t.match(await post('stag', 'production', 1), [/staging, because this database is a copy for tests/])
+    t.match(await post('prod', 'staging', 1), [/this one is for its copies for tests/])
     t.strictSame((await post('prod', 'production', 1)).map(Number), [first])
   }
   succeed('tranca sequence copy --from production -n staging -- psql -X stag')

@@ -76,15 +76,21 @@ export const sequenceCopy: SessionCommand<'sequence.copy', Looked> = {
   },
 }
 
-/** A copy for tests that runs with the settings of production must not take its numbers. */
+/** A copy for tests must not take the numbers of production, nor production those of a copy. */
 export function checkTestCopy(
-  { testDatabases }: Sequences,
+  { testDatabases, databases }: Sequences,
   { namespace }: Session,
+  sequence: Sequence | undefined,
   database: number,
 ): Refusal | undefined {
   const own = testDatabases.get(database)
-  if (own === undefined || own === namespace) return undefined
-  return invalid('namespace', namespace, expect('namespaceOfCopy', { namespace: own }))
+  if (own === namespace) return undefined
+  if (own !== undefined) return invalid('namespace', namespace, expect('namespaceOfCopy', { namespace: own }))
+  if (sequence?.testDatabase === undefined) return undefined
+  const isOriginal = [...databases.all()].some(
+    ({ value, confirmed }) => value.id === database && value.namespace !== namespace && confirmed.size > 0,
+  )
+  return isOriginal ? invalid('namespace', namespace, expect('namespaceOfOriginal')) : undefined
 }
 
 function sequencesOf({ table }: Sequences, namespace: string): Sequence[] {

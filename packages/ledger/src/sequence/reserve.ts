@@ -44,7 +44,8 @@ export const sequenceReserve: SessionCommand<'sequence.reserve', Looked> = {
       sequences.checkRoom(place) ??
       (request.database === undefined
         ? undefined
-        : (checkTestCopy(sequences, session, request.database) ?? checkBindable(state, name, place))) ??
+        : (checkTestCopy(sequences, session, place.sequence, request.database) ??
+          checkBindable(state, name, place))) ??
       (request.confirm !== undefined && place.sequence?.isChained
         ? refuse('needsHash', { name })
         : undefined) ??
