@@ -82,7 +82,7 @@ async function declareKnown(
     return declared
   }, LONG_WORK)
   out.data({ name, gaps, reason }, () => {
-    if (gaps.length === 0) out.say('declare.noneLost', { name })
+    if (gaps.length === 0) out.say('declare.noneLost', { name, namespace: context.namespace })
     for (const { scope, from, to, count } of gaps) {
       const counter = [name, scope.company, scope.branch, scope.period].filter(Boolean).join('/')
       out.say('say.declared', { name: counter, from, to, count })

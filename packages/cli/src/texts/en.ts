@@ -365,7 +365,7 @@ export const en = {
     'the numbers were confirmed, and their documents are gone; without numbers: all that the cluster knows as lost',
   'declare.noNumber': 'Name the first number, or add --lost for the numbers that the cluster knows as lost.',
   'declare.noneLost':
-    "The cluster knows no lost documents of '{name}'. If you know some, name their first and last number.",
+    "The cluster knows no lost documents of '{name}' in the namespace {namespace}. If you know some, name their first and last number.",
   'option.copyFrom': 'the namespace of production; after --, name a tool that runs SQL in the copy',
   'copy.incomplete':
     'Name the namespace of production, the namespace for tests and the query tool, for example: tranca sequence copy --from production -n staging -- psql -X stag',

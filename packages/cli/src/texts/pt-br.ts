@@ -377,7 +377,7 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'declare.noNumber':
     'Informe o primeiro número, ou acrescente --lost para os números que o cluster sabe que se perderam.',
   'declare.noneLost':
-    "O cluster não conhece documentos perdidos de '{name}'. Se você conhece, informe o primeiro e o último número.",
+    "O cluster não conhece documentos perdidos de '{name}' no namespace {namespace}. Se você conhece, informe o primeiro e o último número.",
   'option.copyFrom': 'o namespace da produção; depois de --, indique uma ferramenta que executa SQL na cópia',
   'copy.incomplete':
     'Informe o namespace da produção, o namespace de testes e a ferramenta de consulta, por exemplo: tranca sequence copy --from production -n staging -- psql -X stag',

@@ -289,7 +289,7 @@ export const en = {
   timerIdle:
     '{unit} has not run for minutes on the machine of {name}. Run there: systemctl enable --now {unit}',
   numbersLost:
-    'Database {database} has lost {count:number} {count:number|numbers} of {counter}: {numbers}. Their documents may have left the company. Make them gaps: tranca sequence declare {word} --lost{options} --reason "lost by the database". If you enter the documents again instead: tranca sequence databases --accept {database} -n {namespace} --reason "entered again"',
+    'Database {database} has lost {count:number} {count:number|numbers} of {counter}: {numbers}. Their documents may have left the company. Make them gaps: tranca sequence declare {word} --lost{options} --reason "lost by the database". If you instead enter all lost documents of this database again, on all counters: tranca sequence databases --accept {database} -n {namespace} --reason "entered again"',
   numbersMaybeLost:
     'Database {database} may also have lost {count:number} {count:number|numbers} of {counter} that {count:was|were} open: {numbers}. Do not return them, because their documents may have left the company. Make them gaps: tranca sequence declare {word} --lost{options} --reason "lost by the database"',
   numbersHeld:
@@ -303,7 +303,7 @@ export const en = {
   databaseTwice:
     'Two databases with the id {database} take numbers in the namespace {namespace}. Stop the programs of the copy, and make it a test copy with tranca sequence copy. This finding ends ten minutes later.',
   tableAhead:
-    'Database {database} has seen more than the cluster remembers: the members went back in time. Its own numbers are safe, but other numbers and fencing tokens may repeat. Check the counters, and then: tranca sequence databases --accept {database} -n {namespace} --reason "counters checked"',
+    'Database {database} has seen more than the cluster remembers: the members went back in time. No number comes twice in this database, but a counter that another database shares, other numbers and fencing tokens may repeat. Stop the ERP, check the counters, and then: tranca sequence databases --accept {database} -n {namespace} --reason "counters checked"',
   secondDatabase:
     'Database {database} of {client} is a new table or a second database on a counter of database {first}. It took: {drawn}. In doubt for the first one: {waiting}. If it is a copy for tests, stop its programs. To accept it: tranca sequence databases --accept {database} -n {namespace} --reason "intended"',
   neverReconciled:

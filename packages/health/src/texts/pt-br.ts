@@ -299,7 +299,7 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
   timerIdle:
     '{unit} não é executado há minutos na máquina de {name}. Execute nela: systemctl enable --now {unit}',
   numbersLost:
-    'O banco {database} perdeu {count:number} {count:número|números} de {counter}: {numbers}. Os documentos podem já ter saído da empresa. Transforme-os em lacunas: tranca sequence declare {word} --lost{options} --reason "perdidos pelo banco de dados". Se preferir lançar os documentos de novo: tranca sequence databases --accept {database} -n {namespace} --reason "lançados de novo"',
+    'O banco {database} perdeu {count:number} {count:número|números} de {counter}: {numbers}. Os documentos podem já ter saído da empresa. Transforme-os em lacunas: tranca sequence declare {word} --lost{options} --reason "perdidos pelo banco de dados". Se preferir lançar de novo todos os documentos perdidos deste banco, em todos os contadores: tranca sequence databases --accept {database} -n {namespace} --reason "lançados de novo"',
   numbersMaybeLost:
     'O banco {database} pode ter perdido também {count:number} {count:número|números} de {counter} em aberto: {numbers}. Não os devolva, pois os documentos podem já ter saído da empresa. Transforme-os em lacunas: tranca sequence declare {word} --lost{options} --reason "perdidos pelo banco de dados"',
   numbersHeld:
@@ -313,7 +313,7 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
   databaseTwice:
     'Dois bancos com o id {database} tiram números no namespace {namespace}. Pare os programas da cópia e transforme-a em cópia de teste com tranca sequence copy. Este aviso termina dez minutos depois.',
   tableAhead:
-    'O banco {database} viu mais do que o cluster lembra: os membros voltaram no tempo. Os números dele estão seguros, mas outros números e tokens de fencing podem se repetir. Confira os contadores e depois: tranca sequence databases --accept {database} -n {namespace} --reason "contadores conferidos"',
+    'O banco {database} viu mais do que o cluster lembra: os membros voltaram no tempo. Nenhum número se repete neste banco, mas um contador compartilhado com outro banco, outros números e tokens de fencing podem se repetir. Pare o ERP, confira os contadores e depois: tranca sequence databases --accept {database} -n {namespace} --reason "contadores conferidos"',
   secondDatabase:
     'O banco {database} de {client} é uma tabela nova ou um segundo banco em um contador do banco {first}. Ele tirou: {drawn}. Em dúvida no primeiro: {waiting}. Se é uma cópia para testes, pare os programas dela. Para aceitá-lo: tranca sequence databases --accept {database} -n {namespace} --reason "intencional"',
   neverReconciled:
