@@ -98,7 +98,7 @@ const unreached: Readonly<Record<string, readonly string[]>> = {
   'sequence rollback': ['evidence'],
   'sequence authorize': ['validFrom', 'validUntil', 'kind', 'digits', 'width', 'start', 'reset', 'seed'],
   'sequence gaps': ['out'],
-  'sequence copy': ['ca', 'cert', 'key', 'tokenFile', 'serverName'],
+  'sequence copy': ['namespace', 'ca', 'cert', 'key', 'tokenFile', 'serverName'],
   'license borrow': ['out'],
   'license token': ['out'],
   'key release': ['yes'],

@@ -54,7 +54,9 @@ async function onPostgres(names: readonly string[], rig: Rig, context: Context):
       const standby = await primary.openStandby()
       defer(() => standby.close())
       const receivers = () => standby.query<{ status: string }>('SELECT status FROM pg_stat_wal_receiver')
-      await until('the standby follows', async () => (await receivers())[0]?.status === 'streaming', { signal })
+      await until('the standby follows', async () => (await receivers())[0]?.status === 'streaming', {
+        signal,
+      })
       let isCutOff = false
       return {
         async cutOff() {
@@ -85,7 +87,8 @@ async function onPostgres(names: readonly string[], rig: Rig, context: Context):
 async function onMariaDb(names: readonly string[], rig: Rig, context: Context): Promise<Databases> {
   const { directory, signal } = context
   let servers = 0
-  const open = (password?: string) => rig.openMariaDb({ 'log-bin': 'binlog', 'server-id': ++servers }, password)
+  const open = (password?: string) =>
+    rig.openMariaDb({ 'log-bin': 'binlog', 'server-id': ++servers }, password)
   let primary = await open()
   const run = ({ address: { host, port, user }, env }: MariaDb, program: string, ...args: string[]) => {
     const access = ['--no-defaults', `--host=${host}`, `--port=${port}`, `--user=${user}`]
