@@ -45,6 +45,8 @@ export class Trial {
       await this.#examine(first, ...quickCases.filter((name) => !later.includes(name)))
       const { rounds } = this.#extent
       if (rounds > 0) {
+        // The first draw makes the common counter.
+        await this.#play(first, 'commit')
         await this.#mix(first, rounds - 1)
         await this.#kill(first)
       } else await first.stop()
