@@ -21,6 +21,8 @@ export function formsOf(name: CaseName, driver: DriverName): readonly Form[] {
   if (differenceOf(name, driver) === null) return []
   // AdvPL has one way to draw in a transaction.
   if (driver === 'advpl') return forms.slice(0, 1)
+  // Django's programs draw only inside its own `atomic`.
+  if (driver === 'django') return forms.filter((form) => form === 'hook')
   if (driver === 'emergency') return forms.filter((form) => form === 'transaction' || form === 'borrowed')
   return forms.filter((form) => form !== 'hook' || !needsFramework || FRAMEWORKS.includes(driver))
 }
