@@ -180,11 +180,16 @@ export class Caller {
   }
 }
 
+/** The gateway's certificate changes only with a renewal, and every new caller with a token asks about it. */
+let lastParsed: { readonly cert: unknown; readonly isOfMember: boolean } | undefined
+
 function isOfMember(cert: NonNullable<Cluster['tls']>['cert']): boolean {
-  return (
-    cert !== undefined &&
-    /URI:tranca:\/\/[^/]+\/member\//.test(new X509Certificate(cert).subjectAltName ?? '')
-  )
+  if (cert === undefined) return false
+  if (lastParsed?.cert !== cert) {
+    const names = new X509Certificate(cert).subjectAltName ?? ''
+    lastParsed = { cert, isOfMember: /URI:tranca:\/\/[^/]+\/member\//.test(names) }
+  }
+  return lastParsed.isOfMember
 }
 
 /** A caller's connections are also made again when nobody asks. That must not count as a use of its certificate. */

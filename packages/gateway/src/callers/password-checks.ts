@@ -5,12 +5,14 @@ import type { Attempt, Person } from './people.ts'
 
 /** Limits how many passwords are checked at a time and how many may be wrong, and records each refusal. */
 export class PasswordChecks {
+  readonly #localUsersOnly: boolean
   readonly #trail: Pick<AuditTrail, 'record'>
   readonly #attempts = new Attempts()
   /** Passwords that have no verdict yet. */
   #waiting = 0
 
-  constructor(trail: Pick<AuditTrail, 'record'>) {
+  constructor(trail: Pick<AuditTrail, 'record'>, { localUsersOnly }: { readonly localUsersOnly: boolean }) {
+    this.#localUsersOnly = localUsersOnly
     this.#trail = trail
   }
 
@@ -56,7 +58,10 @@ export class PasswordChecks {
       })
       .finally(() => this.#waiting--)
     if (found === undefined) {
-      throw new HttpError(401, 'unauthenticated', 'the name or the password is wrong', { attemptsLeft })
+      throw new HttpError(401, 'unauthenticated', 'the name or the password is wrong', {
+        attemptsLeft,
+        ...(this.#localUsersOnly && { localUsersOnly: true }),
+      })
     }
     for (const key of keys) this.#attempts.succeed(key, address)
     return found

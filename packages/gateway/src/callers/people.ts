@@ -28,6 +28,8 @@ export interface Attempt {
 
 /** Who may sign in with a password. `admin` has the gateway's own rights. */
 export interface People {
+  /** It also asks the company's directory. */
+  readonly hasDirectory?: boolean
   /** Whom a name and a password belong to; undefined: nobody. */
   check(admin: Admin, name: string, password: string, attempt?: Attempt): Promise<Person | undefined>
   /** A person as they are now; undefined: removed. */

@@ -67,7 +67,7 @@ export class SignIns {
     this.#isTls = isTls
     this.#people = people
     this.#admin = admin
-    this.#checks = new PasswordChecks(trail)
+    this.#checks = new PasswordChecks(trail, { localUsersOnly: people?.hasDirectory !== true })
   }
 
   /**

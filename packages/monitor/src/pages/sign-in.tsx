@@ -116,7 +116,7 @@ export function SignIn({ texts, onLanguage, onEnter }: SignInProps) {
 
 function troubleOf(error: unknown, { signIn, live, otherCode }: Texts, byToken: boolean) {
   if (!(error instanceof Problem)) return { title: live.lost, text: live.lostHint }
-  const { remainingMs, attemptsLeft, reason } = error.fields
+  const { remainingMs, attemptsLeft, reason, localUsersOnly } = error.fields
   if (typeof remainingMs === 'number') {
     const format = new Format(otherCode === 'en' ? 'pt-BR' : 'en')
     return { title: signIn.paused(format.duration(remainingMs)) }
@@ -126,5 +126,7 @@ function troubleOf(error: unknown, { signIn, live, otherCode }: Texts, byToken: 
   if (reason === 'passwordsNeedTls') return { title: signIn.needsTls, text: signIn.needsTlsHint }
   // The directory's own causes, such as a password that has expired.
   if (reason !== undefined) return { title: error.message }
-  return { title: signIn.wrong, ...(typeof attemptsLeft === 'number' && { text: signIn.left(attemptsLeft) }) }
+  if (typeof attemptsLeft !== 'number') return { title: signIn.wrong }
+  const left = signIn.left(attemptsLeft)
+  return { title: signIn.wrong, text: localUsersOnly === true ? `${left} ${signIn.localUsersOnly}` : left }
 }

@@ -119,6 +119,8 @@ export const en: Texts = {
     password: 'Password',
     enter: 'Sign in',
     wrong: 'The name or the password is wrong.',
+    localUsersOnly:
+      "This member accepts only Tranca's own users, and no accounts of the company's directory.",
     left: (count) => `${count} ${plural(count, 'attempt', 'attempts')} left; then a pause of 15${nb}min.`,
     paused: (duration) => `Too many attempts. Wait ${duration} and try again.`,
     needsTls: 'This cluster takes no passwords.',

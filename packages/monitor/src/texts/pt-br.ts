@@ -117,6 +117,8 @@ export const ptBr = {
     password: 'Senha',
     enter: 'Entrar',
     wrong: 'Nome ou senha não conferem.',
+    localUsersOnly:
+      'Este membro aceita só os usuários do próprio Tranca, e não as contas do diretório da empresa.',
     needsTls: 'Este cluster não aceita senhas.',
     needsTlsHint: 'Ele usa tokens e não tem TLS. Entre com um token, ou configure o TLS.',
     left: (count: number) =>

@@ -68,7 +68,7 @@ await t.test('sign-in: wrong passwords are counted, and a strange page can do no
   await page.fill('input[name=password]', 'errada')
   await page.press('input[name=password]', 'Enter')
   await page.getByText('Nome ou senha não conferem.').waitFor()
-  await page.getByText('Restam 4 tentativas').waitFor()
+  await page.getByText(/Restam 4 tentativas.*só os usuários do próprio Tranca/).waitFor()
   await page.fill('input[name=password]', password)
   await page.press('input[name=password]', 'Enter')
   await page.waitForSelector('.figures')

@@ -25,6 +25,7 @@ export function peopleWith(directory: Directory, passwordHelp: string | undefine
   }
   return {
     ...localPeople,
+    hasDirectory: true,
 
     async check(admin, typed, password, attempt) {
       if (typed === '') return undefined
