@@ -1,7 +1,9 @@
 // Needs: cluster, time
 // Two machines are lost, and then all: real members, with the commands of docs/recovery.md.
-import { readFileSync, writeFileSync } from 'node:fs'
+
+import { appendFileSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import type { Finding } from '@tranca/health'
 import { loadConfig, readSource } from '@tranca/node'
 import { clientAddresses } from '@tranca/node/for-gateway'
 import t from 'tap'
@@ -136,8 +138,27 @@ await t.test(
       await correct(5, '0009')
       t.equal(await next(5), '0010')
 
+      const outdated = async () => {
+        const { findings } = JSON.parse((await machines.run(5, 'doctor', '-o', 'json')).stdout) as {
+          findings: Finding[]
+        }
+        return findings.find(({ code }) => code === 'recoveryFileOutdated')?.values.list
+      }
+      t.match(stderr, /The settings come from the recovery file/)
+      t.equal(await outdated(), undefined)
+      for (const folder of [4, 5].map((machine) => machines.folder(machine))) {
+        appendFileSync(
+          join(folder, 'node.yml'),
+          'access:\n  rights: [{ client: test, namespaces: [test] }]\n',
+        )
+        process.kill(Number(readFileSync(join(folder, 'node.pid'), 'utf8')), 'SIGHUP')
+      }
+      await until('doctor names the changed setting', async () => (await outdated()) === 'access')
+
       const fresh = machines.file('fresh.recovery')
       await machines.json(5, 'backup', '--recovery-file', fresh, '--dir', machines.folder(5))
+      t.equal(await outdated(), undefined)
+      t.match((await machines.run(5, 'history')).stdout, /a recovery file was written on n2/)
       const secretsOf = (content: string) => JSON.parse(content).content.secrets
       t.strictSame(
         secretsOf(readFileSync(fresh, 'utf8')),

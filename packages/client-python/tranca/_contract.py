@@ -2141,6 +2141,7 @@ OPERATIONS = {
                     "member.invited",
                     "authority.begun",
                     "authority.finished",
+                    "recoveryFile.written",
                 ),
             ),
             "name",
@@ -2333,6 +2334,9 @@ OPERATIONS = {
                             ("hole", Keyed("atMs", "reason", "lines")),
                         ),
                     ),
+                    ("historyUnreachable", Keyed("target", "reason")),
+                    ("recoveryFile", Keyed("atMs", "settings", "current")),
+                    "isBackupWithData",
                     "isAddressCertified",
                     ("balancer", Keyed("uncertified", "unaskedMs")),
                     (

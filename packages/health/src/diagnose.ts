@@ -24,6 +24,7 @@ import {
 import { checkPast } from './rules/past.ts'
 import { checkProducts } from './rules/products.ts'
 import { checkHttp, checkVirtualAddress } from './rules/reach.ts'
+import { checkBackupDisks, checkRecoveryFile } from './rules/recovery.ts'
 import { checkBalancer, checkCertifiedAddress, checkService, isSeenServing } from './rules/service.ts'
 import { checkUnknown } from './rules/unknown.ts'
 
@@ -81,6 +82,8 @@ const checks: readonly (readonly [Topic, (facts: Facts) => Finding[]])[] = [
   ['cluster', machines.checkSyncTimes],
   ['cluster', machines.checkDescriptors],
   ['cluster', cluster.checkBackups],
+  ['cluster', checkBackupDisks],
+  ['cluster', checkRecoveryFile],
 ]
 
 export function diagnose(facts: Facts): TopicFinding[] {

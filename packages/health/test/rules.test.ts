@@ -13,6 +13,7 @@ import { checkLicense } from '../src/rules/licenses.ts'
 import { checkPlaces } from '../src/rules/losses.ts'
 import * as ofNodes from '../src/rules/machines.ts'
 import { checkVirtualAddress } from '../src/rules/reach.ts'
+import { checkBackupDisks, checkRecoveryFile } from '../src/rules/recovery.ts'
 import { checkUpgrade } from '../src/rules/upgrade.ts'
 import { catalogs, describe, type Language, lineOf, type Style } from '../src/texts/index.ts'
 
@@ -114,6 +115,36 @@ function style(language: Language): Style {
     said: (text) => text,
   }
 }
+
+t.test('a recovery file is outdated when no member has one of its settings', async (t) => {
+  const member = (access: string, digest: string) => ({
+    recoveryFile: { atMs: 5, settings: 'access=a&alarm.yml=d&later=x', current: { access, newer: 'y' } },
+    alarms: { jobs: [{ digest }] },
+  })
+  const listOf = (one: object, other: object) =>
+    checkRecoveryFile(cluster({ examination: { 1: one, 2: other } })).map(({ values }) => values.list)
+  t.strictSame(listOf(member('a', 'd'), member('b', 'e')), [])
+  t.strictSame(listOf(member('b', 'd'), member('b', 'd')), ['access'])
+  t.strictSame(listOf(member('b', 'e'), {}), ['access, alarm.yml'])
+  t.strictSame(listOf({}, {}), [])
+})
+
+t.test('backups beside the data get a note, unless one member has them elsewhere', async (t) => {
+  const beside = { isBackupWithData: true }
+  t.strictSame(checkBackupDisks(cluster({ examination: { 1: beside, 2: beside } })), [])
+  t.strictSame(checkBackupDisks(cluster({ examination: { 1: beside, 2: beside, 3: beside } })), [
+    { severity: 'info', code: 'backupsWithData', values: {} },
+  ])
+})
+
+t.test('a follower that cannot reach the log server is named', async (t) => {
+  const examination = {
+    1: { historyDelivery: { target: 'tls://logs', waiting: 0 } },
+    2: { historyUnreachable: { target: 'tls://logs', reason: 'ETIMEDOUT' } },
+    3: { historyUnreachable: { target: 'tls://earlier', reason: 'ETIMEDOUT' } },
+  }
+  t.strictSame(troubles(cluster({ examination })), ['warn historyUnreachable'])
+})
 
 /** The findings that are not ok, after a check that each has a whole text in both languages. */
 function troubles(facts: Facts): string[] {

@@ -51,6 +51,9 @@ export const REVOCATION_LEVEL = 5
 /** The list of clients remembers which authority signed a certificate. */
 export const ISSUER_LEVEL = 6
 
+/** The history remembers the last recovery file, also after its line is gone. */
+export const RECOVERY_FILE_LEVEL = 6
+
 /** The history is an audit trail: it has every change of an administrator, and keeps its lines until they are sent. */
 export const TRAIL_LEVEL = 5
 

@@ -474,3 +474,14 @@ await t.test('a restore says which lines it may have lost, and a copy sends noth
     t.equal(world.ledger.history.delivery()?.hole?.reason, isCopy ? undefined : 'restored')
   }
 })
+
+t.test('from level 6, the last recovery file outlasts its line and a restore', async (t) => {
+  for (const level of [5, 6]) {
+    const { world } = start({ historyMax: 4 }, level)
+    const atMs = world.ledger.wallMs
+    note(world, 'recoveryFile.written')
+    for (let times = 0; times < 6; times++) note(world, 'backup.read')
+    restore(world)
+    t.strictSame(world.ledger.history.recoveryFile, level === 6 ? { atMs, settings: '' } : undefined)
+  }
+})

@@ -1,5 +1,6 @@
 // Only for the other packages of this project.
 export { waitForRoom } from './admin/wait-for-room.ts'
+export { recoverySettings } from './config/common-settings.ts'
 export { identityOf, plainSerial } from './environment/identity.ts'
 export { revokedIn } from './repair.ts'
 export { isToken, keyIdOf, tokenCredential } from './security/credential.ts'

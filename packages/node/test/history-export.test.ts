@@ -1,12 +1,14 @@
 import { createServer, type Socket } from 'node:net'
 import type { Note } from '@tranca/messages'
 import type { RequestOf } from '@tranca/protocol'
+import { until } from '@tranca/tool/until'
 import t from 'tap'
 import { deliver } from '../src/environment/deliver-history.ts'
 import { faultOfTarget, refusalOfTarget } from '../src/environment/history-target.ts'
 import { HistoryNotes } from '../src/history/history-notes.ts'
 import { HistorySender } from '../src/history/history-sender.ts'
 import { RefusalThrottle } from '../src/history/refusal-throttle.ts'
+import { TargetProbe } from '../src/history/target-probe.ts'
 import { Access } from '../src/security/access.ts'
 import { vouchedBy } from '../src/security/vouched.ts'
 import { hi } from './hub-kit.ts'
@@ -229,4 +231,32 @@ t.test('equal refused requests become a sum, whatever their ports, from feature 
     linesAt(6),
     [1, 18].map((count) => `${count} qa, erp, 10.0.0.9: namespace production`),
   )
+})
+
+t.test('a follower reports a target that it cannot use, until it can', async (t) => {
+  let isBroken = true
+  let bytes = 0
+  const server = createServer((socket) => {
+    socket.on('data', (data) => (bytes += data.length))
+    if (isBroken) socket.end()
+  })
+  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
+  t.teardown(() => server.close())
+  const url = `tcp://127.0.0.1:${(server.address() as { port: number }).port}`
+  let nowMs = 0
+  const context = {
+    config: { cluster: 'erp', id: 2 },
+    environment: { clock: { nowMs: () => nowMs }, deliver },
+    ledger: () => ({ history: { target: { setting: 1, url, format: 'syslog', ca: '' } }, members: () => [] }),
+    replica: () => ({ isServing: false }),
+  }
+  const probe = new TargetProbe(context as never, {})
+  probe.tick()
+  await until('the failure is reported', () => probe.examine().historyUnreachable !== undefined)
+  t.strictSame(probe.examine(), { historyUnreachable: { target: url, reason: 'CLOSED_EARLY' } })
+  isBroken = false
+  nowMs = 10_000
+  probe.tick()
+  await until('the failure is over', () => probe.examine().historyUnreachable === undefined)
+  t.equal(bytes, 0)
 })

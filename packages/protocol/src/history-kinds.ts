@@ -157,6 +157,7 @@ const contents = {
   },
   'sequences.held': {},
   'backup.read': member,
+  'recoveryFile.written': { ...member, value: 'its settings as a query string; secrets as short hashes' },
   'member.invited': member,
   'authority.begun': {},
   'authority.finished': {},

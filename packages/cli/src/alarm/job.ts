@@ -23,6 +23,7 @@ import {
 import { idOf, StateFile } from './saved-memory.ts'
 import type { AlarmSettings, Target } from './settings.ts'
 import { type JobFacts, type Nodes, SharedMemory } from './shared-memory.ts'
+import { digestOfTargets, receiverIds, targetId } from './target-ids.ts'
 import { type Look, lookOf, lookOfSilence, troubleOf } from './troubles.ts'
 
 // Every member runs this job each minute. The first one that finds news for a target sends it, and tells the others.
@@ -219,10 +220,10 @@ function withRun(
   job: Omit<Job, 'stateFile'> & Partial<Job>,
   work: (run: Run) => Promise<boolean>,
 ): Promise<boolean> {
-  const { targets, watcher } = job.settings
+  const { targets } = job.settings
   return withNodes(context, job.own, async (nodes) => {
-    const ids = new Set([...targets.map(targetId), ...(watcher === undefined ? [] : [idOf(watcher)])])
-    const digest = idOf([...ids].sort().join(' '))
+    const ids = receiverIds(job.settings)
+    const digest = digestOfTargets(job.settings)
     const memory = await memoryOf(context, nodes, job, { targets: targets.length, digest })
     memory.update({ failures: memory.own.failures.filter(({ target }) => ids.has(target)) })
     return work(new Run(context, nodes, memory, job))
@@ -268,10 +269,6 @@ async function memoryOf(
   )
   await memory.fetch()
   return memory
-}
-
-function targetId({ command, mail, webhook }: Target): string {
-  return idOf(mail ?? webhook ?? command!.join(' '))
 }
 
 function failureOf(receiver: Omit<Failure, 'reason'>, reason: string): Failure {

@@ -65,8 +65,10 @@ async function take(context: Context, options: Options): Promise<void> {
   if (options.recoveryFile !== undefined) {
     const recoveryFile = resolve(options.recoveryFile)
     mustBeNew([recoveryFile])
-    const { writeRecoveryFile } = await import('../machine/recovery-file.ts')
-    await writeRecoveryFile(context, recoveryFile, resolve(options.dir ?? INSTALLED.config))
+    const { recordRecoveryFile, writeRecoveryFile } = await import('../machine/recovery-file.ts')
+    const folder = resolve(options.dir ?? INSTALLED.config)
+    await writeRecoveryFile(context, recoveryFile, folder)
+    await recordRecoveryFile(context, folder)
     out.say('say.keepRecovery', { file: recoveryFile })
     if (options.out === undefined) return out.data({ recoveryFile }, () => undefined)
   }

@@ -60,6 +60,7 @@ export async function restore(context: Context, options: RestoreOptions): Promis
     out.warn('say.restoreRevocations', { names: [...plan.revocations.keys()].join(', ') })
   if (options.asNewCluster === undefined) {
     out.say('say.restoreLoses')
+    if (recovered !== undefined) out.say('say.restoreSettings')
     await foretellLicenses(context, plan.chosen, config)
     // A recovery file makes a new machine, so the old one of this member may run too.
     const others = plan.chosen.members.filter(({ id }) => recovered !== undefined || id !== config.id)

@@ -13,7 +13,7 @@ const DEADLINE_MS = 5_000
 export async function noteInHistory(
   { client, out }: Context,
   folder: string,
-  note: Pick<RequestOf<'history.note'>, 'kind' | 'name'>,
+  note: Pick<RequestOf<'history.note'>, 'kind' | 'name' | 'value'>,
 ): Promise<void> {
   const connection = installedConnection({ TRANCA_CONNECTION: join(folder, 'connection.json') })
   if (connection === undefined) return
@@ -22,7 +22,9 @@ export async function noteInHistory(
     await admin.request({ op: 'history.note', ...note }, { deadlineMs: DEADLINE_MS })
   } catch (error) {
     if (!(error instanceof TrancaError)) throw error
-    const isOld = error instanceof RefusedError && ['levelTooLow', 'unknownOperation'].includes(error.code)
+    // An older member calls a newer kind of line invalid.
+    const isOld =
+      error instanceof RefusedError && ['levelTooLow', 'unknownOperation', 'invalid'].includes(error.code)
     if (!isOld) out.warn('say.historyNotNoted', { reason: error.code })
   } finally {
     await admin.close()

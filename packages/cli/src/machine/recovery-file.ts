@@ -1,13 +1,23 @@
+import { join } from 'node:path'
 import { writeWhole } from '@tranca/certificates'
-import { readText } from '@tranca/tool/saved-file'
+import { FileError, readText } from '@tranca/tool/saved-file'
 import { z } from 'zod'
+import { readSettings } from '../alarm/settings.ts'
+import { digestOfTargets } from '../alarm/target-ids.ts'
 import { membersOfList } from '../certified-members.ts'
 import type { Context } from '../context.ts'
 import { unknownMember, usage } from '../errors.ts'
 import { widened } from './authority-folder.ts'
 import { checkMachine, mustBeBare } from './checks.ts'
-import { readClusterSettings, type Secrets, secretsSchema, templateSchema } from './cluster-settings.ts'
+import {
+  ALARM_FILE,
+  readClusterSettings,
+  type Secrets,
+  secretsSchema,
+  templateSchema,
+} from './cluster-settings.ts'
 import { type Member, movedTo } from './configuration.ts'
+import { noteInHistory } from './history-note.ts'
 import { listenFailure } from './network.ts'
 import type { MachineOptions } from './options.ts'
 import { clusterHosts, type Machine, planMachine } from './plan.ts'
@@ -39,6 +49,28 @@ export async function writeRecoveryFile(context: Context, file: string, folder: 
   const content = { template, secrets }
   const whole = { kind: KIND, version: 1, sha256: digestOf(content), content }
   writeWhole(file, `${JSON.stringify(whole, null, 2)}\n`, 0o600)
+}
+
+/** Tells the cluster which settings the new recovery file has, so that `tranca doctor` notices when it is outdated. */
+export async function recordRecoveryFile(context: Context, folder: string): Promise<void> {
+  const { recoverySettings } = await import('@tranca/node/internal')
+  const { config } = await readClusterSettings(context, folder)
+  const settings = { ...recoverySettings(config), [ALARM_FILE]: alarmDigest(join(folder, ALARM_FILE)) }
+  await noteInHistory(context, folder, {
+    kind: 'recoveryFile.written',
+    name: config.members.find(({ id }) => id === config.id)?.name ?? String(config.id),
+    value: new URLSearchParams(settings).toString(),
+  })
+}
+
+/** A file that is missing or wrong names no target. */
+function alarmDigest(file: string): string {
+  try {
+    return digestOfTargets(readSettings(file))
+  } catch (error) {
+    if (error instanceof FileError) return digestOfTargets({ targets: [] })
+    throw error
+  }
 }
 
 /**

@@ -201,6 +201,8 @@ export const setupEn = {
     'All files are written, also {file}. Correct the cause below,\nthen repeat the same line.',
   'say.keepRecovery':
     '\nIMPORTANT: move {file} to a safe place, away from the members.\nWith a backup, it restores the cluster on new machines. Keep it secret:\nit can create a certificate for anybody.',
+  'say.restoreSettings':
+    'The settings come from the recovery file. If you changed node.yml or alarm.yml\nafter you wrote that file, such as access.rights, make those changes again.',
   'say.invited': '\nRun each line on its machine, within one hour. Each works once.',
   'say.inviteUnknown':
     "no member is named '{name}' (there are: {names}). For a new member, write {name}=HOST",
@@ -455,6 +457,8 @@ export const setupPtBr: Readonly<Record<keyof typeof setupEn, string>> = {
     'Todos os arquivos foram escritos, também {file}. Corrija a causa\nabaixo e repita a mesma linha.',
   'say.keepRecovery':
     '\nIMPORTANTE: leve {file} para um lugar seguro, longe dos membros.\nCom um backup, ele restaura o cluster em máquinas novas. Guarde-o em segredo:\ncom ele é possível criar um certificado para qualquer um.',
+  'say.restoreSettings':
+    'A configuração vem do arquivo de recuperação. Se você alterou o node.yml ou o\nalarm.yml depois de gravá-lo, como em access.rights, refaça essas alterações.',
   'say.invited': '\nExecute cada linha na sua máquina, em até uma hora. Cada uma vale uma vez.',
   'say.inviteUnknown':
     "nenhum membro se chama '{name}' (existem: {names}). Para um membro novo, escreva {name}=HOST",

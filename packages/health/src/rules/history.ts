@@ -1,7 +1,7 @@
-import type { Facts } from '../facts.ts'
+import { examined, type Facts } from '../facts.ts'
 import { bad, type Finding, ok, warn } from '../finding.ts'
 
-// Whether the audit trail arrives, and whole. Only the leader reports it.
+// Whether the audit trail arrives, and whole. The leader sends it, and the other members try their way to the target.
 
 interface Failure {
   readonly reason: string
@@ -26,16 +26,27 @@ const CAUSES: Readonly<Record<string, string>> = {
 
 /** @param count of the lines that wait */
 export function undelivered(target: string, { reason, sinceMs }: Failure, count: number): Finding {
-  const cause = CAUSES[reason] ?? (OF_CERTIFICATE.test(reason) ? `TLS: ${reason}` : reason)
-  return bad('historyUndelivered', { target, sinceMs, cause, count })
+  return bad('historyUndelivered', { target, sinceMs, cause: causeOf(reason), count })
 }
 
-export function checkHistory({ patients }: Facts): Finding[] {
+function causeOf(reason: string): string {
+  return CAUSES[reason] ?? (OF_CERTIFICATE.test(reason) ? `TLS: ${reason}` : reason)
+}
+
+function unreachable(facts: Facts, target: string): Finding[] {
+  return examined(facts).flatMap(({ name, historyUnreachable: tried }) =>
+    tried?.target === target
+      ? [warn('historyUnreachable', { name, target, cause: causeOf(tried.reason) })]
+      : [],
+  )
+}
+
+export function checkHistory(facts: Facts): Finding[] {
+  const { patients } = facts
   const leader = patients.find(({ examination }) => examination?.historyDelivery !== undefined)?.examination
   if (leader?.historyDelivery === undefined) return []
   const { target, waiting: count, failure, hole } = leader.historyDelivery
-  const findings: Finding[] = []
-  if (failure !== undefined) findings.push(undelivered(target, failure, count))
+  const findings = failure === undefined ? unreachable(facts, target) : [undelivered(target, failure, count)]
   if (hole !== undefined && leader.wallMs - hole.atMs < HOLE_MS) {
     const { atMs, lines, reason } = hole
     findings.push(warn(reason === 'restored' ? 'historyRestored' : 'historyDropped', { atMs, lines }))

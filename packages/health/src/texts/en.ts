@@ -86,6 +86,10 @@ export const en = {
     'The last backup is {ageMs:duration} old, at {name}. Look at its log, and run: tranca backup --out FILE',
   neverBackedUp:
     '{name} has no backup that can be read. It tries to write one after a minute: if none comes, look at its log.',
+  backupsWithData:
+    'All backups are on the disks that have the data. Copy them to another place, or set backup.directory.',
+  recoveryFileOutdated:
+    'The recovery file of {atMs:moment} has other settings than the members ({list}). A restore would use those of the file. If the members are right, run: tranca backup --recovery-file FILE',
   noBackups:
     'No member writes backups. Add backup.directory to a configuration, or run tranca backup every day.',
   upgradeSame:
@@ -238,6 +242,8 @@ export const en = {
   historySent: 'The history goes to {target}.',
   historyUndelivered:
     '{target} has not taken the history since {sinceMs:moment} ({cause:said}); lines that wait: {count:number}. Check that server, and that every member reaches it.',
+  historyUnreachable:
+    '{name} cannot reach {target} ({cause:said}). If it leads, the history will not arrive there. Check the firewall between them.',
   historyDropped:
     'The audit trail has a hole: lines {lines} were dropped before they were sent. Note it for your auditor; tranca history --send-to, run again, ends this warning.',
   historyRestored:

@@ -93,6 +93,10 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
     'O último backup tem {ageMs:duration}, em {name}. Veja o log dele e execute: tranca backup --out ARQUIVO',
   neverBackedUp:
     '{name} não tem nenhum backup que possa ser lido. Ele tenta gravar um depois de um minuto: se não vier, veja o log.',
+  backupsWithData:
+    'Todos os backups estão nos mesmos discos que os dados. Copie-os para outro lugar, ou altere backup.directory.',
+  recoveryFileOutdated:
+    'O arquivo de recuperação de {atMs:moment} tem uma configuração diferente da dos membros ({list}). Uma restauração usaria a do arquivo. Se a dos membros está certa, execute: tranca backup --recovery-file ARQUIVO',
   noBackups:
     'Nenhum membro grava backups. Escreva backup.directory em uma configuração ou execute tranca backup todo dia.',
   upgradeSame:
@@ -244,6 +248,8 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
   historySent: 'O histórico vai para {target}.',
   historyUndelivered:
     '{target} não recebe o histórico desde {sinceMs:moment} ({cause:said}); linhas à espera: {count:number}. Verifique esse servidor, e se todo membro o alcança.',
+  historyUnreachable:
+    '{name} não alcança {target} ({cause:said}). Se ele liderar, o histórico não chegará lá. Verifique o firewall entre os dois.',
   historyDropped:
     'A trilha de auditoria tem um buraco: as linhas {lines} foram descartadas antes do envio. Anote para o auditor; repetir tranca history --send-to encerra este aviso.',
   historyRestored:

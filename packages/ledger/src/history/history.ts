@@ -3,7 +3,7 @@ import type { HistoryKind, RequestOf, ResultOf } from '@tranca/protocol'
 import type { HistoryLine } from '../contract.ts'
 import type { Core } from '../core.ts'
 import type { Session } from '../graph.ts'
-import { TRAIL_LEVEL } from '../levels.ts'
+import { RECOVERY_FILE_LEVEL, TRAIL_LEVEL } from '../levels.ts'
 import type { Row, RowKey } from '../rows.ts'
 import { type Target, Trail, type TrailRow } from './trail.ts'
 
@@ -56,7 +56,7 @@ export interface HistoryNote {
 type Delivery = NonNullable<ResultOf<'history.list'>['delivery']>
 
 /** What the leader needs to send the history. */
-export type HistoryView = Pick<History, 'target' | 'delivery' | 'after'>
+export type HistoryView = Pick<History, 'target' | 'delivery' | 'after' | 'recoveryFile'>
 
 /**
  * What happened to the cluster, and who did it: the last `historyMax` lines, and up to `unsentMax` that their target has
@@ -82,6 +82,10 @@ export class History {
 
   get target(): Target | undefined {
     return this.trail.value?.target
+  }
+
+  get recoveryFile(): TrailRow['recoveryFile'] {
+    return this.trail.value?.recoveryFile
   }
 
   /** @param kind one of `historyContents`; a leader of a later version may know more */
@@ -112,6 +116,8 @@ export class History {
     this.#change({ batches: [...batches, batch].slice(-BATCHES_MAX) })
     for (const { kind, count, ageMs, ...note } of notes) {
       const sinceMs = Math.max(0, this.#core.wallMs - ageMs)
+      if (kind === 'recoveryFile.written' && this.#core.level >= RECOVERY_FILE_LEVEL)
+        this.#change({ recoveryFile: { atMs: sinceMs, settings: note.value } })
       if (isRefusalKind(kind) && !this.#hasRoomForRefusal) {
         const before = this.trail.value!.uncounted ?? { count: 0, sinceMs }
         this.#change({
@@ -249,12 +255,13 @@ export class History {
 
   /** All members must encode the row alike, also after a restart: so its fields have one order, and none is undefined. */
   #change(change: { readonly [K in keyof TrailRow]?: TrailRow[K] | undefined }): void {
-    const { target, uncounted, batches = [], earlier = [] } = { ...this.trail.value, ...change }
+    const { target, uncounted, batches = [], earlier = [], recoveryFile } = { ...this.trail.value, ...change }
     this.trail.value = {
       ...(target && { target: inOrder(target) }),
       ...(uncounted && { uncounted }),
       batches,
       earlier,
+      ...(recoveryFile && { recoveryFile }),
     }
     this.#core.rows.mark(this.trail)
   }

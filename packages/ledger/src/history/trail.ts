@@ -21,6 +21,8 @@ export const trailShape = rowOf({
   batches: list(text),
   /** The lines up to `last` were written by this earlier incarnation. The oldest first. */
   earlier: list(record({ last: count, incarnation: text })),
+  /** The time and the value of the last line `recoveryFile.written`. */
+  recoveryFile: optional(record({ atMs: ms, settings: text })),
 })
 
 export type TrailRow = TypeOf<typeof trailShape>

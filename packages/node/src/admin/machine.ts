@@ -1,9 +1,8 @@
-import { createHash } from 'node:crypto'
-import { readFileSync } from 'node:fs'
 import { userName } from '@tranca/storage'
+import { commonSettings, recoverySettings } from '../config/common-settings.ts'
 import type { Config } from '../config/schema.ts'
 import { probeHttp } from '../environment/http-probe.ts'
-import { descriptorFacts, diskFacts, foreignFiles } from '../environment/machine-facts.ts'
+import { descriptorFacts, diskFacts, foreignFiles, isSameDevice } from '../environment/machine-facts.ts'
 import { containerJobs, disabledUnits, idleTimers } from '../environment/systemd-units.ts'
 import type { NodeContext } from '../parts/context.ts'
 import type { Part } from '../parts/part.ts'
@@ -30,7 +29,7 @@ export class Machine implements Part {
   }
 
   async examine(): Promise<object> {
-    const { config, environment } = this.#context
+    const { config, environment, ledger, replica } = this.#context
     const folders = { data: config.data, ...(config.backup && { backup: config.backup.directory }) }
     // A disk that hangs must not keep the rest from being reported.
     const inTime = <T>(asked: Promise<T>, otherwise: T) =>
@@ -39,26 +38,32 @@ export class Machine implements Part {
         asked.finally(cancel).then(resolve, reject)
       })
     const times = { nowMs: environment.clock.wallMs(), uptimeMs: environment.clock.nowMs() - this.#startedMs }
-    const [http, units, timers, container, descriptors, foreign, ...disks] = await Promise.all([
-      probeHttp(config.listen.http, { isSecure: config.tls !== undefined }),
-      inTime(disabledUnits(), []),
-      inTime(idleTimers(times), []),
-      inTime(containerJobs(times), undefined),
-      inTime(descriptorFacts(), undefined),
-      inTime(foreignFiles(config.data), []),
-      ...Object.entries(folders).map(async ([use, path]) => ({
-        use,
-        facts: await inTime(diskFacts(path), undefined),
-      })),
-    ])
+    const [http, units, timers, container, descriptors, foreign, isBackupWithData, ...disks] =
+      await Promise.all([
+        probeHttp(config.listen.http, { isSecure: config.tls !== undefined }),
+        inTime(disabledUnits(), []),
+        inTime(idleTimers(times), []),
+        inTime(containerJobs(times), undefined),
+        inTime(descriptorFacts(), undefined),
+        inTime(foreignFiles(config.data), []),
+        config.backup && inTime(isSameDevice(config.data, config.backup.directory), false),
+        ...Object.entries(folders).map(async ([use, path]) => ({
+          use,
+          facts: await inTime(diskFacts(path), undefined),
+        })),
+      ])
     const ends = this.#security.certificateEnds?.() ?? {}
     const servers = environment.directoryServers?.()
+    const current = { ...config, access: this.#access }
+    const written = replica() && ledger().history.recoveryFile
     return {
       wallMs: environment.clock.wallMs(),
       runtime: process.version,
       user: userName(),
       configured: config.members.map(({ id, name, peer, client }) => ({ id, name, peer, client })),
-      settings: commonSettings({ ...config, access: this.#access }),
+      settings: commonSettings(current),
+      ...(written && { recoveryFile: { ...written, current: recoverySettings(current) } }),
+      ...(isBackupWithData && { isBackupWithData }),
       certificates: Object.entries(ends).map(([use, endMs]) => ({ use, endMs })),
       ...(descriptors && { descriptors }),
       disks: disks.flatMap(({ use, facts }) => (facts ? [{ use, ...facts }] : [])),
@@ -74,42 +79,5 @@ export class Machine implements Part {
   #hasLocalAdmin(): boolean {
     const { ledger, replica } = this.#context
     return replica() !== undefined && ledger().hasAdminUser
-  }
-}
-
-/** What all members should have alike. Of secrets, and of what is long, only a hash leaves the machine. */
-function commonSettings(config: Config): Readonly<Record<string, string>> {
-  const { access, balancer, hardlock, insecure, license, reads, timing, tls, virtualAddress } = config
-  return {
-    'timing.heartbeatMs': String(timing.heartbeatMs),
-    'timing.electionMs': String(timing.electionMs),
-    'reads.mode': reads.mode,
-    insecure: String(insecure),
-    tls: String(tls !== undefined),
-    'hardlock.withoutMinutes': String(hardlock.withoutMinutes),
-    virtualAddress: virtualAddress?.address ?? '',
-    ...(balancer && { balancer: shortHash(balancer.toSorted().join()) }),
-    access: shortHash(JSON.stringify(access)),
-    'license.vendorPublicKey': license === undefined ? '' : hashOfFile(license.vendorPublicKey),
-    ...(config.http.directory && { 'http.directory': hashOfPeople(config.http.directory) }),
-  }
-}
-
-/** Of what decides who gets which role. Members may ask other servers, with other service accounts. */
-function hashOfPeople({ base, groups, nameAttribute }: NonNullable<Config['http']['directory']>): string {
-  const roles = [groups.admin, groups.keyUser, groups.monitor]
-  const dns = roles.map((names) => names?.map((dn) => dn.toLowerCase()).sort())
-  return shortHash(JSON.stringify([base, dns, nameAttribute]).toLowerCase())
-}
-
-function shortHash(content: string | Buffer): string {
-  return createHash('sha256').update(content).digest('hex').slice(0, 12)
-}
-
-function hashOfFile(file: string): string {
-  try {
-    return shortHash(readFileSync(file))
-  } catch {
-    return 'unreadable'
   }
 }

@@ -6,6 +6,7 @@ import { NumbersInDoubt } from '../admin/numbers-in-doubt.ts'
 import { ServiceProbe } from '../admin/service-probe.ts'
 import { LeaderProbes } from '../duties/leader-probes.ts'
 import { HistorySender } from '../history/history-sender.ts'
+import { TargetProbe } from '../history/target-probe.ts'
 import { Drain } from '../members/drain.ts'
 import { FirstDeclarations } from '../members/first-declarations.ts'
 import { PlannedHandOvers } from '../members/planned-hand-overs.ts'
@@ -90,6 +91,7 @@ function partsOf(context: NodeContext, security: Security, built: Built): Parts 
     history,
     built.notes,
     new HistorySender(context, security),
+    new TargetProbe(context, security),
     new Machine(context, security),
     new ServiceProbe(context, security, adminPort),
     lostSessions,

@@ -26,6 +26,12 @@ export async function diskFacts(path: string): Promise<DiskFacts | undefined> {
   return { path, ...room, ...(IN_MEMORY.has(type) && { inMemory: true }) }
 }
 
+/** Whether two folders are on one file system. False if one of them does not exist. */
+export async function isSameDevice(one: string, other: string): Promise<boolean> {
+  const [first, second] = await Promise.all([one, other].map((path) => stat(path).catch(() => undefined)))
+  return first !== undefined && first.dev === second?.dev
+}
+
 /** Files below a folder that belong to another user than that of this process: a restore or a copy by root leaves some. */
 export async function foreignFiles(directory: string): Promise<string[]> {
   const user = process.getuid?.()

@@ -1,14 +1,9 @@
-import type { Ledger } from '@tranca/ledger'
-import { jsonLine, syslogLine } from '@tranca/messages'
 import type { Cancel } from '../environment/clock.ts'
-import { endpointOf } from '../environment/history-target.ts'
 import type { NodeContext } from '../parts/context.ts'
 import type { Part } from '../parts/part.ts'
 import type { Leadership } from '../replica/replica.ts'
 import type { Security } from '../security/security.ts'
-
-type Target = NonNullable<Ledger['history']['target']>
-type Lines = ReturnType<Ledger['history']['after']>
+import { type Lines, sendLines, type Target } from './send-lines.ts'
 
 const LINES_MAX = 250
 /** After a failure: a slow target gets on, and one that hangs gets few lines twice. */
@@ -41,7 +36,9 @@ export class HistorySender implements Part {
     if (target === undefined || this.#cancel !== undefined || environment.clock.nowMs() < this.#nextMs) return
     const lines = history.after(target.sent, this.#failures === 0 ? LINES_MAX : LINES_MIN)
     if (lines.length > 0)
-      this.#cancel = this.#send(target, lines, (failure) => this.#ended(target, lines, failure))
+      this.#cancel = sendLines(this.#context, this.#security, target, lines, (failure) =>
+        this.#ended(target, lines, failure),
+      )
   }
 
   leadershipChanged({ role }: Leadership): void {
@@ -73,26 +70,13 @@ export class HistorySender implements Part {
     const lines = this.#context.ledger().history.after(before.sent, LINES_MAX)
     const last = lines.findLastIndex(({ kind }) => kind === 'history.target')
     this.#cancelLast?.()
-    this.#cancelLast = this.#send(before, last < 0 ? lines : lines.slice(0, last + 1), () => {})
-  }
-
-  /** Undefined: it has failed at once. */
-  #send({ url, format, ca }: Target, lines: Lines, done: (failure: string) => void): Cancel | undefined {
-    const { config, environment } = this.#context
-    const endpoint = endpointOf(url)
-    if (endpoint === undefined || environment.deliver === undefined) return void done('UNSUPPORTED')
-    // RFC 5425 counts octets, and the line is ASCII. Over plain TCP, most receivers expect the line feed.
-    const { framing = format === 'syslog' && endpoint.isTls ? 'octets' : 'lines' } = endpoint
-    const framed = (line: Lines[number]) => {
-      const message = (format === 'json' ? jsonLine : syslogLine)(config.cluster, line)
-      return framing === 'octets' ? `${message.length} ${message}` : `${message}\n`
-    }
-    try {
-      const tls = endpoint.isTls ? { ...this.#security.ownKeys?.(), ...(ca !== '' && { ca }) } : {}
-      return environment.deliver({ endpoint, tls, text: lines.map(framed).join('') }, done)
-    } catch (error) {
-      return void done((error as NodeJS.ErrnoException).code ?? 'ERROR')
-    }
+    this.#cancelLast = sendLines(
+      this.#context,
+      this.#security,
+      before,
+      last < 0 ? lines : lines.slice(0, last + 1),
+      () => {},
+    )
   }
 
   #ended(target: Target, lines: Lines, failure: string): void {

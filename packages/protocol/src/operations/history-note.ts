@@ -20,6 +20,7 @@ export const historyNote = operation({
       'member.invited',
       'authority.begun',
       'authority.finished',
+      'recoveryFile.written',
     ),
     name: byDefault(word, ''),
     value: byDefault(word, ''),

@@ -145,6 +145,19 @@ const examination = map({
   ),
   databases: optional(many(databaseView), 'At the leader: the databases that need an administrator.'),
   historyDelivery: optional(delivery, 'At the leader, if the history has a target.'),
+  historyUnreachable: optional(
+    map({ target: word, reason: word }),
+    'At a member that does not lead: its last connection to the target of the history has failed.',
+  ),
+  recoveryFile: optional(
+    map({
+      atMs: told(wallMs, 'When it was written.'),
+      settings: told(word, 'Its settings, in the form of a query string; secrets as short hashes.'),
+      current: told(dictionary(word), 'The same settings as this node has them now.'),
+    }),
+    'The last recovery file; absent: the cluster knows of none.',
+  ),
+  isBackupWithData: optional(boolean, 'Its backups are on the file system of its data.'),
   isAddressCertified: optional(boolean, 'Its certificate for clients names the virtual address.'),
   balancer: optional(
     map({

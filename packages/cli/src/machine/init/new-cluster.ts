@@ -28,7 +28,7 @@ import { invite, showInvitations } from '../join/invite.ts'
 import { HTTP_PORT, listOf, type StartOptions } from '../options.ts'
 import { clusterHosts, planMachine } from '../plan.ts'
 import { Progress, removeDraftsOf } from '../progress.ts'
-import { writeRecoveryFile } from '../recovery-file.ts'
+import { recordRecoveryFile, writeRecoveryFile } from '../recovery-file.ts'
 import { connectedTo, startMember } from '../service.ts'
 import { writeClusterFiles } from '../writer.ts'
 import { alarmFilesOf, tryAlarms } from './alarms.ts'
@@ -140,6 +140,7 @@ export async function startCluster(context: Context, options: StartOptions): Pro
     const file = join(client.folder, `${client.name}.crt`)
     await tryToRecord(connected, (await ofCertificate(new X509Certificate(readText(file))))!, file)
   }
+  await recordRecoveryFile(context, folder)
   out.say('say.initStarted', { name: self.name, cluster })
   tellDevices(context, self.name, machine.config)
   const isLicenseRefused = license !== undefined && !(await installLicense(connected, license))

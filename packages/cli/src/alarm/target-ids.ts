@@ -1,0 +1,18 @@
+import { idOf } from './saved-memory.ts'
+import type { AlarmSettings, Target } from './settings.ts'
+
+type Receivers = Pick<AlarmSettings, 'targets' | 'watcher'>
+
+export function targetId({ command, mail, webhook }: Target): string {
+  return idOf(mail ?? webhook ?? command!.join(' '))
+}
+
+/** The ids of the targets and of the watcher. */
+export function receiverIds({ targets, watcher }: Receivers): Set<string> {
+  return new Set([...targets.map(targetId), ...(watcher === undefined ? [] : [idOf(watcher)])])
+}
+
+/** The same for all settings that send to the same receivers. */
+export function digestOfTargets(settings: Receivers): string {
+  return idOf([...receiverIds(settings)].sort().join(' '))
+}

@@ -1,0 +1,55 @@
+import { createHash } from 'node:crypto'
+import { readFileSync } from 'node:fs'
+import type { Config } from './schema.ts'
+
+/** What all members should have alike. Of secrets, and of what is long, only a hash leaves the machine. */
+export function commonSettings(config: Config): Readonly<Record<string, string>> {
+  const { access, balancer, hardlock, insecure, license, reads, timing, tls, virtualAddress } = config
+  return {
+    'timing.heartbeatMs': String(timing.heartbeatMs),
+    'timing.electionMs': String(timing.electionMs),
+    'reads.mode': reads.mode,
+    insecure: String(insecure),
+    tls: String(tls !== undefined),
+    'hardlock.withoutMinutes': String(hardlock.withoutMinutes),
+    virtualAddress: virtualAddress?.address ?? '',
+    ...(balancer && { balancer: shortHash(balancer.toSorted().join()) }),
+    access: shortHash(JSON.stringify(access)),
+    'license.vendorPublicKey': license === undefined ? '' : hashOfFile(license.vendorPublicKey),
+    ...(config.http.directory && { 'http.directory': hashOfPeople(config.http.directory) }),
+  }
+}
+
+/** The settings that a restore takes from the recovery file, each as a value or a hash. The ledger stores them, so keep their form. */
+export function recoverySettings(config: Config): Readonly<Record<string, string>> {
+  const { http, license, tls } = config
+  return {
+    balancer: '',
+    'http.directory': '',
+    ...commonSettings(config),
+    'http.hosts': shortHash(http.hosts.join()),
+    'license.borrowKey': license?.borrowKey === undefined ? '' : hashOfFile(license.borrowKey),
+    'license.validation': license?.validation === undefined ? '' : shortHash(license.validation.url),
+    'tls.browsers': tls?.browsers === undefined ? '' : hashOfFile(tls.browsers.cert),
+    'tls.ca': tls === undefined ? '' : hashOfFile(tls.ca),
+  }
+}
+
+/** Of what decides who gets which role. Members may ask other servers, with other service accounts. */
+function hashOfPeople({ base, groups, nameAttribute }: NonNullable<Config['http']['directory']>): string {
+  const roles = [groups.admin, groups.keyUser, groups.monitor]
+  const dns = roles.map((names) => names?.map((dn) => dn.toLowerCase()).sort())
+  return shortHash(JSON.stringify([base, dns, nameAttribute]).toLowerCase())
+}
+
+function shortHash(content: string | Buffer): string {
+  return createHash('sha256').update(content).digest('hex').slice(0, 12)
+}
+
+function hashOfFile(file: string): string {
+  try {
+    return shortHash(readFileSync(file))
+  } catch {
+    return 'unreadable'
+  }
+}
