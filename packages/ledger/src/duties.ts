@@ -60,6 +60,7 @@ const levelRaised: Duty<'level.raised'> = ({ core, hardlocks, licenses, sequence
     if (hardlocks.needsProofs) hardlocks.dropOld()
     if (licenses.validity.asksForHardlock) hardlocks.excuse()
     countAnew(licenses)
+    licenses.loans.settleAll()
     sequences.dateFreeNumbers()
   }
   return { ok: true, value: { level: core.level } }

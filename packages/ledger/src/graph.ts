@@ -138,6 +138,8 @@ export class Owner {
   readonly name: string
   firstHolding: Holding | undefined = undefined
   lastHolding: Holding | undefined = undefined
+  /** It stores when the owner last worked: see `license/activity.ts`. */
+  oldestGrant: Holding | undefined = undefined
   firstWaiter: Waiter | undefined = undefined
   lastWaiter: Waiter | undefined = undefined
 

@@ -19,6 +19,7 @@ import type { Session, Waiter } from './graph.ts'
 import { gives, type HardlocksView } from './hardlock/duties.ts'
 import type { HistoryView } from './history/history.ts'
 import { checkState } from './invariants.ts'
+import { isWork, noteWork } from './license/activity.ts'
 import type { Deadline } from './license/deadline.ts'
 import { type HourlyUse, hourlyUse } from './license/hourly-use.ts'
 import { usageOf } from './license/reads.ts'
@@ -57,6 +58,7 @@ const commandOf: ReadonlyMap<string, AnyCommand> = new Map([
   ...Object.entries(ofSessions),
   ...Object.entries(formerCommands).map(([former, name]) => [former, ofSessions[name]] as const),
 ])
+const workCommands: ReadonlySet<string> = new Set([...commandOf.keys()].filter(isWork))
 
 export interface LedgerOptions {
   readonly sink: Sink
@@ -522,6 +524,8 @@ export class Ledger {
     const command = commandOf.get(operation.op)
     if (command === undefined) return unknownOperation(operation)
     if (this.#state.hardlocks.isOver && gives.has(operation.op)) return refuse('noHardlock')
+    if (session.grantCount > 0 && 'owner' in operation && workCommands.has(operation.op))
+      noteWork(this.#core, session, operation.owner)
     const found = command.look(this.#state, session, operation)
     return found.ok ? command.take(this.#state, session, operation, found, id) : found
   }

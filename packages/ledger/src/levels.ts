@@ -39,6 +39,12 @@ export const EXPECTATION_LEVEL = 5
 /** A lock can belong to one task of its owner: the waits of other tasks close no deadlock through it. */
 export const TASK_LEVEL = 6
 
+/** A loan shares a unit with a sign-in of its user and has a business group, and `borrowMax` counts units. */
+export const SHARED_LOAN_LEVEL = 6
+
+/** An owner's work and the use of a lease keep a grant from being idle, and an `idle` rule for all products spares cores. */
+export const ACTIVITY_LEVEL = 6
+
 /** A session can have a minimum life. */
 export const MIN_LIFE_LEVEL = 6
 

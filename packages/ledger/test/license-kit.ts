@@ -80,9 +80,9 @@ export type Taken = {
 
 export class LicenseWorld extends World {
   /** All members know the rules of today. */
-  raise(): this {
+  raise(level = COUNTING_LEVEL): this {
     this.begin()
-    this.ledger.applyDuty({ op: 'level.raised', level: COUNTING_LEVEL })
+    this.ledger.applyDuty({ op: 'level.raised', level })
     this.ledger.checkInvariants()
     return this
   }

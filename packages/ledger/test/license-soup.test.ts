@@ -84,6 +84,8 @@ const command = fc.record({
       'assign',
       'unassign',
       'borrow',
+      'borrow',
+      'borrow',
       'return',
       'lease',
       'metric',
@@ -110,9 +112,8 @@ class Side {
   #emergencies = 1000
   #version = 0
 
-  /** @param isStrict all members know the rules of today from the beginning */
-  constructor(isStrict: boolean) {
-    if (isStrict) this.world.raise()
+  constructor(level: number) {
+    this.world.raise(level)
     this.world.install(keyBody(products(4, false), FEATURES))
     for (const name of ['erp', 'rest', 'dbaccess']) this.clients.push(this.world.open(name))
   }
@@ -141,7 +142,7 @@ class Side {
     } else if (kind === 'restrict') {
       world.begin()
       this.#note(world.ledger.applyDuty({ op: 'license.restrict', reason: b === 0 ? 'hash' : '' }))
-    } else if (kind === 'raise') world.raise()
+    } else if (kind === 'raise') world.raise(b < 2 ? 3 : 6)
     else if (kind === 'expire') {
       if (a > 5) return
       const at = b % this.clients.length
@@ -240,9 +241,9 @@ class Side {
 
 await t.test('a failover anywhere changes no answer, event or row', async (t) => {
   const many = fc.array(command, { maxLength: 90, size: 'max' })
-  const property = fc.property(many, fc.boolean(), (commands, isStrict) => {
-    const calm = new Side(isStrict)
-    const moved = new Side(isStrict)
+  const property = fc.property(many, fc.constantFrom(1, 3, 6, 6), (commands, level) => {
+    const calm = new Side(level)
+    const moved = new Side(level)
     for (const each of commands) {
       calm.run(each)
       calm.world.ledger.checkInvariants()

@@ -1,27 +1,29 @@
 import { expect } from '@tranca/messages'
 import type { LicenseRule } from '../contract.ts'
 import { natures } from '../frozen-texts.ts'
+import { SHARED_LOAN_LEVEL } from '../levels.ts'
 import { BORROW_DAYS_MAX, BORROWS_PER_SEAT_MAX } from '../limits.ts'
 import { isName, isOwner, NAME_EXPECTED, OWNER_EXPECTED } from '../names.ts'
 import type { SessionCommand } from '../operation.ts'
 import { invalid, type Refusal, refuse } from '../result.ts'
 import { Borrow } from './borrowed.ts'
 import { isText } from './checkout.ts'
+import { defaultGroupOf, groupsOf } from './consumer.ts'
 import { deny } from './explain.ts'
 import { lend } from './lend.ts'
 import type { Licenses } from './licenses.ts'
-import { Asked, type Pool } from './pool.ts'
+import { Asked, type AskedFields, type Pool, type Seat } from './pool.ts'
 import { subjectOf } from './rules.ts'
 
 // license.borrow: the unit goes with its user. It stays counted until it is returned or its time is over,
 // also if the session ends. The end is a moment of the calendar, and never after the end of what is in force.
 
 export const licenseBorrow: SessionCommand<'license.borrow', Asked> = {
-  look({ licenses }, session, { owner, product, user: given, untilWallMs }) {
+  look({ licenses }, session, { owner, product, user: given, untilWallMs, group }) {
     if (!isOwner(owner)) return invalid('owner', owner, OWNER_EXPECTED)
     const user = licenses.userOf(given)
     if (!isName(user) || !isText(user)) return invalid('user', user, NAME_EXPECTED)
-    const bad = checkEnd(licenses, untilWallMs)
+    const bad = checkEnd(licenses, untilWallMs) ?? checkGroup(licenses, product, group)
     if (bad !== undefined) return bad
     const share = licenses.sites.share(user, product)
     if (share?.max === 0) {
@@ -31,14 +33,15 @@ export const licenseBorrow: SessionCommand<'license.borrow', Asked> = {
     }
     const pool = licenses.catalog.pool(product, session.installation)
     const { isStrict } = licenses
-    const fields = { subject: subjectOf(user), units: 1, priority: 0, feature: '', isBorrow: isStrict }
+    const borrower = borrowerOf(licenses, pool, user, share === undefined ? group : '')
+    const fields = { ...borrower, units: 1, priority: 0, feature: '', isBorrow: isStrict }
     const asked = new Asked(session, owner, pool === undefined ? [] : [pool], fields)
     if (pool === undefined || licenses.validity.refusal() !== undefined)
       return deny(licenses, asked, [product])
     if (!pool.isCounted) {
       return refuse('wrongNature', { product, nature: pool.spec.nature, expected: natures.withUnits })
     }
-    const own = licenses.isStrict ? pool.seats.get(asked.keyIn(pool) ?? '') : undefined
+    const own = licenses.isStrict ? (asked.seat ?? pool.seats.get(asked.keyIn(pool) ?? '')) : undefined
     if (own !== undefined && own.borrows >= BORROWS_PER_SEAT_MAX) {
       return refuse('borrowExceeded', { product, borrowed: own.borrows, max: BORROWS_PER_SEAT_MAX })
     }
@@ -52,6 +55,7 @@ export const licenseBorrow: SessionCommand<'license.borrow', Asked> = {
   take({ licenses, core }, session, { owner, user, untilWallMs }, asked) {
     const pool = asked.chosen!
     const seat = licenses.seats.seatFor(asked, pool, asked.verdict)
+    if (asked.seat !== undefined) licenses.loans.countFor(seat, asked.subject)
     licenses.usage.checkedOut(licenses.tally.accountOf(seat))
     const sinceMs = nowOf(licenses)
     const deadlineMs = core.timeMs + (untilWallMs - sinceMs)
@@ -64,6 +68,7 @@ export const licenseBorrow: SessionCommand<'license.borrow', Asked> = {
       licenses.seats.unassign(seat)
     core.rows.mark(entry)
     core.rows.mark(seat)
+    licenses.loans.settle(pool, asked.subject.user)
     licenses.tally.measure(pool)
     core.emitReason('license.borrowed', session.namespace, pool.label, session.id, owner, user, entry.id)
     return { ok: true, value: { grant: entry.order, borrow: entry.ticket } }
@@ -71,6 +76,29 @@ export const licenseBorrow: SessionCommand<'license.borrow', Asked> = {
 }
 
 const SECRET_LENGTH = 12
+
+/** Rules see a loan as they see the sign-in whose unit it shares. Without a sign-in, they see its user and a group. */
+function borrowerOf(
+  licenses: Licenses,
+  pool: Pool | undefined,
+  user: string,
+  named: string | undefined,
+): Pick<AskedFields, 'subject' | 'seat'> {
+  if (pool === undefined || licenses.core.level < SHARED_LOAN_LEVEL) return { subject: subjectOf(user) }
+  const seat = licenses.loans.seatToShare(pool, user)
+  if (seat?.firstGrant !== undefined) return { seat, subject: { ...seat.firstGrant.subject, user } }
+  const known = seat?.subject ?? subjectOf(user)
+  const group = named ?? (known.group || defaultGroupOf(licenses, pool.product))
+  return { seat, subject: licenses.subjectOf({ ...known, group }) }
+}
+
+function checkGroup(licenses: Licenses, product: number, group: string | undefined): Refusal | undefined {
+  if (group === undefined || licenses.core.level < SHARED_LOAN_LEVEL) return undefined
+  if (!isName(group) || !isText(group)) return invalid('group', group, NAME_EXPECTED)
+  const options = licenses.catalog.hasGroups ? groupsOf(licenses, product) : []
+  if (options.length === 0 || options.includes(group)) return undefined
+  return invalid('group', group, expect('anyOf', { options }))
+}
 
 function nowOf({ isStrict, validity, core }: Licenses): number {
   return isStrict ? validity.nowMs() : core.wallMs
@@ -94,11 +122,13 @@ function brokenLimit(licenses: Licenses, pool: Pool, asked: Asked): LicenseRule 
   if (pool.rules === undefined) return undefined
   for (const { rule } of [...pool.rules.match(asked.subject)]) {
     if (rule.kind !== 'borrowMax') continue
-    let borrowed = 0
+    const seats: Seat[] = []
     for (const entry of licenses.borrows.values()) {
       if (entry.seat.pool !== pool) continue
-      if (pool.rules.match(entry.seat.subject).some((bound) => bound.rule === rule)) borrowed += 1
+      if (pool.rules.match(entry.seat.subject).some((bound) => bound.rule === rule)) seats.push(entry.seat)
     }
+    const isByUnit = licenses.core.level >= SHARED_LOAN_LEVEL
+    const borrowed = isByUnit ? new Set(seats.filter((seat) => seat !== asked.seat)).size : seats.length
     if (borrowed >= rule.amount!) return rule
   }
   return undefined

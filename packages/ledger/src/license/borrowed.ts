@@ -8,7 +8,7 @@ export class Borrow implements Row {
   /** Everybody may know it. */
   readonly id: string
   readonly order: number
-  readonly seat: Seat
+  seat: Seat
   /** Nobody can guess it: who has the ticket has borrowed the unit. Empty for units lent below the level that knows it. */
   readonly secret: string
   /** The calendar of the ledger at both ends: tokens are made from them, the same by whoever leads. */

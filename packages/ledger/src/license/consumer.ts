@@ -48,6 +48,25 @@ export function askedBy(licenses: Licenses, session: Session, request: Asking): 
   })
 }
 
+/** The business groups in which the key offers a product. */
+export function groupsOf({ catalog }: Licenses, product: number): string[] {
+  const groups = new Set<string>()
+  for (const { group, products } of catalog.features.values()) {
+    if (group !== undefined && products.includes(product)) groups.add(group)
+  }
+  for (const { group, feature } of catalog.modules.values()) {
+    if (catalog.features.get(feature)?.products.includes(product)) groups.add(group)
+  }
+  return [...groups]
+}
+
+/** The group of a loan that names none: that of a sign-in for the product, or the only one in which the key offers it. */
+export function defaultGroupOf(licenses: Licenses, product: number): string {
+  if (!licenses.catalog.hasGroups) return ''
+  const groups = groupsOf(licenses, product)
+  return groups.length === 1 ? groups[0]! : groupOf(licenses, undefined, '', product)
+}
+
 function groupOf(
   { catalog, core }: Licenses,
   module: Module | undefined,

@@ -1,10 +1,12 @@
 import type { GrantStatus } from '../contract.ts'
 import type { Core } from '../core.ts'
 import type { Owner } from '../graph.ts'
-import { COUNTING_LEVEL } from '../levels.ts'
+import { ACTIVITY_LEVEL, COUNTING_LEVEL, SHORTAGE_LEVEL } from '../levels.ts'
 import type { Waiters } from '../wait/waiters.ts'
+import { passOnWork } from './activity.ts'
 import { arm, disarm } from './deadline.ts'
 import type { GrantTable } from './grant-table.ts'
+import type { Loans } from './loans.ts'
 import { type Asked, Grant, type Pool, type Seat } from './pool.ts'
 import type { Subject } from './rules.ts'
 import type { Kept, Seats } from './seats.ts'
@@ -33,6 +35,7 @@ export class Grants {
   readonly #core: Core
   readonly #waiters: Waiters
   readonly #seats: Seats
+  readonly #loans: Loans
   readonly #tally: Tally
   readonly #usage: UsageLog
   readonly #sharers: Sharers
@@ -44,6 +47,7 @@ export class Grants {
     parts: {
       readonly table: GrantTable
       readonly seats: Seats
+      readonly loans: Loans
       readonly tally: Tally
       readonly usage: UsageLog
       readonly sharers: Sharers
@@ -53,6 +57,7 @@ export class Grants {
     this.#waiters = waiters
     this.table = parts.table
     this.#seats = parts.seats
+    this.#loans = parts.loans
     this.#tally = parts.tally
     this.#usage = parts.usage
     this.#sharers = parts.sharers
@@ -61,11 +66,16 @@ export class Grants {
   /** Gives a check-out what a pool said yes to. */
   give(asked: Asked, owner: Owner, pool: Pool, verdict: Verdict, terms: Terms): Grant {
     const usedBefore = pool.used
+    const borrower = this.#loans.separate(pool, asked)
     const seat = this.#seats.seatFor(asked, pool, verdict)
     const isShared = verdict === 'shared' && (seat.grantCount > 0 || seat.borrows > 0)
     const status = isShared ? 'waived' : 'inUse'
     const grant = this.#newGrant(asked, owner, pool, seat, status, terms)
-    this.#granted(grant, pool.used - usedBefore)
+    if (pool.loans.size > 0) {
+      this.#loans.settle(pool, asked.subject.user)
+      this.#loans.settle(pool, borrower)
+    }
+    this.#granted(grant, Math.max(0, pool.used - usedBefore))
     return grant
   }
 
@@ -135,6 +145,7 @@ export class Grants {
     const { owner } = grant
     grant.seat?.addGrant(grant)
     owner.addHolding(grant)
+    owner.oldestGrant ??= grant
     owner.session.grantCount += 1
     this.table.add(grant)
     countStatus(grant, 1)
@@ -174,14 +185,16 @@ export class Grants {
       const isShared = seat.borrows === 0 ? seat.grantCount > 0 : this.#core.level >= COUNTING_LEVEL
       if (isShared && seat.units > 1 && grant.units === seat.units) this.#seats.shrink(seat)
       if (seat.grantCount > 0) status = 'shared'
-      else if (kept !== undefined) status = this.#seats.keepAgain(kept)
+      else if (kept?.seat === seat && seat.borrows === 0) status = this.#seats.keepAgain(kept)
       else if (seat.isIdle) {
         const isTaken = reason === 'forced' || reason === 'excluded'
         // Taking a named unit away by force is no way around its waiting time.
         const isGone = reason === 'undone' || (isTaken && pool.spec.reassignMs === undefined)
         status = isGone ? this.#seats.release(seat) : this.#seats.retire(seat, grant)
       }
+      if (pool.loans.size > 0) this.#loans.settle(pool, (seat.firstGrant ?? seat).subject.user)
     }
+    passOnWork(core, grant)
     owner.removeHolding(grant)
     this.#tally.measure(pool)
     const kind =
@@ -223,14 +236,44 @@ export class Grants {
 
   /** Idle time of a grant: the shortest of what was asked and the rules; 0 = none. */
   idleOf(grant: Grant): number {
-    const byRule = grant.pool.rules?.idleMs(grant.subject) ?? 0
+    const { rules, spec } = grant.pool
+    // A machine uses its cores without telling the cluster.
+    const isCores = spec.nature === 'processing' && this.#core.level >= ACTIVITY_LEVEL
+    const byRule = rules?.idleMs(grant.subject, isCores) ?? 0
     if (byRule === 0 || grant.idleMs === 0) return Math.max(byRule, grant.idleMs)
     return Math.min(byRule, grant.idleMs)
   }
 
+  /** The grant is in use: its idle time begins again. */
+  renew(grant: Grant): void {
+    const core = this.#core
+    const idleMs = this.idleOf(grant)
+    if (idleMs > 0) this.armIdle(grant, core.timeMs + idleMs)
+    if (core.level < SHORTAGE_LEVEL) return
+    grant.renewedMs = core.wallMs
+    core.rows.mark(grant)
+  }
+
+  /** Cluster time until which the work of its owner keeps a grant. */
+  busyUntilMs(grant: Grant): number {
+    const worked = grant.ownerWorked
+    return worked === undefined ? 0 : worked.timeMs + this.idleOf(grant)
+  }
+
+  #idleDue(grant: Grant): void {
+    const core = this.#core
+    const untilMs = this.busyUntilMs(grant)
+    if (core.level >= ACTIVITY_LEVEL && this.idleOf(grant) === 0) {
+      // The timer is of an earlier level or key.
+      this.disarmIdle(grant)
+      core.rows.mark(grant)
+    } else if (untilMs > core.timeMs) this.armIdle(grant, untilMs)
+    else this.end(grant, 'idle')
+  }
+
   armIdle(grant: Grant, deadlineMs: number): void {
     this.disarmIdle(grant)
-    grant.idle = arm(this.#core, grant.pool, deadlineMs, grant.order, () => this.end(grant, 'idle'))
+    grant.idle = arm(this.#core, grant.pool, deadlineMs, grant.order, () => this.#idleDue(grant))
     this.#core.rows.mark(grant)
   }
 

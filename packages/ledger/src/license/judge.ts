@@ -1,4 +1,5 @@
 import type { LicenseRule } from '../contract.ts'
+import { isLentToOther, ownSeat } from './own-seat.ts'
 import type { Asked, Hold, Pool } from './pool.ts'
 import { type Bound, overMax, unfilledOf } from './rules.ts'
 import type { Verdict } from './verdict.ts'
@@ -21,24 +22,24 @@ export function judge(pool: Pool, asked: Asked): Verdict {
   if (pool.spec.nature === 'onDemand' && pool.metric > pool.metricMax) return 'metricExceeded'
   const units = asked.unitsOf(pool)
   let need = units
-  const key = asked.keyIn(pool)
-  const seat = key === undefined ? undefined : pool.seats.get(key)
+  const seat = ownSeat(pool, asked)
+  const forLoan = isLentToOther(seat, asked) ? 1 : 0
   // A named unit that lingers is no longer its user's: the user was unassigned.
   const isAssigned = seat !== undefined && seat.state !== 'lingering'
   const isUnnamed = asked.isAssignedOnly && pool.spec.nature === 'named' && !isAssigned
   if (seat !== undefined && seat.state !== 'resting' && !isUnnamed) {
-    need -= seat.units
-    if (need <= 0) return 'shared'
+    need = Math.max(0, need - seat.units)
+    if (need + forLoan === 0) return 'shared'
   }
   if (asked.isBlockedBefore(pool)) return 'metricExceeded'
   if (isUnnamed) return 'notAssigned'
   if (bounds.length > 0 && overMax(bounds, need) !== undefined) return 'overMax'
   if (isOverHost(pool, asked, need)) return 'overMax'
-  const left = pool.inForce - pool.used
+  const left = pool.inForce - pool.used - forLoan
   if (need > left) return 'exhausted'
   if (rules !== undefined && need > left - reservedFor(pool, bounds)) return 'reservedForOthers'
   if (seat?.state === 'resting') return 'reused'
-  return key === undefined && pool.firstResting?.units === units ? 'reused' : 'free'
+  return pool.firstResting?.units === units && asked.keyIn(pool) === undefined ? 'reused' : 'free'
 }
 
 function isOverHost(pool: Pool, asked: Asked, need: number): boolean {
@@ -56,6 +57,8 @@ function isOverHost(pool: Pool, asked: Asked, need: number): boolean {
 export function holdOf(pool: Pool, asked: Asked, verdict: Verdict): Hold | undefined {
   const { rules } = pool
   if (rules === undefined || (verdict !== 'overMax' && verdict !== 'reservedForOthers')) return undefined
+  // With a loan, the answer depends on more than one rule.
+  if (pool.loans.has(asked.subject.user) || isLentToOther(ownSeat(pool, asked), asked)) return undefined
   const need = asked.unitsOf(pool) - unitsHad(pool, asked)
   const bounds = rules.match(asked.subject)
   if (verdict === 'overMax') {
@@ -75,8 +78,7 @@ export function isHeld(pool: Pool, { rules, bound, need }: Hold): boolean {
 
 /** Units that the consumer has already. */
 function unitsHad(pool: Pool, asked: Asked): number {
-  const key = asked.keyIn(pool)
-  const seat = key === undefined ? undefined : pool.seats.get(key)
+  const seat = ownSeat(pool, asked)
   return seat === undefined || seat.state === 'resting' ? 0 : seat.units
 }
 

@@ -1,4 +1,5 @@
 import type { Lack, Owner } from '../graph.ts'
+import { ownSeat } from './own-seat.ts'
 import type { Asked, Pool } from './pool.ts'
 
 /**
@@ -30,8 +31,7 @@ function isShort(
   isStuck: (owner: Owner) => boolean,
   found: Lack[],
 ): boolean {
-  const key = asked.keyIn(pool)
-  const own = key === undefined ? undefined : pool.seats.get(key)
+  const own = ownSeat(pool, asked)
   let lacking = asked.unitsOf(pool) - (pool.inForce - pool.used)
   // It would be made larger, not taken anew.
   if (own !== undefined && own.state !== 'resting') lacking -= own.units

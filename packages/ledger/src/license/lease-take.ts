@@ -1,3 +1,4 @@
+import { ACTIVITY_LEVEL } from '../levels.ts'
 import type { SessionCommand } from '../operation.ts'
 import { refuse } from '../result.ts'
 import type { OwnGrant } from './own-grant.ts'
@@ -14,12 +15,13 @@ export const licenseLeaseTake: SessionCommand<'license.leaseTake', OwnGrant> = {
     return refuse('exhausted', { cause: 'exhausted', grant: order, taken: taken!.size, units })
   },
 
-  take({ core }, _session, { holder }, { grant }) {
+  take({ core, licenses }, _session, { holder }, { grant }) {
     const taken = grant.taken!
     if (!taken.has(holder)) {
       taken.add(holder)
       core.rows.mark(grant)
     }
+    if (core.level >= ACTIVITY_LEVEL) licenses.grants.renew(grant)
     return countsOf(grant)
   },
 }

@@ -8,6 +8,7 @@ export function lend(licenses: Licenses, entry: Borrow): void {
   entry.seat.borrows += 1
   entry.seat.pool.borrowed += 1
   licenses.borrows.set(entry.id, entry)
+  licenses.loans.add(entry)
   armEnd(licenses, entry)
 }
 
@@ -78,6 +79,7 @@ export function endBorrow(licenses: Licenses, entry: Borrow, reason: string): vo
   const { pool } = seat
   if (deadline !== undefined) disarm(core, pool, deadline)
   licenses.borrows.delete(entry.id)
+  licenses.loans.remove(entry)
   seat.borrows -= 1
   pool.borrowed -= 1
   core.rows.remove(entry)

@@ -14,6 +14,8 @@ import { DenialLog } from './denials.ts'
 import { GrantTable } from './grant-table.ts'
 import { Grants } from './grants.ts'
 import { judge } from './judge.ts'
+import { Loans } from './loans.ts'
+import { ownSeat } from './own-seat.ts'
 import type { Asked, CoolDown, Pool } from './pool.ts'
 import { PoolRules, RuleBook, type Subject } from './rules.ts'
 import { Seats } from './seats.ts'
@@ -43,6 +45,7 @@ export class Licenses {
   readonly catalog = new Catalog()
   readonly tally: Tally
   readonly seats: Seats
+  readonly loans: Loans
   readonly grants: Grants
   readonly sharers = new Sharers()
   readonly borrows = new Map<string, Borrow>()
@@ -67,9 +70,11 @@ export class Licenses {
     const table = new GrantTable()
     this.tally = new Tally(core, waiters, sessions, this.usage, table)
     this.seats = new Seats(core, this.tally)
+    this.loans = new Loans(core, waiters, this.seats, this.catalog)
     this.grants = new Grants(core, waiters, {
       table,
       seats: this.seats,
+      loans: this.loans,
       tally: this.tally,
       usage: this.usage,
       sharers: this.sharers,
@@ -153,6 +158,7 @@ export class Licenses {
   refit(pool: Pool): void {
     const spell = (subject: Subject): Subject => this.subjectOf(subject)
     this.seats.respell(pool, spell)
+    this.loans.reindex(pool, this.borrows.values())
     const rules = pool.listed ? this.book.of(pool.product) : []
     // A cluster for homologation has no units of production, also none to lend.
     if ((this.#soleInstallation ?? pool.installation) !== pool.installation) {
@@ -214,6 +220,5 @@ export class Licenses {
 }
 
 function hasSeat(pool: Pool, asked: Asked): boolean {
-  const key = asked.keyIn(pool)
-  return key !== undefined && pool.seats.has(key)
+  return ownSeat(pool, asked) !== undefined
 }

@@ -142,6 +142,11 @@ export class Seat implements Row {
   }
 }
 
+/** A loan, as a pool sees it. */
+export interface Loan extends Row {
+  seat: Seat
+}
+
 export type SeatFields = {
   readonly id: number
   readonly key: string | undefined
@@ -177,6 +182,8 @@ export class Grant extends Holding implements Row {
   idle: Deadline | undefined = undefined
   /** Wall clock of the last renewal. */
   renewedMs: number | undefined = undefined
+  /** When its owner last worked. Only the owner's oldest grant has it. */
+  worked: GrantRow['worked'] = undefined
   /** A lease's holders. */
   taken: Set<string> | undefined = undefined
   previousOfSeat: Grant | undefined = undefined
@@ -216,6 +223,16 @@ export class Grant extends Holding implements Row {
     return this.order
   }
 
+  get ownerWorked(): GrantRow['worked'] {
+    return (this.owner.oldestGrant as Grant | undefined)?.worked
+  }
+
+  /** Wall clock of the last activity; undefined: there was none since the check-out. */
+  get activeMs(): number | undefined {
+    const workedMs = this.ownerWorked?.wallMs ?? 0
+    return workedMs > (this.renewedMs ?? this.sinceMs) ? workedMs : this.renewedMs
+  }
+
   rowKey(): RowKey<'d'> {
     return `d/${this.order}`
   }
@@ -242,6 +259,7 @@ export class Grant extends Holding implements Row {
       ...(this.module !== undefined && { module: this.module }),
       ...(this.about !== undefined && { about: this.about }),
       ...(this.renewedMs !== undefined && { renewedMs: this.renewedMs }),
+      ...(this.worked !== undefined && { worked: this.worked }),
     }
     return this.taken === undefined ? row : { ...row, taken: [...this.taken] }
   }
@@ -301,6 +319,7 @@ export interface PoolQueue {
   placeOf(priority: number, self: Waiter | undefined): number
   sameConsumer(key: string): readonly Place[]
   forgetHolds(key: string): void
+  forgetHold(place: Place): void
   places(): Iterable<Place>
 }
 
@@ -382,6 +401,8 @@ export class Pool implements Row, Line {
   waivedCount = 0
   queryCount = 0
   readonly seats = new HashTable<Seat>()
+  /** By user, oldest first. Empty below the level of shared loans. */
+  readonly loans = new Map<string, readonly Loan[]>()
   firstSeat: Seat | undefined = undefined
   lastSeat: Seat | undefined = undefined
   firstResting: Seat | undefined = undefined
@@ -538,6 +559,8 @@ export class Asked implements Found {
   readonly isGroupFromKey: boolean
   /** A unit that goes with its user, who is counted whatever the product counts by. */
   readonly isBorrow: boolean
+  /** Of a loan: the seat of its user that it shares. */
+  readonly seat: Seat | undefined
   /** Units that a host hands out by itself. */
   readonly isLease: boolean
   /** Pools in which a unit of the same user and business group may be. */
@@ -562,6 +585,7 @@ export class Asked implements Found {
     this.isAssignedOnly = fields.isAssignedOnly ?? false
     this.isGroupFromKey = fields.isGroupFromKey ?? false
     this.isBorrow = fields.isBorrow ?? false
+    this.seat = fields.seat
     this.isLease = fields.isLease ?? false
     this.groupPools = fields.groupPools ?? NO_POOLS
     this.module = fields.module
@@ -636,6 +660,7 @@ export type AskedFields = {
   readonly isAssignedOnly?: boolean
   readonly isGroupFromKey?: boolean
   readonly isBorrow?: boolean
+  readonly seat?: Seat | undefined
   readonly isLease?: boolean
   readonly groupPools?: readonly Pool[]
   readonly module?: number

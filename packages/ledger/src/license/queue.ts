@@ -112,9 +112,11 @@ export class WaitQueue implements PoolQueue {
 
   /** The units of a consumer changed: its other requests need more or fewer than before. */
   forgetHolds(key: string): void {
-    const places = this.sameConsumer(key)
-    if (places.length === 0) return
-    for (const place of places) place.hold = undefined
+    for (const place of this.sameConsumer(key)) this.forgetHold(place)
+  }
+
+  forgetHold(place: Place): void {
+    place.hold = undefined
     for (const rank of this.#ranks) rank.forget()
   }
 

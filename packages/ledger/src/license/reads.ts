@@ -12,6 +12,7 @@ import { explain } from './explain.ts'
 import { keptFromMs } from './keeping.ts'
 import { borrowedAs } from './lend.ts'
 import type { Licenses } from './licenses.ts'
+import { ownSeat } from './own-seat.ts'
 import type { Asked, Grant, Pool } from './pool.ts'
 import { type Running, usageReport } from './usage-report.ts'
 
@@ -83,7 +84,7 @@ export const licenseGrants: Read<'license.grants'> = ({ licenses }, request) => 
   return { ok: true, value: { grants: views } }
 }
 
-function grantView({ core }: Licenses, grant: Grant): GrantView {
+function grantView({ core, grants }: Licenses, grant: Grant): GrantView {
   const { pool, seat, owner, subject, idle, taken } = grant
   const { session } = owner
   return {
@@ -107,9 +108,11 @@ function grantView({ core }: Licenses, grant: Grant): GrantView {
     sinceMs: grant.sinceMs,
     ...(grant.module !== undefined && { module: grant.module }),
     ...grant.about,
-    ...(idle === undefined ? {} : { idleLeftMs: idle.deadlineMs - core.timeMs }),
+    ...(idle === undefined
+      ? {}
+      : { idleLeftMs: Math.max(idle.deadlineMs, grants.busyUntilMs(grant)) - core.timeMs }),
     ...(taken === undefined ? {} : { taken: taken.size }),
-    ...(grant.renewedMs !== undefined && { renewedMs: grant.renewedMs }),
+    ...(grant.activeMs !== undefined && { renewedMs: grant.activeMs }),
   }
 }
 
@@ -277,7 +280,6 @@ export const licenseExplain: Read<'license.explain'> = ({ licenses }, read, name
 }
 
 function isInUse(pool: Pool, asked: Asked): boolean {
-  const key = asked.keyIn(pool)
-  const seat = key === undefined ? undefined : pool.seats.get(key)
+  const seat = ownSeat(pool, asked)
   return seat !== undefined && (seat.grantCount > 0 || seat.borrows > 0)
 }

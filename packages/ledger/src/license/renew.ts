@@ -1,4 +1,3 @@
-import { SHORTAGE_LEVEL } from '../levels.ts'
 import type { SessionCommand } from '../operation.ts'
 import { DONE } from '../result.ts'
 import { type OwnGrant, ownGrant } from './own-grant.ts'
@@ -8,13 +7,8 @@ import { type OwnGrant, ownGrant } from './own-grant.ts'
 export const licenseRenew: SessionCommand<'license.renew', OwnGrant> = {
   look: ({ licenses }, session, request) => ownGrant(licenses, session, request),
 
-  take({ licenses, core }, _session, _request, { grant }) {
-    const idleMs = licenses.grants.idleOf(grant)
-    if (idleMs > 0) licenses.grants.armIdle(grant, core.timeMs + idleMs)
-    if (core.level >= SHORTAGE_LEVEL) {
-      grant.renewedMs = core.wallMs
-      core.rows.mark(grant)
-    }
+  take({ licenses }, _session, _request, { grant }) {
+    licenses.grants.renew(grant)
     return DONE
   },
 }

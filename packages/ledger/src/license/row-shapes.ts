@@ -231,5 +231,6 @@ export const grantShape = rowOf({
   module: optional(count),
   about: optional(about),
   renewedMs: optional(ms),
+  worked: optional(times),
 })
 export type GrantRow = TypeOf<typeof grantShape>

@@ -119,10 +119,11 @@ export class PoolRules {
     return isIncluded ? undefined : this.bounds.find(({ rule }) => rule.kind === 'include')!.rule
   }
 
-  /** The shortest idle time for a subject; 0 = none. */
-  idleMs(subject: Subject): number {
+  /** The shortest idle time for a subject; 0 = none. With `needsProduct`, rules for all products do not count. */
+  idleMs(subject: Subject, needsProduct = false): number {
     let found = 0
     for (const { rule } of this.match(subject)) {
+      if (needsProduct && rule.product === 0) continue
       if (rule.kind === 'idle' && (found === 0 || rule.ms! < found)) found = rule.ms!
     }
     return found

@@ -1,6 +1,7 @@
 import type { Core } from '../core.ts'
 import { COUNTING_LEVEL } from '../levels.ts'
 import { arm, Deadline, disarm } from './deadline.ts'
+import { ownSeat } from './own-seat.ts'
 import { type Asked, type Grant, type Pool, Seat } from './pool.ts'
 import type { Subject } from './rules.ts'
 import type { Tally } from './tally.ts'
@@ -30,8 +31,10 @@ export class Seats {
   seatFor(asked: Asked, pool: Pool, verdict: Verdict): Seat {
     const units = asked.unitsOf(pool)
     const key = asked.keyIn(pool)
-    const own = key === undefined ? undefined : pool.seats.get(key)
+    const own = ownSeat(pool, asked)
     if (own !== undefined && own.state !== 'resting') {
+      const isOnlyLent = own.borrows > 0 && (own.key === undefined || own.key !== key)
+      if (isOnlyLent && !asked.isBorrow) this.#takeOver(own, asked)
       if (own.state === 'lingering' && pool.spec.nature === 'named') this.assign(own, asked.session.who)
       const isAlone = own.state === 'lingering' && this.#core.level >= COUNTING_LEVEL
       this.hold(own)
@@ -54,6 +57,34 @@ export class Seats {
     const seat = this.newSeat(pool, key, asked.subject, units, asked.feature)
     if (pool.spec.nature === 'named') this.assign(seat, asked.session.who)
     return seat
+  }
+
+  /** A user signs in with the unit that they have borrowed. */
+  #takeOver(seat: Seat, asked: Asked): void {
+    const { pool } = seat
+    const key = asked.keyIn(pool)
+    const other = key === undefined ? undefined : pool.seats.get(key)
+    const isKeyTaken = other !== undefined && other.state !== 'resting'
+    if (other?.state === 'resting') this.#free(other)
+    this.transfer(seat, isKeyTaken ? undefined : key, asked.subject, asked.feature)
+    if (pool.spec.nature === 'named') this.assign(seat, asked.session.who)
+  }
+
+  /** A counted seat goes to another consumer. No other seat may have the key. */
+  transfer(seat: Seat, key: string | undefined, subject: Subject, feature = seat.feature): void {
+    const { pool } = seat
+    const { ceiling } = pool
+    this.#tally.vacate(seat)
+    if (seat.key !== undefined) pool.seats.delete(seat.key)
+    if (key !== undefined) pool.seats.set(key, seat)
+    seat.key = key
+    seat.subject = subject
+    seat.feature = feature
+    seat.account = undefined
+    seat.featureAccount = undefined
+    this.#tally.count(seat, seat.units)
+    pool.ceiling = ceiling
+    this.#core.rows.mark(seat)
   }
 
   /** What a check-out in this pool would take out of its waiting time. */

@@ -262,6 +262,7 @@ export const grantTable: Table<'d', GrantRow> = {
       const owner = ownerOf(row.session, row.owner)
       const grant = new Grant(owner, Number(key), pool, seats.get(row.seat), fields)
       grant.renewedMs = row.renewedMs
+      grant.worked = row.worked
       if (row.taken !== undefined) grant.taken = new Set(row.taken)
       if (row.idleAtMs >= 0) licenses.grants.armIdle(grant, row.idleAtMs)
       grant.stored = true

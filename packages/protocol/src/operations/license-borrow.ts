@@ -1,6 +1,6 @@
 import { operation } from '../operation.ts'
 import { count, word } from '../schema/scalars.ts'
-import { told } from '../schema/schema.ts'
+import { optional, since, told } from '../schema/schema.ts'
 import { grant, product, userNamed } from './license-shapes.ts'
 import { owner } from './shapes.ts'
 
@@ -10,7 +10,7 @@ export const licenseBorrow = operation({
   name: 'license.borrow',
   kind: 'command',
   role: 'client',
-  doc: 'Keeps a unit for a user who goes offline. The unit stays with the user when the session ends.',
+  doc: 'Keeps a unit for a user who goes offline. The unit stays with the user when the session ends, and a sign-in of the user shares it.',
   fields: {
     owner,
     product,
@@ -18,6 +18,13 @@ export const licenseBorrow = operation({
     untilWallMs: told(
       count,
       'Milliseconds since 1970; at most 90 days ahead, and not after the end of the license in force.',
+    ),
+    group: since(
+      6,
+      optional(
+        userNamed,
+        'Business group that rules see while the user is not signed in. Default: the group that the key gives the product.',
+      ),
     ),
   },
   result: {

@@ -212,7 +212,7 @@ export const grantView = struct({
   address: optional(word, 'Address from which the client is connected now.'),
   renewedMs: optional(
     count,
-    'Wall clock of the last `license.renew`. Absent: none, or a feature level below 4.',
+    'Wall clock of the last activity: `license.renew`, and from feature level 6 also the use of a lease and the work of the owner. Absent: none, or a feature level below 4.',
   ),
 })
 

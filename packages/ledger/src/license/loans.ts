@@ -1,0 +1,143 @@
+import type { Core } from '../core.ts'
+import { SHARED_LOAN_LEVEL } from '../levels.ts'
+import type { Waiters } from '../wait/waiters.ts'
+import type { Catalog } from './catalog.ts'
+import { fitsLimits, isLentToOther, ownSeat } from './own-seat.ts'
+import type { Asked, Loan, Pool, Seat } from './pool.ts'
+import type { Subject } from './rules.ts'
+import type { Seats } from './seats.ts'
+
+/**
+ * Keeps the loans of a user on one seat: one with which only this user is signed in, if there is any. Otherwise the seat
+ * has no consumer key and no host, and the user's next sign-in takes it over. Below the level of shared loans,
+ * `pool.loans` is empty, so nothing happens here.
+ */
+export class Loans {
+  readonly #core: Core
+  readonly #waiters: Waiters
+  readonly #seats: Seats
+  readonly #catalog: Catalog
+
+  constructor(core: Core, waiters: Waiters, seats: Seats, catalog: Catalog) {
+    this.#core = core
+    this.#waiters = waiters
+    this.#seats = seats
+    this.#catalog = catalog
+  }
+
+  /** Also for restore. Loans must come oldest first. */
+  add(loan: Loan): void {
+    if (this.#core.level < SHARED_LOAN_LEVEL) return
+    const { pool, subject } = loan.seat
+    pool.loans.set(subject.user, [...(pool.loans.get(subject.user) ?? []), loan])
+  }
+
+  remove(loan: Loan): void {
+    const { pool, subject, grantCount } = loan.seat
+    const rest = pool.loans.get(subject.user)?.filter((each) => each !== loan)
+    if (rest === undefined) return
+    if (rest.length > 0) pool.loans.set(subject.user, rest)
+    else pool.loans.delete(subject.user)
+    if (grantCount > 0) this.#wakeWaiters(loan.seat)
+  }
+
+  /** Builds the pool's index again, because the level or the spelling of names may have changed. */
+  reindex(pool: Pool, all: Iterable<Loan>): void {
+    if (pool.borrowed === 0) return
+    pool.loans.clear()
+    for (const loan of all) if (loan.seat.pool === pool) this.add(loan)
+  }
+
+  /** The seat that a new loan of this user shares. */
+  seatToShare(pool: Pool, user: string): Seat | undefined {
+    const lent = pool.loans.get(user)?.[0]?.seat
+    if (lent !== undefined) return lent
+    const seats = seatsOf(pool, user)
+    return seats.find(({ grantCount }) => grantCount > 0) ?? seats[0]
+  }
+
+  /**
+   * Before a check-out joins a seat with another user's loans, these get a seat of their own.
+   *
+   * @returns the user whose loans have moved
+   */
+  separate(pool: Pool, asked: Asked): string | undefined {
+    const seat = pool.loans.size === 0 ? undefined : ownSeat(pool, asked)
+    if (seat === undefined || !isLentToOther(seat, asked)) return undefined
+    const { subject } = seat
+    const own = this.#seats.newSeat(pool, undefined, offline(subject), 1)
+    for (const loan of pool.loans.get(subject.user)!) if (loan.seat === seat) this.#move(loan, own)
+    if (fitsLimits(seat, asked.subject, seat.units)) this.#seats.transfer(seat, seat.key, asked.subject)
+    return subject.user
+  }
+
+  /** Puts the loans of a user in their place, after a new loan, a sign-in or a sign-out. */
+  settle(pool: Pool, user: string | undefined): void {
+    const loans = user === undefined ? undefined : pool.loans.get(user)
+    if (user === undefined || loans === undefined) return
+    const lent = loans[0]!.seat
+    const inUse = lent.grantCount > 0 ? lent : seatsOf(pool, user).find(({ grantCount }) => grantCount > 0)
+    const seat = inUse ?? lent
+    for (const loan of loans) {
+      const before = loan.seat
+      if (before === seat) continue
+      this.#move(loan, seat)
+      this.#seats.leave(before)
+    }
+    const signedIn = seat.firstGrant?.subject
+    if (signedIn?.user === user) this.countFor(seat, signedIn)
+    else if (signedIn === undefined && pool.spec.nature !== 'named')
+      this.#seats.transfer(seat, undefined, offline(seat.subject))
+    this.#wakeWaiters(seat)
+  }
+
+  /** Loans of earlier levels begin to share. */
+  settleAll(): void {
+    for (const pool of this.#catalog.poolList) for (const user of pool.loans.keys()) this.settle(pool, user)
+  }
+
+  /** A seat with loans always names their user. It also takes the user's group and host, if the limits allow that. */
+  countFor(seat: Seat, subject: Subject): void {
+    const next = fitsLimits(seat, subject, seat.units) ? subject : { ...seat.subject, user: subject.user }
+    this.#seats.transfer(seat, seat.key, next)
+  }
+
+  #move(loan: Loan, seat: Seat): void {
+    loan.seat.borrows -= 1
+    loan.seat = seat
+    seat.borrows += 1
+    this.#core.rows.mark(loan)
+  }
+
+  /** A waiting check-out may share the seat now, whatever its queue and its place are. */
+  #wakeWaiters({ pool, key, subject }: Seat): void {
+    for (const each of this.#catalog.poolList) {
+      if (each.isEmpty || each.installation !== pool.installation) continue
+      for (const place of each.queue.places()) {
+        const isSameConsumer = each === pool && key !== undefined && place.key === key
+        if (!isSameConsumer && place.caller.asked.subject.user !== subject.user) continue
+        each.queue.forgetHold(place)
+        this.#waiters.nominate(place.caller)
+      }
+    }
+    this.#waiters.touchLine(pool)
+  }
+}
+
+/** Nobody knows to which host a borrowed unit goes. */
+function offline(subject: Subject): Subject {
+  return { ...subject, host: '' }
+}
+
+/** The counted seats that serve only this user. It visits the whole pool, so it is called only for borrowers. */
+function seatsOf(pool: Pool, user: string): Seat[] {
+  const found: Seat[] = []
+  for (let seat = pool.firstSeat; seat !== undefined; seat = seat.next) {
+    if (seat.state === 'resting') continue
+    let grant = seat.firstGrant
+    if ((grant === undefined || seat.borrows > 0) && seat.subject.user !== user) continue
+    while (grant?.subject.user === user) grant = grant.nextOfSeat
+    if (grant === undefined) found.push(seat)
+  }
+  return found
+}
