@@ -14,6 +14,7 @@ import { resultLines } from './measure/print.ts'
 import { runBench } from './measure/run.ts'
 import { adversityPage } from './page/adversity.ts'
 import { htmlPage } from './page/page.ts'
+import { previewTable, runPreview } from './preview/preview.ts'
 
 const home = fileURLToPath(new URL('../../..', import.meta.url))
 
@@ -58,6 +59,12 @@ async function main(args: readonly string[]): Promise<number> {
       const result = await runBilling({ ...surroundings, quick, tls, hardlocks })
       report(result, billingLines(result))
       return exitCodes.ok
+    }
+    if (parsed.preview) {
+      const { quick, tls, hardlocks } = parsed
+      const result = await runPreview({ ...surroundings, quick, tls, hardlocks })
+      report(result, previewTable(result))
+      return result.rows.every(({ elections }) => elections === 0) ? exitCodes.ok : exitCodes.rowFailed
     }
     if (parsed.adversity) {
       const { seconds, only, tls, hardlocks } = parsed

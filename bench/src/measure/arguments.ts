@@ -20,6 +20,8 @@ export interface BenchArguments {
   readonly headline: boolean
   /** Only many numbers in one transaction. */
   readonly billing: boolean
+  /** Only the preview of a change of licenses. */
+  readonly preview: boolean
   readonly tls: boolean
   readonly hardlocks: boolean
   readonly json: string | undefined
@@ -48,6 +50,8 @@ Options:
                      minutes, and records nothing if the machine is busy; only with --json and --html
   --billing          10,000 numbers in one transaction on PostgreSQL, and their rollback: one call beside the loop of
                      an earlier release; only with --quick (1,000 numbers), --no-tls, --no-hardlocks and --json
+  --preview          the preview of a license rule for 10,000 and 100,000 holders, and the pause of other clients;
+                     only with --quick (10,000 holders), --no-tls, --no-hardlocks and --json
   --quick            measure less, and only with 1, 64 and 256 clients; takes less than a minute
   --only ROWS        measure only these families (lock) or rows (lock/64, lock/1x256), separated by commas
   --clients COUNTS   numbers of connections, separated by commas (default: 1,16,64,256,1000; with --quick 1,64,256);
@@ -106,6 +110,7 @@ export function parseArguments(args: readonly string[]): BenchArguments {
       adversity: { type: 'boolean', default: false },
       headline: { type: 'boolean', default: false },
       billing: { type: 'boolean', default: false },
+      preview: { type: 'boolean', default: false },
       'no-tls': { type: 'boolean', default: false },
       'no-hardlocks': { type: 'boolean', default: false },
       json: { type: 'string' },
@@ -118,10 +123,11 @@ export function parseArguments(args: readonly string[]): BenchArguments {
       peer: { type: 'string', multiple: true, default: [] },
     },
   })
-  const { help, quick, stages, http, adversity, headline, billing, json, html } = values
+  const { help, quick, stages, http, adversity, headline, billing, preview, json, html } = values
   // Its figures are comparable only if each run is the same.
   if (headline) refuseOthers(args, 'headline', ['json', 'html'])
   if (billing) refuseOthers(args, 'billing', ['quick', 'no-tls', 'no-hardlocks', 'json'])
+  if (preview) refuseOthers(args, 'preview', ['quick', 'no-tls', 'no-hardlocks', 'json'])
   refuseTogether(values)
   const clients = values.clients === undefined ? undefined : clientCounts(values.clients)
   const defaults = stages || http || quick ? FEW_CLIENTS : DEFAULT_CLIENTS
@@ -138,6 +144,7 @@ export function parseArguments(args: readonly string[]): BenchArguments {
     adversity,
     headline,
     billing,
+    preview,
     tls: !values['no-tls'],
     hardlocks: !values['no-hardlocks'],
     json,

@@ -1,2 +1,4 @@
 // Only for the other packages of this project.
+export type { PreviewRun } from './preview/preview.ts'
+export type { LicenseChange } from './preview/types.ts'
 export { laterRevocations } from './recovery/revocations.ts'

@@ -28,6 +28,8 @@ import { defaultLimits, type Limits } from './limits.ts'
 import type { LockDelay } from './lock/lock.ts'
 import type { MemberRow } from './member/tables.ts'
 import type { AnswerTo, AnyCommand } from './operation.ts'
+import { beginPreview, type PreviewOptions, type PreviewRun } from './preview/preview.ts'
+import type { LicenseChange } from './preview/types.ts'
 import { reads } from './reads.ts'
 import { closedNamespaces } from './recovery/hold.ts'
 import { type Position, type PositionVerdict, positionOf, verdictOnPosition } from './recovery/lineage.ts'
@@ -308,6 +310,11 @@ export class Ledger {
       asked || (session?.namespace ?? ''),
       Math.max(wallMs, this.#state.core.wallMs),
     )
+  }
+
+  /** Whom a key, rules or the share of a site would shut out. It changes nothing. */
+  preview(change: LicenseChange, options: PreviewOptions): PreviewRun | Refusal {
+    return beginPreview(this.#state, change, options)
   }
 
   /** How much there is of what, for status and metrics. */

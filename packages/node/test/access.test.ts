@@ -148,6 +148,7 @@ t.test('rights by namespace: which request of which role reaches what', async (t
     'license.list',
     'license.metrics',
     'license.named',
+    'license.preview',
     'license.rulesGet',
     'license.rulesTry',
     'license.rulesVersions',

@@ -13,6 +13,7 @@ import { readGiven } from '../given-files.ts'
 import { readKey } from '../key-file.ts'
 import { addKeyService } from './activation.ts'
 import { sayChanges } from './key-changes.ts'
+import { previewField, sayPreview } from './license-preview.ts'
 import { sayValidated, sayValidity } from './validity-line.ts'
 
 export function addKey(kit: Kit, program: Command): void {
@@ -193,18 +194,14 @@ async function install(
         out.say('say.vendorKeyChanges', { from: before.keyId, to: keyId })
       if (preview.provers?.length === 0) out.say('say.noProvers')
     }
-    if (options.dryRun) {
-      out.data(preview, () => {
-        sayNews()
-        out.say('say.dryRun')
-      })
-      return
-    }
+    const effects = preview.preview ?? 'older'
     if (out.form === 'table') sayNews()
+    sayPreview(context, effects, options.dryRun)
+    if (options.dryRun) return out.data(preview, () => out.say('say.dryRun'))
     const { serial } = preview
     await confirm(context, texts.get('say.installAsk', { serial }), options.yes)
     const result = await admin.request({ op: 'key.install', file, force: options.force ?? false })
-    out.data(result, () => {
+    out.data({ ...result, ...previewField(effects) }, () => {
       out.say('say.keyInstalled', { serial: result.serial, state: out.word(result.validity) })
     })
   })

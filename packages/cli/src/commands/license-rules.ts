@@ -9,6 +9,7 @@ import { CliError, complaint } from '../errors.ts'
 import { given } from '../given-files.ts'
 import { wholeNumber } from '../numbers.ts'
 import type { RulesFile } from '../rules-file.ts'
+import { askPreview, previewField, sayPreview } from './license-preview.ts'
 
 type Rules = RequestOf<'license.rules'>['rules']
 type Rule = Rules[number]
@@ -129,7 +130,9 @@ async function replace(context: Context, options: RulesOptions, wanted: RulesFil
   if (wanted.version !== undefined && wanted.version !== version) {
     throw new CliError('versionDiffers', `version ${version} is in force`, { version })
   }
-  const { ended, grants } = await context.ask({ op: 'license.rulesTry', rules })
+  const preview = await askPreview(context, { rules })
+  const isWhole = typeof preview === 'object' && preview.complete
+  const { ended, grants } = isWhole ? preview : await context.ask({ op: 'license.rulesTry', rules })
   const added = without(rules, found.rules)
   const removed = without(found.rules, rules)
   const sayChanges = () => {
@@ -146,15 +149,15 @@ async function replace(context: Context, options: RulesOptions, wanted: RulesFil
     }
     out.line('')
   }
+  if (out.form === 'table') sayChanges()
+  sayPreview(context, preview, options.dryRun)
   if (options.dryRun) {
-    out.data({ version, added, removed, ended, grants }, () => {
-      sayChanges()
+    out.data({ version, added, removed, ended, grants, ...previewField(preview) }, () => {
       out.line(texts.get('say.rulesWouldEnd', { ended }))
       out.say('say.dryRun')
     })
     return
   }
-  if (out.form === 'table') sayChanges()
   if (usageDays !== undefined && usageDays < found.usageDays) {
     out.warn('say.usageForgotten', { days: usageDays })
   }
@@ -163,7 +166,9 @@ async function replace(context: Context, options: RulesOptions, wanted: RulesFil
   const result = await context.withSession((session) =>
     session.request({ op: 'license.rules', rules, version: version + 1, usageDays }, { deadlineMs }),
   )
-  out.data(result, () => out.say('say.rulesSet', { count: rules.length, ...result }))
+  out.data({ ...result, ...previewField(preview) }, () =>
+    out.say('say.rulesSet', { count: rules.length, ...result }),
+  )
 }
 
 /** The rules of one list that the other one does not have. */

@@ -6,12 +6,14 @@ import { formatMoment } from '../durations.ts'
 import { CliError, complaint } from '../errors.ts'
 import { wholeNumber } from '../numbers.ts'
 import { productOf } from './license-options.ts'
+import { askPreview, previewField, sayPreview } from './license-preview.ts'
 import { addSiteMember } from './site-member.ts'
 
 interface DelegateOptions {
   readonly product?: string
   readonly min?: string
   readonly max?: string
+  readonly dryRun?: boolean
 }
 
 type SiteView = ResultOf<'site.list'>['sites'][number]
@@ -48,11 +50,12 @@ export function addSite(kit: Kit, program: Command): void {
         ['--product <number>', 'option.product'],
         ['--min <count>', 'option.siteMin'],
         ['--max <count>', 'option.siteMax'],
+        ['--dry-run', 'option.dryRun'],
       ],
       shared: 'nodes',
       examples: [
         'tranca site delegate curitiba --product 4000 --min 5 --max 20',
-        'tranca site delegate curitiba --product 4001 --max 50',
+        'tranca site delegate curitiba --product 4001 --max 50 --dry-run',
         'tranca site delegate curitiba --product 4000 --max 10 -o json',
       ],
       exits: ['ok', 'refused', 'usage', 'unreachable'],
@@ -66,7 +69,10 @@ export function addSite(kit: Kit, program: Command): void {
       name: 'recall',
       help: 'help.site.recall',
       args: [['<site>', 'argument.site']],
-      options: [['--product <number>', 'option.recallProduct']],
+      options: [
+        ['--product <number>', 'option.recallProduct'],
+        ['--dry-run', 'option.dryRun'],
+      ],
       shared: 'nodes',
       examples: [
         'tranca site recall curitiba',
@@ -167,20 +173,34 @@ async function delegate(context: Context, options: DelegateOptions, name: string
   // Without --min, the site keeps the units that it always has, as far as the new maximum allows.
   const share = (await siteNamed(context, name)).products.find((one) => one.product === product)
   const min = named ?? Math.min(share?.min ?? 0, max)
+  const preview = await askPreview(context, { share: { site: name, product, min, max } })
+  sayPreview(context, preview, options.dryRun)
+  if (options.dryRun) return out.data(previewField(preview), () => out.say('say.dryRun'))
   const result = await context.withSession((session) =>
     session.request({ op: 'site.delegate', site: name, product, min, max }),
   )
-  out.data(result, () => {
+  out.data({ ...result, ...previewField(preview) }, () => {
     out.say('say.siteDelegated', { site: name, product, min, max })
     if (result.lent > max) tellLeft(context, name, [result])
   })
 }
 
 /** The site gives back what is free within a minute. The rest comes back when its users leave, or when its time is over. */
-async function recall(context: Context, options: { readonly product?: string }, name: string): Promise<void> {
+async function recall(
+  context: Context,
+  options: Pick<DelegateOptions, 'product' | 'dryRun'>,
+  name: string,
+): Promise<void> {
   const only = options.product === undefined ? undefined : productOf('--product', options.product)
   const { products } = await siteNamed(context, name)
   const asked = products.filter(({ product }) => only === undefined || product === only)
+  const previews: object[] = []
+  for (const { product } of asked) {
+    const preview = await askPreview(context, { share: { site: name, product, min: 0, max: 0 } })
+    sayPreview(context, preview, options.dryRun)
+    previews.push({ product, ...previewField(preview) })
+  }
+  if (options.dryRun) return context.out.data(previews, () => context.out.say('say.dryRun'))
   const left = await context.withSession((session) =>
     Promise.all(
       asked.map(({ product }) =>

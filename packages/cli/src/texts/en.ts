@@ -165,7 +165,7 @@ export const en = {
   'option.rules': 'replace all rules with those in this file (YAML or JSON)',
   'option.rulesVersions': 'list the versions: when they came into force, and who changed them',
   'option.rulesRestore': 'put the rules of this version in force again',
-  'option.rulesDryRun': 'change nothing: show what would change, and how many grants would end',
+  'option.rulesDryRun': 'change nothing: show what would change, and who would be shut out',
   'option.coolDown': 'time before the same consumer can take a unit again',
   'option.code': 'one-time code that the portal showed with the id; without it, the command asks',
   'option.activateOut': 'without internet: write the request into this file, to carry it to the portal',

@@ -168,7 +168,7 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'option.rules': 'troca todas as regras pelas deste arquivo (YAML ou JSON)',
   'option.rulesVersions': 'lista as versões: quando entraram em vigor e quem as mudou',
   'option.rulesRestore': 'põe de novo em vigor as regras desta versão',
-  'option.rulesDryRun': 'não altera nada: mostra o que mudaria e quantas concessões terminariam',
+  'option.rulesDryRun': 'não altera nada: mostra o que mudaria e quem seria barrado',
   'option.coolDown': 'tempo até o mesmo consumidor poder pegar uma unidade de novo',
   'option.code': 'código de uso único que o portal mostrou com o id; sem ele, o comando pergunta',
   'option.activateOut': 'sem internet: grava o pedido neste arquivo, para levar ao portal',

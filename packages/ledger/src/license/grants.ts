@@ -235,7 +235,7 @@ export class Grants {
   }
 
   /** Idle time of a grant: the shortest of what was asked and the rules; 0 = none. */
-  idleOf(grant: Grant): number {
+  idleOf(grant: Pick<Grant, 'pool' | 'subject' | 'idleMs'>): number {
     const { rules, spec } = grant.pool
     // A machine uses its cores without telling the cluster.
     const isCores = spec.nature === 'processing' && this.#core.level >= ACTIVITY_LEVEL

@@ -91,7 +91,7 @@ function reservedFor(pool: Pool, bounds: readonly Bound[]): number {
 }
 
 /** How many units a lease could take at once. */
-export function roomFor(pool: Pool, asked: Asked): number {
+export function roomFor(pool: Pool, asked: Pick<Asked, 'subject'>): number {
   let room = pool.inForce - pool.used
   const { limitPerHost } = pool.spec
   if (limitPerHost > 0) room = Math.min(room, limitPerHost - (pool.hosts.get(asked.subject.host) ?? 0))

@@ -34,7 +34,7 @@ export function refuseExcluded(licenses: Licenses): void {
 }
 
 /** In the order in which they came. */
-function waitingFor(licenses: Licenses): readonly CheckoutWaiter[] {
+export function waitingFor(licenses: Licenses): readonly CheckoutWaiter[] {
   const waiting = new Set<Waiter>()
   for (const { queue } of licenses.catalog.poolList)
     for (const { caller } of queue.places()) waiting.add(caller)

@@ -1,6 +1,7 @@
 import type { ResultOf } from '@tranca/client'
 import { Dialog, Empty, Notice, Pairs, Panel, Rows, TextField, toast, useAnswer, useLive } from '@tranca/web'
 import { useEffect, useRef, useState } from 'preact/hooks'
+import type { PreviewAnswer } from '../server/preview.ts'
 import { ActivateDialog } from './activate.tsx'
 import { AttentionList } from './attention.tsx'
 import { chosenText } from './chosen-text.ts'
@@ -265,24 +266,25 @@ function EmergencyDialog({ onClose, onDone }: { onClose: () => void; onDone: () 
 function InstallDialog({ file, onClose, onDone }: { file: string; onClose: () => void; onDone: () => void }) {
   const { texts, server } = useMonitor()
   const words = texts.authorization
-  const [changes, setChanges] = useState<Changes>()
+  const [{ key: changes, lines }, setPreview] = useState<PreviewAnswer>({ lines: [] })
   const [trouble, setTrouble] = useState('')
   const isAsked = useRef(false)
-  const install = (dryRun: boolean) =>
-    server.ask<Changes>('/v1/ops/key.install', { method: 'POST', body: { file, dryRun } })
+  const install = () => server.ask<Changes>('/v1/ops/key.install', { method: 'POST', body: { file } })
   if (!isAsked.current) {
     isAsked.current = true
-    install(true).then(setChanges, (error: Error) => setTrouble(error.message))
+    server
+      .ask<PreviewAnswer>('/v1/monitor/preview', { method: 'POST', body: { file } })
+      .then(setPreview, (error: Error) => setTrouble(error.message))
   }
   return (
     <Dialog
       title={changes ? words.installTitle(words.kinds[changes.kind], changes.serial) : words.install}
       sub={changes && words.stateAfter(texts.states[changes.validity] ?? changes.validity)}
-      will={changes && changesOf(changes, words)}
+      will={changes && [...lines, ...changesOf(changes, words)]}
       back={changes ? words.keep : texts.close}
       deed={changes && words.install}
       onDeed={async () => {
-        const { serial } = await install(false)
+        const { serial } = await install()
         onDone()
         toast(words.done(serial))
       }}

@@ -2,8 +2,9 @@ import type { ResultOf } from '@tranca/client'
 import { Dialog, Notice, Panel, Rows, useAnswer, useLive } from '@tranca/web'
 import { useEffect, useState } from 'preact/hooks'
 import { useMonitor } from './context.ts'
+import { usePreview } from './preview.ts'
 import { missingIn, type Rule } from './rule-difference.ts'
-import { useEnds, useRuleText } from './rule-parts.ts'
+import { useRuleText } from './rule-parts.ts'
 import { Who } from './who.tsx'
 
 type Found = ResultOf<'license.rulesVersions'>
@@ -95,7 +96,7 @@ function VersionDialog({
   const { value: found, trouble } = useAnswer<Found>(server, `${path}?version=${earlier.version}`)
   const wanted = found?.versions[0]?.rules
   const words = texts.rules
-  const ends = useEnds(wanted, words.removeWill)
+  const preview = usePreview(wanted && mayRestore ? { rules: wanted } : undefined)
   const textOf = useRuleText()
   const changes = wanted && [
     ...missingIn(rules, wanted).map((rule) => ({ rule, what: words.returns })),
@@ -113,7 +114,7 @@ function VersionDialog({
     <Dialog
       title={words.restoreTitle(earlier.version)}
       sub={format.moment(earlier.atMs, nowMs())}
-      will={canRestore ? ends : []}
+      {...(canRestore && preview)}
       back={canRestore ? words.keep : texts.close}
       {...(canRestore && { deed: words.restore, onDeed: () => restore(wanted) })}
       onClose={onClose}

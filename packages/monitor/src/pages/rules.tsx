@@ -15,8 +15,9 @@ import { useEffect, useState } from 'preact/hooks'
 import type { RuleOrigins } from '../server/rule-origins.ts'
 import { useMonitor } from './context.ts'
 import { PageHead } from './page-head.tsx'
+import { usePreview } from './preview.ts'
 import { type Rule, without } from './rule-difference.ts'
-import { useEnds, useRuleText } from './rule-parts.ts'
+import { useRuleText } from './rule-parts.ts'
 import { RuleVersions } from './rule-versions.tsx'
 import { Who } from './who.tsx'
 
@@ -44,7 +45,7 @@ export function RulesPage() {
   const textOf = useRuleText()
   const removed = typeof asked === 'object' ? asked : undefined
   const left = removed && found && without(removed, found.rules)
-  const ends = useEnds(left, words.removeWill)
+  const preview = usePreview(left && { rules: left })
   const save = async (rules: readonly Rule[]) => {
     const body = { op: 'license.rules', rules, version: found!.version + 1 }
     // Refused: somebody else may have made this version a moment ago.
@@ -129,7 +130,7 @@ export function RulesPage() {
         <Dialog
           title={words.removeTitle(words.kinds[removed.kind])}
           sub={`${textOf(removed).product}, ${textOf(removed).subject} ${textOf(removed).amount}`}
-          will={ends}
+          {...preview}
           back={words.keep}
           deed={words.remove}
           danger
@@ -173,7 +174,7 @@ function RuleDialog({
     ...(counted.has(kind) && { amount: Number(amount) }),
     ...(timed.has(kind) && { ms: Number(amount) * minuteMs }),
   }
-  const ends = useEnds(isWrong ? undefined : [...present, rule], words.applies)
+  const preview = usePreview(isWrong ? undefined : { rules: [...present, rule] })
   const act = async () => {
     setTried(true)
     if (!isWrong) await onSave(rule)
@@ -182,7 +183,8 @@ function RuleDialog({
     <Dialog
       title={words.add}
       sub={words.means[kind]}
-      will={ends}
+      will={isWrong ? [{ tone: 'info', text: words.applies }] : preview.will}
+      disabled={preview.disabled}
       back={texts.cancel}
       deed={words.save}
       onDeed={act}

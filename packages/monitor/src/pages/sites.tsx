@@ -19,6 +19,7 @@ import { useMonitor } from './context.ts'
 import { ExportLink } from './export-link.tsx'
 import { PageHead } from './page-head.tsx'
 import type { PageProps } from './page-props.ts'
+import { usePreview } from './preview.ts'
 
 export function SitesPage(props: PageProps) {
   const { texts, server } = useMonitor()
@@ -136,6 +137,11 @@ function CenterPage({ query }: PageProps) {
         ),
     },
   ]
+  const preview = usePreview(
+    asked?.product === undefined
+      ? undefined
+      : { share: { site: asked.site, product: asked.product, min: 0, max: 0 } },
+  )
   const close = () => setAsked(undefined)
   return (
     <>
@@ -158,7 +164,8 @@ function CenterPage({ query }: PageProps) {
         <Dialog
           title={words.recallTitle(asked.site)}
           sub={`${asked.product} ${asked.name}`}
-          will={[{ tone: 'warn', text: words.recallWill }]}
+          will={[...preview.will, { tone: 'warn', text: words.recallWill }]}
+          disabled={preview.disabled}
           back={words.keep}
           deed={words.recall}
           danger

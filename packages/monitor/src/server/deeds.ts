@@ -7,6 +7,7 @@ import { DIRECTORY_PREFIX } from './directory/settings.ts'
 import { importMax, importNamed } from './import-named.ts'
 import { wrongField } from './list-route.ts'
 import { checkPasswordSize } from './people.ts'
+import { previewRoute } from './preview.ts'
 
 /** Commands that need a session, which a page does not have. */
 const commands = [
@@ -58,6 +59,7 @@ export const deedRoutes: readonly ExtraRoute[] = [
       visit.send(200, await caller.withSession((session) => session.request(command), place, visit))
     },
   },
+  previewRoute,
   {
     // It changes nothing, but its rules do not fit into an address.
     method: 'POST',

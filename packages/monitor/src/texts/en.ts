@@ -785,12 +785,8 @@ export const en: Texts = {
     saved: 'The new rules are in force.',
     remove: 'Remove',
     removeTitle: (kind) => `Remove the rule "${kind}"?`,
-    removeWill: 'This takes effect at once, also for those who hold a unit.',
     keep: 'Keep',
-    ends: (count) =>
-      count === 0
-        ? 'Nobody loses a unit.'
-        : `${count} ${plural(count, 'connection ends', 'connections end')} at once.`,
+    checking: 'Checking who would be shut out…',
     versions: 'Versions of the rules',
     versionsFoot: 'The last 50 versions are kept; fewer if there are thousands of rules.',
     versionColumn: 'Version',
@@ -804,7 +800,7 @@ export const en: Texts = {
     notKept: 'This version is not kept any more.',
     restore: 'Go back to these rules',
     restoreTitle: (version) => `Go back to the rules of version ${version}?`,
-    applies: 'It takes effect at once, also for those who hold a unit: above the limit, they lose it.',
+    applies: 'It takes effect at once, also for those who hold a unit.',
     productNumber: 'Number of the product',
     productHint: 'Empty: the rule applies to each product.',
     number: 'Type a whole number.',

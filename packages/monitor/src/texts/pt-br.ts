@@ -813,12 +813,8 @@ export const ptBr = {
     saved: 'As regras novas valem agora.',
     remove: 'Remover',
     removeTitle: (kind: string) => `Remover a regra "${kind}"?`,
-    removeWill: 'Vale na hora, também para quem está usando.',
     keep: 'Manter',
-    ends: (count: number) =>
-      count === 0
-        ? 'Ninguém perde uma unidade.'
-        : `${count} ${count === 1 ? 'conexão termina' : 'conexões terminam'} na hora.`,
+    checking: 'Verificando quem seria barrado…',
     versions: 'Versões das regras',
     versionsFoot: 'As últimas 50 versões ficam guardadas; com milhares de regras, menos.',
     versionColumn: 'Versão',
@@ -832,7 +828,7 @@ export const ptBr = {
     notKept: 'Esta versão não está mais guardada.',
     restore: 'Voltar a estas regras',
     restoreTitle: (version: number) => `Voltar às regras da versão ${version}?`,
-    applies: 'Vale na hora, também para quem está usando: quem passar do limite perde a unidade.',
+    applies: 'Vale na hora, também para quem está usando.',
     productNumber: 'Número do produto',
     productHint: 'Vazio: a regra vale para cada produto.',
     number: 'Digite um número inteiro.',

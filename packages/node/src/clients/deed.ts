@@ -7,6 +7,7 @@ export function deedOf(
   const { op } = request
   switch (request.op) {
     case 'license.borrowToken':
+    case 'license.preview':
       return undefined
     case 'key.install':
       return request.dryRun ? undefined : { op }

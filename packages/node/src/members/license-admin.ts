@@ -10,14 +10,18 @@ import type { BorrowKey } from '../licenses/borrow-key.ts'
 import { borrowToken } from '../licenses/borrow-token.ts'
 import { checkKeyFile, type KeyInstallCommand } from '../licenses/key-desk.ts'
 import { lentUnit } from '../licenses/lent-unit.ts'
-import { previewKey } from '../licenses/preview.ts'
+import { type PreviewSources, previewChange, previewKey } from '../licenses/preview.ts'
+import { PreviewQueue } from '../licenses/preview-queue.ts'
 import { type Vendor, vendorInForce } from '../licenses/vendor-key.ts'
 import type { Replica } from '../replica/replica.ts'
 import { refuse } from './outcomes.ts'
 
 /** The requests of administrators that are about licenses. */
 type LicenseRequest =
-  | Extract<AdminRequest, { op: 'key.install' | 'hardlock.strike' | 'site.lend' | 'license.borrowToken' }>
+  | Extract<
+      AdminRequest,
+      { op: 'key.install' | 'hardlock.strike' | 'site.lend' | 'license.borrowToken' | 'license.preview' }
+    >
   | ActivationAdminRequest
 
 /** What is known of the hardlocks of all members. */
@@ -47,6 +51,7 @@ export class LicenseAdmin {
   readonly #borrowKey: BorrowKey | undefined
   readonly #activation: ActivationAdmin
   readonly #propose: (command: DutyRequest) => Promise<Result>
+  readonly #previews: PreviewQueue
 
   constructor(options: {
     replica: () => Replica | undefined
@@ -65,6 +70,7 @@ export class LicenseAdmin {
     this.#borrowKey = options.borrowKey
     this.#activation = options.activation
     this.#propose = options.propose
+    this.#previews = new PreviewQueue(options.clock, () => options.replica()?.isServing === true)
   }
 
   /** `isAdmin`: false for a program that asks for its token. */
@@ -78,6 +84,9 @@ export class LicenseAdmin {
         return this.#lend(request)
       case 'license.borrowToken':
         return this.#borrowToken(request.borrow, isAdmin)
+      case 'license.preview':
+        if (!(await this.#isCurrent())) return refuse('uncertain')
+        return this.#previews.isFull ? refuse('busy') : previewChange(this.#previewSources(), request)
       default:
         return this.#activation.handle(request, by)
     }
@@ -115,9 +124,13 @@ export class LicenseAdmin {
   /** What installing would answer now, by the ledger's own word. */
   async #previewKey(command: KeyInstallCommand, provers: readonly number[] | undefined): Promise<Result> {
     if (!(await this.#isCurrent())) return refuse('uncertain')
-    const result = previewKey(this.#replica()!.ledger, command, this.#clock.wallMs())
+    const result = await previewKey(this.#previewSources(), command)
     if (!result.ok) return result
     return { ok: true, value: { installed: false, ...result.value, ...(provers && { provers }) } }
+  }
+
+  #previewSources(): PreviewSources {
+    return { ledger: this.#replica()!.ledger, queue: this.#previews, wallMs: this.#clock.wallMs() }
   }
 
   /** Undefined: the key asks for no hardlock; or for soft ones, which nobody can open before it is installed. */

@@ -45,6 +45,7 @@ import { licenseMessage } from './license-message.ts'
 import { licenseMetric } from './license-metric.ts'
 import { licenseMetrics } from './license-metrics.ts'
 import { licenseNamed } from './license-named.ts'
+import { licensePreview } from './license-preview.ts'
 import { licenseRecall } from './license-recall.ts'
 import { licenseRenew } from './license-renew.ts'
 import { licenseReturnBorrowed } from './license-return-borrowed.ts'
@@ -254,6 +255,7 @@ export const operationList = [
   licenseValidity,
   licenseRulesGet,
   licenseRulesTry,
+  licensePreview,
   licenseRulesVersions,
   licenseBorrowed,
   licenseBorrowToken,

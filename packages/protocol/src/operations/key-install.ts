@@ -1,8 +1,10 @@
 import { limits } from '../limits.ts'
 import { operation } from '../operation.ts'
+import { struct } from '../schema/containers.ts'
 import { boolean, text } from '../schema/scalars.ts'
 import { byDefault, optional, told } from '../schema/schema.ts'
 import { keyChanges, quantities } from './license-shapes.ts'
+import { previewFields } from './preview-shapes.ts'
 import { many, memberId } from './shapes.ts'
 
 /** Installs a license key, or says what it would change. */
@@ -29,6 +31,10 @@ export const keyInstall = operation({
       'Members that have a hardlock of this key now. Absent: the key asks for none, or allows soft hardlocks.',
     ),
     quantities,
+    preview: optional(
+      struct(previewFields),
+      'Of a dry run: as the answer of `license.preview`. Absent: the leader is of an older version.',
+    ),
   },
   example: { file: '{ "body": {}, "signature": "", "keyId": "" }', dryRun: true },
   exampleResult: {

@@ -1,0 +1,114 @@
+import type { LicenseRule, LicenseTried } from '../contract.ts'
+import type { Refusal } from '../result.ts'
+import type { Holder } from './holders.ts'
+import type { Effect, Steps } from './types.ts'
+
+/** The worst first. */
+export const OUTCOMES = ['loses', 'refused', 'idle', 'reduced', 'notLentAgain', 'waits'] as const
+type Outcome = (typeof OUTCOMES)[number]
+type Reason = Pick<Effect, 'cause' | 'product' | 'name' | 'rule'>
+
+/** The holders to whom the same thing happens for the same reason. */
+export class Affected {
+  readonly #what: Reason & Pick<Effect, 'outcome' | 'installation'>
+  readonly #namesMax: number
+  readonly #ids = new Set<Holder['id']>()
+  readonly #names = new Map<string, Effect['holders'][number]>()
+  #count = 0
+  #units = 0
+
+  constructor(what: Reason & Pick<Effect, 'outcome' | 'installation'>, namesMax: number) {
+    this.#what = what
+    this.#namesMax = namesMax
+  }
+
+  hit(holder: Holder, units: number): void {
+    if (!this.#ids.has(holder.id)) {
+      this.#count += 1
+      this.#units += units
+    }
+    this.mayHit(holder)
+  }
+
+  /** For one who was served only because of the order of sign-ins. Call it after all calls of {@link hit}. */
+  mayHit({ id, kind, subject: { user, host }, session: { client } }: Holder): void {
+    this.#ids.add(id)
+    if (this.#names.size < this.#namesMax) this.#names.set(`${id}\0${user}`, { kind, user, host, client })
+  }
+
+  get units(): number {
+    return this.#units
+  }
+
+  /** Adds what another order of sign-ins has shown. */
+  *merge(other: Affected): Steps {
+    this.#count = Math.max(this.#count, other.#count)
+    this.#units = Math.max(this.#units, other.#units)
+    for (const [key, name] of other.#names) if (this.#names.size < this.#namesMax) this.#names.set(key, name)
+    for (const id of other.#ids) {
+      this.#ids.add(id)
+      yield
+    }
+  }
+
+  effect(): Effect {
+    const counts = { count: this.#count, among: this.#ids.size, units: this.#units }
+    return { ...this.#what, ...counts, holders: [...this.#names.values()], already: false }
+  }
+}
+
+/** What happens at one moment, grouped by outcome and reason. */
+export class Effects {
+  readonly groups = new Map<string, Affected>()
+  /** The grants that end at once. */
+  readonly ended: number[] = []
+  readonly #namesMax: number
+
+  constructor(namesMax: number) {
+    this.#namesMax = namesMax
+  }
+
+  add(outcome: Outcome, reason: Reason, holder: Holder, units: number): Affected {
+    const { installation } = holder.session
+    const { cause, product, name, rule } = reason
+    const key = `${outcome} ${cause} ${product || name} ${installation} ${ruleKey(rule)}`
+    let group = this.groups.get(key)
+    if (group === undefined) {
+      group = new Affected({ outcome, installation, ...reason }, this.#namesMax)
+      this.groups.set(key, group)
+    }
+    group.hit(holder, units)
+    return group
+  }
+
+  *merge(other: Effects): Steps {
+    for (const [key, group] of other.groups) {
+      const own = this.groups.get(key)
+      if (own === undefined) this.groups.set(key, group)
+      else yield* own.merge(group)
+    }
+  }
+}
+
+function ruleKey(rule: LicenseRule | undefined): string {
+  return rule ? `${rule.kind} ${rule.amount ?? rule.ms} ${rule.subject.type} ${rule.subject.value}` : ''
+}
+
+interface RefusalDetail {
+  readonly tried?: readonly LicenseTried[]
+  readonly rule?: LicenseRule
+  readonly feature?: string
+  readonly product?: number
+}
+
+export function triedBy({ detail }: Refusal): readonly LicenseTried[] {
+  return (detail as RefusalDetail).tried ?? []
+}
+
+export function reasonOf(refusal: Refusal): Reason {
+  const { cause } = refusal
+  const { rule, feature = '', product = 0 } = refusal.detail as RefusalDetail
+  const decider = triedBy(refusal).find(({ outcome }) => outcome === cause)
+  const name = decider?.name ?? (cause === 'unknownFeature' ? feature : '')
+  return { cause, product: decider?.product ?? product, name, ...(rule && { rule }) }
+}

@@ -1,0 +1,120 @@
+import type { RequestOf } from '@tranca/protocol'
+import type { SessionFields } from '../graph.ts'
+import type { Borrow } from '../license/borrowed.ts'
+import type { CheckoutWaiter } from '../license/checkout.ts'
+import type { Licenses } from '../license/licenses.ts'
+import type { Grant, Seat } from '../license/pool.ts'
+import type { SeatRow } from '../license/row-shapes.ts'
+import type { Subject } from '../license/rules.ts'
+import { waitingFor } from '../license/waiting.ts'
+import { NO_SESSION } from './scratch.ts'
+import type { Steps } from './types.ts'
+
+/** Somebody whom a change may hit. */
+export interface Holder {
+  readonly kind: 'grant' | 'lease' | 'loan' | 'site' | 'named' | 'waiter'
+  /** The same for all who share a unit. */
+  readonly id: number | string
+  readonly subject: Subject
+  readonly session: SessionFields
+}
+
+/** A holder, and the request with which it would come again. */
+export interface SignIn extends Holder {
+  readonly request: RequestOf<'license.checkout'> | RequestOf<'license.lease'>
+}
+
+/** A seat that counts also while its user is signed out: it is borrowed, assigned or lingering. */
+export interface KeptSeat {
+  readonly seat: Seat
+  readonly row: SeatRow
+  readonly loans: readonly Borrow[]
+}
+
+/** Who holds or waits in the real ledger. The preview only reads these objects. */
+export interface Holders {
+  readonly grants: readonly Grant[]
+  readonly waiters: readonly CheckoutWaiter[]
+  readonly kept: readonly KeptSeat[]
+  /** Named users who are not signed in. */
+  readonly named: readonly Seat[]
+  readonly count: number
+}
+
+/** The first step only copies references, so that all are of one moment while the real ledger goes on. */
+export function* holdersOf(licenses: Licenses): Steps<Holders> {
+  const grants = [...licenses.grants.table]
+  const waiters = waitingFor(licenses)
+  const borrows = [...licenses.borrows.values()]
+  const seats: Seat[] = []
+  for (const pool of licenses.catalog.poolList) {
+    if (pool.assigned + pool.borrowed + pool.lingering === 0) continue
+    for (let seat = pool.firstSeat; seat !== undefined; seat = seat.next) {
+      if (seat.assigned || seat.borrows > 0 || seat.state === 'lingering') seats.push(seat)
+    }
+  }
+  const loans = new Map<Seat, Borrow[]>()
+  for (const loan of borrows) {
+    yield
+    loans.set(loan.seat, [...(loans.get(loan.seat) ?? []), loan])
+  }
+  const kept: KeptSeat[] = []
+  const named: Seat[] = []
+  for (const seat of seats) {
+    yield
+    kept.push({ seat, row: seat.rowValue(), loans: loans.get(seat) ?? [] })
+    if (seat.assigned && seat.grantCount === 0) named.push(seat)
+  }
+  return { grants, waiters, kept, named, count: grants.length + waiters.length + loans.size + named.length }
+}
+
+export function signInOfGrant(grant: Grant): SignIn {
+  const { seat, subject, pool, module, feature, units } = grant
+  const { session, name: owner } = grant.owner
+  const { user, company, host } = subject
+  const id = seat?.id ?? grant.order
+  if (seat?.isLease) {
+    const request = { op: 'license.lease', owner, product: pool.product, max: units, host } as const
+    return { kind: 'lease', id, subject, session, request }
+  }
+  // Only the consumer key remembers the group that the application named.
+  const at = pool.spec.consumerKey.indexOf('callerGroup')
+  const group = (at < 0 ? undefined : seat?.key?.split('\0')[at]) ?? subject.group
+  const request: RequestOf<'license.checkout'> = {
+    op: 'license.checkout',
+    owner,
+    feature: module === undefined ? feature : '',
+    product: feature === '' ? pool.product : 0,
+    user,
+    group,
+    company,
+    host,
+    units,
+    mode: seat === undefined ? 'query' : 'use',
+    waitMs: 0,
+    priority: 0,
+    ...(module !== undefined && { module }),
+  }
+  return { kind: 'grant', id, subject, session, request }
+}
+
+export function signInOfWaiter({ asked, operation, order }: CheckoutWaiter): SignIn {
+  const { pools, subject, session } = asked
+  const id = (pools[0] && asked.keyIn(pools[0])) ?? order
+  return { kind: 'waiter', id, subject, session, request: { ...operation, waitMs: 0 } }
+}
+
+export function signInOfNamed({ id, subject, pool, feature }: Seat): SignIn {
+  const request: RequestOf<'license.checkout'> = {
+    op: 'license.checkout',
+    owner: 'preview',
+    feature,
+    product: feature === '' ? pool.product : 0,
+    ...subject,
+    units: 1,
+    mode: 'query',
+    waitMs: 0,
+    priority: 0,
+  }
+  return { kind: 'named', id, subject, session: { ...NO_SESSION, installation: pool.installation }, request }
+}

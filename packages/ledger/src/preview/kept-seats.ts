@@ -1,0 +1,100 @@
+import type { RequestOf } from '@tranca/protocol'
+import { Session } from '../graph.ts'
+import { licenseBorrow } from '../license/borrow.ts'
+import { Borrow } from '../license/borrowed.ts'
+import { lend } from '../license/lend.ts'
+import type { Pool } from '../license/pool.ts'
+import { type Subject, subjectOf } from '../license/rules.ts'
+import type { Refusal } from '../result.ts'
+import type { State } from '../state.ts'
+import { type Effects, reasonOf } from './effects.ts'
+import type { Holder, KeptSeat } from './holders.ts'
+import { NO_SESSION } from './scratch.ts'
+import type { Steps } from './types.ts'
+
+/** Copies a seat into the scratch ledger, and tries whether its loan would be given again. */
+export function keepSeat(state: State, kept: KeptSeat, effects: Effects): void {
+  const { licenses, core } = state
+  const { pool, subject } = kept.seat
+  const share = licenses.sites.share(subject.user, pool.product)
+  // A site renews its loans, and returns those beyond its share.
+  const loans = kept.loans.filter(({ deadlineMs }) => (share ? share.max > 0 : deadlineMs > core.timeMs))
+  const before = loans.some(({ isReturned }) => !isReturned) ? askLoan(state, pool, subject) : undefined
+  copySeat(state, { ...kept, loans })
+  if (before === undefined) return
+  // A shortage shows only without the seat. Rules about its host and company see the loan only with it.
+  const after = askLoan(state, pool, subject)
+  if (!after.ok && after.cause === 'excluded') refuseLoan(state, pool, subject, after, effects)
+  else if (!before.ok && before.cause !== 'excluded') refuseLoan(state, pool, subject, before, effects)
+}
+
+/** Only if it still counts at the time of the scratch ledger. */
+function copySeat({ licenses, core }: State, { seat: real, row, loans }: KeptSeat): void {
+  const pool = licenses.catalog.pools.get(row.pool)
+  if (pool === undefined) return
+  const isSameNature = pool.spec.nature === real.pool.spec.nature
+  const lingers = isSameNature && row.state === 'lingering' && row.deadlineMs > core.timeMs
+  const isAssigned = isSameNature && row.assigned
+  if (loans.length === 0 && !lingers && !isAssigned) return
+  const seat = licenses.seats.newSeat(
+    pool,
+    row.key,
+    licenses.subjectOf(real.subject),
+    lingers ? row.units : 1,
+  )
+  if (isAssigned) licenses.seats.assign(seat, '')
+  for (const loan of loans) lend(licenses, new Borrow(seat, loan.order, loan.rowValue()))
+  if (lingers) licenses.seats.keepAgain({ ...row, seat, assignedBy: '', askedLingerMs: row.askedLingerMs })
+}
+
+/** The site fetches all units that its new share allows. */
+export function* fillShare(state: State, share: RequestOf<'site.delegate'>, effects: Effects): Steps {
+  const { sites, catalog } = state.licenses
+  const site = sites.find(share.site)!
+  const pool = catalog.pool(share.product, 'production')
+  if (pool === undefined) return
+  site.cluster ||= 'preview'
+  const lent = sites.unitsOf(site.name).filter(({ entry }) => entry.seat.pool === pool)
+  for (let unit = 1; unit <= share.max; unit += 1) {
+    if (lent.some((one) => one.unit === unit)) continue
+    const subject = subjectOf(`site:${site.name}/${site.cluster}/${unit}`)
+    const loan = askLoan(state, pool, subject)
+    if (loan.ok) loan.take()
+    else refuseLoan(state, pool, subject, loan, effects)
+    yield
+  }
+}
+
+function askLoan(
+  state: State,
+  { product, installation }: Pool,
+  { user, group }: Subject,
+): Refusal | { readonly ok: true; take(): void } {
+  const session = new Session({ ...NO_SESSION, installation })
+  const untilWallMs = Math.floor(state.licenses.validity.nowMs()) + 1
+  const request = {
+    op: 'license.borrow',
+    owner: 'preview',
+    product,
+    user,
+    untilWallMs,
+    ...(group && { group }),
+  } as const
+  const found = licenseBorrow.look(state, session, request)
+  return found.ok ? { ok: true, take: () => licenseBorrow.take(state, session, request, found, 0) } : found
+}
+
+function refuseLoan(
+  { licenses }: State,
+  pool: Pool,
+  subject: Subject,
+  refusal: Refusal,
+  effects: Effects,
+): void {
+  const session = { ...NO_SESSION, installation: pool.installation }
+  const site = licenses.sites.share(subject.user, pool.product)?.site
+  const holder: Holder = site
+    ? { kind: 'site', id: subject.user, subject: subjectOf(site.name), session }
+    : { kind: 'loan', id: subject.user, subject, session }
+  effects.add('notLentAgain', reasonOf(refusal), holder, 1)
+}

@@ -1,0 +1,107 @@
+import type { Refusal, Value } from '../result.ts'
+import type { State } from '../state.ts'
+import { type Effects, OUTCOMES } from './effects.ts'
+import { holdersOf } from './holders.ts'
+import { endOf, type Moment, momentsOf } from './moments.ts'
+import { NOTE_CODES, notesOn } from './notes.ts'
+import { Scratch, scratchAt, type Terms, termsOf } from './scratch.ts'
+import { Timeline } from './timeline.ts'
+import { effectsOf } from './trial.ts'
+import type { Effect, LicenseChange, Note, Preview, Steps } from './types.ts'
+
+// The preview has no rules of its own. It applies the change to a scratch ledger, and signs today's holders in there: now,
+// and at each later moment at which keys or units begin or end.
+
+const MOMENTS_MAX = 32
+const LISTED_MAX = 20
+const NAMES_MAX = 50
+
+export interface PreviewOptions {
+  /** Now. */
+  readonly wallMs: number
+  /** Holders that an effect names. */
+  readonly namesMax?: number
+}
+
+export interface PreviewRun {
+  readonly ok: true
+  /** What the command would answer if nobody held a unit. */
+  readonly answer: Value
+  /** The work. The ledger may apply entries between two steps. */
+  readonly steps: Steps
+  /** What the steps have found so far. */
+  result(): Preview
+}
+
+/** Begins a preview, or returns the refusal that the command would get. */
+export function beginPreview(
+  state: State,
+  change: LicenseChange,
+  { wallMs, namesMax = NAMES_MAX }: PreviewOptions,
+): PreviewRun | Refusal {
+  const terms = termsOf(state, wallMs)
+  const changed = new Scratch(terms)
+  const answer = changed.apply(change)
+  if (!answer.ok) return answer
+  const { validity } = changed.state.licenses
+  const clock = { nowMs: Math.round(validity.nowMs()), utcOffsetMinutes: validity.key?.utcOffsetMinutes ?? 0 }
+  const effects = new Timeline<Effect>((effect) => JSON.stringify({ ...effect, already: false }))
+  const notes = new Timeline<Note>((note) => JSON.stringify(note))
+  let ended: readonly number[] = []
+  let checked = 0
+  let complete = false
+
+  function* work(): Steps {
+    const holders = yield* holdersOf(state.licenses)
+    checked = holders.count
+    const moments = yield* momentsToTry(terms, changed)
+    for (const [at, { timeMs, calendarMs, isClosed }] of moments.slice(0, MOMENTS_MAX).entries()) {
+      const scratch = yield* scratchAt(terms, change, timeMs)
+      yield* notes.add(calendarMs, yield* notesOn(scratch.licenses, holders, change), isClosed)
+      const trial = { terms, holders, change, timeMs, namesMax }
+      const found = yield* effectsOf(trial)
+      if (at === 0) ended = found.ended
+      // A key that leaves a gap is to blame for it, although the old key would end without it too.
+      const compares = found.groups.size > 0 && !(isClosed && change.op === 'key.installed')
+      const unchanged = compares ? yield* effectsOf({ ...trial, change: undefined }) : undefined
+      yield* effects.add(calendarMs, compared(found, unchanged), isClosed)
+    }
+    complete = moments.length <= MOMENTS_MAX
+  }
+
+  const result = (): Preview => ({
+    ...clock,
+    checked,
+    complete,
+    effects: worstOf(effects.all, rankOf),
+    notes: worstOf(notes.all, ({ code }) => NOTE_CODES.indexOf(code)),
+    omitted: Math.max(0, effects.all.length - LISTED_MAX) + Math.max(0, notes.all.length - LISTED_MAX),
+    ended: ended.length,
+    grants: ended.slice(0, LISTED_MAX),
+  })
+  return { ok: true, answer: answer.value, steps: work(), result }
+}
+
+/** Every key ends. The end of the last one is news only if the change brings it forward. */
+function* momentsToTry(terms: Terms, changed: Scratch): Steps<Moment[]> {
+  const moments = yield* momentsOf(changed)
+  if (moments.length === 1 || !moments.at(-1)!.isClosed) return moments
+  const before = yield* momentsOf(new Scratch(terms))
+  return endOf(moments) < endOf(before) ? moments : moments.slice(0, -1)
+}
+
+function* compared(found: Effects, unchanged: Effects | undefined): Generator<Effect> {
+  for (const [key, group] of found.groups) {
+    const effect = group.effect()
+    const before = unchanged?.groups.get(key)
+    yield { ...effect, already: before !== undefined && before.units >= effect.units }
+  }
+}
+
+function rankOf({ outcome, already }: Effect): number {
+  return (OUTCOMES as readonly string[]).indexOf(outcome) + (already ? OUTCOMES.length : 0)
+}
+
+function worstOf<T>(findings: readonly T[], rank: (finding: T) => number): T[] {
+  return findings.toSorted((a, b) => rank(a) - rank(b)).slice(0, LISTED_MAX)
+}

@@ -1,0 +1,59 @@
+import type { LicenseRule } from '../contract.ts'
+import type { Catalog } from '../license/catalog.ts'
+import { roomFor } from '../license/judge.ts'
+import type { Grant, Pool } from '../license/pool.ts'
+import type { Affected } from './effects.ts'
+import { signInOfGrant } from './holders.ts'
+import type { Steps } from './types.ts'
+
+/** What was used up: a whole pool, a `max` rule in it, or the limit of the host with this name. */
+type Limit = Pool | LicenseRule | string
+
+/** Finds those who were served, and would be refused in another order of sign-ins. */
+export class Rivals {
+  readonly #reached = new Map<Pool, Map<Limit, Set<Affected>>>()
+  readonly #served: (readonly [real: Grant, scratch: Grant])[] = []
+
+  served(real: Grant, scratch: Grant): void {
+    this.#served.push([real, scratch])
+  }
+
+  /** @returns whether this is news */
+  refusedAt(pool: Pool, limit: Limit, group: Affected): boolean {
+    const limits = this.#reached.get(pool) ?? new Map<Limit, Set<Affected>>()
+    const groups = limits.get(limit) ?? new Set<Affected>()
+    if (groups.has(group)) return false
+    this.#reached.set(pool, limits.set(limit, groups.add(group)))
+    return true
+  }
+
+  /** Adds them to the refused. A rival that came later would try its other products, so a shortage can spread to those. */
+  *name(catalog: Catalog): Steps {
+    for (let hasSpread = this.#reached.size > 0; hasSpread; ) {
+      hasSpread = false
+      const moving = new Map<Pool, number>()
+      for (const [real, grant] of this.#served) {
+        yield
+        const groups = this.#refusedBecauseOf(grant)
+        if (groups.length === 0) continue
+        for (const group of groups) group.mayHit(signInOfGrant(real))
+        const missing = groups.reduce((sum, { units }) => sum + units, 0)
+        for (const other of catalog.poolsOf(grant.pool.installation, grant.feature, 0) ?? []) {
+          if (other === grant.pool) continue
+          const units = (moving.get(other) ?? 0) + grant.units
+          moving.set(other, units)
+          if (Math.min(units, missing) <= roomFor(other, grant)) continue
+          for (const group of groups) hasSpread = this.refusedAt(other, other, group) || hasSpread
+        }
+      }
+    }
+  }
+
+  /** Those who met a limit towards which this grant counts. */
+  #refusedBecauseOf({ pool, subject }: Grant): Affected[] {
+    const reached = this.#reached.get(pool)
+    if (reached === undefined) return []
+    const rules = pool.rules?.match(subject).map(({ rule }) => rule) ?? []
+    return [pool, subject.host, ...rules].flatMap((limit) => [...(reached.get(limit) ?? [])])
+  }
+}

@@ -1,0 +1,133 @@
+import { readAcceptedBody } from '@tranca/license-key'
+import type { LicenseRule } from '../contract.ts'
+import { Core } from '../core.ts'
+import { Session, type SessionFields } from '../graph.ts'
+import type { Deadline } from '../license/deadline.ts'
+import { HOUR_MS } from '../license/hours.ts'
+import { keyInstalled } from '../license/install.ts'
+import { checkRules } from '../license/rules.ts'
+import { siteDelegate } from '../license/site-desk.ts'
+import type { Limits } from '../limits.ts'
+import { restoreRows } from '../restore.ts'
+import { DONE, type Result } from '../result.ts'
+import type { Prefix, RowEntry } from '../rows.ts'
+import { State } from '../state.ts'
+import { tables } from '../tables.ts'
+import type { LicenseChange, Steps } from './types.ts'
+
+/** The tables that say what may be given out. Their size does not depend on the number of holders. */
+const TERMS: readonly Prefix[] = ['x', 'I', 'i', 'v', 'p', 'S']
+const NEVER_MS = Number.MAX_SAFE_INTEGER
+
+/** Asks for those who have no session: the administrator, sites, borrowers and named users. */
+export const NO_SESSION: SessionFields = {
+  id: 0,
+  key: '',
+  namespace: '',
+  client: '',
+  installation: 'production',
+  ttlMs: 0,
+  lockDelayMs: 0,
+  codesMax: 0,
+  openedMs: 0,
+}
+
+/** Keys, rules and sites of a ledger at one moment. */
+export interface Terms {
+  readonly rows: readonly RowEntry[]
+  readonly rules: readonly LicenseRule[]
+  readonly limits: Limits
+  readonly timeMs: number
+  readonly wallMs: number
+}
+
+/** @param wallMs now: the ledger's clock stands still between entries, of which there is one at least each hour */
+export function termsOf(state: State, wallMs: number): Terms {
+  const { core, licenses } = state
+  const rows: RowEntry[] = TERMS.flatMap((prefix) =>
+    [...tables[prefix].rows(state)].map((row) => ({ key: row.rowKey(), value: row.rowValue() })),
+  )
+  const { delegated } = licenses
+  if (delegated.exists) {
+    // A site renews the units of its center, so their end is no event.
+    const units = delegated
+      .list()
+      .filter((unit) => delegated.leftMs(unit) > 0)
+      .map((unit) => ({ ...unit, untilMs: NEVER_MS, endMs: NEVER_MS }))
+    rows.push({ key: delegated.rowKey(), value: { ...delegated.rowValue(), units } })
+  }
+  const timeMs = core.timeMs + Math.min(Math.max(0, wallMs - core.wallMs), HOUR_MS)
+  return { rows, rules: licenses.book.rules, limits: { ...core.limits, usageDays: 0 }, timeMs, wallMs }
+}
+
+/** A ledger with the terms of the real one, in which nobody holds anything yet. */
+export class Scratch {
+  readonly state: State
+  #rules: readonly LicenseRule[]
+
+  constructor({ rows, rules, limits, timeMs, wallMs }: Terms) {
+    this.state = new State(new Core({ answer: () => {}, event: () => {} }, limits))
+    this.#rules = rules
+    restoreRows(this.state, rows)
+    this.advance(timeMs)
+    this.state.core.wallMs = wallMs
+  }
+
+  /** New rules only count after {@link applyRules}. */
+  apply(change: LicenseChange): Result {
+    const { state } = this
+    if (change.op === 'license.rules') {
+      this.#rules = change.rules
+      return checkRules(change.rules) ?? DONE
+    }
+    if (change.op === 'site.delegate') {
+      const session = new Session(NO_SESSION)
+      const found = siteDelegate.look(state, session, change)
+      return found.ok ? siteDelegate.take(state, session, change, found, 0) : found
+    }
+    // The answer to an activation gives the cluster its id together with the key.
+    const begun = state.activation.identity?.begun
+    const read = begun && readAcceptedBody(change.body)
+    if (begun && read?.ok && read.body.installationId === begun.installationId)
+      state.activation.answered(begun.nonce, undefined)
+    return keyInstalled(state, change)
+  }
+
+  /** Lets cluster time pass, and the calendar with it. */
+  advance(timeMs: number): void {
+    const { core, hardlocks } = this.state
+    const moveTo = (ms: number): void => {
+      core.wallMs += Math.max(0, ms - core.timeMs)
+      core.timeMs = Math.max(ms, core.timeMs)
+    }
+    for (let due = core.timers.popDue(timeMs); due !== undefined; due = core.timers.popDue(timeMs)) {
+      const deadline = due as Deadline
+      moveTo(deadline.deadlineMs)
+      deadline.fire()
+    }
+    moveTo(timeMs)
+    // Only the members know whether they have the hardlock of a key.
+    hardlocks.excusedMs = NEVER_MS
+  }
+
+  /** One pool in each step, because thousands of rules may apply to each. */
+  *applyRules(): Steps {
+    const { licenses } = this.state
+    licenses.book.rules = this.#rules
+    for (const pool of licenses.catalog.poolList) {
+      licenses.refit(pool)
+      yield
+    }
+  }
+}
+
+/** The terms at a cluster time, after a change that the ledger is known to accept. */
+export function* scratchAt(terms: Terms, change: LicenseChange | undefined, timeMs: number): Steps<State> {
+  const scratch = new Scratch(terms)
+  yield
+  if (change !== undefined) scratch.apply(change)
+  yield
+  scratch.advance(timeMs)
+  yield* scratch.applyRules()
+  return scratch.state
+}

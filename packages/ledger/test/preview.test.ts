@@ -1,0 +1,210 @@
+// The preview of keys, rules and shares of sites, compared with what the ledger then does.
+import fc from 'fast-check'
+import t from 'tap'
+import type { LicenseRule } from '../src/contract.ts'
+import type { LicenseChange, Preview } from '../src/preview/types.ts'
+import { type Client, granted, seeded } from './kit.ts'
+import { checkin, checkout, keyBody, LicenseWorld, type Product, rules, take } from './license-kit.ts'
+
+const DAY_MS = 86_400_000
+const full = (quantity: number): Product[] => [{ id: 1, quantity, consumerKey: ['user'] }]
+
+function office(users: readonly string[], body = keyBody(full(3))): { world: LicenseWorld; erp: Client } {
+  const world = new LicenseWorld().raise()
+  world.ledger.applyDuty({ op: 'level.raised', level: 6 })
+  granted(world.install(body))
+  const erp = world.open('erp')
+  for (const user of users) take(erp, 1, { user })
+  return { world, erp }
+}
+
+function preview(world: LicenseWorld, change: LicenseChange): Preview {
+  const before = JSON.stringify(world.rows())
+  const run = world.ledger.preview(change, { wallMs: world.wallMs })
+  if (!run.ok) throw new Error(`${run.cause} ${JSON.stringify(run.detail)}`)
+  Array.from(run.steps)
+  if (JSON.stringify(world.rows()) !== before) throw new Error('the preview changed the ledger')
+  return run.result()
+}
+
+function key(products: readonly Product[], more = {}, features = {}): LicenseChange {
+  return {
+    op: 'key.installed',
+    body: keyBody(products, features, { serial: 2, ...more }),
+    signature: '',
+    keyId: '',
+  }
+}
+
+function rule(kind: LicenseRule['kind'], subject: string, more: Partial<LicenseRule> = {}): LicenseRule {
+  const [type, value = ''] = subject.split(' ')
+  return { kind, product: 1, subject: { type: type as 'all', value }, ...more }
+}
+
+const ruled = (...rules: LicenseRule[]): LicenseChange => ({ op: 'license.rules', rules })
+const dayMs = (day: string): number => Date.parse(`${day}T00:00:00-03:00`)
+
+function effectsOf({ effects }: Preview): string[] {
+  return effects.map(({ outcome, cause, count, among, holders, already }) => {
+    const names = holders.map(({ user, host }) => user || host).sort()
+    return `${outcome} ${cause} ${count}/${among} ${names.join()}${already ? ' already' : ''}`
+  })
+}
+
+t.test('each change names whom it shuts out, and why', async (t) => {
+  const { world, erp } = office(['ana', 'bia', 'caio'])
+  take(erp, 1, { user: 'ana', owner: 'second window' })
+  const cases: [LicenseChange, string[], string[]][] = [
+    [key(full(5)), [], []],
+    [ruled(), [], []],
+    [key(full(2)), ['refused exhausted 1/3 ana,bia,caio'], []],
+    [key([{ id: 2, quantity: 3 }]), ['refused notInContract 3/3 ana,bia,caio'], []],
+    [ruled(rule('exclude', 'user ANA')), ['loses excluded 1/1 ana', 'refused excluded 1/1 ana'], []],
+    [ruled(rule('max', 'user *a', { amount: 1 })), ['refused overMax 1/2 ana,bia'], ['sharedMax']],
+    [
+      ruled(rule('reserve', 'user dora', { amount: 2 })),
+      ['refused reservedForOthers 2/3 ana,bia,caio'],
+      ['reserved'],
+    ],
+    [
+      ruled(rule('reserve', 'group finance', { amount: 30 })),
+      ['refused reservedForOthers 3/3 ana,bia,caio'],
+      ['reserveBeyondTotal', 'unseenGroup'],
+    ],
+    [ruled(rule('exclude', 'all', { product: 9 })), [], ['unknownProduct']],
+  ]
+  for (const [change, effects, notes] of cases) {
+    const found = preview(world, change)
+    t.strictSame(
+      [effectsOf(found), found.notes.map(({ code }) => code), found.complete],
+      [effects, notes, true],
+    )
+  }
+  t.equal(preview(world, ruled(rule('exclude', 'user ana'))).ended, 2)
+  t.equal(preview(world, ruled(rule('reserve', 'user dora', { amount: 2 }))).notes[0]?.left, 1)
+  t.throws(() => preview(world, key(full(3), { serial: 1 })), /keyReplayed/)
+  t.throws(() => preview(world, ruled(rule('reserve', 'all', { amount: 1 }))), /invalid/)
+})
+
+t.test('a key that renames a group orphans its rules', async (t) => {
+  const modules = (group: string) => ({ modules: [{ id: 5, name: 'Billing', feature: 'erp', group }] })
+  const { world, erp } = office([], keyBody(full(3), { erp: [1] }, modules('backoffice')))
+  const only = rule('include', 'group back*')
+  take(erp, '', { user: 'ana', module: 5 })
+  t.strictSame(preview(world, ruled(only)).notes, [])
+  granted(rules(erp, 1, [only]))
+  const found = preview(world, key(full(3), modules('office'), { erp: [1] }))
+  t.strictSame(effectsOf(found), ['refused excluded 1/1 ana'])
+  t.strictSame(found.notes, [{ code: 'unknownGroup', rule: only, groups: ['office'], fromMs: found.nowMs }])
+})
+
+t.test('an idle rule names those who never renewed', async (t) => {
+  const { world, erp } = office(['ana'])
+  granted(erp.do({ op: 'license.renew', owner: 'bia', grant: take(erp, 1, { user: 'bia' }).grant }))
+  t.strictSame(effectsOf(preview(world, ruled(rule('idle', 'all', { ms: 1_800 })))), ['idle idle 1/1 ana'])
+})
+
+t.test('loans, leases and waiters', async (t) => {
+  const { world, erp } = office([], keyBody(full(4)))
+  granted(
+    erp.do({ op: 'license.borrow', owner: 'o', product: 1, user: 'ana', untilWallMs: world.wallMs + DAY_MS }),
+  )
+  granted(erp.do({ op: 'license.lease', owner: 'master', product: 1, max: 0, host: 'db' }))
+  checkout(erp, 1, { user: 'bia', waitMs: -1 })
+  const waits = 'waits exhausted 1/1 bia already'
+  t.strictSame(effectsOf(preview(world, key(full(5)))), [])
+  t.strictSame(effectsOf(preview(world, key(full(3)))), ['reduced exhausted 1/1 db', waits])
+  t.strictSame(effectsOf(preview(world, ruled(rule('include', 'host db')))), [
+    'refused excluded 1/1 bia',
+    'notLentAgain excluded 1/1 ana',
+  ])
+})
+
+t.test('named users keep their units under a smaller key, but not under a rule', async (t) => {
+  const named = (quantity: number): Product[] => [{ id: 1, nature: 'named', quantity }]
+  const { world, erp } = office(['ana'], keyBody(named(2)))
+  granted(erp.do({ op: 'license.assign', product: 1, user: 'bia' }))
+  t.strictSame(effectsOf(preview(world, key(named(1)))), [])
+  t.strictSame(effectsOf(preview(world, ruled(rule('exclude', 'user bia')))), ['refused excluded 1/1 bia'])
+})
+
+t.test('a site takes its maximum, and its own users count when it shrinks', async (t) => {
+  const { world, erp } = office(['ana', 'bia'])
+  erp.do({ op: 'site.add', site: 'recife', replace: false })
+  const share = (max: number) => ({ op: 'site.delegate', site: 'recife', product: 1, min: 0, max }) as const
+  t.strictSame(effectsOf(preview(world, share(2))), ['refused exhausted 1/2 ana,bia'])
+  granted(erp.do(share(1)))
+  const used = [{ product: 1, units: 1 }]
+  granted(erp.do({ op: 'site.report', site: 'recife', cluster: 'c', returns: 0, returned: [], used }))
+  const untilWallMs = world.wallMs + DAY_MS
+  granted(erp.do({ op: 'license.borrow', owner: 'o', product: 1, user: 'site:recife/c/1', untilWallMs }))
+  t.strictSame(effectsOf(preview(world, share(1))), [])
+  t.equal(preview(world, share(0)).notes[0]?.code, 'siteShort')
+  t.strictSame(effectsOf(preview(world, ruled(rule('include', 'user *a')))), [
+    'notLentAgain excluded 1/1 recife',
+  ])
+})
+
+t.test('later effects have their day', async (t) => {
+  const { world } = office(['ana', 'bia'])
+  const periods = (change: LicenseChange) =>
+    preview(world, change).effects.map(({ count, fromMs, untilMs }) => [count, fromMs, untilMs])
+  t.strictSame(periods(key(full(3), { validUntil: '2026-11-30' })), [[2, dayMs('2026-12-01'), undefined]])
+})
+
+t.test('the answer is limited, and the ledger may go on between the steps', async (t) => {
+  const users = Array.from({ length: 60 }, (_, at) => `u${at}`)
+  const { world, erp } = office(users, keyBody(full(60)))
+  const many = preview(world, ruled(...users.map((user) => rule('max', `user ${user}`, { amount: 0 }))))
+  t.strictSame([many.effects.length, many.omitted], [20, 40])
+  const run = world.ledger.preview(key(full(1)), { wallMs: world.wallMs })
+  if (!run.ok) throw new Error(run.cause)
+  run.steps.next()
+  t.equal(run.result().complete, false)
+  world.expire(erp)
+  t.ok(Array.from(run.steps).length > users.length)
+  const { count, among, holders } = run.result().effects[0]!
+  t.strictSame([count, among, holders.length], [59, 60, 50])
+})
+
+t.test('whoever is refused after the change was named, in any order of sign-ins', async (t) => {
+  const users = ['ana', 'bia', 'caio', 'dora', 'edu']
+  const features = { one: [1], two: [2], both: [1, 2] }
+  const products = (...counts: number[]) =>
+    counts.map((quantity, at) => ({ ...full(quantity)[0]!, id: at + 1 }))
+  const anyRule = fc
+    .tuple(
+      fc.constantFrom('reserve', 'max', 'include', 'exclude'),
+      fc.constantFrom('user ana', 'user *a', 'user *o*', 'user nobody'),
+      fc.record({ product: fc.nat(2), amount: fc.nat(3) }),
+    )
+    .map((parts) => rule(...parts))
+  const anyChange = fc.oneof(
+    fc.array(anyRule, { maxLength: 3 }).map((list) => ruled(...list)),
+    fc.tuple(fc.nat(3), fc.nat(3)).map((counts) => key(products(...counts), {}, features)),
+  )
+  const anyWants = fc.array(fc.constantFrom(...Object.keys(features)), { minLength: 5, maxLength: 5 })
+  const anyOrder = fc.shuffledSubarray(users, { minLength: 5 })
+  const property = fc.property(
+    anyChange,
+    anyWants,
+    anyOrder,
+    fc.boolean(),
+    (change, wants, order, isMorning) => {
+      const { world, erp } = office([], keyBody(products(3, 3), features))
+      const signIn = (user: string) => checkout(erp, wants[users.indexOf(user)]!, { user })!
+      const grants = new Map(users.map((user) => [user, signIn(user)]))
+      const holders = order.filter((user) => grants.get(user)!.ok)
+      const signOut = (user: string) => checkin(erp, granted(grants.get(user)).grant as number, user)
+      const named = preview(world, change).effects.flatMap((effect) => effect.holders.map(({ user }) => user))
+      if (change.op === 'license.rules') granted(rules(erp, 1, change.rules))
+      if (change.op === 'key.installed') granted(world.install(change.body))
+      if (isMorning) for (const user of holders) signOut(user)
+      return holders.every((user) => {
+        if (!isMorning) signOut(user)
+        return signIn(user).ok || named.includes(user)
+      })
+    },
+  )
+  t.doesNotThrow(() => fc.assert(property, { ...seeded(), numRuns: 150 }))
+})

@@ -1,0 +1,115 @@
+import { catalog } from '@tranca/tool/sentences'
+
+/** The sentences of a preview of licenses. */
+export const previewTexts = catalog(
+  {
+    nobody: 'Nobody who holds a unit or waits now is shut out by this change ({checked} checked).',
+    older: 'No preview of who would be shut out: the leader runs an older version.',
+    unavailable: 'No preview of who would be shut out: the leader is busy or did not answer.',
+    incomplete:
+      'The preview is incomplete, because it reached a limit of its work. More people may be shut out.',
+    omitted: '{count} more {count:finding is|findings are} not shown.',
+    from: 'From {from}:',
+    between: 'From {from} until {until}:',
+    until: 'Until {until}:',
+    already: 'This also happens without the change.',
+    more: '{names} and {count} more',
+    'kind.lease': '{name} (lease)',
+    'kind.site': '{name} (site)',
+    'kind.waiter': '{name} (waiting)',
+    'in.homologation': '{product} in homologation',
+    'in.development': '{product} in development',
+    loses: '{count} {count:holder loses its unit|holders lose their units} at once: {names}.',
+    refused: '{count} {count:holder is|holders are} refused at the next sign-in: {names}.',
+    'refused.some':
+      'Any {count} of these {among} holders may be refused at the next sign-in; the order of sign-ins decides: {names}.',
+    idle: '{count} {count:holder has|holders have} never renewed or shown other activity, and will lose the unit even while working: {names}.',
+    reduced: 'The next lease gets {units} {units:unit|units} less: {names}.',
+    'reduced.some':
+      'The next lease gets {units} {units:unit|units} less, or those who sign in after it are refused: {names}.',
+    notLentAgain: '{count} {count:unit|units} cannot be lent; a running loan lasts to its end: {names}.',
+    waits: '{count} {count:request goes|requests go} on waiting: {names}.',
+    'why.rule': 'Cause: the rule "{rule}" on {product}.',
+    'why.include': 'Cause: {product} is only for those whom an include rule names.',
+    'why.exhausted': 'Cause: {product} has too few units.',
+    'why.overMax': 'Cause: the key limits the units of {product} for each host.',
+    'why.notInContract': 'Cause: the key does not have {product}.',
+    'why.notDistributed': 'Cause: the key gives no units to {product}.',
+    'why.unknownFeature': 'Cause: the key does not have "{product}".',
+    'why.metricExceeded': 'Cause: the metric of {product} is above its limit.',
+    'why.notAssigned': 'Cause: {product} is only for named users.',
+    'why.invalid': 'Cause: the request lacks a value by which the key counts.',
+    'why.wrongNature': 'Cause: {product} is of another nature.',
+    'why.noKey': 'Cause: no key is valid.',
+    'why.other': 'Cause: {cause}.',
+    noKey: 'No key is valid, so nobody can sign in.',
+    unknownProduct: 'The rule "{rule}" has no effect: the key has no product {product}.',
+    unknownGroup:
+      'The rule "{rule}" names a group that the key does not have, so nobody is in it. Groups of the key: {groups}.',
+    unseenGroup: 'The rule "{rule}" names a group in which nobody is signed in now. Check its spelling.',
+    sharedMax: 'The rule "{rule}" is one limit for all whom it matches together, not one for each.',
+    reserveBeyondTotal:
+      'The rules reserve {units} {units:unit|units} of {product}, which has only {total}. None is left for all others.',
+    reserved: 'The rules reserve {units} of {total} units of {product}. Left for all others: {left}.',
+    siteTakes:
+      'The site may take {units} of {total} units of {product}, and the preview assumes that it does. Left here if all sites take their maximum: {left}.',
+    siteShort:
+      'The site uses {total} {total:unit|units} of {product}, and may keep {units}. Its users beyond that are refused at their next sign-in.',
+  },
+  {
+    nobody: 'Esta mudança não barra ninguém que usa ou espera uma unidade agora (verificados: {checked}).',
+    older: 'Sem prévia de quem seria barrado: o líder roda uma versão mais antiga.',
+    unavailable: 'Sem prévia de quem seria barrado: o líder está ocupado ou não respondeu.',
+    incomplete:
+      'A prévia está incompleta, porque atingiu um limite de trabalho. Mais pessoas podem ser barradas.',
+    omitted: 'Mais {count} {count:aviso não aparece|avisos não aparecem} aqui.',
+    from: 'A partir de {from}:',
+    between: 'De {from} até {until}:',
+    until: 'Até {until}:',
+    already: 'Isso também acontece sem a mudança.',
+    more: '{names} e mais {count}',
+    'kind.lease': '{name} (lote)',
+    'kind.site': '{name} (filial)',
+    'kind.waiter': '{name} (na fila)',
+    'in.homologation': '{product} em homologação',
+    'in.development': '{product} em desenvolvimento',
+    loses: '{count} {count:usuário perde|usuários perdem} a unidade na hora: {names}.',
+    refused: '{count} {count:usuário será recusado|usuários serão recusados} no próximo login: {names}.',
+    'refused.some':
+      '{count} destes {among} usuários {count:pode ser recusado|podem ser recusados} no próximo login; a ordem dos logins decide: {names}.',
+    idle: '{count} {count:usuário nunca renovou nem mostrou|usuários nunca renovaram nem mostraram} outra atividade, e {count:perderá|perderão} a unidade mesmo trabalhando: {names}.',
+    reduced: 'O próximo lote recebe {units} {units:unidade|unidades} a menos: {names}.',
+    'reduced.some':
+      'O próximo lote recebe {units} {units:unidade|unidades} a menos, ou quem entrar depois dele é recusado: {names}.',
+    notLentAgain:
+      '{count} {count:unidade não pode ser emprestada|unidades não podem ser emprestadas}; um empréstimo em curso vale até o fim: {names}.',
+    waits: '{count} {count:pedido continua|pedidos continuam} esperando: {names}.',
+    'why.rule': 'Causa: a regra "{rule}" em {product}.',
+    'why.include': 'Causa: {product} é só para quem uma regra include indica.',
+    'why.exhausted': 'Causa: faltam unidades de {product}.',
+    'why.overMax': 'Causa: a chave limita as unidades de {product} por máquina.',
+    'why.notInContract': 'Causa: a chave não tem {product}.',
+    'why.notDistributed': 'Causa: a chave não dá unidades a {product}.',
+    'why.unknownFeature': 'Causa: a chave não tem "{product}".',
+    'why.metricExceeded': 'Causa: a métrica de {product} está acima do limite.',
+    'why.notAssigned': 'Causa: {product} é só para usuários nomeados.',
+    'why.invalid': 'Causa: falta no pedido um valor pelo qual a chave conta.',
+    'why.wrongNature': 'Causa: {product} é de outra natureza.',
+    'why.noKey': 'Causa: nenhuma chave é válida.',
+    'why.other': 'Causa: {cause}.',
+    noKey: 'Nenhuma chave é válida, então ninguém consegue entrar.',
+    unknownProduct: 'A regra "{rule}" não tem efeito: a chave não tem o produto {product}.',
+    unknownGroup:
+      'A regra "{rule}" indica um agrupador que a chave não tem, então ninguém está nele. Agrupadores da chave: {groups}.',
+    unseenGroup: 'A regra "{rule}" indica um agrupador em que ninguém está agora. Confira a grafia.',
+    sharedMax: 'A regra "{rule}" é um só limite para todos os alvos juntos, e não um para cada.',
+    reserveBeyondTotal:
+      'As regras reservam {units} {units:unidade|unidades} de {product}, que só tem {total}. Não sobra nenhuma para os demais.',
+    reserved:
+      'As regras reservam {units} de {total} unidades de {product}. Sobra para todos os demais: {left}.',
+    siteTakes:
+      'A filial pode pegar {units} de {total} unidades de {product}, e a prévia supõe que pegue. Sobra aqui, se todas as filiais pegarem o máximo: {left}.',
+    siteShort:
+      'A filial usa {total} {total:unidade|unidades} de {product} e pode ficar com {units}. Os usuários além disso serão recusados no próximo login.',
+  },
+)

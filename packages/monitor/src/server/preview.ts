@@ -1,0 +1,34 @@
+import { type RequestOf, type ResultOf, TrancaError } from '@tranca/client'
+import type { ExtraRoute } from '@tranca/gateway'
+import { type PreviewLine, previewLines, whyNoPreview } from '@tranca/messages'
+import { wordings } from './wordings.ts'
+
+/** Rules, the share of a site, or the text of a key file. */
+export type PreviewRequest = Omit<RequestOf<'license.preview'>, 'op'> & { readonly file?: string }
+
+export interface PreviewAnswer {
+  readonly lines: readonly PreviewLine[]
+  /** What a key changes. */
+  readonly key?: ResultOf<'key.install'>
+}
+
+/** Whom a change would shut out, in the words of the command line. The client checks the fields, and the nodes the rights. */
+export const previewRoute: ExtraRoute = {
+  method: 'POST',
+  path: '/v1/monitor/preview',
+  answer: async (visit, { admin }) => {
+    const { file, rules, share } = (await visit.json()) as PreviewRequest
+    const texts = wordings[visit.language]
+    if (file !== undefined) {
+      const key = await admin.request({ op: 'key.install', file, dryRun: true })
+      visit.send(200, { key, lines: previewLines(key.preview ?? 'older', texts) } satisfies PreviewAnswer)
+      return
+    }
+    const preview = await admin.request({ op: 'license.preview', rules, share }).catch((error: unknown) => {
+      const reason = error instanceof TrancaError ? whyNoPreview(error.code) : undefined
+      if (reason === undefined) throw error
+      return reason
+    })
+    visit.send(200, { lines: previewLines(preview, texts) } satisfies PreviewAnswer)
+  },
+}

@@ -1,0 +1,63 @@
+import { list, struct } from '../schema/containers.ts'
+import { boolean, count, signed, word } from '../schema/scalars.ts'
+import { optional, told } from '../schema/schema.ts'
+import { grant, rule } from './license-shapes.ts'
+import { installation, many } from './shapes.ts'
+
+const period = {
+  fromMs: told(count, 'From when, by the calendar of the licenses; `nowMs`: at once.'),
+  untilMs: optional(count, 'Until when, exclusive. Absent: no end is known.'),
+}
+
+const holder = struct({
+  kind: told(word, '`grant`, `lease`, `loan`, `site`, `named` or `waiter`.'),
+  user: told(word, 'Of kind `site`: the name of the site.'),
+  host: word,
+  client: word,
+})
+
+const effect = struct({
+  outcome: told(
+    word,
+    '`loses`: the grant ends. `idle`: it was never renewed, and an idle rule will end it. `refused`: at the next sign-in. `reduced`: the next lease is smaller. `notLentAgain`: a loan lasts to its end only. `waits`: a waiter gets no unit yet.',
+  ),
+  cause: told(word, 'As in the refusal of a check-out, or `idle`.'),
+  product: told(count, '0: the cause is not that of one product.'),
+  name: told(word, 'Of the product, or of the unknown feature.'),
+  installation,
+  rule: optional(rule, 'The rule that decides.'),
+  ...period,
+  count: told(count, 'How many holders it hits. Grants that share a unit are one holder.'),
+  among: told(count, 'How many it may hit. If more than `count`, the order of sign-ins decides.'),
+  units: told(count, 'Units that they lose or do not get.'),
+  holders: told(many(holder), 'The first 50 of those whom it may hit.'),
+  already: told(boolean, 'It also happens without the change.'),
+})
+
+const note = struct({
+  code: told(
+    word,
+    '`noKey`, `unknownProduct`, `unknownGroup`, `unseenGroup`, `sharedMax`, `reserveBeyondTotal`, `reserved`, `siteTakes` or `siteShort`.',
+  ),
+  ...period,
+  rule: optional(rule, 'The rule that it is about.'),
+  product: optional(count, 'The product that it is about.'),
+  name: optional(word, 'Of the product.'),
+  units: optional(count, 'Units that are reserved, or that the site may have.'),
+  total: optional(count, 'Units of the product; of `siteShort`, those in use at the site.'),
+  left: optional(count, 'Units that are left for all others.'),
+  groups: optional(many(word), 'The first groups that the key has.'),
+})
+
+/** What a change of key, rules or lending would do. */
+export const previewFields = {
+  nowMs: told(count, 'The calendar of the licenses.'),
+  utcOffsetMinutes: told(signed, 'The zone in which the days of the key begin.'),
+  checked: told(count, 'Grants, loans, named users and waiters that were tried.'),
+  complete: told(boolean, 'False: the preview reached a limit of its work, and there may be more effects.'),
+  effects: told(many(effect), 'At most 20, the worst first.'),
+  notes: told(many(note), 'At most 20 remarks that do not depend on who is signed in.'),
+  omitted: told(count, 'Effects and notes beyond these limits.'),
+  ended: told(count, 'How many grants would end at once.'),
+  grants: told(list(grant, { max: 20 }), 'The first of them.'),
+}
