@@ -1387,6 +1387,20 @@ OPERATIONS = {
                     "sentDay",
                     ("failure", Row("cause", "reason", "nextMs", "sinceMs")),
                     "usageTerms",
+                    "coveredUntil",
+                    (
+                        "upcoming",
+                        ListOf(
+                            Row(
+                                "serial",
+                                "startMs",
+                                "endMs",
+                                "validFrom",
+                                "validUntil",
+                                ("quantities", ListOf(Row("product", "name", "from", "to"))),
+                            ),
+                        ),
+                    ),
                 ),
             ),
         ),
@@ -1642,6 +1656,20 @@ OPERATIONS = {
             "sentDay",
             ("failure", Row("cause", "reason", "nextMs", "sinceMs")),
             "usageTerms",
+            "coveredUntil",
+            (
+                "upcoming",
+                ListOf(
+                    Row(
+                        "serial",
+                        "startMs",
+                        "endMs",
+                        "validFrom",
+                        "validUntil",
+                        ("quantities", ListOf(Row("product", "name", "from", "to"))),
+                    ),
+                ),
+            ),
         ),
     ),
     "license.rulesGet": Operation(
@@ -2292,6 +2320,8 @@ OPERATIONS = {
                     "grants",
                 ),
             ),
+            "startsOn",
+            "startMs",
         ),
     ),
     "key.show": Operation(
@@ -2320,6 +2350,20 @@ OPERATIONS = {
                     "sentDay",
                     ("failure", Row("cause", "reason", "nextMs", "sinceMs")),
                     "usageTerms",
+                    "coveredUntil",
+                    (
+                        "upcoming",
+                        ListOf(
+                            Row(
+                                "serial",
+                                "startMs",
+                                "endMs",
+                                "validFrom",
+                                "validUntil",
+                                ("quantities", ListOf(Row("product", "name", "from", "to"))),
+                            ),
+                        ),
+                    ),
                 ),
             ),
             "signature",

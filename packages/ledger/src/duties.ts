@@ -61,6 +61,7 @@ const levelRaised: Duty<'level.raised'> = ({ core, hardlocks, licenses, sequence
     if (licenses.validity.asksForHardlock) hardlocks.excuse()
     countAnew(licenses)
     licenses.loans.settleAll()
+    if (licenses.validity.hasSchedule && licenses.validity.key !== undefined) licenses.validity.refresh()
     sequences.dateFreeNumbers()
   }
   return { ok: true, value: { level: core.level } }

@@ -1,4 +1,6 @@
 // Only for the other packages of this project.
+
+export { SCHEDULE_LEVEL } from './levels.ts'
 export type { PreviewRun } from './preview/preview.ts'
 export type { LicenseChange } from './preview/types.ts'
 export { laterRevocations } from './recovery/revocations.ts'

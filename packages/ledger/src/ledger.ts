@@ -22,7 +22,9 @@ import { checkState } from './invariants.ts'
 import { isWork, noteWork } from './license/activity.ts'
 import type { Deadline } from './license/deadline.ts'
 import { type HourlyUse, hourlyUse } from './license/hourly-use.ts'
+import type { KeyFile } from './license/key-record.ts'
 import { usageOf } from './license/reads.ts'
+import { takeOver } from './license/take-over.ts'
 import { poolsOfPart, type UsagePart } from './license/usage-part.ts'
 import { defaultLimits, type Limits } from './limits.ts'
 import type { LockDelay } from './lock/lock.ts'
@@ -83,7 +85,7 @@ export class Ledger {
 
   constructor({ sink, limits }: LedgerOptions) {
     this.#core = new Core(sink, { ...defaultLimits, ...limits })
-    this.#state = new State(this.#core)
+    this.#state = new State(this.#core, takeOver)
   }
 
   /**
@@ -420,11 +422,16 @@ export class Ledger {
     return this.#state.licenses.validity.successions
   }
 
-  /** The installed license key: its number, its canonical JSON, and what day it is for it. Asked at each tick. */
-  licenseKey(): { serial: number; body: string; signature: string; nowMs: number } {
+  /**
+   * The license key in force: its number, its canonical JSON, and what day it is for it. Asked at each tick. `hardlockFile` is a
+   * newer key whose list of hardlocks counts instead.
+   */
+  licenseKey(): { serial: number; body: string; signature: string; nowMs: number; hardlockFile?: KeyFile } {
     const { validity } = this.#state.licenses
     const { body = '', signature = '' } = validity.current()?.file ?? {}
+    const hardlockFile = validity.hardlockRecord()?.file
     return {
+      ...(hardlockFile && { hardlockFile }),
       serial: validity.key?.serial ?? 0,
       body,
       signature,

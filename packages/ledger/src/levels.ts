@@ -45,6 +45,9 @@ export const SHARED_LOAN_LEVEL = 6
 /** An owner's work and the use of a lease keep a grant from being idle, and an `idle` rule for all products spares cores. */
 export const ACTIVITY_LEVEL = 6
 
+/** A license key waits for its first day, and its extra units begin and end on their days. */
+export const SCHEDULE_LEVEL = 6
+
 /** A session can have a minimum life. */
 export const MIN_LIFE_LEVEL = 6
 

@@ -1,3 +1,4 @@
+import type { LicenseKey } from '@tranca/license-key'
 import { Activation } from './activation/activation.ts'
 import { Codes } from './code/codes.ts'
 import type { Core } from './core.ts'
@@ -50,7 +51,8 @@ export class State {
   readonly users: Users
   readonly credentials: Credentials
 
-  constructor(core: Core) {
+  /** @param takeOver of `license/take-over.ts`, which itself needs this file */
+  constructor(core: Core, takeOver: (licenses: Licenses, history: History, key: LicenseKey) => void) {
     this.core = core
     this.hardlocks = new Hardlocks(core)
     this.activation = new Activation(core)
@@ -65,6 +67,7 @@ export class State {
     this.credentials = new Credentials(core)
     this.licenses = new Licenses(core, this.waiters, this.sessions, this.hardlocks, this.users)
     this.history = new History(core)
+    this.licenses.validity.onTakeOver = (key) => takeOver(this.licenses, this.history, key)
     this.members = new Members(core, this.history)
   }
 

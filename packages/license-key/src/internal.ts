@@ -1,4 +1,7 @@
 /** For the other packages of Tranca only: it may change with any release. */
+
+export { type ExtraUnits, extraUnitsOf, extraUnitsOn, productOn, withExtraUnits } from './extra-units.ts'
+export { displacesEarly, type KeyPeriod, keyDuring, replacedMsOf, scheduleOf, startMsOf } from './schedule.ts'
 export {
   brokenLinkOf,
   followerNonce,
@@ -8,6 +11,7 @@ export {
   withSuccessions,
 } from './succession.ts'
 export { checkSuccessions, SUCCESSIONS_MAX, type Succession } from './succession-shape.ts'
+export { stateAt } from './validity.ts'
 export { newSuccessions, trustedKeysOf } from './vendor-trust.ts'
 
 /**

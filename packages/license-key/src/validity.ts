@@ -34,7 +34,7 @@ export function validityAt(body: KeyBody, wallMs: number): Validity {
   return { state: stateAt({ wallMs, startMs, contingencyMs, endMs }), startMs, contingencyMs, endMs }
 }
 
-function stateAt(at: {
+export function stateAt(at: {
   wallMs: number
   startMs: number
   contingencyMs: number

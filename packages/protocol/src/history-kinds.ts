@@ -52,6 +52,8 @@ const contents = {
   },
   'license.key': { value: 'the serial of the key', reason: '`license` or `emergency`' },
   'license.activated': { name: 'the installation id that belongs to the cluster from now on' },
+  'license.keyInForce': { value: 'the serial of the key that has taken over' },
+  'license.extraUnits': { value: 'the serial of the key whose extra units began or ended' },
   'license.vendorKey': { name: 'the id of the new vendor key', value: 'the id of the retired one' },
   'license.released': { name: 'the installation id that was given up' },
   'license.rules': { value: 'the version of the rules' },

@@ -12,6 +12,7 @@ import { defaultGroupOf, groupsOf } from './consumer.ts'
 import { deny } from './explain.ts'
 import { lend } from './lend.ts'
 import type { Licenses } from './licenses.ts'
+import { loanEndMs } from './loan-end.ts'
 import { Asked, type AskedFields, type Pool, type Seat } from './pool.ts'
 import { subjectOf } from './rules.ts'
 
@@ -23,7 +24,9 @@ export const licenseBorrow: SessionCommand<'license.borrow', Asked> = {
     if (!isOwner(owner)) return invalid('owner', owner, OWNER_EXPECTED)
     const user = licenses.userOf(given)
     if (!isName(user) || !isText(user)) return invalid('user', user, NAME_EXPECTED)
-    const bad = checkEnd(licenses, untilWallMs) ?? checkGroup(licenses, product, group)
+    const pool = licenses.catalog.pool(product, session.installation)
+    const bad =
+      checkEnd(licenses, untilWallMs, loanEndMs(licenses, pool, user)) ?? checkGroup(licenses, product, group)
     if (bad !== undefined) return bad
     const share = licenses.sites.share(user, product)
     if (share?.max === 0) {
@@ -31,7 +34,6 @@ export const licenseBorrow: SessionCommand<'license.borrow', Asked> = {
       if (site === undefined) return refuse('unknownSite', { site: user })
       return refuse('notDelegated', { site: site.name, product, max: site.shares.get(product)?.max ?? 0 })
     }
-    const pool = licenses.catalog.pool(product, session.installation)
     const { isStrict } = licenses
     const borrower = borrowerOf(licenses, pool, user, share === undefined ? group : '')
     const fields = { ...borrower, units: 1, priority: 0, feature: '', isBorrow: isStrict }
@@ -104,12 +106,12 @@ function nowOf({ isStrict, validity, core }: Licenses): number {
   return isStrict ? validity.nowMs() : core.wallMs
 }
 
-function checkEnd(licenses: Licenses, untilWallMs: number): Refusal | undefined {
+function checkEnd(licenses: Licenses, untilWallMs: number, endMs: number): Refusal | undefined {
   const { isStrict, validity } = licenses
   const nowMs = nowOf(licenses)
   const longestMs = nowMs + BORROW_DAYS_MAX * 86_400_000
-  const isEnding = isStrict && validity.refusal() === undefined && validity.endMs < longestMs
-  const lastMs = isEnding ? validity.endMs : longestMs
+  const isEnding = isStrict && validity.refusal() === undefined && endMs < longestMs
+  const lastMs = isEnding ? endMs : longestMs
   if (Number.isSafeInteger(untilWallMs) && untilWallMs > nowMs && untilWallMs <= lastMs) return undefined
   const expected = expect('range', { min: nowMs + 1, max: lastMs })
   if (!isEnding) return invalid('untilWallMs', untilWallMs, expected)

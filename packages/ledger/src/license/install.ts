@@ -1,5 +1,4 @@
 import {
-  dayEndMs,
   EMERGENCY_KEYS_MAX,
   type EmergencyKey,
   type KeyBody,
@@ -7,21 +6,23 @@ import {
   readAcceptedBody,
   validityAt,
 } from '@tranca/license-key'
-import type { RequestOf, ResultOf } from '@tranca/protocol'
+import { keyDuring } from '@tranca/license-key/internal'
+import type { RequestOf } from '@tranca/protocol'
 import { NO_CALLER_GROUP } from '../frozen-texts.ts'
 import type { Answer, Duty } from '../operation.ts'
 import { refuse } from '../result.ts'
+import { admitKey } from './admit-key.ts'
 import { followCalendar } from './lend.ts'
 import type { Licenses } from './licenses.ts'
-import { followMetric } from './metric.ts'
-import { INSTALLATIONS, type Pool } from './pool.ts'
-import { type ProductSpec, specOf } from './product-spec.ts'
+import { INSTALLATIONS } from './pool.ts'
+import { specOf } from './product-spec.ts'
 import { QUANTITIES_LEVEL, quantityChanges } from './quantities.ts'
+import { type Changes, laterChanges, replaceCatalog } from './replace-catalog.ts'
 import { followSuccessions, successionRefusal } from './successions.ts'
 import { joinQueues, leaveQueues } from './waiting.ts'
 
 // key.installed: the node has checked the whole key file before it proposed this. Whether the key is the right one, and
-// newer than the installed one, is decided here, once for all members. Units in use that a smaller key does not cover stay
+// when it is in force, is decided here, once for all members. Units in use that a smaller key does not cover stay
 // with their holders; nothing more is granted until it fits.
 
 type KeyFile = RequestOf<'key.installed'>
@@ -57,24 +58,26 @@ function installLicense(licenses: Licenses, key: LicenseKey, file: KeyFile): Ins
   if (!licenses.isStrict && tooNew !== undefined) {
     return refuse('keyDamaged', { field: 'consumerKey', value: String(tooNew.id), expected: NO_CALLER_GROUP })
   }
-  // Another installation has its own numbers.
-  const have = validity.key?.installationId === key.installationId ? validity.key : undefined
-  // What failed its check may be replaced by itself, as the vendor signed it.
-  if (have !== undefined && key.serial === have.serial && validity.restriction === '') {
-    return refuse('keyReplayed', { kind: 'license', serial: key.serial })
+  const admitted = admitKey(validity, key)
+  if (!admitted.ok) return admitted
+  const { plan } = admitted
+  const period = plan?.periodOf(key)
+  const start = plan &&
+    period &&
+    period.startMs > plan.atMs && { startsOn: period.firstDay, startMs: period.startMs }
+  if (plan && period && period !== plan.period) {
+    const [before, after] = [plan.keyBefore(period), keyDuring(period)]
+    const changes = { ...laterChanges(licenses, before, after), ...quantityChanges(before, after) }
+    validity.installWaiting(key, file, changes)
+    followCalendar(licenses)
+    return done(licenses, key, { ...changes, ...start }, file.by, 'waiting')
   }
-  if (have !== undefined && key.serial < have.serial) {
-    return refuse('keyOlder', { have: have.serial, got: key.serial })
-  }
-  const now = validity.nowWith(key)
-  if (now >= dayEndMs(key.validUntil, key.utcOffsetMinutes)) {
-    return refuse('keyExpired', { validUntil: key.validUntil, nowMs: now })
-  }
-  const quantities = licenses.core.level >= QUANTITIES_LEVEL ? quantityChanges(validity.key, key) : {}
-  const changes = { ...replaceCatalog(licenses, key), ...quantities }
-  validity.install(key, file, changes)
+  const effective = plan?.effectiveKey() ?? key
+  const quantities = licenses.core.level >= QUANTITIES_LEVEL ? quantityChanges(validity.key, effective) : {}
+  const changes = { ...replaceCatalog(licenses, effective), ...quantities }
+  validity.install(key, file, changes, plan)
   followCalendar(licenses)
-  return done(licenses, key, changes, file.by)
+  return done(licenses, key, { ...changes, ...start }, file.by)
 }
 
 function installEmergency(licenses: Licenses, key: EmergencyKey, file: KeyFile): Installed {
@@ -96,77 +99,16 @@ function installEmergency(licenses: Licenses, key: EmergencyKey, file: KeyFile):
   return done(licenses, key, { added: [], removed: [], changed: [], reducedBelowUse: [] }, file.by)
 }
 
-type Changes = Pick<
-  ResultOf<'key.installed'>,
-  'added' | 'removed' | 'changed' | 'reducedBelowUse' | 'quantities'
->
-
-function done(licenses: Licenses, { kind, serial }: KeyBody, changes: Changes, by = ''): Installed {
-  licenses.core.emitReason('license.key', '', '', 0, by, String(serial), kind)
+function done(
+  licenses: Licenses,
+  { kind, serial }: KeyBody,
+  changes: Changes,
+  by = '',
+  reason: string = kind,
+): Installed {
+  licenses.core.emitReason('license.key', '', '', 0, by, String(serial), reason)
   licenses.touchAll()
   return { ok: true, value: { kind, serial, ...changes, validity: licenses.validity.state } }
-}
-
-function replaceCatalog(licenses: Licenses, key: LicenseKey): Changes {
-  const { core } = licenses
-  const added: number[] = []
-  const removed: number[] = []
-  const changed: number[] = []
-  const reducedBelowUse: Changes['reducedBelowUse'][number][] = []
-  const waiting = leaveQueues(licenses)
-  const wanted = new Set<number>()
-  for (const product of key.products) {
-    const spec = specOf(product, licenses.isStrict)
-    wanted.add(spec.id)
-    const before = licenses.catalog.pool(spec.id, 'production')
-    if (before?.listed !== true) added.push(spec.id)
-    else if (JSON.stringify(before.spec) !== JSON.stringify(spec)) changed.push(spec.id)
-    for (const installation of INSTALLATIONS) {
-      const pool = licenses.catalog.openPool(spec, installation)
-      pool.listed = true
-      if (licenses.isStrict && pool.spec.nature !== spec.nature) changeNature(licenses, pool, spec)
-      else pool.setSpec(spec)
-      core.rows.mark(pool)
-    }
-  }
-  for (const pool of licenses.catalog.poolList) {
-    if (wanted.has(pool.product)) continue
-    if (pool.listed && pool.installation === 'production') removed.push(pool.product)
-    pool.listed = false
-    core.rows.mark(pool)
-    // The next key may have it again, and companies report when their numbers change.
-    if (pool.isNeeded || (licenses.isStrict && pool.metrics.size > 0)) continue
-    licenses.catalog.pools.delete(pool.id)
-    core.rows.remove(pool)
-  }
-  licenses.catalog.read(key)
-  licenses.bindSessions()
-  licenses.respellGrants()
-  for (const pool of licenses.catalog.poolList) {
-    licenses.refit(pool)
-    followMetric(licenses, pool)
-    if (pool.used <= pool.inForce) continue
-    const { product, installation, used } = pool
-    reducedBelowUse.push({ product, installation, used, total: pool.listed ? pool.total : 0 })
-  }
-  joinQueues(licenses, waiting)
-  const byNumber = (a: number, b: number): number => a - b
-  return {
-    added: added.sort(byNumber),
-    removed: removed.sort(byNumber),
-    changed: changed.sort(byNumber),
-    reducedBelowUse,
-  }
-}
-
-/** What counts is another thing now, and units that were kept for named users are anybody's. */
-function changeNature({ seats, tally }: Licenses, pool: Pool, spec: ProductSpec): void {
-  const wasNamed = pool.spec.nature === 'named'
-  tally.leaveOut(pool)
-  pool.setSpec(spec)
-  tally.include(pool)
-  if (wasNamed) seats.forgetNames(pool)
-  tally.measure(pool)
 }
 
 /** The feature level rose: what is in use or waits is counted by the rules that hold now. */

@@ -60,6 +60,8 @@ export const validityShape = rowOf({
   successions: optional(
     list(record({ predecessor: text, successor: text, signature: text, countersignature: text })),
   ),
+  /** The moment of the calendar for which the key in force was chosen. */
+  plannedMs: optional(ms),
   restriction: text,
   state: oneOf('unlicensed', 'valid', 'contingency', 'expired', 'restricted', 'emergency'),
   reason: text,

@@ -3,6 +3,7 @@ import { readAcceptedBody } from '@tranca/license-key'
 import type { DenialView } from '../contract.ts'
 import { byKey, type Table } from '../table.ts'
 import { Borrow } from './borrowed.ts'
+import { KeyRecord } from './key-record.ts'
 import { lend } from './lend.ts'
 import type { Licenses } from './licenses.ts'
 import { CoolDown, Grant, type Pool, Seat } from './pool.ts'
@@ -37,7 +38,6 @@ import {
   validityShape,
 } from './row-shapes.ts'
 import { Site } from './sites.ts'
-import { KeyRecord } from './validity.ts'
 
 /** Keys in the order of their installation. */
 export const keyTable: Table<'i', KeyRow> = {
@@ -47,9 +47,9 @@ export const keyTable: Table<'i', KeyRow> = {
   restore({ licenses: { validity } }, rows) {
     for (const { key, value } of rows) {
       const { body, signature = '', keyId = '', ...view } = value
-      const record = new KeyRecord(Number(key), view, { body, signature, keyId })
       const read = body === '' ? undefined : readAcceptedBody(body)
       assert(read?.ok !== false, `the installed key ${view.serial} can be read`)
+      const record = new KeyRecord(Number(key), view, { body, signature, keyId }, read?.body)
       validity.restoreKey(record, read?.body)
     }
   },

@@ -7,52 +7,25 @@ import {
   type LicenseKey,
   validityAt,
 } from '@tranca/license-key'
-import type { Succession } from '@tranca/license-key/internal'
-import type { LedgerCause, RequestOf, ResultOf } from '@tranca/protocol'
+import { type KeyPeriod, replacedMsOf, type Succession, startMsOf } from '@tranca/license-key/internal'
+import type { LedgerCause, ResultOf } from '@tranca/protocol'
 import type { KeyView } from '../contract.ts'
 import type { Core } from '../core.ts'
 import type { Hardlocks } from '../hardlock/hardlocks.ts'
-import { COUNTING_LEVEL, FEATURE_LEVEL } from '../levels.ts'
+import { COUNTING_LEVEL, FEATURE_LEVEL, SCHEDULE_LEVEL } from '../levels.ts'
 import type { Row, RowKey } from '../rows.ts'
 import { Calendar } from './calendar.ts'
 import { Deadline } from './deadline.ts'
 import { HOUR_MS } from './hours.ts'
+import { KeyPlan } from './key-plan.ts'
+import { type KeyFile, KeyRecord } from './key-record.ts'
 import type { ValidityRow } from './row-shapes.ts'
 
 const DAY_MS = 24 * HOUR_MS
 const KEYS_MAX = 500
 
-/** The stored part of a key file. It is enough to check the signature of the vendor again. */
-export type KeyFile = Pick<RequestOf<'key.installed'>, 'body' | 'signature' | 'keyId'>
-
-const NO_FILE: KeyFile = { body: '', signature: '', keyId: '' }
-
-/** A key that was installed. Row `i/<order>`. */
-export class KeyRecord implements Row {
-  readonly order: number
-  readonly view: KeyView
-  /** Without a body: a later license key has taken its place. */
-  file: KeyFile
-  dirtyAt = -1
-  stored = false
-  gone = false
-
-  constructor(order: number, view: KeyView, { body, signature, keyId }: KeyFile) {
-    this.order = order
-    this.view = view
-    this.file = { body, signature, keyId }
-  }
-
-  rowKey(): RowKey<'i'> {
-    return `i/${this.order}`
-  }
-
-  rowValue(): KeyView & KeyFile {
-    return { ...this.view, ...this.file }
-  }
-}
-
 export type ValidityState = ValidityRow['state']
+type KeyChanges = Pick<KeyView, 'added' | 'removed' | 'quantities'>
 type Failure = NonNullable<ValidityRow['failure']>
 
 /** Whether licenses may be given out. Row `v/validity`. */
@@ -61,7 +34,11 @@ export class Validity implements Row {
   readonly #hardlocks: Hardlocks
   readonly #changed: () => void
   readonly keys: KeyRecord[] = []
+  /** The license key as it counts today, with the extra units of today. */
   key: LicenseKey | undefined = undefined
+  /** Called just before the calendar changes `key`. */
+  onTakeOver: (key: LicenseKey) => void = () => {}
+  #plan: KeyPlan | undefined = undefined
   emergency: EmergencyKey | undefined = undefined
   readonly #calendar: Calendar
   /** From here on the days without a validation count: the last one, or the installation of the first key. */
@@ -116,7 +93,24 @@ export class Validity implements Row {
     this.#core.rows.mark(this)
   }
 
-  /** End of what is in force; 0 = nothing is. */
+  /** Whether keys wait for their day. If not, the last installed key counts. */
+  get hasSchedule(): boolean {
+    return this.#core.level >= SCHEDULE_LEVEL
+  }
+
+  /** The periods that begin later: a waiting key takes over, or extra units begin or end. */
+  get upcoming(): readonly KeyPeriod[] {
+    return this.#plan?.upcoming ?? []
+  }
+
+  /** The stored license keys of an installation. Another installation has its own serials. */
+  licenseKeys(installationId: string | undefined): readonly LicenseKey[] {
+    const keys = this.hasSchedule ? this.keys.map(({ license }) => license) : [this.key]
+    const own = keys.filter((key) => key !== undefined).filter((key) => key.installationId === installationId)
+    return [...new Map(own.map((key) => [key.serial, key])).values()]
+  }
+
+  /** End of what is in force, and of the keys that follow it without a gap; 0 = nothing is. */
   get endMs(): number {
     return this.#endMs
   }
@@ -213,7 +207,9 @@ export class Validity implements Row {
   /** The calendar if this license were installed now. */
   nowWith(license: LicenseKey): number {
     if (this.#core.level < COUNTING_LEVEL) return this.nowMs()
-    return this.#calendar.afterIssue(Date.parse(license.issuedAt))
+    // An old key and a clock that is set back must not bring back past days.
+    const isOlder = this.licenseKeys(license.installationId).some(({ serial }) => serial > license.serial)
+    return isOlder ? this.nowMs() : this.#calendar.afterIssue(Date.parse(license.issuedAt))
   }
 
   restrict(reason: string): void {
@@ -224,11 +220,49 @@ export class Validity implements Row {
   }
 
   /** A key came into force. */
-  install(
-    body: KeyBody,
-    file: KeyFile,
-    { added, removed, quantities }: Pick<KeyView, 'added' | 'removed' | 'quantities'>,
-  ): void {
+  install(body: KeyBody, file: KeyFile, changes: KeyChanges, plan?: KeyPlan): void {
+    this.#store(body, file, changes)
+    if (body.kind === 'license') {
+      if (this.key === undefined) this.#validatedMs = this.nowMs()
+      this.#failure = undefined
+      this.#restriction = ''
+      this.#plan = plan
+      this.#changeKey(plan?.effectiveKey() ?? body)
+    } else this.emergency = body
+    this.#core.rows.mark(this)
+    this.refresh()
+  }
+
+  /** A key will come into force on a later day. */
+  installWaiting(body: LicenseKey, file: KeyFile, changes: KeyChanges): void {
+    this.#store(body, file, changes)
+    this.refresh()
+  }
+
+  #changeKey(key: LicenseKey): void {
+    // (Members of the version before write no such thing into their rows.)
+    const isNew = key.hardlock !== undefined && this.key?.hardlock === undefined
+    if (isNew && this.#hardlocks.needsProofs) this.#hardlocks.excuse()
+    this.#hardlocks.dropEscrows()
+    this.key = key
+  }
+
+  /** Makes `key` what the stored keys and the calendar say. */
+  #followSchedule(): void {
+    const before = this.#plan?.period
+    const plan = KeyPlan.of(this.licenseKeys(this.key?.installationId), this.nowMs())
+    this.#plan = plan
+    if (plan === undefined || this.key === undefined) return
+    const key = plan.effectiveKey()
+    const { serial, hardlock, products } = this.key
+    const isOtherKey = key.serial !== serial || (before !== undefined && before.key !== plan.period.key)
+    if (isOtherKey || key.products.some(({ quantity }, at) => quantity !== products[at]?.quantity))
+      this.onTakeOver(key)
+    if (isOtherKey || key.hardlock !== hardlock) this.#changeKey(key)
+    else this.key = key
+  }
+
+  #store(body: KeyBody, file: KeyFile, { added, removed, quantities }: KeyChanges): void {
     const core = this.#core
     if (!this.exists) this.tell(core.wallMs)
     const isLicense = body.kind === 'license'
@@ -246,39 +280,33 @@ export class Validity implements Row {
       removed,
       ...(quantities && { quantities }),
     }
-    const record = new KeyRecord(core.nextOrder(), view, file)
+    const record = new KeyRecord(core.nextOrder(), view, file, body)
     this.keys.push(record)
     core.rows.mark(record)
-    if (isLicense && core.level >= COUNTING_LEVEL) this.#dropBodiesBefore(record)
+    if (isLicense && core.level >= COUNTING_LEVEL) this.#dropReplacedBodies(body)
     while (this.keys.length > KEYS_MAX) {
       const oldest = this.keys.findIndex((key) => !this.#isInForce(key))
       core.rows.remove(this.keys.splice(oldest, 1)[0]!)
     }
-    if (isLicense) {
-      // (Members of the version before write no such thing into their rows.)
-      const isNew = body.hardlock !== undefined && this.key?.hardlock === undefined
-      if (isNew && this.#hardlocks.needsProofs) this.#hardlocks.excuse()
-      this.#hardlocks.dropEscrows()
-      if (this.key === undefined) this.#validatedMs = this.nowMs()
-      this.#failure = undefined
-      this.key = body
-      this.#restriction = ''
-    } else this.emergency = body
-    core.rows.mark(this)
-    this.refresh()
   }
 
-  /** Keys are renewed every day, and a large one has 256 KiB. Of the earlier ones, the history is enough. */
-  #dropBodiesBefore(newest: KeyRecord): void {
+  /**
+   * Keys are renewed every day, and a large one has 256 KiB. Of the replaced ones, the history is enough. A take-over drops
+   * nothing: if the calendar ran ahead and is corrected, the earlier key is still there.
+   */
+  #dropReplacedBodies(newest: LicenseKey): void {
+    const keys = this.hasSchedule ? this.licenseKeys(newest.installationId) : [newest]
+    const kept = keys.filter((key) => replacedMsOf(key, keys) > Math.max(this.nowMs(), startMsOf(key)))
     for (const record of this.keys) {
-      if (record === newest || record.view.kind !== 'license' || record.file.body === '') continue
-      record.file = NO_FILE
+      if (record.license === undefined || kept.includes(record.license)) continue
+      record.dropBody()
       this.#core.rows.mark(record)
     }
   }
 
-  /** The newest license key, and emergency keys of the last three months, which count. */
+  /** The license keys that are not replaced, and emergency keys of the last three months, which count. */
   #isInForce(record: KeyRecord): boolean {
+    if (this.hasSchedule && record.license !== undefined) return true
     if (record.view.kind === 'license') return record.view.serial === this.key?.serial
     return this.recentDays(dayOf(this.nowMs(), 0)).includes(record.view.validFrom)
   }
@@ -292,7 +320,16 @@ export class Validity implements Row {
     return this.#core.level >= COUNTING_LEVEL ? [...new Set(days)] : days
   }
 
+  /** The record of a newer key than the current one, if its list of hardlocks counts. */
+  hardlockRecord(): KeyRecord | undefined {
+    const plan = this.#plan
+    if (plan === undefined || plan.hardlockKey === plan.period.key) return undefined
+    return this.keys.findLast(({ license }) => license === plan.hardlockKey)
+  }
+
   current(): KeyRecord | undefined {
+    const planned = this.#plan?.period.key
+    if (planned !== undefined) return this.keys.findLast(({ license }) => license === planned)
     for (let at = this.keys.length - 1; at >= 0; at -= 1) {
       if (this.keys[at]!.view.kind === 'license') return this.keys[at]
     }
@@ -305,6 +342,7 @@ export class Validity implements Row {
     const was = this.#state
     const wasReason = this.#reason
     const couldNot = this.refusal() !== undefined
+    if (this.hasSchedule) this.#followSchedule()
     const nextMs = this.#judge()
     if (this.#deadline !== undefined) core.timers.clear(this.#deadline)
     this.#deadline = undefined
@@ -331,7 +369,7 @@ export class Validity implements Row {
       return undefined
     }
     const now = this.nowMs()
-    const { state, startMs, contingencyMs, endMs } = validityAt(key, now)
+    const { state, startMs, contingencyMs, endMs } = this.#plan?.validity() ?? validityAt(key, now)
     const toleranceDays = key.onlineValidation?.toleranceDays ?? Number.POSITIVE_INFINITY
     const toleratedMs = this.#validatedMs + toleranceDays * DAY_MS
     if (this.#restriction !== '') this.#become('restricted', this.#restriction, endMs)
@@ -340,7 +378,7 @@ export class Validity implements Row {
     else if (state === 'contingency') this.#become('contingency', 'endsSoon', endMs)
     else if (now >= toleratedMs) this.#become('contingency', 'notValidated', endMs)
     else this.#become('valid', '', endMs)
-    const moments = [startMs, contingencyMs, endMs, toleratedMs]
+    const moments = [startMs, contingencyMs, endMs, toleratedMs, this.upcoming[0]?.startMs ?? endMs]
     const { emergency } = this
     if (emergency !== undefined) {
       const day = validityAt(emergency, now)
@@ -386,6 +424,7 @@ export class Validity implements Row {
       ...(this.#sentDay > 0 && { sentDay: this.#sentDay }),
       ...(this.#failure !== undefined && { failure: this.#failure }),
       ...(this.#usageTerms !== '' && { usageTerms: this.#usageTerms }),
+      ...this.#plan?.view(),
     }
   }
 
@@ -407,6 +446,7 @@ export class Validity implements Row {
       ...(this.#failure !== undefined && { failure: this.#failure }),
       ...(this.#usageTerms !== '' && { usageTerms: this.#usageTerms }),
       ...(this.#successions.length > 0 && { successions: this.#successions }),
+      ...(this.#plan !== undefined && { plannedMs: this.#plan.atMs }),
     }
   }
 
@@ -423,6 +463,10 @@ export class Validity implements Row {
     this.#state = row.state
     this.#reason = row.reason
     this.#endMs = row.endMs
+    if (row.plannedMs !== undefined) {
+      this.#plan = KeyPlan.of(this.licenseKeys(this.key?.installationId), row.plannedMs)
+      this.key = this.#plan?.effectiveKey() ?? this.key
+    }
     if (row.deadlineMs >= 0) this.#arm(row.deadlineMs)
     this.stored = true
   }

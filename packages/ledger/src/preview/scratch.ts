@@ -7,6 +7,7 @@ import { HOUR_MS } from '../license/hours.ts'
 import { keyInstalled } from '../license/install.ts'
 import { checkRules } from '../license/rules.ts'
 import { siteDelegate } from '../license/site-desk.ts'
+import { takeOver } from '../license/take-over.ts'
 import type { Limits } from '../limits.ts'
 import { restoreRows } from '../restore.ts'
 import { DONE, type Result } from '../result.ts'
@@ -66,7 +67,7 @@ export class Scratch {
   #rules: readonly LicenseRule[]
 
   constructor({ rows, rules, limits, timeMs, wallMs }: Terms) {
-    this.state = new State(new Core({ answer: () => {}, event: () => {} }, limits))
+    this.state = new State(new Core({ answer: () => {}, event: () => {} }, limits), takeOver)
     this.#rules = rules
     restoreRows(this.state, rows)
     this.advance(timeMs)

@@ -4,6 +4,7 @@ import type { ClientRow } from '../credential/client.ts'
 import { duties } from '../duties.ts'
 import { checkState } from '../invariants.ts'
 import { REVOCATION_LEVEL } from '../levels.ts'
+import { takeOver } from '../license/take-over.ts'
 import { defaultLimits } from '../limits.ts'
 import { restoreRows } from '../restore.ts'
 import type { RowEntry } from '../rows.ts'
@@ -67,7 +68,7 @@ export interface Restored {
 export function restored(rows: Iterable<RowEntry>, restoration: Restoration): Restored {
   const { incarnation, wallMs, by, members } = restoration
   const core = new Core(nobody, defaultLimits)
-  const state = new State(core)
+  const state = new State(core, takeOver)
   restoreRows(state, rows)
   const index = restoration.index + 1
   const sessions = [...state.sessions.table.values()]

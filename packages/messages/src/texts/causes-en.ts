@@ -121,7 +121,7 @@ export const causesEn = {
   'cause.expired':
     'The key has expired. Install a renewed key or, for today only, an emergency key: tranca key install.',
   'cause.restricted':
-    'The key is not in force; tranca key show gives the reason. Install it again, or install an emergency key: tranca key install.',
+    'The key is not in force; tranca key show gives the reason. Install the key that is valid today, or an emergency key: tranca key install.',
   'cause.overMax':
     'A rule of the administrator allows no more units: {rule}. {products}; held by {holders}. To change it: tranca license rules.',
   'cause.overMax.host':
@@ -270,6 +270,8 @@ export const causesEn = {
   'cause.unknownWatch': 'The node does not know the watch. Start it again.',
   'cause.unknownMember': "There is no member '{id}'. See: tranca member list.",
   'cause.unknownMember.named': "There is no member '{id}'. The members are: {names}.",
+  'cause.levelTooLow.earlyKey':
+    'The key begins on {validFrom}, and members of an older version cannot keep it until then. The installed key stays. Install the new key on that day, or upgrade all members first.',
   'cause.levelTooLow':
     'Some members run an older version that cannot do this. Upgrade all of them first (feature level {needs}; the cluster is at {level}).',
   'cause.memberExists.gone':

@@ -122,7 +122,7 @@ export const causesPtBr: Readonly<Record<keyof typeof causesEn, string>> = {
   'cause.expired':
     'A chave expirou. Instale uma chave renovada ou, só por hoje, uma de emergência: tranca key install.',
   'cause.restricted':
-    'A chave não está em vigor; tranca key show mostra o motivo. Instale-a de novo ou instale uma de emergência: tranca key install.',
+    'A chave não está em vigor; tranca key show mostra o motivo. Instale a chave que vale hoje, ou uma de emergência: tranca key install.',
   'cause.overMax':
     'Uma regra do administrador não permite mais unidades: {rule}. {products}; com {holders}. Para mudá-la: tranca license rules.',
   'cause.overMax.host':
@@ -268,6 +268,8 @@ export const causesPtBr: Readonly<Record<keyof typeof causesEn, string>> = {
   'cause.unknownWatch': 'O nó não conhece a observação. Comece-a de novo.',
   'cause.unknownMember': "Não existe o membro '{id}'. Veja: tranca member list.",
   'cause.unknownMember.named': "Não existe o membro '{id}'. Os membros são: {names}.",
+  'cause.levelTooLow.earlyKey':
+    'A chave começa em {validFrom}, e membros de uma versão anterior não conseguem guardá-la até lá. A chave instalada continua valendo. Instale a nova nesse dia, ou atualize antes todos os membros.',
   'cause.levelTooLow':
     'Alguns membros rodam uma versão anterior, que não sabe fazer isto. Atualize todos antes (nível {needs}; o cluster está no {level}).',
   'cause.memberExists.gone':

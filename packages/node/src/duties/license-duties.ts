@@ -59,7 +59,8 @@ export class LicenseDuties implements Part {
     const vendor = this.#vendor
     const medianMs = () => this.#medianMs(replica.confState.voters)
     this.#calendar = new LicenseCalendar({ replica, clock, medianMs })
-    this.#integrity = new LicenseIntegrity({ replica, ledger, vendor, clock, logger })
+    const hardlockFile = () => ledger().licenseKey().hardlockFile
+    this.#integrity = new LicenseIntegrity({ replica, ledger, vendor, clock, logger, hardlockFile })
     const validation = config.license?.validation
     if (vendor === undefined || validation === undefined) return
     this.#validation = new LicenseValidation({
@@ -93,7 +94,7 @@ export class LicenseDuties implements Part {
   tick(): void {
     this.#calendar?.tick()
     const { serial } = this.#context.ledger().licenseKey()
-    if (serial !== this.#preparedSerial) this.#integrity?.prepare()
+    if (serial !== this.#preparedSerial) this.#integrity?.keyChanged()
     this.#preparedSerial = serial
     this.#integrity?.tick()
     this.#validation?.tick()
@@ -109,7 +110,11 @@ export class LicenseDuties implements Part {
     if (event.kind === 'license.validity') {
       const { value: state, reason } = event
       logger[state === 'valid' ? 'info' : 'warn']({ state, reason }, 'license validity')
-    } else if (event.kind === 'license.key') logger.info({ serial: event.value }, 'license key installed')
+    } else if (event.kind === 'license.key')
+      logger.info(
+        { serial: event.value },
+        event.reason === 'waiting' ? 'license key waits' : 'license key installed',
+      )
     else if (event.kind === 'license.rules') logger.info({ version: event.value }, 'license rules replaced')
   }
 

@@ -2,15 +2,15 @@ import type { Ledger } from '@tranca/ledger'
 import type { ResultOf } from '@tranca/protocol'
 import type { Logger } from 'pino'
 import type { Clock } from '../environment/clock.ts'
-import { type KeyComplaint, keyComplaint } from '../licenses/key-integrity.ts'
+import { type KeyComplaint, keyComplaint, type StoredKey } from '../licenses/key-integrity.ts'
 import { type Vendor, vendorInForce } from '../licenses/vendor-key.ts'
 import type { Replica } from '../replica/replica.ts'
 
 const CHECK_MS = 24 * 3_600_000
 
 /**
- * Checks the stored license key against the vendor's signature when a leader begins to serve and daily (domain
- * section 3). What fails restricts the licenses until a good key is installed; a check that passes again, as after
+ * Checks the stored license key against the vendor's signature when a leader begins to serve, when another key takes
+ * over, and daily. What fails restricts the licenses until a good key is installed; a check that passes again, as after
  * a mistake in the configuration was put right, lifts it.
  */
 export class LicenseIntegrity {
@@ -19,6 +19,7 @@ export class LicenseIntegrity {
   readonly #vendor: Vendor | undefined
   readonly #clock: Clock
   readonly #logger: Logger
+  readonly #hardlockFile: (() => StoredKey | undefined) | undefined
   #term = -1
   #checkedMs = 0
   /** The last check, with all that its result depends on. */
@@ -31,7 +32,10 @@ export class LicenseIntegrity {
     vendor: Vendor | undefined
     clock: Clock
     logger: Logger
+    /** A newer key whose list of hardlocks counts. */
+    hardlockFile?: () => StoredKey | undefined
   }) {
+    this.#hardlockFile = options.hardlockFile
     this.#replica = options.replica
     this.#ledger = options.ledger
     this.#vendor = options.vendor
@@ -49,6 +53,12 @@ export class LicenseIntegrity {
     this.#check()
   }
 
+  /** Another key is in force. It may have waited on disk for months. */
+  keyChanged(): void {
+    this.#term = -1
+    this.prepare()
+  }
+
   /** Checks in advance: a new leader's first clients would wait for it. */
   prepare(): void {
     const ledger = this.#ledger()
@@ -59,7 +69,9 @@ export class LicenseIntegrity {
   }
 
   #complaintOf(key: ResultOf<'key.show'>, vendor: Vendor): KeyComplaint {
+    const hardlockFile = this.#hardlockFile?.()
     const checked = JSON.stringify([
+      hardlockFile,
       key.body,
       key.signature,
       key.keyId,
@@ -67,7 +79,10 @@ export class LicenseIntegrity {
       vendor.installationId,
       vendor.successions,
     ])
-    if (this.#last?.checked !== checked) this.#last = { checked, complaint: keyComplaint(key, vendor) }
+    if (this.#last?.checked !== checked) {
+      const complaint = keyComplaint(key, vendor) || (hardlockFile ? keyComplaint(hardlockFile, vendor) : '')
+      this.#last = { checked, complaint }
+    }
     return this.#last.complaint
   }
 

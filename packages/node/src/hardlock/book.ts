@@ -5,7 +5,8 @@ import { consentTo, dayOf, type LicenseKey } from '@tranca/license-key'
 /** Reads the facts for the judgment of hardlocks from the ledger. */
 export class BookKeeper {
   readonly #ledger: () => Ledger
-  #serial = 0
+  #body = ''
+  #hardlockFile: object | undefined
   #key: LicenseKey | undefined
 
   constructor(ledger: () => Ledger) {
@@ -23,10 +24,12 @@ export class BookKeeper {
   licensed(): HardlockBook {
     const ledger = this.#ledger()
     const { escrows, enrolled, struck } = ledger.hardlocks
-    const { serial, body, nowMs } = ledger.licenseKey()
-    if (serial !== this.#serial) {
-      this.#serial = serial
-      this.#key = serial === 0 ? undefined : (JSON.parse(body) as LicenseKey)
+    const { body, nowMs, hardlockFile } = ledger.licenseKey()
+    if (body !== this.#body || hardlockFile !== this.#hardlockFile) {
+      this.#body = body
+      this.#hardlockFile = hardlockFile
+      const newer = hardlockFile && { hardlock: (JSON.parse(hardlockFile.body) as LicenseKey).hardlock }
+      this.#key = body === '' ? undefined : ({ ...JSON.parse(body), ...newer } as LicenseKey)
     }
     const day = dayOf(nowMs, this.#key?.utcOffsetMinutes ?? 0)
     return { cluster: ledger.incarnation, consent: this.#key?.hardlock, day, escrows, enrolled, struck }

@@ -12,9 +12,11 @@ import type { Vendor } from './vendor-key.ts'
  */
 export type KeyComplaint = '' | 'damaged' | 'unsigned' | 'otherVendor' | 'otherInstallation'
 
+export type StoredKey = Pick<ResultOf<'key.show'>, 'body' | 'signature' | 'keyId'>
+
 /** A key was checked before it was stored. This function checks whether the stored key is still the same. */
 export function keyComplaint(
-  { body, signature, keyId }: ResultOf<'key.show'>,
+  { body, signature, keyId }: StoredKey,
   { publicKeyPem, installationId, successions }: Vendor,
 ): KeyComplaint {
   if (signature === '') return 'unsigned'

@@ -8,6 +8,7 @@ import { isAnswerFile } from '../activation/service.ts'
 import type { Clock } from '../environment/clock.ts'
 import type { BorrowKey } from '../licenses/borrow-key.ts'
 import { borrowToken } from '../licenses/borrow-token.ts'
+import { earlyKeyRefusal } from '../licenses/early-key.ts'
 import { checkKeyFile, type KeyInstallCommand } from '../licenses/key-desk.ts'
 import { lentUnit } from '../licenses/lent-unit.ts'
 import { type PreviewSources, previewChange, previewKey } from '../licenses/preview.ts'
@@ -105,6 +106,8 @@ export class LicenseAdmin {
     if (isInstallationId(installationId) && !this.#hasIdentity(installationId, request.dryRun)) {
       return refuse('notActivated', { installationId })
     }
+    const early = earlyKeyRefusal(ledger, checked.command)
+    if (early !== undefined) return early
     await pause()
     const command = { ...checked.command, by }
     const provers = this.#proversOf(command)
@@ -146,7 +149,8 @@ export class LicenseAdmin {
     by: string,
   ): Promise<Result> {
     const { ledger } = this.#replica()!
-    const { body } = ledger.licenseKey()
+    const key = ledger.licenseKey()
+    const { body } = key.hardlockFile ?? key
     const consent = body === '' ? undefined : (JSON.parse(body) as LicenseKey).hardlock
     const known = undo ? [...ledger.hardlocks.struck] : (consent?.devices ?? []).map((each) => each.serial)
     if (!known.includes(serial)) {

@@ -103,8 +103,8 @@ function sourceOf(
   ledger.checkInvariants()
   const rows = [...ledger.rows()]
   const key = ledger.query({ op: 'key.show' })
-  const hardlock =
-    key.ok && key.value.body !== '' ? (JSON.parse(key.value.body) as LicenseKey).hardlock : undefined
+  const { body } = ledger.licenseKey().hardlockFile ?? ledger.licenseKey()
+  const hardlock = body !== '' ? (JSON.parse(body) as LicenseKey).hardlock : undefined
   return {
     ...about,
     ...(hardlock && { hardlocks: hardlock.devices.map(({ serial }) => serial) }),

@@ -1,7 +1,7 @@
 import { limits } from '../limits.ts'
 import { duty } from '../operation.ts'
 import { successions } from '../operations/activation-shapes.ts'
-import { keyChanges, quantities } from '../operations/license-shapes.ts'
+import { keyChanges, keyStart, quantities } from '../operations/license-shapes.ts'
 import { askedBy } from '../operations/shapes.ts'
 import { text } from '../schema/scalars.ts'
 import { byDefault } from '../schema/schema.ts'
@@ -19,7 +19,7 @@ export const keyInstalled = duty({
     by: askedBy,
     successions,
   },
-  result: { ...keyChanges, quantities },
+  result: { ...keyChanges, quantities, ...keyStart },
   example: {
     body: '{"format":1,"kind":"license"}',
     signature: 'YvKlc3n5bGFuZQ==',

@@ -106,7 +106,11 @@ const contents = {
     reason: 'what somebody who was refused asks',
   },
   'license.rules': { by: 'session', value: 'the version of the rules' },
-  'license.key': { by: 'administrator', value: 'the serial of the key', reason: '`license` or `emergency`' },
+  'license.key': {
+    by: 'administrator',
+    value: 'the serial of the key',
+    reason: '`license`, `emergency`, or `waiting` for a key that takes over later',
+  },
   'license.validity': { value: 'the state', reason: 'why: see the shape *validity*' },
 } as const satisfies Readonly<Record<string, EventContents>>
 

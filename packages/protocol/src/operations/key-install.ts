@@ -3,7 +3,7 @@ import { operation } from '../operation.ts'
 import { struct } from '../schema/containers.ts'
 import { boolean, text } from '../schema/scalars.ts'
 import { byDefault, optional, told } from '../schema/schema.ts'
-import { keyChanges, quantities } from './license-shapes.ts'
+import { keyChanges, keyStart, quantities } from './license-shapes.ts'
 import { previewFields } from './preview-shapes.ts'
 import { many, memberId } from './shapes.ts'
 
@@ -35,6 +35,7 @@ export const keyInstall = operation({
       struct(previewFields),
       'Of a dry run: as the answer of `license.preview`. Absent: the leader is of an older version.',
     ),
+    ...keyStart,
   },
   example: { file: '{ "body": {}, "signature": "", "keyId": "" }', dryRun: true },
   exampleResult: {

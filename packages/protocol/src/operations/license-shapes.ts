@@ -119,13 +119,28 @@ export const validationFailureFields = {
   nextMs: told(count, 'Time of the next attempt.'),
 }
 
+/** A result that has `keyChanges` ends with this field: fields are sent by position. */
+export const quantities = optional(
+  many(struct({ product: count, name: word, from: count, to: count })),
+  'Products that have another number of units than before. Absent: none, or a feature level below 4.',
+)
+
+/** Of a key that waits for its day. */
+export const keyStart = {
+  startsOn: optional(word, 'The day on which the key takes over. Absent: it is in force at once.'),
+  startMs: optional(count, 'The same as wall clock.'),
+}
+
 export const validityFields = {
   state: validityState,
   reason: told(
     word,
     'Reason for the state, for example `endsSoon`, `notValidated`, `notYet` or `ended`; may be empty.',
   ),
-  endMs: told(count, 'End of the validity, wall clock, exclusive; 0 if nothing is valid.'),
+  endMs: told(
+    count,
+    'End of the validity, with the keys that follow without a gap: wall clock, exclusive; 0 if nothing is valid.',
+  ),
   calendarMs: told(count, 'Wall clock that decides the validity.'),
   validatedMs: told(
     count,
@@ -149,6 +164,23 @@ export const validityFields = {
   usageTerms: optional(
     word,
     'What the accepted terms of use said about usage at the last refresh: `required`, `notRequired`, or `withheld` (required, but `sendUsage` is false). Absent: the vendor has not said it.',
+  ),
+  coveredUntil: optional(
+    word,
+    'Last valid day with the keys that follow without a gap. Absent: `validUntil`.',
+  ),
+  upcoming: optional(
+    many(
+      struct({
+        serial: count,
+        startMs: wallMs,
+        endMs: wallMs,
+        validFrom: word,
+        validUntil: word,
+        quantities,
+      }),
+    ),
+    'The next 24 periods in which another key is in force, or the same key with other extra units. Absent: none.',
   ),
 }
 
@@ -271,12 +303,6 @@ export const namedView = struct({
   freeInMs: optional(count, 'Time until somebody else may get the unit.'),
   by: optional(word, 'Who assigned the unit, or the client of the first check-out.'),
 })
-
-/** A result that has `keyChanges` ends with this field: fields are sent by position. */
-export const quantities = optional(
-  many(struct({ product: count, name: word, from: count, to: count })),
-  'Products that have another number of units than before. Absent: none, or a feature level below 4.',
-)
 
 export const keyView = struct({
   kind: oneOf('license', 'emergency'),

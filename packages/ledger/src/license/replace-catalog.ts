@@ -1,0 +1,95 @@
+import { diffKeys, type LicenseKey } from '@tranca/license-key'
+import type { ResultOf } from '@tranca/protocol'
+import type { Licenses } from './licenses.ts'
+import { followMetric } from './metric.ts'
+import { INSTALLATIONS, type Pool } from './pool.ts'
+import { type ProductSpec, specOf } from './product-spec.ts'
+import { joinQueues, leaveQueues } from './waiting.ts'
+
+export type Changes = Pick<
+  ResultOf<'key.installed'>,
+  'added' | 'removed' | 'changed' | 'reducedBelowUse' | 'quantities'
+>
+
+/** Makes the pools as a key says. */
+export function replaceCatalog(licenses: Licenses, key: LicenseKey): Changes {
+  const { core } = licenses
+  const added: number[] = []
+  const removed: number[] = []
+  const changed: number[] = []
+  const reducedBelowUse: Changes['reducedBelowUse'][number][] = []
+  const waiting = leaveQueues(licenses)
+  const wanted = new Set<number>()
+  for (const product of key.products) {
+    const spec = specOf(product, licenses.isStrict)
+    wanted.add(spec.id)
+    const before = licenses.catalog.pool(spec.id, 'production')
+    if (before?.listed !== true) added.push(spec.id)
+    else if (JSON.stringify(before.spec) !== JSON.stringify(spec)) changed.push(spec.id)
+    for (const installation of INSTALLATIONS) {
+      const pool = licenses.catalog.openPool(spec, installation)
+      pool.listed = true
+      if (licenses.isStrict && pool.spec.nature !== spec.nature) changeNature(licenses, pool, spec)
+      else pool.setSpec(spec)
+      core.rows.mark(pool)
+    }
+  }
+  for (const pool of licenses.catalog.poolList) {
+    if (wanted.has(pool.product)) continue
+    if (pool.listed && pool.installation === 'production') removed.push(pool.product)
+    pool.listed = false
+    core.rows.mark(pool)
+    // The next key may have it again, and companies report when their numbers change.
+    if (pool.isNeeded || (licenses.isStrict && pool.metrics.size > 0)) continue
+    licenses.catalog.pools.delete(pool.id)
+    core.rows.remove(pool)
+  }
+  licenses.catalog.read(key)
+  licenses.bindSessions()
+  licenses.respellGrants()
+  for (const pool of licenses.catalog.poolList) {
+    licenses.refit(pool)
+    followMetric(licenses, pool)
+    if (pool.used <= pool.inForce) continue
+    const { product, installation, used } = pool
+    reducedBelowUse.push({ product, installation, used, total: pool.listed ? pool.total : 0 })
+  }
+  joinQueues(licenses, waiting)
+  return {
+    added: added.sort(byNumber),
+    removed: removed.sort(byNumber),
+    changed: changed.sort(byNumber),
+    reducedBelowUse,
+  }
+}
+
+/** What counts is another thing now, and units that were kept for named users are anybody's. */
+function changeNature({ seats, tally }: Licenses, pool: Pool, spec: ProductSpec): void {
+  const wasNamed = pool.spec.nature === 'named'
+  tally.leaveOut(pool)
+  pool.setSpec(spec)
+  tally.include(pool)
+  if (wasNamed) seats.forgetNames(pool)
+  tally.measure(pool)
+}
+
+/** What a waiting key will change, compared with the key before it and with the use of today. */
+export function laterChanges({ catalog }: Licenses, before: LicenseKey, key: LicenseKey): Changes {
+  const diff = diffKeys(
+    before,
+    key,
+    catalog.poolList.filter(({ isCounted }) => isCounted),
+  )
+  return {
+    added: diff.added.map(({ id }) => id).sort(byNumber),
+    removed: diff.removed.map(({ id }) => id).sort(byNumber),
+    changed: [...new Set(diff.changed.map(({ product }) => product))].sort(byNumber),
+    reducedBelowUse: diff.reducedBelowUse.map(({ product, installation, used, inForce: total }) => {
+      return { product, installation, used, total }
+    }),
+  }
+}
+
+function byNumber(a: number, b: number): number {
+  return a - b
+}
