@@ -148,9 +148,10 @@ export const limits = {
   lateBeats: 3,
   /** The first path of the list is used again after it was good for this time: each change costs a moment. */
   pathTrustMs: 10_000,
-  /** Probes of a silent leader's machine are so many to an election time-out, and at least so many round trips apart. */
+  /** Probes of a silent leader's machine are so many to an election time-out. */
   probeGapsPerElection: 50,
-  probeGapRoundTrips: 1.5,
+  /** Each has at least so many round trips for its answer. The next one does not wait for that. */
+  probeAnswerRoundTrips: 1.5,
   /** They begin after so many of these gaps, and when a heartbeat is at least so many ticks late. */
   probeAfterGaps: 7,
   probeLateTicks: 2,

@@ -25,7 +25,7 @@ await t.test('nobody waits twice the election time-out, however many voters ther
 })
 
 /** Member 3 of three, which follows member 1 in term 5. Its log ends at index 10. */
-function follower({ isDrained = false } = {}) {
+function follower({ isDrained = false, isWitness = false } = {}) {
   const clock = new VirtualClock()
   const done: string[] = []
   const raft = { id: 3, role: 'follower', leader: 1, term: 5, lastTerm: 5, lastIndex: 10 }
@@ -37,9 +37,26 @@ function follower({ isDrained = false } = {}) {
     step: ({ type }: VoteRequest) => done.push(type),
     campaign: () => done.push('campaign'),
   }
-  const members = { isDrained: (id: number) => isDrained && id === 3, isWitness: () => false }
-  const context = { replica: () => replica, environment: { clock }, logger: { info: () => {} }, members }
-  return { clock, done, failover: new Failover(context as never, () => false) }
+  const members = {
+    isDrained: (id: number) => isDrained && id === 3,
+    isWitness: (id: number) => isWitness && id === 3,
+  }
+  const context = {
+    config: { timing: { electionMs: 500 } },
+    replica: () => replica,
+    environment: { clock },
+    logger: { info: () => {} },
+    members,
+  }
+  return {
+    clock,
+    done,
+    failover: new Failover(
+      context as never,
+      () => false,
+      () => done.push('tail'),
+    ),
+  }
 }
 
 const preVote = (index: number) =>
@@ -48,6 +65,7 @@ const preVote = (index: number) =>
 await t.test('a pre-vote that came just before the news of the lost leader is answered', async (t) => {
   for (const [afterMs, expected] of [
     [10, ['preVote']],
+    [200, ['preVote']],
     [1_000, []],
   ] as const) {
     const { clock, done, failover } = follower()
@@ -68,6 +86,8 @@ await t.test("a member does not wait for its turn if the first candidate's log i
   t.strictSame(answerTo(9), ['campaign'])
   t.strictSame(answerTo(10), [])
   t.strictSame(answerTo(9, { isDrained: true }), [])
+  t.strictSame(answerTo(9, { isWitness: true }), ['tail'])
+  t.strictSame(answerTo(10, { isWitness: true }), [])
   const { done, failover } = follower()
   failover.preVoted(preVote(9))
   t.strictSame(done, [], 'nor does it stand while it has a leader')

@@ -107,7 +107,16 @@ await t.test('the times grow with the election time-out and with the round trip'
   t.strictSame(patient.seen, { probed: [70, 80, 90, 100, 110], gone: [130] })
   const far = follower({ roundTripMs: 40 })
   far.pass(50)
-  t.strictSame(far.seen, { probed: [7, 13, 19, 25, 31], gone: [43] })
+  t.strictSame(far.seen, { probed: [7, 8, 9, 10, 11], gone: [17] })
+})
+
+await t.test('probes on their way to a distant leader do not count as lost', async (t) => {
+  const { seen, pass, hear } = follower({ roundTripMs: 30 })
+  pass(9)
+  pass(1, [PEER])
+  hear()
+  pass(50)
+  t.strictSame(seen.gone, [16])
 })
 
 await t.test('with lease reads, nobody is replaced before the time-out', async (t) => {

@@ -5,7 +5,7 @@ import { TestCluster, until } from './cluster-kit.ts'
 const skip = process.platform !== 'linux' && 'only Linux answers at all of 127.0.0.0/8'
 
 t.test(
-  'a witness confirms the address of the leader, and only looks after the cluster',
+  'a witness confirms the address of the leader, and gives a candidate the entries that it lacks',
   { skip },
   async (t) => {
     const virtualAddress = { address: '127.0.0.77/8', lifetimeSeconds: 2, mode: 'command', onTake: ['true'] }
@@ -23,7 +23,7 @@ t.test(
     const leader = await cluster.leader()
     const other = 6 - leader - witness
     const { moves } = await address(witness)
-    // Only the witness has the last entry, so nobody else can win the next election.
+    // Only the witness has the last entry, so the other one needs it for the next election.
     await cluster.crashNode(other)
     await admin.request({ op: 'member.declare', id: other, place: 'room-b' })
     await cluster.crashNode(leader)
@@ -35,7 +35,12 @@ t.test(
     const { lines } = await admin.request({ op: 'history.list' })
     t.equal(
       lines.filter(({ reason, kind }) => kind === 'leader.handedOver' && reason === 'witness').length,
-      2,
+      1,
+      'the witness has not led again',
+    )
+    t.equal(
+      (await admin.request({ op: 'member.list' })).members.find(({ id }) => id === other)?.place,
+      'room-b',
     )
     t.hasStrict(await address(witness), { state: 'none', moves })
 

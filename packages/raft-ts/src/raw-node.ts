@@ -25,7 +25,9 @@ import { sendAppend, tellCommit } from './replication.ts'
 import { entriesSize } from './size.ts'
 import { type BasicStatus, basicStatusOf, type Status, statusOf } from './status.ts'
 import { stand, step, tick } from './step.ts'
+import { tailFor, takeTail } from './tail.ts'
 import {
+  type Append,
   type ConfState,
   draftEntry,
   type Entry,
@@ -42,6 +44,7 @@ import {
   refuse,
   type SoftState,
   type Term,
+  type VoteRequest,
 } from './types.ts'
 
 /**
@@ -232,6 +235,16 @@ export class RawNode {
   forgetLeader(): void {
     const raft = this.#raft
     if (raft.role === 'follower' && raft.config.readOnly !== 'lease') raft.leader = NONE
+  }
+
+  /** Entries that this candidate lacks, for its `takeTail`; undefined: this log does not continue the candidate's. */
+  tailFor(request: VoteRequest): Append | undefined {
+    return tailFor(this.#raft, request)
+  }
+
+  /** Appends what a voter's `tailFor` gave. True: the log has grown, and this node should `campaign` again. */
+  takeTail(tail: Append): boolean {
+    return takeTail(this.#raft, tail)
   }
 
   /**

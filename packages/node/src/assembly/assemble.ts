@@ -14,6 +14,7 @@ import { Preference } from '../members/preference.ts'
 import type { NodeContext } from '../parts/context.ts'
 import { Parts } from '../parts/part.ts'
 import { watchedBy } from '../parts/probe.ts'
+import { FrameKind } from '../peers/frames.ts'
 import { rhythmOf } from '../peers/lifeline.ts'
 import type { PeerHandlers } from '../peers/peer-hub.ts'
 import { Peers } from '../peers/peers.ts'
@@ -41,8 +42,10 @@ export function assemble(context: NodeContext, node: NodeControl, options: Servi
     storing: () => replication.storing,
     report: () => replication.replicaReport,
   })
-  const replication = buildReplication(context, node, peers, (request) => services.failover.preVoted(request))
-  const services = buildServices(context, node, peers, options)
+  const replication: ReplicationParts = buildReplication(context, node, peers, (request) =>
+    services.failover.preVoted(request),
+  )
+  const services = buildServices(context, node, { ...peers, ...replication }, options)
   const built = { ...peers, ...replication, ...services }
   const handlers = peerHandlersOf(context, node, built)
   return {
@@ -87,6 +90,11 @@ function partsOf(context: NodeContext, security: Security, built: Built): Parts 
     comparison,
     clocks,
     failover,
+    {
+      messages: new Map([
+        [FrameKind.logTail, (from: number, bytes: Buffer) => built.traffic.receiveTail(from, bytes)],
+      ]),
+    },
     new LeaderProbes(context, hub, (leader) => failover.gone(leader, 'machine')),
     history,
     built.notes,

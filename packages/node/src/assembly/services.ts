@@ -25,6 +25,7 @@ import { RefusedClients } from '../security/refused-clients.ts'
 import type { Security } from '../security/security.ts'
 import type { NodeControl } from './node-control.ts'
 import type { PeerParts } from './peers.ts'
+import type { ReplicationParts } from './replication.ts'
 
 export interface ServiceOptions {
   readonly security: Security
@@ -61,13 +62,17 @@ export interface ServiceParts {
 export function buildServices(
   context: NodeContext,
   node: NodeControl,
-  { hub, membership, snapshots }: PeerParts,
+  { hub, membership, snapshots, traffic }: PeerParts & ReplicationParts,
   { security, vendor, borrowKey }: ServiceOptions,
 ): ServiceParts {
   const { config, environment, members, replica } = context
   const { clock } = environment
   const { electionMs } = config.timing
-  const failover: Failover = new Failover(context, (id) => hardlocks.cannotLead(id))
+  const failover: Failover = new Failover(
+    context,
+    (id) => hardlocks.cannotLead(id),
+    (request) => traffic.sendTail(request),
+  )
   const history = new LeaderHistory(context)
   const notes = new HistoryNotes(context, hub)
   const sessions = new Sessions(context)

@@ -20,11 +20,20 @@ const STAGGER_TICKS = 2
 export class Failover implements Part {
   readonly #context: NodeContext
   readonly #cannotLead: (id: NodeId) => boolean
+  readonly #sendTail: (request: VoteRequest) => void
   /** The last pre-vote that Raft ignored, because this node still believed in its leader. */
   #early: { readonly request: VoteRequest; readonly atMs: number } | undefined
 
-  /** @param cannotLead members that are known to be unable to: nobody waits for their turn */
-  constructor(context: NodeContext, cannotLead: (id: NodeId) => boolean) {
+  /**
+   * @param cannotLead members that are known to be unable to: nobody waits for their turn
+   * @param sendTail gives a candidate the entries that it lacks
+   */
+  constructor(
+    context: NodeContext,
+    cannotLead: (id: NodeId) => boolean,
+    sendTail: (request: VoteRequest) => void,
+  ) {
+    this.#sendTail = sendTail
     this.#context = context
     this.#cannotLead = cannotLead
   }
@@ -47,7 +56,9 @@ export class Failover implements Part {
     this.#standInTurn(replica, id, 0)
     const early = this.#early
     this.#early = undefined
-    if (early === undefined || this.#context.environment.clock.nowMs() - early.atMs > STAGGER_MS) return
+    const { config, environment } = this.#context
+    // A distant member notices the loss much later than a near one, which waits a whole time-out for the answer.
+    if (early === undefined || environment.clock.nowMs() - early.atMs > config.timing.electionMs) return
     replica.step(early.request)
     this.preVoted(early.request)
   }
@@ -55,6 +66,7 @@ export class Failover implements Part {
   /**
    * Raft has seen another member's pre-vote. That member may have noticed first that the leader is gone: then the request is
    * kept until this node notices it too. Or its log is too short to win here: then this node need not wait for its own turn.
+   * A witness sends the missing entries instead, so that it need not lead.
    */
   preVoted(request: VoteRequest): void {
     const replica = this.#context.replica()!
@@ -63,6 +75,7 @@ export class Failover implements Part {
     if (leader !== 0) this.#early = { request, atMs: this.#context.environment.clock.nowMs() }
     else if (!reaches({ lastTerm: request.logTerm, lastIndex: request.index }, replica.raft)) {
       if (this.#isElectable(id)) replica.campaign()
+      else if (this.#context.members.isWitness(id)) this.#sendTail(request)
     }
   }
 

@@ -28,6 +28,8 @@ export class MachineDetector {
   readonly #ticks: Ticks
   /** Probes in a row without an answer. */
   #unanswered = 0
+  /** So many probes leave before the answer to the first is due. */
+  #inFlightMax = 1
   /** Ticks since the last probe. */
   #waited = 0
   /** The silence at the last tick, and at the last answer. */
@@ -57,14 +59,12 @@ export class MachineDetector {
     if (silence === undefined) return 'wait'
     this.#silentTicks = silence.ticks
     if (silence.ticks - this.#answeredTicks < Math.round(silence.probeAfterMs / tickMs)) return 'wait'
-    const gapTicks = Math.max(
-      1,
-      Math.round(electionTick / limits.probeGapsPerElection),
-      Math.ceil((limits.probeGapRoundTrips * silence.roundTripMs) / tickMs),
-    )
+    const gapTicks = Math.max(1, Math.round(electionTick / limits.probeGapsPerElection))
+    const answerTicks = Math.ceil((limits.probeAnswerRoundTrips * silence.roundTripMs) / tickMs)
+    this.#inFlightMax = Math.max(1, Math.ceil(answerTicks / gapTicks))
     this.#waited++
     if (this.#unanswered >= (this.#lossyTicks > 0 ? limits.probesLossy : limits.probes)) {
-      if (this.#waited < limits.probeLastGaps * gapTicks) return 'wait'
+      if (this.#waited < Math.max(limits.probeLastGaps * gapTicks, answerTicks)) return 'wait'
       this.#unanswered = 0
       return 'gone'
     }
@@ -75,7 +75,8 @@ export class MachineDetector {
 
   /** The leader's machine has answered a probe. It may still fail during this silence, so the probes begin again later. */
   answered(): void {
-    if (this.#unanswered > 1) this.#lossyTicks = limits.lossyElections * this.#ticks.electionTick
+    if (this.#unanswered > this.#inFlightMax)
+      this.#lossyTicks = limits.lossyElections * this.#ticks.electionTick
     this.#unanswered = 0
     this.#answeredTicks = this.#silentTicks
   }

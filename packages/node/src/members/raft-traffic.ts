@@ -61,7 +61,7 @@ export class RaftTraffic {
   }
 
   /** Messages of one turn to one member, in one write. */
-  send(to: NodeId, messages: readonly Message[]): void {
+  send(to: NodeId, messages: readonly Message[], kind: FrameKind = FrameKind.raft): void {
     // Another history: neither side takes anything of the other.
     if (this.#histories.isForked(to)) return this.#replica()?.raft.reportUnreachable(to)
     const bodies: Uint8Array[][] = []
@@ -73,7 +73,7 @@ export class RaftTraffic {
         if (point?.term === message.logTerm) bodies.push(encodePeerMessage({ ...message, sum: point.sum }))
       } else if (isPeerMessage(message)) bodies.push(encodePeerMessage(message))
     }
-    if (bodies.length > 0 && !this.#hub.send(to, FrameKind.raft, bodies)) {
+    if (bodies.length > 0 && !this.#hub.send(to, kind, bodies)) {
       this.#replica()?.raft.reportUnreachable(to)
     }
   }
@@ -84,12 +84,7 @@ export class RaftTraffic {
    * @throws an error that says why, on bytes that are not a message, or on one that no member sends
    */
   receive(from: NodeId, bytes: Buffer): void {
-    const message = decodePeerMessage(bytes)
-    if (message.from !== from || message.to !== this.#self) {
-      throw new RangeError(
-        `a message from ${message.from} to ${message.to}, sent by ${from} to ${this.#self}`,
-      )
-    }
+    const message = this.#decode(from, bytes)
     const replica = this.#replica()
     if (!replica) return
     const { raft } = replica
@@ -106,6 +101,35 @@ export class RaftTraffic {
     } catch (error) {
       this.#failed(error as Error)
     }
+  }
+
+  /** Gives a candidate the entries that it lacks for this node's vote. */
+  sendTail(request: VoteRequest): void {
+    const tail = this.#replica()?.raft.tailFor(request)
+    if (tail !== undefined) this.send(tail.to, [tail], FrameKind.logTail)
+  }
+
+  /** Takes such entries, and stands again. @throws as `receive` does */
+  receiveTail(from: NodeId, bytes: Buffer): void {
+    const tail = this.#decode(from, bytes)
+    if (tail.type !== 'append')
+      throw new RangeError(`a ${tail.type} as the tail of a log, expected an append`)
+    const replica = this.#replica()
+    if (replica?.raft.leader !== 0 || this.#histories.isInDoubt || !this.#mayTake(tail, replica)) return
+    const why = replica.raft.contradiction(tail)
+    if (why !== undefined) throw new RangeError(why)
+    for (const entry of tail.entries) replica.check(entry)
+    try {
+      if (replica.raft.takeTail(tail)) replica.campaign()
+    } catch (error) {
+      this.#failed(error as Error)
+    }
+  }
+
+  #decode(from: NodeId, bytes: Buffer): PeerMessage {
+    const message = decodePeerMessage(bytes)
+    if (message.from === from && message.to === this.#self) return message
+    throw new RangeError(`a message from ${message.from} to ${message.to}, sent by ${from} to ${this.#self}`)
   }
 
   /** Whether a message may reach Raft: it is of this node's own history, as far as the logs can tell. */
