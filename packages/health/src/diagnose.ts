@@ -10,6 +10,7 @@ import { checkDirectory } from './rules/directory.ts'
 import { checkClones, checkHardlocks } from './rules/hardlocks.ts'
 import { checkHistory } from './rules/history.ts'
 import { checkLicense, checkValidation } from './rules/licenses.ts'
+import { checkLines } from './rules/lines.ts'
 import { checkPlaces } from './rules/losses.ts'
 import * as machines from './rules/machines.ts'
 import {
@@ -25,6 +26,7 @@ import { checkPast } from './rules/past.ts'
 import { checkProducts } from './rules/products.ts'
 import { checkHttp, checkVirtualAddress } from './rules/reach.ts'
 import { checkBackupDisks, checkRecoveryFile } from './rules/recovery.ts'
+import { checkRoundTrips } from './rules/round-trips.ts'
 import { checkBalancer, checkCertifiedAddress, checkService, isSeenServing } from './rules/service.ts'
 import { checkUnknown } from './rules/unknown.ts'
 
@@ -38,11 +40,13 @@ export interface TopicFinding extends Finding {
 /** In the order in which they are shown. */
 const checks: readonly (readonly [Topic, (facts: Facts) => Finding[]])[] = [
   ['cluster', checkService],
+  ['cluster', checkLines],
   ['cluster', cluster.checkVotes],
   ['cluster', cluster.checkMembers],
   ['cluster', checkUnknown],
   ['cluster', checkHealth],
   ['cluster', cluster.checkConnections],
+  ['cluster', checkRoundTrips],
   ['cluster', cluster.checkLag],
   ['cluster', cluster.checkAddresses],
   ['cluster', checkVirtualAddress],
@@ -98,7 +102,7 @@ export function isServing(facts: Facts): boolean {
 /** What keeps one member from taking part. */
 export function obstaclesOf(facts: Facts, id: number): Finding[] {
   const own = facts.best.members.find((member) => member.id === id)?.name
-  return [cluster.checkMembers, checkHealth, cluster.checkConnections]
+  return [cluster.checkMembers, checkHealth, cluster.checkConnections, checkLines]
     .flatMap((check) => check(facts))
     .filter(({ severity }) => severity === 'bad' && own !== undefined)
     .filter(({ values: { from, name, to } }) => [from, name, to].includes(own))

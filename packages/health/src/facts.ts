@@ -71,7 +71,7 @@ export function factsOf(
   const answered = reports.flatMap((report) => (report.ok ? [report.status] : []))
   const newest = answered.toSorted((one, other) => other.term - one.term)
   const leader = newest.find(({ role }) => role === 'leader')
-  const best = leader ?? newest[0]
+  const best = leader ?? newest.find((one) => one.leader && one.term === newest[0]!.term) ?? newest[0]
   if (best === undefined) return undefined
   return {
     patients: answered

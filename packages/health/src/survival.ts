@@ -1,5 +1,6 @@
 import type { NodeStatus } from '@tranca/client'
 import { type Loss, lossesOf, outlookOf, type Voter } from '@tranca/node/internal/survival'
+import type { CutLine } from './cut-lines.ts'
 
 /** How many machines may still fail. */
 export interface Votes {
@@ -14,7 +15,7 @@ export interface Votes {
 const WITHOUT_DATA: ReadonlySet<string | undefined> = new Set(['snapshot', 'stuck', 'forked'])
 
 /** The voters as one member reports them. Only a leader knows the state of the others. */
-export function votersOf({ members, hardlock }: NodeStatus): Voter[] {
+export function votersOf({ members, hardlock }: NodeStatus, cuts: readonly CutLine[] = []): Voter[] {
   return members
     .filter(({ role }) => role === 'voter')
     .map(({ id, name, alive, state, hungMs, drained, witness, place }) => ({
@@ -24,12 +25,15 @@ export function votersOf({ members, hardlock }: NodeStatus): Voter[] {
       mayLead: hardlock?.members.some((shown) => shown.id === id && shown.mayLead) ?? true,
       isLastResort: drained || witness === true,
       place: place || undefined,
+      cutFrom: cuts.flatMap(({ ends: [one, other] }) =>
+        one.id === id ? other.id : other.id === id ? one.id : [],
+      ),
     }))
 }
 
 /** What each single loss would do to the cluster of this leader. */
-export function lossesIn(leader: NodeStatus): Loss[] {
-  return lossesOf(votersOf(leader), { needsHardlock: leader.hardlock !== undefined })
+export function lossesIn(leader: NodeStatus, cuts: readonly CutLine[] = []): Loss[] {
+  return lossesOf(votersOf(leader, cuts), { needsHardlock: leader.hardlock !== undefined })
 }
 
 /** The names of the voters whose disk hangs. */

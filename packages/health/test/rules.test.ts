@@ -969,3 +969,56 @@ t.test('the audit trail: a target that fails, and a hole for a week', async (t) 
   t.strictSame(found(hole('restored', 6)), ['warn historyRestored'])
   t.strictSame(found(hole('restored', 8)), [])
 })
+
+await t.test('a cut line has the same findings on each machine, and is no outage', async (t) => {
+  const places = { 1: { place: 'a' }, 2: { place: 'b' }, 3: { place: 'c', witness: true } }
+  const all = cluster({ members: places }).best.members
+  for (const [ends, expected] of [
+    [
+      [1, 2],
+      ['lineCut n1 n2 n3', 'placeCutOff n1 n2 b'],
+    ],
+    [[1, 3], ['lineCut n1 n3 n2']],
+    [
+      [2, 3],
+      ['lineCut n2 n3 n1', 'stopLineCut n1'],
+    ],
+  ] as [number[], string[]][]) {
+    const isCut = (one: number, other: number) => one !== other && ends.includes(one) && ends.includes(other)
+    const statusOf = (own: number) => ({
+      role: own === 1 ? 'leader' : 'follower',
+      leader: isCut(own, 1) ? undefined : { node: 1 },
+      members: all.map((member) => ({ ...member, alive: !isCut(own, member.id) })),
+      virtualAddress: { address: '10.0.0.10/24', state: own === 1 ? 'held' : 'none' },
+    })
+    for (const own of [1, 2, 3]) {
+      const away = ends.filter((id) => isCut(own, id))
+      const facts = cluster({ away, status: { 1: statusOf(1), 2: statusOf(2), 3: statusOf(3) } })
+      if (!ends.includes(1)) {
+        t.strictSame(checkPlaces(facts), [
+          { severity: 'info', code: 'placeBridgesCut', values: { place: 'a' } },
+        ])
+        t.strictSame(
+          all.map((member) => checkBeforeStop(facts, member)[0]!.code),
+          ['stopLineCut', 'stopFine', 'stopFine'],
+        )
+      }
+      const found = diagnose(facts)
+        .filter(({ code, severity }) => severity === 'bad' && code !== 'votesNone')
+        .map(({ code, values }) => [code, ...Object.values(values)].join(' '))
+      t.strictSame(found, expected, `line ${ends}, on n${own}`)
+    }
+  }
+  t.notOk(
+    diagnose(cluster({ away: [2] })).some(({ code }) => code === 'lineCut'),
+    'a member that is off',
+  )
+})
+
+await t.test('round trips are shown once for each two members that have measured one', async (t) => {
+  const peer = (id: number, roundTripUs: number) => ({ id, roundTripUs, isReached: true, troubles: [] })
+  const examination = { 1: { peers: [peer(2, 300), peer(3, 45_000)] }, 3: { peers: [peer(1, 30_400)] } }
+  const listOf = (facts: Facts) => diagnose(facts).find(({ code }) => code === 'roundTrips')?.values.list
+  t.equal(listOf(cluster({ examination })), 'n1-n2 <1 ms, n1-n3 30 ms')
+  t.equal(listOf(cluster()), undefined)
+})

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { type Admin, type NodeReport, type NodeStatus, TrancaError } from '@tranca/client'
 import { factsOf, type Votes, votesOf } from '@tranca/health'
-import { isLeaderSlow, slowMembers } from '@tranca/health/internal'
+import { isLeaderBehindCut, isLeaderSlow, slowMembers } from '@tranca/health/internal'
 import type { LicenseKey } from '@tranca/license-key'
 import type { SentenceData } from '@tranca/tool/sentences'
 import type { Command } from 'commander'
@@ -68,6 +68,8 @@ interface ClusterStatus {
   readonly leader?: { readonly id: number; readonly name: string } | undefined
   /** The leader has not answered in time, but the others follow it. */
   readonly isSlow?: true
+  /** The reason for that is a cut line. */
+  readonly isBehindCut?: true
   readonly term: number
   readonly commit: number
   readonly revision: number
@@ -186,7 +188,9 @@ function combine(reports: readonly NodeReport[]): ClusterStatus | undefined {
   const answered = reports.flatMap((report) => (report.ok ? [report.status] : []))
   const byId = new Map(answered.map((status) => [status.node, status]))
   const slow = slowMembers(facts)
-  const slowLeader = isLeaderSlow(facts) ? best.members.find(({ id }) => id === best.leader?.node) : undefined
+  const isBehindCut = isLeaderBehindCut(facts)
+  const slowLeader =
+    isBehindCut || isLeaderSlow(facts) ? best.members.find(({ id }) => id === best.leader?.node) : undefined
   const members = best.members.map((member) => {
     const said = byId.get(member.id)
     const row = memberRow(
@@ -210,6 +214,7 @@ function combine(reports: readonly NodeReport[]): ClusterStatus | undefined {
     ...(best.hardlockAfterEmergency && { isEmergency: true }),
     leader: isLeader ? { id: best.node, name: best.name } : undefined,
     ...(slowLeader && { leader: { id: slowLeader.id, name: slowLeader.name }, isSlow: true }),
+    ...(isBehindCut && { isBehindCut }),
     term: best.term,
     commit: best.commit,
     revision: best.revision,
@@ -358,8 +363,9 @@ function sayPaths({ io, texts }: Context, { paths }: ClusterStatus): void {
   }
 }
 
-function votesLine({ texts }: Context, { votes, leader, isSlow }: ClusterStatus): string {
-  if (isSlow) return texts.get('say.leaderSlow', { name: leader?.name ?? '' })
+function votesLine({ texts }: Context, { votes, leader, isBehindCut, isSlow }: ClusterStatus): string {
+  if (isSlow)
+    return texts.get(isBehindCut ? 'say.leaderBehindCut' : 'say.leaderSlow', { name: leader?.name ?? '' })
   const { there, all, spare } = votes
   if (spare < 0 || leader === undefined) return texts.get('say.votesShort', { there, all })
   if (spare === 0) return texts.get('say.votesNone', { there, all })

@@ -865,6 +865,7 @@ export const en = {
   'say.devStopping': 'Stopping the cluster.',
   'say.devExited':
     '{name} stopped unexpectedly ({reason}). Its log: {log}. To start it again, in another terminal: tranca node start --config {config:arg}',
+  'say.leaderBehindCut': 'The leader {name} runs, but the line to it is cut. Run: tranca doctor',
   'say.leaderSlow': 'The leader {name} answers slowly, but the others follow it. Look at its load',
   'say.votesShort': '{there} of {all} voters are up: nobody leads. Start the missing members',
   'say.votesNone': '{there} of {all} voters are up: if one more fails, the cluster stops',

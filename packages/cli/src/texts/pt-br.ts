@@ -879,6 +879,7 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'say.devStopping': 'Encerrando o cluster.',
   'say.devExited':
     '{name} parou inesperadamente ({reason}). O log dele: {log}. Para iniciá-lo de novo, em outro terminal: tranca node start --config {config:arg}',
+  'say.leaderBehindCut': 'O líder {name} está no ar, mas o link até ele caiu. Execute: tranca doctor',
   'say.leaderSlow': 'O líder {name} responde devagar, mas os outros o seguem. Veja a carga dele',
   'say.votesShort': '{there} de {all} membros com voto no ar: ninguém lidera. Inicie os que faltam',
   'say.votesNone': '{there} de {all} membros com voto no ar: se mais um falhar, o cluster para',

@@ -1,5 +1,6 @@
 import type { NodeStatus } from '@tranca/client'
 import { mayTakeOver, outlookOf, type Voter } from '@tranca/node/internal/survival'
+import { cutLines } from '../cut-lines.ts'
 import type { Facts } from '../facts.ts'
 import { bad, type Finding, ok, warn } from '../finding.ts'
 import { hungVoters, votersOf } from '../survival.ts'
@@ -12,13 +13,13 @@ type Member = NodeStatus['members'][number]
  * @param isForever the member is removed, and no longer counts among the voters
  */
 export function checkBeforeStop(
-  { best, isLed }: Pick<Facts, 'best' | 'isLed'>,
+  { best, isLed, patients = [] }: Pick<Facts, 'best' | 'isLed'> & Partial<Pick<Facts, 'patients'>>,
   member: Pick<Member, 'id' | 'name'>,
   { isForever = false } = {},
 ): Finding[] {
   const { name } = member
   if (!isLed) return [bad('stopNoLeader', { name })]
-  const before = votersOf(best)
+  const before = votersOf(best, cutLines({ best, isLed, patients }))
   const others = before.filter(({ id }) => id !== member.id)
   if (others.length === 0) return [bad('stopAlone', { name })]
   const voters = isForever ? others : before
@@ -30,6 +31,7 @@ export function checkBeforeStop(
     const away = namesOf(others.filter(({ isWorking }) => !isWorking)) || '-'
     return [bad('stopNoMajority', { ...counts, away, needed })]
   }
+  if (stop === 'lineCut') return [bad('stopLineCut', { name })]
   if (stop === 'noHardlock') return [bad('stopNoSuccessor', { name })]
   const successors = leaders.filter(mayTakeOver)
   if (successors.length === 0) return [warn('stopLastResort', { name, names: namesOf(leaders) })]

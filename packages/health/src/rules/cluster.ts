@@ -1,7 +1,8 @@
+import { cutLines, isAtCutLine, isLeaderBehindCut } from '../cut-lines.ts'
 import type { Facts } from '../facts.ts'
 import { bad, because, type Finding, ok, outage, warn } from '../finding.ts'
 import { isLeaderSlow, slowMembers } from '../slow.ts'
-import { hungVoters, votesOf } from '../survival.ts'
+import { hungVoters, lossesIn, votesOf } from '../survival.ts'
 import { withoutLeader } from './no-leader.ts'
 import { ofAllMembers } from './unknown.ts'
 
@@ -14,7 +15,7 @@ const LAG_MAX = 10_000
 
 export function checkVotes(facts: Facts): Finding[] {
   const { best, isLed, patients } = facts
-  if (isLeaderSlow(facts)) return []
+  if (isLeaderSlow(facts) || isLeaderBehindCut(facts)) return []
   const votes = votesOf(best, isLed, new Set(patients.map(({ status }) => status.node)))
   const { all, spare, there } = votes
   if (!isLed) return withoutLeader(facts)
@@ -23,6 +24,10 @@ export function checkVotes(facts: Facts): Finding[] {
   if (spare < 0 && hung.length > 0) return [outage('disksHang', { all, names: hung.join(', '), there })]
   if (all === 1) return [warn('votesSingle', { leader })]
   if (spare <= 0) return [bad('votesNone', { all, leader, there })]
+  const bridge = lossesIn(best, cutLines(facts)).find(
+    ({ kind, stop }) => kind === 'member' && stop === 'lineCut',
+  )
+  if (bridge !== undefined) return [bad('stopLineCut', { name: bridge.name })]
   return [ok('votes', { all, leader, spare, there })]
 }
 
@@ -32,7 +37,9 @@ export function checkMembers(facts: Facts): Finding[] {
   const answered = new Set(patients.map(({ status }) => status.node))
   const missing = best.members.filter(({ id }) => !answered.has(id))
   if (missing.length === 0) return [ok('members', { count: best.members.length })]
-  return missing.map(({ id, name, client, role, match }) => {
+  // A member behind a cut line runs, and has a finding of its own.
+  const unexplained = missing.filter(({ id }) => !isAtCutLine(facts, id))
+  return unexplained.map(({ id, name, client, role, match }) => {
     const { reason = '?', problem } = silent.find(({ address }) => address === client) ?? {}
     // An invited member is a learner without any entry until its machine joins.
     if (role === 'learner' && match === 0)

@@ -1,10 +1,14 @@
 import type { NodeStatus } from '@tranca/client'
+import { cutLines } from '../cut-lines.ts'
 import type { Facts } from '../facts.ts'
 import { bad, type Finding, ok, outage, warn } from '../finding.ts'
 import { lossesIn } from '../survival.ts'
 
 /** On the day of an emergency key every member may lead. The findings then say who may lead after midnight. */
-export function checkHardlocks({ best, isLed, patients }: Facts): Finding[] {
+export function checkHardlocks(facts: Facts): Finding[] {
+  const { isLed, patients } = facts
+  // Proofs do not cross a cut line. The member that reaches both ends has them all.
+  const best = cutLines(facts)[0]?.third ?? facts.best
   const hardlock = hardlockOf(best)
   if (hardlock === undefined) return []
   const statusOf = (id: number) => patients.find(({ status }) => status.node === id)?.status

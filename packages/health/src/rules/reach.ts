@@ -1,3 +1,4 @@
+import { isLeaderBehindCut } from '../cut-lines.ts'
 import { examined, type Facts } from '../facts.ts'
 import { bad, type Finding, ok, outage, warn } from '../finding.ts'
 import { isLeaderSlow } from '../slow.ts'
@@ -27,7 +28,7 @@ export function checkVirtualAddress(facts: Facts): Finding[] {
     )
   const holders = all.filter(({ state }) => state === 'held')
   const [holder] = holders
-  if (holder === undefined && isLeaderSlow(facts)) return troubles
+  if (holder === undefined && (isLeaderSlow(facts) || isLeaderBehindCut(facts))) return troubles
   if (holder === undefined) return [outage('addressNowhere', { address }), ...troubles]
   if (holders.length > 1) {
     return [

@@ -1,3 +1,4 @@
+import { isLeaderBehindCut } from '../cut-lines.ts'
 import { examined, type Facts } from '../facts.ts'
 import { bad, type Finding, info, ok, outage, warn } from '../finding.ts'
 import { mayOthersServe } from './no-leader.ts'
@@ -48,7 +49,7 @@ function checkPort(facts: Facts, port: Port): Finding[] {
   const [longest] = failed
   if (first === undefined) {
     // A member behind a cut line cannot speak for the ERPs.
-    if (longest === undefined || mayOthersServe(facts)) return []
+    if (longest === undefined || mayOthersServe(facts) || isLeaderBehindCut(facts)) return []
     const { name: _, ...failure } = longest
     const values = { ...failure, names: namesOf(failed) }
     return [longest.forMs >= LASTING_MS ? outage('notServed', values) : info('serviceInterrupted', values)]

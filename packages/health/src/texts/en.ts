@@ -11,6 +11,11 @@ export const en = {
   complaint: '{names}: {reason:said}',
   warning: '{names}: {reason:said}',
   connections: 'All {count} connections between members work, in both directions.',
+  roundTrips: 'Round trips between members: {list}.',
+  lineCut:
+    '{from} and {to} do not reach each other, but both run: {third} reaches them. Repair the line or the firewall between them. Do not restore.',
+  placeCutOff:
+    '{leader} leads, but {name} in {place} does not reach it. The ERP servers in {place} are probably cut off too, and not served.',
   unreached:
     '{from} does not reach {to} ({reason:said}). If the reason does not help, check the firewall between the two machines.',
   pathBroken:
@@ -119,6 +124,10 @@ export const en = {
     'If the place {place} is lost, the cluster stops: the other places have no majority. To survive that, spread the voters over three places.',
   placeHasHardlocks:
     'If the place {place} is lost, no member with a hardlock is left. Give a hardlock to a member in another place.',
+  placeBridgesCut:
+    'If the place {place} is lost now, the cluster stops: the other members do not reach each other.',
+  stopLineCut:
+    'Do not stop {name}: the other members do not reach each other, so the cluster stops without it.',
   stopNoSuccessor: 'Do not stop {name}: nobody else may lead. Look at tranca promote --dry-run',
   clusterSlow:
     'The members answer slowly, or not at all. Whether the ERP is served is not known: check the load of the machines, and the network.',

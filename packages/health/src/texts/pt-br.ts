@@ -14,6 +14,11 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
   complaint: '{names}: {reason:said}',
   warning: '{names}: {reason:said}',
   connections: 'Todas as {count} conexões entre os membros funcionam, nos dois sentidos.',
+  roundTrips: 'Tempo de ida e volta entre os membros: {list}.',
+  lineCut:
+    '{from} e {to} não se alcançam, mas os dois estão no ar: {third} alcança ambos. Conserte o link ou o firewall entre eles. Não restaure.',
+  placeCutOff:
+    '{leader} lidera, mas {name}, em {place}, não o alcança. Os servidores do ERP em {place} provavelmente também estão isolados e sem atendimento.',
   unreached:
     '{from} não alcança {to} ({reason:said}). Se o motivo não ajudar, verifique o firewall entre as duas máquinas.',
   pathBroken:
@@ -127,6 +132,8 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
     'Se o local {place} for perdido, o cluster para: os outros locais não têm maioria. Para sobreviver a isso, distribua os membros com voto por três locais.',
   placeHasHardlocks:
     'Se o local {place} for perdido, não sobra nenhum membro com hardlock. Dê um hardlock a um membro de outro local.',
+  placeBridgesCut: 'Se o local {place} for perdido agora, o cluster para: os outros membros não se alcançam.',
+  stopLineCut: 'Não pare {name}: os outros membros não se alcançam, então sem ele o cluster para.',
   stopNoSuccessor: 'Não pare {name}: ninguém mais pode liderar. Veja tranca promote --dry-run',
   clusterSlow:
     'Os membros respondem devagar, ou não respondem. Não se sabe se o ERP é atendido: veja a carga das máquinas e a rede.',

@@ -1,6 +1,13 @@
 import type { Admin, NodeReport, NodeStatus } from '@tranca/client'
 import { factsOf } from '@tranca/health'
-import { isLeaderSlow, mayTakeOver, outlookOf, slowMembers, votersOf } from '@tranca/health/internal'
+import {
+  isLeaderBehindCut,
+  isLeaderSlow,
+  mayTakeOver,
+  outlookOf,
+  slowMembers,
+  votersOf,
+} from '@tranca/health/internal'
 import { type Attention, attentionTo, attentionToSilence, type Translate } from './attention.ts'
 import { areAllLate } from './late-members.ts'
 import type { Aged, Reading } from './reading.ts'
@@ -135,7 +142,9 @@ export class Watch {
     const atMs = Date.now()
     const facts = factsOf(nodes.value, machines.value)
     const isSlow =
-      facts === undefined ? areAllLate(nodes.value) && this.#lost === undefined : isLeaderSlow(facts)
+      facts === undefined
+        ? areAllLate(nodes.value) && this.#lost === undefined
+        : isLeaderSlow(facts) || isLeaderBehindCut(facts)
     if (best === undefined) {
       const members = this.#known.members.map((member) => ({
         ...member,
@@ -153,7 +162,8 @@ export class Watch {
     }
     const { members, term } = this.#known
     if (!isSlow) this.#leader = leading?.name
-    else if (best !== undefined) this.#leader = members.find(({ id }) => id === best.leader?.node)?.name
+    else if (best !== undefined)
+      this.#leader = members.find(({ id }) => id === facts?.best.leader?.node)?.name
     const nowMs = performance.now()
     if (leading !== undefined || isSlow) this.#lost = undefined
     // Perhaps nobody looked while the next member led: a later term is another outage.

@@ -11,10 +11,12 @@ export interface Voter {
   /** It leads only if no other member can. */
   readonly isLastResort: boolean
   readonly place?: string | undefined
+  /** The ids of the voters that run, but that it does not reach. */
+  readonly cutFrom?: readonly number[]
 }
 
-/** Why the service stops: too few voters work, or none of them has a hardlock. */
-export type Stop = 'noMajority' | 'noHardlock'
+/** Why the service stops: too few voters work, none reaches enough of the others, or none of them has a hardlock. */
+export type Stop = 'noMajority' | 'lineCut' | 'noHardlock'
 
 export interface Outlook {
   /** The size of a majority. */
@@ -48,7 +50,11 @@ export function outlookOf(
   const working = voters.filter((voter) => voter.isWorking && !isLost(voter))
   const leaders = working.filter(({ mayLead }) => mayLead)
   if (working.length < needed) return { needed, working, leaders, stop: 'noMajority' }
-  return { needed, working, leaders, stop: leaders.length === 0 ? 'noHardlock' : undefined }
+  if (leaders.length === 0) return { needed, working, leaders, stop: 'noHardlock' }
+  const connected = leaders.filter(
+    ({ cutFrom = [] }) => working.filter(({ id }) => !cutFrom.includes(id)).length >= needed,
+  )
+  return { needed, working, leaders: connected, stop: connected.length === 0 ? 'lineCut' : undefined }
 }
 
 /** What would follow from the loss of each member, each place and each hardlock, one at a time. */

@@ -69,9 +69,11 @@ export class Peers implements Part {
     const others = members.all().filter(({ id }) => id !== config.id)
     const peers = others.map(({ id }) => {
       const troubles = this.#hub.troublesOf(id)
+      const machine = this.#hub.machineOf(id)
       return {
         id,
         isReached: this.#hub.isConnected(id),
+        ...(machine && { roundTripUs: Math.round(machine.roundTripMs * 1_000) }),
         troubles: troubles.map(String),
         ...(troubles.length > 0 && { problem: dataOf(say('troubles', { troubles })) }),
       }

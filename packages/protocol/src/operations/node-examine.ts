@@ -76,6 +76,7 @@ const examination = map({
         isReached: told(boolean, 'This node has an accepted connection to the member.'),
         troubles: byDefault(many(word), [], 'Each address that does not work, and why.'),
         problem: optional(sentence, '`troubles` as data.'),
+        roundTripUs: optional(count, 'The shortest of the latest round trips, in microseconds.'),
       }),
     ),
     'The other members, as this node reaches them.',

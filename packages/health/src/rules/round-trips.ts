@@ -1,0 +1,20 @@
+import { examined, type Facts } from '../facts.ts'
+import { type Finding, ok } from '../finding.ts'
+
+/** One figure for each two members. A busy process measures too much, so the shorter of the two directions counts. */
+export function checkRoundTrips(facts: Facts): Finding[] {
+  const { members } = facts.best
+  const measured = (from: string, to: number): number[] =>
+    examined(facts)
+      .filter(({ name }) => name === from)
+      .flatMap(({ peers }) => peers.find(({ id }) => id === to)?.roundTripUs ?? [])
+  const pairs = members.flatMap((one, at) =>
+    members.slice(at + 1).flatMap((other) => {
+      const times = [...measured(one.name, other.id), ...measured(other.name, one.id)]
+      if (times.length === 0) return []
+      const ms = Math.min(...times) / 1_000
+      return `${one.name}-${other.name} ${ms < 1 ? '<1' : Math.round(ms)} ms`
+    }),
+  )
+  return pairs.length === 0 ? [] : [ok('roundTrips', { list: pairs.join(', ') })]
+}
