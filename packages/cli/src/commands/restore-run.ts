@@ -14,6 +14,7 @@ import { type Invited, invite, showInvitations } from '../machine/join/invite.ts
 import { keepingOwner } from '../machine/keep-owner.ts'
 import { type RecoveryOptions, recoveredMachine } from '../machine/recovery-file.ts'
 import { startMember } from '../machine/service.ts'
+import { withStrandedMemberStopped } from '../machine/stranded-member.ts'
 import { installMachine } from '../machine/writer.ts'
 import { wholeNumber } from '../numbers.ts'
 import { sourceData, tellNumbers, tellSources } from './restore-report.ts'
@@ -29,7 +30,13 @@ export interface RestoreOptions extends RecoveryOptions {
   readonly ignore?: string
 }
 
-export async function restore(context: Context, options: RestoreOptions): Promise<void> {
+export function restore(context: Context, options: RestoreOptions): Promise<void> {
+  const work = () => planAndRestore(context, options)
+  if (!options.start || options.from === undefined) return work()
+  return withStrandedMemberStopped(context, dirname(resolve(options.config ?? CONFIG)), work)
+}
+
+async function planAndRestore(context: Context, options: RestoreOptions): Promise<void> {
   const { out } = context
   const { loadConfig, planRestore, restoreNode } = await import('@tranca/node')
   if (options.from === undefined) throw complaint('noSource')

@@ -24,7 +24,7 @@ const HIDDEN_FROM_UNIT = /^\/(home|root|run\/user|tmp|var\/tmp)(\/|$)/
 const START_MS = 120_000
 
 /** The units of the package read only the installed folder. Any other folder never touches the system's services. */
-function hasSystemd(folder: string): boolean {
+export function hasSystemd(folder: string): boolean {
   return folder === INSTALLED.config && existsSync('/run/systemd/system')
 }
 
@@ -143,7 +143,7 @@ function processWith(args: readonly string[]): number | undefined {
   return found === undefined ? undefined : Number(found)
 }
 
-function succeeds(command: readonly [string, ...string[]]): Promise<boolean> {
+export function succeeds(command: readonly [string, ...string[]]): Promise<boolean> {
   return runProgram(command).then(
     () => true,
     () => false,
@@ -167,7 +167,7 @@ async function inBackground(args: readonly string[], log: string) {
 }
 
 /** @returns its messages */
-async function runProgram([program, ...args]: readonly [string, ...string[]]): Promise<string> {
+export async function runProgram([program, ...args]: readonly [string, ...string[]]): Promise<string> {
   try {
     return (await promisify(execFile)(program, args, { timeout: START_MS })).stderr
   } catch (error) {
