@@ -56,7 +56,9 @@ await t.test('the page works as written, and the loss of a room needs no command
     ['room-b', false, false],
     ['cloud', true, false],
   ]
-  for (const { machine, line } of commands) {
+  // The drill `rooms` runs the rest, which needs systemd.
+  const restore = commands.findIndex(({ line }) => line.startsWith('restore'))
+  for (const { machine, line } of commands.slice(0, restore)) {
     const words = line
       .replace(/ --address \S+/, '')
       .replace(/10\.0\.\d\.(\d)/g, (_, last) => machines.host(Number(last)))

@@ -26,13 +26,14 @@ const HIERARCHIES = ['/sys/fs/cgroup/systemd', '/sys/fs/cgroup/unified'].filter(
 /** The socket of a machine's TPM. `/dev/tpmrm0` is a link to it. */
 const TPM_SOCKET = '/run/swtpm.sock'
 
-const networkUnit = (address: string) => `[Unit]
+const networkUnit = (address: string, gateway: string | undefined) => `[Unit]
 Before=network-online.target
 [Service]
 Type=oneshot
 RemainAfterExit=yes
 ExecStart=ip address add ${address}/24 dev host0
 ExecStart=ip link set host0 up
+${gateway === undefined ? '' : `ExecStart=ip route add default via ${gateway}`}
 `
 
 /** Only root and the group tss may use it, as with a real device. */
@@ -55,6 +56,9 @@ export interface Equipment {
   readonly files: readonly string[]
   /** A new TPM, as the unit `tpm`. */
   readonly hasTpm?: boolean
+  /** In place of the one that its name gives. */
+  readonly address?: string
+  readonly gateway?: string
 }
 
 /**
@@ -90,7 +94,7 @@ export class Machines {
   }
 
   /** Starts a machine that has never run. */
-  async create(name: string, { files, hasTpm = false }: Equipment): Promise<void> {
+  async create(name: string, { files, hasTpm = false, address, gateway }: Equipment): Promise<void> {
     const at = (part: string) => join(this.#folder, name, part)
     for (const part of ['upper', 'work', 'root']) mkdirSync(at(part), { recursive: true })
     const system = /^n\d+$/.test(name) ? this.#root : equippedRoot(this.#root)
@@ -99,7 +103,11 @@ export class Machines {
     output('mount', ['-t', 'overlay', 'overlay', '-o', layers, at('root')])
     for (const file of files) cpSync(file, this.path(name, basename(file)), { recursive: true })
     put(this.path(name, '/etc/hostname'), `${name}\n`)
-    this.addUnit(name, 'network', networkUnit(`10.0.0.${name.replace(/\D/g, '') || '100'}`))
+    this.addUnit(
+      name,
+      'network',
+      networkUnit(address ?? `10.0.0.${name.replace(/\D/g, '') || '100'}`, gateway),
+    )
     if (hasTpm) this.addUnit(name, 'tpm', tpmUnit)
     await this.powerOn(name)
   }

@@ -44,7 +44,10 @@ function readSteps(file: string, prompt: RegExp, heading: string | undefined): S
     if (!isCode) section = /^#+ (.+)/.exec(line)?.[1] ?? section
     if (!isInside || (heading !== undefined && section !== heading)) continue
     const [, machine, command] = prompt.exec(line) ?? []
-    if (machine !== undefined) {
+    const last = steps.at(-1)
+    if (last?.command.endsWith('\\')) {
+      steps[steps.length - 1] = { ...last, command: last.command.slice(0, -1) + line.trim() }
+    } else if (machine !== undefined) {
       output = []
       steps.push({ machine, command: command!, output, place: `${file}:${at + 1}` })
     } else if (line.trim() !== '') output.push(line.trim())

@@ -6,7 +6,7 @@ import { members, membersWithTpm, type Site } from './site.ts'
 import { trustAuthorities } from './trail.ts'
 
 const home = join(import.meta.dirname, '../../../../..')
-const CLIENT = 'appserver-1'
+export const CLIENT = 'appserver-1'
 /** The files that the guide tells the administrator to keep away from the members. */
 const KEPT = ['erp.recovery', 'erp.tranca']
 
@@ -48,7 +48,14 @@ export class Administrator {
 
   /** Runs the commands of a page, or those under one heading. */
   async follow(page: string, heading?: string): Promise<void> {
-    const steps = stepsOf(join(this.#docs, page), heading)
+    await this.run(this.stepsOf(page, heading))
+  }
+
+  stepsOf(page: string, heading?: string): Step[] {
+    return stepsOf(join(this.#docs, page), heading)
+  }
+
+  async run(steps: readonly Step[]): Promise<void> {
     for (const step of steps) await this.#type(step)
     for (const machine of new Set(steps.map(({ machine }) => machine))) this.#takeFilesAway(machine)
   }
@@ -65,20 +72,17 @@ export class Administrator {
   }
 
   /** Enters the largest number of the ERPs' own records. */
-  async correctNumbers(): Promise<void> {
+  async correctNumbers(machine = 'n1'): Promise<void> {
     const { erps, machines } = this.#site
     for (const step of commandsOf(join(this.#docs, 'recovery.md'), 'Counters without a table')) {
       const [, edited] = /^vi (\S+)/.exec(step.command) ?? []
       if (edited === undefined) {
-        await runStep(machines, {
-          ...step,
-          machine: 'n1',
-        })
+        await runStep(machines, { ...step, machine })
         continue
       }
       const numbers = erps.records().filter(({ kind }) => kind === 'number')
       const largest = numbers.reduce((most, { value }) => (value > most ? value : most), '')
-      const file = machines.path('n1', edited)
+      const file = machines.path(machine, edited)
       const raise = (value: string) => (value > largest ? value : largest)
       writeFileSync(file, readFileSync(file, 'utf8').replace(/\b\d{9}\b/, raise))
     }

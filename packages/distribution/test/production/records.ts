@@ -15,6 +15,8 @@ export interface ErpRecord {
 export interface Outage {
   readonly fromMs: number
   readonly untilMs: number
+  /** Only these were cut off from the majority; undefined: all. */
+  readonly erps?: readonly string[] | undefined
 }
 
 const ANSWERS = new Set(['license', 'token', 'number'])
@@ -40,7 +42,12 @@ export function violations(records: readonly ErpRecord[], outages: readonly Outa
       const before = tokens.get(erp) ?? 0n
       if (BigInt(value) <= before) found.push(`${erp} got the token ${value} after ${before}`)
       tokens.set(erp, BigInt(value))
-    } else if (kind === 'lost' && !outages.some(({ fromMs, untilMs }) => fromMs <= atMs && atMs <= untilMs)) {
+    } else if (
+      kind === 'lost' &&
+      !outages.some(
+        ({ fromMs, untilMs, erps = [erp] }) => fromMs <= atMs && atMs <= untilMs && erps.includes(erp),
+      )
+    ) {
       found.push(`${erp} lost its session while a majority lived: ${value}`)
     }
   }

@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { type Machines, newRunFolder, withMachines } from '../package/machines.ts'
-import { Erps } from './erps.ts'
+import { type Erp, Erps } from './erps.ts'
 import { Outside } from './outside.ts'
 import { type Outage, violations } from './records.ts'
 import { Vendor } from './vendor.ts'
@@ -17,10 +17,11 @@ const ASK_AFTER_MS = 3_000
 /** An ERP notices a repair only with its next attempt. Beyond this time, doctor and ERP disagree. */
 const DISAGREE_MS = 20_000
 
-interface Finding {
+export interface Finding {
   readonly severity: string
   readonly code: string
   readonly text: string
+  readonly values?: Readonly<Record<string, string | number>>
   readonly outage?: boolean
 }
 
@@ -34,11 +35,11 @@ export class Site {
   readonly safe: string
   readonly #outages: Outage[] = []
 
-  constructor(machines: Machines, vendor: Vendor, safe: string) {
+  constructor(machines: Machines, vendor: Vendor, safe: string, erps?: readonly Erp[]) {
     this.safe = safe
     this.machines = machines
     this.vendor = vendor
-    this.erps = new Erps(machines)
+    this.erps = new Erps(machines, erps)
     this.outside = new Outside(machines)
   }
 
@@ -75,7 +76,7 @@ export class Site {
     let noOutageSinceMs: number | undefined
     await this.until('all ERPs are served', async () => {
       const isLate = Date.now() - sinceMs > ASK_AFTER_MS
-      const findings = isLate ? await this.#findings() : undefined
+      const findings = isLate ? await this.findings() : undefined
       const unserved = this.erps.unserved(sinceMs)
       if (findings === undefined || unserved.length === 0) return unserved.length === 0
       noOutageSinceMs = findings.some(({ outage }) => outage) ? undefined : (noOutageSinceMs ?? Date.now())
@@ -88,7 +89,7 @@ export class Site {
   async expectOutage(cause: string): Promise<void> {
     await this.until(`tranca doctor reports an outage with the cause ${cause}`, async () => {
       const askedMs = Date.now()
-      const findings = await this.#findings()
+      const findings = await this.findings()
       const isNamed = findings.some(({ outage }) => outage) && findings.some(({ code }) => code === cause)
       return isNamed && this.erps.unserved(askedMs).length === this.erps.count
     })
@@ -107,13 +108,13 @@ export class Site {
       )
     })
     await this.until('tranca doctor finds nothing bad', async () => {
-      return (await this.#findings()).every(({ severity }) => severity !== 'bad')
+      return (await this.findings()).every(({ severity }) => severity !== 'bad')
     })
   }
 
-  /** Sessions may be lost from now until the work is done and the ERPs are served again. */
-  async withoutMajority(work: () => Promise<void>): Promise<void> {
-    const outage = { fromMs: Date.now(), untilMs: Number.POSITIVE_INFINITY }
+  /** Sessions may be lost from now until the work is done and the ERPs are served again: those of `erps`, or all. */
+  async withoutMajority(work: () => Promise<void>, erps?: readonly string[]): Promise<void> {
+    const outage = { fromMs: Date.now(), untilMs: Number.POSITIVE_INFINITY, erps }
     this.#outages.push(outage)
     await work()
     await this.untilServed()
@@ -147,8 +148,9 @@ export class Site {
     return members.findLast((name) => this.machines.isOn(name)) ?? 'n3'
   }
 
-  async #findings(): Promise<readonly Finding[]> {
-    const { code, stdout, text } = await this.machines.run(this.#adminMachine, 'tranca doctor -o json')
+  /** What `tranca doctor` finds on this machine. */
+  async findings(machine = this.#adminMachine, options = ''): Promise<readonly Finding[]> {
+    const { code, stdout, text } = await this.machines.run(machine, `tranca doctor -o json ${options}`)
     // Exit code 3: no member answers.
     if (code === 3) return [{ severity: 'bad', code: 'unreachable', text, outage: true }]
     if (code !== 0 && code !== 1) throw new Error(`tranca doctor: exit code ${code}\n${text}`)
@@ -162,13 +164,23 @@ export class Site {
  * @param checkout the vendor's tool comes from there
  */
 export function withSite<T>(
-  { folder, root, checkout }: { readonly folder: string; readonly root: string; readonly checkout: string },
+  {
+    folder,
+    root,
+    checkout,
+    erps,
+  }: {
+    readonly folder: string
+    readonly root: string
+    readonly checkout: string
+    readonly erps?: readonly Erp[]
+  },
   work: (site: Site) => Promise<T>,
 ): Promise<T> {
   const own = newRunFolder(folder)
   return withMachines(own, root, async (machines) => {
     const vendor = new Vendor(checkout, join(own, 'vendor'))
     await vendor.prepare()
-    return work(new Site(machines, vendor, join(own, 'safe')))
+    return work(new Site(machines, vendor, join(own, 'safe'), erps))
   })
 }

@@ -86,7 +86,7 @@ Options:
   --json FILE    write all results to this file, as JSON
   --histories D  write the calls of the clients to this directory, a file for each scenario, for npm run check-history
   --peer NAMES   run the same faults with ${drilledNames.join(', ')} and compare the time without answers; only with
-                 ${peerFaults.join(', ')} (the last two: etcd)
+                 ${peerFaults.join(', ')} (the last three: etcd)
   --list         show the scenarios
   --help         show this help
 

@@ -49,6 +49,7 @@ export interface ManagedSystem extends SystemUnderDrill {
   /** Takes a member out of service. */
   drain(member: string): Promise<void>
   undrain(member: string): Promise<void>
+  declareWitness(member: string): Promise<void>
   /** Starts one more member, and resolves with its name when it has a vote. */
   addMember(): Promise<string>
   /** Removes a member for good. Resolves when its process has ended by itself. */

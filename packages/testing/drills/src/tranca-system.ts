@@ -278,6 +278,14 @@ export class TrancaSystem implements ManagedSystem {
     await this.#rig!.admin.request({ op: 'member.undrain', id: this.#running.member(member).id })
   }
 
+  async declareWitness(member: string): Promise<void> {
+    await this.#rig!.admin.request({
+      op: 'member.declare',
+      id: this.#running.member(member).id,
+      witness: true,
+    })
+  }
+
   async addMember(): Promise<string> {
     const { id, name, peer, client } = await this.#running.addMember()
     await this.#rig!.admin.request({ op: 'member.add', id, name, peer, client })

@@ -8,6 +8,9 @@ export function hardwareAddressOf(host: number): string {
   return `02:74:72:00:00:${host.toString(16).padStart(2, '0')}`
 }
 
+/** The member in a third place, and the delay of its packets in each direction. */
+export const distantMember = { name: 'n3', delayMs: 15 } as const
+
 const SUBNETS = 512
 
 /** Of 198.18.0.0/15, which RFC 2544 sets aside for tests of networks. */

@@ -4,6 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { median } from '../median.ts'
 import { command as run } from '../network/command.ts'
 import { HostNetwork } from '../network/hosts.ts'
+import { distantMember } from '../network/plan.ts'
 import { millis } from '../text.ts'
 import { makePeerTls } from '../tls.ts'
 import { PeerError } from './errors.ts'
@@ -12,7 +13,7 @@ import { LoadProgram } from './load-program.ts'
 import type { DrilledName, Peer, PeerMembers, PeerServers } from './peer.ts'
 
 /** The possible faults for the leader of another system. */
-export const peerFaults = ['kill-leader', 'pause-leader', 'power-off', 'pull-cable'] as const
+export const peerFaults = ['kill-leader', 'pause-leader', 'power-off', 'pull-cable', 'lose-room'] as const
 export type PeerFault = (typeof peerFaults)[number]
 
 const HOSTS = ['n1', 'n2', 'n3']
@@ -23,6 +24,7 @@ const harms: Readonly<Record<PeerFault, { readonly process?: 'kill' | 'pause'; r
   'pause-leader': { process: 'pause' },
   'power-off': { process: 'kill', unplugs: true },
   'pull-cable': { unplugs: true },
+  'lose-room': { process: 'kill', unplugs: true },
 }
 
 export interface PeerGaps {
@@ -82,6 +84,7 @@ export async function measureGaps(options: {
   let network: HostNetwork | undefined
   try {
     network = unplugs && (await HostNetwork.make(run, HOSTS))
+    if (fault === 'lose-room') await network!.delay(distantMember.name, distantMember.delayMs)
     const hosts = network?.hosts ?? []
     const tls = options.tls
       ? await makePeerTls(
@@ -121,6 +124,7 @@ async function runTrial(
 ): Promise<Gap> {
   const { fault, clients, network, signal } = options
   const members = servers.members!
+  if (fault === 'lose-room') await leadFromRoom(members, signal)
   const program = await LoadProgram.open(
     command,
     { addresses: servers.addresses, work: 'writes', clients },
@@ -146,6 +150,15 @@ async function runTrial(
     signal.removeEventListener('abort', stop)
     program.close()
   }
+}
+
+/** The peer has no witness. If its distant member leads, that one is stopped until another has won. */
+async function leadFromRoom(members: PeerMembers, signal: AbortSignal): Promise<void> {
+  const leader = await members.leader(signal)
+  if (HOSTS[leader] !== distantMember.name) return
+  await harm(members, leader, 'kill-leader')
+  await members.leader(signal)
+  await mend(members, leader, 'kill-leader', signal)
 }
 
 async function harm(members: PeerMembers, leader: number, fault: PeerFault): Promise<void> {

@@ -13,7 +13,13 @@ export const limits = {
   gapWarmMs: 1_000,
   gapFaultAfterMs: 300,
   /** Longer than the time without answers after the fault. */
-  gapRecordMs: { 'kill-leader': 6_000, 'pause-leader': 20_000, 'power-off': 5_000, 'pull-cable': 5_000 },
+  gapRecordMs: {
+    'kill-leader': 6_000,
+    'pause-leader': 20_000,
+    'power-off': 5_000,
+    'pull-cable': 5_000,
+    'lose-room': 5_000,
+  },
   /** For the `bare` servers: the same as `gatherMs` and `gatherShare` of Tranca. */
   barePauseMs: 2,
   bareShare: 0.9,

@@ -13,6 +13,7 @@ import { killGateway } from './kill-gateway.ts'
 import { killLeader } from './kill-leader.ts'
 import { killSoak } from './kill-soak.ts'
 import { powerOff, pullCable } from './lose-machine.ts'
+import { loseRoom } from './lose-room.ts'
 import { memberChurn } from './member-churn.ts'
 import { mixedSystems } from './mixed-systems.ts'
 import { oldCopies } from './old-copies.ts'
@@ -38,6 +39,7 @@ export const scenarios: readonly Scenario[] = [
   killLeader,
   powerOff,
   pullCable,
+  loseRoom,
   pauseLeader,
   returnUnderLoad,
   killFollower,
