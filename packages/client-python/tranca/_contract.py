@@ -2501,6 +2501,7 @@ OPERATIONS = {
                                 "isReached",
                                 "troubles",
                                 ("problem", Keyed("code", "values", "text")),
+                                "roundTripUs",
                             ),
                         ),
                     ),
