@@ -34,7 +34,9 @@ export const limits = {
   /** What such a probe finds counts for this time. */
   freeMs: 500,
   /** Announcements after the address was taken. The first one is sent at once. */
-  announceAfterMs: [0, 200, 1_000, 5_000],
+  announceAfterMs: [0, 200, 1_000],
+  /** Later ones, for machines that were behind a cut line then. */
+  announceEveryMs: 5_000,
   /** Time between two checks of a follower where the address is. */
   lookMs: 2_000,
   /** Longest time for a program of the system. After that, it is killed. */

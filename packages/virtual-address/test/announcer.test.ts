@@ -39,11 +39,25 @@ for (const [name, script] of [
     const announcer = new Announcer('10.9.0.10', 'eth0')
     t.teardown(() => announcer.stop())
     installArping("printf 'arping: cap_set_proc: denied\\narping: setuid: denied\\n' >&2; exit 255")
-    announcer.start()
+    announcer.start(0)
     while (announcer.failure === undefined) await delay(5)
     t.equal(announcer.failure, 'arping: cap_set_proc: denied; arping: setuid: denied')
     installArping(script)
-    announcer.retry()
+    announcer.renewed(1)
     while (announcer.failure !== undefined) await delay(5)
   })
 }
+
+await t.test('the address is announced again while it stays, for machines behind a cut line', async (t) => {
+  const announcer = new Announcer('10.9.0.10', 'eth0')
+  // Each announcement begins by looking for its program.
+  const attempts = t.capture(announcer, 'missingProgram', async () => 'none in this test')
+  const attemptsAt = (nowMs: number): number => {
+    announcer.renewed(nowMs)
+    return attempts().length
+  }
+  announcer.start(0)
+  t.strictSame([4_000, 5_000, 6_000, 10_000].map(attemptsAt), [0, 1, 0, 1])
+  announcer.stop()
+  t.equal(attemptsAt(60_000), 0)
+})

@@ -14,6 +14,7 @@ export class Announcer {
   #program: readonly string[] | undefined
   /** The announcements since this machine took the address; undefined: it does not have the address. */
   #round: { timers: NodeJS.Timeout[]; isSent: boolean; failure?: string | undefined } | undefined
+  #announcedMs = 0
 
   constructor(address: string, device: string) {
     this.#address = address
@@ -48,15 +49,19 @@ export class Announcer {
     return undefined
   }
 
-  start(): void {
+  start(nowMs: number): void {
     this.stop()
+    this.#announcedMs = nowMs
     const timers = limits.announceAfterMs.map((afterMs) => setTimeout(() => void this.#send(), afterMs))
     this.#round = { timers, isSent: false }
   }
 
-  /** Tries again if all announcements have failed so far. */
-  retry(): void {
-    if (this.failure !== undefined) void this.#send()
+  /** The address stays here. It is announced again now and then, and at once if all announcements have failed so far. */
+  renewed(nowMs: number): void {
+    if (this.#round === undefined) return
+    if (this.failure === undefined && nowMs - this.#announcedMs < limits.announceEveryMs) return
+    this.#announcedMs = nowMs
+    void this.#send()
   }
 
   stop(): void {

@@ -114,8 +114,8 @@ export class LinuxMachine implements AddressMachine {
       return { kind: 'renew' }
     }
     this.#dropAt(leasedMs)
-    if (isNew) this.#announcer.start()
-    else this.#announcer.retry()
+    if (isNew) this.#announcer.start(monotonicMs())
+    else this.#announcer.renewed(monotonicMs())
     const view = await this.#look()
     return 'reason' in view ? { kind: 'renew', ...view } : this.#renewed
   }
