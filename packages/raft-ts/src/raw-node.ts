@@ -21,7 +21,7 @@ import {
   storageAppendResponse,
   storageApply,
 } from './ready.ts'
-import { sendAppend, tellCommit } from './replication.ts'
+import { probeAgain, sendAppend, tellCommit } from './replication.ts'
 import { entriesSize } from './size.ts'
 import { type BasicStatus, basicStatusOf, type Status, statusOf } from './status.ts'
 import { stand, step, tick } from './step.ts'
@@ -235,6 +235,14 @@ export class RawNode {
   forgetLeader(): void {
     const raft = this.#raft
     if (raft.role === 'follower' && raft.config.readOnly !== 'lease') raft.leader = NONE
+  }
+
+  /**
+   * For a new leader that has proposed an entry: sends it also to the members whose first answer is still due. Otherwise
+   * they get it a round trip later.
+   */
+  probeAgain(): void {
+    if (this.#raft.role === 'leader') probeAgain(this.#raft)
   }
 
   /** Entries that this candidate lacks, for its `takeTail`; undefined: this log does not continue the candidate's. */

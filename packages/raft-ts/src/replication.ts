@@ -49,6 +49,15 @@ export function broadcastAppend(raft: Raft): void {
   }
 }
 
+export function probeAgain(raft: Raft): void {
+  for (const id of raft.tracker.ids) {
+    const progress = raft.tracker.get(id)!
+    if (progress.state !== 'probe') continue
+    progress.flowPaused = false
+    sendAppend(raft, id)
+  }
+}
+
 /** Sends empty appends to the members that do not know of a commit up to `index`. */
 export function tellCommit(raft: Raft, index: Index): void {
   for (const id of raft.tracker.ids) {

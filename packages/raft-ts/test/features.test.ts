@@ -1044,3 +1044,14 @@ await t.test('a member that answers is active at every tick, and a silent one is
     silent: [true, false, false],
   })
 })
+
+await t.test('a new leader can send its first proposal before any member has answered', async (t) => {
+  const it = leader()
+  it.raw.propose(bytes('start'))
+  t.strictSame(it.drain(), [])
+  it.raw.probeAgain()
+  const sent = ofType(it.drain(), 'append').map(
+    ({ to, entries }) => `${to}: ${entries.map(({ index }) => index)}`,
+  )
+  t.strictSame(sent, ['2: 1,2', '3: 1,2'])
+})

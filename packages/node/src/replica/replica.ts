@@ -620,6 +620,7 @@ export class Replica {
       return { kind: 'duty', bytes: dutyBytes(command), command }
     })
     if (this.#append(proposals, { from: 0, to: proposals.length })) this.#startIndex = this.raft.lastIndex
+    this.raft.probeAgain()
   }
 
   #forgetProposed(): void {
