@@ -4,6 +4,8 @@ import { RefusedError } from './errors.ts'
 export interface BorrowOptions extends CallOptions {
   /** The user who borrows the unit. */
   readonly user: string
+  /** The business group that rules see while the user is not signed in. Default: the one that the key gives the product. */
+  readonly group?: string | undefined
   /** Instant or epoch ms; at most 90 days ahead. */
   readonly until: Date | number
 }
@@ -52,10 +54,13 @@ export async function borrowUnit(
   caller: Caller,
   owner: string,
   product: number,
-  { user, until, ...options }: BorrowOptions,
+  { user, group, until, ...options }: BorrowOptions,
 ): Promise<Borrowed> {
   const untilWallMs = typeof until === 'number' ? until : until.getTime()
-  const { borrow } = await caller.call({ op: 'license.borrow', owner, product, user, untilWallMs }, options)
+  const { borrow } = await caller.call(
+    { op: 'license.borrow', owner, product, user, untilWallMs, ...(group !== undefined && { group }) },
+    options,
+  )
   try {
     const { token } = await caller.call({ op: 'license.borrowToken', borrow }, options)
     return new Borrowed(caller, { borrow, product, user, token })

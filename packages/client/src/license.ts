@@ -172,6 +172,15 @@ export class Lease extends Held {
     )
   }
 
+  /** Reports that the lease is in use, as {@link take} and {@link give} do: its idle time starts again. */
+  renew(options: CallOptions = {}): Promise<void> {
+    return this.#caller.call(
+      { op: 'license.renew', owner: this.owner, grant: this.grant },
+      options,
+      () => undefined,
+    )
+  }
+
   /** Ends the lease; a second call releases nothing more. */
   release(options: CallOptions = {}): Promise<Returned> {
     this.#holding.giveBack()

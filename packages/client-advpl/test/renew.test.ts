@@ -1,0 +1,29 @@
+// Needs: kit
+import { connect } from '@tranca/client'
+import t from 'tap'
+import { ApplicationServer } from './advpl/server.ts'
+import { readProgram } from './advpl/tree.ts'
+import { startCluster } from './kit.ts'
+import { source } from './source.ts'
+
+await t.test('U_TrRenew renews the units of a thread, and reports one that has ended', async (t) => {
+  const { cluster, gateway, installKey } = await startCluster(t)
+  await installKey()
+  const admin = await connect({ namespace: 'erp', addresses: cluster.addresses })
+  const ana = new ApplicationServer(readProgram(source), gateway.url, { namespace: 'erp' }).thread('Ana')
+  const renew = async () => (await ana.run('U_TrRenew')) || ana.run('U_TrCode')
+  const grant = async () => (await admin.request({ op: 'license.grants' })).grants[0]!
+  t.equal(await renew(), 'notHolder')
+  t.equal(await ana.run('U_TrLSEnable', 4000), true)
+  t.equal((await grant()).renewedMs, undefined)
+  t.equal(await renew(), true)
+  t.type((await grant()).renewedMs, 'number')
+  await admin.request({
+    op: 'license.forceRelease',
+    grant: (await grant()).grant,
+    coolDownMs: 0,
+    reason: 'test',
+  })
+  t.equal(await renew(), 'unknownGrant')
+  await admin.close()
+})
