@@ -21,17 +21,19 @@ export async function collectFacts(
   const facts = factsOf(reports, await examineMembers(admin, reports, { deadlineMs: EXAMINE_TIMEOUT_MS }))
   if (facts === undefined) return undefined
   const options = { deadlineMs: LICENSE_TIMEOUT_MS }
-  const [licenses, key, history] = facts.isLed
+  const [licenses, key, history, denials] = facts.isLed
     ? await Promise.all([
         answerOf(admin.request({ op: 'license.list' }, options)),
         answerOf(admin.request({ op: 'key.show' }, options)),
         answerOf(admin.request({ op: 'history.list', limit: HISTORY_LINES }, options)),
+        answerOf(admin.request({ op: 'license.denials', limit: 1, blocked: true }, options)),
       ])
     : []
   return {
     ...facts,
     license: licenses?.validity,
     products: licenses?.products,
+    blocked: denials?.blocked,
     key: key && outlineOf(key.body),
     past: history && {
       events: history.lines

@@ -1,6 +1,7 @@
 import type { Facts } from './facts.ts'
 import type { Finding } from './finding.ts'
 import { checkAlarms } from './rules/alarms.ts'
+import { checkBlocked } from './rules/blocked.ts'
 import { checkAuthority, checkCertificates, checkClientCertificates } from './rules/certificates.ts'
 import { checkLostSessions, checkRefusedClients } from './rules/clients.ts'
 import * as cluster from './rules/cluster.ts'
@@ -63,6 +64,7 @@ const checks: readonly (readonly [Topic, (facts: Facts) => Finding[]])[] = [
   ['license', checkLicense],
   ['license', checkValidation],
   ['products', checkProducts],
+  ['products', checkBlocked],
   ['numbers', checkStoppedNumbers],
   ['numbers', checkDatabases],
   ['numbers', checkCounters],

@@ -33,6 +33,8 @@ export interface Facts {
   /** Of the license key. Absent: nobody leads, or could say it. */
   readonly license?: ResultOf<'license.validity'> | undefined
   readonly products?: ResultOf<'license.list'>['products'] | undefined
+  /** The people who wait for a unit or are refused. Absent: the leader did not say it. */
+  readonly blocked?: ResultOf<'license.denials'>['blocked'] | undefined
   readonly key?: KeyOutline | undefined
   /** Absent: nobody leads, or the caller may not see the names of sequences. */
   readonly numbering?: Numbering | undefined

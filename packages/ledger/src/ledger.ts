@@ -25,7 +25,7 @@ import { type HourlyUse, hourlyUse } from './license/hourly-use.ts'
 import type { KeyFile } from './license/key-record.ts'
 import { usageOf } from './license/reads.ts'
 import { takeOver } from './license/take-over.ts'
-import { poolsOfPart, type UsagePart } from './license/usage-part.ts'
+import type { UsagePart } from './license/usage-part.ts'
 import { defaultLimits, type Limits } from './limits.ts'
 import type { LockDelay } from './lock/lock.ts'
 import type { MemberRow } from './member/tables.ts'
@@ -446,8 +446,7 @@ export class Ledger {
 
   /** As `license.usage`, for one part of the use. */
   usageOf(read: RequestOf<'license.usage'>, part: UsagePart): ResultOf<'license.usage'> {
-    const { licenses } = this.#state
-    return usageOf(licenses, read, poolsOfPart(licenses, part))
+    return usageOf(this.#state.licenses, { ...read, part })
   }
 
   /** The counted use of each product, hour by hour, for the vendor's analysis: 24 hours from `fromMs` on. */

@@ -48,6 +48,9 @@ export const ACTIVITY_LEVEL = 6
 /** A license key waits for its first day, and its extra units begin and end on their days. */
 export const SCHEDULE_LEVEL = 6
 
+/** A refusal in homologation names that type of installation, so that metrics can count it apart. */
+export const HOMOLOGATION_LEVEL = 6
+
 /** A session can have a minimum life. */
 export const MIN_LIFE_LEVEL = 6
 

@@ -195,9 +195,9 @@ class Side {
         return {
           op: 'license.borrow',
           owner: user,
-          product: a % 2 === 0 ? 4000 : 4016,
+          product: [4000, 4016, 4001, 4091, 4134][a % 5]!,
           user,
-          untilWallMs: world.wallMs + 50 + a,
+          untilWallMs: world.wallMs + 50 + a * a,
         }
       case 'return': {
         const borrow = [...world.rows()].filter(([key]) => key.startsWith('b/'))[0]?.[0].slice(2) ?? 'B1'

@@ -14,6 +14,7 @@ export interface Look {
 }
 
 const SILENCE = 'silence'
+const BLOCKED = ['usersWaiting', 'usersRefused']
 
 /** A trouble that has turned into the worse one is not solved. */
 const WORSE: Readonly<Record<string, FindingCode>> = {
@@ -55,6 +56,7 @@ export function lookOf(facts: Facts, texts: Texts): Look {
     if (code === 'memberSilent') return away.includes(first)
     if (!facts.isLed || unseen.includes(first) || unseen.includes(second)) return true
     if (topic === 'numbers' ? !facts.numbering : topic !== 'cluster' && !facts.license) return true
+    if (BLOCKED.includes(code) && !facts.blocked) return true
     const worse = key.replace(code, WORSE[code] ?? code).replace(/#noHardlock$/, '#noHardlockOver')
     return troubles.some((now) => now.key === worse)
   }
@@ -79,6 +81,7 @@ export function troubleOf(finding: TopicFinding, texts: Texts): Trouble {
 function keyOf({ code, values, problem }: Finding): string {
   const { address, from, name, reason, to, unit, use } = values
   if (problem && (code === 'complaint' || code === 'warning')) return `${code} ${name} ${problemKey(problem)}`
+  if (BLOCKED.includes(code)) return [code, values.product, values.installation, values.cause].join(' ')
   const why = code === 'licenseRestricted' ? reason : ''
   return withoutCauses([code, name, from, to, address, use, unit, why].filter(Boolean).join(' '))
 }

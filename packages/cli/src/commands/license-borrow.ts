@@ -1,14 +1,15 @@
 import { unlinkSync, writeFileSync } from 'node:fs'
-import { type Session, wireLimits } from '@tranca/client'
+import { RefusedError, type Session, wireLimits } from '@tranca/client'
 import { collect } from '@tranca/client/internal'
 import { verifyBorrowToken } from '@tranca/license-key'
+import type { SentenceData } from '@tranca/tool/sentences'
 import type { Command } from 'commander'
 import { type Kit, leaf } from '../command-kit.ts'
 import type { Context } from '../context.ts'
 import { formatMoment } from '../durations.ts'
 import { CliError, complaint, failed } from '../errors.ts'
 import { readGiven } from '../given-files.ts'
-import { parseMoment } from '../moments.ts'
+import { parseEnd, parseMoment } from '../moments.ts'
 import { rowLimit, warnOfMore } from '../pages.ts'
 import { type HolderOptions, holdersWanted, installationOf, productOf } from './license-options.ts'
 
@@ -25,6 +26,7 @@ export function addLicenseBorrow(kit: Kit, license: Command): void {
       ],
       options: [
         ['--until <moment>', 'option.until'],
+        ['--group <name>', 'option.loanGroup'],
         ['--out <file>', 'option.tokenOut'],
         ['--installation <type>', 'option.installation', 'production'],
       ],
@@ -116,6 +118,7 @@ export function addLicenseBorrow(kit: Kit, license: Command): void {
 
 interface BorrowOptions {
   readonly until?: string
+  readonly group?: string
   readonly out?: string
   readonly installation?: string
 }
@@ -128,16 +131,19 @@ async function borrow(
 ): Promise<void> {
   const { out, io, timeoutMs: deadlineMs } = context
   const product = productOf('<product>', productText)
-  if (options.until === undefined) throw complaint('noUntil')
-  const until = parseMoment('--until', options.until, io.now())
-  if (until <= io.now()) throw complaint('untilPast', { until: options.until })
+  const { out: file, group, until: end } = options
+  if (end === undefined) throw complaint('noUntil')
+  let until = parseEnd('--until', end, io.now())
+  if (until <= io.now()) throw complaint('untilPast', { until: end })
   const installation = installationOf(options.installation)
-  await mustFit(context, until)
-  const { out: file } = options
   const work = async (session: Session): Promise<void> => {
     // Nobody can call a token back: there must be a place for it before it is made.
     if (file !== undefined) writeToken(file, '')
-    const borrowing = session.owner(context.owner).borrow(product, { user, until, deadlineMs })
+    const request = () => session.owner(context.owner).borrow(product, { user, group, until, deadlineMs })
+    const borrowing = request().catch((error: unknown) => {
+ until = latestEnd(error, end, io.now())
+ return request()
+ })
     const unit = await borrowing.catch((error: unknown) => {
       if (file !== undefined) unlinkSync(file)
       throw error
@@ -152,15 +158,15 @@ async function borrow(
   await context.withSession(work, installation && { installation })
 }
 
-/** The cluster refuses it anyway, but with a number of milliseconds. */
-async function mustFit(context: Context, until: number): Promise<void> {
-  const { state, calendarMs, endMs } = await context.ask({ op: 'license.validity' })
-  const longestMs = calendarMs + wireLimits.borrowDaysMax * 86_400_000
-  // Where nothing is in force, the cluster says why.
-  const isInForce = state === 'valid' || state === 'contingency' || state === 'emergency'
-  if (!isInForce || until <= Math.min(endMs, longestMs)) return
-  const values = { until: formatMoment(until), max: formatMoment(Math.min(endMs, longestMs)) }
-  if (endMs < longestMs) throw complaint('untilAfterLicense', values)
+/** The cluster has refused a loan. If its latest possible end is on the named day, that is the end. Otherwise this throws. */
+function latestEnd(error: unknown, text: string, nowMs: number): number {
+  if (!(error instanceof RefusedError) || error.detail.field !== 'untilWallMs') throw error
+  const expectation = error.detail.expectation as SentenceData | undefined
+  const lastMs = Math.floor(Number(expectation?.values.max))
+  if (!(lastMs < parseEnd('--until', text, nowMs))) throw error
+  if (parseMoment('--until', text, nowMs) <= lastMs) return lastMs
+  const values = { until: text, max: formatMoment(lastMs) }
+  if (expectation?.code === 'beforeLicenseEnd') throw complaint('untilAfterLicense', values)
   throw complaint('untilTooFar', { ...values, days: wireLimits.borrowDaysMax })
 }
 

@@ -6,9 +6,17 @@ import { type Kit, type LeafSpec, leaf } from '../command-kit.ts'
 import type { Context } from '../context.ts'
 import { formatMoment } from '../durations.ts'
 import { complaint } from '../errors.ts'
-import { parseMoment } from '../moments.ts'
 import { wholeNumber } from '../numbers.ts'
 import { rowLimit, warnOfMore } from '../pages.ts'
+import {
+  coverageOf,
+  type QueryOptions,
+  queryOf,
+  readHomologation,
+  readUsage,
+  type Usage,
+  warnOfCoverage,
+} from './usage-query.ts'
 import { sayValidity } from './validity-line.ts'
 
 type Row = ResultOf<'license.usage'>['rows'][number]
@@ -19,11 +27,6 @@ const TOP_MAX = 10_000
 const views = ['product', 'feature', 'user', 'company', 'companyProduct', 'hour'] as const
 type By = (typeof views)[number]
 
-interface PeriodOptions {
-  readonly from?: string
-  readonly to?: string
-}
-
 interface ExportOptions {
   readonly export?: string
   readonly limit?: string
@@ -32,6 +35,7 @@ interface ExportOptions {
 const periodOptions: NonNullable<LeafSpec['options']> = [
   ['--from <moment>', 'option.fromMoment', '24h'],
   ['--to <moment>', 'option.toMoment'],
+  ['--homologation', 'option.onlyHomologation'],
 ]
 
 export function addLicenseUsage(kit: Kit, license: Command): void {
@@ -51,7 +55,7 @@ export function addLicenseUsage(kit: Kit, license: Command): void {
       examples: [
         'tranca license usage',
         'tranca license usage --by user --from 7d',
-        'tranca license usage --by hour --from 2026-11-01 --to 2026-12-01 --export csv > november.csv',
+        'tranca license usage --by hour --from 2026-11-01 --to 2026-11-30 --export csv > november.csv',
       ],
       exits: ['ok', 'usage', 'unreachable'],
     },
@@ -106,7 +110,7 @@ export function addLicenseUsage(kit: Kit, license: Command): void {
       examples: [
         'tranca license report',
         'tranca license report --from 30d --export csv > licenses.csv',
-        'tranca license report --from 2026-11-01 --to 2026-12-01 -o json',
+        'tranca license report --from 2026-11-01 --to 2026-11-30 -o json',
       ],
       exits: ['ok', 'usage', 'unreachable'],
     },
@@ -120,57 +124,57 @@ function byOf(text: string | undefined, absent: By): By {
   return found
 }
 
-/** Usage is stored in whole hours: the hour in which the period begins is included. */
-function periodOf(options: PeriodOptions, nowMs: number): { readonly fromMs: number; readonly toMs: number } {
-  const from = parseMoment('--from', options.from ?? '24h', nowMs)
-  const toMs = options.to === undefined ? Math.ceil(nowMs) + 1 : parseMoment('--to', options.to, nowMs)
-  const fromMs = Math.max(0, Math.floor(from / HOUR_MS) * HOUR_MS)
-  if (toMs <= fromMs) throw complaint('toBeforeFrom')
-  return { fromMs, toMs }
-}
-
 function exportOf(text: string | undefined): 'csv' | 'json' | undefined {
   if (text === undefined || text === 'csv' || text === 'json') return text
   throw complaint('notEither', { flag: '--export', text, some: 'csv', last: 'json' })
 }
 
-type UsageOptions = PeriodOptions & ExportOptions & { readonly by?: string }
+type UsageOptions = QueryOptions & ExportOptions & { readonly by?: string }
 
 async function usage(context: Context, options: UsageOptions): Promise<void> {
-  const { out, io } = context
+  const { out } = context
   const by = byOf(options.by, 'product')
   const wanted = exportOf(options.export)
-  const period = periodOf(options, io.now())
+  const query = queryOf(context, options, by)
   // An incomplete export would be mistaken for a complete one.
   const isWhole = wanted !== undefined && options.limit === undefined
   const limit = isWhole ? Number.MAX_SAFE_INTEGER : rowLimit(options.limit)
-  const { rows, total, last } = await context.withAdmin((admin) =>
-    collect(admin, { op: 'license.usage', ...period, by }, 'rows', { limit }),
-  )
+  const used = await readUsage(context, query, limit)
+  const { rows, total } = used
+  if (wanted !== undefined) warnOfCoverage(context, query, used)
   if (wanted === 'csv') out.raw(usageCsv(by, rows))
   else if (wanted === 'json') out.raw(`${JSON.stringify(rows, null, 2)}\n`)
   else {
+    const apart = await readHomologation(context, query, used, limit)
     out.data(rows, () => {
       usageTable(context, by, rows)
+      if (apart !== undefined) {
+        out.line('')
+        out.line(context.texts.get('say.homologationApart'))
+        usageTable(context, by, apart.rows)
+        warnOfMore(out, limit, apart.total)
+      }
       out.line('')
-      out.line(context.texts.get('say.usageKept', { days: last.usageDays }))
+      out.line(coverageOf(context, used))
+      out.line(context.texts.get('say.usageKept', { days: used.usageDays }))
     })
   }
   warnOfMore(out, limit, total)
 }
 
-type TopOptions = PeriodOptions & { readonly by?: string; readonly count?: string }
+type TopOptions = QueryOptions & { readonly by?: string; readonly count?: string }
 
 async function top(context: Context, options: TopOptions): Promise<void> {
-  const { out, io } = context
+  const { out } = context
   const by = byOf(options.by, 'user')
   const count = wholeNumber('--count', options.count, 1, TOP_MAX) ?? TOP_DEFAULT
-  const period = periodOf(options, io.now())
-  const { rows } = await context.withAdmin((admin) =>
-    collect(admin, { op: 'license.usage', ...period, by }, 'rows'),
-  )
-  const most = rows.toSorted((a, b) => b.unitMs - a.unitMs || b.checkouts - a.checkouts).slice(0, count)
-  out.data(most, () => usageTable(context, by, most))
+  const used = await readUsage(context, queryOf(context, options, by))
+  const most = used.rows.toSorted((a, b) => b.unitMs - a.unitMs || b.checkouts - a.checkouts).slice(0, count)
+  out.data(most, () => {
+    usageTable(context, by, most)
+    out.line('')
+    out.line(coverageOf(context, used))
+  })
 }
 
 function usageTable({ out }: Context, by: By, rows: readonly Row[]): void {
@@ -244,40 +248,67 @@ async function denials(context: Context, options: { limit?: string }): Promise<v
   warnOfMore(out, limit, total)
 }
 
-async function report(context: Context, options: PeriodOptions & ExportOptions): Promise<void> {
-  const { out, io, texts } = context
-  const wanted = exportOf(options.export)
-  const period = periodOf(options, io.now())
-  const { fromMs } = period
-  const toMs = Math.min(period.toMs, io.now())
-  const { list, used } = await context.withAdmin(async (admin) => {
-    const { rows } = await collect(admin, { op: 'license.usage', ...period, by: 'product' }, 'rows')
+type Pool = ResultOf<'license.list'>['products'][number]
+type ReportLine = Omit<Row, 'key'> &
+  Readonly<Record<'product' | 'total' | 'usedNow' | 'averageUnits', number>>
+
+function poolsOf(all: readonly Pool[], { installations = ['production', 'development'] }: Usage): Pool[] {
+  return all.filter(({ installation }) => installations.includes(installation))
+}
+
+function sumOf(pools: readonly Pool[], field: 'total' | 'used' | 'peak' | 'peakConnections'): number {
+  return pools.reduce((sum, pool) => sum + pool[field], 0)
+}
+
+/** @param spanMs the time for which there is data */
+function reportLines(all: readonly Pool[], usage: Usage, spanMs: number): ReportLine[] {
+  const pools = poolsOf(all, usage)
+  const used = new Map(usage.rows.map((row) => [Number(row.key), row]))
+  return [...new Set([...pools.map(({ product }) => product), ...used.keys()])].map((product) => {
+    const own = pools.filter((pool) => pool.product === product)
+    const row = used.get(product)
     return {
-      list: await admin.request({ op: 'license.list' }),
-      used: new Map(rows.map((row) => [row.key, row])),
+      product,
+      name: own[0]?.name ?? row?.name ?? '',
+      total: sumOf(own, 'total'),
+      usedNow: sumOf(own, 'used'),
+      peak: row?.peak ?? 0,
+      peakConnections: row?.peakConnections ?? 0,
+      averageUnits: Math.round(((row?.unitMs ?? 0) / Math.max(1, spanMs)) * 100) / 100,
+      unitMs: row?.unitMs ?? 0,
+      checkouts: row?.checkouts ?? 0,
+      denied: row?.denied ?? 0,
+      denials: row?.denials ?? {},
     }
   })
-  const products = [...new Set([...list.products.map((each) => String(each.product)), ...used.keys()])].map(
-    (key) => {
-      const views = list.products.filter((each) => String(each.product) === key)
-      const row = used.get(key)
-      return {
-        product: Number(key),
-        name: views[0]?.name ?? row?.name ?? '',
-        // Homologation has as many units as production, in addition to the contract.
-        total: views.reduce((sum, each) => sum + (each.installation === 'homologation' ? 0 : each.total), 0),
-        usedNow: views.reduce((sum, each) => sum + each.used, 0),
-        peak: row?.peak ?? 0,
-        peakConnections: row?.peakConnections ?? 0,
-        averageUnits: Math.round(((row?.unitMs ?? 0) / Math.max(1, toMs - fromMs)) * 100) / 100,
-        unitMs: row?.unitMs ?? 0,
-        checkouts: row?.checkouts ?? 0,
-        denied: row?.denied ?? 0,
-        denials: row?.denials ?? {},
-      }
-    },
-  )
-  const data = { fromMs, toMs, validity: list.validity, peaks: list.peaks, products }
+}
+
+async function report(context: Context, options: QueryOptions & ExportOptions): Promise<void> {
+  const { out, io, texts } = context
+  const wanted = exportOf(options.export)
+  const query = queryOf(context, options, 'product')
+  const used = await readUsage(context, query)
+  const apart = await readHomologation(context, query, used)
+  const list = await context.ask({ op: 'license.list' })
+  const { fromMs } = query
+  const { dataFromMs } = used
+  const toMs = Math.min(query.toMs, io.now())
+  const spanMs = toMs - Math.max(fromMs, dataFromMs ?? 0)
+  const products = reportLines(list.products, used, spanMs)
+  const homologation = apart === undefined ? [] : reportLines(list.products, apart, spanMs)
+  // The cluster's own peaks are over all types of installation.
+  const pools = poolsOf(list.products, used)
+  const withUnits = pools.filter(({ nature }) => nature !== 'onDemand' && nature !== 'enabling')
+  const isMixed = sumOf(pools, 'peakConnections') < sumOf(list.products, 'peakConnections')
+  const peaks = {
+    ...list.peaks,
+    ...(isMixed && {
+      units: Math.min(list.peaks.units, sumOf(withUnits, 'peak')),
+      connections: Math.min(list.peaks.connections, sumOf(pools, 'peakConnections')),
+    }),
+  }
+  const data = { fromMs, toMs, dataFromMs, validity: list.validity, peaks, products, homologation }
+  if (wanted !== undefined) warnOfCoverage(context, query, used)
   if (wanted === 'json') {
     out.raw(`${JSON.stringify(data, null, 2)}\n`)
     return
@@ -316,24 +347,33 @@ async function report(context: Context, options: PeriodOptions & ExportOptions):
   out.data(data, () => {
     sayValidity(context, list.validity)
     out.line('')
-    const { units, connections, sessions } = list.peaks
+    const { units, connections, sessions } = peaks
     out.line(texts.get('say.period', { from: formatMoment(fromMs), to: formatMoment(toMs) }))
+    out.line(coverageOf(context, used))
     out.line(texts.get('say.peaks', { units, connections, sessions }))
     out.line('')
-    out.table(
-      ['product', 'name', 'total', 'used', 'peak', 'average', 'unitHours', 'checkouts', 'denied', 'causes'],
-      products.map((each) => [
-        each.product,
-        each.name,
-        each.total,
-        each.usedNow,
-        each.peak,
-        each.averageUnits,
-        hours(each.unitMs),
-        each.checkouts,
-        each.denied,
-        causesText(each.denials),
-      ]),
-    )
+    reportTable(context, products)
+    if (homologation.length === 0) return
+    out.line('')
+    out.line(texts.get('say.homologationApart'))
+    reportTable(context, homologation)
   })
+}
+
+function reportTable({ out }: Context, products: readonly ReportLine[]): void {
+  out.table(
+    ['product', 'name', 'total', 'used', 'peak', 'average', 'unitHours', 'checkouts', 'denied', 'causes'],
+    products.map((each) => [
+      each.product,
+      each.name,
+      each.total,
+      each.usedNow,
+      each.peak,
+      each.averageUnits,
+      hours(each.unitMs),
+      each.checkouts,
+      each.denied,
+      causesText(each.denials),
+    ]),
+  )
 }

@@ -77,7 +77,11 @@ async function list(context: Context, options: { days?: string }): Promise<void>
     const days = Array.from({ length: count }, (_, back) => today - back)
     const pages = days.map(async (day) => {
       const span = { fromMs: day * DAY_MS, toMs: (day + 1) * DAY_MS }
-      const found = await collect(admin, { op: 'license.usage', by: 'product', ...span }, 'rows')
+      const found = await collect(
+        admin,
+        { op: 'license.usage', by: 'product', part: 'counted', ...span },
+        'rows',
+      )
       const state = day < sentDay ? 'transmitted' : 'pending'
       return found.rows.map((row) => ({
         ...row,

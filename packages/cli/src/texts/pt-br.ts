@@ -163,7 +163,9 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'option.by':
     'agrupa por product (produto), feature (funcionalidade), user (usuário), company (empresa), companyProduct (empresa e produto) ou hour (hora)',
   'option.fromMoment': 'início: um dia, um instante ou há quanto tempo (24h, 7d)',
-  'option.toMoment': 'fim, da mesma forma (padrão: agora)',
+  'option.toMoment': 'fim, da mesma forma; um dia conta inteiro (padrão: agora)',
+  'option.onlyHomologation': 'mostra só a homologação, que não conta para o contrato',
+  'option.loanGroup': 'agrupador que as regras veem se o usuário não está conectado',
   'option.top': 'número de linhas',
   'option.rules': 'troca todas as regras pelas deste arquivo (YAML ou JSON)',
   'option.rulesVersions': 'lista as versões: quando entraram em vigor e quem as mudou',
@@ -204,7 +206,7 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'option.devTls': 'usa TLS, com certificados criados na pasta; o tranca os encontra sozinho',
   'option.borrowKey':
     'arquivo com a chave privada da instalação (PEM), que assina os tokens das unidades emprestadas',
-  'option.until': 'fim do empréstimo: um dia (2026-12-24) ou um instante; no máximo 90 dias à frente',
+  'option.until': 'fim do empréstimo: o último dia (2026-12-24) ou um instante; no máximo 90 dias à frente',
   'option.tokenOut': 'arquivo novo para o token; padrão: stdout',
   'option.publicKey': 'arquivo com a chave pública da instalação (borrow-public.pem)',
   'option.cluster': 'nome do cluster (padrão: o da configuração)',
@@ -948,6 +950,12 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'say.unassigned.inUse':
     "'{user}' ainda está trabalhando com a unidade do produto {product}, e ela fica com ele até o fim. {assigned} de {total} atribuídas. Veja: tranca license named",
   'say.rulesVersion': 'Versão {version} das regras.',
+  'say.usageFrom': 'O cluster tem dados a partir de {from}.',
+  'say.usageNone': 'O cluster não tem dados de uso.',
+  'say.usageMixed': 'O líder tem uma versão antiga: estes números somam todos os tipos de instalação.',
+  'say.homologationApart': 'Homologação, que não conta para o contrato:',
+  'say.wholeMonths':
+    'O período é de meses inteiros, sem {to}. Para incluir esse dia, escreva --to {to}T23:59.',
   'say.usageKept': 'Uso e recusas são guardados por {days} dias.',
   'say.usageForgotten': 'Uso e recusas com mais de {days} dias serão apagados.',
   'say.rulesSame': 'As regras não mudam.',

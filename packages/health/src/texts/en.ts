@@ -209,6 +209,12 @@ export const en = {
     '{name} ({product}): {used:number} of {total:number} in use. The next user will be refused in: {features}.',
   productQueued:
     '{name} ({product}): {used:number} of {total:number} in use. {queued:number} {queued:request waits|requests wait} for a unit.',
+  usersWaiting:
+    '{name} ({product}): {count:number} {count:request waits|requests wait} for a unit in {installation:said}, because {cause:said}. To see the rule and the holders, run: tranca license explain {wanted:arg}{request:options}',
+  usersRefused:
+    '{name} ({product}): {count:number} {count:user is|users are} refused in {installation:said}, because {cause:said}. To see the rule and the holders, run: tranca license explain {wanted:arg}{request:options}',
+  moreBlocked:
+    'People wait or are refused in {count:number} more {count:case|cases}. To list the refusals, run: tranca license denials',
   moreProducts:
     '{count:number} more {count:product is|products are} full or nearly full. The list of licenses has them all.',
   setBackLess:
@@ -358,6 +364,19 @@ export const en = {
 
 /** Codes that members give as a reason. */
 export const wordsEn = {
+  production: 'production',
+  homologation: 'homologation',
+  development: 'development',
+  exhausted: 'too few units are free',
+  reservedForOthers: 'a rule reserves the free units for others',
+  overMax: 'the limit of a rule or a host is reached',
+  excluded: 'a rule excludes them',
+  coolDown: 'an administrator took their unit back',
+  notAssigned: 'they are not named users',
+  metricExceeded: 'a metric is over its limit',
+  notInContract: 'the key lacks the product',
+  notDistributed: 'this type of installation has no units',
+  invalid: 'the request lacks a field that the product counts by',
   notYet: 'not yet valid',
   ended: 'ended',
   revoked: 'revoked',
@@ -410,7 +429,6 @@ export const wordsEn = {
   diskFull: 'the disk of the member is full',
   expired: 'the license key has ended',
   restricted: 'the license key gives no licenses',
-  exhausted: 'all units are in use',
   tokenWithoutTls: 'a token is sent only with TLS',
   CLOSED_EARLY: 'it closes the connection; it may expect TLS, or a certificate that it knows',
   targetUntrusted: 'an unknown authority has signed its certificate: name that authority with --send-ca',

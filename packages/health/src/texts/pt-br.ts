@@ -213,6 +213,12 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
     '{name} ({product}): {used:number} de {total:number} em uso. O próximo usuário será recusado em: {features}.',
   productQueued:
     '{name} ({product}): {used:number} de {total:number} em uso. {queued:number} {queued:pedido espera|pedidos esperam} por uma unidade.',
+  usersWaiting:
+    '{name} ({product}): {count:number} {count:pedido espera|pedidos esperam} por uma unidade em {installation:said}, porque {cause:said}. Para ver a regra e quem está com as unidades, execute: tranca license explain {wanted:arg}{request:options}',
+  usersRefused:
+    '{name} ({product}): {count:number} {count:usuário recusado|usuários recusados} em {installation:said}, porque {cause:said}. Para ver a regra e quem está com as unidades, execute: tranca license explain {wanted:arg}{request:options}',
+  moreBlocked:
+    'Há pessoas esperando ou recusadas em mais {count:number} {count:caso|casos}. Para listar as recusas, execute: tranca license denials',
   moreProducts:
     'Mais {count:number} {count:produto cheio ou quase cheio|produtos cheios ou quase cheios}. A lista de licenças mostra todos.',
   setBackLess:
@@ -365,6 +371,19 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
 }
 
 export const wordsPtBr: Readonly<Record<keyof typeof wordsEn, string>> = {
+  production: 'produção',
+  homologation: 'homologação',
+  development: 'desenvolvimento',
+  exhausted: 'faltam unidades livres',
+  reservedForOthers: 'uma regra reserva as unidades livres para outros',
+  overMax: 'o limite de uma regra ou de um host foi atingido',
+  excluded: 'uma regra impede o acesso',
+  coolDown: 'um administrador retomou a unidade',
+  notAssigned: 'o produto é só para usuários nomeados',
+  metricExceeded: 'uma métrica passou do limite',
+  notInContract: 'a chave não tem o produto',
+  notDistributed: 'esse tipo de instalação não tem unidades',
+  invalid: 'falta no pedido um campo pelo qual o produto conta',
   notYet: 'ainda não vale',
   wrongPassword: 'nome ou senha errados',
   passwordExpired: 'a senha dela expirou',
@@ -417,7 +436,6 @@ export const wordsPtBr: Readonly<Record<keyof typeof wordsEn, string>> = {
   diskFull: 'o disco do membro está cheio',
   expired: 'a chave de licença venceu',
   restricted: 'a chave de licença não concede licenças',
-  exhausted: 'todas as unidades estão em uso',
   tokenWithoutTls: 'um token só é enviado com TLS',
   CLOSED_EARLY: 'ele fecha a conexão; talvez espere TLS, ou um certificado que conheça',
   targetUntrusted: 'o certificado dele é de uma autoridade desconhecida: indique-a com --send-ca',

@@ -2,7 +2,7 @@ import { isShortage } from '@tranca/license-key'
 import { expect, expecting } from '@tranca/messages'
 import type { LedgerCause } from '@tranca/protocol'
 import type { DenialView, LicenseHolder, LicenseRule, LicenseTried } from '../contract.ts'
-import { SHORTAGE_LEVEL } from '../levels.ts'
+import { HOMOLOGATION_LEVEL, SHORTAGE_LEVEL } from '../levels.ts'
 import { LICENSE_HOLDERS_SHOWN_MAX } from '../limits.ts'
 import { type Detail, type Refusal, refuse } from '../result.ts'
 import { decidingRule, holdOf, judge } from './judge.ts'
@@ -185,6 +185,7 @@ export function deny(
   const { publicUrl } = licenses.users.policy.value
   return refuse(cause, {
     ...detail,
+    ...(installation === 'homologation' && licenses.core.level >= HOMOLOGATION_LEVEL && { installation }),
     ...(ticket !== undefined && { ticket }),
     ...(ticket !== undefined && publicUrl !== '' && { url: `${publicUrl}/t/${ticket}` }),
   } as Detail)

@@ -5,15 +5,18 @@ import { UNITS_MAX } from '../limits.ts'
 import { byCodeUnits, pageSize } from '../names.ts'
 import type { Read } from '../operation.ts'
 import { invalid, refuse } from '../result.ts'
+import { blockedNow } from './blocked.ts'
 import type { Borrow } from './borrowed.ts'
 import { isText, isWhole } from './checkout.ts'
 import { askedBy } from './consumer.ts'
 import { explain } from './explain.ts'
+import { HOUR_MS } from './hours.ts'
 import { keptFromMs } from './keeping.ts'
 import { borrowedAs } from './lend.ts'
 import type { Licenses } from './licenses.ts'
 import { ownSeat } from './own-seat.ts'
-import type { Asked, Grant, Pool } from './pool.ts'
+import { type Asked, type Grant, INSTALLATIONS, type Pool, poolId } from './pool.ts'
+import { poolsOfPart } from './usage-part.ts'
 import { type Running, usageReport } from './usage-report.ts'
 
 type ProductView = ResultOf<'license.list'>['products'][number]
@@ -117,29 +120,36 @@ function grantView({ core, grants }: Licenses, grant: Grant): GrantView {
 }
 
 export const licenseUsage: Read<'license.usage'> = ({ licenses }, read) => {
-  return { ok: true, value: usageOf(licenses, read, () => true) }
+  return { ok: true, value: usageOf(licenses, read) }
 }
 
-/** @param isIncluded by the id of a pool */
-export function usageOf(
-  licenses: Licenses,
-  read: RequestOf<'license.usage'>,
-  isIncluded: (poolId: string) => boolean,
-): ResultOf<'license.usage'> {
+export function usageOf(licenses: Licenses, read: RequestOf<'license.usage'>): ResultOf<'license.usage'> {
   const { core } = licenses
+  const isIncluded = read.part === undefined ? () => true : poolsOfPart(licenses, read.part)
   const pools = licenses.catalog.poolList.filter(({ id }) => isIncluded(id))
   const { usageDays } = licenses.book
   const report = usageReport(licenses.usage, {
     read,
     isIncluded,
     nameOf: (product) => licenses.catalog.pool(product, 'production')?.spec.name ?? '',
+    hasUnits: (product) => licenses.catalog.pool(product, 'production')?.isCounted !== false,
     running: usageDays === 0 ? [] : runningOf(licenses, pools),
     meters: [licenses.tally.overall.meter, ...pools.map(({ peaks }) => peaks)],
     keptFromMs: keptFromMs(core, licenses.book),
     nowMs: core.wallMs,
     limit: pageSize(read.limit, core.limits.listMax),
   })
-  return { ...report, usageDays }
+  const installations = INSTALLATIONS.filter((type) => isIncluded(poolId(0, type)))
+  const dataFromMs = firstDataMs(licenses)
+  return { ...report, usageDays, installations, ...(Number.isFinite(dataFromMs) && { dataFromMs }) }
+}
+
+/** Infinite if there is no data. Units that have been in use without any change have no rows yet. */
+function firstDataMs({ usage, tally, core, book }: Licenses): number {
+  const [oldest] = usage.hours()
+  const rowsMs = (oldest?.[0] ?? Number.POSITIVE_INFINITY) * HOUR_MS
+  if (tally.units === 0) return rowsMs
+  return Math.min(rowsMs, Math.max(tally.overall.meter.hour * HOUR_MS, keptFromMs(core, book)))
 }
 
 /** Use that is not in the log yet, as far back as the log will have it. */
@@ -162,8 +172,14 @@ function* runningOf(licenses: Licenses, pools: Licenses['catalog']['poolList']):
   }
 }
 
-export const licenseDenials: Read<'license.denials'> = ({ licenses, core }, { after, limit }) => {
-  return { ok: true, value: licenses.denials.list(after, pageSize(limit, core.limits.listMax)) }
+export const licenseDenials: Read<'license.denials'> = (
+  { licenses, core },
+  { after, limit, blocked },
+  _namespace,
+  wallMs,
+) => {
+  const page = licenses.denials.list(after, pageSize(limit, core.limits.listMax))
+  return { ok: true, value: blocked ? { ...page, blocked: blockedNow(licenses, wallMs) } : page }
 }
 
 export const licenseValidity: Read<'license.validity'> = ({ licenses }) => {

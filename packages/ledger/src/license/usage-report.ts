@@ -1,6 +1,7 @@
 import type { RequestOf, ResultOf } from '@tranca/protocol'
 import { byCodeUnits } from '../names.ts'
 import { HOUR_MS, hourText } from './hours.ts'
+import { PartPeaks } from './part-peaks.ts'
 import type { PeakMeter } from './peak-meter.ts'
 import type { UsageLog } from './usage.ts'
 import type { Consumer, UsageRow } from './usage-row.ts'
@@ -21,6 +22,8 @@ export interface UsageReportOptions {
   /** By the id of a pool. */
   readonly isIncluded: (poolId: string) => boolean
   readonly nameOf: (product: number) => string
+  /** Whether the peak of a product is a number of units, and not a metric. */
+  readonly hasUnits: (product: number) => boolean
   readonly running: Iterable<Running>
   /** Of each pool, and of all together. */
   readonly meters: Iterable<PeakMeter>
@@ -37,13 +40,20 @@ export interface UsageReportOptions {
  */
 export function usageReport(
   log: UsageLog,
-  { read, isIncluded, nameOf, running, meters, keptFromMs, nowMs, limit }: UsageReportOptions,
+  { read, isIncluded, nameOf, hasUnits, running, meters, keptFromMs, nowMs, limit }: UsageReportOptions,
 ): { readonly rows: readonly UsageView[]; readonly next?: string } {
   const sums = new Sums(read.by, nameOf)
   const isWanted = (hour: number): boolean => hour * HOUR_MS >= read.fromMs && hour * HOUR_MS < read.toMs
+  const ofPart = read.by === 'hour' && read.part !== undefined ? new PartPeaks(hasUnits) : undefined
   const byFeature = read.by === 'feature'
   for (const [hour, rows] of log.hours({ byFeature })) {
-    if (isWanted(hour)) for (const row of rows) if (isIncluded(row.pool)) sums.addRow(row)
+    if (!isWanted(hour)) continue
+    for (const row of rows) {
+      const isOfAll = row.isPeak && row.product === 0
+      if (!isOfAll && !isIncluded(row.pool)) continue
+      sums.addRow(row)
+      if (row.isPeak) ofPart?.add(hour, row.product, row.peak, row.peakConnections)
+    }
   }
   for (const use of running) {
     if (byFeature && use.feature === '') continue
@@ -57,8 +67,13 @@ export function usageReport(
   // An hour in which nothing changed had what is in use.
   const firstHour = Math.ceil(Math.max(read.fromMs, keptFromMs) / HOUR_MS)
   const lastHour = Math.min(Math.floor(nowMs / HOUR_MS), Math.ceil(read.toMs / HOUR_MS) - 1)
-  for (const meter of meters) sums.addUnchanged(meter, Math.max(meter.hour + 1, firstHour), lastHour)
-  const found = sums.after(read.after)
+  for (const meter of meters) {
+    const from = Math.max(meter.hour + 1, firstHour)
+    sums.addUnchanged(meter, from, lastHour)
+    ofPart?.addUnchanged(meter, from, lastHour)
+  }
+  const all = sums.after(read.after)
+  const found = ofPart?.limit(all) ?? all
   const rows = found.slice(0, limit)
   return found.length > limit ? { rows, next: rows[rows.length - 1]!.key } : { rows }
 }

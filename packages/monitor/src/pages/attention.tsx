@@ -68,9 +68,13 @@ function pageOf({ code, topic, values }: Attention): string {
   switch (code) {
     case 'productFull':
     case 'productQueued':
+    case 'usersWaiting':
     case 'productNearlyFull':
     case 'homologationFull':
       return to('connections', { productId: Number(values.product) })
+    case 'usersRefused':
+    case 'moreBlocked':
+      return to('refusals')
     case 'noUnits':
       return to('authorization')
     case 'moreProducts':

@@ -51,7 +51,7 @@ function withoutRepeats({ attention, shortages }: Now): Now['attention'] {
   )
   return attention.filter(
     ({ code, values: { product, installation = 'production' } }) =>
-      !['productFull', 'productQueued', 'homologationFull'].includes(code) ||
+      !['productFull', 'productQueued', 'homologationFull', 'usersRefused'].includes(code) ||
       !short.has(`${product} ${installation}`),
   )
 }

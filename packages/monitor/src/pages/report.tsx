@@ -4,6 +4,7 @@ import type { ProductUse } from '../server/lists/products.ts'
 import type { UsageRow } from '../server/lists/usage.ts'
 import { useMonitor } from './context.ts'
 import { PageHead } from './page-head.tsx'
+import { UsageCoverage } from './usage-coverage.tsx'
 import { useWholeList } from './whole-list.ts'
 
 const days = 30
@@ -51,6 +52,7 @@ export function Report() {
             />
           </div>
         </Panel>
+        <UsageCoverage part="counted" />
         <Panel title={words.byProduct}>
           <Rows
             label={`${words.reportTitle}: ${texts.usage.by.product}`}

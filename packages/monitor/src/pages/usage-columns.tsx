@@ -5,7 +5,7 @@ import { Count } from './count.tsx'
 type Amount = 'inUse' | 'peak' | 'unitHours' | 'checkouts' | 'denied'
 
 /** Parameters of the address that say which use is shown. */
-export const usageChoices = ['days', 'by'] as const
+export const usageChoices = ['days', 'by', 'part'] as const
 
 /** A column for each of these amounts. On a telephone, the first one stands in the corner. */
 export function amountColumns<Name extends Amount>(

@@ -5,6 +5,7 @@ import { ExportLink } from './export-link.tsx'
 import { PageHead } from './page-head.tsx'
 import type { PageProps } from './page-props.ts'
 import { type Consumer, UsageBy } from './usage-by.tsx'
+import { UsageCoverage } from './usage-coverage.tsx'
 import { UsageDays } from './usage-days.tsx'
 import { VendorButton } from './usage-vendor.tsx'
 
@@ -41,6 +42,9 @@ function UsagePage({
   asked.set('days', days)
   if (list === 'usage') asked.set('by', by)
   else asked.delete('by')
+  // The days are those that the vendor counts.
+  const part = by !== 'day' && query.get('part') === 'homologation' ? 'homologation' : 'counted'
+  if (part === 'counted') asked.delete('part')
   return (
     <>
       <PageHead title={texts.pages[title]}>
@@ -68,19 +72,33 @@ function UsagePage({
             </button>
           ))}
         </fieldset>
+        {by !== 'day' && (
+          <div class="segments">
+            <button
+              type="button"
+              aria-pressed={part === 'homologation'}
+              onClick={() => changeQuery({ part: part === 'counted' ? 'homologation' : '', page: '' }, true)}
+            >
+              {words.homologation}
+            </button>
+          </div>
+        )}
         <ExportLink list={list} query={asked} />
         {title === 'usage' && <VendorButton />}
       </PageHead>
       {title === 'usage' && now?.validity?.usageTerms === 'withheld' && (
         <Notice tone="warn" title={words.withheld} />
       )}
-      {by === 'companyProduct' ? (
-        <CompanyProducts query={asked} />
-      ) : by === 'day' ? (
-        <UsageDays query={asked} />
-      ) : (
-        <UsageBy query={asked} by={by} />
-      )}
+      <div class="stack">
+        {by === 'companyProduct' ? (
+          <CompanyProducts query={asked} />
+        ) : by === 'day' ? (
+          <UsageDays query={asked} />
+        ) : (
+          <UsageBy query={asked} by={by} />
+        )}
+        <UsageCoverage part={part} />
+      </div>
     </>
   )
 }

@@ -124,16 +124,19 @@ export class Watch {
     const seesNames = readings.numbering.isOpenTo(admin)
     const ifSeen = async <T>(reading: Reading<T>) =>
       (await seesNames) ? reading.get(admin).catch(() => undefined) : undefined
-    const [nodes, machines, licenses, today, refused, shortages, key, numbering] = await Promise.all([
-      readings.nodes.get(admin),
-      readings.machines.get(admin),
-      readings.licenses.get(admin).catch(() => undefined),
-      readings.today.get(admin).catch(() => undefined),
-      readings.refusedToday.get(admin).catch(() => undefined),
-      readings.shortages.get(admin).catch(() => undefined),
-      readings.key.get(admin).catch(() => undefined),
-      ifSeen(readings.numbering),
-    ])
+    const [nodes, machines, licenses, today, refused, shortages, blocked, key, numbering] = await Promise.all(
+      [
+        readings.nodes.get(admin),
+        readings.machines.get(admin),
+        readings.licenses.get(admin).catch(() => undefined),
+        readings.today.get(admin).catch(() => undefined),
+        readings.refusedToday.get(admin).catch(() => undefined),
+        readings.shortages.get(admin).catch(() => undefined),
+        readings.blocked.get(admin).catch(() => undefined),
+        readings.key.get(admin).catch(() => undefined),
+        ifSeen(readings.numbering),
+      ],
+    )
     const reports = nodes.value.flatMap((report) => (report.ok ? [report.status] : []))
     const best = reports.toSorted(
       (a, b) => b.term - a.term || Number(b.role === 'leader') - Number(a.role === 'leader'),
@@ -199,6 +202,7 @@ export class Watch {
                 ...facts,
                 license: licenses?.value.validity,
                 products,
+                blocked: known(blocked),
                 key: key?.value.outline,
                 numbering: numbering?.value,
                 unread,

@@ -21,11 +21,12 @@ import { numberingOf } from './numbering.ts'
 import { Reading, ReadingFamily } from './reading.ts'
 import { rowId } from './row-id.ts'
 import { recentMs, shortagesOf } from './shortages.ts'
-import type { Denial, KeyNames } from './views.ts'
+import type { Denial, KeyNames, Product } from './views.ts'
 
 export type { Denial, Product } from './views.ts'
 export type Grant = ResultOf<'license.grants'>['grants'][number]
 export type UsageBy = RequestOf<'license.usage'>['by']
+export type UsagePart = NonNullable<RequestOf<'license.usage'>['part']>
 export type Usage = ResultOf<'license.usage'>['rows'][number]
 
 /** Most of the time, few people were refused a moment ago. */
@@ -45,6 +46,10 @@ export class Readings {
   })
   readonly sessions = new Reading((admin) => allSessions(admin))
   readonly denials = new Reading((admin) => allDenials(admin))
+  readonly blocked = new Reading(
+    async (admin) => (await admin.request({ op: 'license.denials', limit: 1, blocked: true })).blocked,
+    { freshMs: 2_000 },
+  )
   /** Who cannot work now. */
   readonly shortages = new Reading(
     async (admin) => {
@@ -107,13 +112,13 @@ export class Readings {
     }
     return all as readonly Metric[]
   })
-  /** By `days by`: use of the last days by product, user, company, or company and product. */
+  /** By `days by part`: use of the last days by product, user, company, or company and product. */
   readonly usage = new ReadingFamily(
     async (admin, key) => {
-      const [days, by] = key.split(' ') as [string, UsageBy]
+      const [days, by, part] = key.split(' ') as [string, UsageBy, UsagePart]
       const { value } = await this.key.get(admin)
       const endMs = startOfDay(Date.now(), value.utcOffsetMinutes) + dayMs
-      return allUsage(admin, endMs - Number(days) * dayMs, endMs, by)
+      return usageOfPart(admin, { fromMs: endMs - Number(days) * dayMs, toMs: endMs, by, part })
     },
     { freshMs: 10_000 },
   )
@@ -220,13 +225,34 @@ async function allNamed(admin: Admin) {
   return rows.map((one) => ({ ...one, id: rowId(one.product, one.installation, one.user) }))
 }
 
-/** In these rows `denied` counts people, not attempts. Only a leader of an older version does not know them. */
+/** The use that the contract counts. */
 export async function allUsage(
   admin: Admin,
   fromMs: number,
   toMs: number,
   by: UsageBy,
 ): Promise<readonly Usage[]> {
-  const { rows } = await collect(admin, { op: 'license.usage', fromMs, toMs, by }, 'rows')
-  return rows.map((row) => ({ ...row, denied: row.refusedUsers ?? row.denied }))
+  return (await usageOfPart(admin, { fromMs, toMs, by, part: 'counted' })).rows
+}
+
+export interface PartUsage {
+  readonly rows: readonly Usage[]
+  /** Whether a grant or a pool belongs to this part. */
+  readonly covers: (one: Pick<Product, 'installation'>) => boolean
+}
+
+/** In these rows `denied` counts people, not attempts. A leader of an older version knows neither people nor parts. */
+async function usageOfPart(
+  admin: Admin,
+  query: { fromMs: number; toMs: number; by: UsageBy; part: UsagePart },
+): Promise<PartUsage> {
+  const {
+    rows,
+    last: { installations },
+  } = await collect(admin, { op: 'license.usage', ...query }, 'rows')
+  if (installations === undefined && query.part === 'homologation') return { rows: [], covers: () => false }
+  return {
+    rows: rows.map((row) => ({ ...row, denied: row.refusedUsers ?? row.denied })),
+    covers: ({ installation }) => installations?.includes(installation) ?? true,
+  }
 }

@@ -37,6 +37,7 @@ const streamMs = 60_000
 const askSizeMax = 1_024
 /** Days of use that a page can show. */
 const periods = ['1', '7', '30', '90'] as const
+const parts = ['counted', 'homologation']
 
 export interface MonitorOptions {
   /** The vendor's service, as the configuration names it. Default: the one of the activation. */
@@ -177,13 +178,14 @@ function lists(
       name: 'products',
       listing: products,
       read: async (admin) => {
-        const [licenses, today, peaks] = await Promise.all([
+        const [licenses, today, peaks, homologation] = await Promise.all([
           readings.licenses.get(admin),
           readings.today.get(admin),
           peakHours.get(admin),
+          readings.usage.get(admin, '1 product homologation'),
         ])
         return {
-          value: productUses(licenses.value.products, today.value.products, peaks.value),
+          value: productUses(licenses.value.products, today.value.products, peaks.value, homologation.value),
           atMs: licenses.atMs,
         }
       },
@@ -214,25 +216,25 @@ function lists(
     listRoute({
       name: 'usage',
       listing: usage,
-      choices: { days: periods, by: ['company', 'user', 'product', 'feature', 'hour'] },
-      read: async (admin, { choices: { days, by } }) => {
+      choices: { days: periods, by: ['company', 'user', 'product', 'feature', 'hour'], part: parts },
+      read: async (admin, { choices: { days, by, part } }) => {
         const [{ value, atMs }, grants] = await Promise.all([
-          readings.usage.get(admin, `${days} ${by}`),
+          readings.usage.get(admin, `${days} ${by} ${part}`),
           readings.grants.get(admin),
         ])
-        return { value: usageRows(value, by as UsageBy, grants.value), atMs }
+        return { value: usageRows(value.rows, by as UsageBy, grants.value.filter(value.covers)), atMs }
       },
     }),
     listRoute({
       name: 'companies',
       listing: companies,
-      choices: { days: periods },
-      read: async (admin, { choices: { days } }) => {
+      choices: { days: periods, part: parts },
+      read: async (admin, { choices: { days, part } }) => {
         const [{ value, atMs }, grants] = await Promise.all([
-          readings.usage.get(admin, `${days} companyProduct`),
+          readings.usage.get(admin, `${days} companyProduct ${part}`),
           readings.grants.get(admin),
         ])
-        return { value: companyUses(value, grants.value), atMs }
+        return { value: companyUses(value.rows, grants.value.filter(value.covers)), atMs }
       },
     }),
     listRoute({

@@ -432,6 +432,10 @@ export const en: Texts = {
     actions: 'Actions',
   },
   usage: {
+    homologation: 'Homologation',
+    withoutHomologation: 'These figures leave out homologation.',
+    noData: 'The cluster has no data on usage.',
+    dataFrom: (day: string, time: string) => `The cluster has data from ${day}, ${time} on.`,
     by: {
       company: 'Company',
       companyProduct: 'Company and product',

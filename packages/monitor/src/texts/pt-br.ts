@@ -449,6 +449,10 @@ export const ptBr = {
     actions: 'Ações',
   },
   usage: {
+    homologation: 'Homologação',
+    withoutHomologation: 'Estes números não incluem a homologação.',
+    noData: 'O cluster não tem dados de uso.',
+    dataFrom: (day: string, time: string) => `O cluster tem dados a partir de ${day}, ${time}.`,
     by: {
       company: 'Empresa',
       companyProduct: 'Empresa e produto',

@@ -149,7 +149,7 @@ export function buildServices(
     marks: setBack,
     arrivals: refusedClients,
     credentialShown: (principal) => credentialList.shown(principal),
-    licenseDenied: (cause) => licenses.denied(cause),
+    licenseDenied: (cause, isHomologation) => licenses.denied(cause, isHomologation),
   })
   const adminPort = new AdminPort(context, security, report)
   return {

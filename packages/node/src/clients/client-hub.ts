@@ -561,7 +561,8 @@ export class ClientHub implements ConnectionHost {
   #countDenial(operation: OperationName, { cause, detail }: Refusal): void {
     const isLicense = operation === 'license.checkout' || operation === 'license.lease'
     // A bundle may fail for other parts; only licenses say what was tried.
-    if (isLicense || (operation === 'bundle' && 'tried' in detail)) this.#services.licenseDenied(cause)
+    if (isLicense || (operation === 'bundle' && 'tried' in detail))
+      this.#services.licenseDenied(cause, detail.installation === 'homologation')
   }
 
   defect(error: unknown, where: string): void {

@@ -45,7 +45,7 @@ export interface ClientServices {
     minLifeMs?: number | undefined
   }): void
   readsServed(count: number): void
-  licenseDenied(cause: string): void
+  licenseDenied(cause: string, isHomologation: boolean): void
   /** Hears who was let in, and who was not. */
   readonly arrivals?: Pick<RefusedClients, 'accepted' | 'refused'>
   /** A client has proved who it is. */

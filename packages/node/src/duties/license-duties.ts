@@ -49,8 +49,8 @@ export class LicenseDuties implements Part {
   }
 
   /** A client was refused units. */
-  denied(cause: string): void {
-    this.#metrics.denied(cause)
+  denied(cause: string, isHomologation: boolean): void {
+    this.#metrics.denied(cause, isHomologation)
   }
 
   takesPart(replica: Replica): void {

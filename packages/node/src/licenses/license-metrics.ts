@@ -13,8 +13,8 @@ export class LicenseMetrics {
   constructor(metrics: Metrics, ledger: () => Ledger) {
     this.#denials = metrics.counter(
       'tranca_license_denials_total',
-      'Check-outs refused by this leader, by cause',
-      ['cause'],
+      'Check-outs refused by this leader, by cause; only those of homologation have the label installation',
+      ['cause', 'installation'],
     )
     this.#validations = metrics.counter(
       'tranca_license_validations_total',
@@ -60,8 +60,8 @@ export class LicenseMetrics {
     this.#validations.inc({ result })
   }
 
-  denied(cause: string): void {
-    this.#denials.inc({ cause })
+  denied(cause: string, isHomologation: boolean): void {
+    this.#denials.inc(isHomologation ? { cause, installation: 'homologation' } : { cause })
   }
 }
 

@@ -1,8 +1,31 @@
 import { operation } from '../operation.ts'
-import { count } from '../schema/scalars.ts'
-import { optional } from '../schema/schema.ts'
+import { struct } from '../schema/containers.ts'
+import { boolean, count, word } from '../schema/scalars.ts'
+import { optional, told } from '../schema/schema.ts'
 import { denialView } from './license-shapes.ts'
-import { limit, many } from './shapes.ts'
+import { installation, limit, many } from './shapes.ts'
+
+const blocked = struct({
+  product: count,
+  name: word,
+  installation,
+  cause: told(word, 'The cause now.'),
+  waiting: told(count, 'Requests in a queue.'),
+  waitedMs: told(count, 'The longest of their waits.'),
+  refused: told(count, 'Users who were refused in the last 15 minutes, and would be refused again.'),
+  example: told(
+    struct({
+      feature: word,
+      user: word,
+      group: word,
+      company: word,
+      host: word,
+      units: count,
+      module: optional(count),
+    }),
+    'One of the requests.',
+  ),
+})
 
 /** Refused check-outs, the latest first. */
 export const licenseDenials = operation({
@@ -11,8 +34,19 @@ export const licenseDenials = operation({
   kind: 'read',
   role: 'monitor',
   doc: 'Refused check-outs and their causes, the latest first.',
-  fields: { after: optional(count, "The last page's `next`."), limit },
-  result: { denials: many(denialView), next: optional(count) },
+  fields: {
+    after: optional(count, "The last page's `next`."),
+    limit,
+    blocked: optional(boolean, 'Also answer who gets no unit now.'),
+  },
+  result: {
+    denials: many(denialView),
+    next: optional(count),
+    blocked: optional(
+      many(blocked),
+      'By product, type of installation and cause; waits and refusals have separate entries. Absent: not asked for, or an older member.',
+    ),
+  },
   example: {},
   exampleResult: {
     denials: [

@@ -5,7 +5,7 @@ import { dictionary } from '../schema/free.ts'
 import { count, oneOf, text, word } from '../schema/scalars.ts'
 import { optional, told } from '../schema/schema.ts'
 import { usageDays } from './license-shapes.ts'
-import { after, cursor, limit, many } from './shapes.ts'
+import { after, cursor, installation, limit, many } from './shapes.ts'
 
 /** A slash and the number of a product. */
 const productSizeMax = 1 + String(limits.productMax).length
@@ -45,8 +45,24 @@ export const licenseUsage = operation({
     by: oneOf('product', 'user', 'company', 'hour', 'companyProduct', 'feature'),
     after,
     limit,
+    part: optional(
+      oneOf('counted', 'homologation'),
+      '`counted`: production and development, or everything in a cluster that is only for homologation. `homologation`: the rest. Absent: both together.',
+    ),
   },
-  result: { rows: many(usage), next: optional(cursor), usageDays },
+  result: {
+    rows: many(usage),
+    next: optional(cursor),
+    usageDays,
+    installations: optional(
+      many(installation),
+      'The types of installation that the rows cover. Absent: an older member, which ignores `part`.',
+    ),
+    dataFromMs: optional(
+      count,
+      'Begin of the oldest hour with data. Absent: there is none, or an older member.',
+    ),
+  },
   example: { fromMs: 1_795_219_200_000, toMs: 1_795_305_600_000, by: 'product' },
   exampleResult: {
     rows: [

@@ -1,5 +1,5 @@
 import type { Listing } from '@tranca/web/server'
-import type { Product, Usage } from '../readings.ts'
+import type { PartUsage, Product, Usage } from '../readings.ts'
 
 /** A product of one type of installation, with the peak of today. */
 export interface ProductUse extends Product {
@@ -41,17 +41,20 @@ export function productUses(
   all: readonly Product[],
   today: readonly Usage[],
   peakHours: ReadonlyMap<number, number> = new Map(),
+  homologation?: PartUsage,
 ): readonly ProductUse[] {
   const byProduct = new Map(today.map((row) => [row.key, row]))
+  const apart = new Map(homologation?.rows.map((row) => [row.key, row]))
   return all.map((product) => {
-    const row = byProduct.get(String(product.product))
+    const isApart = homologation?.covers(product)
+    const row = (isApart ? apart : byProduct).get(String(product.product))
     const { used, total, nature } = product
     const share = total > 0 ? used / total : 0
     return {
       ...product,
       peakToday: Math.max(row?.peak ?? 0, nature === 'enabling' ? 0 : used),
       peakConnections: row?.peakConnections ?? 0,
-      peakHourMs: peakHours.get(product.product),
+      peakHourMs: isApart ? undefined : peakHours.get(product.product),
       deniedToday: row?.denied ?? 0,
       fill: nature === 'enabling' || share < 0.9 ? 'free' : share < 1 ? 'near' : 'full',
     }

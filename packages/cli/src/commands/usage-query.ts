@@ -1,0 +1,80 @@
+import type { RequestOf, ResultOf } from '@tranca/client'
+import { collect } from '@tranca/client/internal'
+import type { Context } from '../context.ts'
+import { formatMoment } from '../durations.ts'
+import { complaint } from '../errors.ts'
+import { parseEnd, parseMoment } from '../moments.ts'
+
+// The period and the part of the use that `license usage`, `top` and `report` show.
+
+const HOUR_MS = 3_600_000
+const FIRST_OF_MONTH = /^\d{4}-\d{2}-01$/
+
+export interface QueryOptions {
+  readonly from?: string
+  readonly to?: string
+  readonly homologation?: boolean
+}
+
+export type UsageQuery = Pick<RequestOf<'license.usage'>, 'fromMs' | 'toMs' | 'by'> & {
+  readonly part: 'counted' | 'homologation'
+}
+export type Usage = ResultOf<'license.usage'> & {
+  readonly total: Awaited<ReturnType<typeof collect>>['total']
+}
+
+/** Usage is stored in whole hours: the hour in which the period begins is included. */
+export function queryOf({ io, out }: Context, options: QueryOptions, by: UsageQuery['by']): UsageQuery {
+  const { from = '24h', to, homologation } = options
+  const nowMs = io.now()
+  const fromMs = Math.max(0, Math.floor(parseMoment('--from', from, nowMs) / HOUR_MS) * HOUR_MS)
+  // Released versions documented this form for the report of a month, so scripts rely on it.
+  const isMonths = to !== undefined && from < to && FIRST_OF_MONTH.test(from) && FIRST_OF_MONTH.test(to)
+  const toMs =
+    to === undefined ? Math.ceil(nowMs) + 1 : (isMonths ? parseMoment : parseEnd)('--to', to, nowMs)
+  if (toMs <= fromMs) throw complaint('toBeforeFrom')
+  if (isMonths) out.say('say.wholeMonths', { to })
+  return { fromMs, toMs, by, part: homologation ? 'homologation' : 'counted' }
+}
+
+export async function readUsage(
+  context: Context,
+  query: UsageQuery,
+  limit = Number.MAX_SAFE_INTEGER,
+): Promise<Usage> {
+  const { rows, total, last } = await context.withAdmin((admin) =>
+    collect(admin, { op: 'license.usage', ...query }, 'rows', { limit }),
+  )
+  return { ...last, rows, total }
+}
+
+/** The use in homologation that `shown` leaves out, if there is any. */
+export async function readHomologation(
+  context: Context,
+  query: UsageQuery,
+  shown: Usage,
+  limit?: number,
+): Promise<Usage | undefined> {
+  if (shown.installations?.includes('homologation') !== false) return undefined
+  const usage = await readUsage(context, { ...query, part: 'homologation' }, limit)
+  return usage.rows.length > 0 ? usage : undefined
+}
+
+/** The sentence that says from when the cluster has data. */
+export function coverageOf({ texts }: Context, { installations, dataFromMs }: Usage): string {
+  if (installations === undefined) return texts.get('say.usageMixed')
+  return dataFromMs === undefined
+    ? texts.get('say.usageNone')
+    : texts.get('say.usageFrom', { from: formatMoment(dataFromMs) })
+}
+
+/** An export has no place for that sentence, so it goes to stderr if the period is not covered. */
+export function warnOfCoverage(
+  { out }: Context,
+  { fromMs }: UsageQuery,
+  { installations, dataFromMs }: Usage,
+): void {
+  if (installations === undefined) out.warn('say.usageMixed')
+  else if (dataFromMs === undefined) out.warn('say.usageNone')
+  else if (dataFromMs > fromMs) out.warn('say.usageFrom', { from: formatMoment(dataFromMs) })
+}

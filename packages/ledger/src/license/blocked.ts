@@ -1,0 +1,90 @@
+import type { ResultOf } from '@tranca/protocol'
+import type { DenialView } from '../contract.ts'
+import type { Session } from '../graph.ts'
+import { askedBy } from './consumer.ts'
+import { explain } from './explain.ts'
+import type { Licenses } from './licenses.ts'
+import type { Asked, LicenseCaller } from './pool.ts'
+
+type Blocked = NonNullable<ResultOf<'license.denials'>['blocked']>[number]
+type Group = { -readonly [field in keyof Blocked]: Blocked[field] }
+
+/** Somebody who has not tried for this time has gone on to other work. */
+const RECENT_MS = 15 * 60_000
+/** So many requests of one queue, and so many refusals, are decided again. */
+const DECIDED_MAX = 500
+const GROUPS_MAX = 100
+
+/** The requests that wait, and the users who were refused a short time ago and would be refused again. */
+export function blockedNow(licenses: Licenses, nowMs: number): Blocked[] {
+  const groups = new Map<string, Group>()
+  const groupOf = (asked: Asked, product: number, self?: LicenseCaller): Group => {
+    const fresh = newGroup(licenses, asked, product, self)
+    const key = `${fresh.product} ${fresh.installation} ${fresh.cause} ${self === undefined ? 'refused' : 'waiting'}`
+    if (!groups.has(key)) groups.set(key, fresh)
+    return groups.get(key)!
+  }
+  for (const pool of licenses.catalog.poolList) {
+    let group: Group | undefined
+    let seen = 0
+    for (const { caller } of pool.queue.places()) {
+      // A request is in the queue of each product of its list.
+      if (caller.asked.pools[0] !== pool) continue
+      seen += 1
+      if (group === undefined || seen <= DECIDED_MAX) group = groupOf(caller.asked, pool.product, caller)
+      group.waiting += 1
+      group.waitedMs = Math.max(group.waitedMs, Math.floor(nowMs - caller.sinceMs))
+    }
+  }
+  const people = new Map<Group, Set<string>>()
+  for (const denial of lastAttempts(licenses, nowMs - RECENT_MS)) {
+    const asked = askedAgain(licenses, denial)
+    if (asked === undefined || licenses.canGive(asked, undefined)) continue
+    const group = groupOf(asked, denial.product)
+    // A refused lease or loan lacks fields that a check-out needs.
+    if (group.cause === 'invalid' && denial.cause !== 'invalid') continue
+    people.set(group, (people.get(group) ?? new Set<string>()).add(denial.user || denial.host))
+  }
+  for (const [group, { size }] of people) group.refused = size
+  return [...groups.values()].filter(({ waiting, refused }) => waiting + refused > 0).slice(0, GROUPS_MAX)
+}
+
+function newGroup(licenses: Licenses, asked: Asked, wanted: number, self: LicenseCaller | undefined): Group {
+  const { catalog } = licenses
+  const {
+    feature,
+    module,
+    units,
+    subject,
+    callerGroup,
+    session: { installation },
+  } = asked
+  const { product, detail } = explain(
+    licenses,
+    asked,
+    catalog.features.get(feature)?.products ?? [wanted],
+    self,
+  )
+  const name = catalog.pool(product, installation)?.spec.name ?? ''
+  const example = { ...subject, group: callerGroup, feature, units, ...(module !== undefined && { module }) }
+  return { product, name, installation, cause: detail.cause, waiting: 0, waitedMs: 0, refused: 0, example }
+}
+
+/** The latest refusal of each user for each thing that was asked for. */
+function lastAttempts({ denials }: Licenses, fromMs: number): Iterable<DenialView> {
+  const attempts = new Map<string, DenialView>()
+  for (const denial of denials.list(undefined, denials.size).denials) {
+    const { atMs, user, host, feature, product, module, installation } = denial
+    if (atMs < fromMs || attempts.size === DECIDED_MAX) break
+    const key = [user || host, module, feature || product, installation].join('\0')
+    if (!attempts.has(key)) attempts.set(key, denial)
+  }
+  return attempts.values()
+}
+
+function askedAgain(licenses: Licenses, denial: DenialView): Asked | undefined {
+  const { session: id, installation, feature, product, group, callerGroup = group, priority = 0 } = denial
+  const request = { ...denial, product: feature === '' ? product : 0, group: callerGroup, priority }
+  const asked = askedBy(licenses, { id, installation } as Session, request)
+  return asked.ok ? asked : undefined
+}
