@@ -33,7 +33,11 @@ export function withWords(result: Result): Result {
   if (result.ok || result.detail.expectation === undefined || 'expected' in result.detail) return result
   const expectation = result.detail.expectation as Expectation
   const expected = wordsOf(expectation, current) ?? expectation.code
-  return { ...result, detail: { ...result.detail, expected } } satisfies Refusal
+  // The fields have the order of the first answer.
+  const fields = Object.entries(result.detail).flatMap((field) =>
+    field[0] === 'expectation' ? [['expected', expected], field] : [field],
+  )
+  return { ...result, detail: Object.fromEntries(fields) } satisfies Refusal
 }
 
 function wordsOf({ code, values }: Expectation, texts: AnyCatalog): string | undefined {
