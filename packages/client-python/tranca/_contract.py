@@ -1550,6 +1550,7 @@ OPERATIONS = {
             ("by", OneOf("product", "user", "company", "hour", "companyProduct", "feature")),
             "after",
             "limit",
+            ("part", OneOf("counted", "homologation")),
         ),
         Row(
             (
@@ -1571,12 +1572,14 @@ OPERATIONS = {
             ),
             "next",
             "usageDays",
+            ("installations", ListOf(OneOf("production", "homologation", "development"))),
+            "dataFromMs",
         ),
     ),
     "license.denials": Operation(
         100,
         "read",
-        Row("after", "limit"),
+        Row("after", "limit", "blocked"),
         Row(
             (
                 "denials",
@@ -1634,6 +1637,21 @@ OPERATIONS = {
                 ),
             ),
             "next",
+            (
+                "blocked",
+                ListOf(
+                    Row(
+                        "product",
+                        "name",
+                        ("installation", OneOf("production", "homologation", "development")),
+                        "cause",
+                        "waiting",
+                        "waitedMs",
+                        "refused",
+                        ("example", Row("feature", "user", "group", "company", "host", "units", "module")),
+                    ),
+                ),
+            ),
         ),
     ),
     "license.validity": Operation(

@@ -38,5 +38,8 @@ t.test('a deliberate refusal is a note, and a wait is a warning', async (t) => {
 
 t.test('the advice repeats the request', async (t) => {
   const [found] = checkBlocked({ blocked: [{ ...usual, cause: 'excluded', refused: 1 }] } as never)
-  t.equal(fill('{wanted:arg}{request:options}', found!.values), "module:7 --user 'ana maria' --installation production")
+  t.equal(
+    fill('{wanted:arg}{request:options}', found!.values),
+    "module:7 --user 'ana maria' --installation production",
+  )
 })

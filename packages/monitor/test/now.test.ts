@@ -31,6 +31,7 @@ t.test('while no member answers, the pages still name them', async (t) => {
     today: nothing,
     refusedToday: nothing,
     shortages: nothing,
+    blocked: nothing,
     key: nothing,
     numbering: { ...nothing, isOpenTo: async () => true },
   }
@@ -89,6 +90,7 @@ t.test('a late answer is a slow cluster, unless a member says that nobody leads'
     today: nothing,
     refusedToday: old({ refused: 0, refusedBy: {} }),
     shortages: nothing,
+    blocked: nothing,
     key: nothing,
     numbering: { ...nothing, isOpenTo: async () => true },
   } as unknown as Readings)

@@ -17,7 +17,10 @@ export function shellWord(word: string): string {
  * @param what `scope`: company, branch, period and namespace; or the name of one of them. `request`: who asks for a license.
  */
 export function optionsOf(what: string, values: Given): string {
-  const flags = what === 'request' ? REQUEST.map((name) => [name, `--${name}`] as const) : Object.entries(FLAGS).filter(([name]) => what === 'scope' || what === name)
+  const flags =
+    what === 'request'
+      ? REQUEST.map((name) => [name, `--${name}`] as const)
+      : Object.entries(FLAGS).filter(([name]) => what === 'scope' || what === name)
   return flags
     .filter(([name]) => values[name])
     .map(([name, flag]) => ` ${flag} ${shellWord(String(values[name]))}`)

@@ -141,9 +141,9 @@ async function borrow(
     if (file !== undefined) writeToken(file, '')
     const request = () => session.owner(context.owner).borrow(product, { user, group, until, deadlineMs })
     const borrowing = request().catch((error: unknown) => {
- until = latestEnd(error, end, io.now())
- return request()
- })
+      until = latestEnd(error, end, io.now())
+      return request()
+    })
     const unit = await borrowing.catch((error: unknown) => {
       if (file !== undefined) unlinkSync(file)
       throw error
