@@ -11,7 +11,7 @@ import { sites } from './sites/sites.ts'
 /** The drills that have their own options. A scenario needs no line here. */
 const own = [address, calm, careless, erp, erpTable, goingBack, losses, sites]
 /** These live beside the packages that they build. That workspace depends on this one, so they are loaded by their path. */
-const ofDistribution = ['cloud', 'production', 'rooms']
+const ofDistribution = ['cloud', 'idle', 'production', 'rooms']
 
 export async function drillNamed(name = ''): Promise<Drill | undefined> {
   if (!ofDistribution.includes(name)) return own.find((drill) => drill.name === name)
