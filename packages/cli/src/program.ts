@@ -68,10 +68,13 @@ export function createProgram(io: Io, options: ProgramOptions = {}): Command {
   })
   // What stands after a command's name is that command's: `backup` and `backup show` both take -o.
   program.enablePositionalOptions()
-  // Scripts ask for the status all the time, and clients wait for a member's start. Building all commands would delay both.
+  // Scripts ask for the status all the time, timers run two commands every minute, and clients wait for a member's start.
+  // Building all commands would slow each of them.
   const [first, second] = options.args ?? []
   if (first === 'status') addStatus(kit, program)
   else if (first === 'node' && second === 'start') addNode(kit, program)
+  else if (first === 'alarm') addAlarm(kit, program)
+  else if (first === 'cert' && second === 'renew') addCert(kit, program)
   else addCommands(kit, program)
   for (const command of everyCommand(program)) acceptLanguage(command)
   program.addHelpText('after', () => groupTail(kit, program))

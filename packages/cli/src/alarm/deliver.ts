@@ -130,7 +130,7 @@ async function request(
   content: { readonly method?: 'GET'; readonly body: string },
   { ca, proxy, proxyLogin }: AlarmSettings,
 ): Promise<string> {
-  const { httpFetch } = await import('@tranca/node')
+  const { httpFetch } = await import('@tranca/node/internal/http-fetch')
   try {
     const { body, status } = await httpFetch(url.href, {
       ...content,

@@ -42,7 +42,7 @@ export function addAlarm(kit: Kit, program: Command): void {
 async function raise(context: Context, options: Options): Promise<void> {
   const { readSettings } = await import('../alarm/settings.ts')
   const { reportBadSettings, runAlarms, testAlarms } = await import('../alarm/job.ts')
-  const { loadConfig } = await import('@tranca/node')
+  const { loadConfig } = await import('@tranca/node/internal/config')
   const { config = `${INSTALLED.config}/alarm.yml`, node = `${INSTALLED.config}/node.yml` } = options
   const stateFile = options.state ?? STATE_FILE
   let settings: ReturnType<typeof readSettings>
