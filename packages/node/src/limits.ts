@@ -140,6 +140,10 @@ export const limits = {
   silenceMsMax: 120_000,
   /** Beats of one end in the silence that the other end bears. */
   beatsPerSilence: 4,
+  /** A beat may be late by this share of its interval, to leave together with other frames. */
+  beatSlack: 0.25,
+  /** An idle follower answers only every second heartbeat, if an election time-out has at least so many. */
+  sparseAnswersHeartbeatsMin: 10,
   /** Addresses of one member for the others: one for each path between the machines. */
   pathsMax: 4,
   /** Beats in an election time-out where there are two paths: a cut must be noticed long before anybody stands. */

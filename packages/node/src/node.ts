@@ -112,6 +112,7 @@ export class Node {
         this.#ledger = now
       },
       membersChanged: () => this.#membersChanged(),
+      afterPassedTicks: (handle) => (this.#ticker ? this.#ticker.afterPassedTicks(handle) : handle()),
       retire: () => this.#retire(),
     }
     this.#assembly = assemble(context, control, options)
@@ -148,12 +149,16 @@ export class Node {
     for (const part of this.#parts.with('start')) part.start()
     const { tickMs, heartbeatTick } = ticksOf(config.timing)
     let ticks = 0
-    this.#ticker = new Ticker(clock, tickMs, () => {
+    const tick = (): void => {
       if (!this.#replica) return
       this.#replica.tick()
       for (const part of this.#parts.with('raftTick')) part.raftTick()
       if (++ticks % heartbeatTick === 0) for (const part of this.#parts.with('tick')) part.tick()
-    })
+    }
+    // Reads by lease rely on the time of each tick.
+    const ticksUntilDue = (): number =>
+      config.reads.mode === 'lease' ? 1 : (this.#replica?.raft.ticksUntilDue ?? 1)
+    this.#ticker = new Ticker(clock, tickMs, tick, ticksUntilDue)
     if (this.#early) this.#enter(this.#early)
   }
 

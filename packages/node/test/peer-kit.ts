@@ -61,6 +61,7 @@ export async function hubOf(
       disagreement: none,
       onRefused: none,
       onRaft: none,
+      afterRaftTurn: (callback) => callback(),
       onMessage: none,
       onSnapshotStream: () => none,
       onRelayStream: () => none,

@@ -108,6 +108,17 @@ export class RawNode {
     return this.#raft.electionElapsed
   }
 
+  /**
+   * Which of the next ticks is the first that matters, from 1: a leader's heartbeat or check of its quorum, or the one in which
+   * a follower misses a heartbeat. The earlier ones may run late, but before the next `step`.
+   */
+  get ticksUntilDue(): number {
+    const { config, electionElapsed, heartbeatElapsed, leader, role } = this.#raft
+    if (leader === 0) return 1
+    const heartbeat = config.heartbeatTick - (role === 'leader' ? heartbeatElapsed : electionElapsed - 1)
+    return Math.max(1, Math.min(heartbeat, config.electionTick - electionElapsed))
+  }
+
   get commit(): Index {
     return this.#raft.log.committed
   }

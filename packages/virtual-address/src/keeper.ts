@@ -282,6 +282,14 @@ export class AddressKeeper {
     return this.#next(nowMs)
   }
 
+  /** Other messages leave now. A renewal that is almost due shares their packets, and the next one waits a moment for that. */
+  heartbeat(nowMs: number): Effect[] {
+    if (this.#state !== 'held' || nowMs < this.#nextAskMs - limits.askEarlyMs) return this.#done()
+    this.#ask(nowMs)
+    this.#nextAskMs += limits.askLateMs
+    return this.#next(nowMs)
+  }
+
   /** Throws an error if the state is impossible. Tests and simulators call it after each step. */
   checkInvariants(nowMs: number): void {
     if (this.#state === 'held' && !this.#leads)

@@ -20,6 +20,9 @@ export const limits = {
    * adjusted.
    */
   clockRateMax: 1.01,
+  /** A renewal may be so much early or late, to leave together with a heartbeat. */
+  askEarlyMs: 45,
+  askLateMs: 5,
   /** Pause before a member is asked again whether it has the address. */
   askAgainMs: 50,
   /** The first such pause if a member does not follow this leader yet. Each further one is longer by so much. */

@@ -42,6 +42,8 @@ export class VirtualAddress {
   #moves = 0
   #announceFailure: string | undefined
   #cancel: (() => void) | undefined
+  /** The moment for which the timer runs. */
+  #timerMs: number | undefined
   #isClosed = false
 
   constructor(
@@ -74,8 +76,16 @@ export class VirtualAddress {
       moves: this.#moves,
       seenBy,
       reason: duplicate === undefined ? reason : `${duplicate} also answers at the address`,
-      announceFailure: state === 'held' ? this.#announceFailure : undefined,
+      announceFailure: this.announceFailure,
     }
+  }
+
+  get state(): AddressState {
+    return this.#keeper.state
+  }
+
+  get announceFailure(): string | undefined {
+    return this.isHeld ? this.#announceFailure : undefined
   }
 
   get isHeld(): boolean {
@@ -105,6 +115,12 @@ export class VirtualAddress {
   /** The machine of a member reports that its process has ended; see `AddressKeeper.gone`. */
   gone(member: number, sinceMs: number): void {
     this.#do(this.#keeper.gone(member, sinceMs, this.#clock.nowMs()))
+  }
+
+  /** This member sends heartbeats now, if it leads. */
+  heartbeat(): void {
+    const effects = this.#keeper.heartbeat(this.#clock.nowMs())
+    if (effects.length > 0) this.#do(effects)
   }
 
   receive(from: number, message: AddressMessage): void {
@@ -145,9 +161,14 @@ export class VirtualAddress {
       }
     }
     this.#tell()
+    const { dueMs } = this.#keeper
+    if (dueMs === this.#timerMs) return
     this.#cancel?.()
-    const waitMs = Math.max(1, this.#keeper.dueMs - this.#clock.nowMs())
-    this.#cancel = this.#clock.after(waitMs, () => this.#do(this.#keeper.tick(this.#clock.nowMs())))
+    this.#timerMs = dueMs
+    this.#cancel = this.#clock.after(Math.max(1, dueMs - this.#clock.nowMs()), () => {
+      this.#timerMs = undefined
+      this.#do(this.#keeper.tick(this.#clock.nowMs()))
+    })
   }
 
   #order(effect: Exclude<Effect, { kind: 'send' }>): ReturnType<AddressMachine['probe']> {

@@ -61,7 +61,12 @@ export const drill = defineDrill({
     await pause(settle * 1_000, undefined, { signal })
     const [now, before] = await Promise.all(sides.map((pids) => measure(pids, minutes, signal)))
     const results = rows.map((row, at) => ({ ...row, now: now![at]!, before: before![at]! }))
-    const cells = results.map((one) => [one.title, whole(one.now), whole(one.before), (one.now / one.before).toFixed(2)])
+    const cells = results.map((one) => [
+      one.title,
+      whole(one.now),
+      whole(one.before),
+      (one.now / one.before).toFixed(2),
+    ])
     for (const line of table(['', 'this build', releases.last, 'ratio'], cells)) say(line)
     const worse = results.filter((one) => one.isTotal && one.now > one.before)
     return [{ promise: 'it uses no more than the release', violations: worse.map(({ title }) => title) }]

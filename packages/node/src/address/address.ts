@@ -113,6 +113,7 @@ export class Address implements Part, Successors {
   }
 
   tick(): void {
+    this.#address?.heartbeat()
     this.#watchHelper()
     this.#watchAnnouncements()
     this.#makeRoom()
@@ -128,7 +129,7 @@ export class Address implements Part, Successors {
   }
 
   #watchAnnouncements(): void {
-    const reason = this.#address?.status.announceFailure
+    const reason = this.#address?.announceFailure
     if (reason === this.#announceFailure) return
     this.#announceFailure = reason
     if (reason !== undefined)
@@ -141,7 +142,7 @@ export class Address implements Part, Successors {
       this.#waitTicks--
       return
     }
-    const state = this.#address?.status.state
+    const state = this.#address?.state
     const isInTheWay = state === 'interfaceDown' || state === 'noPermission' || state === 'failed'
     if (
       !isInTheWay ||

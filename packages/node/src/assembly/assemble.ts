@@ -124,7 +124,11 @@ function peerHandlersOf(context: NodeContext, node: NodeControl, built: Built): 
     outdated: (who) => membership.outdated(who),
     stranger: (who) => membership.stranger(who),
     disagreement: (who) => address?.disagreement(who),
-    onRaft: (from, bytes) => traffic.receive(from, bytes),
+    onRaft: (from, bytes) => node.afterPassedTicks(() => traffic.receive(from, bytes)),
+    afterRaftTurn: (callback) => {
+      replica()?.schedule()
+      environment.clock.endOfTurn(callback)
+    },
     onMessage: (kind, from, bytes) => node.parts().take(kind, from, bytes),
     onSnapshotStream: (from, stream) =>
       receiveSnapshot({

@@ -12,6 +12,8 @@ export interface NodeControl {
   /** A snapshot has replaced the ledger. */
   readonly replaceLedger: (ledger: Ledger) => void
   readonly membersChanged: () => void
+  /** Brings Raft's clock up to date before Raft gets a message. */
+  readonly afterPassedTicks: (handle: () => void) => void
   /** This member was removed, and stops. */
   readonly retire: () => void
 }

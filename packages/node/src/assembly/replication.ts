@@ -2,6 +2,7 @@ import { ReplicaReport } from '../admin/replica-report.ts'
 import type { Failover } from '../duties/failover.ts'
 import { RaftTraffic } from '../members/raft-traffic.ts'
 import type { NodeContext } from '../parts/context.ts'
+import { HeartbeatAnswers } from '../peers/heartbeat-answers.ts'
 import { Storing } from '../replica/storing.ts'
 import type { NodeControl } from './node-control.ts'
 import type { PeerParts } from './peers.ts'
@@ -36,6 +37,7 @@ export function buildReplication(
   const traffic = new RaftTraffic({
     self: config.id,
     hub,
+    answers: new HeartbeatAnswers(config.timing, context.environment.clock, (to) => hub.isSending(to)),
     log: storage.log,
     histories,
     storing,

@@ -13,6 +13,7 @@ export class LeaderProbes implements Part {
   readonly #peers: Pick<PeerHub, 'machineOf'>
   readonly #gone: (leader: NodeId) => void
   readonly #detector: MachineDetector
+  readonly #heartbeatTick: number
   readonly #isAllowed: boolean
   readonly #open: Cancel[] = []
 
@@ -22,13 +23,15 @@ export class LeaderProbes implements Part {
     this.#peers = peers
     this.#gone = gone
     this.#detector = new MachineDetector(ticksOf(config.timing))
+    this.#heartbeatTick = ticksOf(config.timing).heartbeatTick
     this.#isAllowed = probeAfterMs(config) !== undefined && environment.transport.probe !== undefined
   }
 
   raftTick(): void {
     if (!this.#isAllowed) return
     const { role, leader, silentTicks } = this.#context.replica()!.raft
-    const machine = role === 'follower' ? this.#peers.machineOf(leader) : undefined
+    const isLate = silentTicks > this.#heartbeatTick || this.#detector.isProbing
+    const machine = role === 'follower' && isLate ? this.#peers.machineOf(leader) : undefined
     const step = this.#detector.tick(machine && { ...machine, ticks: silentTicks })
     if (!this.#detector.isProbing) this.#cancel()
     if (machine === undefined || step === 'wait') return

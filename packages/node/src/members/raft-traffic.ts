@@ -1,6 +1,7 @@
 import type { InstallSnapshot, Message, NodeId, RawNode, VoteRequest } from '@tranca/raft-ts'
 import { limits } from '../limits.ts'
 import { FrameKind } from '../peers/frames.ts'
+import type { HeartbeatAnswers } from '../peers/heartbeat-answers.ts'
 import type { PeerHub } from '../peers/peer-hub.ts'
 import { decodePeerMessage, encodePeerMessage, isPeerMessage, type PeerMessage } from '../peers/raft-codec.ts'
 import { withoutRepeats } from '../peers/repeats.ts'
@@ -15,6 +16,7 @@ import { compareAppend, type OwnLog } from './log-points.ts'
 export class RaftTraffic {
   readonly #self: NodeId
   readonly #hub: PeerHub
+  readonly #answers: HeartbeatAnswers | undefined
   readonly #log: OwnLog
   readonly #histories: Histories
   readonly #storing: Storing
@@ -31,6 +33,8 @@ export class RaftTraffic {
   constructor(options: {
     self: NodeId
     hub: PeerHub
+    /** Without it, each heartbeat is answered. */
+    answers?: HeartbeatAnswers
     log: OwnLog
     histories: Histories
     storing: Storing
@@ -48,6 +52,7 @@ export class RaftTraffic {
   }) {
     this.#self = options.self
     this.#hub = options.hub
+    this.#answers = options.answers
     this.#log = options.log
     this.#histories = options.histories
     this.#storing = options.storing
@@ -64,6 +69,7 @@ export class RaftTraffic {
   send(to: NodeId, messages: readonly Message[], kind: FrameKind = FrameKind.raft): void {
     // Another history: neither side takes anything of the other.
     if (this.#histories.isForked(to)) return this.#replica()?.raft.reportUnreachable(to)
+    if (this.#answers?.maySkip(messages)) return
     const bodies: Uint8Array[][] = []
     for (const message of withoutRepeats(messages)) {
       if (message.type === 'snapshot') this.#snapshots.send(message)

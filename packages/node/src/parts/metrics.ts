@@ -1,5 +1,6 @@
-import { Counter, collectDefaultMetrics, Gauge, Registry } from 'prom-client'
+import { Counter, Gauge, Registry } from 'prom-client'
 import { VERSION } from '../version.ts'
+import { measureProcess } from './process-metrics.ts'
 
 /** One value for each set of labels. */
 type Labelled = Iterable<readonly [labels: Readonly<Record<string, string>>, value: number]>
@@ -16,12 +17,7 @@ export class Metrics {
     this.gaugeBy('tranca_build_info', 'Always 1; the version is its label', ['version'], () => [
       [{ version: VERSION }, 1],
     ])
-    if (!options.process) return
-    collectDefaultMetrics({ register: this.registry, prefix: 'tranca_' })
-    // Gauges whose names say that they are counters. The same numbers are there by type.
-    for (const what of ['handles', 'requests', 'resources']) {
-      this.registry.removeSingleMetric(`tranca_nodejs_active_${what}_total`)
-    }
+    if (options.process) measureProcess(this.registry)
   }
 
   /** The text for Prometheus. Each value has the label `cluster`, because one Prometheus may watch several. */

@@ -60,7 +60,7 @@ export interface Part {
   takesPart?(replica: Replica): void
   /** Once in a heartbeat, while the replica runs. */
   tick?(): void
-  /** After each tick of Raft's clock, which is several times in a heartbeat. */
+  /** After each tick of Raft's clock, which is several times in a heartbeat. Ticks may come in a burst. */
   raftTick?(): void
   /** The configuration was read again; of this one, only `access` and `log` are in force. */
   reloaded?(config: Config): void

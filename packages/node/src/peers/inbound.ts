@@ -160,7 +160,7 @@ export class Inbound {
           const current = runs.of(entrance.id)
           if (current?.run === entrance.run) current.heardMs = clock.nowMs()
           if (kind === FrameKind.beat && entrance.lifeline) return entrance.lifeline.beaten(body)
-          if (kind === FrameKind.echo) return this.#echo(stream, decodeEcho(body))
+          if (kind === FrameKind.echo) return this.#echo(entrance, decodeEcho(body))
           if (kind === FrameKind.raft) return this.#ports.onRaft(entrance.id, body)
           this.#ports.onMessage(kind, entrance.id, body)
         })
@@ -218,9 +218,11 @@ export class Inbound {
     })
   }
 
-  /** One that does not read its echoes has a path that is of no use. */
-  #echo(stream: Stream, number: number): void {
-    if (!stream.isFull) stream.write(echoFrame(number))
+  /** One that does not read its echoes has a path that is of no use. This end's beat shares the packet. */
+  #echo({ stream, lifeline }: Entrance, number: number): void {
+    if (stream.isFull) return
+    stream.write(Buffer.concat([echoFrame(number), beatFrame(this.#ports.rhythm)]))
+    lifeline?.postpone()
   }
 
   /** Says who answers here, and nothing else. */

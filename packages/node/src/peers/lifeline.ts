@@ -16,6 +16,7 @@ export class Lifeline {
   readonly #isBusy: () => boolean
   #silenceMs: number
   #rounds = 0
+  #roundMs: number
   #cancel: Cancel | undefined
 
   constructor(options: {
@@ -30,6 +31,7 @@ export class Lifeline {
     isBusy?: () => boolean
   }) {
     this.#clock = options.clock
+    this.#roundMs = options.clock.nowMs()
     this.#beatMs = options.beatMs
     this.#silenceMs = options.silenceMs
     this.#beat = options.beat
@@ -53,16 +55,35 @@ export class Lifeline {
     this.#cancel = undefined
   }
 
-  #next(): void {
-    this.#cancel = this.#clock.after(this.#beatMs, () => {
-      this.#rounds = this.#isBusy() ? 0 : this.#rounds + 1
-      if (this.#rounds * this.#beatMs > this.#silenceMs) {
-        this.#cancel = undefined
-        return this.#silent()
-      }
-      this.#beat()
+  /** Beats now, because other frames leave. While that happens once in `beatMs`, the timer never fires. */
+  beatNow(): void {
+    if (this.#cancel === undefined) return
+    const isDue = this.#clock.nowMs() - this.#roundMs >= (1 - limits.beatSlack) * this.#beatMs
+    this.postpone()
+    if (isDue) this.#round()
+    else this.#beat()
+  }
+
+  /** The owner has sent a beat itself. */
+  postpone(): void {
+    if (this.#cancel === undefined) return
+    this.#cancel()
+    this.#next((1 + limits.beatSlack) * this.#beatMs)
+  }
+
+  #next(ms: number = this.#beatMs): void {
+    this.#cancel = this.#clock.after(ms, () => {
       this.#next()
+      this.#round()
     })
+  }
+
+  #round(): void {
+    this.#roundMs = this.#clock.nowMs()
+    this.#rounds = this.#isBusy() ? 0 : this.#rounds + 1
+    if (this.#rounds * this.#beatMs <= this.#silenceMs) return this.#beat()
+    this.stop()
+    this.#silent()
   }
 }
 

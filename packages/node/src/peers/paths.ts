@@ -106,6 +106,14 @@ export class Paths {
     return this.#links.some((link) => link.isTaken)
   }
 
+  get isSending(): boolean {
+    return this.#used.isSending
+  }
+
+  beatNow(): void {
+    for (const link of this.#links) link.beatNow()
+  }
+
   callAgain(): void {
     for (const link of this.#links) link.callAgain()
   }

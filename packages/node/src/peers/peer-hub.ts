@@ -50,6 +50,8 @@ export interface PeerHandlers {
   onSnapshotStream(from: number, stream: Stream): (kind: FrameKind, body: Buffer) => void
   /** The same for a stream that carries a client, which the member has let in. */
   onRelayStream(from: number, stream: Stream): (kind: FrameKind, body: Buffer) => void
+  /** Calls back in this turn of the event loop, after Raft has sent its messages. */
+  afterRaftTurn(callback: () => void): void
   /** Some member leads, as far as this node knows. */
   isLed(): boolean
   /**
@@ -130,6 +132,7 @@ export class PeerHub {
       rhythm,
       dialMs: Math.max(options.electionMs, limits.dialMsMin),
       isLed: () => handlers().isLed(),
+      afterRaftTurn: (callback) => handlers().afterRaftTurn(callback),
       hello,
       prove,
       met: (who, address) => this.#stranger(who) ?? judge.met(who, address),
@@ -274,6 +277,19 @@ export class PeerHub {
    */
   send(id: number, kind: FrameKind, bodies: readonly (readonly Uint8Array[])[]): boolean {
     return this.#links.get(id)?.send(kind, bodies) ?? false
+  }
+
+  /** A packet leaves for this member at the end of this turn anyway. */
+  isSending(id: number): boolean {
+    return this.#links.get(id)?.isSending ?? false
+  }
+
+  get beatMs(): number {
+    return this.#linkPorts.rhythm.beatMs
+  }
+
+  beatNow(): void {
+    for (const link of this.#links.values()) link.beatNow()
   }
 
   /** Opens a separate stream for a snapshot or for a client, already greeted. */

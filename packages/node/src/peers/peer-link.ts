@@ -17,6 +17,7 @@ import {
   type WholeWelcome,
 } from './greeting.ts'
 import { beatFrame, decodeEcho, echoFrame, Lifeline, type Rhythm } from './lifeline.ts'
+import { Outbox } from './outbox.ts'
 import type { RunVerdict } from './run-judge.ts'
 
 /** The functions that a connection to a member needs. */
@@ -29,6 +30,7 @@ export interface LinkPorts {
   readonly dialMs: number
   /** Some member leads, as far as this node knows. */
   isLed(): boolean
+  afterRaftTurn(callback: () => void): void
   hello(): Hello
   /** Throws if whoever answers is not this member, by its certificate. */
   prove(stream: Stream, id: number): void
@@ -68,6 +70,9 @@ export class PeerLink {
   #addresses: readonly string[]
   #at = 0
   #stream: Stream | undefined
+  /** Both belong to the stream that was accepted last. */
+  #outbox: Outbox | undefined
+  #lifeline: Lifeline | undefined
   /** The greeting is on its way, or there: what has changed since must be sent as well. */
   #greeted = false
   /** A process has taken the last attempt that came to an end, or the present one. */
@@ -80,7 +85,7 @@ export class PeerLink {
   #asked = 0
   #echoed = 0
   /** The echo whose time is being taken, and the latest of these times. */
-  #timed: { readonly number: number; readonly askedMs: number } | undefined
+  #timed: { readonly number: number; askedMs?: number } | undefined
   #roundTripsMs: number[] = []
   /** Since when all echoes have come in time. */
   #goodSinceMs = 0
@@ -173,8 +178,19 @@ export class PeerLink {
   send(kind: FrameKind, bodies: readonly (readonly Uint8Array[])[]): boolean {
     if (!this.#isAccepted || !this.#stream) return false
     if (this.#stream.backlog > limits.peerBacklogSizeMax) return false
-    this.#stream.write(peerFrames(kind, bodies))
+    const frames = peerFrames(kind, bodies)
+    if (kind === FrameKind.address || kind === FrameKind.clock) this.#outbox!.add(frames)
+    else this.#outbox!.write(frames)
     return true
+  }
+
+  /** A packet leaves at the end of this turn anyway. */
+  get isSending(): boolean {
+    return this.#outbox?.isEmpty === false
+  }
+
+  beatNow(): void {
+    if (this.#isAccepted) this.#lifeline?.beatNow()
   }
 
   /** Greets again, also if the first greeting was not answered yet. */
@@ -209,6 +225,7 @@ export class PeerLink {
 
   close(): void {
     this.#isClosed = true
+    this.#outbox?.flush()
     this.#drop()
   }
 
@@ -320,32 +337,38 @@ export class PeerLink {
     this.#roundTripsMs = []
     this.#goodSinceMs = clock.nowMs()
     const isProbed = this.#who?.probeAfterMs !== undefined
-    if (isProbed) this.#askEcho(stream)
-    return new Lifeline({
+    const outbox = new Outbox(stream, this.#ports.afterRaftTurn, () => {
+      if (this.#timed) this.#timed.askedMs ??= clock.nowMs()
+    })
+    this.#outbox = outbox
+    if (isProbed) this.#askEcho(outbox)
+    this.#lifeline = new Lifeline({
       clock,
       ...rhythm,
       beat: () => {
-        stream.write(beatFrame(rhythm))
+        outbox.add(beatFrame(rhythm))
         if (!this.#isOneOfSeveral && !isProbed) return
         if (this.behind > 1) this.#goodSinceMs = clock.nowMs()
-        this.#askEcho(stream)
+        this.#askEcho(outbox)
       },
       silent: () => {
         logger.warn({ peer: this.id }, 'a member sends nothing any more: its connection is closed')
         stream.close()
       },
     })
+    return this.#lifeline
   }
 
-  #askEcho(stream: Stream): void {
-    stream.write(echoFrame(++this.#asked))
-    this.#timed ??= { number: this.#asked, askedMs: this.#ports.clock.nowMs() }
+  #askEcho(outbox: Outbox): void {
+    const number = ++this.#asked
+    this.#timed ??= { number }
+    outbox.add(echoFrame(number))
   }
 
   #echo(number: number): void {
     // Never more than was asked for, whatever the other end says.
     this.#echoed = Math.min(number, this.#asked)
-    if (this.#timed === undefined || this.#echoed < this.#timed.number) return
+    if (this.#timed?.askedMs === undefined || this.#echoed < this.#timed.number) return
     this.#roundTripsMs.push(this.#ports.clock.nowMs() - this.#timed.askedMs)
     if (this.#roundTripsMs.length > limits.roundTrips) this.#roundTripsMs.shift()
     this.#timed = undefined

@@ -14,6 +14,7 @@ export class Peers implements Part {
   readonly #hub: PeerHub
   /** Addresses at which this node does not listen yet, and why. */
   readonly #missing = new Map<string, string>()
+  #ticks = 0
   #again: Cancel | undefined
 
   constructor(context: NodeContext, hub: PeerHub) {
@@ -37,6 +38,12 @@ export class Peers implements Part {
       if (this.#missing.size === peer.length) throw error
     })
     this.#tryLater()
+  }
+
+  /** Beats share the packets of heartbeats and clocks, unless they are too frequent for that. */
+  tick(): void {
+    const heartbeats = this.#hub.beatMs / this.#context.config.timing.heartbeatMs
+    if (heartbeats * limits.beatSlack >= 1 && this.#ticks++ % Math.ceil(heartbeats) === 0) this.#hub.beatNow()
   }
 
   membersChanged(): void {

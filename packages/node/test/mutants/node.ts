@@ -271,7 +271,7 @@ export const mutants: readonly Mutant[] = [
     bug: 'each tick waits its full time after a late one: election time-outs grow with the load',
     file: `${src}/duties/ticker.ts`,
     find: 'this.#dueMs += this.#tickMs',
-    replace: 'this.#dueMs = nowMs + this.#tickMs',
+    replace: 'this.#dueMs = this.#clock.nowMs() + this.#tickMs',
     catchers: ['table:node/ticker'],
   },
   {
