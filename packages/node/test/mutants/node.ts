@@ -253,7 +253,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'watch-all-at-once',
     bug: 'a watch over many events is cut off, and again each time that it comes back',
-    file: `${src}/clients/client-hub.ts`,
+    file: `${src}/clients/watch-requests.ts`,
     find: 'return connection.hasRoom()',
     replace: 'return true',
     catchers: ['table:node/client-hub'],
@@ -581,7 +581,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'status-made-for-each',
     bug: 'a status is made for each who asks',
-    file: `${src}/clients/client-hub.ts`,
+    file: `${src}/clients/node-requests.ts`,
     find: 'nowMs - this.#status.atMs >= limits.statusAgeMs',
     replace: 'nowMs >= this.#status.atMs',
     catchers: ['table:node/floods'],
@@ -589,7 +589,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'status-from-before',
     bug: 'an administrator sees the members as they were before the change',
-    file: `${src}/clients/client-hub.ts`,
+    file: `${src}/clients/node-requests.ts`,
     find: '      this.#status = undefined\n      if (connection.adminEnded())',
     replace: '      if (connection.adminEnded())',
     catchers: ['table:node/floods'],
@@ -661,7 +661,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'standby-keeps-old-credentials',
     bug: 'a certificate is revoked, and the connections that stand by with it are welcome at the next leader',
-    file: `${src}/clients/client-hub.ts`,
+    file: `${src}/clients/credential-checks.ts`,
     find: 'if (connection.standsBy) connection.close()',
     replace: 'void connection',
     catchers: ['table:node/client-hub'],

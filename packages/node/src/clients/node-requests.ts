@@ -1,0 +1,150 @@
+import type { Result } from '@tranca/ledger'
+import type { AdminRequest, LocalRequest, OperationName, ReadRequest, RequestOf } from '@tranca/protocol'
+import { limits } from '../limits.ts'
+import type { Answers } from './answers.ts'
+import type { Connection } from './connection.ts'
+import { deedOf } from './deed.ts'
+import type { HubState } from './hub-state.ts'
+import { readFor } from './reads.ts'
+import type { ShownMarks } from './shown-marks.ts'
+import type { WatchRequests } from './watch-requests.ts'
+import { withWhereabouts } from './where-from.ts'
+
+/** Answers the requests that are no commands: reads, administrators' actions, and questions to this node. */
+export class NodeRequests {
+  readonly #hub: HubState
+  readonly #answers: Answers
+  readonly #marks: ShownMarks
+  readonly #watches: WatchRequests
+  #status: { readonly atMs: number; readonly value: object } | undefined
+
+  constructor(hub: HubState, answers: Answers, marks: ShownMarks, watches: WatchRequests) {
+    this.#hub = hub
+    this.#answers = answers
+    this.#marks = marks
+    this.#watches = watches
+  }
+
+  forgetStatus(): void {
+    this.#status = undefined
+  }
+
+  read(connection: Connection, id: number, request: ReadRequest): void {
+    const replica = this.#hub.replica()
+    if (replica?.leadership.role !== 'leader') return this.#hub.reception.notLeader(connection, id)
+    if (replica.readsAreFull) return connection.refuse(id, 'busy', { field: 'reads', max: limits.readsMax })
+    connection.readBegan()
+    replica.read((current) => {
+      connection.readEnded()
+      if (connection.isClosed) return
+      if (!current) return this.#hub.reception.notLeader(connection, id)
+      let result: ReturnType<typeof readFor>
+      try {
+        result = readFor(connection, request, {
+          ledger: replica.ledger,
+          access: this.#hub.access,
+          wallMs: this.#hub.clock.wallMs(),
+        })
+      } catch (error) {
+        this.#hub.defect(error, `read ${request.op}`)
+        return connection.refuse(id, 'internal')
+      }
+      if ('forbidden' in result) return connection.forbid(id, request.op, result.forbidden)
+      const told = withWhereabouts(request, result, (session) => this.#hub.bySession.get(session))
+      this.#answers.send(connection, request.op, id, told)
+      this.#hub.services.readsServed(1)
+    })
+  }
+
+  admin(connection: Connection, id: number, request: AdminRequest): void {
+    connection.adminBegan()
+    const done = () => {
+      // Administrators look at what they have just done.
+      this.#status = undefined
+      if (connection.adminEnded()) this.#hub.reception.tellLeader(connection)
+    }
+    const asked = this.#hub.services.admin(request, connection.who, connection.isAdmin)
+    this.#later(connection, id, request.op, asked, done)
+    const what = deedOf(request)
+    if (what === undefined) return
+    const by = connection.who
+    // What it fails with is told by the answer.
+    asked.then(
+      (result) =>
+        this.#hub.logger.info(
+          { by, ...what, ...(!result.ok && { refused: result.cause }) },
+          'an administrator asked',
+        ),
+      () => {},
+    )
+  }
+
+  local(connection: Connection, id: number, request: LocalRequest): void {
+    switch (request.op) {
+      case 'hello':
+        return this.#hub.reception.hello(connection, id, request)
+      case 'status':
+        return connection.answer('status', id, { status: this.#statusNow() })
+      case 'health':
+        return connection.answer('health', id, { health: this.#hub.services.health() })
+      case 'node.examine':
+        this.#later(connection, id, request.op, this.#hub.services.examine())
+        return
+      case 'node.certificates': {
+        const clients = this.#hub.reception.certificates.list()
+        const certificates = { ...this.#hub.services.ownCertificates(), clients }
+        return connection.answer(request.op, id, { certificates })
+      }
+      case 'node.alarms':
+        return connection.answer(request.op, id, this.#hub.services.alarms(request))
+      case 'backup.read':
+        this.#later(connection, id, request.op, this.#readBackup(connection, request))
+        return
+      case 'history.note': {
+        const noted = this.#hub.services.history?.take(request, connection)
+        if (noted === undefined) return connection.refuse(id, 'internal')
+        return this.#later(connection, id, request.op, noted)
+      }
+      case 'mark.show':
+        return this.#marks.show(connection, id, request)
+      case 'watch.start':
+        return this.#watches.start(connection, id, request)
+      case 'watch.stop':
+        return this.#watches.stop(connection, id, request)
+    }
+  }
+
+  #later(
+    connection: Connection,
+    id: number,
+    op: OperationName,
+    asked: Promise<Result>,
+    done: () => void = () => undefined,
+  ): void {
+    asked.then(
+      (result) => {
+        this.#answers.send(connection, op, id, result)
+        done()
+      },
+      (error: unknown) => {
+        this.#hub.defect(error, `administrator's ${op}`)
+        connection.refuse(id, 'internal')
+        done()
+      },
+    )
+  }
+
+  async #readBackup({ who }: Connection, request: RequestOf<'backup.read'>): Promise<Result> {
+    const result = await this.#hub.services.backup(request)
+    if (result.ok && request.backup === '') this.#hub.services.history?.backupRead(who)
+    return result
+  }
+
+  /** Many ask at a time; it is made for all of them once in a while. */
+  #statusNow(): object {
+    const nowMs = this.#hub.clock.nowMs()
+    if (this.#status === undefined || nowMs - this.#status.atMs >= limits.statusAgeMs)
+      this.#status = { atMs: nowMs, value: this.#hub.services.status() }
+    return this.#status.value
+  }
+}

@@ -1,0 +1,195 @@
+import type { LedgerEvent, Result } from '@tranca/ledger'
+import { isRecorded } from '@tranca/messages'
+import { type CommandRequest, levelOf, type OperationName, operations, type ResultOf } from '@tranca/protocol'
+import { refusalOfTarget } from '../environment/history-target.ts'
+import { limits } from '../limits.ts'
+import type { ClientProposal } from '../replica/replica.ts'
+import type { Answers } from './answers.ts'
+import { CallWaits } from './call-waits.ts'
+import type { Connection } from './connection.ts'
+import type { CredentialChecks } from './credential-checks.ts'
+import type { HubState } from './hub-state.ts'
+import { SessionQuota } from './session-quota.ts'
+
+/** Proposes the commands of clients, and binds each session to the connection that gets its answers and events. */
+export class SessionCommands {
+  readonly #hub: HubState
+  readonly #answers: Answers
+  readonly #credentials: CredentialChecks
+  readonly #onFull: () => void
+  readonly #quota = new SessionQuota()
+  readonly #callWaits = new CallWaits()
+
+  constructor(hub: HubState, answers: Answers, credentials: CredentialChecks, onFull: () => void) {
+    this.#hub = hub
+    this.#answers = answers
+    this.#credentials = credentials
+    this.#onFull = onFull
+  }
+
+  forget(connection: Connection): void {
+    const { bySession } = this.#hub
+    this.#callWaits.forget(connection)
+    if (bySession.get(connection.session) === connection) bySession.delete(connection.session)
+  }
+
+  command(connection: Connection, proposal: ClientProposal): void {
+    const replica = this.#hub.replica()
+    if (replica?.leadership.role !== 'leader') return this.#hub.reception.notLeader(connection, proposal.id)
+    const { operation } = proposal
+    const needs = levelOf(operation)
+    const { level } = replica.ledger
+    if (needs > level) {
+      connection.holdAcks(proposal.acks)
+      return connection.refuse(proposal.id, 'levelTooLow', { needs, level })
+    }
+    const opens = operation.op === 'session.open' || operation.op === 'session.begin'
+    if (opens && !connection.isInstallationSure) {
+      const { installation: value } = operation
+      if (value !== 'production' && replica.ledger.trustsClientsInstallation) {
+        return connection.refuse(proposal.id, 'invalid', {
+          field: 'installation',
+          value,
+          expected: INSTALLATION_EXPECTED,
+        })
+      }
+    }
+    if (opens && !this.#quota.begin(connection)) {
+      return connection.refuse(proposal.id, 'busy', { field: 'sessions', max: limits.principalSessionsMax })
+    }
+    const refusal =
+      operation.op === 'history.export' ? refusalOfTarget(operation, replica.ledger.level) : undefined
+    if (refusal !== undefined) {
+      connection.holdAcks(proposal.acks)
+      return connection.refuse(proposal.id, refusal.cause, refusal.detail)
+    }
+    // The history and the lists tell who did it.
+    const isCall = proposal.call !== undefined
+    if (leavesName.has(operation.op) && (isCall || connection.mustBeNamed())) {
+      replica.proposeDuty({ op: 'session.named', session: proposal.session, by: connection.who })
+    }
+    replica.propose(proposal)
+    if (opens) this.#credentials.note(connection, 0, operation.key)
+    else if (operation.op === 'session.resume')
+      this.#credentials.note(connection, operation.session, operation.key)
+    if (replica.isFull) this.#onFull()
+  }
+
+  call(connection: Connection, key: Uint8Array, proposal: ClientProposal): void {
+    const replica = this.#hub.replica()
+    // A new leader does not know yet which sessions there are.
+    if (!replica?.isServing) return this.#hub.reception.notLeader(connection, proposal.id)
+    const { session } = proposal
+    const isOpened = replica.ledger.opensSession(session, key)
+    if (isOpened === undefined) return connection.refuse(proposal.id, 'sessionUnknown', { session })
+    if (!isOpened) return connection.refuse(proposal.id, 'badKey')
+    // Before it is proposed: so an expiry that comes later in the log was proposed after it, for good reason.
+    this.#hub.services.sessionHeard(session)
+    this.#credentials.note(connection, session)
+    this.command(connection, proposal)
+  }
+
+  originOf(connection: Connection): ClientProposal['origin'] {
+    return {
+      answered: ({ call, id, operation, session }, result) => {
+        const { op } = operation as CommandRequest
+        if (result === undefined) {
+          if (call === undefined) return connection.waits(id, op)
+          const waitingId = this.#hub.replica()!.ledger.waitingIdOf(session, call.request)!
+          return this.#callWaits.add(session, waitingId, connection, { id, operation: op })
+        }
+        if (call && this.#hub.replica()!.ledger.isRepeated)
+          connection.event({ event: 'repeated', request: id })
+        this.#applied(connection, op, result)
+        this.#answers.sendWithMark(connection, op, id, result)
+      },
+      dropped: ({ id }) => connection.refuse(id, 'uncertain'),
+    }
+  }
+
+  /** A waiting command has been granted, refused or ended by the ledger. */
+  answerWaiting(session: number, id: number, result: Result): void {
+    for (const [caller, asked] of this.#callWaits.take(session, id)) {
+      this.#answers.sendWithMark(caller, asked.operation, asked.id, result)
+    }
+    const connection = this.#hub.bySession.get(session)
+    const operation = connection?.noLongerWaits(id)
+    if (connection && operation !== undefined) this.#answers.sendWithMark(connection, operation, id, result)
+  }
+
+  /** Sessions that the ledger has ended lose their connection's voice. */
+  ledgerEvent(event: LedgerEvent): void {
+    const { kind } = event
+    if (kind === 'holding.taken') {
+      const { session, value = '', name, owner, reason = '' } = event
+      this.#hub.bySession.get(session)?.event({ event: 'taken', session, kind: value, name, owner, reason })
+    } else if (kind === 'license.revoked') {
+      const { session, owner, token = 0, reason = '' } = event
+      this.#hub.bySession.get(session)?.event({ event: 'revoked', session, owner, token, reason })
+    } else if (kind === 'session.expired' || kind === 'session.closed' || kind === 'session.ended') {
+      this.#quota.closed(event.session)
+      const connection = this.#hub.bySession.get(event.session)
+      if (!connection || (kind === 'session.ended' && this.#credentials.shutOut(connection))) return
+      this.#unbind(connection)
+      // Whoever closed it has the answer to that, and nobody else speaks for it.
+      if (kind === 'session.closed') return
+      const reason = kind === 'session.ended' ? event.value || 'ended' : 'expired'
+      connection.event({ event: 'sessionLost', session: event.session, reason })
+    }
+  }
+
+  /**
+   * This node serves no more: what is on its way has an unknown outcome, which only a resume at the
+   * next leader can tell. So connections with a session end, and those without one stay.
+   */
+  stopServing(): void {
+    this.#quota.clear()
+    // Their callers' requests wait on in the ledger, and are sent again to the next leader.
+    for (const [connection, { id }] of this.#callWaits.takeAll()) connection.refuse(id, 'uncertain')
+    for (const connection of [...this.#hub.bySession.values()]) connection.close()
+  }
+
+  #applied(connection: Connection, operation: OperationName, result: Result): void {
+    if (operation === 'session.open' || operation === 'session.begin') this.#quota.end(connection)
+    if (!result.ok) return
+    if (operation === 'session.begin') {
+      const { session, ttlMs, minLifeMs } = result.value as ResultOf<'session.begin'>
+      this.#hub.services.sessionOpened({ session, generation: 1, ttlMs, minLifeMs })
+      this.#quota.opened(connection, session)
+    }
+    if (operation === 'session.open' || operation === 'session.resume') {
+      const value = result.value as ResultOf<'session.open' | 'session.resume'>
+      this.#hub.services.sessionOpened(value)
+      this.#quota.opened(connection, value.session)
+      if (!connection.isClosed) this.#bind(connection, value)
+    }
+  }
+
+  #bind(connection: Connection, one: { session: number; generation: number }): void {
+    const before = this.#hub.bySession.get(one.session)
+    if (before && before !== connection) {
+      before.event({ event: 'sessionLost', session: one.session, reason: 'resumed' })
+      before.close()
+    }
+    connection.bind({ ...one, namespace: this.#hub.namespaceOf(one.session) ?? '' })
+    this.#hub.bySession.set(one.session, connection)
+    this.#hub.services.sessionConnected?.(one.session, connection.stream)
+  }
+
+  #unbind(connection: Connection): void {
+    if (this.#hub.bySession.get(connection.session) === connection)
+      this.#hub.bySession.delete(connection.session)
+    connection.unbind()
+  }
+}
+
+/** Who gave the command is kept for people: the name of the program alone says too little. */
+const leavesName: ReadonlySet<OperationName> = new Set([
+  ...Object.values(operations)
+    .filter(isRecorded)
+    .map(({ name }) => name),
+  'license.metric',
+])
+
+const INSTALLATION_EXPECTED =
+  'production: the key divides its units, so the vendor (namespaces in the key) or access.installations must say who is not'

@@ -1,0 +1,94 @@
+import type { LedgerEvent } from '@tranca/ledger'
+import { expect, expecting } from '@tranca/messages'
+import { eventContents, type RequestOf } from '@tranca/protocol'
+import { limits } from '../limits.ts'
+import type { Connection } from './connection.ts'
+import type { HubState } from './hub-state.ts'
+import type { WatchHub } from './watch-hub.ts'
+import { type QuietWatch, WatchProgress } from './watch-progress.ts'
+
+/** Starts and stops the watches of connections. */
+export class WatchRequests {
+  readonly #hub: HubState
+  readonly #watches: WatchHub<LedgerEvent>
+  readonly #progress: WatchProgress
+
+  constructor(hub: HubState, watches: WatchHub<LedgerEvent>) {
+    this.#hub = hub
+    this.#watches = watches
+    this.#progress = new WatchProgress(hub.clock)
+  }
+
+  /** The ledger has a new revision. */
+  moved(): void {
+    this.#progress.moved()
+  }
+
+  start(connection: Connection, id: number, request: RequestOf<'watch.start'>): void {
+    const { fromRevision, kinds } = request
+    // It would never get an event. Beside a known kind, an unknown one may be that of a newer member.
+    if (kinds.length > 0 && !kinds.some((kind) => Object.hasOwn(eventContents, kind))) {
+      const expected = expect('anyOf', { options: Object.keys(eventContents) })
+      return connection.refuse(id, 'invalid', { field: 'kinds', value: kinds[0], ...expecting(expected) })
+    }
+    const afterRevision = fromRevision === undefined ? undefined : fromRevision - 1
+    if (afterRevision !== undefined && afterRevision > this.#watches.latest) {
+      return this.#startAhead(connection, id, { ...request, afterRevision })
+    }
+    const watch = connection.nextWatch()
+    if (watch === undefined) return connection.refuse(id, 'busy', { max: limits.watchesPerConnectionMax })
+    const revision = afterRevision ?? this.#watches.latest
+    const deliver = (event: LedgerEvent) => {
+      // The right was taken away since: the client comes back, and hears why it gets nothing.
+      if (!this.#hub.access.mayUse(connection.principal!, event.namespace)) return connection.close()
+      if (!this.#hub.access.mayHear(connection.principal!, event)) return true
+      quiet.knownRevision = event.revision
+      connection.event({ event: 'watch', watch, change: event })
+      return connection.hasRoom()
+    }
+    // The client comes back with the last revision that it has seen: another member may have what was skipped here.
+    const started = this.#watches.start(request, afterRevision, deliver, () => connection.close())
+    if (!started.ok) return connection.refuse(id, 'compacted', { oldest: started.oldest })
+    const quiet: QuietWatch = {
+      knownRevision: revision,
+      reached: started.reached,
+      send: (reached) => connection.event({ event: 'watchProgress', watch, revision: reached }),
+    }
+    if (request.progress) this.#progress.add(quiet)
+    const goOn = () => {
+      started.goOn()
+      this.#progress.moved()
+    }
+    const stop = () => {
+      started.stop()
+      this.#progress.remove(quiet)
+    }
+    connection.watches(watch, { ...started, goOn, stop })
+    // The answer goes first, so that the client knows the number that the events carry.
+    connection.answer('watch.start', id, { watch, revision })
+    goOn()
+  }
+
+  /** The client has seen more than this node has. That may be: a leader makes sure that it is one before it denies it. */
+  #startAhead(
+    connection: Connection,
+    id: number,
+    request: RequestOf<'watch.start'> & { readonly afterRevision: number },
+  ): void {
+    const replica = this.#hub.replica()
+    if (replica?.leadership.role !== 'leader') return this.#hub.reception.notLeader(connection, id)
+    replica.read((current) => {
+      if (connection.isClosed) return
+      const { latest } = this.#watches
+      if (!current) this.#hub.reception.notLeader(connection, id)
+      else if (request.afterRevision > latest) connection.refuse(id, 'futureRevision', { latest })
+      else this.start(connection, id, request)
+    })
+  }
+
+  stop(connection: Connection, id: number, request: RequestOf<'watch.stop'>): void {
+    const { watch } = request
+    if (connection.endWatch(watch)) connection.answer('watch.stop', id, {})
+    else connection.refuse(id, 'unknownWatch', { watch })
+  }
+}
