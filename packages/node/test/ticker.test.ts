@@ -61,3 +61,57 @@ await t.test('ticks are parts of a heartbeat', async (t) => {
     t.strictSame(ticksOf({ heartbeatMs, electionMs }), expected, `${heartbeatMs} ms`)
   }
 })
+
+/** A follower that misses a heartbeat in its sixth tick of silence. `pausedMs` moves its time without its timers. */
+function follower() {
+  const clock = new VirtualClock()
+  const state = { silentTicks: 0, ticks: 0, timers: 0, pausedMs: 0 }
+  const own: Clock = {
+    ...late(clock, 0),
+    nowMs: () => clock.nowMs() + state.pausedMs,
+    after: (ms, callback) =>
+      clock.after(ms, () => {
+        state.timers++
+        callback()
+      }),
+  }
+  const tick = (): void => {
+    state.ticks++
+    state.silentTicks++
+  }
+  const ticker = new Ticker(own, 10, tick, () => Math.max(1, 6 - state.silentTicks))
+  const hear = (): void =>
+    ticker.afterPassedTicks(() => {
+      state.silentTicks = 0
+    })
+  return { clock, state, hear }
+}
+
+await t.test('a follower wakes only for heartbeats, and counts a silence on time', async (t) => {
+  const { clock, state, hear } = follower()
+  for (let beat = 0; beat < 20; beat++) {
+    clock.advance(50)
+    hear()
+  }
+  t.strictSame([state.ticks, state.timers], [100, 0])
+  clock.advance(70)
+  t.equal(state.silentTicks, 7)
+  clock.advance(430)
+  t.equal(state.silentTicks, 50)
+})
+
+await t.test(
+  'a pause counts for one heartbeat at most, and not as silence after the next message',
+  async (t) => {
+    const timerFirst = follower()
+    timerFirst.state.pausedMs = 5_000
+    timerFirst.clock.advance(60)
+    t.equal(timerFirst.state.silentTicks, 6)
+
+    const { clock, state, hear } = follower()
+    state.pausedMs = 5_000
+    hear()
+    clock.advance(49)
+    t.strictSame([state.ticks, state.silentTicks], [5, 0])
+  },
+)

@@ -16,7 +16,7 @@ export class HeartbeatAnswers {
 
   /** @param isSending a packet leaves for this member anyway */
   constructor(
-    { heartbeatMs, electionMs }: Config['timing'],
+    { heartbeatMs, electionMs }: Pick<Config['timing'], 'heartbeatMs' | 'electionMs'>,
     clock: Pick<Clock, 'nowMs'>,
     isSending: (to: NodeId) => boolean,
   ) {
