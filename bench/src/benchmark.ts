@@ -6,6 +6,7 @@ import { checkWritable, told, UsageError } from '@tranca/tool'
 import { adversityLines } from './adversity/print.ts'
 import { runAdversity } from './adversity/run.ts'
 import { billingLines, runBilling } from './billing/billing.ts'
+import { besideRelease } from './headline/beside-release.ts'
 import { prepareHeadline, runHeadline } from './headline/headline.ts'
 import { headlineLines, headlinePage, headlinePlot } from './headline/print.ts'
 import { BusyError } from './headline/quiet.ts'
@@ -44,12 +45,12 @@ async function main(args: readonly string[]): Promise<number> {
       if (parsed.json !== undefined) writeFileSync(parsed.json, `${JSON.stringify(result, undefined, 2)}\n`)
       if (parsed.html !== undefined && page !== undefined) writeFileSync(parsed.html, page())
     }
-    if (parsed.headline) {
+    if (parsed.headline || parsed.failover) {
       await prepareHeadline(surroundings)
       const code = await rerunInOwnNetwork(stop.signal)
       if (code !== undefined) return code
-      const result = await runHeadline(surroundings)
-      const plot = resolve(surroundings.home, 'headline.svg')
+      const result = await runHeadline(surroundings, parsed.failover ? [besideRelease] : undefined)
+      const plot = resolve(surroundings.home, parsed.failover ? 'failover.svg' : 'headline.svg')
       writeFileSync(plot, headlinePlot(result))
       report(result, [...headlineLines(result), '', `The plot: ${plot}`], () => headlinePage(result))
       return result.parts.every(({ failure }) => failure === undefined) ? exitCodes.ok : exitCodes.rowFailed

@@ -27,7 +27,7 @@ export interface HeadlineResult {
   }[]
 }
 
-const parts = [lostMachine, failover, rollingRestart, throughput, start]
+const headlineParts = [lostMachine, failover, rollingRestart, throughput, start]
 
 /** Installs and builds what is missing, which needs the machine's network. @throws BusyError */
 export async function prepareHeadline({ home, signal, onEvent }: PartOptions): Promise<void> {
@@ -41,7 +41,10 @@ export async function prepareHeadline({ home, signal, onEvent }: PartOptions): P
 }
 
 /** @throws BusyError */
-export async function runHeadline(options: PartOptions): Promise<HeadlineResult> {
+export async function runHeadline(
+  options: PartOptions,
+  parts: readonly Part[] = headlineParts,
+): Promise<HeadlineResult> {
   const reason = await whyNoNetwork()
   if (reason !== undefined) throw new UsageError(`--headline: ${reason}`)
   const machine = thisMachine()

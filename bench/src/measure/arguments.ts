@@ -18,6 +18,7 @@ export interface BenchArguments {
   readonly http: boolean
   /** Only the figures of the manual's first table. */
   readonly headline: boolean
+  readonly failover: boolean
   /** Only many numbers in one transaction. */
   readonly billing: boolean
   /** Only the preview of a change of licenses. */
@@ -48,6 +49,7 @@ in separate processes.
 Options:
   --headline         the main figures beside etcd and PostgreSQL, and their plot in .tranca/headline.svg; takes ten
                      minutes, and records nothing if the machine is busy; only with --json and --html
+  --failover         the same for failovers only, each beside the last release; takes about four minutes
   --billing          10,000 numbers in one transaction on PostgreSQL, and their rollback: one call beside the loop of
                      an earlier release; only with --quick (1,000 numbers), --no-tls, --no-hardlocks and --json
   --preview          the preview of a license rule for 10,000 and 100,000 holders, and the pause of other clients;
@@ -109,6 +111,7 @@ export function parseArguments(args: readonly string[]): BenchArguments {
       http: { type: 'boolean', default: false },
       adversity: { type: 'boolean', default: false },
       headline: { type: 'boolean', default: false },
+      failover: { type: 'boolean', default: false },
       billing: { type: 'boolean', default: false },
       preview: { type: 'boolean', default: false },
       'no-tls': { type: 'boolean', default: false },
@@ -123,9 +126,10 @@ export function parseArguments(args: readonly string[]): BenchArguments {
       peer: { type: 'string', multiple: true, default: [] },
     },
   })
-  const { help, quick, stages, http, adversity, headline, billing, preview, json, html } = values
+  const { help, quick, stages, http, adversity, headline, failover, billing, preview, json, html } = values
   // Its figures are comparable only if each run is the same.
   if (headline) refuseOthers(args, 'headline', ['json', 'html'])
+  if (failover) refuseOthers(args, 'failover', ['json', 'html'])
   if (billing) refuseOthers(args, 'billing', ['quick', 'no-tls', 'no-hardlocks', 'json'])
   if (preview) refuseOthers(args, 'preview', ['quick', 'no-tls', 'no-hardlocks', 'json'])
   refuseTogether(values)
@@ -143,6 +147,7 @@ export function parseArguments(args: readonly string[]): BenchArguments {
     http,
     adversity,
     headline,
+    failover,
     billing,
     preview,
     tls: !values['no-tls'],

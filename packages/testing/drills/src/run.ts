@@ -28,6 +28,8 @@ export interface DrillOptions {
   readonly http?: boolean
   /** A checkout with an earlier build, for scenarios that begin with one. */
   readonly from?: string | undefined
+  /** A checkout whose members and client run in all trials; undefined: this one. */
+  readonly build?: string
   /** Use hardlocks even if the scenario does not need them. */
   readonly hardlocks?: boolean
   /** Their time for an answer. */
@@ -87,7 +89,9 @@ export async function runScenario(scenario: Scenario, options: DrillOptions): Pr
         hardlocks,
         hardlockMs: options.hardlockMs,
         http,
-        earlier: scenario.beginsEarlier && (options.from ?? (await buildRelease(releases.last))),
+        earlier: scenario.beginsEarlier
+          ? (options.from ?? (await buildRelease(releases.last)))
+          : options.build,
       }))
   const done: TrialResult[] = []
   let failure: string | undefined
