@@ -14,6 +14,7 @@ import type { Duplex } from 'node:stream'
 import type { SecureContext, SecureContextOptions } from 'node:tls'
 import { type Behalf, parseAddress } from '@tranca/protocol'
 import { withTls12 } from '@tranca/protocol/tls'
+import { trackConnections } from '@tranca/tool/internal/connections'
 import { limits } from './limits.ts'
 
 /** What the gateway shows to its callers, and how it reads theirs. The node's own files and rules. */
@@ -124,6 +125,7 @@ export async function listen(
     response.once('close', () => open.delete(response))
     listener(request, response)
   })
+  const endConnections = trackConnections(server)
   const { host, port } = parseAddress(address, { listen: true })
   await new Promise<void>((resolve, reject) => {
     server.once('error', reject)
@@ -137,7 +139,7 @@ export async function listen(
     async close() {
       const closed = new Promise<void>((resolve) => server.close(() => resolve()))
       await closeOf([...open].filter((response) => !response.headersSent))
-      server.closeAllConnections()
+      endConnections()
       await closed
     },
   }

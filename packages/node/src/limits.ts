@@ -126,6 +126,8 @@ export const limits = {
   backupRetryMs: 600_000,
   /** A stop waits so long for what its disk still has to write. */
   closeMs: 10_000,
+  /** The same for each part, such as one whose hardlock hangs. */
+  partStopMs: 8_000,
   /** A stop waits for a backup that is being written, and for no drive that hangs. */
   backupStopMs: 5_000,
   /** An examination waits so long for a look at the backups. If the look takes far longer, they cannot be read. */

@@ -201,25 +201,31 @@ export class Node {
     this.#status = 'closing'
     this.#ticker?.stop()
     this.#replica?.stop()
-    for (const part of this.#parts.with('stop')) await part.stop()
+    for (const part of this.#parts.with('stop')) {
+      const stopped = part.stop()
+      const message = `${part.constructor.name} does not stop in time: the node stops without it`
+      await (stopped && this.#inTime(stopped, limits.partStopMs, message))
+    }
     const settled =
       error === undefined
         ? this.#assembly.storing
             .settle()
             .catch((cause: unknown) => logger.warn({ err: cause }, 'the last commit index is not written'))
         : Promise.resolve()
-    await this.#inTime(settled.then(() => storage.close()))
+    // Nothing that the disk has not confirmed was promised to anybody.
+    const closed = settled.then(() => storage.close())
+    await this.#inTime(closed, limits.closeMs, 'the disk does not answer: the node stops without it')
     this.#status = 'closed'
     logger.info('node stopped')
     this.#resolveStopped(error)
   }
 
-  /** A disk that hangs must not keep the process: nothing that it has not confirmed was promised to anybody. */
-  async #inTime(closed: Promise<void>): Promise<void> {
+  /** A disk or a device that hangs must not keep the process. */
+  async #inTime(closed: Promise<void>, limitMs: number, message: string): Promise<void> {
     let cancel: Cancel | undefined
     const late = new Promise<void>((resolve) => {
-      cancel = this.#context.environment.clock.after(limits.closeMs, () => {
-        this.#context.logger.error('the disk does not answer: the node stops without it')
+      cancel = this.#context.environment.clock.after(limitMs, () => {
+        this.#context.logger.error(message)
         resolve()
       })
     })

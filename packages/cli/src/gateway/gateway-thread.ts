@@ -5,6 +5,8 @@ import type { GatewayRefusal } from '@tranca/node/for-gateway'
 /** Pause before a gateway that ended by itself is started again: doubled each time, up to the longest. */
 const PAUSE_MIN_MS = 100
 const PAUSE_MAX_MS = 10_000
+/** A gateway gives open requests 2 s. After this time its thread is ended, whatever still holds it. */
+const CLOSE_MS = 4_000
 
 /**
  * Runs a gateway in a thread of this process, so that its work takes no turn of another event loop. If it ends by itself, or
@@ -48,7 +50,9 @@ export class GatewayThread {
     if (worker.threadId < 0) return
     const ended = new Promise<void>((resolve) => worker.once('exit', () => resolve()))
     worker.postMessage('close')
+    const late = setTimeout(() => void worker.terminate(), CLOSE_MS)
     await ended
+    clearTimeout(late)
   }
 
   #begin(): Worker {

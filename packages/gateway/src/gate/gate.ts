@@ -1,11 +1,11 @@
 import type { IncomingMessage, Server, ServerResponse } from 'node:http'
 import { type AddressInfo, isIPv6 } from 'node:net'
-import type { Duplex } from 'node:stream'
 import type { Grant, Session } from '@tranca/client'
 import { badField, certificateFiles, createHttpServer, Exchange, type Explain, HttpError } from '@tranca/http'
 import { type Log, loggerOf } from '@tranca/http/log'
 import { expect } from '@tranca/messages'
 import { parseAddress } from '@tranca/protocol'
+import { trackConnections } from '@tranca/tool/internal/connections'
 import { explainError } from '../explain.ts'
 import { CheckOuts } from './check-outs.ts'
 import type { GateConfig, GateUri } from './config.ts'
@@ -41,8 +41,7 @@ export class Gate {
   readonly #units: Units
   readonly #inUse = new InUse()
   readonly #server: Server
-  /** The server forgets them, but waits for their end. */
-  readonly #webSockets = new Set<Duplex>()
+  readonly #endConnections: () => void
   #session: Promise<Session> | undefined
 
   constructor(options: GateOptions) {
@@ -65,9 +64,8 @@ export class Gate {
       // An upload may take any time while it makes progress.
       { IncomingMessage: GateRequest, requestTimeout: 0 },
     )
-    this.#server.on('upgrade', (request, socket, head) => {
-      this.#webSockets.add(socket)
-      socket.on('close', () => this.#webSockets.delete(socket))
+    this.#endConnections = trackConnections(this.#server)
+    this.#server.on('upgrade', (request, _socket, head) => {
       void this.#answer(request, handshakeResponse(request, head), true)
     })
   }
@@ -90,8 +88,7 @@ export class Gate {
   async close(): Promise<void> {
     await new Promise<void>((resolve) => {
       this.#server.close(() => resolve())
-      this.#server.closeAllConnections()
-      for (const socket of this.#webSockets) socket.destroy()
+      this.#endConnections()
     })
     for (const { target } of this.#routes) target.close()
     this.#units.close()

@@ -4,6 +4,7 @@ import type { Socket } from 'node:net'
 import { TLSSocket } from 'node:tls'
 import { parseAddress } from '@tranca/protocol'
 import { withTls12 } from '@tranca/protocol/tls'
+import { trackConnections } from '@tranca/tool/internal/connections'
 import { identityOf } from '../environment/identity.ts'
 import { limits } from '../limits.ts'
 import type { Access } from '../security/access.ts'
@@ -83,6 +84,7 @@ export async function startAdminServer(
       )
       .catch(() => response.destroy())
   })
+  const endConnections = trackConnections(server)
   server.prependListener('connection', (socket: Socket) => seats.taken(socket))
   await new Promise<void>((resolve, reject) => {
     server.once('error', reject)
@@ -97,7 +99,7 @@ export async function startAdminServer(
     close: () =>
       new Promise((resolve) => {
         server.close(() => resolve())
-        server.closeAllConnections()
+        endConnections()
       }),
   }
 }
