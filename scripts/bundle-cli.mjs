@@ -18,16 +18,20 @@ const startsWorker = join(compiled, 'src', 'gateway', 'gateway-thread.js')
 const ownModules = {
   name: 'own-modules',
   setup(build) {
-    build.onLoad({ filter: /[/\\]dist[/\\]src[/\\].*\.js$/ }, ({ path }) => {
+    build.onLoad({ filter: /[/\\]dist[/\\]src[/\\].*\.js$/ }, async ({ path }) => {
       if (relative(home, path).split(sep).includes('node_modules')) return undefined
       // With `{ z }`, all of zod would stay in the bundle, with its fifty languages.
-      const code = keepClassNames(readFileSync(path, 'utf8')).replace(
-        'import { z } from',
-        'import * as z from',
-      )
+      const code = keepClassNames(await sourceOf(path)).replace('import { z } from', 'import * as z from')
       return { contents: path === startsWorker ? code : keepLocation(code, path) }
     })
   },
+}
+
+/** V8 builds an object with a spread key by key, in quadratic time. For the catalogs of texts, that was a fifth of each start. */
+async function sourceOf(path) {
+  const source = readFileSync(path, 'utf8')
+  if (!dirname(path).endsWith(`${sep}texts`) || !/^ +\.\.\./m.test(source)) return source
+  return (await transform(source, { supported: { 'object-rest-spread': false } })).code
 }
 
 /** An error takes its name from its class, which esbuild may rename. Its option `keepNames` would slow every closure. */

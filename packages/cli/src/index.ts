@@ -12,5 +12,6 @@
 export type { TextSink } from '@tranca/tool/program'
 export { type ExitCode, exitCodes } from './exit-codes.ts'
 export { type Io, processIo } from './io.ts'
-export { createProgram, type ProgramOptions } from './program.ts'
+export { createProgram } from './program.ts'
+export type { ProgramOptions } from './program-frame.ts'
 export { run } from './run.ts'

@@ -1,6 +1,5 @@
-import { newProgram } from '@tranca/tool/program'
-import { type Command, Option } from 'commander'
-import { groupTail, type Kit } from './command-kit.ts'
+import type { Command } from 'commander'
+import type { Kit } from './command-kit.ts'
 import { addActivation } from './commands/activation.ts'
 import { addAddress } from './commands/address.ts'
 import { addAlarm } from './commands/alarm.ts'
@@ -41,47 +40,14 @@ import { addUser } from './commands/user.ts'
 import { addVerify } from './commands/verify.ts'
 import { addWatch } from './commands/watch.ts'
 import type { Io } from './io.ts'
-import { withWayOut } from './misuse.ts'
-import { languages, type TextKey, Texts } from './texts/index.ts'
-import { version } from './version.ts'
+import { type ProgramOptions, programWith } from './program-frame.ts'
 
-export interface ProgramOptions {
-  /** What stood after `--`: the command of `lock run`. */
-  readonly afterDashes?: readonly string[]
-  readonly texts?: Texts
-  /** The command line, if the program runs only this one. */
-  readonly args?: readonly string[]
-}
-
-/** Builds a fresh program: nothing of it is shared with another one. It throws where others would exit. */
+/** Builds a fresh program with all commands. It throws where others would exit. */
 export function createProgram(io: Io, options: ProgramOptions = {}): Command {
-  const texts = options.texts ?? new Texts('en')
-  const kit: Kit = { io, texts, afterDashes: options.afterDashes ?? [] }
-  const words = { version: texts.get('option.version'), help: texts.get('option.help') }
-  const program = newProgram(io, { name: 'tranca', about: texts.get('program.about'), version, words })
-  program
-    .addOption(new Option('--lang <language>', texts.get('option.lang')).choices(languages))
-    .configureHelp({ styleTitle: (title) => translated(texts, title), showGlobalOptions: false })
-
-  program.exitOverride((error) => {
-    throw withWayOut(error, texts, program)
-  })
-  // What stands after a command's name is that command's: `backup` and `backup show` both take -o.
-  program.enablePositionalOptions()
-  // Scripts ask for the status all the time, timers run two commands every minute, and clients wait for a member's start.
-  // Building all commands would slow each of them.
-  const [first, second] = options.args ?? []
-  if (first === 'status') addStatus(kit, program)
-  else if (first === 'node' && second === 'start') addNode(kit, program)
-  else if (first === 'alarm') addAlarm(kit, program)
-  else if (first === 'cert' && second === 'renew') addCert(kit, program)
-  else addCommands(kit, program)
-  for (const command of everyCommand(program)) acceptLanguage(command)
-  program.addHelpText('after', () => groupTail(kit, program))
-  return program
+  return programWith(addCommands, io, options)
 }
 
-function addCommands(kit: Kit, program: Command): void {
+export function addCommands(kit: Kit, program: Command): void {
   const { texts } = kit
   program.commandsGroup(texts.get('group.cluster'))
   addStatus(kit, program)
@@ -127,26 +93,4 @@ function addCommands(kit: Kit, program: Command): void {
   addAudit(kit, program)
   program.commandsGroup(texts.get('group.other'))
   addCompletion(kit, program)
-}
-
-/** The language was chosen before the program was built; the option may still stand anywhere. */
-function acceptLanguage(command: Command): void {
-  if (command.parent === null) return
-  command.addOption(new Option('--lang <language>').choices(languages).hideHelp())
-}
-
-function everyCommand(command: Command): Command[] {
-  return [command, ...command.commands.flatMap(everyCommand)]
-}
-
-const titles: Readonly<Record<string, TextKey>> = {
-  'Usage:': 'heading.usage',
-  'Arguments:': 'heading.arguments',
-  'Options:': 'heading.options',
-  'Commands:': 'heading.commands',
-}
-
-function translated(texts: Texts, title: string): string {
-  const key = titles[title]
-  return key === undefined ? title : texts.get(key)
 }

@@ -4,7 +4,7 @@ import { exitCodes } from './exit-codes.ts'
 import { explain } from './explain.ts'
 import type { Io } from './io.ts'
 import { asPlugin } from './monitoring-plugin.ts'
-import { createProgram } from './program.ts'
+import { type AddCommands, programWith } from './program-frame.ts'
 import { chooseLanguage, Texts } from './texts/index.ts'
 
 /** Runs one command line and returns its exit code. Never throws, never exits. */
@@ -13,9 +13,9 @@ export function run(args: readonly string[], io: Io): Promise<number> {
   const dashes = args.indexOf('--')
   const own = dashes < 0 ? args : args.slice(0, dashes)
   const afterDashes = dashes < 0 ? [] : args.slice(dashes + 1)
-  const work = () => {
+  const work = async () => {
     refuseUnreadable(args)
-    return createProgram(io, { texts, afterDashes, args: own }).parseAsync(own, { from: 'user' })
+    return programWith(await commandsFor(own), io, { texts, afterDashes }).parseAsync(own, { from: 'user' })
   }
   const json = wantsJson(own, io)
   const command = own.find((arg, at) => !arg.startsWith('-') && own[at - 1] !== '--lang')
@@ -30,6 +30,18 @@ export function run(args: readonly string[], io: Io): Promise<number> {
       return { ...explained, stack: isDefect ? error.stack : undefined }
     },
   })
+}
+
+/**
+ * Scripts ask for the status all the time, timers run two commands every minute, and a member keeps all that it loads. So
+ * these load no other commands.
+ */
+async function commandsFor([first, second]: readonly string[]): Promise<AddCommands> {
+  if (first === 'status') return (await import('./commands/status.ts')).addStatus
+  if (first === 'alarm') return (await import('./commands/alarm.ts')).addAlarm
+  if (first === 'cert' && second === 'renew') return (await import('./commands/cert.ts')).addCert
+  if (first === 'node' && second === 'start') return (await import('./commands/node.ts')).addNode
+  return (await import('./program.ts')).addCommands
 }
 
 /**
