@@ -153,7 +153,10 @@ export class Node {
       if (!this.#replica) return
       this.#replica.tick()
       for (const part of this.#parts.with('raftTick')) part.raftTick()
-      if (++ticks % heartbeatTick === 0) for (const part of this.#parts.with('tick')) part.tick()
+      // What a leader's parts send shares the packets of its heartbeat.
+      const { role, ticksUntilDue } = this.#replica.raft
+      ticks = role === 'leader' && ticksUntilDue === heartbeatTick ? 0 : (ticks + 1) % heartbeatTick
+      if (ticks === 0) for (const part of this.#parts.with('tick')) part.tick()
     }
     // Reads by lease rely on the time of each tick.
     const ticksUntilDue = (): number =>

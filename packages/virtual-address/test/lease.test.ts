@@ -65,7 +65,8 @@ function member(options: { readonly leaseMs: number | undefined } = { leaseMs: 7
   }
   const lead = (): void => carryOut(keeper.lead(++term, world.nowMs))
   const firstMs = (kind: Effect['kind']) => orders.find(({ effect }) => effect.kind === kind)?.atMs
-  return { keeper, world, claimed, pass, follow, lead, firstMs }
+  const heartbeat = (): void => carryOut(keeper.heartbeat(world.nowMs))
+  return { keeper, world, claimed, pass, follow, lead, heartbeat, firstMs }
 }
 
 /** The time from the old leader's last question until this member takes the address, in tenths of a second. */
@@ -163,4 +164,24 @@ await t.test('after a gap in its renewals, a leader names no lease for half a mi
   )
   one.pass(26_000)
   t.equal(one.claimed.at(-1), 700)
+})
+
+await t.test('renewals leave with every second heartbeat, and go on without heartbeats', async (t) => {
+  const { keeper, world, claimed, pass, lead, heartbeat } = member()
+  lead()
+  pass(1_025)
+  const renewals = (work: () => void): number => {
+    const before = claimed.length
+    work()
+    return claimed.length - before
+  }
+  const beat = (): number[] => [renewals(() => pass(50)), renewals(heartbeat)]
+  const [, , ...beats] = Array.from({ length: 22 }, beat)
+  t.equal(beats.filter(([byTimer]) => byTimer).length, 0)
+  t.equal(beats.filter(([, withHeartbeat]) => withHeartbeat).length, 10)
+  pass(2_000)
+  t.equal(keeper.state, 'held')
+  world.tells = () => undefined
+  for (let count = 0; count < 14; count++) beat()
+  t.equal(keeper.state, 'lost', 'a heartbeat without an answer renews nothing')
 })
