@@ -169,7 +169,7 @@ await t.test('after a gap in its renewals, a leader names no lease for half a mi
 await t.test('renewals leave with every second heartbeat, and go on without heartbeats', async (t) => {
   const { keeper, world, claimed, pass, lead, heartbeat } = member()
   lead()
-  pass(1_025)
+  pass(1_000)
   const renewals = (work: () => void): number => {
     const before = claimed.length
     work()
