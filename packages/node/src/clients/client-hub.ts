@@ -216,6 +216,7 @@ export class ClientHub implements ConnectionHost {
   }
 
   heard(connection: Connection): void {
+    this.#news.heard(connection)
     if (connection.session !== 0) this.#services.sessionHeard(connection.session)
   }
 
