@@ -144,6 +144,8 @@ export const limits = {
   beatsPerSilence: 4,
   /** A beat may be late by this share of its interval, to leave together with other frames. */
   beatSlack: 0.25,
+  /** On the only path to a member, one in so many beats asks for an echo. */
+  beatsPerEcho: 2,
   /** An idle follower answers only every second heartbeat, if an election time-out has at least so many. */
   sparseAnswersHeartbeatsMin: 10,
   /** Addresses of one member for the others: one for each path between the machines. */

@@ -221,8 +221,11 @@ export class Inbound {
   /** One that does not read its echoes has a path that is of no use. This end's beat shares the packet. */
   #echo({ stream, lifeline }: Entrance, number: number): void {
     if (stream.isFull) return
-    stream.write(Buffer.concat([echoFrame(number), beatFrame(this.#ports.rhythm)]))
-    lifeline?.postpone()
+    // The next beat waits for the next echo, so the other end must bear that much more silence.
+    const { beatMs, silenceMs: usualMs } = this.#ports.rhythm
+    const silenceMs = Math.min(usualMs + (limits.beatsPerEcho - 1) * beatMs, limits.silenceMsMax)
+    stream.write(Buffer.concat([echoFrame(number), beatFrame({ beatMs, silenceMs })]))
+    lifeline?.postpone(limits.beatsPerEcho)
   }
 
   /** Says who answers here, and nothing else. */

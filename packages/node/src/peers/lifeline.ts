@@ -64,11 +64,11 @@ export class Lifeline {
     else this.#beat()
   }
 
-  /** The owner has sent a beat itself. */
-  postpone(): void {
+  /** The owner has sent a beat itself, and will send the next one after so many intervals. */
+  postpone(intervals = 1): void {
     if (this.#cancel === undefined) return
     this.#cancel()
-    this.#next((1 + limits.beatSlack) * this.#beatMs)
+    this.#next((intervals + limits.beatSlack) * this.#beatMs)
   }
 
   #next(ms: number = this.#beatMs): void {

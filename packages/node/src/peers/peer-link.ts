@@ -342,12 +342,13 @@ export class PeerLink {
     })
     this.#outbox = outbox
     if (isProbed) this.#askEcho(outbox)
+    let beats = 0
     this.#lifeline = new Lifeline({
       clock,
       ...rhythm,
       beat: () => {
         outbox.add(beatFrame(rhythm))
-        if (!this.#isOneOfSeveral && !isProbed) return
+        if (!this.#isOneOfSeveral && (!isProbed || ++beats % limits.beatsPerEcho !== 0)) return
         if (this.behind > 1) this.#goodSinceMs = clock.nowMs()
         this.#askEcho(outbox)
       },
