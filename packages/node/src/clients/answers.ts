@@ -32,6 +32,7 @@ export class Answers {
   #countDenial(operation: OperationName, { cause, detail }: Refusal): void {
     const isLicense = operation === 'license.checkout' || operation === 'license.lease'
     // A bundle may fail for other parts; only licenses say what was tried.
-    if (isLicense || (operation === 'bundle' && 'tried' in detail)) this.#hub.services.licenseDenied(cause, detail.installation === 'homologation')
+    if (isLicense || (operation === 'bundle' && 'tried' in detail))
+      this.#hub.services.licenseDenied(cause, detail.installation === 'homologation')
   }
 }
