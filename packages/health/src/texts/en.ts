@@ -210,9 +210,9 @@ export const en = {
   productQueued:
     '{name} ({product}): {used:number} of {total:number} in use. {queued:number} {queued:request waits|requests wait} for a unit.',
   usersWaiting:
-    '{name} ({product}): {count:number} {count:request waits|requests wait} for a unit in {installation:said}, because {cause:said}. To see the rule and the holders, run: tranca license explain {wanted:arg}{request:options}',
+    '{name} ({product}): {count:number} {count:request waits|requests wait} for a unit in {installation:said}, because {cause:said}. For details, run: tranca license explain {wanted:arg}{request:options}',
   usersRefused:
-    '{name} ({product}): {count:number} {count:user is|users are} refused in {installation:said}, because {cause:said}. To see the rule and the holders, run: tranca license explain {wanted:arg}{request:options}',
+    '{name} ({product}): {count:number} {count:user is|users are} refused in {installation:said}, because {cause:said}. For details, run: tranca license explain {wanted:arg}{request:options}',
   moreBlocked:
     'People wait or are refused in {count:number} more {count:case|cases}. To list the refusals, run: tranca license denials',
   moreProducts:

@@ -214,9 +214,9 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
   productQueued:
     '{name} ({product}): {used:number} de {total:number} em uso. {queued:number} {queued:pedido espera|pedidos esperam} por uma unidade.',
   usersWaiting:
-    '{name} ({product}): {count:number} {count:pedido espera|pedidos esperam} por uma unidade em {installation:said}, porque {cause:said}. Para ver a regra e quem está com as unidades, execute: tranca license explain {wanted:arg}{request:options}',
+    '{name} ({product}): {count:number} {count:pedido espera|pedidos esperam} por uma unidade em {installation:said}, porque {cause:said}. Para ver os detalhes, execute: tranca license explain {wanted:arg}{request:options}',
   usersRefused:
-    '{name} ({product}): {count:number} {count:usuário recusado|usuários recusados} em {installation:said}, porque {cause:said}. Para ver a regra e quem está com as unidades, execute: tranca license explain {wanted:arg}{request:options}',
+    '{name} ({product}): {count:number} {count:usuário recusado|usuários recusados} em {installation:said}, porque {cause:said}. Para ver os detalhes, execute: tranca license explain {wanted:arg}{request:options}',
   moreBlocked:
     'Há pessoas esperando ou recusadas em mais {count:number} {count:caso|casos}. Para listar as recusas, execute: tranca license denials',
   moreProducts:
