@@ -694,7 +694,7 @@ export const mutants: readonly Mutant[] = [
     id: 'borrowed-beyond-the-license',
     bug: 'a unit is borrowed for longer than the license is in force',
     file: `${src}/license/borrow.ts`,
-    find: 'validity.endMs < longestMs',
+    find: 'endMs < longestMs',
     replace: 'validity.endMs < 0',
     catchers: ['table:ledger/counting'],
   },
