@@ -57,13 +57,10 @@ await t.test('reports keep homologation apart, and say from when they have data'
   await test.close()
 })
 
-await t.test('the last day of a report includes itself, and whole months stay whole', async (t) => {
-  for (const period of [
-    '2020-11-30 --to 2020-11-30',
-    '2020-11-01 --to 2020-11-30',
-    '2020-11-01 --to 2020-12-01',
-  ])
-    t.match(await json(`license report --from ${period}`), { toMs: new Date(2020, 11, 1).getTime() }, period)
+await t.test('a report ends before the day of --to, and says so', async (t) => {
+  const line = 'license report --from 2020-11-29 --to 2020-11-30'
+  t.match(await json(line), { toMs: new Date(2020, 10, 30).getTime() })
+  t.match((await run(line)).stderr, /ends before 2020-11-30/)
   t.equal((await run('license report --from 2020-11-01 --to 2020-11-31')).code, 2)
 })
 

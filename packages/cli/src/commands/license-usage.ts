@@ -55,7 +55,7 @@ export function addLicenseUsage(kit: Kit, license: Command): void {
       examples: [
         'tranca license usage',
         'tranca license usage --by user --from 7d',
-        'tranca license usage --by hour --from 2026-11-01 --to 2026-11-30 --export csv > november.csv',
+        'tranca license usage --by hour --from 2026-11-01 --to 2026-12-01 --export csv > november.csv',
       ],
       exits: ['ok', 'usage', 'unreachable'],
     },
@@ -110,7 +110,7 @@ export function addLicenseUsage(kit: Kit, license: Command): void {
       examples: [
         'tranca license report',
         'tranca license report --from 30d --export csv > licenses.csv',
-        'tranca license report --from 2026-11-01 --to 2026-11-30 -o json',
+        'tranca license report --from 2026-11-01 --to 2026-12-01 -o json',
       ],
       exits: ['ok', 'usage', 'unreachable'],
     },

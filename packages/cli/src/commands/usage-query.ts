@@ -8,7 +8,6 @@ import { parseEnd, parseMoment } from '../moments.ts'
 // The period and the part of the use that `license usage`, `top` and `report` show.
 
 const HOUR_MS = 3_600_000
-const FIRST_OF_MONTH = /^\d{4}-\d{2}-01$/
 
 export interface QueryOptions {
   readonly from?: string
@@ -28,12 +27,10 @@ export function queryOf({ io, out }: Context, options: QueryOptions, by: UsageQu
   const { from = '24h', to, homologation } = options
   const nowMs = io.now()
   const fromMs = Math.max(0, Math.floor(parseMoment('--from', from, nowMs) / HOUR_MS) * HOUR_MS)
-  // Released versions documented this form for the report of a month, so scripts rely on it.
-  const isMonths = to !== undefined && from < to && FIRST_OF_MONTH.test(from) && FIRST_OF_MONTH.test(to)
-  const toMs =
-    to === undefined ? Math.ceil(nowMs) + 1 : (isMonths ? parseMoment : parseEnd)('--to', to, nowMs)
+  const toMs = to === undefined ? Math.ceil(nowMs) + 1 : parseMoment('--to', to, nowMs)
+  // Scripts write `--from 2026-11-01 --to 2026-12-01` for November, so this day cannot include itself.
+  if (to !== undefined && parseEnd('--to', to, nowMs) > toMs) out.say('say.endsBeforeDay', { to })
   if (toMs <= fromMs) throw complaint('toBeforeFrom')
-  if (isMonths) out.say('say.wholeMonths', { to })
   return { fromMs, toMs, by, part: homologation ? 'homologation' : 'counted' }
 }
 

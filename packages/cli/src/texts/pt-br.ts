@@ -163,7 +163,7 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'option.by':
     'agrupa por product (produto), feature (funcionalidade), user (usuário), company (empresa), companyProduct (empresa e produto) ou hour (hora)',
   'option.fromMoment': 'início: um dia, um instante ou há quanto tempo (24h, 7d)',
-  'option.toMoment': 'fim, da mesma forma; um dia conta inteiro (padrão: agora)',
+  'option.toMoment': 'fim, da mesma forma; o período termina antes dele (padrão: agora)',
   'option.onlyHomologation': 'mostra só a homologação, que não conta para o contrato',
   'option.loanGroup': 'agrupador que as regras veem se o usuário não está conectado',
   'option.top': 'número de linhas',
@@ -954,8 +954,7 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'say.usageNone': 'O cluster não tem dados de uso.',
   'say.usageMixed': 'O líder tem uma versão antiga: estes números somam todos os tipos de instalação.',
   'say.homologationApart': 'Homologação, que não conta para o contrato:',
-  'say.wholeMonths':
-    'O período é de meses inteiros, sem {to}. Para incluir esse dia, escreva --to {to}T23:59.',
+  'say.endsBeforeDay': 'O período termina antes de {to}. Para incluir esse dia, escreva --to {to}T23:59.',
   'say.usageKept': 'Uso e recusas são guardados por {days} dias.',
   'say.usageForgotten': 'Uso e recusas com mais de {days} dias serão apagados.',
   'say.rulesSame': 'As regras não mudam.',
