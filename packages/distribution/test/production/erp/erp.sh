@@ -1,6 +1,7 @@
 #!/bin/bash
 # The drill's ERP with curl, by the rules of docs/http.md. It prints its records: see ../records.ts.
 stopping=
+started=$EPOCHSECONDS
 trap 'stopping=yes' TERM
 
 record() { echo "$((${EPOCHREALTIME/./} / 1000)) $*"; }
@@ -41,7 +42,8 @@ send() {
 post_invoice() {
   local number
   send POST licenses/checkout '{"product": 4000, "user": "curl", "group": "office"}' && record license inUse || return
-  send POST locks '{"names": ["curl"]}' && field token && record token "$value" || return
+  # After a power cut, the earlier run's session keeps its lock for a while.
+  send POST locks '{"names": ["curl-'"$started"'"]}' && field token && record token "$value" || return
   send POST sequences/invoice/reserve '{"spec": {"kind": "gapless", "width": 9}}' && field value || return
   number=$value
   field reservation && send PUT "reservations/$value/confirm" && record number "$number"
