@@ -84,7 +84,8 @@ async function planAndRestore(context: Context, options: RestoreOptions): Promis
   out.say('say.restored', { incarnation, index, sessions })
   if (setAside !== undefined) out.say('say.restoredAside', { setAside })
   if (others.length > 0 && !options.start) out.say('say.restoredOthers', { others: others.join(', ') })
-  if (others.length > 0 && options.asNewCluster === undefined) out.say('say.restoredKeepOff')
+  if (others.length > 0 && options.asNewCluster === undefined)
+    out.say(options.start ? 'say.restoredKeepOffUntilReached' : 'say.restoredKeepOff')
   if (held > 0) out.say('say.restoredHeld', { held })
   const asksForCredentials = config.tls !== undefined || config.access.tokens.length > 0
   if (asksForCredentials && options.asNewCluster === undefined)

@@ -38,6 +38,8 @@ export const setupEn = {
     'The entries up to {committed} were certainly committed. The {count} entries after that are kept too, because members that are gone may have acknowledged them.',
   'say.restoreStopsMember':
     'The member of this machine has no leader, and is stopped for the restore.\nIf you interrupt this command, start it again:\n  systemctl start tranca',
+  'say.restoredKeepOffUntilReached':
+    'Keep the lost machines switched off until they can reach this one: by themselves they could serve again from their old data.',
   'say.restoreStartedAgain': 'The member of this machine runs again.',
   'say.restoreLoses':
     'The restore ends all sessions and locks. Counters give no numbers until you have compared them with the ERP. Numbers, users, revocations and license keys that came after this state are lost.',
@@ -292,6 +294,8 @@ export const setupPtBr: Readonly<Record<keyof typeof setupEn, string>> = {
     'As entradas até {committed} foram confirmadas com certeza. As {count} entradas seguintes também são mantidas, porque membros que não existem mais podem tê-las confirmado.',
   'say.restoreStopsMember':
     'O membro desta máquina está sem líder e será parado para a restauração.\nSe você interromper este comando, inicie-o de novo:\n  systemctl start tranca',
+  'say.restoredKeepOffUntilReached':
+    'Mantenha as máquinas perdidas desligadas até que possam alcançar esta: sozinhas, elas poderiam voltar a atender com os dados antigos.',
   'say.restoreStartedAgain': 'O membro desta máquina voltou a rodar.',
   'say.restoreLoses':
     'A restauração encerra todas as sessões e travas. Os contadores não dão números até você compará-los com o ERP. Números, usuários, revogações e chaves de licença posteriores a este estado se perdem.',
