@@ -33,12 +33,15 @@ class Leader {
     }
   }
 
-  async stand(): Promise<void> {
+  /** Returns the entries that left before the first answer. */
+  async stand(): Promise<number[]> {
     this.replica.campaign()
     await this.settle()
     this.replica.step({ type: 'voteResponse', from: 2, to: 1, term: 1, reject: false })
     await this.settle()
+    const first = this.takeEntries()
     await this.acknowledge()
+    return first
   }
 
   /** The second member has all entries. */
@@ -101,6 +104,10 @@ class Leader {
     }
   }
 }
+
+t.test('the entry that starts a term does not wait for an answer', async (t) => {
+  t.strictSame(await new Leader().stand(), [1])
+})
 
 t.test('commands gather while an entry is in flight', async (t) => {
   const leader = new Leader()
