@@ -29,17 +29,12 @@ export class IdleResume {
 
   /** @param remainingMs how long the session is still guaranteed */
   begin(link: Link, remainingMs: number): void {
-    const { clock, limits, random } = this.#settings
+    const { clock, limits, random, riskMs } = this.#settings
     const { idleResumeMs } = limits
     const hasStoodBy = link.dialedMs < this.#lostMs
-    if (!hasStoodBy || !this.mayWait(remainingMs)) return this.#resume(link)
+    if (!hasStoodBy || remainingMs - riskMs < reserve * idleResumeMs) return this.#resume(link)
     const pauseMs = pauseBefore(0, idleResumeMs, idleResumeMs, random)
     this.#waiting = { link, timer: clock.setTimer(() => this.hurry(), pauseMs) }
-  }
-
-  mayWait(remainingMs: number): boolean {
-    const { limits, riskMs } = this.#settings
-    return remainingMs - riskMs >= reserve * limits.idleResumeMs
   }
 
   hurry(): void {

@@ -32,8 +32,6 @@ export interface SearchOwner {
   isWaiting(): boolean
   /** A request was sent that only this node can answer, even if it is no longer the leader. */
   isBound(): boolean
-  /** Just after the loss of a leader, the owner lets other clients go first. It calls `start` when it needs the leader. */
-  isIdle?(): boolean
 }
 
 export interface SearchOptions extends DialOptions {
@@ -323,8 +321,7 @@ export class LeaderSearch implements LinkOwner {
     this.#dropDials()
     this.#standbys.begin()
     const mark = this.#options.lastMark?.bytes
-    if (mark !== undefined && this.#owner.isIdle?.()) link.showMarkWithRequest(mark)
-    else if (mark !== undefined) link.showMark(mark)
+    if (mark !== undefined) link.showMark(mark)
     this.#owner.onLeader(link)
   }
 
@@ -419,8 +416,6 @@ export class LeaderSearch implements LinkOwner {
     if (this.#leader !== undefined) dueMs = this.#watchLeader(this.#leader, now)
     if (this.#leader === undefined || this.#status === 'suspecting') {
       if (this.#adoptScout()) return this.#pump()
-      const idleUntilMs = this.#soughtMs + this.#limits.idleResumeMs
-      if (now < idleUntilMs && this.#mayOnlyListen()) return this.#timer.set(idleUntilMs)
       dueMs = Math.min(dueMs, this.#pingStandbys(now), this.#seek(now))
     } else {
       const directMs = this.#tryDirectly(this.#leader, now)
@@ -430,12 +425,6 @@ export class LeaderSearch implements LinkOwner {
       dueMs = Math.min(dueMs, directMs, othersMs)
     }
     this.#timer.set(dueMs)
-  }
-
-  /** A connection that stands by names the next leader. Pings and dials of many idle sessions would only slow the failover. */
-  #mayOnlyListen(): boolean {
-    const isCostly = this.#status === 'seeking' && this.#options.transport.isPlain !== true
-    return isCostly && this.#owner.isIdle?.() === true && this.#isStoodBy()
   }
 
   /** Another one that reported that it leads while the leader of before still answered. False: there is none. */

@@ -142,10 +142,6 @@ export class Session extends EventEmitter<SessionEvents> implements Caller {
         },
         isWaiting: () => this.#binding !== undefined || this.#outstanding.size > 0,
         isBound: () => false,
-        isIdle: () =>
-          this.#status === 'uncertain' &&
-          this.#outstanding.size === 0 &&
-          this.#idleResume.mayWait(this.remainingMs),
       },
       { ...settings, keepAliveMs: Number.POSITIVE_INFINITY },
     )
@@ -373,8 +369,6 @@ export class Session extends EventEmitter<SessionEvents> implements Caller {
     }
     this.#outstanding.add(pending)
     if (this.#bound === undefined) this.#idleResume.hurry()
-    if (this.#search.leader === undefined && this.#outstanding.size === 1)
-      this.#settings.clock.defer(() => this.#search.start())
     return pending
   }
 

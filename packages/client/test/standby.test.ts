@@ -309,18 +309,3 @@ await t.test(
     for (const session of [idle, asked, short]) await kit.world.until(session.close())
   },
 )
-
-await t.test('an idle session dials later after a loss, unless it gets a request', async (t) => {
-  const kit = fakeCluster()
-  const [idle, asked] = [await open(kit), await open(kit)]
-  const before = kit.network.dialed.length
-  kit.cluster.leader!.cutAll()
-  await kit.world.pass(2 * defaultLimits.electionMs)
-  t.equal(kit.network.dialed.length, before)
-  const tookMs = await answerMs(kit, asked)
-  t.ok(tookMs < 2 * handshakeMs, `answered after ${tookMs} ms`)
-  t.equal(idle.generation, 1)
-  await kit.world.pass(defaultLimits.idleResumeMs)
-  t.equal(idle.generation, 2)
-  for (const session of [idle, asked]) await kit.world.until(session.close())
-})

@@ -191,9 +191,6 @@ export const limits = {
   noticeMsMax: 1_000,
   /** A connection that stands by hears this late that another member leads, or none. */
   standbyNewsMs: 200,
-  /** So many of them hear it at a time, with this pause between. */
-  standbyNewsPerTurn: 64,
-  standbyNewsPauseMs: 2,
   /** Client connections of one node, where the system gives that many descriptors. */
   connectionsMax: 20_000,
   /** A client's socket that holds more unsent bytes gets no others until it drains: they gather in one piece. */

@@ -131,19 +131,3 @@ t.test('O23: a watch over many events with long names arrives in parts, and nobo
   t.ok(backlogMax < limits.clientBacklogSizeMax / 10, `${backlogMax} bytes waited at most`)
   await one.close()
 })
-
-t.test('many connections that stand by hear of the leader in groups, each of them once', async (t) => {
-  const { clock, transport, hub: one } = await hub()
-  const { standbyNewsPerTurn: group, standbyNewsPauseMs: pauseMs } = limits
-  const streams = Array.from({ length: 2 * group + 1 }, () => transport.connect())
-  for (const stream of streams) stream.onData!(request('hello', { hi }))
-  const heard = (afterMs: number): number => {
-    clock.advance(afterMs)
-    return streams.filter((stream) => stream.read().length > 0).length
-  }
-  heard(0)
-  one.leaderChanged(false)
-  one.leaderChanged(true)
-  t.strictSame([0, pauseMs, pauseMs, limits.standbyNewsMs].map(heard), [group, group, 1, 0])
-  await one.close()
-})

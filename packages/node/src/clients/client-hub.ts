@@ -216,7 +216,6 @@ export class ClientHub implements ConnectionHost {
   }
 
   heard(connection: Connection): void {
-    this.#news.heard(connection)
     if (connection.session !== 0) this.#services.sessionHeard(connection.session)
   }
 

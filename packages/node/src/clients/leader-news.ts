@@ -9,9 +9,6 @@ export class LeaderNews {
   readonly #hub: HubState
   /** Connections that have not heard of the last change of the leader. */
   readonly #untold = new Set<Connection>()
-  /** Those of them that hear it in the next turns. */
-  readonly #due = new Set<Connection>()
-  #isTelling = false
   #cancelNews: Cancel | undefined
   /** The members' addresses as told last. */
   #membersTold = ''
@@ -26,12 +23,6 @@ export class LeaderNews {
 
   forget(connection: Connection): void {
     this.#untold.delete(connection)
-    this.#due.delete(connection)
-  }
-
-  /** A client that sends something is waiting, so it goes first. */
-  heard(connection: Connection): void {
-    if (this.#due.has(connection)) this.#tellLeader(connection)
   }
 
   /**
@@ -45,36 +36,17 @@ export class LeaderNews {
       !isOwn && one.standsBy && !this.#hub.services.isVirtual(one.stream.local)
     for (const connection of this.#hub.connections) {
       if (mayWait(connection)) this.#untold.add(connection)
-      else if (isOwn && connection.standsBy) this.#due.add(connection)
       else if (connection.principal) this.#tellLeader(connection)
     }
-    this.#tellSome()
     if (this.#untold.size === 0) return
     this.#cancelNews ??= this.#hub.clock.after(limits.standbyNewsMs, () => {
       this.#cancelNews = undefined
-      for (const connection of this.#untold) this.#due.add(connection)
-      this.#tellSome()
-    })
-  }
-
-  /** A thousand writes would hold up Raft and the clients that have heard already. */
-  #tellSome(): void {
-    if (this.#isTelling) return
-    let count = 0
-    for (const connection of this.#due) {
-      if (++count > limits.standbyNewsPerTurn) break
-      this.#tellLeader(connection)
-    }
-    if (this.#due.size === 0) return
-    this.#isTelling = true
-    this.#hub.clock.after(limits.standbyNewsPauseMs, () => {
-      this.#isTelling = false
-      this.#tellSome()
+      for (const connection of this.#untold) this.#tellLeader(connection)
     })
   }
 
   #tellLeader(connection: Connection): void {
-    this.forget(connection)
+    this.#untold.delete(connection)
     this.#hub.reception.tellLeader(connection)
   }
 

@@ -21,8 +21,8 @@ export interface Silence {
  * Tells a leader that is busy from one whose machine is gone: a kernel answers a TCP connect also while its process
  * pauses. It has no clock and no network.
  *
- * It counts only ticks. Once a heartbeat is late, a process reads its sockets between two ticks, and a pause of any
- * length is one tick. So a follower that was paused or starved concludes nothing from that time.
+ * It counts only ticks. A process reads its sockets between two ticks, and a pause of any length is one tick. So a
+ * follower that was paused or starved concludes nothing from that time.
  */
 export class MachineDetector {
   readonly #ticks: Ticks
