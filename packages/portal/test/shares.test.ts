@@ -1,6 +1,14 @@
 // Needs: vendor
-import { distributionOf, generateKeyPair, type KeyFile, type LicenseKey } from '@tranca/license-key'
+import {
+  addDays,
+  dayOf,
+  distributionOf,
+  generateKeyPair,
+  type KeyFile,
+  type LicenseKey,
+} from '@tranca/license-key'
 import { markOf } from '@tranca/license-key/activation'
+import { extraUnitsOf } from '@tranca/license-key/internal'
 import { addDevice, type Register } from '@tranca/vendor'
 import { type Signer, Signing } from '@tranca/vendor/signing'
 import t from 'tap'
@@ -91,6 +99,34 @@ async function letters(template: Template, { id }: Customer): Promise<readonly s
 }
 
 const desk = await signInDesk()
+
+await t.test('extra units come with the next key, and no two clusters have the same one', async (t) => {
+  const desk = await signInDesk()
+  const acme = await Customer.open('closing', desk)
+  const head = await acme.activate('head', 10)
+  const today = dayOf(service.now(), -180)
+  const extra = { quantity: 2, validFrom: addDays(today, 5), validUntil: addDays(today, 20) }
+  const order = (extraUnits: readonly (typeof extra)[]) =>
+    desk.do('importContracts', {
+      contracts: [{ ...acme.terms(20), products: [{ id: 10, quantity: 20, extraUnits }, { id: 70 }] }],
+    })
+  const extrasOf = async (cluster: TestCluster) => {
+    t.equal(await renewed(cluster), 10)
+    return cluster.license.products.flatMap(extraUnitsOf)
+  }
+  await order([extra])
+  await desk.do('importContracts', { contracts: [acme.terms(20)] })
+  t.strictSame(await extrasOf(head), [extra], 'an import without the field keeps them')
+  t.strictSame((await acme.admin.ask('licenses', {})).extraUnits, [
+    { product: 10, name: 'Full user', ...extra },
+  ])
+  const branch = await acme.activate('branch', 10)
+  t.strictSame(await extrasOf(branch), [], 'the head office still has both')
+  t.strictSame(await extrasOf(head), [{ ...extra, quantity: 1 }])
+  t.strictSame(await extrasOf(branch), [{ ...extra, quantity: 1 }])
+  await order([])
+  t.strictSame(await extrasOf(head), [])
+})
 
 await t.test('a contract that goes from 20 to 10 leaves 6 and 4, and says so', async (t) => {
   const acme = await Customer.open('smaller', desk)

@@ -198,6 +198,14 @@ export interface Licenses {
   /** Installations that were given up, and whose clusters still have units. */
   readonly gone: readonly (HeldUnits & { readonly installation: string; readonly alias: string })[]
   readonly mayDistribute: boolean
+  /** Units for a time that has not ended. They are not in the rows. Absent: none. */
+  readonly extraUnits?: readonly {
+    readonly product: number
+    readonly name: string
+    readonly quantity: number
+    readonly validFrom: string
+    readonly validUntil: string
+  }[]
 }
 
 export interface Eula {

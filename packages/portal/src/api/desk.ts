@@ -33,6 +33,12 @@ export interface ContractItem {
   readonly id: number
   readonly quantity?: number
   readonly overdraft?: number
+  /** Units for a time. An import without this field keeps them. */
+  readonly extraUnits?: readonly {
+    readonly quantity: number
+    readonly validFrom: string
+    readonly validUntil: string
+  }[]
 }
 
 export interface DeskContract extends ContractChoice {

@@ -1,4 +1,5 @@
 import { QUANTITY_MAX } from '@tranca/license-key'
+import { extraUnitsOf } from '@tranca/license-key/internal'
 import {
   id as anyId,
   boolean,
@@ -110,13 +111,16 @@ export async function licensesOf(
   isAdministrator: boolean,
 ): Promise<Licenses> {
   const nowMs = service.now()
+  const shared = await sharedContract(db, contract, nowMs)
+  const extraUnits = shared.products
+    .flatMap((one) => extraUnitsOf(one).map((extra) => ({ product: one.id, name: one.name, ...extra })))
+    .filter(({ validUntil }) => validUntil >= shared.today)
   return {
+    ...(extraUnits.length > 0 && { extraUnits }),
     contracts,
     contract: choiceOf(contract, contracts.find((one) => one.contract === contract.id)?.company ?? ''),
     version: contract.version,
-    ...gridOf(await sharedContract(db, contract, nowMs), (row) =>
-      stateOf(row, contract.utcOffsetMinutes, nowMs),
-    ),
+    ...gridOf(shared, (row) => stateOf(row, contract.utcOffsetMinutes, nowMs)),
     mayDistribute: isAdministrator && contract.modality === 'current',
   }
 }

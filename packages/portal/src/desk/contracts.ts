@@ -19,6 +19,7 @@ import {
   record as shape,
 } from '@tranca/license-key/shape'
 import { checkOrder, type OrderProduct } from '@tranca/vendor'
+import { checkExtraUnits } from '@tranca/vendor/internal'
 import type { ContractChange, ImportedContract, Question } from '../api/index.ts'
 import { record } from '../audit.ts'
 import { line } from '../checks.ts'
@@ -55,6 +56,7 @@ const checkImported = shape<ImportedContract>({
       id: checkProductId,
       quantity: optional(amount),
       overdraft: optional(amount),
+      extraUnits: optional(checkExtraUnits),
     }),
     { min: 1, max: PRODUCTS_MAX, unique: (product) => product.id, of: 'id' },
   ),
@@ -76,7 +78,12 @@ export const importActions: Pick<DeedRoutes, 'importContracts'> = {
     }),
     answer: async ({ service, email }, { contracts, preview = false, keepOverdraft = false, version }) => {
       // An export has no field for the limits that an order has set.
-      const kept: Kept[] = ['limitPerHost', 'capacity', ...(keepOverdraft ? (['overdraft'] as const) : [])]
+      const kept: Kept[] = [
+        'limitPerHost',
+        'capacity',
+        'extraUnits',
+        ...(keepOverdraft ? (['overdraft'] as const) : []),
+      ]
       // Read first: a change after this moment is refused, even if the preview shows it.
       const compared = await contractsVersion(service.store.db, contracts)
       const options = { by: email, isPreview: preview, kept, version }
@@ -85,7 +92,7 @@ export const importActions: Pick<DeedRoutes, 'importContracts'> = {
   },
 }
 
-type Kept = 'limitPerHost' | 'capacity' | 'overdraft'
+type Kept = 'limitPerHost' | 'capacity' | 'extraUnits' | 'overdraft'
 
 interface ImportOptions {
   readonly by: string
@@ -302,8 +309,12 @@ function fieldsOf({ contract, customerName, company }: Stored): ReadonlyMap<stri
   for (const field of ['taxId', 'modality', 'validUntil', 'utcOffsetMinutes', 'salesman'] as const) {
     fields.set(field, String(contract[field]))
   }
-  for (const { id, quantity = 0, overdraft = 0 } of contract.products) {
+  for (const { id, quantity = 0, overdraft = 0, extraUnits = [] } of contract.products) {
     fields.set(`product ${id}`, overdraft === 0 ? String(quantity) : `${quantity} + ${overdraft}`)
+    for (const extra of extraUnits) {
+      const field = `extraUnits ${id} ${extra.validFrom} ${extra.validUntil}`
+      fields.set(field, String(Number(fields.get(field) ?? 0) + extra.quantity))
+    }
   }
   return fields
 }

@@ -1,5 +1,6 @@
 import type { LicenseKey } from '@tranca/license-key'
 import type { Installation, Register } from '@tranca/vendor'
+import { extraUnitsIn, periodsOf } from '@tranca/vendor/internal'
 import { record } from '../audit.ts'
 import { catalogOf } from '../contracts/catalog.ts'
 import type { Service } from '../service.ts'
@@ -109,7 +110,8 @@ async function addInstallation(tx: Tx, installation: Installation): Promise<void
     hardlock,
     revoked,
   } = installation
-  const { customer, validFrom, validUntil, issuedAt, products } = license
+  const { customer, validFrom, issuedAt, products } = license
+  const validUntil = periodsOf(installation).at(-1)!.lastDay
   const counted = products.filter(({ nature }) => nature !== 'enabling')
   await tx
     .insertInto('installations')
@@ -150,6 +152,7 @@ async function addInstallation(tx: Tx, installation: Installation): Promise<void
       issuedMs: Date.parse(issuedAt),
       reason: 'import',
       units: json(units),
+      extraUnits: json(extraUnitsIn(products).extraUnits ?? {}),
       signature: issues.find((one) => one.serial === license.serial)?.signature ?? '',
     })
     .execute()

@@ -109,6 +109,7 @@ export async function authorize(
       reason,
       units: json(issued.units),
       development: json(issued.development),
+      extraUnits: json(issued.extraUnits ?? {}),
       counted: issued.counted,
       signature: key.signature,
       keyId: key.keyId,

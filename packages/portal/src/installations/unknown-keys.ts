@@ -76,7 +76,12 @@ async function learn(service: Service, tx: Tx, id: string, issuedMs: number): Pr
   const newEmergencies = emergencies.filter((one) => one.serial > installation.serial)
   if (newEmergencies.length === serial - installation.serial) return false
   const today = dayOf(issuedMs, contract.utcOffsetMinutes)
-  const { units, development, counted } = likelyKey(await sharedContract(tx, contract, issuedMs), id)
+  const {
+    units,
+    development,
+    counted,
+    extraUnits = {},
+  } = likelyKey(await sharedContract(tx, contract, issuedMs), id)
   await tx
     .insertInto('authorizations')
     .values({
@@ -89,6 +94,7 @@ async function learn(service: Service, tx: Tx, id: string, issuedMs: number): Pr
       reason: UNKNOWN,
       units: json(units),
       development: json(development),
+      extraUnits: json(extraUnits),
       counted,
     })
     .execute()

@@ -71,9 +71,19 @@ export function differenceText({ field, from, to }: Difference, wording: Wording
     product !== undefined && value === '0'
       ? texts.contracts.included
       : valueText(field, value, wording) || '–'
-  const label = product === undefined ? wordOf(texts.contracts.fields, field) : productName(Number(product))
+  const label = product === undefined ? fieldLabel(field, wording) : productName(Number(product))
   const after = to === undefined ? texts.contracts.removed : text(to)
   return `${label}: ${from === undefined ? '' : `${text(from)} → `}${after}`
+}
+
+function fieldLabel(field: string, { texts, format, productName }: Wording): string {
+  const [name, product, from = '', until = ''] = field.split(' ')
+  if (name !== 'extraUnits') return wordOf(texts.contracts.fields, field)
+  return texts.extraUnits.label(
+    productName(Number(product)),
+    format.calendarDay(from),
+    format.calendarDay(until),
+  )
 }
 
 /** `Head office: Full user 12 → 6, Light user 30 → 15; Factory: Full user 8 → 4` */

@@ -118,6 +118,7 @@ const steps: Readonly<Record<string, readonly string[]>> = {
     `alter table installations add column key_notice text not null default ''`,
     `alter table authorizations add column has_successions boolean not null default false`,
   ],
+  '0011-extra-units': [`alter table authorizations add column extra_units jsonb not null default '{}'`],
 }
 
 export const migrations: MigrationProvider = {

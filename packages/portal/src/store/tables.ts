@@ -1,5 +1,6 @@
 import type { Clone, Delegation, UsageDay } from '@tranca/license-key'
 import type { ActivationMember, Chain, LentUnits } from '@tranca/license-key/activation'
+import type { ExtraUnits } from '@tranca/license-key/internal'
 import type { Hardlock, OrderProduct, Trust } from '@tranca/vendor'
 import type { ColumnType, Generated } from 'kysely'
 import type { CustomerRole, DeskRole, Language } from '../api/person.ts'
@@ -89,6 +90,8 @@ export interface Tables {
     units: Json<Readonly<Record<string, number>>>
     /** The part of them that is for development. */
     development: ColumnType<Readonly<Record<string, number>>, string | undefined, string>
+    /** Units for a time, by product. */
+    extraUnits: ColumnType<Readonly<Record<string, readonly ExtraUnits[]>>, string | undefined, string>
     /** Of the key file; empty: it came from an older register. */
     signature: Defaulted<string>
     /** The units that a renewal keeps, after the contract became smaller; null: all. */

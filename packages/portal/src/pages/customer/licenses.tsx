@@ -2,6 +2,7 @@ import { changeQuery, Empty, Icon, Meter, Notice, toast } from '@tranca/web'
 import { useRef, useState } from 'preact/hooks'
 import type { LicenseRow, Licenses, ShareColumn } from '../../api/index.ts'
 import { act, to, usePortal } from '../context.ts'
+import { ExtraUnitsPanel } from '../extra-units-panel.tsx'
 import { PageHead } from '../page-head.tsx'
 import type { PageProps } from '../page-props.ts'
 import { refusalText } from '../refusal-text.ts'
@@ -72,6 +73,11 @@ export function LicensesPage({ query }: PageProps) {
         </div>
       ))}
       {value && <ShareNotices licenses={value} />}
+      {value?.extraUnits && (
+        <div class="first">
+          <ExtraUnitsPanel licenses={value} />
+        </div>
+      )}
       {value &&
         (value.columns.length + value.homologations.length === 0 ? (
           <div class="panel">

@@ -2,6 +2,7 @@ import { Notice, Pairs, Panel } from '@tranca/web'
 import { useState } from 'preact/hooks'
 import { to, usePortal } from '../context.ts'
 import { Grid } from '../customer/licenses.tsx'
+import { ExtraUnitsPanel, type ExtraUnitsRow } from '../extra-units-panel.tsx'
 import { HistoryPanel } from '../history.tsx'
 import { PageHead } from '../page-head.tsx'
 import { Trouble } from '../trouble.tsx'
@@ -9,6 +10,7 @@ import { useProductNames } from '../use-product-names.ts'
 import { useRead } from '../use-read.ts'
 import { ContractDialog } from './contract-dialog.tsx'
 import { formOf } from './contract-form.ts'
+import { ExtraUnitsDialog } from './extra-units-dialog.tsx'
 
 /** One contract: its terms, its units over the installations, and what happened to it. */
 export function ContractPage({ id }: { id: string }) {
@@ -17,6 +19,7 @@ export function ContractPage({ id }: { id: string }) {
   const { value: one, trouble } = useRead('contract', { contract: id })
   const productName = useProductNames()
   const [isEditing, setEditing] = useState(false)
+  const [extra, setExtra] = useState<{ readonly removed?: ExtraUnitsRow }>()
   const close = () => setEditing(false)
   return (
     <>
@@ -24,6 +27,14 @@ export function ContractPage({ id }: { id: string }) {
         <a class="button quiet" href={to('desk/contracts')}>
           {words.back}
         </a>
+        <button
+          class="button"
+          type="button"
+          disabled={one === undefined || me.desk === 'reader'}
+          onClick={() => setExtra({})}
+        >
+          {texts.extraUnits.add}
+        </button>
         <button
           class="button main"
           type="button"
@@ -58,8 +69,15 @@ export function ContractPage({ id }: { id: string }) {
             </div>
           </Panel>
           <Grid licenses={one.licenses} isStaff />
+          <ExtraUnitsPanel
+            licenses={one.licenses}
+            onRemove={me.desk === 'reader' ? undefined : (removed) => setExtra({ removed })}
+          />
           <HistoryPanel history={one.history} installations={one.licenses.columns} />
         </div>
+      )}
+      {one && extra && (
+        <ExtraUnitsDialog details={one} removed={extra.removed} onClose={() => setExtra(undefined)} />
       )}
       {one && isEditing && (
         <ContractDialog form={formOf(one)} isNew={false} onSaved={close} onClose={close} />

@@ -1,0 +1,30 @@
+/** Units that a contract has only for a time. */
+export const extraUnitsPtBr = {
+  extraUnits: {
+    title: 'Unidades extras',
+    foot: 'São divididas como as unidades de produção e chegam com a próxima chave. Clusters até a versão 0.2.0 as ignoram.',
+    add: 'Adicionar unidades extras',
+    remove: 'Remover',
+    removeTitle: 'Remover estas unidades extras?',
+    removeHint: 'Um cluster que já as recebeu fica com elas até a próxima chave.',
+    validFrom: 'Primeiro dia',
+    validUntil: 'Último dia',
+    wrong: 'Informe um número inteiro acima de zero e os dois dias. O último não pode vir antes do primeiro.',
+    label: (name: string, from: string, until: string): string => `${name}, extras de ${from} a ${until}`,
+  },
+}
+
+export const extraUnitsEn: typeof extraUnitsPtBr = {
+  extraUnits: {
+    title: 'Extra units',
+    foot: 'They are divided like the units of production, and come with the next key. Clusters up to version 0.2.0 ignore them.',
+    add: 'Add extra units',
+    remove: 'Remove',
+    removeTitle: 'Remove these extra units?',
+    removeHint: 'A cluster that has them already keeps them until its next key.',
+    validFrom: 'First day',
+    validUntil: 'Last day',
+    wrong: 'Type a whole number above zero and both days. The last day cannot be before the first.',
+    label: (name, from, until) => `${name}, extra from ${from} to ${until}`,
+  },
+}
