@@ -1,6 +1,7 @@
 // Needs: time
 // The rules of the vendor's service, played for years. TRANCA_SEED=N plays other worlds, and TRANCA_SEEDS=N more of them.
 import t from 'tap'
+import { HurriedAdministrator } from './years/hurried.ts'
 import { RulesVendor } from './years/rules-vendor.ts'
 import { World } from './years/world.ts'
 
@@ -16,4 +17,15 @@ await t.test('customers get the units that they paid for, and the portal tells t
     for (const [event, count] of Object.entries(world.seen)) seen.set(event, (seen.get(event) ?? 0) + count)
   }
   for (const [event, count] of seen) t.ok(count >= 10, `${event}: ${count}`)
+})
+
+await t.test('a hurried administrator shuts nobody out by surprise, and gets no unit too many', async (t) => {
+  const seen = new Map<string, number>()
+  for (let seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
+    const administrator = new HurriedAdministrator(seed)
+    t.doesNotThrow(() => administrator.play(DAYS), `seed ${seed}`)
+    for (const [event, count] of Object.entries(administrator.seen))
+      seen.set(event, (seen.get(event) ?? 0) + count)
+  }
+  for (const [event, count] of seen) t.ok(count >= SEEDS, `${event}: ${count}`)
 })
