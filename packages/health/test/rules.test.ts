@@ -590,6 +590,17 @@ t.test('what will stop an ERP later is a warning now', (t) => {
       { away: [3], members: { 3: { role: 'learner', match: 0 } } },
       ['bad votesNone', 'bad memberNotJoined'],
     ],
+    [
+      'a gap before the next key',
+      {
+        license: {
+          ...valid,
+          endMs: nowMs + 90 * DAY_MS,
+          upcoming: [{ startMs: nowMs + 92 * DAY_MS, validFrom: '2027-04-01' }],
+        },
+      },
+      ['warn licenseGap'],
+    ],
     ['two weeks of license', { license: { ...valid, endMs: nowMs + 14 * DAY_MS } }, ['warn licenseEnds']],
     ['three weeks of license', { license: { ...valid, endMs: nowMs + 21 * DAY_MS } }, []],
     ['the vendor is out of reach', { license: failing(2) }, ['warn validationFails']],

@@ -1,6 +1,7 @@
 import type { ResultOf } from '@tranca/client'
 import { diffKeys, type FieldChange, type KeyBody } from '@tranca/license-key'
 import type { Context } from '../context.ts'
+import { sayExtraUnits } from './key-schedule.ts'
 
 /** Longer values are cut: a list of hosts is useless in one line. */
 const VALUE_MAX = 60
@@ -23,6 +24,8 @@ export interface KeyNews {
 export function sayChanges(context: Context, news: KeyNews): void {
   const { out, texts } = context
   const { added, removed, changed, reducedBelowUse, validity, quantities = [] } = news.preview
+  const { serial, startsOn: day } = news.preview
+  if (day !== undefined) out.line(texts.get('say.keyWaits', { serial, day }))
   const names = namesOf(news)
   const listed = (products: readonly number[]) => {
     const shown = products.slice(0, LISTED_MAX).map((id) => `${id} ${names.get(id) ?? ''}`.trim())
@@ -46,6 +49,7 @@ export function sayChanges(context: Context, news: KeyNews): void {
     out.line(texts.get('say.keySame'))
   }
   for (const line of fieldLines(news)) out.line(`  ${line}`)
+  sayExtraUnits(context, news.body)
   sayHardlocks(context, news)
   out.line(texts.get('say.keyThen', { state: out.word(validity) }))
 }

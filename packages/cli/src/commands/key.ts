@@ -13,6 +13,7 @@ import { readGiven } from '../given-files.ts'
 import { readKey } from '../key-file.ts'
 import { addKeyService } from './activation.ts'
 import { sayChanges } from './key-changes.ts'
+import { refuseEarlyKey, sayExtraUnits } from './key-schedule.ts'
 import { previewField, sayPreview } from './license-preview.ts'
 import { sayValidated, sayValidity } from './validity-line.ts'
 
@@ -111,6 +112,8 @@ async function show(context: Context): Promise<void> {
   const mark = hasId ? (await context.ask({ op: 'activation.get' })).mark : undefined
   out.data({ ...found, body: body ?? null, ...(mark && { mark }) }, () => {
     sayValidity(context, found.validity)
+    if (found.validity.reason === 'notYet')
+      out.line(context.texts.get('say.keyNotYet', { day: found.validity.validFrom }))
     out.line('')
     if (body === undefined) return
     describe(context, body)
@@ -122,7 +125,8 @@ async function show(context: Context): Promise<void> {
   })
 }
 
-function describe({ out, texts }: Context, body: KeyBody): void {
+function describe(context: Context, body: KeyBody): void {
+  const { out, texts } = context
   const { serial, installationId } = body
   if (body.kind === 'emergency') {
     out.line(texts.get('say.emergencyKey', { serial, installationId, day: body.day, number: body.number }))
@@ -145,6 +149,7 @@ function describe({ out, texts }: Context, body: KeyBody): void {
         : `${out.word('production')} ${each.distribution.production}, ${out.word('development')} ${each.distribution.development}`,
     ]),
   )
+  sayExtraUnits(context, body)
 }
 
 async function verify(context: Context, options: { vendorKey?: string }, file: string): Promise<void> {
@@ -183,6 +188,7 @@ async function install(
   await context.withAdmin(async (admin) => {
     const preview = await admin.request({ op: 'key.install', file, dryRun: true })
     const before = await admin.request({ op: 'key.show' })
+    refuseEarlyKey(body, preview, before)
     const news = {
       preview,
       before: before.body === '' ? undefined : (JSON.parse(before.body) as KeyBody),
@@ -202,7 +208,8 @@ async function install(
     await confirm(context, texts.get('say.installAsk', { serial }), options.yes)
     const result = await admin.request({ op: 'key.install', file, force: options.force ?? false })
     out.data({ ...result, ...previewField(effects) }, () => {
-      out.say('say.keyInstalled', { serial: result.serial, state: out.word(result.validity) })
+      if (result.startsOn !== undefined) out.say('say.keyInstalledWaiting', { serial, day: result.startsOn })
+      else out.say('say.keyInstalled', { serial: result.serial, state: out.word(result.validity) })
     })
   })
 }

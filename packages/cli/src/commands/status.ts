@@ -174,9 +174,9 @@ async function lookAtLicense(admin: Admin): Promise<LicenseStatus | undefined> {
     throw error
   })
   if (found === undefined || found.body === '') return undefined
-  const { state, reason, serial, customer, endMs, validUntil, onlineMs, failure } = found.validity
+  const { state, reason, serial, customer, endMs, validUntil, onlineMs, failure, upcoming } = found.validity
   const { onlineValidation } = JSON.parse(found.body) as LicenseKey
-  const license = { state, reason, serial, customer, endMs, validUntil }
+  const license = { state, reason, serial, customer, endMs, validUntil, ...(upcoming && { upcoming }) }
   return { ...license, toleranceDays: onlineValidation?.toleranceDays, onlineMs, failure }
 }
 

@@ -2,17 +2,19 @@ import type { ResultOf } from '@tranca/client'
 import type { Context } from '../context.ts'
 import { formatMoment } from '../durations.ts'
 import type { TextKey } from '../texts/index.ts'
+import { sayUpcoming } from './key-schedule.ts'
 
 const DAY_MS = 86_400_000
 
 /** What a line needs of the validity of the key. */
 export type ValidityShown = Pick<
   ResultOf<'license.validity'>,
-  'state' | 'reason' | 'endMs' | 'validUntil' | 'customer' | 'serial'
+  'state' | 'reason' | 'endMs' | 'validUntil' | 'customer' | 'serial' | 'upcoming'
 >
 
 /** The line above every license table: the end of the key is always visible. */
-export function sayValidity({ out, texts }: Context, validity: ValidityShown): void {
+export function sayValidity(context: Context, validity: ValidityShown): void {
+  const { out, texts } = context
   const { state, reason, endMs, validUntil, customer, serial } = validity
   const key: TextKey = serial === 0 ? 'say.unlicensed' : 'say.validity'
   // The reason for an emergency is its day. It has another end than the license that is not in force.
@@ -20,6 +22,7 @@ export function sayValidity({ out, texts }: Context, validity: ValidityShown): v
   const why = reason === '' || isEmergency ? '' : ` (${texts.find(`word.${reason}`) ?? reason})`
   const until = endOfDay(isEmergency ? reason : validUntil, endMs)
   out.line(texts.get(key, { state: `${out.word(state)}${why}`, until, customer, serial }))
+  sayUpcoming(context, validity)
 }
 
 /** A key ends at midnight in its own time zone, which may not be the reader's. */

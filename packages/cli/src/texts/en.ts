@@ -6,6 +6,7 @@ import { databasesEn } from './databases.ts'
 import { declarationsEn } from './declarations.ts'
 import { hardlockEn } from './hardlock.ts'
 import { healthEn } from './health.ts'
+import { keyScheduleEn } from './key-schedule.ts'
 import { numberTablesEn } from './number-tables.ts'
 import { reconcileEn } from './reconcile.ts'
 import { revocationEn } from './revocation.ts'
@@ -917,6 +918,7 @@ export const en = {
   'say.needYes': '{question} Add --yes to confirm.',
   'say.ask': '{question} [y/N] ',
   'say.notDone': 'Nothing was done.',
+  ...keyScheduleEn,
   'say.validity': "Key {serial} of '{customer}': {state}, until {until}.",
   'say.unlicensed': 'No key is installed: {state}. Install one: tranca key install FILE',
   'say.wouldGrant': 'It would be granted now: product {product}, {status}.',

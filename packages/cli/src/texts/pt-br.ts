@@ -7,6 +7,7 @@ import { declarationsPtBr } from './declarations.ts'
 import type { TextKey } from './en.ts'
 import { hardlockPtBr } from './hardlock.ts'
 import { healthPtBr } from './health.ts'
+import { keySchedulePtBr } from './key-schedule.ts'
 import { numberTablesPtBr } from './number-tables.ts'
 import { reconcilePtBr } from './reconcile.ts'
 import { revocationPtBr } from './revocation.ts'
@@ -933,6 +934,7 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'say.needYes': '{question} Acrescente --yes para confirmar.',
   'say.ask': '{question} [s/N] ',
   'say.notDone': 'Nada foi feito.',
+  ...keySchedulePtBr,
   'say.validity': "Chave {serial} de '{customer}': {state}, até {until}.",
   'say.unlicensed': 'Nenhuma chave instalada: {state}. Instale uma: tranca key install ARQUIVO',
   'say.wouldGrant': 'A licença seria concedida agora: produto {product}, {status}.',

@@ -200,7 +200,7 @@ export class SiteAgent {
         if (refused.has(product)) continue
         const user = `site:${site}/${cluster}/${unit}`
         try {
-          tokens.push((await center.owner('site').borrow(product, { user, until })).token)
+          tokens.push(await borrowUnit(center, product, user, until))
           units.push({ product, unit })
         } catch (error) {
           if (!(error instanceof RefusedError)) throw error
@@ -275,4 +275,17 @@ function aliveOf({ units }: Lent, product: number): Lent['units'] {
 
 function has(units: readonly Unit[], { product, unit }: Unit): boolean {
   return units.some((each) => each.product === product && each.unit === unit)
+}
+
+/** If the center has this unit only until an earlier day, the site gets it until then. */
+async function borrowUnit(center: Session, product: number, user: string, until: Date): Promise<string> {
+  const owner = center.owner('site')
+  try {
+    return (await owner.borrow(product, { user, until })).token
+  } catch (error) {
+    if (!(error instanceof RefusedError)) throw error
+    const expectation = error.detail.expectation as { code: string; values: { max: number } } | undefined
+    if (expectation?.code !== 'beforeLicenseEnd') throw error
+    return (await owner.borrow(product, { user, until: new Date(expectation.values.max) })).token
+  }
 }

@@ -9,8 +9,11 @@ const RENEWAL_MS = 15 * DAY_MS
 export function checkLicense(facts: Facts): Finding[] {
   const { license, nowMs } = facts
   if (license === undefined) return []
-  const { customer, endMs, reason, state, validUntil } = license
-  const values = { state, validUntil }
+  const { customer, endMs, reason, state, coveredUntil = license.validUntil, upcoming = [] } = license
+  const values = { state, validUntil: coveredUntil }
+  const afterGap = upcoming.find(({ startMs }) => startMs > endMs)
+  const gaps =
+    afterGap === undefined ? [] : [warn('licenseGap', { ...values, validFrom: afterGap.validFrom })]
   switch (state) {
     case 'unlicensed': {
       // Without the vendor's public key, a cluster is meant for locks and numbers only.
@@ -18,6 +21,7 @@ export function checkLicense(facts: Facts): Finding[] {
       return [(isExpected ? outage : info)('licenseMissing', values)]
     }
     case 'valid':
+      if (gaps.length > 0) return gaps
       if (endMs > 0 && endMs - nowMs < RENEWAL_MS) return [warn('licenseEnds', values)]
       return [ok('license', { ...values, customer })]
     case 'expired':
@@ -27,7 +31,7 @@ export function checkLicense(facts: Facts): Finding[] {
     case 'restricted':
       return [outage('licenseRestricted', { ...values, reason })]
     default:
-      return [warn(reason === 'endsSoon' ? 'licenseEnds' : 'licenseNotValidated', values)]
+      return [warn(reason === 'endsSoon' ? 'licenseEnds' : 'licenseNotValidated', values), ...gaps]
   }
 }
 

@@ -40,6 +40,8 @@ export const en = {
   licenseEnded:
     'The license key ended with {validUntil:day}: nobody gets a new license. Ask your supplier for the next key, and run: tranca key install',
   licenseEmergency: 'Only an emergency key gives licenses today. Ask your supplier for the next license key.',
+  licenseGap:
+    'The license ends with {validUntil:day}, and the next key begins on {validFrom:day}. In between, nobody gets a license: ask your supplier for a key for those days.',
   licenseRestricted:
     'The license key gives no licenses ({reason:said}). Run tranca key show, and ask your supplier.',
   licenseNotValidated:

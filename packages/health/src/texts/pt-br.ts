@@ -44,6 +44,8 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
     'A chave de licença venceu em {validUntil:day}: ninguém recebe uma licença nova. Peça a próxima chave ao fornecedor e execute: tranca key install',
   licenseEmergency:
     'Hoje só uma chave de emergência concede licenças. Peça a próxima chave de licença ao fornecedor.',
+  licenseGap:
+    'A licença vence em {validUntil:day}, e a próxima chave começa em {validFrom:day}. Nesse intervalo, ninguém recebe licença: peça ao fornecedor uma chave para esses dias.',
   licenseRestricted:
     'A chave de licença não concede licenças ({reason:said}). Execute tranca key show e fale com o fornecedor.',
   licenseNotValidated:

@@ -19,11 +19,17 @@ export class KeyPlan {
   readonly last: KeyPeriod
   /** Its list of hardlocks counts. A key that has waited must not bring back a device that a newer key has replaced. */
   readonly hardlockKey: LicenseKey
+  readonly #keys: readonly LicenseKey[]
+  readonly #periods: readonly KeyPeriod[]
   #view: PlanView | undefined
 
-  /** Undefined if none of the keys has a valid day. */
-  static of(keys: readonly LicenseKey[], atMs: number): KeyPlan | undefined {
-    const periods = scheduleOf(keys)
+  /** Undefined if none of the keys has a valid day. With the keys of the plan before, it has the same periods. */
+  static of(keys: readonly LicenseKey[], atMs: number, before?: KeyPlan): KeyPlan | undefined {
+    const isSame =
+      before !== undefined &&
+      keys.length === before.#keys.length &&
+      keys.every((key) => before.#keys.includes(key))
+    const periods = isSame ? before.#periods : scheduleOf(keys)
     return periods.length === 0 ? undefined : new KeyPlan(keys, periods, atMs)
   }
 
@@ -32,6 +38,8 @@ export class KeyPlan {
       0,
       periods.findLastIndex(({ startMs }) => startMs <= atMs),
     )
+    this.#keys = keys
+    this.#periods = periods
     this.atMs = atMs
     this.period = periods[at]!
     this.upcoming = periods.slice(at + 1)

@@ -249,13 +249,15 @@ export class Validity implements Row {
 
   /** Makes `key` what the stored keys and the calendar say. */
   #followSchedule(): void {
-    const before = this.#plan?.period
-    const plan = KeyPlan.of(this.licenseKeys(this.key?.installationId), this.nowMs())
+    const before = this.#plan
+    const plan = KeyPlan.of(this.licenseKeys(this.key?.installationId), this.nowMs(), before)
     this.#plan = plan
     if (plan === undefined || this.key === undefined) return
+    if (plan.period === before?.period && plan.hardlockKey === before.hardlockKey) return
     const key = plan.effectiveKey()
     const { serial, hardlock, products } = this.key
-    const isOtherKey = key.serial !== serial || (before !== undefined && before.key !== plan.period.key)
+    const isOtherKey =
+      key.serial !== serial || (before !== undefined && before.period.key !== plan.period.key)
     if (isOtherKey || key.products.some(({ quantity }, at) => quantity !== products[at]?.quantity))
       this.onTakeOver(key)
     if (isOtherKey || key.hardlock !== hardlock) this.#changeKey(key)

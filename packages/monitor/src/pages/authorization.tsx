@@ -10,11 +10,12 @@ import { changesOf } from './key-changes.ts'
 import { PageHead } from './page-head.tsx'
 import type { PageProps } from './page-props.ts'
 import { RefreshButton } from './refresh.tsx'
+import { UpcomingKeys } from './upcoming-keys.tsx'
 
 type Changes = ResultOf<'key.install'>
 
-/** Findings about why the key is not renewed. */
-const FAILURES: readonly string[] = ['vendorRefuses', 'vendorKeyUnknown', 'validationFails']
+/** Findings about why the key is not renewed, and about days without a key. */
+const FAILURES: readonly string[] = ['vendorRefuses', 'vendorKeyUnknown', 'validationFails', 'licenseGap']
 
 /** The license key in force, those before it, and the place to install the next one. */
 export function AuthorizationPage({ query }: PageProps) {
@@ -65,7 +66,7 @@ export function AuthorizationPage({ query }: PageProps) {
     reloadIdentity()
   }
   // A refresh from the head of the page brings a key, too.
-  useEffect(reloadAll, [now?.validity?.serial])
+  useEffect(reloadAll, [now?.validity?.serial, now?.validity?.upcoming?.length])
   const validity = shown?.validity
   const isNew = validity?.serial === 0
   const failures = now?.attention.filter(({ code }) => FAILURES.includes(code)) ?? []
@@ -159,6 +160,7 @@ export function AuthorizationPage({ query }: PageProps) {
             </Panel>
           )}
         </div>
+        {validity?.upcoming && <UpcomingKeys upcoming={validity.upcoming} />}
         {past && past.keys.length > 0 && (
           <Panel title={words.past}>
             <Rows
@@ -264,7 +266,7 @@ function EmergencyDialog({ onClose, onDone }: { onClose: () => void; onDone: () 
 
 /** First says what the key would change, and then installs it. */
 function InstallDialog({ file, onClose, onDone }: { file: string; onClose: () => void; onDone: () => void }) {
-  const { texts, server } = useMonitor()
+  const { texts, format, server } = useMonitor()
   const words = texts.authorization
   const [{ key: changes, lines }, setPreview] = useState<PreviewAnswer>({ lines: [] })
   const [trouble, setTrouble] = useState('')
@@ -279,14 +281,18 @@ function InstallDialog({ file, onClose, onDone }: { file: string; onClose: () =>
   return (
     <Dialog
       title={changes ? words.installTitle(words.kinds[changes.kind], changes.serial) : words.install}
-      sub={changes && words.stateAfter(texts.states[changes.validity] ?? changes.validity)}
+      sub={
+        changes?.startsOn
+          ? words.waits(changes.serial, format.calendarDay(changes.startsOn))
+          : changes && words.stateAfter(texts.states[changes.validity] ?? changes.validity)
+      }
       will={changes && [...lines, ...changesOf(changes, words)]}
       back={changes ? words.keep : texts.close}
       deed={changes && words.install}
       onDeed={async () => {
-        const { serial } = await install()
+        const { serial, startsOn } = await install()
         onDone()
-        toast(words.done(serial))
+        toast(startsOn ? words.waits(serial, format.calendarDay(startsOn)) : words.done(serial))
       }}
       onClose={onClose}
     >

@@ -119,7 +119,7 @@ function Header({ onLanguage, onLeave }: Pick<FrameProps, 'onLanguage' | 'onLeav
             )}
             {validity && validity.endMs > 0 && (
               <>
-                {header.until(format.calendarDay(validity.validUntil))}
+                {header.until(format.calendarDay(validity.coveredUntil ?? validity.validUntil))}
                 {validity.endMs > nowMs() && (
                   <span class="quiet hide-narrow">
                     {header.left(format.duration(validity.endMs - nowMs()))}

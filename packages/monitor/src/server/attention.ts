@@ -26,6 +26,7 @@ export type Translate = (sentence: string, language: 'pt-BR') => string
 const kinds: Partial<Readonly<Record<FindingCode, string>>> = {
   licenseMissing: 'validity',
   licenseEnds: 'validity',
+  licenseGap: 'validity',
   licenseEnded: 'validity',
   licenseEmergency: 'validity',
   licenseRestricted: 'validity',

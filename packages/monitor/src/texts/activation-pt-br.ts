@@ -49,6 +49,13 @@ export const activationPtBr = {
     refused: 'Esta chave não serve',
     keep: 'Manter a chave de agora',
     done: (serial: number) => `A chave ${serial} está em vigor.`,
+    waits: (serial: number, day: string) =>
+      `A chave ${serial} fica à espera e entra em vigor sozinha em ${day}.`,
+    upcoming: 'Chaves à espera e unidades extras',
+    upcomingFoot: 'Cada mudança acontece sozinha, à meia-noite no fuso horário da chave.',
+    upcomingDays: 'Em vigor',
+    upcomingUnits: 'Unidades',
+    sameUnits: 'As mesmas unidades',
     past: 'Chaves instaladas até hoje',
     installed: 'Instalada',
     kind: 'Tipo',

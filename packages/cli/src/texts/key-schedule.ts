@@ -1,0 +1,18 @@
+/** Keys that wait for their day, and extra units. */
+export const keyScheduleEn = {
+  'say.keyWaits': 'Key {serial} takes over by itself on {day}, with these changes:',
+  'say.keyInstalledWaiting': 'Key {serial} is installed, and waits until {day}.',
+  'say.keyUpcoming': 'From {from} to {until}: key {serial}.',
+  'say.keyGap': 'From {from} to {until}: no key, so nobody gets a license.',
+  'say.extraUnits': '{name}: {quantity} more from {from} to {until}.',
+  'say.keyNotYet': "It begins on {day}. If it replaced today's key, install that file again.",
+} as const
+
+export const keySchedulePtBr: Readonly<Record<keyof typeof keyScheduleEn, string>> = {
+  'say.keyWaits': 'A chave {serial} entra em vigor sozinha em {day}, com estas mudanças:',
+  'say.keyInstalledWaiting': 'A chave {serial} foi instalada e espera até {day}.',
+  'say.keyUpcoming': 'De {from} a {until}: chave {serial}.',
+  'say.keyGap': 'De {from} a {until}: sem chave, e ninguém recebe licença.',
+  'say.extraUnits': '{name}: mais {quantity} de {from} a {until}.',
+  'say.keyNotYet': 'Ela começa em {day}. Se substituiu a chave de hoje, reinstale a anterior.',
+}
