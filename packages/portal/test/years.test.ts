@@ -23,7 +23,7 @@ await t.test('a hurried administrator shuts nobody out by surprise, and gets no 
   const seen = new Map<string, number>()
   for (let seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
     const administrator = new HurriedAdministrator(seed)
-    t.doesNotThrow(() => administrator.play(DAYS), `seed ${seed}`)
+    t.doesNotThrow(() => administrator.play(2 * 365), `seed ${seed}`)
     for (const [event, count] of Object.entries(administrator.seen))
       seen.set(event, (seen.get(event) ?? 0) + count)
   }
