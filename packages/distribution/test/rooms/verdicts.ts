@@ -64,12 +64,14 @@ export async function tryFault(site: Site, trial: Trial): Promise<string> {
   return `doctor said ${trial.predicted}; ${result}`
 }
 
-/** These ERPs must post invoices, also at the end of the watch. No other ERP may post one. */
+/** These ERPs must post invoices, also at the end of the watch. Any other may only finish the one that it had begun. */
 export async function expectServed(site: Site, served: readonly string[]): Promise<void> {
   const sinceMs = Date.now()
   await site.until(`served: ${served.join(', ')}`, async () => {
-    const unserved = site.erps.unserved(sinceMs)
-    const unexpected = erps.find(({ name }) => !served.includes(name) && !unserved.includes(name))
+    const posted = site.erps.records().filter(({ atMs, kind }) => kind === 'number' && atMs > sinceMs)
+    const unexpected = erps.find(
+      ({ name }) => !served.includes(name) && posted.filter(({ erp }) => erp === name).length > 1,
+    )
     if (unexpected) throw new Error(`${unexpected.name} was served, against the prediction`)
     const endMs = sinceMs + WATCH_MS
     return Date.now() > endMs && !site.erps.unserved(endMs).some((name) => served.includes(name))

@@ -1,9 +1,12 @@
 /** The drill's ERP in TypeScript. It prints its records: see ../records.ts. */
 import { readFileSync } from 'node:fs'
+import { hostname } from 'node:os'
 import { setTimeout as pause } from 'node:timers/promises'
 import { connect, type Session, TrancaError } from '@tranca/client'
 
 const NAME = 'typescript'
+/** One user on two machines would share a unit. */
+const USER = `${NAME}-${hostname()}`
 const spec = { kind: 'gapless', digits: 'decimal', width: 9, start: '000000001' } as const
 const record = (kind: string, value: unknown) => console.log(Date.now(), kind, `${value}`)
 const read = (file: string) => readFileSync(`credentials/${file}`)
@@ -19,7 +22,7 @@ async function postInvoices(session: Session): Promise<void> {
   const lock = `${NAME}-${Date.now()}`
   while (!isStopping) {
     try {
-      record('license', (await user.license(4000, { user: NAME, group: 'office' })).status)
+      record('license', (await user.license(4000, { user: USER, group: 'office' })).status)
       record('token', (await user.lock(lock)).token)
       const number = await user.sequence('invoice', { spec }).reserve()
       await number.confirm()
