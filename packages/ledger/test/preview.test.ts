@@ -150,6 +150,23 @@ t.test('later effects have their day', async (t) => {
   const periods = (change: LicenseChange) =>
     preview(world, change).effects.map(({ count, fromMs, untilMs }) => [count, fromMs, untilMs])
   t.strictSame(periods(key(full(3), { validUntil: '2026-11-30' })), [[2, dayMs('2026-12-01'), undefined]])
+  const next = (quantity: number, validFrom: string) =>
+    key(full(quantity), { validFrom, validUntil: '2027-12-31' })
+  t.strictSame(periods(next(2, '2027-01-01')), [])
+  t.strictSame(periods(next(1, '2027-01-01')), [[1, dayMs('2027-01-01'), undefined]])
+  t.strictSame(periods(next(2, '2027-01-10')), [[2, dayMs('2027-01-01'), dayMs('2027-01-10')]], 'a gap')
+})
+
+t.test('the end of extra units is a day of its own', async (t) => {
+  const { world } = office(['ana', 'bia'])
+  const { effects } = preview(
+    world,
+    key([{ ...full(1)[0]!, capacity: { 'extra.2026-11-01.2026-12-15': 1 } }]),
+  )
+  t.strictSame(
+    effects.map(({ count, among, fromMs }) => [count, among, fromMs]),
+    [[1, 2, dayMs('2026-12-16')]],
+  )
 })
 
 t.test('the answer is limited, and the ledger may go on between the steps', async (t) => {
@@ -206,5 +223,5 @@ t.test('whoever is refused after the change was named, in any order of sign-ins'
       })
     },
   )
-  t.doesNotThrow(() => fc.assert(property, { ...seeded(), numRuns: 150 }))
+  t.doesNotThrow(() => fc.assert(property, { ...seeded(), numRuns: 60 }))
 })

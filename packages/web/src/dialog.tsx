@@ -15,6 +15,8 @@ export interface DialogProps {
   /** What will happen, the worst first. */
   readonly will?: readonly Consequence[] | undefined
   readonly children?: ComponentChildren
+  /** For consequences that follow what is typed: above the fields, they would move them. */
+  readonly fieldsFirst?: boolean
   /** Left of the buttons. */
   readonly aside?: ComponentChildren
   /** The way back says what stays. */
@@ -104,6 +106,7 @@ export function Dialog(props: DialogProps) {
           {sub !== undefined && <p>{sub}</p>}
         </div>
         <div class="dialog-body">
+          {props.fieldsFirst && children}
           {will.length > 0 && (
             <ul class="will">
               {will.map(({ tone, text }, at) => (
@@ -114,7 +117,7 @@ export function Dialog(props: DialogProps) {
               ))}
             </ul>
           )}
-          {children}
+          {!props.fieldsFirst && children}
           {trouble !== '' && <Notice tone="bad" title={trouble} />}
         </div>
         <div class="dialog-foot">

@@ -93,8 +93,11 @@ function* momentsToTry(terms: Terms, changed: Scratch): Steps<Moment[]> {
 function* compared(found: Effects, unchanged: Effects | undefined): Generator<Effect> {
   for (const [key, group] of found.groups) {
     const effect = group.effect()
-    const before = unchanged?.groups.get(key)
-    yield { ...effect, already: before !== undefined && before.units >= effect.units }
+    const before = unchanged?.groups.get(key)?.effect()
+    yield {
+      ...effect,
+      already: before !== undefined && before.units >= effect.units && before.among >= effect.among,
+    }
   }
 }
 

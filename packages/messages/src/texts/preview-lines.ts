@@ -60,16 +60,33 @@ export function previewLines(preview: Preview | NoPreview, texts: Wording): Prev
   const add = (tone: PreviewLine['tone'], ...parts: (string | undefined)[]): void => {
     lines.push({ tone, text: printable(parts.filter(Boolean).join(' ')) })
   }
-  for (const effect of effects.filter((each) => !repeatsLoss(each, effects))) {
+  for (const effect of effects.filter((each) => !each.already && !repeatsLoss(each, effects))) {
     const period = effect.outcome === 'loses' ? undefined : periodText(effect, preview, texts)
-    const already = effect.already ? find(texts, 'already') : undefined
-    add(already ? 'info' : 'bad', period, outcomeText(effect, texts), whyText(effect, texts), already)
+    add('bad', period, outcomeText(effect, texts), whyText(effect, texts))
   }
   for (const note of notes) add(toneOf(note), periodText(note, preview, texts), noteText(note, texts))
   if (omitted > 0) add('warn', find(texts, 'omitted', { count: omitted }))
   if (!complete) add('warn', find(texts, 'incomplete'))
   else if (lines.every(({ tone }) => tone !== 'bad')) add('ok', find(texts, 'nobody', { checked }))
+  for (const effect of summed(effects.filter(({ already }) => already))) {
+    add(
+      'info',
+      periodText(effect, preview, texts),
+      find(texts, `already.${effect.outcome}`, { count: effect.count }),
+    )
+  }
   return lines
+}
+
+/** What the change does not cause is only counted, so that it does not bury the rest. */
+function summed(effects: readonly Effect[]): Iterable<Effect> {
+  const sums = new Map<string, Effect>()
+  for (const effect of effects) {
+    const outcome = effect.outcome === 'idle' || effect.outcome === 'waits' ? effect.outcome : 'refused'
+    const key = `${outcome} ${effect.fromMs} ${effect.untilMs}`
+    sums.set(key, { ...effect, outcome, count: effect.count + (sums.get(key)?.count ?? 0) })
+  }
+  return sums.values()
 }
 
 /** Those who lose their unit to a rule are refused by it too. One line says enough. */

@@ -12,7 +12,10 @@ export const previewTexts = catalog(
     from: 'From {from}:',
     between: 'From {from} until {until}:',
     until: 'Until {until}:',
-    already: 'This also happens without the change.',
+    'already.idle':
+      'With or without this change, {count} {count:holder|holders} under an idle rule {count:has|have} shown no activity.',
+    'already.waits': 'With or without this change, {count} {count:request goes|requests go} on waiting.',
+    'already.refused': 'With or without this change, {count} {count:holder|holders} may be refused.',
     more: '{names} and {count} more',
     'kind.lease': '{name} (lease)',
     'kind.site': '{name} (site)',
@@ -66,7 +69,11 @@ export const previewTexts = catalog(
     from: 'A partir de {from}:',
     between: 'De {from} até {until}:',
     until: 'Até {until}:',
-    already: 'Isso também acontece sem a mudança.',
+    'already.idle':
+      'Com ou sem esta mudança, {count} {count:usuário|usuários} sob uma regra idle não {count:mostrou|mostraram} atividade.',
+    'already.waits': 'Com ou sem esta mudança, {count} {count:pedido continua|pedidos continuam} esperando.',
+    'already.refused':
+      'Com ou sem esta mudança, {count} {count:usuário pode ser recusado|usuários podem ser recusados}.',
     more: '{names} e mais {count}',
     'kind.lease': '{name} (lote)',
     'kind.site': '{name} (filial)',

@@ -185,6 +185,7 @@ function RuleDialog({
       sub={words.means[kind]}
       will={isWrong ? [{ tone: 'info', text: words.applies }] : preview.will}
       disabled={preview.disabled}
+      fieldsFirst
       back={texts.cancel}
       deed={words.save}
       onDeed={act}
