@@ -94,7 +94,7 @@ function cutOffLeader({ network, site }: Rooms): Promise<string> {
   return tryFault(site, {
     predicted: 'places',
     rooms: ['room-b'],
-    // In this order, the witness gets writes that n2 lacks.
+    // In this order, the witness may get writes that n2 lacks.
     async fault() {
       await network.cut('a-b')
       await network.cut('a-cloud')
