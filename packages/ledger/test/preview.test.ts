@@ -98,6 +98,13 @@ t.test('a key that renames a group orphans its rules', async (t) => {
   t.strictSame(found.notes, [{ code: 'unknownGroup', rule: only, groups: ['office'], fromMs: found.nowMs }])
 })
 
+t.test('a holder who loses the second product of a feature may find the first one full', async (t) => {
+  const { world, erp } = office([], keyBody([...full(1), { id: 2, quantity: 1 }], { erp: [1, 2] }))
+  for (const user of ['ana', 'bia']) take(erp, 'erp', { user })
+  const found = preview(world, ruled(rule('exclude', 'user ana', { product: 2 })))
+  t.strictSame(effectsOf(found), ['refused exhausted 1/2 ana,bia'])
+})
+
 t.test('an idle rule names those who never renewed', async (t) => {
   const { world, erp } = office(['ana'])
   granted(erp.do({ op: 'license.renew', owner: 'bia', grant: take(erp, 1, { user: 'bia' }).grant }))

@@ -2,7 +2,7 @@ import { Session } from '../graph.ts'
 import { licenseCheckout } from '../license/checkout.ts'
 import { askedBy } from '../license/consumer.ts'
 import { isWaitable } from '../license/explain.ts'
-import { judge } from '../license/judge.ts'
+import { judge, roomFor } from '../license/judge.ts'
 import { licenseLease } from '../license/lease.ts'
 import type { Asked, Grant, Pool } from '../license/pool.ts'
 import { overMax, type Subject } from '../license/rules.ts'
@@ -63,7 +63,8 @@ export class SignIns {
     const batches = new Map<number, Grant[]>()
     for (const grant of grants) {
       const { seat, feature, pool } = grant
-      const choices = catalog.poolsOf(pool.installation, feature, 0)?.length ?? 1
+      const pools = catalog.poolsOf(pool.installation, feature, 0)
+      const choices = pools?.filter((each) => admits(each, grant)).length ?? 1
       const rank = seat === undefined ? Number.MAX_SAFE_INTEGER : seat.isLease ? -1 : choices
       if (!batches.has(rank)) batches.set(rank, [])
       batches.get(rank)!.push(grant)
@@ -131,6 +132,12 @@ export class SignIns {
     }
     return session
   }
+}
+
+/** A product that the rules close to a holder is no choice for it. */
+function admits(pool: Pool, grant: Grant): boolean {
+  const { rules } = pool
+  return rules?.exclusion(rules.match(grant.subject)) === undefined && roomFor(pool, grant) > 0
 }
 
 function prefer(asked: Asked, { id }: Pool): void {
