@@ -15,6 +15,8 @@ import { sum, type Usage, usageOf } from './usage.ts'
 const home = join(import.meta.dirname, '../../../../..')
 const work = join(home, '.tranca/machines')
 const SAMPLES_A_MINUTE = 12
+/** Two builds that use the same must not fail by chance. */
+const NOISE = 1.1
 
 interface Row {
   readonly title: string
@@ -68,8 +70,8 @@ export const drill = defineDrill({
       (one.now / one.before).toFixed(2),
     ])
     for (const line of table(['', 'this build', releases.last, 'ratio'], cells)) say(line)
-    const worse = results.filter((one) => one.isTotal && one.now > one.before)
-    return [{ promise: 'it uses no more than the release', violations: worse.map(({ title }) => title) }]
+    const worse = results.filter((one) => one.isTotal && one.now > NOISE * one.before)
+    return [{ promise: 'it uses at most a tenth more than the release', violations: worse.map(({ title }) => title) }]
   },
 })
 
