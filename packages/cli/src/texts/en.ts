@@ -959,7 +959,7 @@ export const en = {
   'say.tokenGood':
     "The token is valid until {until}: a unit of product {product} for '{user}' ({borrow}, installation {installationId}).",
   'say.borrowKeypair':
-    'Key {keyId}. {privateKeyFile} is only for the members: copy it to all of them and set license.borrowKey to it. {publicKeyFile} is for those who check tokens.',
+    'Key {keyId}. {privateKeyFile} is only for the members: copy it to all of them, give it the owner tranca and the mode 0600, and set license.borrowKey to it. {publicKeyFile} is for those who check tokens.',
   'say.licenseKey':
     "License {serial} for '{customer}' ({id}), installation {installationId}, valid from {from} to {until}.",
   'say.emergencyKey':

@@ -975,7 +975,7 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'say.tokenGood':
     "O token vale até {until}: uma unidade do produto {product} para '{user}' ({borrow}, instalação {installationId}).",
   'say.borrowKeypair':
-    'Chave {keyId}. {privateKeyFile} é só para os membros: copie para todos e indique em license.borrowKey. {publicKeyFile} é para quem confere os tokens.',
+    'Chave {keyId}. {privateKeyFile} é só para os membros: copie para todos, com o dono tranca e o modo 0600, e indique em license.borrowKey. {publicKeyFile} é para quem confere os tokens.',
   'say.licenseKey':
     "Licença {serial} para '{customer}' ({id}), instalação {installationId}, válida de {from} a {until}.",
   'say.emergencyKey':
