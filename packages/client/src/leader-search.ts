@@ -32,6 +32,8 @@ export interface SearchOwner {
   isWaiting(): boolean
   /** A request was sent that only this node can answer, even if it is no longer the leader. */
   isBound(): boolean
+  /** The owner will send a request within a moment, but lets other clients go first. Its mark waits for that request. */
+  isIdle?(): boolean
 }
 
 export interface SearchOptions extends DialOptions {
@@ -321,7 +323,8 @@ export class LeaderSearch implements LinkOwner {
     this.#dropDials()
     this.#standbys.begin()
     const mark = this.#options.lastMark?.bytes
-    if (mark !== undefined) link.showMark(mark)
+    if (mark !== undefined && this.#owner.isIdle?.()) link.showMarkWithRequest(mark)
+    else if (mark !== undefined) link.showMark(mark)
     this.#owner.onLeader(link)
   }
 

@@ -114,6 +114,8 @@ export class Link {
   #nonce = 0
   /** The last ping that has no pong yet; those before it need none. */
   #pongDue: number | undefined
+  /** It is shown before the next request. */
+  #markDue: Uint8Array | undefined
   #flushing = false
   #turnMs = 0
 
@@ -174,13 +176,19 @@ export class Link {
    * @throws InvalidRequestError; then nothing is sent
    */
   send(id: number, acks: readonly number[], request: AnyRequest): number {
+    if (this.#markDue !== undefined) this.showMark(this.#markDue)
     writeRequest(this.#writer, id, acks, request)
     return this.#sent()
   }
 
   /** Nobody waits for the answer, so it needs no number of its own. */
   showMark(mark: Uint8Array): void {
+    this.#markDue = undefined
     if (this.#welcome?.features.includes('marks')) this.send(helloId, [], { op: 'mark.show', mark })
+  }
+
+  showMarkWithRequest(mark: Uint8Array): void {
+    this.#markDue = mark
   }
 
   ping(): void {

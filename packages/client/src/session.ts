@@ -142,6 +142,7 @@ export class Session extends EventEmitter<SessionEvents> implements Caller {
         },
         isWaiting: () => this.#binding !== undefined || this.#outstanding.size > 0,
         isBound: () => false,
+        isIdle: () => this.#status === 'uncertain' && this.#outstanding.size === 0,
       },
       { ...settings, keepAliveMs: Number.POSITIVE_INFINITY },
     )

@@ -111,6 +111,7 @@ export class FakeCluster {
   leaderIsShy = false
   /** False: the members are of an earlier release. */
   namesTerms = true
+  readonly features: string[] = []
   pings = 0
   #term = 1
   #watch = 0
@@ -361,7 +362,7 @@ export class FakeCluster {
   #welcome(node: FakeNode, connection: Connection): void {
     const welcome = {
       version: 1,
-      features: [],
+      features: this.features,
       cluster: node.clusterId,
       node: node.id,
       name: `n${node.id}`,

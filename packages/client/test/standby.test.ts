@@ -309,3 +309,21 @@ await t.test(
     for (const session of [idle, asked, short]) await kit.world.until(session.close())
   },
 )
+
+await t.test('an idle session shows its mark only when it resumes, and before that request', async (t) => {
+  const kit = fakeCluster()
+  kit.cluster.features.push('marks')
+  const session = await open(kit)
+  const leader = kit.cluster.leader!
+  for (const connection of leader.connections)
+    leader.push(connection, { event: 'mark', mark: new Uint8Array(48) })
+  await kit.world.pass(10)
+  const before = kit.cluster.seen.length
+  const sent = () => kit.cluster.seen.slice(before).map(({ op }) => op)
+  kit.cluster.kill(5)
+  await kit.world.pass(20)
+  t.strictSame(sent(), [])
+  await kit.world.pass(defaultLimits.idleResumeMs)
+  t.strictSame(sent().slice(0, 2), ['mark.show', 'session.resume'])
+  await kit.world.until(session.close())
+})
