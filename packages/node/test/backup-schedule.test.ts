@@ -8,14 +8,14 @@ import { VirtualClock } from './virtual-clock.ts'
 
 const hourMs = 3_600_000
 
-function scheduleOn(disk: MemoryDisk, clock: VirtualClock, keep = 2) {
+function scheduleOn(disk: MemoryDisk, clock: VirtualClock, keep = 2, incarnation = () => '1-c0ffee') {
   let index = 10
   const open = async () => {
     const confState = { voters: [1], votersOutgoing: [], learners: [], learnersNext: [], autoLeave: false }
     const checkpoint = { index: ++index, term: 1, confState, sum: 0, rows: 0, digest: '0'.repeat(32) }
     const head = {
       clusterId: 'erp',
-      incarnation: '1-c0ffee',
+      incarnation: incarnation(),
       nodeId: '1',
       nodeName: 'n1',
       software: '0',
@@ -29,7 +29,7 @@ function scheduleOn(disk: MemoryDisk, clock: VirtualClock, keep = 2) {
   }
   const config = { directory: 'backups', everyHours: 24, keep }
   const logger = pino({ level: 'silent' })
-  return new BackupSchedule({ config, cluster: 'erp', name: 'n1', open, disk, clock, logger })
+  return new BackupSchedule({ config, cluster: 'erp', name: 'n1', open, incarnation, disk, clock, logger })
 }
 
 /** Time passes, and what it has begun comes to its end. */
@@ -64,6 +64,23 @@ await t.test('a backup is written soon, then every so many hours, and the last o
   await pass(clock, 0)
   t.equal(next.lastMs, schedule.lastMs! - (schedule.lastMs! % 1000), 'a restart remembers, by the names')
   await next.stop()
+})
+
+await t.test('a backup from before a restore does not count, and a new one comes soon', async (t) => {
+  const [disk, clock] = [new MemoryDisk(), new VirtualClock()]
+  let incarnation = '1-c0ffee'
+  const schedule = scheduleOn(disk, clock, 2, () => incarnation)
+  schedule.start()
+  await pass(clock, 0)
+  await pass(clock, hourMs)
+  const before = schedule.lastMs!
+  incarnation = '2-beef'
+  await schedule.check()
+  t.equal(schedule.lastMs, undefined)
+  await pass(clock, limits.backupPauseMs)
+  await schedule.check()
+  t.ok(schedule.lastMs! > before)
+  await schedule.stop()
 })
 
 await t.test('after a clock that was ahead, the new backups stay and the old ones go', async (t) => {

@@ -1,4 +1,4 @@
-import { type Disk, readBackupFile, StorageError, writeBackup } from '@tranca/storage'
+import { type BackupHead, type Disk, readBackupFile, StorageError, writeBackup } from '@tranca/storage'
 import type { Sentence } from '@tranca/tool/sentences'
 import type { Logger } from 'pino'
 import type { Cancel, Clock } from '../environment/clock.ts'
@@ -25,6 +25,7 @@ export class BackupSchedule {
   readonly #keep: number
   readonly #prefix: string
   readonly #open: () => Promise<OpenBackup>
+  readonly #incarnation: () => string
   readonly #disk: Disk
   readonly #clock: Clock
   readonly #logger: Logger
@@ -33,8 +34,8 @@ export class BackupSchedule {
   #failures = 0
   /** Why the last attempt failed; undefined: it did not. */
   #failure: string | undefined
-  /** The files that were read whole, with their size at that time. */
-  readonly #checked = new Map<string, { readonly size: number; readonly isGood: boolean }>()
+  /** The files that were read whole, with their size at that time. A damaged one has no head. */
+  readonly #checked = new Map<string, { readonly size: number; readonly head?: BackupHead }>()
   #look: { readonly sinceMs: number; readonly done: Promise<void> } | undefined
   #written = 0
   #timer: Cancel | undefined
@@ -46,6 +47,8 @@ export class BackupSchedule {
     cluster: string
     name: string
     open: () => Promise<OpenBackup>
+    /** Empty while the member has no data. */
+    incarnation: () => string
     disk: Disk
     clock: Clock
     logger: Logger
@@ -56,6 +59,7 @@ export class BackupSchedule {
     this.#keep = keep
     this.#prefix = `${options.cluster}-${options.name}-`
     this.#open = options.open
+    this.#incarnation = options.incarnation
     this.#disk = options.disk
     this.#clock = options.clock
     this.#logger = options.logger
@@ -133,7 +137,12 @@ export class BackupSchedule {
       for (const name of names.toReversed()) {
         const timeMs = this.#timeOf(name)!
         // One of the future says nothing: nobody would be warned until then.
-        if (timeMs <= this.#clock.wallMs() && (await this.#isReadable(name))) return timeMs
+        if (timeMs > this.#clock.wallMs()) continue
+        const head = await this.#headOf(name)
+        if (head === undefined) continue
+        // A backup from before a restore does not count.
+        const own = this.#incarnation()
+        return own === '' || own === head.incarnation ? timeMs : undefined
       }
     } catch (error) {
       // The member works without it: the next backup finds out whether the directory can be used.
@@ -143,22 +152,22 @@ export class BackupSchedule {
   }
 
   /** A file is read whole once. From then on it must keep its size, and its first byte must be readable. */
-  async #isReadable(name: string): Promise<boolean> {
+  async #headOf(name: string): Promise<BackupHead | undefined> {
     const path = `${this.#directory}/${name}`
     let size = 0
     try {
       size = await this.#disk.size(path)
       await this.#disk.read(path, { position: 0, length: 1 })
       const known = this.#checked.get(name)
-      if (known?.size === size) return known.isGood
-      await readBackupFile(this.#disk, path)
-      this.#checked.set(name, { size, isGood: true })
-      return true
+      if (known?.size === size) return known.head
+      const head = await readBackupFile(this.#disk, path)
+      this.#checked.set(name, { size, head })
+      return head
     } catch (error) {
       const isDamaged = error instanceof StorageError && error.code === 'BACKUP_DAMAGED'
-      if (isDamaged) this.#checked.set(name, { size, isGood: false })
+      if (isDamaged) this.#checked.set(name, { size })
       this.#logger.error({ err: error, path }, 'a backup cannot be read')
-      return false
+      return undefined
     }
   }
 
@@ -184,7 +193,7 @@ export class BackupSchedule {
         const name = `${this.#prefix}${moment}-i${backup.head.index}.tranca`
         const path = `${this.#directory}/${name}`
         const { size } = await writeBackup(this.#disk, path, this.#untilStop(backup.bytes))
-        this.#checked.set(name, { size, isGood: true })
+        this.#checked.set(name, { size, head: backup.head })
         this.#written += 1
         this.#lastMs = this.#timeOf(name)
         this.#failure = undefined

@@ -13,6 +13,8 @@ export class Backups implements Part {
   readonly #everyHours: number | undefined
   readonly #desk: BackupDesk
   readonly #schedule: BackupSchedule | undefined
+  readonly #incarnation: () => string
+  #checkedIncarnation: string
 
   constructor(context: NodeContext) {
     const { config, environment, ledger, logger, metrics, name, replica, storage } = context
@@ -20,9 +22,20 @@ export class Backups implements Part {
     this.#everyHours = config.backup?.everyHours
     const open = () => openBackup({ config, name, storage, clock, replica, ledger })
     this.#desk = new BackupDesk({ open, clock, newId: () => randomHex(environment, 8) })
+    this.#incarnation = () => ledger().incarnation
+    this.#checkedIncarnation = this.#incarnation()
     this.#schedule =
       config.backup &&
-      new BackupSchedule({ config: config.backup, cluster: config.cluster, name, open, disk, clock, logger })
+      new BackupSchedule({
+        config: config.backup,
+        cluster: config.cluster,
+        name,
+        open,
+        incarnation: this.#incarnation,
+        disk,
+        clock,
+        logger,
+      })
     metrics.gauge(
       'tranca_backup_last_success_seconds',
       'When the last good scheduled backup was written, seconds since 1970; 0: none is known',
@@ -42,6 +55,13 @@ export class Backups implements Part {
 
   start(): void {
     this.#schedule?.start()
+  }
+
+  /** A member that joins a restored cluster learns its incarnation after the start. */
+  tick(): void {
+    if (this.#checkedIncarnation === this.#incarnation()) return
+    this.#checkedIncarnation = this.#incarnation()
+    void this.#schedule?.check()
   }
 
   warnings(): Sentence[] {
