@@ -167,7 +167,7 @@ export class Node {
 
   /**
    * Takes over what a running node can: tokens, revoked certificates, the level of the log, new certificate files. A
-   * mistake in the configuration is logged and changes nothing.
+   * mistake in the configuration changes nothing, and is a warning until a reload succeeds.
    */
   reload(read: () => Config): void {
     const { logger } = this.#context
@@ -175,6 +175,7 @@ export class Node {
     try {
       config = read()
     } catch (error) {
+      for (const part of this.#parts.with('reloadRefused')) part.reloadRefused(error as Error)
       return logger.error({ err: error }, 'the new configuration cannot be used; the old one stays in use')
     }
     this.#security.reload(config)

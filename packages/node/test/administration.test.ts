@@ -10,6 +10,7 @@ import { pino } from 'pino'
 import t from 'tap'
 import { NumbersInDoubt } from '../src/admin/numbers-in-doubt.ts'
 import { WallClocks } from '../src/admin/wall-clocks.ts'
+import { parseConfig } from '../src/config/load.ts'
 import { planRestore, restoreNode } from '../src/index.ts'
 import { limits } from '../src/limits.ts'
 import type { NodeContext } from '../src/parts/context.ts'
@@ -247,12 +248,19 @@ t.test(
     t.same([await isKnown('old'), await isKnown('new')], [false, true])
     const said = (msg: string) => lines.find((line) => line.msg === msg)
     t.match(said('configuration read again'), { restart: ['reads'] })
-    node.reload(() => {
-      throw new Error('no such field')
-    })
+    const warnings = async (): Promise<string> => {
+      const admin = openAdmin(cluster.addresses, { auth: 'new', deadlineMs: 60_000 })
+      const { health } = await admin.ask(cluster.addresses[0]!, 'health').finally(() => admin.close())
+      return health.warnings.join('\n')
+    }
+    for (const typo of ['namespace: [secret]', 'namespace:secret']) {
+      node.reload(() => parseConfig(`access:\n  rights:\n    - { client: erp, ${typo} }`, 'node.yml'))
+      t.match(await warnings(), /\(node.yml:3: access.rights.0.namespace\)\. The old .* start would fail/)
+    }
     t.ok(said('the new configuration cannot be used; the old one stays in use'))
     t.ok(await isKnown('new'))
     node.reload(() => cluster.configOf(1, { ...access('new'), log: { level: 'error' } }))
+    t.notMatch(await warnings(), /reload/)
     const count = lines.length
     await cluster.stopNode(1)
     t.equal(lines.length, count, 'it says less')

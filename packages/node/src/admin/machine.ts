@@ -1,5 +1,7 @@
 import { userName } from '@tranca/storage'
+import type { Sentence } from '@tranca/tool/sentences'
 import { commonSettings, recoverySettings } from '../config/common-settings.ts'
+import { mistakeOf } from '../config/reload.ts'
 import type { Config } from '../config/schema.ts'
 import { probeHttp } from '../environment/http-probe.ts'
 import { descriptorFacts, diskFacts, foreignFiles, isSameDevice } from '../environment/machine-facts.ts'
@@ -7,6 +9,7 @@ import { containerJobs, disabledUnits, idleTimers } from '../environment/systemd
 import type { NodeContext } from '../parts/context.ts'
 import type { Part } from '../parts/part.ts'
 import type { Security } from '../security/security.ts'
+import { say } from '../texts/reports.ts'
 
 const DISK_TIMEOUT_MS = 2_000
 
@@ -16,6 +19,7 @@ export class Machine implements Part {
   readonly #security: Pick<Security, 'certificateEnds'>
   readonly #startedMs: number
   #access: Config['access']
+  #mistake: string | undefined
 
   constructor(context: NodeContext, security: Pick<Security, 'certificateEnds'>) {
     this.#context = context
@@ -26,6 +30,15 @@ export class Machine implements Part {
 
   reloaded({ access }: Config): void {
     this.#access = access
+    this.#mistake = undefined
+  }
+
+  reloadRefused(error: Error): void {
+    this.#mistake = mistakeOf(error)
+  }
+
+  warnings(): Sentence[] {
+    return this.#mistake === undefined ? [] : [say('reloadRefused', { mistake: this.#mistake })]
   }
 
   async examine(): Promise<object> {

@@ -64,6 +64,8 @@ export interface Part {
   raftTick?(): void
   /** The configuration was read again; of this one, only `access` and `log` are in force. */
   reloaded?(config: Config): void
+  /** The configuration was read again, and cannot be used. */
+  reloadRefused?(error: Error): void
   /** The node stops, for whatever reason; parts stop one after the other. */
   stop?(): void | Promise<void>
 

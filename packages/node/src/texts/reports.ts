@@ -22,6 +22,8 @@ const en = {
     'gaps that should have been declared to the tax authority: {overdue} (tranca sequence gaps NAME --export inutnfe)',
   noLeader: 'no leader is known',
   notServing: 'this node leads, but has not committed an entry of its term yet',
+  reloadRefused:
+    'the configuration was refused at a reload ({mistake}). The old settings stay in use, and the next start would fail. The log says what is wrong: correct the file, and reload again',
   diskFull: 'the disk is full',
   diskHangs:
     'the disk of {directory} hangs: no write has finished for more than {seconds} s. Check the storage of this machine',
@@ -126,6 +128,8 @@ const ptBr = {
     'lacunas que já deveriam ter sido inutilizadas na SEFAZ: {overdue} (tranca sequence gaps NAME --export inutnfe)',
   noLeader: 'nenhum líder é conhecido',
   notServing: 'este nó lidera, mas ainda não confirmou nenhuma entrada do seu mandato',
+  reloadRefused:
+    'a configuração foi recusada ao ser relida ({mistake:said}). A anterior continua valendo, e o próximo início falharia. O log diz o que está errado: corrija o arquivo e recarregue de novo',
   diskFull: 'o disco está cheio',
   diskHangs:
     'o disco de {directory} travou: nenhuma gravação termina há mais de {seconds} s. Verifique o armazenamento desta máquina',
