@@ -195,6 +195,33 @@ t.test('a member that is invited again has not come back', async (t) => {
   const look = lookOf(facts as never, new Texts('en'))
   t.ok(look.troubles.some(({ key }) => key === 'memberNotJoined n2'))
   t.ok(look.isUndecided(down))
+  t.ok(look.isUndecided({ key: 'votesNone' }), 'one voter is worse than two of three')
+})
+
+t.test('a warning is still wrong only after its alarm; what is bad, at once', async (t) => {
+  const now = {
+    minute: 0,
+    troubles: [drained, down, noLeader],
+    hasLasted: () => false,
+    mayRemain: () => false,
+  }
+  const remaining = (...receipts: Receipt[]) => newsFor({ from: 'warn' } as Target, receipts, now).remaining
+  t.strictSame(remaining(), [down, noLeader])
+  t.strictSame(remaining({ ...drained, target: 'ti', state: 'accepted', stamp: 1, witness: 1 }), now.troubles)
+})
+
+t.test('the subject names a cut line before the clients behind it, but after another outage', async (t) => {
+  const cut = { ...down, key: 'lineCut n1 n2', text: 'The line is cut.' }
+  const clients = { ...noLeader, key: 'clientsCutOff n1', text: 'Sessions fell silent.' }
+  const subjectOf = (...begun: Trouble[]) =>
+    letterOf({ begun, over: [], missed: [], remaining: [] }, new Texts('en'), {
+      cluster: 'erp',
+      id: 1,
+      members: [],
+    }).subject
+  t.match(subjectOf(clients, cut), 'The line is cut')
+  t.match(subjectOf(down, clients), 'Sessions fell silent')
+  t.match(subjectOf(clients, cut, noHardlock), 'No hardlock works')
 })
 
 t.test('a letter begins with what is still wrong, and its subject names the worst', async (t) => {

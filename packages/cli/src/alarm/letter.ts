@@ -71,10 +71,23 @@ export function testLetter(texts: Texts, sender: Sender): Letter {
   }
 }
 
-/** Outages, then what is bad, then what has just happened, then the warnings. */
+/**
+ * Outages, then what is bad, then what has just happened, then the warnings. A cut line comes before the clients that it
+ * has cut off.
+ */
 function worstFirst(troubles: readonly Trouble[]): Trouble[] {
-  const rank = ({ nature, severity }: Trouble) =>
-    [nature === 'outage', severity === 'bad', nature === 'past', true].indexOf(true)
+  const rank = ({ key, nature, severity }: Trouble) => {
+    const [code] = key.split(' ')
+    const isOutage = nature === 'outage'
+    return [
+      isOutage && code !== 'clientsCutOff',
+      code === 'lineCut',
+      isOutage,
+      severity === 'bad',
+      nature === 'past',
+      true,
+    ].indexOf(true)
+  }
   return troubles.toSorted((one, other) => rank(one) - rank(other))
 }
 

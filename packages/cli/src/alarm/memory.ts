@@ -47,7 +47,7 @@ export interface News {
   readonly over: readonly Trouble[]
   /** They have ended before their alarm could be delivered. */
   readonly missed: readonly Trouble[]
-  /** What else is wrong now, also if it has not lasted yet. Alone it is no news. */
+  /** What else is wrong now. What is bad need not have lasted yet. Alone it is no news. */
   readonly remaining: readonly Trouble[]
 }
 
@@ -93,10 +93,12 @@ export function newsFor(target: Target, receipts: readonly Receipt[], now: Now):
   // To the ERPs, an outage that has only changed its cause is the same outage.
   const isOut = now.troubles.some(({ nature }) => nature === 'outage')
   const isOver = (receipt: Receipt) => !now.mayRemain(receipt) && !(isOut && receipt.nature === 'outage')
+  const remains = ({ key, nature, severity }: Trouble) =>
+    nature !== 'past' && (severity === 'bad' || open.has(key))
   return {
     begun: [...due.filter(isNew), ...failed.filter(now.mayRemain)],
     over: absent.filter((receipt) => receipt.state === 'accepted' && isOver(receipt)),
-    remaining: due.filter((trouble) => !isNew(trouble) && trouble.nature !== 'past'),
+    remaining: due.filter((trouble) => !isNew(trouble) && remains(trouble)),
     missed: failed.filter((receipt) => !now.mayRemain(receipt)),
   }
 }

@@ -16,8 +16,8 @@ export interface Look {
 const SILENCE = 'silence'
 const BLOCKED = ['usersWaiting', 'usersRefused']
 
-/** A trouble that has turned into the worse one is not solved. */
-const WORSE: Readonly<Record<string, FindingCode>> = {
+/** A trouble that has turned into a worse one is not solved. */
+const WORSE: Readonly<Record<string, FindingCode | FindingCode[]>> = {
   certificateEnds: 'certificateEnded',
   certificateNotRenewed: 'certificateEnded',
   clientCertificateEnds: 'clientCertificateEnded',
@@ -28,6 +28,7 @@ const WORSE: Readonly<Record<string, FindingCode>> = {
   oneHardlock: 'noHardlock',
   productFull: 'productQueued',
   reconciledLongAgo: 'documentsDiffer',
+  votesNone: ['votesSingle', 'disksHang'],
 }
 
 /** No member answers, so nothing else is known. */
@@ -57,8 +58,10 @@ export function lookOf(facts: Facts, texts: Texts): Look {
     if (!facts.isLed || unseen.includes(first) || unseen.includes(second)) return true
     if (topic === 'numbers' ? !facts.numbering : topic !== 'cluster' && !facts.license) return true
     if (BLOCKED.includes(code) && !facts.blocked) return true
-    const worse = key.replace(code, WORSE[code] ?? code).replace(/#noHardlock$/, '#noHardlockOver')
-    return troubles.some((now) => now.key === worse)
+    const worse = [WORSE[code] ?? code]
+      .flat()
+      .map((other) => key.replace(code, other).replace(/#noHardlock$/, '#noHardlockOver'))
+    return troubles.some((now) => worse.includes(now.key))
   }
   return { troubles, isUndecided, isServing: isServing(facts) }
 }
