@@ -5,7 +5,7 @@ import { RefusedError } from '@tranca/client'
 import { diagnose, type Facts } from '@tranca/health'
 import { problemCatalogs, problemsOf, silenceProblem } from '@tranca/health/internal'
 import { catalogs } from '@tranca/health/texts'
-import { expect, expectations, expecting, sharedTexts } from '@tranca/messages'
+import { expect, expectations, expecting, historyText, sharedTexts } from '@tranca/messages'
 import { reports } from '@tranca/node/texts'
 import { dataOf, type SentenceData, sentenceOf } from '@tranca/tool/sentences'
 import t from 'tap'
@@ -105,6 +105,23 @@ t.test('members of two releases that word one problem in two ways give one line'
   )
   t.equal(new Set(lines).size, 1)
   t.match(lines[0], /^n2, n3: the disk is full$/)
+})
+
+t.test('only a member from before the restore is told to join again', async (t) => {
+  const advice = (other: string, own: string) => {
+    const health = asData(dataOf(reports.say('otherIncarnation', { name: 'n1', other, own })))
+    return diagnose(factsWith(health, health))
+      .filter(({ code }) => code === 'memberBeforeRestore')
+      .map((finding) => findingText(finding, english).split(': ').at(-1))
+  }
+  t.strictSame(advice('9-a', '10-b'), ['tranca member invite n1'])
+  t.strictSame(advice('10-b', '9-a'), [])
+})
+
+t.test('the hole of a restore names its first line', async (t) => {
+  const line = { kind: 'history.hole', name: '', value: '33..', reason: 'restored' }
+  t.match(historyText(english, line), 'from number 33 on')
+  t.match(historyText(portuguese, line), 'a partir do número 33,')
 })
 
 // The last test: it leaves the catalogs changed.

@@ -49,6 +49,7 @@ await t.test(
       t.match(io.err(), /this answer is required\. Try again\.\n--members: "": expected a host name/)
       const { invitations, password } = JSON.parse(io.out()) as { invitations: Invited[]; password?: string }
       t.equal(password, undefined)
+      t.match(await machines.run(1, 'backup', 'show', recovery), { code: 5, stderr: /is a recovery file/ })
       await joinAs(2, invitations[0]!)
       await machines.json(2, 'sequence', 'next', 'order', '--width', '4')
       t.equal(await next(2), '0002')

@@ -5,7 +5,7 @@ import { checkBlocked } from './rules/blocked.ts'
 import { checkAuthority, checkCertificates, checkClientCertificates } from './rules/certificates.ts'
 import { checkLostSessions, checkRefusedClients } from './rules/clients.ts'
 import * as cluster from './rules/cluster.ts'
-import { checkHealth } from './rules/complaints.ts'
+import { checkHealth, checkOldMembers } from './rules/complaints.ts'
 import { checkDatabases } from './rules/databases.ts'
 import { checkDirectory } from './rules/directory.ts'
 import { checkClones, checkHardlocks } from './rules/hardlocks.ts'
@@ -46,6 +46,7 @@ const checks: readonly (readonly [Topic, (facts: Facts) => Finding[]])[] = [
   ['cluster', cluster.checkMembers],
   ['cluster', checkUnknown],
   ['cluster', checkHealth],
+  ['cluster', checkOldMembers],
   ['cluster', cluster.checkConnections],
   ['cluster', checkRoundTrips],
   ['cluster', cluster.checkLag],

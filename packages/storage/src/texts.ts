@@ -4,6 +4,8 @@ import { catalog } from '@tranca/tool/sentences'
 const en = {
   backupExists: '{path} exists already; nothing was written. Choose another name',
   notBackup: 'this file is not a backup of Tranca',
+  recoveryFile:
+    'this is a recovery file, not a backup: it has the configuration, but no data. A restore takes it after --recovery-file',
   backupFormat: 'the backup is of format {version}, expected {backupVersion}',
   backupDamaged: 'the backup is damaged: {text}',
   diskFull: '{path}: the disk is full',
@@ -22,6 +24,8 @@ const en = {
 const ptBr = {
   backupExists: '{path} já existe; nada foi gravado. Escolha outro nome',
   notBackup: 'este arquivo não é um backup do Tranca',
+  recoveryFile:
+    'este é um arquivo de recuperação, e não um backup: ele tem a configuração, mas não os dados. Em uma restauração, informe-o depois de --recovery-file',
   backupFormat:
     'o backup tem o formato {version}, e esta versão lê o {backupVersion}. Use a versão do Tranca que o gravou',
   backupDamaged: 'o backup está danificado{text:omitted}. Use um anterior',

@@ -55,3 +55,15 @@ export function checkHealth({ best, isLed, numbering, patients }: Facts): Findin
   })
   return ['bad', 'warn'].flatMap((wanted) => findings.filter(({ severity }) => severity === wanted))
 }
+
+/** What to do about a member that the others refuse since a restore. An incarnation begins with a number that grows. */
+export function checkOldMembers({ patients }: Facts): Finding[] {
+  const numberOf = (incarnation: unknown) => Number.parseInt(String(incarnation), 10)
+  const names = patients
+    .flatMap(({ health }) => problemsOf(health))
+    .filter(
+      ({ code, values }) => code === 'otherIncarnation' && numberOf(values.other) < numberOf(values.own),
+    )
+    .map(({ values }) => String(values.name))
+  return [...new Set(names)].map((name) => warn('memberBeforeRestore', { name }))
+}

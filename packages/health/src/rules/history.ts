@@ -49,7 +49,8 @@ export function checkHistory(facts: Facts): Finding[] {
   const findings = failure === undefined ? unreachable(facts, target) : [undelivered(target, failure, count)]
   if (hole !== undefined && leader.wallMs - hole.atMs < HOLE_MS) {
     const { atMs, lines, reason } = hole
-    findings.push(warn(reason === 'restored' ? 'historyRestored' : 'historyDropped', { atMs, lines }))
+    const [first] = lines.split('..')
+    findings.push(warn(reason === 'restored' ? 'historyRestored' : 'historyDropped', { atMs, first, lines }))
   }
   return findings.length > 0 ? findings : [ok('historySent', { target })]
 }

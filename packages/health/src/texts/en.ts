@@ -92,7 +92,9 @@ export const en = {
   backupOld:
     'The last backup is {ageMs:duration} old, at {name}. Look at its log, and run: tranca backup --out FILE',
   neverBackedUp:
-    '{name} has no backup that can be read. It tries to write one after a minute: if none comes, look at its log.',
+    '{name} has no backup that can be read. The first one comes by itself, a minute after the setup or a restore. If none comes, look at its log.',
+  memberBeforeRestore:
+    '{name} has data from before the restore, and must join again. Use tranca node repair on its machine, or get a line to join with: tranca member invite {name:arg}',
   backupsWithData:
     'All backups are on the disks that have the data. Copy them to another place, or set backup.directory.',
   recoveryFileOutdated:
@@ -246,7 +248,7 @@ export const en = {
     '{count:number} more {count:counter has|counters have} free numbers that no document will get.',
   reconciled: 'The sequences agreed with {count:number} {count:document|documents} {ageMs:duration} ago.',
   documentsDiffer:
-    '{count:number} {count:number of|numbers of} {name} did not agree with the documents {ageMs:duration} ago. To see which, and what to do: tranca sequence reconcile {sequence:arg}{namespace:options}',
+    '{count:number} {count:number of|numbers of} {name} did not agree with the documents {ageMs:duration} ago. To see which, and what to do, pipe the output of a query for the numbers of all documents into: tranca sequence reconcile {sequence:arg}{namespace:options}',
   reconciledLongAgo:
     '{name} was last compared with its documents {ageMs:duration} ago. Check the daily job that runs: tranca sequence reconcile {sequence:arg}{namespace:options}',
   moreReconciliations:
@@ -264,7 +266,7 @@ export const en = {
   historyDropped:
     'The audit trail has a hole: lines {lines} were dropped before they were sent. Note it for your auditor; tranca history --send-to, run again, ends this warning.',
   historyRestored:
-    'The audit trail may have a hole: the restore of {atMs:moment} lost any lines {lines} that were not sent. Note it for your auditor; tranca history --send-to, run again, ends this warning.',
+    'The audit trail may have a hole: the restore of {atMs:moment} lost any unsent lines from number {first} on. Note it for your auditor; tranca history --send-to, run again, ends this warning.',
   alarmFailed:
     '{name} could not deliver its last alarm ({cause}). Repair that, and run there: tranca alarm --test',
   watcherFailed:
@@ -360,7 +362,7 @@ export const en = {
   secondDatabase:
     'Database {database} of {client} is a new table or a second database on a counter of database {first}. It took: {drawn}. In doubt for the first one: {waiting}. If it is a copy for tests, stop its programs. To accept it: tranca sequence databases --accept {database:arg}{namespace:options} --reason "intended"',
   neverReconciled:
-    '{count:number} gapless {count:sequence has|sequences have} never been compared with the documents. Only that finds a number that a program has used twice. Run it every day: tranca sequence reconcile {sequence:arg}{namespace:options}',
+    '{count:number} gapless {count:sequence has|sequences have} never been compared with the documents. Only that finds a number that a program has used twice. Every day, pipe the output of a query for the numbers of all documents into: tranca sequence reconcile {sequence:arg}{namespace:options}',
   unitDisabled: '{unit} is not enabled on the machine of {name}. Run there: systemctl enable --now {unit}',
 } as const
 

@@ -99,7 +99,9 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
   backupOld:
     'O último backup tem {ageMs:duration}, em {name}. Veja o log dele e execute: tranca backup --out ARQUIVO',
   neverBackedUp:
-    '{name} não tem nenhum backup que possa ser lido. Ele tenta gravar um depois de um minuto: se não vier, veja o log.',
+    '{name} não tem nenhum backup que possa ser lido. O primeiro é gravado sozinho, um minuto depois da instalação ou de uma restauração. Se não vier, veja o log.',
+  memberBeforeRestore:
+    '{name} tem dados de antes da restauração e precisa entrar de novo. Use tranca node repair na máquina dele, ou gere uma linha de entrada com: tranca member invite {name:arg}',
   backupsWithData:
     'Todos os backups estão nos mesmos discos que os dados. Copie-os para outro lugar, ou altere backup.directory.',
   recoveryFileOutdated:
@@ -250,7 +252,7 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
     'Mais {count:number} {count:contador tem|contadores têm} números livres que nenhum documento receberá.',
   reconciled: 'As sequências conferiam com {count:number} {count:documento|documentos} há {ageMs:duration}.',
   documentsDiffer:
-    '{count:number} {count:número de|números de} {name} não {count:conferia|conferiam} com os documentos há {ageMs:duration}. Para ver quais, e o que fazer: tranca sequence reconcile {sequence:arg}{namespace:options}',
+    '{count:number} {count:número de|números de} {name} não {count:conferia|conferiam} com os documentos há {ageMs:duration}. Para ver quais, e o que fazer, passe a saída de uma consulta dos números de todos os documentos para: tranca sequence reconcile {sequence:arg}{namespace:options}',
   reconciledLongAgo:
     'A última conferência de {name} com os documentos foi há {ageMs:duration}. Verifique a tarefa diária que executa: tranca sequence reconcile {sequence:arg}{namespace:options}',
   moreReconciliations:
@@ -268,7 +270,7 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
   historyDropped:
     'A trilha de auditoria tem um buraco: as linhas {lines} foram descartadas antes do envio. Anote para o auditor; repetir tranca history --send-to encerra este aviso.',
   historyRestored:
-    'A trilha de auditoria pode ter um buraco: a restauração de {atMs:moment} perdeu as linhas {lines} que não tinham sido enviadas. Anote para o auditor; repetir tranca history --send-to encerra este aviso.',
+    'A trilha de auditoria pode ter um buraco: a restauração de {atMs:moment} perdeu as linhas não enviadas a partir do número {first}. Anote para o auditor; repetir tranca history --send-to encerra este aviso.',
   alarmFailed:
     '{name} não conseguiu entregar o último alarme ({cause}). Corrija isso e execute lá: tranca alarm --test',
   watcherFailed:
@@ -367,7 +369,7 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
   secondDatabase:
     'O banco {database} de {client} é uma tabela nova ou um segundo banco em um contador do banco {first}. Ele tirou: {drawn}. Em dúvida no primeiro: {waiting}. Se é uma cópia para testes, pare os programas dela. Para aceitá-lo: tranca sequence databases --accept {database:arg}{namespace:options} --reason "intencional"',
   neverReconciled:
-    '{count:number} {count:sequência sem lacunas nunca foi conferida|sequências sem lacunas nunca foram conferidas} com os documentos. Só a conferência encontra um número que um programa usou duas vezes. Execute todo dia: tranca sequence reconcile {sequence:arg}{namespace:options}',
+    '{count:number} {count:sequência sem lacunas nunca foi conferida|sequências sem lacunas nunca foram conferidas} com os documentos. Só a conferência encontra um número que um programa usou duas vezes. Todo dia, passe a saída de uma consulta dos números de todos os documentos para: tranca sequence reconcile {sequence:arg}{namespace:options}',
   unitDisabled:
     '{unit} não está habilitado na máquina de {name}. Execute nela: systemctl enable --now {unit}',
 }

@@ -22,6 +22,7 @@ function eventText(texts: Wording, line: HistoryLine, momentText: (wallMs: numbe
     name,
     value: kind === 'sequence.configured' ? settingsText(texts, value) : value,
     reason,
+    first: value.split('..')[0],
     duration,
     moment,
   }

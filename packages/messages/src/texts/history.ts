@@ -131,7 +131,7 @@ export const historyEn = {
   'history.history.undelivered': 'the history could not be sent to {name}: {reason}',
   'history.history.hole': 'a hole: lines {value} were dropped before they were sent',
   'history.history.hole.restored':
-    'a hole: the restore lost any lines {value} of the cluster before, and uses these numbers again',
+    'a hole: if the history had lines from number {first} on, the restore lost them; their numbers are used again',
   'setting.kind': 'kind',
   'setting.digits': 'digits',
   'setting.width': 'width',
@@ -281,7 +281,7 @@ export const historyPtBr: Readonly<Record<keyof typeof historyEn, string>> = {
   'history.history.undelivered': 'o histórico não pôde ser enviado para {name}: {reason}',
   'history.history.hole': 'um buraco: as linhas {value} foram descartadas antes do envio',
   'history.history.hole.restored':
-    'um buraco: a restauração perdeu as linhas {value} do cluster anterior, se havia, e usa esses números de novo',
+    'um buraco: se o histórico tinha linhas a partir do número {first}, a restauração as perdeu; esses números são usados de novo',
   'setting.kind': 'tipo',
   'setting.digits': 'dígitos',
   'setting.width': 'largura',

@@ -74,7 +74,9 @@ export class BackupParser {
     if (this.#heldSize < preludeSize) return false
     const view = this.#view()
     if (!view.subarray(0, magic.length).equals(magic)) {
-      throw new StorageError('BACKUP_DAMAGED', say('notBackup'))
+      // People keep the two files together, and mix them up.
+      const isRecoveryFile = view.includes('"tranca recovery file"')
+      throw new StorageError('BACKUP_DAMAGED', say(isRecoveryFile ? 'recoveryFile' : 'notBackup'))
     }
     const version = view.readUInt32BE(magic.length)
     if (version !== backupVersion) {
