@@ -54,6 +54,8 @@ await t.test('reports keep homologation apart, and say from when they have data'
     (await run('license report --from 2020-01-01 --to 2020-01-31 --export csv')).stderr,
     /has data from/,
   )
+  for (const command of ['report', 'usage', 'top'])
+    t.match((await run(`license ${command} --homologation`)).stdout, /^Homologation, which/m)
   await test.close()
 })
 
@@ -86,6 +88,7 @@ await t.test('a signed-in user borrows from a full product, through the named da
   const loan = await json<{ borrow: string; untilMs: number }>(`license borrow 4000 u1 --until ${dateIn(3)}`)
   t.equal(loan.untilMs, Date.parse(`${dateIn(4)}T00:00`))
   await erp.owner('u1').release()
+  t.match((await run('license explain 4000 --user u9 --group backoffice')).stdout, /tranca license borrowed/)
   await json(`license return ${loan.borrow}`)
   t.equal((await signIn('u1')).status, 'waived')
   await erp.owner('u3').release()

@@ -245,7 +245,7 @@ await t.test('metrics, named users and rules are set from the command line', asy
   )
   t.match(
     (await tranca(['license', 'rules', '--set', file], here)).stderr,
-    /These 2 rules will replace all.*Add --yes/,
+    /2 rules will replace all.*Add --yes/,
   )
   const set = await tranca(['license', 'rules', '--set', file, '--yes'], here)
   t.equal(set.code, 0, set.stderr)
@@ -297,7 +297,7 @@ await t.test('whoever changes the rules sees first what changes, and can go back
   t.match(dry.stdout, /would end at once: 1\./)
   t.match((await rules()).stdout, /^Version 2 /, 'nothing was changed')
   t.match((await rules('--set', file)).stderr, /Grants that end at once: 1\. Continue\? Add --yes/)
-  t.match((await rules('--set', file, '--yes')).stderr, /2 rules in force, version 3; 1 grants ended/)
+  t.match((await rules('--set', file, '--yes')).stderr, /2 rules in force, version 3; 1 grant ended/)
   t.match((await rules('--versions')).stdout, /^VERSION.*\n3 .* 2 .*\n2 .* 2 .*\n1 .* 2 /)
   t.match((await rules('2')).stdout, /Version 2 of the rules[\s\S]*max 0 for host integration/)
   t.match((await rules('--restore', '2', '--yes')).stderr, /2 rules in force, version 4; 0 grants ended/)

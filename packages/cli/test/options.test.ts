@@ -125,6 +125,9 @@ const harmless: Readonly<Record<string, readonly string[]>> = {
   alarm: ['state'],
 }
 
+/** These never ask. They accept --yes like the other commands with a preview. */
+const neverAsking = ['tranca site delegate', 'tranca site recall']
+
 const traces = await trace([...preparations, ...commands.flatMap(linesOf), ...moreLines])
 
 /** The options of a command that these runs have not read. */
@@ -134,6 +137,7 @@ function unread(
   ...excused: (readonly string[] | undefined)[]
 ): string[] {
   const known = new Set(['lang', ...excused.flat(), ...runs.flatMap(({ read }) => read)])
+  if (neverAsking.includes(pathOf(command))) known.add('yes')
   return command.options.filter((option) => !known.has(option.attributeName())).map((option) => option.long!)
 }
 

@@ -78,7 +78,7 @@ await t.test('units for a site', async (t) => {
     await trancaJson([...delegate, '--min', '2', '--max', '5'], center.here)
     const dry = await tranca([...delegate, '--min', '1', '--max', '3', '--dry-run'], center.here)
     t.match(dry.stdout, /may take 3 of 5 units.*maximum:\s2\./s)
-    const changed = await tranca([...delegate, '--max', '4'], center.here)
+    const changed = await tranca([...delegate, '--max', '4', '--yes'], center.here)
     t.match(changed.stderr, 'may have 2 to 4 units', 'the minimum stays if it is not named')
     await refused(t, join1, site.here, /names another center/)
     const [product] = (await trancaJson<{ products: object[] }>(['license', 'list'], center.here)).products

@@ -18,9 +18,9 @@ function office(users: readonly string[], body = keyBody(full(3))): { world: Lic
   return { world, erp }
 }
 
-function preview(world: LicenseWorld, change: LicenseChange): Preview {
+function preview(world: LicenseWorld, change: LicenseChange, laterMs = 0): Preview {
   const before = JSON.stringify(world.rows())
-  const run = world.ledger.preview(change, { wallMs: world.wallMs })
+  const run = world.ledger.preview(change, { wallMs: world.wallMs + laterMs })
   if (!run.ok) throw new Error(`${run.cause} ${JSON.stringify(run.detail)}`)
   Array.from(run.steps)
   if (JSON.stringify(world.rows()) !== before) throw new Error('the preview changed the ledger')
@@ -71,6 +71,12 @@ t.test('each change names whom it shuts out, and why', async (t) => {
       ['refused reservedForOthers 3/3 ana,bia,caio'],
       ['reserveBeyondTotal', 'unseenGroup'],
     ],
+    [
+      ruled(rule('reserve', 'user ana', { amount: 5 })),
+      ['refused reservedForOthers 2/2 bia,caio'],
+      ['reserveBeyondTotal'],
+    ],
+    [ruled(rule('idle', 'user dora', { ms: 30 })), [], ['shortIdle']],
     [ruled(rule('exclude', 'all', { product: 9 })), [], ['unknownProduct']],
   ]
   for (const [change, effects, notes] of cases) {
@@ -105,10 +111,43 @@ t.test('a holder who loses the second product of a feature may find the first on
   t.strictSame(effectsOf(found), ['refused exhausted 1/2 ana,bia'])
 })
 
-t.test('an idle rule names those who never renewed', async (t) => {
+t.test('a full last product of a feature does not hide the rule on the first', async (t) => {
+  const { world, erp } = office(['ana'], keyBody([...full(1), { id: 2, quantity: 3 }], { fiscal: [2, 1] }))
+  for (const user of ['bia', 'caio']) take(erp, 'fiscal', { user })
+  const reserve = (amount: number) => rule('reserve', 'user dora', { product: 2, amount })
+  const reason = { product: 2, cause: 'reservedForOthers' }
+  for (const amount of [2, 3])
+    t.match(preview(world, ruled(reserve(amount))).effects, [
+      { ...reason, rule: reserve(amount), count: amount - 1 },
+    ])
+  t.match(preview(world, key(full(1), {}, { fiscal: [2, 1] })).effects, [
+    { product: 2, cause: 'notInContract' },
+  ])
+  granted(rules(erp, 1, [reserve(1)]))
+  t.match(checkout(erp, 'fiscal', { user: 'edu' }), { cause: 'exhausted' })
+  t.match(world.read({ op: 'license.denials', limit: 1, blocked: true }).blocked, [{ ...reason, refused: 1 }])
+})
+
+t.test('a gap between keys is blamed only on a change that makes or moves it', async (t) => {
+  const { world } = office(['ana'])
+  const period = (validFrom: string, validUntil: string, serial = 3) => ({ serial, validFrom, validUntil })
+  granted(world.install(keyBody(full(3), {}, period('2027-01-10', '2027-12-31', 2))))
+  const blamed = (change: LicenseChange) => {
+    const { effects, notes } = preview(world, change)
+    return [...effects.filter(({ already }) => !already), ...notes].length
+  }
+  t.equal(blamed(ruled()), 0)
+  t.equal(blamed(key(full(3), period('2028-01-01', '2028-12-31'))), 0)
+  t.equal(blamed(key(full(3), period('2027-01-02', '2027-12-31'))), 2)
+})
+
+t.test('an idle rule names those who did not renew in time', async (t) => {
   const { world, erp } = office(['ana'])
   granted(erp.do({ op: 'license.renew', owner: 'bia', grant: take(erp, 1, { user: 'bia' }).grant }))
   t.strictSame(effectsOf(preview(world, ruled(rule('idle', 'all', { ms: 1_800 })))), ['idle idle 1/1 ana'])
+  t.strictSame(effectsOf(preview(world, ruled(rule('idle', 'all', { ms: 1_800 })), 2_000)), [
+    'idle idle 2/2 ana,bia',
+  ])
 })
 
 t.test('loans, leases and waiters', async (t) => {

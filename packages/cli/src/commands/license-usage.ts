@@ -14,6 +14,7 @@ import {
   queryOf,
   readHomologation,
   readUsage,
+  sayPart,
   type Usage,
   warnOfCoverage,
 } from './usage-query.ts'
@@ -147,6 +148,7 @@ async function usage(context: Context, options: UsageOptions): Promise<void> {
   else {
     const apart = await readHomologation(context, query, used, limit)
     out.data(rows, () => {
+      sayPart(context, used)
       usageTable(context, by, rows)
       if (apart !== undefined) {
         out.line('')
@@ -171,6 +173,7 @@ async function top(context: Context, options: TopOptions): Promise<void> {
   const used = await readUsage(context, queryOf(context, options, by))
   const most = used.rows.toSorted((a, b) => b.unitMs - a.unitMs || b.checkouts - a.checkouts).slice(0, count)
   out.data(most, () => {
+    sayPart(context, used)
     usageTable(context, by, most)
     out.line('')
     out.line(coverageOf(context, used))
@@ -352,6 +355,7 @@ async function report(context: Context, options: QueryOptions & ExportOptions): 
     out.line(coverageOf(context, used))
     out.line(texts.get('say.peaks', { units, connections, sessions }))
     out.line('')
+    sayPart(context, used)
     reportTable(context, products)
     if (homologation.length === 0) return
     out.line('')

@@ -259,6 +259,10 @@ async function explain(context: Context, options: ExplainOptions, wanted: string
         formatMoment(each.sinceMs),
       ]),
     )
+    if (found.holders.some((each) => each.session === 0)) {
+      out.line(texts.get('say.holdersAway'))
+      out.line(texts.get('say.seeLoans'))
+    }
     warnOfCut(out, 'licenseHolders', found.holders, undefined)
   })
   if (!isGranted) throw new Exit(exitCodes.refused)

@@ -50,6 +50,7 @@ export function addSite(kit: Kit, program: Command): void {
         ['--product <number>', 'option.product'],
         ['--min <count>', 'option.siteMin'],
         ['--max <count>', 'option.siteMax'],
+        ['-y, --yes', 'option.yesUnneeded'],
         ['--dry-run', 'option.dryRun'],
       ],
       shared: 'nodes',
@@ -71,6 +72,7 @@ export function addSite(kit: Kit, program: Command): void {
       args: [['<site>', 'argument.site']],
       options: [
         ['--product <number>', 'option.recallProduct'],
+        ['-y, --yes', 'option.yesUnneeded'],
         ['--dry-run', 'option.dryRun'],
       ],
       shared: 'nodes',

@@ -57,6 +57,12 @@ export async function readHomologation(
   return usage.rows.length > 0 ? usage : undefined
 }
 
+/** Gives a table its title if it shows only homologation. */
+export function sayPart({ out, texts }: Context, { installations }: Usage): void {
+  if (installations?.length === 1 && installations[0] === 'homologation')
+    out.line(texts.get('say.homologationApart'))
+}
+
 /** The sentence that says from when the cluster has data. */
 export function coverageOf({ texts }: Context, { installations, dataFromMs }: Usage): string {
   if (installations === undefined) return texts.get('say.usageMixed')

@@ -151,6 +151,7 @@ export const en = {
   'option.id': 'number of the member (default: the next free one)',
   'option.peer': 'address of the member for other members',
   'option.client': 'address of the member for clients',
+  'option.yesUnneeded': 'accepted for scripts; this command does not ask for confirmation',
   'option.yes': 'do not ask for confirmation',
   'option.installation': 'type of installation: production, homologation, development',
   'option.product': "the product's number in the key",
@@ -939,6 +940,8 @@ export const en = {
   'say.usageFrom': 'The cluster has data from {from} on.',
   'say.usageNone': 'The cluster has no data on usage.',
   'say.usageMixed': 'The leader has an older version: these figures add up all types of installation.',
+  'say.holdersAway': 'A unit without a session is borrowed, assigned to a named user, or lingering.',
+  'say.seeLoans': 'To see the loans: tranca license borrowed',
   'say.homologationApart': 'Homologation, which the contract does not count:',
   'say.endsBeforeDay': 'The period ends before {to}. To include that day, write --to {to}T23:59.',
   'say.usageKept': 'Usage and refusals are kept for {days} days.',
@@ -947,8 +950,9 @@ export const en = {
   'say.rulesMore': 'and {count} more',
   'say.rulesWouldEnd': 'Grants that would end at once: {ended}.',
   'say.rulesAsk':
-    'These {count} rules will replace all current rules. Grants that end at once: {ended}. Continue?',
-  'say.rulesSet': '{count} rules in force, version {version}; {ended} grants ended.',
+    '{count} {count:rule|rules} will replace all current rules. Grants that end at once: {ended}. Continue?',
+  'say.rulesSet':
+    '{count} {count:rule|rules} in force, version {version}; {ended} {ended:grant|grants} ended.',
   'say.releaseAsk': 'Grant {grant} and all grants that share its unit will end. Continue?',
   'say.grantReleased': 'Grant {grant} has ended. Grants ended in total: {ended}.',
   'say.borrowed': "{borrow}: '{user}' has a unit of product {product} until {until}.",

@@ -153,6 +153,7 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'option.id': 'número do membro (padrão: o próximo livre)',
   'option.peer': 'endereço do membro para os outros membros',
   'option.client': 'endereço do membro para os clientes',
+  'option.yesUnneeded': 'aceita para scripts; este comando não pede confirmação',
   'option.yes': 'não pede confirmação',
   'option.installation': 'tipo de instalação: production, homologation, development',
   'option.product': 'número do produto na chave',
@@ -955,6 +956,8 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'say.usageFrom': 'O cluster tem dados a partir de {from}.',
   'say.usageNone': 'O cluster não tem dados de uso.',
   'say.usageMixed': 'O líder tem uma versão antiga: estes números somam todos os tipos de instalação.',
+  'say.holdersAway': 'Uma unidade sem sessão está emprestada, é de um usuário nomeado ou está retida.',
+  'say.seeLoans': 'Para ver os empréstimos: tranca license borrowed',
   'say.homologationApart': 'Homologação, que não conta para o contrato:',
   'say.endsBeforeDay': 'O período termina antes de {to}. Para incluir esse dia, escreva --to {to}T23:59.',
   'say.usageKept': 'Uso e recusas são guardados por {days} dias.',
@@ -963,8 +966,9 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'say.rulesMore': 'e mais {count}',
   'say.rulesWouldEnd': 'Concessões que terminariam na hora: {ended}.',
   'say.rulesAsk':
-    'Estas {count} regras vão substituir todas as atuais. Concessões que terminam na hora: {ended}. Continuar?',
-  'say.rulesSet': '{count} regras em vigor, versão {version}; {ended} concessões encerradas.',
+    '{count} {count:regra vai|regras vão} substituir todas as atuais. Concessões que terminam na hora: {ended}. Continuar?',
+  'say.rulesSet':
+    '{count} {count:regra|regras} em vigor, versão {version}; {ended} {ended:concessão encerrada|concessões encerradas}.',
   'say.releaseAsk': 'A concessão {grant} e todas as que compartilham a unidade vão terminar. Continuar?',
   'say.grantReleased': 'A concessão {grant} foi encerrada. Total de concessões encerradas: {ended}.',
   'say.borrowed': "{borrow}: '{user}' está com uma unidade do produto {product} até {until}.",

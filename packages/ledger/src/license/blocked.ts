@@ -1,5 +1,5 @@
 import type { ResultOf } from '@tranca/protocol'
-import type { DenialView } from '../contract.ts'
+import type { DenialView, LicenseTried } from '../contract.ts'
 import type { Session } from '../graph.ts'
 import { askedBy } from './consumer.ts'
 import { explain } from './explain.ts'
@@ -59,15 +59,26 @@ function newGroup(licenses: Licenses, asked: Asked, wanted: number, self: Licens
     callerGroup,
     session: { installation },
   } = asked
-  const { product, detail } = explain(
+  const { product: decider, detail } = explain(
     licenses,
     asked,
     catalog.features.get(feature)?.products ?? [wanted],
     self,
   )
+  const closed = detail.cause === 'exhausted' ? closedByRule(detail.tried, self !== undefined) : undefined
+  const product = closed?.product ?? decider
+  const cause = closed?.outcome ?? detail.cause
   const name = catalog.pool(product, installation)?.spec.name ?? ''
   const example = { ...subject, group: callerGroup, feature, units, ...(module !== undefined && { module }) }
-  return { product, name, installation, cause: detail.cause, waiting: 0, waitedMs: 0, refused: 0, example }
+  return { product, name, installation, cause, waiting: 0, waitedMs: 0, refused: 0, example }
+}
+
+/** A full product has its own finding. It must not hide the rule that closes another product of the feature. */
+function closedByRule(tried: readonly LicenseTried[], isWaiting: boolean): LicenseTried | undefined {
+  return (
+    tried.find(({ outcome }) => outcome === 'reservedForOthers' || outcome === 'overMax') ??
+    tried.find(({ outcome }) => outcome === 'exhausted' || (outcome === 'excluded' && !isWaiting))
+  )
 }
 
 /** The latest refusal of each user for each thing that was asked for. */

@@ -6,7 +6,7 @@ import type { Effect, Steps } from './types.ts'
 /** The worst first. */
 export const OUTCOMES = ['loses', 'refused', 'idle', 'reduced', 'notLentAgain', 'waits'] as const
 type Outcome = (typeof OUTCOMES)[number]
-type Reason = Pick<Effect, 'cause' | 'product' | 'name' | 'rule'>
+export type Reason = Pick<Effect, 'cause' | 'product' | 'name' | 'rule'>
 
 /** The holders to whom the same thing happens for the same reason. */
 export class Affected {
@@ -14,6 +14,7 @@ export class Affected {
   readonly #namesMax: number
   readonly #ids = new Set<Holder['id']>()
   readonly #names = new Map<string, Effect['holders'][number]>()
+  #origins = new Map<string, { readonly reason: Reason; readonly count: number }>()
   #count = 0
   #units = 0
 
@@ -36,6 +37,12 @@ export class Affected {
     if (this.#names.size < this.#namesMax) this.#names.set(`${id}\0${user}`, { kind, user, host, client })
   }
 
+  /** Records where the shortage began for one holder. The effect names the most frequent origin. */
+  addOrigin(reason: Reason): void {
+    const key = reasonKey(reason)
+    this.#origins.set(key, { reason, count: 1 + (this.#origins.get(key)?.count ?? 0) })
+  }
+
   get units(): number {
     return this.#units
   }
@@ -44,6 +51,7 @@ export class Affected {
   *merge(other: Affected): Steps {
     this.#count = Math.max(this.#count, other.#count)
     this.#units = Math.max(this.#units, other.#units)
+    if (other.#origins.size > 0) this.#origins = other.#origins
     for (const [key, name] of other.#names) if (this.#names.size < this.#namesMax) this.#names.set(key, name)
     for (const id of other.#ids) {
       this.#ids.add(id)
@@ -53,7 +61,9 @@ export class Affected {
 
   effect(): Effect {
     const counts = { count: this.#count, among: this.#ids.size, units: this.#units }
-    return { ...this.#what, ...counts, holders: [...this.#names.values()], already: false }
+    const { outcome, installation, ...refusal } = this.#what
+    const reason = [...this.#origins.values()].sort((a, b) => b.count - a.count)[0]?.reason ?? refusal
+    return { outcome, installation, ...reason, ...counts, holders: [...this.#names.values()], already: false }
   }
 }
 
@@ -70,8 +80,7 @@ export class Effects {
 
   add(outcome: Outcome, reason: Reason, holder: Holder, units: number): Affected {
     const { installation } = holder.session
-    const { cause, product, name, rule } = reason
-    const key = `${outcome} ${cause} ${product || name} ${installation} ${ruleKey(rule)}`
+    const key = `${outcome} ${installation} ${reasonKey(reason)}`
     let group = this.groups.get(key)
     if (group === undefined) {
       group = new Affected({ outcome, installation, ...reason }, this.#namesMax)
@@ -88,6 +97,10 @@ export class Effects {
       else yield* own.merge(group)
     }
   }
+}
+
+function reasonKey({ cause, product, name, rule }: Reason): string {
+  return `${cause} ${product || name} ${ruleKey(rule)}`
 }
 
 function ruleKey(rule: LicenseRule | undefined): string {

@@ -3,7 +3,7 @@ import type { SessionFields } from '../graph.ts'
 import type { Borrow } from '../license/borrowed.ts'
 import type { CheckoutWaiter } from '../license/checkout.ts'
 import type { Licenses } from '../license/licenses.ts'
-import type { Grant, Seat } from '../license/pool.ts'
+import type { Grant, Pool, Seat } from '../license/pool.ts'
 import type { SeatRow } from '../license/row-shapes.ts'
 import type { Subject } from '../license/rules.ts'
 import { waitingFor } from '../license/waiting.ts'
@@ -22,6 +22,8 @@ export interface Holder {
 /** A holder, and the request with which it would come again. */
 export interface SignIn extends Holder {
   readonly request: RequestOf<'license.checkout'> | RequestOf<'license.lease'>
+  /** The pool of the real ledger from which a check-out has its unit today. */
+  readonly held?: Pool
 }
 
 /** A seat that counts also while its user is signed out: it is borrowed, assigned or lingering. */
@@ -95,7 +97,7 @@ export function signInOfGrant(grant: Grant): SignIn {
     priority: 0,
     ...(module !== undefined && { module }),
   }
-  return { kind: 'grant', id, subject, session, request }
+  return { kind: 'grant', id, subject, session, request, held: pool }
 }
 
 export function signInOfWaiter({ asked, operation, order }: CheckoutWaiter): SignIn {

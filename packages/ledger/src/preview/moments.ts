@@ -37,6 +37,15 @@ function offerOf({ validity, catalog }: Licenses): readonly unknown[] {
   return [validity.key?.serial, ...catalog.poolList.map(({ total }) => total)]
 }
 
+/** Whether a later gap between two keys begins at this index, and is the same without the change. */
+export function isOldGap(moments: readonly Moment[], at: number, before: readonly Moment[]): boolean {
+  const { isClosed, calendarMs } = moments[at]!
+  const endIn = (all: readonly Moment[]): number | undefined =>
+    all.find((each) => !each.isClosed && each.calendarMs > calendarMs)?.calendarMs
+  const wasClosed = before.some((each) => each.isClosed && each.calendarMs === calendarMs)
+  return at > 0 && isClosed && wasClosed && endIn(moments) === endIn(before)
+}
+
 /** When the last key ends. */
 export function endOf(moments: readonly Moment[]): number {
   const last = moments.at(-1)!

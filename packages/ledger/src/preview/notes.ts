@@ -6,6 +6,8 @@ import type { Holders } from './holders.ts'
 import type { LicenseChange, Note, Steps } from './types.ts'
 
 const GROUPS_SHOWN_MAX = 10
+/** A shorter idle time was probably meant as seconds or minutes. */
+const SHORT_IDLE_MS = 10_000
 
 /** The worst first. */
 export const NOTE_CODES: readonly string[] = [
@@ -13,6 +15,7 @@ export const NOTE_CODES: readonly string[] = [
   'siteShort',
   'siteTakes',
   'reserveBeyondTotal',
+  'shortIdle',
   'unknownGroup',
   'unknownProduct',
   'sharedMax',
@@ -31,6 +34,8 @@ export function* notesOn(licenses: Licenses, holders: Holders, change: LicenseCh
       notes.push({ code: 'unknownProduct', rule, product: rule.product })
     if (rule.kind === 'max' && rule.amount !== 0 && rule.subject.value.includes('*'))
       notes.push({ code: 'sharedMax', rule })
+    if (rule.kind === 'idle' && rule.ms! > 0 && rule.ms! < SHORT_IDLE_MS)
+      notes.push({ code: 'shortIdle', rule })
     yield
   }
   for (const { installation, isCounted, rules, product, spec, inForce: total } of catalog.poolList) {

@@ -2,9 +2,9 @@ import type { Refusal, Value } from '../result.ts'
 import type { State } from '../state.ts'
 import { type Effects, OUTCOMES } from './effects.ts'
 import { holdersOf } from './holders.ts'
-import { endOf, type Moment, momentsOf } from './moments.ts'
+import { endOf, isOldGap, type Moment, momentsOf } from './moments.ts'
 import { NOTE_CODES, notesOn } from './notes.ts'
-import { Scratch, scratchAt, type Terms, termsOf } from './scratch.ts'
+import { Scratch, scratchAt, termsOf } from './scratch.ts'
 import { Timeline } from './timeline.ts'
 import { effectsOf } from './trial.ts'
 import type { Effect, LicenseChange, Note, Preview, Steps } from './types.ts'
@@ -54,17 +54,19 @@ export function beginPreview(
   function* work(): Steps {
     const holders = yield* holdersOf(state.licenses)
     checked = holders.count
-    const moments = yield* momentsToTry(terms, changed)
+    const before = yield* momentsOf(new Scratch(terms))
+    const moments = momentsToTry(yield* momentsOf(changed), before)
     for (const [at, { timeMs, calendarMs, isClosed }] of moments.slice(0, MOMENTS_MAX).entries()) {
       const scratch = yield* scratchAt(terms, change, timeMs)
-      yield* notes.add(calendarMs, yield* notesOn(scratch.licenses, holders, change), isClosed)
+      const isOld = isOldGap(moments, at, before)
+      if (!isOld) yield* notes.add(calendarMs, yield* notesOn(scratch.licenses, holders, change), isClosed)
       const trial = { terms, holders, change, timeMs, namesMax }
       const found = yield* effectsOf(trial)
       if (at === 0) ended = found.ended
       // A key that leaves a gap is to blame for it, although the old key would end without it too.
-      const compares = found.groups.size > 0 && !(isClosed && change.op === 'key.installed')
+      const compares = found.groups.size > 0 && !isOld && !(isClosed && change.op === 'key.installed')
       const unchanged = compares ? yield* effectsOf({ ...trial, change: undefined }) : undefined
-      yield* effects.add(calendarMs, compared(found, unchanged), isClosed)
+      yield* effects.add(calendarMs, compared(found, isOld ? found : unchanged), isOld)
     }
     complete = moments.length <= MOMENTS_MAX
   }
@@ -83,10 +85,8 @@ export function beginPreview(
 }
 
 /** Every key ends. The end of the last one is news only if the change brings it forward. */
-function* momentsToTry(terms: Terms, changed: Scratch): Steps<Moment[]> {
-  const moments = yield* momentsOf(changed)
+function momentsToTry(moments: readonly Moment[], before: readonly Moment[]): readonly Moment[] {
   if (moments.length === 1 || !moments.at(-1)!.isClosed) return moments
-  const before = yield* momentsOf(new Scratch(terms))
   return endOf(moments) < endOf(before) ? moments : moments.slice(0, -1)
 }
 

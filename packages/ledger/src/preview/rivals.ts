@@ -4,6 +4,7 @@ import { roomFor } from '../license/judge.ts'
 import type { Grant, Pool } from '../license/pool.ts'
 import type { Affected } from './effects.ts'
 import { signInOfGrant } from './holders.ts'
+import type { Reserves } from './reserves.ts'
 import type { Steps } from './types.ts'
 
 /** What was used up: a whole pool, a `max` rule in it, or the limit of the host with this name. */
@@ -13,6 +14,11 @@ type Limit = Pool | LicenseRule | string
 export class Rivals {
   readonly #reached = new Map<Pool, Map<Limit, Set<Affected>>>()
   readonly #served: (readonly [real: Grant, scratch: Grant])[] = []
+  readonly #reserves: Reserves
+
+  constructor(reserves: Reserves) {
+    this.#reserves = reserves
+  }
 
   served(real: Grant, scratch: Grant): void {
     this.#served.push([real, scratch])
@@ -34,7 +40,7 @@ export class Rivals {
       const moving = new Map<Pool, number>()
       for (const [real, grant] of this.#served) {
         yield
-        const groups = this.#refusedBecauseOf(grant)
+        const groups = this.#refusedBecauseOf(real, grant)
         if (groups.length === 0) continue
         for (const group of groups) group.mayHit(signInOfGrant(real))
         const missing = groups.reduce((sum, { units }) => sum + units, 0)
@@ -50,10 +56,12 @@ export class Rivals {
   }
 
   /** Those who met a limit towards which this grant counts. */
-  #refusedBecauseOf({ pool, subject }: Grant): Affected[] {
+  #refusedBecauseOf(real: Grant, grant: Grant): Affected[] {
+    const { pool, subject } = grant
     const reached = this.#reached.get(pool)
     if (reached === undefined) return []
     const rules = pool.rules?.match(subject).map(({ rule }) => rule) ?? []
-    return [pool, subject.host, ...rules].flatMap((limit) => [...(reached.get(limit) ?? [])])
+    const shared = this.#reserves.protects(real, grant) ? [] : [pool]
+    return [...shared, subject.host, ...rules].flatMap((limit) => [...(reached.get(limit) ?? [])])
   }
 }

@@ -5,11 +5,13 @@ import { isWaitable } from '../license/explain.ts'
 import { judge, roomFor } from '../license/judge.ts'
 import { licenseLease } from '../license/lease.ts'
 import type { Asked, Grant, Pool } from '../license/pool.ts'
-import { overMax, type Subject } from '../license/rules.ts'
+import { overMax } from '../license/rules.ts'
 import type { Refusal } from '../result.ts'
 import type { State } from '../state.ts'
 import { type Effects, reasonOf, triedBy } from './effects.ts'
 import { type Holders, type SignIn, signInOfGrant, signInOfNamed, signInOfWaiter } from './holders.ts'
+import { Origins } from './origins.ts'
+import { Reserves } from './reserves.ts'
 import { Rivals } from './rivals.ts'
 import type { Steps } from './types.ts'
 
@@ -18,11 +20,14 @@ export class SignIns {
   readonly #state: State
   readonly #effects: Effects
   readonly #sessions = new Map<number | string, Session>()
-  readonly #rivals = new Rivals()
+  readonly #reserves = new Reserves()
+  readonly #rivals = new Rivals(this.#reserves)
+  readonly #origins: Origins
 
   constructor(state: State, effects: Effects) {
     this.#state = state
     this.#effects = effects
+    this.#origins = new Origins(state.licenses.catalog)
   }
 
   /**
@@ -81,6 +86,7 @@ export class SignIns {
     if (request.op === 'license.checkout') {
       const found = licenseCheckout.look(state, session, request)
       if (found.ok && preferred !== undefined) prefer(found, preferred)
+      if (found.ok) this.#noteChoice(holder, found)
       const answer = found.ok ? licenseCheckout.take(state, session, request, found, 0)! : found
       if (answer.ok) return table.get(answer.value.grant)
       this.#refused('refused', holder, answer, request.units)
@@ -99,26 +105,41 @@ export class SignIns {
     return table.get(answer.value.grant)
   }
 
+  #noteChoice({ held }: SignIn, asked: Asked): void {
+    const { chosen, pools, subject } = asked
+    for (const pool of pools)
+      if (pool !== chosen || pool.id !== held?.id) this.#reserves.contest(pool, subject)
+    if (held && chosen && chosen.id !== held.id) this.#origins.moved(asked, held, chosen)
+  }
+
   #refused(outcome: 'refused' | 'reduced', holder: SignIn, refusal: Refusal, units: number): void {
     const isShort = isWaitable(refusal.cause)
     const waits = isShort && holder.kind === 'waiter'
     const group = this.#effects.add(waits ? 'waits' : outcome, reasonOf(refusal), holder, units)
-    if (waits || !isShort) return
+    if (!isShort) return
+    const asked = this.#askedBy(holder)
+    // The new key may put a holder into another group.
+    const { subject } = asked ?? holder
+    const origin = asked && holder.held && this.#origins.take(asked, holder.held)
+    group.addOrigin(origin ?? reasonOf(refusal))
     const { installation } = this.#sessionOf(holder)
     for (const tried of triedBy(refusal)) {
       if (!isWaitable(tried.outcome as Refusal['cause'])) continue
       const pool = this.#state.licenses.catalog.pool(tried.product, installation)!
-      const subject = tried.outcome === 'overMax' ? this.#subjectOf(holder) : undefined
-      const limit = subject ? (overMax(pool.rules?.match(subject) ?? [], units) ?? subject.host) : pool
+      this.#reserves.contest(pool, subject)
+      if (waits) continue
+      const limit =
+        tried.outcome === 'overMax'
+          ? (overMax(pool.rules?.match(subject) ?? [], units) ?? subject.host)
+          : pool
       this.#rivals.refusedAt(pool, limit, group)
     }
   }
 
-  /** The new key may put a holder into another group. */
-  #subjectOf(holder: SignIn): Subject {
-    if (holder.request.op === 'license.lease') return holder.subject
+  #askedBy(holder: SignIn): Asked | undefined {
+    if (holder.request.op === 'license.lease') return undefined
     const asked = askedBy(this.#state.licenses, this.#sessionOf(holder), holder.request)
-    return asked.ok ? asked.subject : holder.subject
+    return asked.ok ? asked : undefined
   }
 
   #sessionOf({ session: real }: SignIn): Session {

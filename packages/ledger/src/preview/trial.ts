@@ -44,7 +44,7 @@ function* play(
   }
   if (change?.op === 'site.delegate') yield* fillShare(state, change, effects)
   for (const grant of licenses.book.rules.length > 0 ? holders.grants : []) {
-    checkLoss(licenses, grant, areRulesNew, effects)
+    checkLoss(licenses, grant, areRulesNew, terms.wallMs, effects)
     yield
   }
   return { effects, hasMoved: yield* new SignIns(state, effects).run(holders, staysPut) }
@@ -55,6 +55,7 @@ function checkLoss(
   { catalog, grants }: Licenses,
   grant: Grant,
   areRulesNew: boolean,
+  nowMs: number,
   effects: Effects,
 ): void {
   const { subject, units } = grant
@@ -68,8 +69,8 @@ function checkLoss(
     effects.ended.push(grant.order)
     return
   }
-  const idleMs = grant.activeMs === undefined ? grants.idleOf({ pool, subject, idleMs: 0 }) : 0
-  if (idleMs === 0) return
+  const idleMs = grants.idleOf({ pool, subject, idleMs: 0 })
+  if (idleMs === 0 || (grant.activeMs !== undefined && nowMs - grant.activeMs <= idleMs)) return
   const idle = rules.match(subject).find(({ rule }) => rule.kind === 'idle' && rule.ms === idleMs)!
   effects.add('idle', { cause: 'idle', product, name, rule: idle.rule }, signInOfGrant(grant), units)
 }

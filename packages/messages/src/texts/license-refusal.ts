@@ -35,13 +35,17 @@ export function isLicenseDetail(detail: Fields): boolean {
   return Array.isArray(detail.tried) || 'grant' in detail || 'product' in detail || 'feature' in detail
 }
 
+/** Products that the key lacks are named only if it has none of the list. */
 function productsText(tried: readonly Fields[]): string {
-  const shown = tried.slice(0, PRODUCTS_SHOWN).map((one) => {
+  const inKey = tried.filter(({ outcome }) => outcome !== 'notInContract')
+  const products = inKey.length > 0 ? inKey : tried
+  const shown = products.slice(0, PRODUCTS_SHOWN).map((one) => {
     const { product, name, used, total, overdraft } = one
+    if (inKey.length === 0 && !name) return printable(textOf(product))
     const limit = Number(total) + Number(overdraft ?? 0)
     return printable(`${textOf(name) || '?'} (${textOf(product)}) ${textOf(used)}/${limit}`)
   })
-  const more = tried.length - shown.length
+  const more = products.length - shown.length
   return more > 0 ? `${shown.join(', ')} +${more}` : shown.join(', ')
 }
 

@@ -60,15 +60,29 @@ export function previewLines(preview: Preview | NoPreview, texts: Wording): Prev
   const add = (tone: PreviewLine['tone'], ...parts: (string | undefined)[]): void => {
     lines.push({ tone, text: printable(parts.filter(Boolean).join(' ')) })
   }
-  for (const effect of effects.filter((each) => !each.already && !repeatsLoss(each, effects))) {
-    const period = effect.outcome === 'loses' ? undefined : periodText(effect, preview, texts)
-    add('bad', period, outcomeText(effect, texts), whyText(effect, texts))
+  const addNote = (note: Note): void =>
+    add(toneOf(note), periodText(note, preview, texts), noteText(note, texts))
+  const firstNotes = seriesOf(notes, noteKey).map(([first]) => first)
+  // A mistake in a rule explains the effects, so it comes first.
+  for (const note of firstNotes) if (note.rule !== undefined) addNote(note)
+  const caused = effects.filter((each) => !each.already && !repeatsLoss(each, effects))
+  for (const series of seriesOf(caused, effectKey)) {
+    for (const effect of series) {
+      const { outcome, count, among, fromMs } = effect
+      const period = outcome === 'loses' ? undefined : periodText(effect, preview, texts)
+      if (repeatsRefusal(effect, series[0])) add('bad', period, find(texts, 'again', { count, among }))
+      else add('bad', period, outcomeText(effect, fromMs > preview.nowMs, texts), whyText(effect, texts))
+    }
   }
-  for (const note of notes) add(toneOf(note), periodText(note, preview, texts), noteText(note, texts))
+  for (const note of firstNotes) if (note.rule === undefined) addNote(note)
   if (omitted > 0) add('warn', find(texts, 'omitted', { count: omitted }))
   if (!complete) add('warn', find(texts, 'incomplete'))
   else if (lines.every(({ tone }) => tone !== 'bad')) add('ok', find(texts, 'nobody', { checked }))
-  for (const effect of summed(effects.filter(({ already }) => already))) {
+  const anyway = effects.filter(
+    ({ already, fromMs, outcome, cause }) =>
+      already && (fromMs <= preview.nowMs || (outcome !== 'waits' && !WITHOUT_KEY.includes(cause))),
+  )
+  for (const [effect] of seriesOf(summed(anyway), ({ outcome }) => outcome)) {
     add(
       'info',
       periodText(effect, preview, texts),
@@ -76,6 +90,31 @@ export function previewLines(preview: Preview | NoPreview, texts: Wording): Prev
     )
   }
   return lines
+}
+
+/** Groups the findings that have the same key, the earliest first. */
+function seriesOf<T extends Finding>(findings: Iterable<T>, keyOf: (finding: T) => unknown): [T, ...T[]][] {
+  const all = new Map<string, [T, ...T[]]>()
+  for (const finding of [...findings].sort((a, b) => a.fromMs - b.fromMs)) {
+    const key = JSON.stringify(keyOf(finding))
+    const series = all.get(key)
+    if (series === undefined) all.set(key, [finding])
+    else series.push(finding)
+  }
+  return [...all.values()]
+}
+
+function effectKey({ outcome, cause, product, name, installation, rule }: Effect): unknown {
+  return [outcome, cause, product, name, installation, rule]
+}
+
+/** Each gap between keys is a note of its own. */
+function noteKey(note: Note): unknown {
+  return [note.code, note.product, note.rule, toneOf(note), note.code === 'noKey' && note.fromMs]
+}
+
+function repeatsRefusal({ outcome, fromMs, among }: Effect, first: Effect): boolean {
+  return outcome === 'refused' && fromMs > first.fromMs && among === first.among
 }
 
 /** What the change does not cause is only counted, so that it does not bury the rest. */
@@ -99,7 +138,11 @@ function repeatsLoss(effect: Effect, all: readonly Effect[]): boolean {
   )
 }
 
-function outcomeText({ outcome, count, among, units, holders }: Effect, texts: Wording): string {
+function outcomeText(
+  { outcome, count, among, units, holders }: Effect,
+  isLater: boolean,
+  texts: Wording,
+): string {
   const shown = new Set<string>()
   let rest = among
   for (const { kind, user, host, client } of holders) {
@@ -109,6 +152,7 @@ function outcomeText({ outcome, count, among, units, holders }: Effect, texts: W
     rest -= 1
   }
   const names = rest > 0 ? find(texts, 'more', { names: [...shown], count: rest }) : [...shown].join(', ')
+  if (outcome === 'waits' && isLater) return find(texts, 'waits.later', { count, names })!
   const code = count < among ? `${outcome}.some` : outcome
   return find(texts, code, { count, among, units, names }) ?? `${outcome}: ${names}.`
 }

@@ -26,12 +26,14 @@ export const previewTexts = catalog(
     refused: '{count} {count:holder is|holders are} refused at the next sign-in: {names}.',
     'refused.some':
       'Any {count} of these {among} holders may be refused at the next sign-in; the order of sign-ins decides: {names}.',
-    idle: '{count} {count:holder has|holders have} never renewed or shown other activity, and will lose the unit even while working: {names}.',
+    idle: '{count} {count:holder has|holders have} not renewed or shown other activity within the idle time, and may lose the unit even while working: {names}.',
     reduced: 'The next lease gets {units} {units:unit|units} less: {names}.',
     'reduced.some':
       'The next lease gets {units} {units:unit|units} less, or those who sign in after it are refused: {names}.',
     notLentAgain: '{count} {count:unit|units} cannot be lent; a running loan lasts to its end: {names}.',
     waits: '{count} {count:request goes|requests go} on waiting: {names}.',
+    'waits.later': 'No unit is left for {count} of those who wait today, if they sign in again: {names}.',
+    again: '{count} of {among}, for the same cause.',
     'why.rule': 'Cause: the rule "{rule}" on {product}.',
     'why.include': 'Cause: {product} is only for those whom an include rule names.',
     'why.exhausted': 'Cause: {product} has too few units.',
@@ -50,6 +52,8 @@ export const previewTexts = catalog(
     unknownGroup:
       'The rule "{rule}" names a group that the key does not have, so nobody is in it. Groups of the key: {groups}.',
     unseenGroup: 'The rule "{rule}" names a group in which nobody is signed in now. Check its spelling.',
+    shortIdle:
+      'The rule "{rule}" takes units back almost at once. Its time is in milliseconds: 30 minutes are 1800000.',
     sharedMax: 'The rule "{rule}" is one limit for all whom it matches together, not one for each.',
     reserveBeyondTotal:
       'The rules reserve {units} {units:unit|units} of {product}, which has only {total}. None is left for all others.',
@@ -84,13 +88,15 @@ export const previewTexts = catalog(
     refused: '{count} {count:usuário será recusado|usuários serão recusados} no próximo login: {names}.',
     'refused.some':
       '{count} destes {among} usuários {count:pode ser recusado|podem ser recusados} no próximo login; a ordem dos logins decide: {names}.',
-    idle: '{count} {count:usuário nunca renovou nem mostrou|usuários nunca renovaram nem mostraram} outra atividade, e {count:perderá|perderão} a unidade mesmo trabalhando: {names}.',
+    idle: '{count} {count:usuário não renovou nem mostrou|usuários não renovaram nem mostraram} outra atividade no prazo da regra, e {count:pode|podem} perder a unidade mesmo trabalhando: {names}.',
     reduced: 'O próximo lote recebe {units} {units:unidade|unidades} a menos: {names}.',
     'reduced.some':
       'O próximo lote recebe {units} {units:unidade|unidades} a menos, ou quem entrar depois dele é recusado: {names}.',
     notLentAgain:
       '{count} {count:unidade não pode ser emprestada|unidades não podem ser emprestadas}; um empréstimo em curso vale até o fim: {names}.',
     waits: '{count} {count:pedido continua|pedidos continuam} esperando: {names}.',
+    'waits.later': 'Não sobra unidade para {count} dos que esperam hoje, se entrarem de novo: {names}.',
+    again: '{count} de {among}, pela mesma causa.',
     'why.rule': 'Causa: a regra "{rule}" em {product}.',
     'why.include': 'Causa: {product} é só para quem uma regra include indica.',
     'why.exhausted': 'Causa: faltam unidades de {product}.',
@@ -109,6 +115,8 @@ export const previewTexts = catalog(
     unknownGroup:
       'A regra "{rule}" indica um agrupador que a chave não tem, então ninguém está nele. Agrupadores da chave: {groups}.',
     unseenGroup: 'A regra "{rule}" indica um agrupador em que ninguém está agora. Confira a grafia.',
+    shortIdle:
+      'A regra "{rule}" retoma as unidades quase na hora. O tempo é em milissegundos: 30 minutos são 1800000.',
     sharedMax: 'A regra "{rule}" é um só limite para todos os alvos juntos, e não um para cada.',
     reserveBeyondTotal:
       'As regras reservam {units} {units:unidade|unidades} de {product}, que só tem {total}. Não sobra nenhuma para os demais.',

@@ -1,0 +1,45 @@
+import type { Grant, Pool } from '../license/pool.ts'
+import { type Bound, type Subject, unfilledOf } from '../license/rules.ts'
+
+interface Reserved {
+  readonly units: number
+  /** The part that today's holders of the product may leave empty. */
+  readonly unfilled: number
+}
+
+/** Finds the holders for whom a `reserve` rule keeps a unit in every order of sign-ins. */
+export class Reserves {
+  readonly #contested = new Set<Bound>()
+  readonly #totals = new Map<Pool, Reserved>()
+
+  /** Records somebody who may ask for a unit of this pool, other than one that they keep. */
+  contest(pool: Pool, subject: Subject): void {
+    for (const bound of pool.rules?.match(subject) ?? []) this.#contested.add(bound)
+  }
+
+  /** Call it after all sign-ins. */
+  protects(real: Grant, { pool, subject }: Grant): boolean {
+    const own = pool.rules?.match(subject).filter(isReserve) ?? []
+    const bound = own.find((each) => each.used <= each.rule.amount! && !this.#contested.has(each))
+    if (bound === undefined) return false
+    const all = this.#totals.get(pool) ?? this.#sum(pool.rules!.bounds.filter(isReserve))
+    this.#totals.set(pool, all)
+    const { units, unfilled } = this.#sum(own)
+    const ifAllSignOut = bound.used + all.units - units
+    const ifOthersStay = real.pool.used + all.unfilled - unfilled
+    return Math.max(ifAllSignOut, ifOthersStay) <= pool.inForce
+  }
+
+  #sum(bounds: readonly Bound[]): Reserved {
+    const sum = { units: 0, unfilled: 0 }
+    for (const bound of bounds) {
+      sum.units += bound.rule.amount!
+      sum.unfilled += this.#contested.has(bound) ? bound.rule.amount! : unfilledOf(bound)
+    }
+    return sum
+  }
+}
+
+function isReserve({ rule }: Bound): boolean {
+  return rule.kind === 'reserve'
+}
