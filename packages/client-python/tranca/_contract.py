@@ -2539,6 +2539,7 @@ OPERATIONS = {
                             ),
                         ),
                     ),
+                    "writeWaitMs",
                     "foreignFiles",
                     (
                         "alarms",

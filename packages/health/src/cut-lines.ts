@@ -24,6 +24,12 @@ export function cutLines({ best, patients }: Seen): CutLine[] {
   })
 }
 
+/** The report to believe about a member: this one, unless its line to the member is cut. */
+export function reportOn(member: number, status: NodeStatus, cuts: readonly CutLine[]): NodeStatus {
+  const cut = cuts.find(({ ends }) => ends.every(({ id }) => id === member || id === status.node))
+  return cut?.third ?? status
+}
+
 export function isAtCutLine(facts: Seen, member: number): boolean {
   return cutLines(facts).some(({ ends }) => ends.some(({ id }) => id === member))
 }

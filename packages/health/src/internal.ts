@@ -1,6 +1,6 @@
 // Only for the other packages of this project.
 export { mayTakeOver, outlookOf } from '@tranca/node/internal/survival'
-export { isLeaderBehindCut } from './cut-lines.ts'
+export { cutLines, isLeaderBehindCut, reportOn } from './cut-lines.ts'
 export { isServing, obstaclesOf } from './diagnose.ts'
 export { problemCatalogs } from './problems/catalogs.ts'
 export { identityOf, type Problem, problemsOf } from './problems/problem.ts'
@@ -10,4 +10,4 @@ export { undelivered } from './rules/history.ts'
 export { occasionOf } from './rules/past.ts'
 export { silenceProblem } from './silence.ts'
 export { isLeaderSlow, slowMembers } from './slow.ts'
-export { lossesIn, votersOf } from './survival.ts'
+export { bridgeIn, hungVoters, lossesIn, votersOf } from './survival.ts'

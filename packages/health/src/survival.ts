@@ -36,6 +36,11 @@ export function lossesIn(leader: NodeStatus, cuts: readonly CutLine[] = []): Los
   return lossesOf(votersOf(leader, cuts), { needsHardlock: leader.hardlock !== undefined })
 }
 
+/** The name of a member that the cluster cannot lose, because the others do not reach each other. */
+export function bridgeIn(leader: NodeStatus, cuts: readonly CutLine[]): string | undefined {
+  return lossesIn(leader, cuts).find(({ kind, stop }) => kind === 'member' && stop === 'lineCut')?.name
+}
+
 /** The names of the voters whose disk hangs. */
 export function hungVoters({ members }: NodeStatus): string[] {
   return members

@@ -187,6 +187,7 @@ t.test('each trouble has its line', async (t) => {
   })
   const at = (state: string) => ({ virtualAddress: { address: '10.0.0.9/24', state } })
   const cases: [(facts: Facts) => Finding[], Parameters<typeof cluster>[0], string[]][] = [
+    [checkVotes, { members: { 2: { role: 'learner' }, 3: { role: 'learner' } } }, ['warn votesInvited']],
     [checkVotes, { away: [3] }, ['bad votesNone']],
     [
       checkVotes,
@@ -339,12 +340,12 @@ const proofs = (...ids: number[]) => ({
 })
 const onlyHardlock = { status: { 1: proofs(1) } }
 
-t.test('a member whose disk hangs is no spare, and its hardlock is none either', async (t) => {
+t.test('a member whose disk hangs is no spare, but its hardlock is not blamed', async (t) => {
   const members = { 2: { hungMs: 20_000 } }
   t.strictSame(troubles(cluster({ members })), ['bad votesNone'])
   t.strictSame(ofNodes.checkSyncTimes(cluster({ members })), [], 'the disks are not called fast')
   t.strictSame(troubles(cluster({ members, away: [3] })), ['outage disksHang', 'bad memberSilent'])
-  t.strictSame(told(checkHardlocks(cluster({ members, status: { 1: proofs(1, 2) } }))), ['warn oneHardlock'])
+  t.strictSame(told(checkHardlocks(cluster({ members, status: { 1: proofs(1, 2) } }))), ['ok hardlocks'])
 })
 
 t.test('each place is named whose loss would stop the service', async (t) => {
@@ -377,6 +378,8 @@ t.test('a member may stop only if a majority remains, and somebody in it may lea
   t.same(stop({ members: { 2: { state: 'snapshot' } } }, 3), ['bad stopNoMajority'], 'it has no data yet')
   t.same(stop({ members: { 2: { drained: true }, 3: { drained: true } } }, 1), ['warn stopLastResort'])
   t.strictSame(stop({ members: { 2: { drained: true }, 3: { witness: true } } }, 1), ['warn stopLastResort'])
+  t.strictSame(stop({ examination: { 1: { writeWaitMs: 2_000 } } }, 3), ['bad stopDiskHangs'])
+  t.strictSame(stop({ examination: { 1: { writeWaitMs: 300 } } }, 3), ['ok stopFine'])
   t.strictSame(stop(onlyHardlock, 1), ['bad stopNoSuccessor'])
   t.strictSame(stop({ members: { 1: { hungMs: 20_000 } } }, 3), ['bad stopDiskHangs'])
   t.strictSame(stop({ members: { 1: { hungMs: 20_000 } } }, 1), ['ok stopFine'], 'it does not count anyway')
@@ -1009,11 +1012,12 @@ await t.test('a cut line has the same findings on each machine, and is no outage
         t.strictSame(checkPlaces(facts), [
           { severity: 'info', code: 'placeBridgesCut', values: { place: 'a' } },
         ])
-        t.strictSame(
-          all.map((member) => checkBeforeStop(facts, member)[0]!.code),
-          ['stopLineCut', 'stopFine', 'stopFine'],
-        )
       }
+      t.strictSame(
+        all.map((member) => checkBeforeStop(facts, member)[0]!.code),
+        all.map(({ id }) => (ends.includes(id) ? 'stopFine' : 'stopLineCut')),
+        `either end of line ${ends} may stop, asked on n${own}`,
+      )
       const found = diagnose(facts)
         .filter(({ code, severity }) => severity === 'bad' && code !== 'votesNone')
         .map(({ code, values }) => [code, ...Object.values(values)].join(' '))

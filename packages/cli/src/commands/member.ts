@@ -8,6 +8,7 @@ import {
   wireLimits,
 } from '@tranca/client'
 import { checkBeforeStop, factsOf } from '@tranca/health'
+import { cutLines } from '@tranca/health/internal'
 import type { Command } from 'commander'
 import { checkName } from '../certified-members.ts'
 import { group, type Kit, leaf } from '../command-kit.ts'
@@ -22,6 +23,7 @@ import { mayLead, troubleText } from '../may-lead.ts'
 import { parseComing } from '../moments.ts'
 import { wholeNumber } from '../numbers.ts'
 import { repeated } from '../repeated.ts'
+import { faultLines, faultsOf } from './faults.ts'
 import { addInvite } from './invite.ts'
 import { addMove } from './renumber.ts'
 import { obstacleOf, showSuccessors } from './successors.ts'
@@ -82,9 +84,10 @@ export function addLeadership(kit: Kit, program: Command): void {
       await context.withAdmin(async (admin) => {
         const member = await findMember(admin, node)
         const transfer = () => admin.request({ op: 'leader.transfer', to: member.id })
-        await settled(repeated(transfer, hasStayed)).catch((error: unknown) =>
-          explainHardlock(context, admin, { member, error }),
-        )
+        await settled(repeated(transfer, hasStayed)).catch(async (error: unknown) => {
+          if (hasStayed(error)) await warnOfFaults(context, admin)
+          await explainHardlock(context, admin, { member, error })
+        })
         const leader = await awaitLeader(context, admin, member, (id) => id === member.id)
         context.out.data({ leader, name: member.name }, () =>
           context.out.say('say.promoted', { node: member.name }),
@@ -113,8 +116,7 @@ export function addLeadership(kit: Kit, program: Command): void {
       if (options.for !== undefined && forMs === 0) throw usage(context.texts.get('say.drainForNothing'))
       await context.withAdmin(async (admin) => {
         const member = await findMember(admin, node)
-        const drain = () => admin.request({ op: 'member.drain', id: member.id, forMs })
-        await repeated(drain, (error) => error instanceof OutcomeUnknownError || hasStayed(error))
+        await drain(context, admin, member, forMs)
         const leader = await awaitLeader(context, admin, member, (id) => id !== member.id)
         const said = { id: member.id, name: member.name, drained: true, forMs, leader }
         const words = { node: member.name, duration: formatDuration(forMs) }
@@ -403,8 +405,35 @@ async function settled(request: Promise<unknown>): Promise<void> {
 }
 
 /** The member did not take over in time: the leader is the one before, and the member may only have been busy. */
-function hasStayed(error: unknown): boolean {
+function hasStayed(error: unknown): error is RefusedError {
   return error instanceof RefusedError && error.code === 'transferFailed'
+}
+
+/** Each request is a line in the history, so it is not repeated if the leader has found nobody to ask. */
+export async function drain(
+  context: Context,
+  admin: Admin,
+  { id, name }: Pick<Member, 'id' | 'name'>,
+  forMs: number,
+): Promise<void> {
+  try {
+    await repeated(
+      () => admin.request({ op: 'member.drain', id, forMs }),
+      (error) => error instanceof OutcomeUnknownError || (hasStayed(error) && error.detail.to !== 0),
+    )
+  } catch (error) {
+    if (hasStayed(error)) {
+      await warnOfFaults(context, admin)
+      context.out.warn('say.staysDrained', { node: name })
+    }
+    throw error
+  }
+}
+
+async function warnOfFaults(context: Context, admin: Admin): Promise<void> {
+  const facts = factsOf(await admin.statusOfAll())
+  if (facts === undefined) return
+  for (const text of faultLines(context, faultsOf(facts))) context.out.warn('say.finding', { text })
 }
 
 /** Waits until the cluster has a leader that is right, and answers its number. */
@@ -433,17 +462,23 @@ function byTerm(one: { readonly term: number }, other: { readonly term: number }
 }
 
 /** The leader refuses a member without a proof; why it has none, that member knows. */
-async function explainHardlock(
+export async function explainHardlock(
   context: Context,
   admin: Admin,
-  { member, error }: { member: Member; error: unknown },
+  { member, error }: { member: Pick<Member, 'id' | 'name'>; error: unknown },
 ): Promise<never> {
   if (!(error instanceof RefusedError) || error.code !== 'noHardlock') throw error
   const reports = await admin.statusOfAll()
   const answered = reports.flatMap((report) => (report.ok ? [report.status] : []))
   const leader = answered.find((status) => status.role === 'leader')
   const said = answered.find((status) => status.node === member.id)
-  const found = leader && mayLead(leader, member.id, said)
+  const facts = factsOf(reports)
+  const isCutOff = (facts ? cutLines(facts) : []).some(({ ends, third }) =>
+    ends.every(({ id }) => id === member.id || id === third.leader?.node),
+  )
+  const found = isCutOff
+    ? { trouble: 'cutOff', sinceMs: undefined }
+    : leader && mayLead(leader, member.id, said)
   const why = troubleText(context, found ?? {})
   const detail = { node: member.name, why, trouble: found?.trouble, sinceMs: found?.sinceMs }
   throw new CliError('notProved', error.message, detail)

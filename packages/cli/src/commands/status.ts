@@ -1,7 +1,14 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { type Admin, type NodeReport, type NodeStatus, TrancaError } from '@tranca/client'
 import { factsOf, type Votes, votesOf } from '@tranca/health'
-import { isLeaderBehindCut, isLeaderSlow, slowMembers } from '@tranca/health/internal'
+import {
+  bridgeIn,
+  cutLines,
+  isLeaderBehindCut,
+  isLeaderSlow,
+  reportOn,
+  slowMembers,
+} from '@tranca/health/internal'
 import type { LicenseKey } from '@tranca/license-key'
 import type { SentenceData } from '@tranca/tool/sentences'
 import type { Command } from 'commander'
@@ -13,6 +20,7 @@ import { exitCodes } from '../exit-codes.ts'
 import { explain } from '../explain.ts'
 import { type MayLead, mayLead, troubleText } from '../may-lead.ts'
 import { withoutEmergency } from '../member-statuses.ts'
+import { type Faults, faultLines, faultsOf } from './faults.ts'
 import { type UpgradeState, upgradeOf } from './upgrade-state.ts'
 import { sayValidated, sayValidity, type ValidationShown, type ValidityShown } from './validity-line.ts'
 import { roleIn } from './votes.ts'
@@ -61,7 +69,7 @@ interface PathRow {
 
 type LicenseStatus = ValidityShown & ValidationShown
 
-interface ClusterStatus {
+interface ClusterStatus extends Faults {
   readonly cluster: string
   /** An emergency key lets every member lead today: `hardlock` of a member says whether it may after midnight. */
   readonly isEmergency?: true
@@ -74,6 +82,8 @@ interface ClusterStatus {
   readonly commit: number
   readonly revision: number
   readonly votes: Votes
+  /** The member that must not fail, because the others do not reach each other. */
+  readonly bridge?: string | undefined
   readonly upgrade: UpgradeState
   readonly counts: {
     readonly sessions: number
@@ -181,29 +191,31 @@ async function lookAtLicense(admin: Admin): Promise<LicenseStatus | undefined> {
 }
 
 /** Joins what the nodes say; the leader of the highest term is right about the others. */
-function combine(reports: readonly NodeReport[]): ClusterStatus | undefined {
+export function combine(reports: readonly NodeReport[]): ClusterStatus | undefined {
   const facts = factsOf(reports)
   if (facts === undefined) return undefined
   const { best, isLed: isLeader } = facts
   const answered = reports.flatMap((report) => (report.ok ? [report.status] : []))
   const byId = new Map(answered.map((status) => [status.node, status]))
+  const cuts = cutLines(facts)
   const slow = slowMembers(facts)
   const isBehindCut = isLeaderBehindCut(facts)
   const slowLeader =
     isBehindCut || isLeaderSlow(facts) ? best.members.find(({ id }) => id === best.leader?.node) : undefined
   const members = best.members.map((member) => {
     const said = byId.get(member.id)
-    const row = memberRow(
-      member,
-      !isLeader && slow.includes(member.id) ? 'slow' : roleIn(best, isLeader, member, said),
-      said,
-    )
+    const role = !isLeader && slow.includes(member.id) ? 'slow' : roleIn(best, isLeader, member, said)
+    const row = memberRow(member, isBehindCut && member === slowLeader ? 'leader' : role, said)
     const clock = best.clocks?.find((each) => each.member === member.id)
     return {
       ...row,
       // Of a member that went away, the last thing heard is old.
       clockMs: row.role === 'unreachable' ? undefined : clock?.aheadMs,
-      hardlock: mayLead(withoutEmergency(best), member.id, said && withoutEmergency(said)),
+      hardlock: mayLead(
+        withoutEmergency(reportOn(member.id, best, cuts)),
+        member.id,
+        said && withoutEmergency(said),
+      ),
     }
   })
   const known = new Set(best.members.map((member) => member.id))
@@ -219,6 +231,8 @@ function combine(reports: readonly NodeReport[]): ClusterStatus | undefined {
     commit: best.commit,
     revision: best.revision,
     votes: votesOf(best, isLeader, new Set([...byId.keys(), ...slow])),
+    bridge: bridgeIn(best, cuts),
+    ...faultsOf(facts),
     upgrade: upgradeOf(best),
     counts: { sessions, locks, codes, semaphores, sequences, waiting },
     members: [...members, ...strangers],
@@ -308,6 +322,7 @@ function show(context: Context, status: ClusterStatus): void {
       if (preferred) io.stdout.write(`${texts.get('say.preferred', { name })}\n`)
       if (witness) io.stdout.write(`${texts.get('say.declaredWitness', { name })}\n`)
     }
+    for (const line of faultLines(context, status)) io.stdout.write(`${line}\n`)
     sayHardlocks(context, status)
     saySilent(context, status)
     sayPaths(context, status)
@@ -363,12 +378,16 @@ function sayPaths({ io, texts }: Context, { paths }: ClusterStatus): void {
   }
 }
 
-function votesLine({ texts }: Context, { votes, leader, isBehindCut, isSlow }: ClusterStatus): string {
+export function votesLine(
+  { texts }: Context,
+  { votes, leader, bridge, isBehindCut, isSlow }: ClusterStatus,
+): string {
   if (isSlow)
     return texts.get(isBehindCut ? 'say.leaderBehindCut' : 'say.leaderSlow', { name: leader?.name ?? '' })
   const { there, all, spare } = votes
   if (spare < 0 || leader === undefined) return texts.get('say.votesShort', { there, all })
   if (spare === 0) return texts.get('say.votesNone', { there, all })
+  if (bridge !== undefined) return texts.get('say.votesBridge', { there, all, name: bridge })
   return texts.get(spare === 1 ? 'say.votesOne' : 'say.votesMany', { there, all, spare })
 }
 

@@ -792,6 +792,8 @@ export const en = {
     '{node} is drained for {duration}: it replicates and votes, and leads only if no other member can.',
   'say.drainForNothing': '--for needs a time above 0, such as 2h',
   'say.silent': 'No answer from {address}: {reason}',
+  'say.staysDrained':
+    '{node} stays drained, and leads until another member can. To undo: tranca undrain {node:arg}',
   'say.drainedSince': '{node} is drained since {since}; after maintenance: tranca undrain {node:arg}',
   'say.drainedUntil': '{node} is drained since {since}, until {until}',
   'say.undrained': '{node} may lead again.',
@@ -873,6 +875,9 @@ export const en = {
   'say.leaderSlow': 'The leader {name} answers slowly, but the others follow it. Look at its load',
   'say.votesShort': '{there} of {all} voters are up: nobody leads. Start the missing members',
   'say.votesNone': '{there} of {all} voters are up: if one more fails, the cluster stops',
+  'say.lineCut': '{from} and {to} do not reach each other. Run: tranca doctor',
+  'say.diskHangs': 'The disk of {name} hangs. Check the storage of that machine.',
+  'say.votesBridge': '{there} of {all} voters are up, but if {name} fails, the cluster stops',
   'say.votesOne': '{there} of {all} voters are up: one machine may fail',
   'say.votesMany': '{there} of {all} voters are up: {spare} machines may fail',
   'say.clusterLine':

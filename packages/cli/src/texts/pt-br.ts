@@ -806,6 +806,8 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
     '{node} está drenado por {duration}: replica e vota, e só lidera se nenhum outro membro puder.',
   'say.drainForNothing': '--for precisa de um tempo maior que 0, como 2h',
   'say.silent': 'Sem resposta de {address}: {reason}',
+  'say.staysDrained':
+    '{node} continua drenado e lidera até que outro membro possa. Para desfazer: tranca undrain {node:arg}',
   'say.drainedSince': '{node} está drenado desde {since}; ao terminar: tranca undrain {node:arg}',
   'say.drainedUntil': '{node} está drenado desde {since}, até {until}',
   'say.undrained': '{node} pode liderar de novo.',
@@ -887,6 +889,9 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'say.leaderSlow': 'O líder {name} responde devagar, mas os outros o seguem. Veja a carga dele',
   'say.votesShort': '{there} de {all} membros com voto no ar: ninguém lidera. Inicie os que faltam',
   'say.votesNone': '{there} de {all} membros com voto no ar: se mais um falhar, o cluster para',
+  'say.lineCut': '{from} e {to} não se alcançam. Execute: tranca doctor',
+  'say.diskHangs': 'O disco de {name} travou. Verifique o armazenamento dessa máquina.',
+  'say.votesBridge': '{there} de {all} membros com voto no ar, mas, se {name} falhar, o cluster para',
   'say.votesOne': '{there} de {all} membros com voto no ar: uma máquina pode falhar',
   'say.votesMany': '{there} de {all} membros com voto no ar: {spare} máquinas podem falhar',
   'say.clusterLine':

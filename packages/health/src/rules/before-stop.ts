@@ -1,11 +1,14 @@
 import type { NodeStatus } from '@tranca/client'
 import { mayTakeOver, outlookOf, type Voter } from '@tranca/node/internal/survival'
-import { cutLines } from '../cut-lines.ts'
+import { cutLines, isLeaderBehindCut, reportOn } from '../cut-lines.ts'
 import type { Facts } from '../facts.ts'
 import { bad, type Finding, ok, warn } from '../finding.ts'
 import { hungVoters, votersOf } from '../survival.ts'
 
 type Member = NodeStatus['members'][number]
+
+/** Too short for an alarm, but nobody should make the cluster depend on such a disk. */
+const WRITE_WAIT_MAX_MS = 2_000
 
 /**
  * Whether the cluster goes on when this member stops: a majority of the voters remains, and one of them may lead.
@@ -18,16 +21,24 @@ export function checkBeforeStop(
   { isForever = false } = {},
 ): Finding[] {
   const { name } = member
-  if (!isLed) return [bad('stopNoLeader', { name })]
-  const before = votersOf(best, cutLines({ best, isLed, patients }))
+  const seen = { best, isLed, patients }
+  if (!isLed && !isLeaderBehindCut(seen)) return [bad('stopNoLeader', { name })]
+  const cuts = cutLines(seen)
+  const stalled = patients
+    .filter(({ examination }) => (examination?.writeWaitMs ?? 0) >= WRITE_WAIT_MAX_MS)
+    .map(({ status }) => status.name)
+  const hungNames = new Set([...hungVoters(best), ...stalled])
+  const before = votersOf(best, cuts)
+    .map((voter) => votersOf(reportOn(voter.id, best, cuts), cuts).find(({ id }) => id === voter.id) ?? voter)
+    .map((voter) => (hungNames.has(voter.name) ? { ...voter, isWorking: false } : voter))
   const others = before.filter(({ id }) => id !== member.id)
   if (others.length === 0) return [bad('stopAlone', { name })]
   const voters = isForever ? others : before
   const { leaders, needed, stop, working } = outlookOf(voters, ({ id }) => id === member.id)
   const counts = { all: voters.length, name, there: working.length }
   if (stop === 'noMajority') {
-    const hung = hungVoters(best).filter((other) => other !== name)
-    if (hung.length > 0) return [bad('stopDiskHangs', { ...counts, names: hung.join(', '), needed })]
+    const hung = others.filter((other) => hungNames.has(other.name))
+    if (hung.length > 0) return [bad('stopDiskHangs', { ...counts, names: namesOf(hung), needed })]
     const away = namesOf(others.filter(({ isWorking }) => !isWorking)) || '-'
     return [bad('stopNoMajority', { ...counts, away, needed })]
   }

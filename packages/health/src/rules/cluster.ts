@@ -2,7 +2,7 @@ import { cutLines, isAtCutLine, isLeaderBehindCut } from '../cut-lines.ts'
 import type { Facts } from '../facts.ts'
 import { bad, because, type Finding, ok, outage, warn } from '../finding.ts'
 import { isLeaderSlow, slowMembers } from '../slow.ts'
-import { hungVoters, lossesIn, votesOf } from '../survival.ts'
+import { bridgeIn, hungVoters, votesOf } from '../survival.ts'
 import { withoutLeader } from './no-leader.ts'
 import { ofAllMembers } from './unknown.ts'
 
@@ -22,12 +22,12 @@ export function checkVotes(facts: Facts): Finding[] {
   const leader = best.name
   const hung = hungVoters(best)
   if (spare < 0 && hung.length > 0) return [outage('disksHang', { all, names: hung.join(', '), there })]
+  const invited = best.members.filter(({ role }) => role === 'learner').map(({ name }) => name)
+  if (all === 1 && invited.length > 0) return [warn('votesInvited', { leader, names: invited.join(', ') })]
   if (all === 1) return [warn('votesSingle', { leader })]
   if (spare <= 0) return [bad('votesNone', { all, leader, there })]
-  const bridge = lossesIn(best, cutLines(facts)).find(
-    ({ kind, stop }) => kind === 'member' && stop === 'lineCut',
-  )
-  if (bridge !== undefined) return [bad('stopLineCut', { name: bridge.name })]
+  const bridge = bridgeIn(best, cutLines(facts))
+  if (bridge !== undefined) return [bad('stopLineCut', { name: bridge })]
   return [ok('votes', { all, leader, spare, there })]
 }
 

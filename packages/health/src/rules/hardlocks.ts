@@ -16,7 +16,9 @@ export function checkHardlocks(facts: Facts): Finding[] {
   // The last proof of a member that has gone is still on the list for a while.
   const there = best.members.filter(({ id, alive }) => alive || statusOf(id) !== undefined)
   const names = there.filter(({ id }) => isProved(id)).map(({ name }) => name)
-  const needed = lossesIn({ ...best, hardlock }).find(
+  // A disk that hangs has its own finding, and is no fault of the hardlock.
+  const members = best.members.map(({ hungMs: _, ...member }) => member)
+  const needed = lossesIn({ ...best, hardlock, members }).find(
     ({ kind, stop }) => kind === 'hardlock' && stop === 'noHardlock',
   )
   const only = names.length === 1 ? names[0] : isLed ? needed?.name : undefined

@@ -5,6 +5,8 @@ export const en = {
   votes: '{there} of {all} voters are up, and {leader} leads. Machines that may still fail: {spare}.',
   votesNone:
     '{there} of {all} voters are up and {leader} leads: if one more fails, the cluster stops. Bring the missing members back.',
+  votesInvited:
+    'Only {leader} has a vote: if it fails, nothing is left. Invited, but without a vote yet: {names}.',
   votesSingle: 'The cluster has one member, {leader}: if it fails, nothing is left. Add two more members.',
   members: 'Members that answer: all {count}.',
   memberSilent: '{name} does not answer at {client} ({reason:said}). Look at its log, and start it.',
@@ -15,7 +17,7 @@ export const en = {
   lineCut:
     '{from} and {to} do not reach each other, but both run: {third} reaches them. Repair the line or the firewall between them. Do not restore.',
   placeCutOff:
-    '{leader} leads, but {name} in {place} does not reach it. The ERP servers in {place} are probably cut off too, and not served.',
+    '{leader} leads, but {name} in {place} does not reach it. The ERP servers in {place} are probably cut off too, and not served. To serve them instead of those near {leader}, stop {leader}. Check first: tranca doctor --before-stop {leader:arg}',
   unreached:
     '{from} does not reach {to} ({reason:said}). If the reason does not help, check the firewall between the two machines.',
   pathBroken:

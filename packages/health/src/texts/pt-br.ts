@@ -7,6 +7,8 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
     '{there} de {all} membros com voto estão no ar, e {leader} lidera. Máquinas que ainda podem falhar: {spare}.',
   votesNone:
     '{there} de {all} membros com voto estão no ar e {leader} lidera: se mais um falhar, o cluster para. Traga de volta os que faltam.',
+  votesInvited:
+    'Só {leader} tem voto: se ele falhar, não sobra nada. Convidados, mas ainda sem voto: {names}.',
   votesSingle:
     'O cluster tem um só membro, {leader}: se ele falhar, não sobra nada. Adicione mais dois membros.',
   members: 'Membros que respondem: todos os {count}.',
@@ -18,7 +20,7 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
   lineCut:
     '{from} e {to} não se alcançam, mas os dois estão no ar: {third} alcança ambos. Conserte o link ou o firewall entre eles. Não restaure.',
   placeCutOff:
-    '{leader} lidera, mas {name}, em {place}, não o alcança. Os servidores do ERP em {place} provavelmente também estão isolados e sem atendimento.',
+    '{leader} lidera, mas {name}, em {place}, não o alcança. Os servidores do ERP em {place} provavelmente também estão isolados e sem atendimento. Para atendê-los em vez dos que ficam junto de {leader}, pare {leader}. Confira antes: tranca doctor --before-stop {leader:arg}',
   unreached:
     '{from} não alcança {to} ({reason:said}). Se o motivo não ajudar, verifique o firewall entre as duas máquinas.',
   pathBroken:

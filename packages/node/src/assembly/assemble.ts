@@ -42,9 +42,10 @@ export function assemble(context: NodeContext, node: NodeControl, options: Servi
     storing: () => replication.storing,
     report: () => replication.replicaReport,
   })
-  const replication: ReplicationParts = buildReplication(context, node, peers, (request) =>
-    services.failover.preVoted(request),
-  )
+  const replication: ReplicationParts = buildReplication(context, node, peers, (request) => {
+    services.history.preVoted(request.from)
+    services.failover.preVoted(request)
+  })
   const services = buildServices(context, node, { ...peers, ...replication }, options)
   const built = { ...peers, ...replication, ...services }
   const handlers = peerHandlersOf(context, node, built)

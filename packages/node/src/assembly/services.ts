@@ -73,7 +73,7 @@ export function buildServices(
     (id) => hardlocks.cannotLead(id),
     (request) => traffic.sendTail(request),
   )
-  const history = new LeaderHistory(context)
+  const history = new LeaderHistory(context, (member) => void hub.send(member, FrameKind.leaderHeard, [[]]))
   const notes = new HistoryNotes(context, hub)
   const sessions = new Sessions(context)
   const clocks = new WallClocks(context, (member, words) => void hub.send(member, FrameKind.clock, [[words]]))

@@ -1,25 +1,49 @@
 import { type DutyRequest, levelOf } from '@tranca/protocol'
 import type { NodeContext } from '../parts/context.ts'
 import type { Part } from '../parts/part.ts'
+import { FrameKind } from '../peers/frames.ts'
 import { probeAfterMs } from '../peers/probe-after.ts'
 import type { Leadership } from '../replica/replica.ts'
 import { ticksOf } from '../replica/ticks.ts'
 
+/** In election time-outs. A follower that keeps its leader for so long has heard it meanwhile. */
+const HEARD_ELECTIONS = 2
+/** In election time-outs. After such a gap between two pre-votes, the count begins again: this process may have stood still. */
+const GAP_ELECTIONS = 10
+
 /** Writes into the history of the cluster that this member leads, why, and how long nobody did. */
 export class LeaderHistory implements Part {
+  readonly messages = new Map([[FrameKind.leaderHeard, () => this.#leaderHeard()]])
   readonly #context: NodeContext
+  readonly #sendLeaderHeard: (member: number) => void
+  /** When each member has asked for pre-votes under the present leader. */
+  readonly #candidates = new Map<number, { readonly firstMs: number; readonly lastMs: number }>()
   /** Since when nobody leads, by this node's clock; undefined: it never heard of a leader. */
   #lostMs: number | undefined
   /** The leader before asked this member to take over: then it stands without asking first whether it could win. */
   #isHandedOver = false
   #isWritten = false
 
-  constructor(context: NodeContext) {
+  constructor(context: NodeContext, sendLeaderHeard: (member: number) => void) {
     this.#context = context
+    this.#sendLeaderHeard = sendLeaderHeard
+  }
+
+  /** A member that keeps standing while this one has a leader is cut off from that leader. It must not count that time as an outage. */
+  preVoted(candidate: number): void {
+    const { config, environment, replica } = this.#context
+    if (!replica()?.raft.leader) return
+    const { electionMs } = config.timing
+    const nowMs = environment.clock.nowMs()
+    const known = this.#candidates.get(candidate)
+    const firstMs = known && nowMs - known.lastMs < GAP_ELECTIONS * electionMs ? known.firstMs : nowMs
+    this.#candidates.set(candidate, { firstMs, lastMs: nowMs })
+    if (nowMs - firstMs > HEARD_ELECTIONS * electionMs) this.#sendLeaderHeard(candidate)
   }
 
   leadershipChanged(now: Leadership, before: Leadership): void {
     const { config, environment } = this.#context
+    this.#candidates.clear()
     if (now.leader !== 0 && now.role !== 'leader') this.#lostMs = undefined
     if (before.leader === 0 || now.leader === before.leader) return
     const heardNothingMs = now.role === 'preCandidate' ? config.timing.electionMs : this.#probedMs()
@@ -38,6 +62,13 @@ export class LeaderHistory implements Part {
   serving(): void {
     if (!this.#isWritten) this.#context.replica()!.proposeDuty(this.#duty())
     this.#lostMs = undefined
+  }
+
+  #leaderHeard(): void {
+    const { environment, replica } = this.#context
+    if (replica()?.raft.leader !== 0) return
+    this.#lostMs = environment.clock.nowMs()
+    this.#isHandedOver = false
   }
 
   /** The silence of a leader whose machine was found gone. A shorter one is only the time since a heartbeat. */

@@ -80,7 +80,7 @@ export class HungDisks implements Part {
     if (running?.isServing && running.writes.begun === this.#finished.count && idleMs >= limits.diskIdleMs) {
       running.proposeTime()
     }
-    return {}
+    return this.#waitedTicks === 0 ? {} : { writeWaitMs: this.#waitedTicks * config.timing.heartbeatMs }
   }
 
   get #isHung(): boolean {

@@ -29,6 +29,7 @@ export const FrameKind = {
   echo: 21,
   notes: 22,
   diskHangs: 23,
+  leaderHeard: 24,
   logTail: 30,
 } as const
 

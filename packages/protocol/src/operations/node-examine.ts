@@ -84,6 +84,10 @@ const examination = map({
   certificates: byDefault(many(map({ use: word, endMs: wallMs })), [], 'When they end. Empty: no TLS.'),
   descriptors: optional(map({ open: count, max: count }), 'Open files and connections.'),
   disks: byDefault(many(disk), []),
+  writeWaitMs: optional(
+    count,
+    'How long writes of its log have waited without one finishing; absent: none waits.',
+  ),
   foreignFiles: byDefault(many(word), [], 'Files of its data that belong to another user.'),
   alarms: optional(
     map({

@@ -129,3 +129,29 @@ await t.test('neither an idle member nor a slow one is accused', async (t) => {
   t.strictSame(await accused(), [])
   t.ok(cluster.leader)
 })
+
+await t.test(
+  'a new leader counts only the time in which nobody led, not its own time behind a cut',
+  async (t) => {
+    for (const outageMs of [0, 20_000]) {
+      const { world, cluster, admin, follower } = await scene(1)
+      const leader = cluster.leader!
+      const cutOff = follower()
+      const witness = cluster.present.find((member) => member !== leader && member !== cutOff)!
+      await pass(world, 2_000)
+      await finish(world, 'declare', admin.request({ op: 'member.declare', id: witness.id, witness: true }))
+      await pass(world, 1_000)
+      world.network.shut(leader.host, cutOff.host)
+      world.network.shut(cutOff.host, leader.host)
+      await pass(world, 30_000)
+      if (outageMs > 0) witness.host.freeze(outageMs)
+      takeAway(leader)
+      await pass(world, outageMs + 10_000)
+      const { lines } = await finish(world, 'history', admin.request({ op: 'history.list', limit: 20 }))
+      const { name, value } = lines.find(({ kind }) => kind === 'leader.changed')!
+      t.equal(name, cutOff.name)
+      t.ok(Math.abs(Number(value) - outageMs) < 5_000, `${value} ms for an outage of ${outageMs} ms`)
+      t.equal(world.violation, undefined)
+    }
+  },
+)
