@@ -96,8 +96,13 @@ function createProgram(io: ProgramIo, untilStopped: () => Promise<void>): Comman
       const register = checkRegister(parseJson(readText(file, { sizeMax: REGISTER_SIZE_MAX })), '')
       const service = await openService(readConfig(config), log)
       try {
-        const { installations, known } = await importRegister(service, register)
+        const { installations, known, waiting } = await importRegister(service, register)
         io.stdout.write(`${installations} installations imported, ${known.length} known already\n`)
+        for (const { installation, validFrom } of waiting) {
+          io.stderr.write(
+            `${installation} has a key that begins on ${validFrom}. A renewal by the service would apply its quantities at once: for a key before that day, send today's order first.\n`,
+          )
+        }
       } finally {
         await service.close()
       }

@@ -93,6 +93,39 @@ t.test('tranca-vendor works alone on its file, and then as a client of the servi
     products: [{ quantity: 12 }, {}],
   })
 
+  // Next year's order takes nothing away before its day.
+  const issueLater = (product: object, more: object = { validFrom: '2027-02-01', months: 12 }) => {
+    const products = [{ id: 10, quantity: 10, ...product }]
+    writeFileSync(
+      file('later.json'),
+      JSON.stringify({ ...order, installationId: 'later', products, ...more }),
+    )
+    return vendor(['issue', '--order', file('later.json')], env)
+  }
+  const extraUnits = [{ quantity: 2, validFrom: '2026-12-15', validUntil: '2027-01-15' }]
+  t.notMatch((await issueLater({ extraUnits }, {})).stderr, /validFrom/)
+  const distribution = { production: 6, development: 4 }
+  for (const less of [{ quantity: 5 }, { extraUnits: [] }, { limitPerHost: 1 }, { distribution }]) {
+    const { stdout, stderr } = await issueLater({ extraUnits, ...less })
+    t.equal(stdout, '')
+    t.match(stderr.replace(/\s+/g, ' '), /order.validFrom is "2027-02-01".*product 10.*Send it on 2027-02-01/)
+  }
+  t.match(keyOf((await vendor(['renew', '--installation', 'later'], env)).stdout), {
+    products: [{ quantity: 10 }],
+  })
+  const larger = await issueLater({ quantity: 12 })
+  t.match(larger.stderr, /validFrom is 2027-02-01, but/)
+  t.match(keyOf(larger.stdout), { validFrom: '2026-12-01', validUntil: '2028-01-31' })
+  writeFileSync(
+    file('waits.json'),
+    JSON.stringify({ ...order, installationId: 'waits', validFrom: '2027-02-01' }),
+  )
+  await vendor(['issue', '--order', file('waits.json')], alone)
+  const withWaiting = checkRegister(JSON.parse(readFileSync(file('register.json'), 'utf8')), '')
+  t.strictSame((await importRegister(hands.service, withWaiting)).waiting, [
+    { installation: 'waits', validFrom: '2027-02-01' },
+  ])
+
   // A site: its units come from the center.
   const delegation = { site: 'curitiba', publicKey: publicKeyOfPem(generateKeyPair().publicKeyPem) }
   const branch = { installationId: 'padaria-2', delegation, products: [{ id: 10, quantity: 0 }] }

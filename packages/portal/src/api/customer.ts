@@ -336,6 +336,8 @@ export interface KeyDownload {
   readonly waiting?: readonly number[]
   /** If an emergency key has successions: the same without them, signed by each key of the vendor, for older programs. */
   readonly plain?: readonly { readonly keyId: string; readonly text: string }[]
+  /** The order has this later `validFrom`, but its terms and this key apply from today. */
+  readonly orderedFrom?: string
 }
 
 export interface OwnRequest {

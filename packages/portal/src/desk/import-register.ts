@@ -1,4 +1,5 @@
 import type { LicenseKey } from '@tranca/license-key'
+import { startMsOf } from '@tranca/license-key/internal'
 import type { Installation, Register } from '@tranca/vendor'
 import { extraUnitsIn, periodsOf } from '@tranca/vendor/internal'
 import { record } from '../audit.ts'
@@ -15,12 +16,15 @@ export interface Imported {
   readonly installations: number
   /** Those that the store has already: they stay as they are. */
   readonly known: readonly string[]
+  /** Those with a key that begins later. The store keeps only one version of their terms. */
+  readonly waiting: readonly { readonly installation: string; readonly validFrom: string }[]
 }
 
 /** Takes over the register of `tranca-vendor`: contracts, installations, serial numbers, emergency keys and hardlocks. */
 export async function importRegister(service: Service, register: Register): Promise<Imported> {
   return service.store.change(async (tx) => {
     const known: string[] = []
+    const waiting: Imported['waiting'][number][] = []
     let installations = 0
     for (const installation of register.installations) {
       const { id } = installation
@@ -32,9 +36,11 @@ export async function importRegister(service: Service, register: Register): Prom
       await addContract(service, tx, register, installation)
       await addInstallation(tx, installation)
       installations++
+      const later = periodsOf(installation).find(({ key }) => startMsOf(key) > service.now())
+      if (later !== undefined) waiting.push({ installation: id, validFrom: later.key.validFrom })
     }
     await record(tx, { by: 'service', action: 'importRegister', detail: { installations } }, service.now())
-    return { contracts: register.contracts.length, installations, known }
+    return { contracts: register.contracts.length, installations, known, waiting }
   })
 }
 

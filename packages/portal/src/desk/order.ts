@@ -1,3 +1,4 @@
+import { dayStartMs } from '@tranca/license-key'
 import { type Check, FieldError, record as shape } from '@tranca/license-key/shape'
 import { checkOrder, checkPlan, type Order, type Plan } from '@tranca/vendor'
 import type { SplitKey } from '../api/index.ts'
@@ -9,6 +10,7 @@ import type { Visit } from '../server/visit.ts'
 import { type Db, json, type Tx } from '../store/store.ts'
 import { findCustomer, importContracts } from './contracts.ts'
 import { monthsAfter } from './installations.ts'
+import { checkLaterOrder } from './later-order.ts'
 
 /** Contracts of orders have no end of their own. */
 const NO_END = '2999-12-31'
@@ -26,13 +28,14 @@ export const orderDeeds: Pick<DeedRoutes, 'issueOrder' | 'splitOrder'> = {
       const { service } = visit
       const order = checkOrder(await catalogOf(service.store.db))(given, 'order')
       const { installationId: id, contractId = id } = order
-      await keepContract(visit, order)
       const shares = order.products.map(({ id, quantity = 0, distribution, overdraft = 0 }) => ({
         ...{ id, overdraft },
         ...(distribution ?? { production: quantity, development: 0 }),
       }))
+      const later = await checkLaterOrder(service, order, [{ installationId: id, products: shares }])
+      await keepContract(visit, order)
       await service.store.change((tx) => keepInstallation(visit, tx, { id, contractId, order, shares }))
-      return download(visit, id, 'issue', endOf(visit, order))
+      return { ...(await download(visit, id, 'issue', endOf(visit, order))), ...later }
     },
   },
   splitOrder: {
@@ -44,6 +47,7 @@ export const orderDeeds: Pick<DeedRoutes, 'issueOrder' | 'splitOrder'> = {
       const order = checkOrder(catalog)(given, 'order')
       const { installations } = checkPlan(catalog, order)(planned, 'plan')
       const { contractId = order.installationId } = order
+      const later = await checkLaterOrder(service, order, installations)
       await mustFit(visit, order, contractId, installations)
       await keepContract(visit, order)
       await service.store.change(async (tx) => {
@@ -53,15 +57,20 @@ export const orderDeeds: Pick<DeedRoutes, 'issueOrder' | 'splitOrder'> = {
       })
       const keys: SplitKey[] = []
       for (const { installationId: installation } of installations) {
-        keys.push({ installation, ...(await download(visit, installation, 'issue', endOf(visit, order))) })
+        keys.push({
+          installation,
+          ...(await download(visit, installation, 'issue', endOf(visit, order))),
+          ...later,
+        })
       }
       return { keys }
     },
   },
 }
 
-function endOf({ service }: Visit, { validUntil, utcOffsetMinutes, months }: Order): string {
-  return validUntil ?? monthsAfter(service.now(), utcOffsetMinutes, months)
+function endOf({ service }: Visit, { validFrom, validUntil, utcOffsetMinutes, months }: Order): string {
+  const startMs = validFrom === undefined ? 0 : dayStartMs(validFrom, utcOffsetMinutes)
+  return validUntil ?? monthsAfter(Math.max(service.now(), startMs), utcOffsetMinutes, months)
 }
 
 /** The plan, with what other installations of the contract have. */
