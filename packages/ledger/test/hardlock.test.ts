@@ -287,3 +287,57 @@ await t.test('an old key file brings no revoked hardlock back', async (t) => {
   t.match(world.install(before), { ok: false, cause: 'keyOlder' }, 'nor after a change of leaders')
   t.match(JSON.parse(world.ledger.licenseKey().body), { hardlock: { struck: ['soft-2'] } })
 })
+
+await t.test(
+  'a waiting key with new verifiers refuses nobody, also if a leader begins at midnight',
+  async (t) => {
+    for (const isElection of [false, true]) {
+      const world = makeWorld()
+      world.ledger.applyDuty({ op: 'level.raised', level: 6 })
+      const midnightMs = Date.parse('2027-02-01T00:00:00-03:00')
+      const [old, next] = ['2026-01-01', '2027-02-01'].map((validFrom, at) => {
+        const answerer = new Answerer()
+        const devices = [{ serial: '7', use: 'member', verifiers: [answerer.verifier] }]
+        const body = keyBody(
+          [{ id: 1, quantity: 5 }],
+          {},
+          { serial: at + 1, validFrom, validUntil: '2027-12-31' },
+        )
+        world.install(
+          JSON.stringify({ ...JSON.parse(body), hardlock: { original: '7', devices, family: [] } }),
+        )
+        return answerer
+      })
+      const proves = (answerer: Answerer): boolean => {
+        const who = { serial: '7', member: 2 }
+        const signed = answerer.sign({
+          says: 'leads',
+          cluster: world.ledger.incarnation,
+          term: world.term,
+          ...who,
+        })
+        return world.ledger.applyDuty({
+          op: 'hardlock.led',
+          isMissing: false,
+          graceMs: 0,
+          proof: { ...who, ...signed },
+        }).ok
+      }
+      world.pass(midnightMs - 1 - world.wallMs)
+      t.ok(proves(old!))
+      const erp = world.open('erp')
+      world.pass(1)
+      if (isElection) world.failOver()
+      t.notOk(proves(old!))
+      t.ok(checkout(erp, 1, { user: 'ana' })?.ok)
+      world.pass(15_000)
+      t.equal(
+        checkout(erp, 1, { user: 'rui' })?.ok,
+        !isElection,
+        'a new leader must still prove its hardlock',
+      )
+      t.ok(proves(next!))
+      t.ok(checkout(erp, 1, { user: 'bia' })?.ok)
+    }
+  },
+)

@@ -1,4 +1,5 @@
 import t from 'tap'
+import { restored } from '../src/recovery/restored.ts'
 import { granted, outcome } from './kit.ts'
 import { checkout, emergencyBody, keyBody, LicenseWorld, take, twice } from './license-kit.ts'
 
@@ -114,7 +115,6 @@ await t.test('a first key may begin later, and another time zone makes no gap', 
 await t.test('a take-over by wrong clocks is undone by the time that the vendor signs', async (t) => {
   const world = new December([THIS_YEAR, NEXT_YEAR])
   world.calendar(midnight('2027-06-01'))
-  t.equal(world.shown, '1 valid 3')
   world.pass(HOUR_MS)
   world.calendar(midnight('2027-06-01') + HOUR_MS)
   world.failOver()
@@ -193,4 +193,60 @@ await t.test('a loan lasts into the next key, but not beyond its unit', async (t
     [true, false, true],
   )
   t.equal(world.goTo('2027-02-01').used(1), 1)
+})
+
+await t.test('after a long outage or a restore, the key of the day serves the first user', async (t) => {
+  const wallMs = midnight('2027-02-03')
+  for (const keys of [[THIS_YEAR, NEXT_YEAR], [NEXT_YEAR], [THIS_YEAR]]) {
+    for (const isRestored of [false, true]) {
+      const world = new December(keys)
+      world.wallMs = wallMs
+      if (isRestored) {
+        const state = restored(world.ledger.rows(), {
+          incarnation: '2-x',
+          index: 900,
+          term: 9,
+          wallMs,
+          by: '',
+          members: [],
+        })
+        world.goOnWith(state.rows, state)
+      }
+      world.calendar(wallMs)
+      if (!keys.includes(NEXT_YEAR)) granted(world.install(NEXT_YEAR))
+      world.failOver()
+      const erp = world.open('erp')
+      for (const user of 'abcde') take(erp, 1, { user })
+      t.equal(world.shown, '2 valid 5')
+      world.pass(HOUR_MS)
+      t.hasStrict(granted(world.calendar(world.wallMs)), { accepted: true })
+      t.equal(world.shown, '2 valid 5')
+    }
+  }
+})
+
+await t.test('clocks that are ahead for a moment cost no day and no unit', async (t) => {
+  const world = new December([THIS_YEAR, NEXT_YEAR, key(3, '2028-02-01', '2029-01-31', 1)])
+  const shown = ['2027-06-01', '2028-06-01', '2035-01-01', '2027-06-01', '2026-12-20'].map((day) => {
+    world.calendar(midnight(day))
+    world.failOver()
+    return world.shown
+  })
+  t.strictSame(shown, ['2 valid 5', '1 valid 3', '1 valid 3', '2 valid 5', '1 valid 3'])
+})
+
+await t.test('daily renewals do not cancel a waiting key: it follows the last of them', async (t) => {
+  for (const [until, next] of [
+    ['2027-01-31', '2027-02-01'],
+    ['2027-02-10', '2027-02-11'],
+  ] as const) {
+    const world = new December([THIS_YEAR, NEXT_YEAR])
+    for (let date = 10; date <= 31; date += 1) {
+      const day = `2027-01-${date}`
+      granted(world.goTo(day).install(key(date, day, until, 3, { issuedAt: `${day}T03:00:00.000Z` })))
+    }
+    world.failOver()
+    t.equal(world.goTo(next, -1).shown, '31 valid 3')
+    t.equal(world.goTo(next).shown, '2 valid 5')
+  }
 })

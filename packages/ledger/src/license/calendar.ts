@@ -1,5 +1,5 @@
 import type { Core } from '../core.ts'
-import { COUNTING_LEVEL } from '../levels.ts'
+import { COUNTING_LEVEL, SCHEDULE_LEVEL } from '../levels.ts'
 import { HOUR_MS } from './hours.ts'
 import type { ValidityRow } from './row-shapes.ts'
 
@@ -44,6 +44,11 @@ export class Calendar {
     return this.#told === undefined ? wallMs : this.#told.wallMs + (timeMs - this.#told.timeMs)
   }
 
+  /** The time by clocks that jumped ahead, while the second look is still to come. */
+  unconfirmedMs(): number | undefined {
+    return this.#pending && this.clocksMs()
+  }
+
   /** @returns whether it is believed */
   tell(wallMs: number, hasKey: boolean): boolean {
     const { level, timeMs } = this.#core
@@ -64,6 +69,13 @@ export class Calendar {
     this.#atMs = this.#core.timeMs
     this.#pending = undefined
     return true
+  }
+
+  /** A license may be months old, so from `SCHEDULE_LEVEL` on it does not refute a jump of the clocks. */
+  setByLicense(ms: number): void {
+    const pending = this.#pending
+    this.set(ms)
+    if (this.#core.level >= SCHEDULE_LEVEL) this.#pending = pending
   }
 
   /** The time now, if the vendor has just signed this one. Small differences are none: clocks are never quite the same. */

@@ -1,4 +1,4 @@
-import { type LicenseKey, type Validity, validityAt } from '@tranca/license-key'
+import { diffKeys, distributionOf, type LicenseKey, type Validity, validityAt } from '@tranca/license-key'
 import { type KeyPeriod, keyDuring, scheduleOf, startMsOf, stateAt } from '@tranca/license-key/internal'
 import type { ResultOf } from '@tranca/protocol'
 import { quantityChanges } from './quantities.ts'
@@ -49,6 +49,21 @@ export class KeyPlan {
       .reduce((newest, key) => (key.serial > newest.serial ? key : newest), this.period.key)
   }
 
+  /**
+   * After an outage or a restore, the calendar is behind for an hour. Meanwhile the period that the clocks show counts, if
+   * it gives something that this one does not. Nothing expires by such a time, and corrected clocks undo it.
+   */
+  aheadAt(clocksMs: number | undefined): KeyPlan {
+    if (clocksMs === undefined || clocksMs <= this.atMs) return this
+    const ahead = new KeyPlan(this.#keys, this.#periods, clocksMs)
+    if (!ahead.#isCovered) return this
+    return !this.#isCovered || givesMore(keyDuring(this.period), keyDuring(ahead.period)) ? ahead : this
+  }
+
+  get #isCovered(): boolean {
+    return this.period.startMs <= this.atMs && this.atMs < this.period.endMs
+  }
+
   /** The key as it counts at this moment. */
   effectiveKey(): LicenseKey {
     const { hardlock } = this.hardlockKey
@@ -89,4 +104,16 @@ export class KeyPlan {
     }
     return this.#view
   }
+}
+
+/** Whether a key may admit somebody whom the key before it refuses. Removals and smaller quantities do not. */
+function givesMore(before: LicenseKey, key: LicenseKey): boolean {
+  const { changed, features } = diffKeys(before, key, [])
+  const had = new Map(before.products.map((product) => [product.id, distributionOf(product)]))
+  const hasMoreUnits = key.products.some((product) => {
+    const [from, to] = [had.get(product.id), distributionOf(product)]
+    return from === undefined || to.production > from.production || to.development > from.development
+  })
+  const hasOtherTerms = changed.some(({ field }) => field !== 'quantity' && !field.startsWith('distribution'))
+  return hasMoreUnits || hasOtherTerms || features.added.length + features.changed.length > 0
 }

@@ -164,7 +164,7 @@ export class Validity implements Row {
   tell(wallMs: number): boolean {
     const isBelieved = this.#calendar.tell(wallMs, this.key !== undefined)
     this.#core.rows.mark(this)
-    if (isBelieved) this.refresh()
+    if (isBelieved || this.hasSchedule) this.refresh()
     return isBelieved
   }
 
@@ -250,7 +250,8 @@ export class Validity implements Row {
   /** Makes `key` what the stored keys and the calendar say. */
   #followSchedule(): void {
     const before = this.#plan
-    const plan = KeyPlan.of(this.licenseKeys(this.key?.installationId), this.nowMs(), before)
+    const keys = this.licenseKeys(this.key?.installationId)
+    const plan = KeyPlan.of(keys, this.nowMs(), before)?.aheadAt(this.#calendar.unconfirmedMs())
     this.#plan = plan
     if (plan === undefined || this.key === undefined) return
     if (plan.period === before?.period && plan.hardlockKey === before.hardlockKey) return
@@ -260,6 +261,8 @@ export class Validity implements Row {
       key.serial !== serial || (before !== undefined && before.period.key !== plan.period.key)
     if (isOtherKey || key.products.some(({ quantity }, at) => quantity !== products[at]?.quantity))
       this.onTakeOver(key)
+    // A leader that was elected just now has made its proof for the verifiers of the key before.
+    if (isOtherKey && key.hardlock !== undefined) this.#hardlocks.excuse()
     if (isOtherKey || key.hardlock !== hardlock) this.#changeKey(key)
     else this.key = key
   }
@@ -269,7 +272,7 @@ export class Validity implements Row {
     if (!this.exists) this.tell(core.wallMs)
     const isLicense = body.kind === 'license'
     if (isLicense && core.level >= COUNTING_LEVEL) {
-      this.#calendar.set(this.nowWith(body))
+      this.#calendar.setByLicense(this.nowWith(body))
       this.#validatedMs = Math.min(this.#validatedMs, this.nowMs())
     }
     const view: KeyView = {
