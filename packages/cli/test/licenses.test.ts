@@ -78,6 +78,14 @@ await t.test('a key is installed once it was said what changes, and somebody sai
   t.match((await tranca(['key', 'show'], here)).stdout, /Key 1 of 'Example': valid, until/)
 })
 
+await t.test('extra units are shown with their days, and not as a capacity', async (t) => {
+  const capacity = { [`extra.${dateIn(10)}.${dateIn(20)}`]: 2, tables: 7 }
+  const file = keyFile(77, [{ ...full, capacity }, named, metered])
+  const { stdout } = await tranca(['key', 'install', file, '--dry-run'], here)
+  t.match(stdout, '4000 capacity: - -> {"tables":7}')
+  t.match(stdout, new RegExp(`Full.*2.*${dateIn(10)}.*${dateIn(20)}`))
+})
+
 await t.test(
   'a key that is over is refused with its date, and one for another day with its day',
   async (t) => {

@@ -39,6 +39,15 @@ await t.test('a license is taken, renewed and given back once', async (t) => {
   t.match(JSON.parse(text), { feature: '', user: 'ana', group: '01', company: '', mode: 'use', waitMs: 0 })
 })
 
+await t.test('a lease is renewed until it is given back', async (t) => {
+  const kit = fakeCluster()
+  const lease = await kit.world.until((await open(kit)).owner('u1').lease(FULL))
+  await kit.world.until(lease.renew())
+  t.equal(executed(kit, 'license.renew'), 1)
+  await kit.world.until(lease.release())
+  t.type(await failure(kit.world.until(lease.renew())), RefusedError)
+})
+
 await t.test('without a wait a refusal comes at once, and explains itself', async (t) => {
   const kit = fakeCluster()
   const session = await open(kit)

@@ -125,3 +125,14 @@ await t.test('a site with several products has more units than one request takes
   t.match(await recalled.agent.look(), { returned: 300 })
   t.equal(recalled.done.givenUp, 300)
 })
+
+await t.test('a unit that the center loses soon is lent until then', async (t) => {
+  const max = calendarMs + hourMs
+  const borrow = (_product: number, count: number) => {
+    const expectation = { code: 'beforeLicenseEnd', values: { max } }
+    if (count === 2) throw new RefusedError('license.borrow', 'invalid', { expectation })
+  }
+  const { agent, done } = agentIn({ shares: { 4000: 2 }, borrow })
+  t.match(await agent.look(), { lent: 2 })
+  t.same(done.until, [calendarMs + leaseMs, max])
+})

@@ -1,5 +1,6 @@
 import type { ResultOf } from '@tranca/client'
-import { diffKeys, type FieldChange, type KeyBody } from '@tranca/license-key'
+import { diffKeys, type FieldChange, type KeyBody, type LicenseKey } from '@tranca/license-key'
+import { withExtraUnits } from '@tranca/license-key/internal'
 import type { Context } from '../context.ts'
 import { sayExtraUnits } from './key-schedule.ts'
 
@@ -82,7 +83,7 @@ function namesOf({ before, body }: KeyNews): ReadonlyMap<number, string> {
 /** `4000 quantity: 10 -> 5`; an emergency key has nothing to compare. */
 function fieldLines({ before, body }: KeyNews): string[] {
   if (before?.kind !== 'license' || body.kind !== 'license') return []
-  const { changed, features, general } = diffKeys(before, body, [])
+  const { changed, features, general } = diffKeys(withoutExtraUnits(before), withoutExtraUnits(body), [])
   return [
     ...changed.map((each) => lineOf(`${each.product} ${each.field}`, each)),
     ...features.added.map((id) =>
@@ -92,6 +93,11 @@ function fieldLines({ before, body }: KeyNews): string[] {
     ...features.changed.map((each) => lineOf(`feature ${each.feature} ${each.field}`, each)),
     ...general.filter(({ field }) => !OF_HARDLOCKS.includes(field)).map((each) => lineOf(each.field, each)),
   ]
+}
+
+/** Extra units have lines of their own. */
+function withoutExtraUnits(key: LicenseKey): LicenseKey {
+  return { ...key, products: key.products.map((product) => withExtraUnits(product, [])) }
 }
 
 function lineOf(what: string, { from, to }: Pick<FieldChange, 'from' | 'to'>): string {
