@@ -80,8 +80,10 @@ await t.test('a key is installed once it was said what changes, and somebody sai
 
 await t.test('extra units are shown with their days, and not as a capacity', async (t) => {
   const capacity = { [`extra.${dateIn(10)}.${dateIn(20)}`]: 2, tables: 7 }
-  const file = keyFile(77, [{ ...full, capacity }, named, metered])
+  const file = keyFile(77, [{ ...full, capacity }, named, metered], 15)
   const { stdout } = await tranca(['key', 'install', file, '--dry-run'], here)
+  t.match(stdout, `This key ends on ${dateIn(15)}.`)
+  t.notMatch(stdout, 'do not change')
   t.match(stdout, '4000 capacity: - -> {"tables":7}')
   t.match(stdout, new RegExp(`Full.*2.*${dateIn(10)}.*${dateIn(20)}`))
 })
@@ -419,4 +421,17 @@ await t.test('the preview of a key says if the key of the vendor changes with it
   const preview = async (key: string) => (await tranca(['key', 'install', key, '--dry-run'], here)).stderr
   t.match(await preview(file), `The vendor's key changes from ${vendor.keyId} to ${next.keyId}.`)
   t.match(await preview(keyFile(98, [full])), /^(?!.*vendor's key).*Nothing was changed/s)
+})
+
+await t.test('a later key names the waiting key that it replaces', async (t) => {
+  const days = { validFrom: dateIn(400), validUntil: dateIn(500) }
+  const install = (serial: number) =>
+    tranca(
+      ['key', 'install', writeKeyFile(state, exampleLicense({ serial, ...days }), vendor), '--yes'],
+      here,
+    )
+  t.notMatch((await install(900)).stdout, 'takes the place')
+  const { stdout } = await install(901)
+  t.match(stdout, `On ${days.validFrom}, this key takes the place of the waiting key 900.`)
+  t.match(stdout, "Compared with today's key")
 })

@@ -44,11 +44,19 @@ export function sayChanges(context: Context, news: KeyNews): void {
   for (const { name, from, to } of quantities) out.line(texts.get('say.keyQuantity', { name, from, to }))
   for (const { product, installation, used, total } of reducedBelowUse) {
     const values = { product: listed([product]), installation: out.word(installation), used, total }
-    out.line(texts.get('say.keyReduced', values))
+    out.line(
+      day === undefined
+        ? texts.get('say.keyReduced', values)
+        : texts.get('say.keyReducedLater', { ...values, day }),
+    )
   }
-  if (added.length + removed.length + changed.length + reducedBelowUse.length === 0) {
+  if (
+    added.length + removed.length + changed.length + reducedBelowUse.length === 0 &&
+    !hasOtherProducts(news)
+  ) {
     out.line(texts.get('say.keySame'))
   }
+  if (day !== undefined && news.before) out.line(texts.get('say.keyCompared', { serial: news.before.serial }))
   for (const line of fieldLines(news)) out.line(`  ${line}`)
   sayExtraUnits(context, news.body)
   sayHardlocks(context, news)
@@ -73,6 +81,13 @@ function sayHardlocks({ out, texts }: Context, { before, body }: KeyNews): void 
     )
   }
   if (softUntil !== old?.softUntil) out.line(`  softUntil: ${shown(old?.softUntil)} -> ${shown(softUntil)}`)
+}
+
+/** The cluster compares the units of one day. The keys may differ all the same, as in their extra units. */
+function hasOtherProducts({ before, body }: KeyNews): boolean {
+  return (
+    before?.kind === 'license' && body.kind === 'license' && diffKeys(before, body, []).changed.length > 0
+  )
 }
 
 function namesOf({ before, body }: KeyNews): ReadonlyMap<number, string> {

@@ -16,9 +16,25 @@ export function sayUpcoming({ out, texts }: Context, { validUntil, upcoming = []
 }
 
 export function sayExtraUnits({ out, texts }: Context, body: KeyBody): void {
-  for (const product of body.kind === 'license' ? body.products : []) {
-    for (const { quantity, validFrom: from, validUntil: until } of extraUnitsOf(product))
+  if (body.kind !== 'license') return
+  for (const product of body.products) {
+    for (const { quantity, validFrom: from, validUntil: until } of extraUnitsOf(product)) {
       out.line(texts.get('say.extraUnits', { name: product.name, quantity, from, until }))
+      if (until > body.validUntil) out.line(texts.get('say.extraUnitsCut', { day: body.validUntil }))
+    }
+  }
+}
+
+/** The waiting keys whose days a newer key takes. */
+export function sayReplaced({ out, texts }: Context, body: KeyBody, shown: ResultOf<'key.show'>): void {
+  if (body.kind !== 'license') return
+  const seen = new Set([shown.serial])
+  for (const { serial, validFrom, validUntil } of shown.validity.upcoming ?? []) {
+    const overlaps = validFrom <= body.validUntil && body.validFrom <= validUntil
+    if (!overlaps || serial >= body.serial || seen.has(serial)) continue
+    seen.add(serial)
+    const from = validFrom > body.validFrom ? validFrom : body.validFrom
+    out.line(texts.get('say.keyReplacesWaiting', { serial, day: from }))
   }
 }
 

@@ -13,7 +13,7 @@ import { readGiven } from '../given-files.ts'
 import { readKey } from '../key-file.ts'
 import { addKeyService } from './activation.ts'
 import { sayChanges } from './key-changes.ts'
-import { refuseEarlyKey, sayExtraUnits } from './key-schedule.ts'
+import { refuseEarlyKey, sayExtraUnits, sayReplaced } from './key-schedule.ts'
 import { previewField, sayPreview } from './license-preview.ts'
 import { sayValidated, sayValidity } from './validity-line.ts'
 
@@ -196,6 +196,7 @@ async function install(
     }
     const sayNews = () => {
       sayChanges(context, news)
+      sayReplaced(context, body, before)
       if (before.keyId !== '' && before.keyId !== keyId)
         out.say('say.vendorKeyChanges', { from: before.keyId, to: keyId })
       if (preview.provers?.length === 0) out.say('say.noProvers')

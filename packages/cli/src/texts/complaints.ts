@@ -81,7 +81,8 @@ const en = {
   noLeaderNamed: '[node]: absent; expected the member that is to lead, or --dry-run',
   noUntil: '--until: missing; say when the unit is free again',
   untilPast: "--until: '{until}' is not ahead",
-  untilAfterLicense: '--until: {until} is too late; expected up to {max}: the license ends then',
+  untilAfterLicense:
+    '--until: {until} is too late; expected up to {max}: the license ends then, or has too few units from then on',
   untilTooFar: '--until: {until} is too late; expected up to {max}: at most {days} days',
   noPublicKey: '--public-key: missing; nothing can be believed without it',
   noReleaseReason: '--reason: missing; the holder and the log see it',
@@ -230,7 +231,8 @@ const ptBr = {
   noLeaderNamed: '[node]: falta; esperava-se o membro que deve liderar, ou --dry-run',
   noUntil: '--until: falta; diga quando a unidade fica livre de novo',
   untilPast: "--until: '{until}' já passou",
-  untilAfterLicense: '--until: {until} é tarde demais; esperava-se até {max}, o fim da licença',
+  untilAfterLicense:
+    '--until: {until} é tarde demais; esperava-se até {max}: depois a licença termina ou não tem unidades suficientes',
   untilTooFar: '--until: {until} é tarde demais; esperava-se até {max}: no máximo {days} dias',
   noPublicKey: '--public-key: falta; sem ela não dá para confiar em nada',
   noReleaseReason: '--reason: falta; quem está com a unidade e o log veem o motivo',
