@@ -215,6 +215,18 @@ t.test('the end of extra units is a day of its own', async (t) => {
   )
 })
 
+t.test('those over a max keep their units, and so can shut out another', async (t) => {
+  const { world } = office(['bia', 'caio', 'dora'], keyBody(full(3)))
+  const change = ruled(rule('reserve', 'user ana', { amount: 1 }), rule('max', 'user *a', { amount: 0 }))
+  t.strictSame(
+    preview(world, change).effects.map(({ cause, holders }) => [cause, ...holders.map(({ user }) => user)]),
+    [
+      ['overMax', 'bia', 'dora'],
+      ['reservedForOthers', 'caio'],
+    ],
+  )
+})
+
 t.test('the answer is limited, and the ledger may go on between the steps', async (t) => {
   const users = Array.from({ length: 60 }, (_, at) => `u${at}`)
   const { world, erp } = office(users, keyBody(full(60)))

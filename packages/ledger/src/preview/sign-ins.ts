@@ -17,6 +17,8 @@ import type { Steps } from './types.ts'
 
 /** Signs everybody in at a scratch ledger with the real commands, and records who is refused. */
 export class SignIns {
+  /** Holders over a `max` of the product that they hold. They keep their units until they sign out. */
+  readonly overMax = new Set<Grant>()
   readonly #state: State
   readonly #effects: Effects
   readonly #sessions = new Map<number | string, Session>()
@@ -44,6 +46,7 @@ export class SignIns {
     for (const batch of yield* this.#inWorstOrder(grants)) {
       for (const real of batch) {
         const grant = this.#signIn(signInOfGrant(real), staysPut ? real.pool : undefined)
+        if (grant?.pool.id !== real.pool.id && this.#isOverMax(real)) this.overMax.add(real)
         hasMoved ||= grant !== undefined && grant.pool.id !== real.pool.id
         // Nobody competes for the unit of a named user.
         if (grant?.seat && !(grant.seat.assigned && grant.seat.id <= keptOrder))
@@ -103,6 +106,12 @@ export class SignIns {
     const rest = missing > 0 ? licenseLease.look(state, session, request) : undefined
     if (rest?.ok === false) this.#refused('reduced', holder, rest, missing)
     return table.get(answer.value.grant)
+  }
+
+  #isOverMax(real: Grant): boolean {
+    const pool = this.#state.licenses.catalog.pools.get(real.pool.id)
+    const asked = real.seat && this.#askedBy(signInOfGrant(real))
+    return pool !== undefined && asked !== undefined && judge(pool, asked) === 'overMax'
   }
 
   #noteChoice({ held }: SignIn, asked: Asked): void {

@@ -1,5 +1,5 @@
 import type { Licenses } from '../license/licenses.ts'
-import type { Grant } from '../license/pool.ts'
+import type { Grant, Seat } from '../license/pool.ts'
 import { Effects } from './effects.ts'
 import { type Holders, signInOfGrant } from './holders.ts'
 import { fillShare, keepSeat } from './kept-seats.ts'
@@ -17,19 +17,21 @@ export interface Trial {
 }
 
 /**
- * What happens to today's holders if all sign in anew. If that moves some to another product, also what happens while they
- * stay signed in.
+ * What happens to today's holders if all sign in anew. If that moves some to another product, or a `max` refuses some,
+ * also what happens while they stay signed in.
  */
 export function* effectsOf(trial: Trial): Steps<Effects> {
-  const { effects, hasMoved } = yield* play(trial, false)
+  const { effects, hasMoved, staying } = yield* play(trial, false)
   if (hasMoved) yield* effects.merge((yield* play(trial, true)).effects)
+  if (staying.size > 0) yield* effects.merge((yield* play(trial, true, staying)).effects)
   return effects
 }
 
 function* play(
   { terms, holders, change, timeMs, namesMax }: Trial,
   staysPut: boolean,
-): Steps<{ readonly effects: Effects; readonly hasMoved: boolean }> {
+  staying: ReadonlySet<Grant> = new Set(),
+): Steps<{ readonly effects: Effects; readonly hasMoved: boolean; readonly staying: ReadonlySet<Grant> }> {
   const state = yield* scratchAt(terms, change, timeMs)
   const { licenses } = state
   const effects = new Effects(namesMax)
@@ -47,7 +49,37 @@ function* play(
     checkLoss(licenses, grant, areRulesNew, terms.wallMs, effects)
     yield
   }
-  return { effects, hasMoved: yield* new SignIns(state, effects).run(holders, staysPut) }
+  const occupied = yield* occupy(licenses, staying)
+  const signIns = new SignIns(state, effects)
+  const grants = staying.size === 0 ? holders.grants : holders.grants.filter((grant) => !staying.has(grant))
+  const hasMoved = yield* signIns.run({ ...holders, grants }, staysPut)
+  for (const seat of occupied) {
+    if (seat.isIdle) licenses.seats.release(seat)
+    yield
+  }
+  if (staying.size > 0) yield* signIns.run({ ...holders, grants: [...staying], named: [], waiters: [] }, true)
+  return { effects, hasMoved, staying: mayCrowdOut(licenses, signIns.overMax) ? signIns.overMax : new Set() }
+}
+
+/** Counts the units of these grants, whatever the rules say. */
+function* occupy(licenses: Licenses, grants: ReadonlySet<Grant>): Steps<Seat[]> {
+  const occupied: Seat[] = []
+  for (const seat of new Set([...grants].flatMap(({ seat }) => seat ?? []))) {
+    const pool = licenses.catalog.pools.get(seat.pool.id)!
+    const { key, units } = seat.rowValue()
+    if (!pool.seats.has(key))
+      occupied.push(licenses.seats.newSeat(pool, key, licenses.subjectOf(seat.subject), units))
+    yield
+  }
+  return occupied
+}
+
+/** Whether others could lack the units that these grants keep. */
+function mayCrowdOut({ book, catalog }: Licenses, grants: ReadonlySet<Grant>): boolean {
+  if (book.rules.filter(({ kind }) => kind === 'reserve' || kind === 'max').length > 1) return true
+  const kept = new Map<string, number>()
+  for (const { pool, units } of grants) kept.set(pool.id, (kept.get(pool.id) ?? 0) + units)
+  return catalog.poolList.some(({ id, used, inForce }) => kept.has(id) && used + kept.get(id)! > inForce)
 }
 
 /** Only rules take a unit from its holder: new ones that exclude it, and an idle time. */

@@ -19,7 +19,7 @@ const holder = struct({
 const effect = struct({
   outcome: told(
     word,
-    '`loses`: the grant ends. `idle`: it was never renewed, and an idle rule will end it. `refused`: at the next sign-in. `reduced`: the next lease is smaller. `notLentAgain`: a loan lasts to its end only. `waits`: a waiter gets no unit yet.',
+    '`loses`: the grant ends. `idle`: it shows too little activity, and an idle rule will end it. `refused`: at the next sign-in. `reduced`: the next lease is smaller. `notLentAgain`: a loan lasts to its end only. `waits`: a waiter gets no unit yet.',
   ),
   cause: told(word, 'As in the refusal of a check-out, or `idle`.'),
   product: told(count, '0: the cause is not that of one product.'),
@@ -37,7 +37,7 @@ const effect = struct({
 const note = struct({
   code: told(
     word,
-    '`noKey`, `unknownProduct`, `unknownGroup`, `unseenGroup`, `sharedMax`, `reserveBeyondTotal`, `reserved`, `siteTakes` or `siteShort`.',
+    '`noKey`, `unknownProduct`, `unknownGroup`, `unseenGroup`, `sharedMax`, `shortIdle`, `reserveBeyondTotal`, `reserved`, `siteTakes` or `siteShort`.',
   ),
   ...period,
   rule: optional(rule, 'The rule that it is about.'),
