@@ -18,6 +18,7 @@ import {
   sequenceState,
 } from '@tranca/observe/sample'
 import { Random, UsageError } from '@tranca/tool'
+import { until } from '@tranca/tool/until'
 import t from 'tap'
 import { Lab } from '../src/address/lab.ts'
 import { helpText, parseArguments } from '../src/arguments.ts'
@@ -471,7 +472,10 @@ await t.test('the helper is killed although the programs that it started end mea
   const gone = once(helper, 'exit')
   const run = async (_: string, args: readonly string[]): Promise<string> =>
     args.includes('pids') ? `${ended}\n${helper.pid}\n` : ''
-  await (await Lab.make(4, run, 4242)).killHelper('n1')
+  const lab = await Lab.make(4, run, 4242)
+  // Linux shows the name of a new process only a moment after `spawn` has returned.
+  await until('the helper has its name', async () => (await lab.helpersAt('n1')).length > 0)
+  await lab.killHelper('n1')
   t.strictSame(await gone, [null, 'SIGKILL'])
 })
 
