@@ -67,7 +67,7 @@ function* occupy(licenses: Licenses, grants: ReadonlySet<Grant>): Steps<Seat[]> 
   for (const seat of new Set([...grants].flatMap(({ seat }) => seat ?? []))) {
     const pool = licenses.catalog.pools.get(seat.pool.id)!
     const { key, units } = seat.rowValue()
-    if (!pool.seats.has(key))
+    if (key === undefined || !pool.seats.has(key))
       occupied.push(licenses.seats.newSeat(pool, key, licenses.subjectOf(seat.subject), units))
     yield
   }
