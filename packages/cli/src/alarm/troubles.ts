@@ -28,7 +28,7 @@ const WORSE: Readonly<Record<string, FindingCode | FindingCode[]>> = {
   oneHardlock: 'noHardlock',
   productFull: 'productQueued',
   reconciledLongAgo: 'documentsDiffer',
-  votesNone: ['votesSingle', 'disksHang'],
+  votesNone: ['votesSingle', 'votesInvited', 'disksHang'],
 }
 
 /** No member answers, so nothing else is known. */
