@@ -71,7 +71,12 @@ export const drill = defineDrill({
     ])
     for (const line of table(['', 'this build', releases.last, 'ratio'], cells)) say(line)
     const worse = results.filter((one) => one.isTotal && one.now > NOISE * one.before)
-    return [{ promise: 'it uses at most a tenth more than the release', violations: worse.map(({ title }) => title) }]
+    return [
+      {
+        promise: 'it uses at most a tenth more than the release',
+        violations: worse.map(({ title }) => title),
+      },
+    ]
   },
 })
 

@@ -12,12 +12,8 @@ export async function installLastRelease(
   { checkout, deb, aptSettings }: EarlierRelease,
 ): Promise<void> {
   await new Administrator(site, deb, checkout).install('first-hour.md', aptSettings)
-  // That release's `init` has no option for a relay without TLS.
-  for (const name of members)
-    await site.machines.succeed(
-      name,
-      "sed -i '/^smtp:/a\\  tls: false' /etc/tranca/alarm.yml && tranca alarm",
-    )
+  // This leaves the state file of that release's alarms.
+  for (const name of members) await site.machines.succeed(name, 'tranca alarm')
 }
 
 /** Follows "One member at a time" of the page about upgrades, the leader last. */
