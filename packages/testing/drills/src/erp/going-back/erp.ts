@@ -47,7 +47,8 @@ export class Erp {
   readonly commits: Commit[] = []
   /**
    * Acts that ended with an error other than their user's own: their COMMIT may have happened. Also those that a user gave
-   * up, if their process ended before the number came again: only that process knew that it had not committed.
+   * up, if their process ended before the number came again: only that process knew that it had not committed. In AdvPL only the
+   * act's thread knew it, so an act also counts if its connection broke.
    */
   readonly broken: Answer[] = []
   lastAct = 0
@@ -165,11 +166,13 @@ export class Erp {
     if (random.chance(0.1)) steps.push(['fail'])
     const sequence = { name: SEQUENCE, company: '', width: WIDTH }
     const form = random.pick(FORMS)
+    const { breaks } = this.port
     const answer = await driver.play({ id, form, sequence, steps })
     const line = JSON.stringify({ at: new Date().toISOString(), pid: driver.pid, form, ...answer })
     appendFileSync(join(this.#site.directory, `${this.name}.acts`), `${line}\n`)
     if (answer.error === undefined) this.commits.push({ number: answer.numbers![0]!, act: id })
     else if (answer.error !== GIVEN_UP) await this.#noteError(answer)
+    else if (!this.remembers && this.port.breaks > breaks) this.broken.push(answer)
     return answer
   }
 

@@ -5,6 +5,8 @@ const HOST = '127.0.0.1'
 
 /** The one port at which programs reach their database, whichever server has it. */
 export class Switch {
+  /** How often it has broken all connections. */
+  breaks = 0
   readonly #server = createServer({ noDelay: true }, (program) => this.#accept(program))
   readonly #sockets = new Set<Socket>()
   /** The connection to the server, for that of each program. */
@@ -24,6 +26,7 @@ export class Switch {
   /** Breaks all connections. New ones lead to this port on loopback, or nowhere. */
   lead(target: number | undefined): void {
     this.#target = target
+    this.breaks += 1
     for (const socket of this.#sockets) socket.destroy()
   }
 
