@@ -16,6 +16,7 @@ from pathlib import Path
 from unittest import mock
 
 import trytond.tests.test_tryton as harness  # It registers the modules, so it comes first.
+from trytond import backend
 from trytond.modules import account_invoice
 from trytond.modules.tranca import cluster
 from trytond.pool import Pool
@@ -49,7 +50,9 @@ def prove_numbers(test: doctest.DocTest) -> None:
         check.assertCountEqual([one.get("id") for one in found], recorded)
         proven[test.name] = [number for _, number in invoices]
     finally:
-        harness.doctest_teardown(test)
+        # The client checks its table in the background. This lock keeps it from opening a new pool just before DROP DATABASE.
+        with backend.Database._lock:
+            harness.doctest_teardown(test)
 
 
 def main(part: int, parts: int) -> int:

@@ -16,9 +16,11 @@ const PARTS = 2
 
 t.setTimeout(1_800_000)
 
-const { signal } = new AbortController()
-
 async function checkSeries(t: Test, series: Series): Promise<void> {
+  // After a failure, no program may be left to wait for a database that is gone.
+  const ended = new AbortController()
+  const { signal } = ended
+  t.teardown(() => ended.abort())
   const hasInvoices = series === '7.0' || isWhole
   const directory = t.testdir()
   const system = await System.open(series, cache, signal)
