@@ -381,6 +381,10 @@ t.test('a member may stop only if a majority remains, and somebody in it may lea
   t.strictSame(stop({ examination: { 1: { writeWaitMs: 2_000 } } }, 3), ['bad stopDiskHangs'])
   t.strictSame(stop({ examination: { 1: { writeWaitMs: 300 } } }, 3), ['ok stopFine'])
   t.strictSame(stop(onlyHardlock, 1), ['bad stopNoSuccessor'])
+  const refused = { severity: 'warn', code: 'reloadRefused', values: { mistake: 'log' }, text: '' } as const
+  const misconfigured = { health: { 3: { problems: [refused] } } }
+  t.strictSame(stop(misconfigured, 3), ['ok stopFine', 'warn warning'], 'it would not start again')
+  t.strictSame(stop(misconfigured, 2), ['ok stopFine'])
   t.strictSame(stop({ members: { 1: { hungMs: 20_000 } } }, 3), ['bad stopDiskHangs'])
   t.strictSame(stop({ members: { 1: { hungMs: 20_000 } } }, 1), ['ok stopFine'], 'it does not count anyway')
   t.same(stop({ members: { 3: { role: 'learner' } } }, 3), ['ok stopFine'], 'nobody counts its vote')

@@ -3,6 +3,7 @@ import { mayTakeOver, outlookOf, type Voter } from '@tranca/node/internal/surviv
 import { cutLines, isLeaderBehindCut, reportOn } from '../cut-lines.ts'
 import type { Facts } from '../facts.ts'
 import { bad, type Finding, ok, warn } from '../finding.ts'
+import { problemsOf } from '../problems/problem.ts'
 import { hungVoters, votersOf } from '../survival.ts'
 
 type Member = NodeStatus['members'][number]
@@ -45,8 +46,21 @@ export function checkBeforeStop(
   if (stop === 'lineCut') return [bad('stopLineCut', { name })]
   if (stop === 'noHardlock') return [bad('stopNoSuccessor', { name })]
   const successors = leaders.filter(mayTakeOver)
-  if (successors.length === 0) return [warn('stopLastResort', { name, names: namesOf(leaders) })]
-  return [ok('stopFine', { ...counts, names: namesOf(successors) })]
+  const verdict =
+    successors.length === 0
+      ? warn('stopLastResort', { name, names: namesOf(leaders) })
+      : ok('stopFine', { ...counts, names: namesOf(successors) })
+  return [verdict, ...checkNextStart(patients, name)]
+}
+
+/** A member that has refused its configuration may stop, but it would not come back. */
+function checkNextStart(members: Facts['patients'], name: string): Finding[] {
+  return problemsOf(members.find(({ status }) => status.name === name)?.health)
+    .filter(({ code }) => code === 'reloadRefused')
+    .map(({ severity: _, ...problem }) => ({
+      ...warn('warning', { name, names: name, reason: problem.text }),
+      problem,
+    }))
 }
 
 function namesOf(voters: readonly Voter[]): string {
