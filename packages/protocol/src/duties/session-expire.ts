@@ -7,7 +7,7 @@ import { told } from '../schema/schema.ts'
 export const sessionExpire = duty({
   code: 241,
   name: 'session.expire',
-  doc: 'Ends a session that gave no sign of life.',
+  doc: 'Ends a session that sent no heartbeat.',
   fields: { session: sessionId, generation: count, term: count },
   result: { expired: told(boolean, 'False: it was resumed since, or another leads.') },
   example: { session: 17, generation: 2, term: 4 },

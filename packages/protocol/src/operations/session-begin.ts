@@ -19,7 +19,7 @@ export const sessionBegin = operation({
       6,
       optional(
         integer(1, limits.minLifeMaxMs),
-        'The session does not expire during this time, even without a sign of life.',
+        'The session does not expire during this time, even without a heartbeat.',
       ),
     ),
   },

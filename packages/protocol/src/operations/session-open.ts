@@ -15,7 +15,7 @@ export const openingFields = {
   installation,
   ttlMs: told(
     integer(limits.ttlMinMs, limits.ttlMaxMs),
-    'The session ends after this time without a sign of life.',
+    'The session ends after this time without a heartbeat.',
   ),
   lockDelayMs: byDefault(
     integer(0, limits.lockDelayMaxMs),
