@@ -72,7 +72,7 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'option.lang': 'idioma das mensagens: en ou pt-BR (padrão: o do ambiente)',
   'option.addresses':
     'nós, como host:porta,... (padrão: um cluster dev em execução; senão, o connection.json deste membro; senão, 127.0.0.1:5555,5556,5557)',
-  'option.namespace': 'ambiente ao qual os nomes pertencem',
+  'option.namespace': 'namespace ao qual os nomes pertencem',
   'option.output': 'formato da saída',
   'option.timeout': 'quanto esperar por uma resposta',
   'option.gateConfig': 'configuração do gate: endereços dos serviços e suas licenças',
@@ -522,7 +522,7 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'column.to': 'ATÉ',
   'column.document': 'DOCUMENTO',
   'column.reason': 'MOTIVO',
-  'column.namespace': 'AMBIENTE',
+  'column.namespace': 'NAMESPACE',
   'column.locks': 'TRAVAS',
   'column.codes': 'CÓDIGOS',
   'column.permits': 'PERMISSÕES',

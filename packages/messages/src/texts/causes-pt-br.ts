@@ -71,7 +71,7 @@ export const causesPtBr: Readonly<Record<keyof typeof causesEn, string>> = {
     "'{name}' é encadeada, e o documento {value} de {client} ainda não foi confirmado (id {id}). Confirme-o com o hash ou devolva o número.",
   'cause.needsHash': "'{name}' é encadeada: confirme o número com --id e --hash.",
   'cause.reportTooLong': "O relatório de '{name}' é longo demais ({length} caracteres). Peça um período.",
-  'cause.notHeld': "Ninguém está com '{name}'. Confira o nome e o ambiente (--namespace).",
+  'cause.notHeld': "Ninguém está com '{name}'. Confira o nome e o namespace (--namespace).",
   'cause.upgrade': 'Outros compartilham esta trava, por isso ela não pode ficar exclusiva. Libere-a antes.',
   'cause.codesExceeded': 'A sessão já tem o número máximo de códigos ({max}). Libere alguns antes.',
   'cause.codeHeld': "O código '{code}' está reservado por {holders}.",
@@ -217,10 +217,11 @@ export const causesPtBr: Readonly<Record<keyof typeof causesEn, string>> = {
   'cause.denied':
     'Você não tem permissão para isso: o seu papel é {role}, e o comando exige {needs}. Use um certificado ou token com esse papel.',
   'cause.denied.namespace':
-    "Você não tem direito ao ambiente '{namespace}'. Os direitos estão em access.rights na configuração dos membros.",
+    "Você não tem direito ao namespace '{namespace}'. Os direitos estão em access.rights na configuração dos membros.",
   'cause.denied.name':
     "Você não tem direito a '{name}'. Os direitos estão em access.rights na configuração dos membros.",
-  'cause.denied.all': 'Você não tem direito a ver todos os ambientes juntos: informe um que você possa usar.',
+  'cause.denied.all':
+    'Você não tem direito a ver todos os namespaces juntos: informe um que você possa usar.',
   'cause.denied.revoked': 'Este certificado ou token foi revogado. Peça um novo ao administrador.',
   'cause.unknownClient':
     "Nada foi revogado: o cluster não conhece o cliente '{name}'. Confira o nome em tranca cert list. Se estiver certo e o cliente não se conecta há algum tempo, acrescente --force.",

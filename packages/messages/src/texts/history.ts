@@ -256,7 +256,7 @@ export const historyPtBr: Readonly<Record<keyof typeof historyEn, string>> = {
   'unnamed.connection.refused': 'alguém',
   'history.request.refused': 'uma requisição foi recusada',
   'history.request.refused.role': 'a requisição {name} foi recusada: ela exige o papel {value}',
-  'history.request.refused.namespace': "a requisição {name} foi recusada: sem direito ao ambiente '{value}'",
+  'history.request.refused.namespace': "a requisição {name} foi recusada: sem direito ao namespace '{value}'",
   'history.request.refused.name': "a requisição {name} foi recusada: sem direito ao nome '{value}'",
   'history.refusals.counted': 'mais {value} entradas, conexões ou requisições foram recusadas',
   'history.site.lent': 'esta filial recebeu mais {value} unidades',

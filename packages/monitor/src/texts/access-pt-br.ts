@@ -10,7 +10,7 @@ export const accessPtBr = {
     address: 'Endereço',
     notConnected: 'sem conexão agora',
     software: 'Biblioteca',
-    namespace: 'Ambiente',
+    namespace: 'Namespace',
     grants: 'Licenças',
     locks: 'Travas',
     codes: 'Códigos',

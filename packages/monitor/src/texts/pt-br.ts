@@ -196,7 +196,7 @@ export const ptBr = {
     noCurveHint: 'A curva começa com a primeira licença em uso.',
     noKey: 'Nenhuma chave de licença está instalada',
     noKeyHint: 'Ative o cluster, ou instale um arquivo de chave, na página Autorização.',
-    levels: { bad: 'Urgente', warn: 'Atenção', info: 'Aviso' },
+    levels: { bad: 'Urgente', warn: 'Atenção', info: 'Informação' },
   },
   licenses: {
     find: 'Produto ou número',
@@ -538,7 +538,7 @@ export const ptBr = {
     permits: (mode: string) => `${mode.replace('/', ' de ')} em uso`,
     owner: 'Com quem',
     others: (count: number) => `e mais ${count}`,
-    namespace: 'Ambiente',
+    namespace: 'Namespace',
     since: 'Desde',
     token: 'Token',
     queued: 'Esperando',
