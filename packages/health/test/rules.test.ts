@@ -1,4 +1,4 @@
-import type { NodeStatus } from '@tranca/client'
+import type { NodeHealth, NodeStatus } from '@tranca/client'
 import t from 'tap'
 import { diagnose, isServing } from '../src/diagnose.ts'
 import type { Examination, Facts } from '../src/facts.ts'
@@ -29,7 +29,7 @@ function cluster(
     readonly members?: Readonly<Record<number, Change<Member>>>
     readonly status?: Readonly<Record<number, Change<NodeStatus>>>
     readonly examination?: Readonly<Record<number, Change<Examination>>>
-    readonly health?: Readonly<Record<number, { reasons?: string[]; warnings?: string[]; leader?: boolean }>>
+    readonly health?: Readonly<Record<number, Partial<NodeHealth>>>
     readonly certificates?: Readonly<Record<number, object>>
     readonly away?: readonly number[]
     readonly license?: object
