@@ -216,6 +216,48 @@ t.test('a mark that the cluster has forgotten shows that the cluster is behind',
   t.type(view().aheadMs, 'number')
 })
 
+for (const isNoticed of [true, false]) {
+  t.test(`a table that is ahead of the cluster is not called emptied (noticed: ${isNoticed})`, async (t) => {
+    const { world, a, view } = open()
+    world.ledger.applyDuty({ op: 'marks.begun', key: 'secret', nonce: 'aa' })
+    check(a, new Set())
+    const { counter, value } = view().mark!
+    const table = new Set([`${counter} ${String(Number(value) + 500).padStart(15, '0')}`])
+    world.pass(1_000)
+    if (isNoticed) {
+      const { epoch } = world.ledger.position!
+      world.begin()
+      world.ledger.applyDuty({
+        op: 'cluster.setBack',
+        witness: 'a',
+        members: [],
+        aheadMs: world.wallMs,
+        epoch,
+      })
+      world.pass(1_000)
+    }
+    check(world.open('c'), table, { start: 'samePlace' })
+    t.strictSame([view().isEmptied, view().aheadMs === undefined], [false, isNoticed])
+  })
+}
+
+t.test('a table counts as emptied only while that explains missing numbers', async (t) => {
+  const { a, post, view, missing } = open()
+  check(a, new Set())
+  const table: Table = new Set()
+  check(a, table)
+  post(table, 2)
+  check(a, table)
+  const standby = new Set(table)
+  post(table)
+  check(a, standby)
+  t.strictSame([view().isEmptied, missing()], [false, ['000003..000003']])
+
+  const anew: Table = new Set()
+  for (let round = 0; round < 3; round++) check(a, anew)
+  t.strictSame([view().isEmptied, missing()], [true, ['000001..000003']])
+})
+
 t.test('such a mark holds the counters that another database shares, and no others', async (t) => {
   const { world, a, draw, settle, post, view } = open()
   const table: Table = new Set()

@@ -5,6 +5,7 @@ import type { State } from '../state.ts'
 import { noteCommitted } from './committed.ts'
 import type { Database } from './database.ts'
 import { isExpired } from './databases.ts'
+import { isHeld } from './held-doubts.ts'
 import { divide } from './ranges.ts'
 import {
   markCounter,
@@ -136,6 +137,9 @@ function accept(
   })
   const hasMore = isBehind || parts.length > 0 || report.numbers.some(({ found }) => found === 'none')
   const goesOn = database.pending.size > 0 && (hasMore || report.numbers.length === NUMBER_SPANS_MAX)
+  // Otherwise a later loss would be blamed on the new table.
+  if (database.value.isEmptied && isComplete(report) && !goesOn && !hasMissing(state, database))
+    sequences.databases.change(database, { isEmptied: false })
   // A program does not wait for a long count before it starts.
   if (goesOn && !isStart && task.step + 1 < STEPS_MAX) return nextTask(state, database, task, { parts })
   if (goesOn) sequences.databases.change(database, { isAsked: true })
@@ -145,9 +149,11 @@ function accept(
 
 /** Lost numbers are counted again too, because the right backup may be restored by now. */
 function countAgain({ core, sequences: { databases } }: State, database: Database, report: Report): void {
+  const { mark = 0, aheadMs = 0 } = database.value
   databases.change(database, {
-    abandoned: database.value.mark,
-    isEmptied: !report.hasOlder && !report.hasAbandoned,
+    abandoned: mark,
+    // A table that is ahead of the cluster has replaced the last mark with newer ones.
+    isEmptied: !report.hasOlder && !report.hasAbandoned && aheadMs <= mark,
     ...(report.hasAbandoned && { twinMs: core.wallMs }),
   })
   for (const confirmed of database.confirmed.values()) {
@@ -155,6 +161,13 @@ function countAgain({ core, sequences: { databases } }: State, database: Databas
     for (const range of [...confirmed.found.takeAll(), ...confirmed.lost.list]) confirmed.unchecked.add(range)
     databases.changed(confirmed)
   }
+}
+
+function hasMissing({ sequences }: State, { confirmed, value }: Database): boolean {
+  return (
+    [...confirmed.values()].some(({ lost }) => lost.list.length > 0) ||
+    [...sequences.doubts.all()].some((doubt) => isHeld(doubt) && doubt.binding?.database === value.id)
+  )
 }
 
 /** Returns the parts that must be counted to find the missing numbers. */

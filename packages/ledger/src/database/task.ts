@@ -24,6 +24,7 @@ export interface Report {
   /** The mark that was the last one when the task was made. */
   readonly last: string | undefined
   readonly hasLast: boolean
+  /** The table has a mark from before the last one, or from before a restore of the cluster. */
   readonly hasOlder: boolean
   readonly hasAbandoned: boolean
   /** The table has a mark that this cluster does not remember having issued. */
@@ -63,7 +64,9 @@ export function spansOf(
   })
   const numbers = first.length > 0 ? first.slice(0, NUMBER_SPANS_MAX) : uncheckedOf(database)
   return [
-    ...(mark === undefined ? [] : [marks(TAG.last, mark), marks(TAG.older, 0, mark - 1)]),
+    ...(mark === undefined
+      ? []
+      : [marks(TAG.last, mark), marks(TAG.older, 0, Math.max(mark - 1, Math.floor(knownSinceMs)))]),
     ...(abandoned === undefined ? [] : [marks(TAG.abandoned, abandoned)]),
     // It is also the span that lets a first task without numbers prove that the new mark can be read.
     issued > knownSinceMs ? marks(TAG.unissued, issued + 1, next - 1) : marks(TAG.unissued, 0),
