@@ -50,6 +50,8 @@ export class HandOvers {
   #refusers: { readonly term: number; readonly ids: readonly number[] } = { term: 0, ids: [] }
   /** What the history was told in this term, and when. */
   #told: { readonly term: number; readonly atMs: Map<string, number> } = { term: 0, atMs: new Map() }
+  /** The running hand-overs that administrators have asked for. */
+  readonly #requested = new Set<Promise<Result>>()
 
   constructor(options: {
     replica: () => Replica | undefined
@@ -77,8 +79,14 @@ export class HandOvers {
     this.#announce = options.announce ?? (() => 0)
   }
 
-  /** Gives leadership away if somebody can take it. */
+  /** Gives leadership away if somebody can take it. It does not overtake a hand-over that an administrator has asked for. */
   async handOver(reason: HandOverReason, to?: number): Promise<void> {
+    if (this.#requested.size > 0) {
+      // For every other reason, the caller tries again later.
+      if (reason !== 'stopping') return
+      await Promise.allSettled(this.#requested)
+      if (!this.#replica()!.isServing) return
+    }
     if (this.successor() !== undefined) await this.#transfer(to, { reason, by: '' })
   }
 
@@ -143,7 +151,13 @@ export class HandOvers {
   }
 
   /** Somebody waits for it: a member that is there and was only too busy to take over in time is asked again. */
-  async insist(wanted: number | undefined, why: Why): Promise<Result> {
+  insist(wanted: number | undefined, why: Why): Promise<Result> {
+    const running = this.#transferWithRetries(wanted, why)
+    this.#requested.add(running)
+    return running.finally(() => this.#requested.delete(running))
+  }
+
+  async #transferWithRetries(wanted: number | undefined, why: Why): Promise<Result> {
     const untilMs = this.#clock.nowMs() + this.#timeoutMs
     for (let attempt = 1; ; attempt++) {
       const result = await this.#transfer(wanted, why)
