@@ -1,3 +1,4 @@
+import type { Finding } from '../production/site.ts'
 import { members } from '../production/site.ts'
 import type { Line, Place } from './network.ts'
 import { erpsIn, memberIn, PAGE, type Rooms } from './rooms.ts'
@@ -112,6 +113,11 @@ function cutOffLeader({ network, site }: Rooms): Promise<string> {
 async function hangDisk(rooms: Rooms, member: string, alsoLost?: Place): Promise<string> {
   const { site } = rooms
   const question = { options: `--before-stop ${memberIn[alsoLost ?? 'room-a']}` }
+  // n1 leads. A follower may write in its main thread, and then freezes with its disk.
+  const namesMember = ({ code, values }: Finding): boolean =>
+    (code === 'stopDiskHangs' && values?.names === member) ||
+    (member !== 'n1' && code === 'stopNoMajority' && values?.away === member)
+  let isFrozen = false
   const results = [
     await tryFault(site, {
       predicted: 'stopFine',
@@ -119,13 +125,18 @@ async function hangDisk(rooms: Rooms, member: string, alsoLost?: Place): Promise
       rooms: BOTH,
       fault: () => rooms.hangDisk(member),
       async meanwhile() {
-        await untilFound(site, 'stopDiskHangs', { ...question, values: { names: member } })
+        await site.until(`doctor forbids another stop because of ${member}`, async () => {
+          const found = (await site.findings(undefined, question.options)).find(namesMember)
+          isFrozen = found?.code === 'stopNoMajority'
+          return found !== undefined
+        })
         await untilFound(site, 'address', { values: { name: member === 'n1' ? 'n2' : 'n1' } })
       },
     }),
   ]
+  const predicted = isFrozen ? 'stopNoMajority' : 'stopDiskHangs'
   if (alsoLost !== undefined)
-    results.push(await tryFault(site, { ...lossOf(rooms, alsoLost), predicted: 'stopDiskHangs', question }))
+    results.push(await tryFault(site, { ...lossOf(rooms, alsoLost), predicted, question }))
   await rooms.repairDisk(member)
   return results.join('; then ')
 }

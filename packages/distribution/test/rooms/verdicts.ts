@@ -15,6 +15,7 @@ const survives = {
   placeHasHardlocks: false,
   placeBridgesCut: false,
   stopDiskHangs: false,
+  stopNoMajority: false,
 } as const
 
 /** Waits until doctor has a finding with this code and these values, and returns all findings of that run. */

@@ -9,7 +9,8 @@ export const en = {
     'Only {leader} has a vote: if it fails, nothing is left. Invited, but without a vote yet: {names}.',
   votesSingle: 'The cluster has one member, {leader}: if it fails, nothing is left. Add two more members.',
   members: 'Members that answer: all {count}.',
-  memberSilent: '{name} does not answer at {client} ({reason:said}). Look at its log, and start it.',
+  memberSilent:
+    '{name} does not answer at {client} ({reason:said}). Look at its log, and start it. If it runs, check its network and whether its disk hangs.',
   complaint: '{names}: {reason:said}',
   warning: '{names}: {reason:said}',
   connections: 'All {count} connections between members work, in both directions.',

@@ -12,7 +12,8 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
   votesSingle:
     'O cluster tem um só membro, {leader}: se ele falhar, não sobra nada. Adicione mais dois membros.',
   members: 'Membros que respondem: todos os {count}.',
-  memberSilent: '{name} não responde em {client} ({reason:said}). Veja o log dele e inicie-o.',
+  memberSilent:
+    '{name} não responde em {client} ({reason:said}). Veja o log dele e inicie-o. Se ele está rodando, verifique a rede e se o disco travou.',
   complaint: '{names}: {reason:said}',
   warning: '{names}: {reason:said}',
   connections: 'Todas as {count} conexões entre os membros funcionam, nos dois sentidos.',
