@@ -18,10 +18,12 @@ export interface Engine {
 
 /** Reads the archive with skopeo, which has Podman's code: as a Docker archive, and as an OCI archive. */
 export async function engineFor(release: string): Promise<Engine> {
-  const archive = join(release, readdirSync(release).find((name) => /-image-\w+\.tar$/.test(name))!)
   const composeFile = join(release, 'compose.yml')
   const inspect = async (...args: string[]) => JSON.parse(await succeed('skopeo', ['inspect', ...args]))
   const service = parse(readFileSync(composeFile, 'utf8')).services.tranca
+  // The folder may still have the image of an earlier version.
+  const start = `tranca-${service.image.split(':').at(-1)}-image-`
+  const archive = join(release, readdirSync(release).find((name) => name.startsWith(start))!)
   const [{ config }, { layers }] = await Promise.all([
     inspect('--config', '--raw', `docker-archive:${archive}:${service.image}`),
     inspect('--raw', `oci-archive:${archive}:${service.image}`),

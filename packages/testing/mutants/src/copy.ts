@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { packageFolders } from './folders.ts'
 
 /** What of a package is not needed to run it. */
-const LEFT_OUT = new Set(['src', 'test', 'node_modules', 'tsconfig.json'])
+const LEFT_OUT = new Set(['src', 'test', 'node_modules', '.tap', 'tsconfig.json'])
 
 /**
  * A copy of the built product in which a file can be replaced: the workspace's packages are files of its
