@@ -232,6 +232,12 @@ t.test('a letter begins with what is still wrong, and its subject names the wors
   t.strictSame(Object.keys(data), ['cluster', 'begun', 'over', 'remaining'])
 })
 
+t.test('a warning that one more member gives stands once in the letter', async (t) => {
+  const news = { begun: [drained], over: [], missed: [], remaining: [{ ...drained, key: 'another' }] }
+  const { text } = letterOf(news, new Texts('en'), { cluster: 'erp', id: 1, members: [] })
+  t.strictSame(text.match(/^.*:$/gm)?.slice(), ['New:'])
+})
+
 t.test('what is over already is sent at once, until it is accepted, and is never solved', async (t) => {
   const past: Trouble = { key: 'outageOver 7', severity: 'warn', text: 'Nobody led.', nature: 'past' }
   const minutes = [

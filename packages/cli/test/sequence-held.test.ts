@@ -161,6 +161,14 @@ await t.test('with a database left out, only the counters without a trace of it 
   })
   const { code, stdout } = await ask(...set, fileOf(NORTH))
   t.strictSame([code, stdout.split('\n').filter((line) => line.length > 80)], [exitCodes.refused, []])
+  t.match(stdout, /LAST +FROM +TO\nproduction +nf +0008 +0007 +0007\nproduction +shared +0003 +0002 +0002\n/)
+})
+
+await t.test('a command that needs the period says how to give it', async (t) => {
+  t.match(await ask('sequence', 'report', 'yearly', '--branch', '01', '-n', 'shop'), {
+    code: exitCodes.usage,
+    stderr: /The period is missing.*--period\s2026/s,
+  })
 })
 
 await t.test('with all tables, only the numbers that were never used are left to declare', async (t) => {

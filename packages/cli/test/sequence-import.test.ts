@@ -174,7 +174,7 @@ await t.test(
         .map((line) => line.split(/ +/).join(' ')),
       ['ours - - - 09', 'theirs - - - 09'],
     )
-    t.match(done.stderr, 'Set: 1. Continued without a change: 2.')
+    t.match(done.stderr, 'Set: 1. Continued without a change: 2.\nNew counters may begin in: ')
     t.equal(await lastOf('nf', ...place), '000005')
   },
 )

@@ -39,7 +39,8 @@ export function letterOf({ begun, missed, over, remaining }: News, texts: Texts,
   })
   const [worst] = worstFirst([...begun, ...remaining])
   const fresh = begun.filter(({ nature }) => nature !== 'past')
-  const wrong = [part('alarm.begun', fresh), part('alarm.remaining', remaining)]
+  const others = remaining.filter(({ text }) => !fresh.some((one) => one.text === text))
+  const wrong = [part('alarm.begun', fresh), part('alarm.remaining', others)]
   return {
     subject: `[Tranca ${cluster}] ${worst ? `${headlineOf(worst)} (${counts})` : counts}`,
     text: [

@@ -110,7 +110,13 @@ function show(context: Context, { released, remaining, accepted }: Outcome): voi
   for (const obstacle of new Set(remaining.map((one) => one.obstacle))) {
     paragraph(`held.${obstacle}`)
     const counters = remaining.filter((one) => one.obstacle === obstacle)
-    showCounters(context, counters, ['last'], (one) => [one.last])
+    if (obstacle === 'holes')
+      showCounters(context, counters, ['last', 'from', 'to'], ({ last, hole }) => [
+        last,
+        hole?.from,
+        hole?.to,
+      ])
+    else showCounters(context, counters, ['last'], (one) => [one.last])
     out.line('')
   }
   if (accepted.length > 0) paragraph('held.accepted', { namespaces: printable(accepted.join(', ')) })

@@ -79,6 +79,8 @@ export async function setSequences(
       )
     }
     out.say('say.setMany', { set, accepted })
+    if (options.accept === true && name === undefined)
+      out.say('held.accepted', { namespaces: context.namespace })
   })
 }
 

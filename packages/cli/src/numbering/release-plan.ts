@@ -27,6 +27,8 @@ export interface Remaining extends CounterName {
   /** The largest number that the cluster or a table has. */
   readonly last: string | undefined
   readonly obstacle: Obstacle
+  /** With `holes`: the first numbers that are in no table, if they are known. */
+  readonly hole?: Range
 }
 
 /** A counter that the tables know. */
@@ -81,9 +83,9 @@ export async function planReleases(
       continue
     }
     const release = await releaseOf(reader, counter, rows, doubts.get(key) ?? [])
-    const obstacle = await findObstacle(reader, release, { ...tables, rows }, rules)
-    if (obstacle === undefined) releases.push(release)
-    else remaining.push({ ...counter, last: largestOf(release), obstacle })
+    const found = await findObstacle(reader, release, { ...tables, rows }, rules)
+    if (found === undefined) releases.push(release)
+    else remaining.push({ ...counter, last: largestOf(release), ...found })
   }
   return { releases, remaining }
 }
@@ -155,15 +157,15 @@ async function findObstacle(
   release: Release,
   { databases, rows }: { readonly databases: ReadonlySet<number>; readonly rows: CounterRows },
   { hasAllDatabases, nowMs }: ReleaseRules,
-): Promise<Obstacle | undefined> {
+): Promise<Pick<Remaining, 'obstacle' | 'hole'> | undefined> {
   const { namespace, name, scope, spec, last, next, used, doubts } = release
   const { digits, width } = spec
   const fits = (value: string) =>
     isValue(value, digits, width) && (next === undefined || value < next || reaches(next, value, digits))
-  if (!used.every(fits)) return 'misfit'
+  if (!used.every(fits)) return { obstacle: 'misfit' }
   if (!release.isHeld) return undefined
   if (doubts.some(({ database }) => database !== undefined && !databases.has(database)))
-    return 'otherDatabase'
+    return { obstacle: 'otherDatabase' }
 
   const singles = [...doubts.map(({ value }) => value), ...rows.aborted].map((value) => ({
     from: value,
@@ -172,14 +174,16 @@ async function findObstacle(
   const explained = [...singles, ...(release.hasGaps ? await gapsOf(reader, release) : [])].sort((a, b) =>
     a.from < b.from ? -1 : 1,
   )
-  const hasHoles = (range: Range) =>
-    runsOf(used, range, digits).some((run) => !run.isUsed && !isCovered(run, explained, digits))
+  const firstHole = (range: Range) =>
+    runsOf(used, range, digits).find((run) => !run.isUsed && !isCovered(run, explained, digits))
   const [largest, end] = [used.at(-1)!, largestStored(release)]
-  if (hasHoles({ from: largest, to: end })) return 'tableBehind'
+  if (firstHole({ from: largest, to: end })) return { obstacle: 'tableBehind' }
   if (hasAllDatabases) return undefined
 
   const from = [rows.recentFrom?.padStart(width, '0') ?? largest, next ?? largest].sort()[0]!
-  if (hasHoles({ from, to: largest }) || (last === undefined && next !== spec.start)) return 'holes'
+  const hole = firstHole({ from, to: largest })
+  if (hole) return { obstacle: 'holes', hole: { from: hole.from, to: hole.to } }
+  if (last === undefined && next !== spec.start) return { obstacle: 'holes' }
   if (last === undefined || used[0]! <= last) return undefined
   // All rows are from after the restored state, so another database may have the numbers before them.
   const { state, atMs = 0 } = await reader.request({
@@ -189,5 +193,7 @@ async function findObstacle(
     scope,
     value: last,
   })
-  return state === 'confirmed' && atMs > nowMs - UNPRUNED_MS ? 'holes' : undefined
+  return state === 'confirmed' && atMs > nowMs - UNPRUNED_MS
+    ? { obstacle: 'holes', hole: { from: last, to: last } }
+    : undefined
 }

@@ -770,7 +770,8 @@ export const en = {
   'say.nothingToDeclare': "'{name}' has no gap that is still to be declared.",
   'say.exported': 'Declarations written: {count} ({folder}). Sign and send them, then: tranca sequence file',
   'say.attested': '{file}: written by this cluster at {at}, for {by}: sequence {name}. Not changed since.',
-  'say.notAttested': '{file}: this cluster did not write it, or it was changed.',
+  'say.notAttested':
+    '{file}: this directory has no digest of it. The file was changed, or another cluster wrote it, or a restore has lost its digest.',
   'say.reported': 'Digest {digest}. Any member confirms it: tranca audit DIRECTORY --report FILE',
   'say.importQuestion': 'Set {count} sequences to these numbers?',
   'say.importDry': 'Nothing was changed. {count} sequences would be set.',

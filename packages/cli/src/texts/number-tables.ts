@@ -19,7 +19,7 @@ export const numberTablesEn = {
   'held.tableBehind':
     "Still held, because the cluster has confirmed larger numbers than the tables have. Add the missing database, or run the query again on the primary. Otherwise find the largest number in the ERP, and give it to 'tranca sequence set'.",
   'held.holes':
-    'Still held, because some of their numbers are in no table. Add the missing database. If none is missing, run the command again with --all-databases.',
+    'Still held, because some of their numbers are in no table. FROM and TO show the first such range. Add the missing database. If none is missing, run the command again with --all-databases.',
   'held.misfit':
     'Not changed, because a table has a number that the sequence cannot issue. Check that the file is from this ERP, and that no program has changed it.',
   'held.unknown':
@@ -60,7 +60,7 @@ export const numberTablesPtBr: Readonly<Record<keyof typeof numberTablesEn, stri
   'held.tableBehind':
     "Ainda retidos, porque o cluster confirmou números maiores que os das tabelas. Acrescente o banco que falta, ou repita a consulta no primário. Senão, veja no ERP o maior número e informe-o a 'tranca sequence set'.",
   'held.holes':
-    'Ainda retidos, porque alguns números deles não estão em nenhuma tabela. Acrescente o banco que falta. Se não falta nenhum, repita o comando com --all-databases.',
+    'Ainda retidos, porque alguns números deles não estão em nenhuma tabela. DE e ATÉ mostram a primeira dessas faixas. Acrescente o banco que falta. Se não falta nenhum, repita o comando com --all-databases.',
   'held.misfit':
     'Não alterados, porque uma tabela tem um número que a sequência não pode emitir. Confira se o arquivo é deste ERP e se nenhum programa o alterou.',
   'held.unknown':

@@ -784,7 +784,8 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'say.exported':
     'Pedidos de inutilização gravados: {count} ({folder}). Assine e transmita, depois: tranca sequence file',
   'say.attested': '{file}: gravado por este cluster em {at}, para {by}: sequência {name}. Não foi alterado.',
-  'say.notAttested': '{file}: não foi gravado por este cluster, ou foi alterado.',
+  'say.notAttested':
+    '{file}: este diretório não tem o digest dele. O arquivo foi alterado, ou outro cluster o gerou, ou uma restauração perdeu o digest.',
   'say.reported': 'Digest {digest}. Qualquer membro o confirma: tranca audit DIRETÓRIO --report ARQUIVO',
   'say.importQuestion': 'Definir {count} sequências com estes números?',
   'say.importDry': 'Nada foi alterado. {count} sequências seriam definidas.',

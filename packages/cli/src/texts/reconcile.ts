@@ -72,7 +72,7 @@ export const reconcileEn = {
   'reconcile.do.inGap':
     'On a document, but a gap: do not declare it as unused. If you have, settle that with the authority. Then find its id, and mark it as used:\n  tranca sequence gaps {name:arg}{scope:options}\n  tranca sequence file {name:arg} ID --state used{namespace:options}',
   'reconcile.do.neverIssued':
-    "Never issued here: a second counter or a person fills this column, or an emergency is not reported yet. Stop that counter. Then move the sequence past its numbers with 'tranca sequence set', and mark the gaps as used with 'tranca sequence file'.",
+    "Never issued here: a second counter or a person fills this column, or an emergency is not reported yet. Stop that counter. Then move the sequence past its numbers with 'tranca sequence set', and mark the gaps as used with 'tranca sequence file'. If the cluster was restored, it has only forgotten these numbers: begin with 'tranca sequence list --held' instead.",
   'reconcile.do.missing':
     'Missing, no gap record: no document will get this number. To see it, and how to declare it:\n  tranca sequence gaps {name:arg}{scope:options}',
   'reconcile.do.doubtUsed':
@@ -175,7 +175,7 @@ export const reconcilePtBr: Readonly<Record<keyof typeof reconcileEn, string>> =
   'reconcile.do.inGap':
     'Em documento, mas lacuna: não o inutilize. Se já inutilizou, resolva isso com a Sefaz. Depois, veja o id e marque a lacuna como usada:\n  tranca sequence gaps {name:arg}{scope:options}\n  tranca sequence file {name:arg} ID --state used{namespace:options}',
   'reconcile.do.neverIssued':
-    "Nunca emitido aqui: um segundo contador ou uma pessoa preenche esta coluna, ou uma emergência ainda não foi informada. Desligue esse contador. Depois, avance a sequência além dos números dele com 'tranca sequence set' e marque as lacunas como usadas com 'tranca sequence file'.",
+    "Nunca emitido aqui: um segundo contador ou uma pessoa preenche esta coluna, ou uma emergência ainda não foi informada. Desligue esse contador. Depois, avance a sequência além dos números dele com 'tranca sequence set' e marque as lacunas como usadas com 'tranca sequence file'. Se o cluster foi restaurado, ele apenas esqueceu esses números: nesse caso, comece por 'tranca sequence list --held'.",
   'reconcile.do.missing':
     'Falta, sem registro: nenhum documento receberá este número. Para ver o número e como inutilizá-lo:\n  tranca sequence gaps {name:arg}{scope:options}',
   'reconcile.do.doubtUsed':

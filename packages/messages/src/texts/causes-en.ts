@@ -313,6 +313,8 @@ export const causesEn = {
     "The vendor's service has seen too many wrong codes, and refuses for some minutes. Make a new code at the portal, and try again later.",
   'cause.vendorUnreachable.unknownVendorKey':
     "The vendor signs with key {keyId}, which this cluster does not trust. The installed key stays in force. The page Installations of the vendor's portal says what to do; without a portal, ask the vendor.",
+  'cause.invalid.noPeriod':
+    'The period is missing: this sequence has a counter for each period. Add it, as in --period 2026 or --period 2026-03.',
   'cause.invalid.service':
     "The vendor's address or public key in the activation text is not valid ({field}). Copy the whole text from the portal again. The address must begin with https://.",
   'cause.keyOtherVendor.service':

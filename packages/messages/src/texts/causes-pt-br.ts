@@ -312,6 +312,8 @@ export const causesPtBr: Readonly<Record<keyof typeof causesEn, string>> = {
     'O serviço do fornecedor recebeu códigos errados demais e recusa por alguns minutos. Gere outro código no portal e tente mais tarde.',
   'cause.vendorUnreachable.unknownVendorKey':
     'O fornecedor assina com a chave {keyId}, em que este cluster não confia. A chave instalada continua em vigor. A página Instalações do portal do fornecedor diz o que fazer; sem portal, fale com o fornecedor.',
+  'cause.invalid.noPeriod':
+    'Falta o período: esta sequência tem um contador para cada período. Informe-o, como em --period 2026 ou --period 2026-03.',
   'cause.invalid.service':
     'O endereço ou a chave pública do fornecedor no texto de ativação não é válido ({field}). Copie de novo o texto inteiro do portal. O endereço precisa começar com https://.',
   'cause.keyOtherVendor.service':

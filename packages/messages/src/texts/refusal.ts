@@ -64,6 +64,7 @@ export function variantOf(code: string, detail: Readonly<Record<string, unknown>
   if (code === 'unauthenticated' && DIRECTORY_REASONS.includes(detail.reason))
     return `${code}.${detail.reason}`
   if (code === 'invalid' && String(detail.field).startsWith('service.')) return 'invalid.service'
+  if (code === 'invalid' && detail.field === 'scope.period' && detail.value === '') return 'invalid.noPeriod'
   if (code === 'keyOtherVendor' && detail.field === 'service.publicKeys') return 'keyOtherVendor.service'
   if (code === 'keyOtherVendor' && (detail.succession === 'retired' || detail.succession === 'rival'))
     return `${code}.${detail.succession}`
