@@ -66,17 +66,21 @@ export class TwoHistories {
       for (const path of disk.files().keys()) disk.plant(path, undefined)
       for (const [path, bytes] of files) disk.plant(path, bytes)
     }
-    await this.#work(this.#random.integer(1, 30))
+    await this.#workOnCopies(this.#random.integer(1, 30))
     knower!.restartMs = this.#world.schedule.nowMs
     const admin = openAdmin(this.#cluster.clientAddresses, this.#clientOptions())
     for (const member of [knower!, ...others]) await this.#complains(admin, member)
-    // The majority ends all sessions once, when it learns of the lost entries.
-    await this.#work(1).catch((error: unknown) => {
+    await this.#workOnCopies(1)
+    await admin.close()
+  }
+
+  /** The majority ends all sessions once, when a client or the third member tells it of the lost entries. */
+  async #workOnCopies(count: number): Promise<void> {
+    await this.#work(count).catch((error: unknown) => {
       if (error instanceof SessionLostError || (error as RefusedError).code === 'sessionUnknown')
-        return this.#work(1)
+        return this.#work(count)
       throw error
     })
-    await admin.close()
   }
 
   async #complains(admin: Admin, member: Member): Promise<void> {
