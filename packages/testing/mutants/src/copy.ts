@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs'
-import { copyFile, mkdir, mkdtemp, readdir, rm, symlink, writeFile } from 'node:fs/promises'
+import { copyFile, mkdir, mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { packageFolders } from './folders.ts'
@@ -37,13 +37,14 @@ export class ProductCopy {
     const { root } = this
     const original = this.#original
     await mkdir(join(root, 'node_modules', '@tranca'), { recursive: true })
-    for (const name of await readdir(join(original, 'node_modules'))) {
-      if (name !== '@tranca')
-        await symlink(join(original, 'node_modules', name), join(root, 'node_modules', name))
-    }
-    for (const [name, folder] of packageFolders(original)) {
+    for (const folder of packageFolders(original).values()) {
       await copyTree(join(original, folder), join(root, folder), LEFT_OUT)
-      await symlink(join(root, folder), join(root, 'node_modules', '@tranca', name))
+      const { name } = JSON.parse(await readFile(join(root, folder, 'package.json'), 'utf8'))
+      await symlink(join(root, folder), join(root, 'node_modules', name))
+    }
+    for (const name of await readdir(join(original, 'node_modules'))) {
+      const link = join(root, 'node_modules', name)
+      if (!existsSync(link)) await symlink(join(original, 'node_modules', name), link)
     }
     await copyTree(join(original, 'cluster-configs'), join(root, 'cluster-configs'))
     await copyFile(join(original, 'package.json'), join(root, 'package.json'))
