@@ -151,6 +151,9 @@ export function writeConfig(
 ): string {
   const file = join(resolve(directory), `${member.name}.yml`)
   const founders = plan.members.filter((each) => !each.added)
+  // When all founders have left, a member finds the cluster through the others.
+  const others = plan.members.filter(({ id }) => id !== member.id)
+  const listed = [founders, others].find(({ length }) => length > 0) ?? [member]
   const listenAt = (address: string): string => {
     // A socket at [::] also takes what comes by IPv4.
     const anywhere = settings.virtualAddress?.address.includes(':') ? '[::]:' : '0.0.0.0:'
@@ -160,7 +163,7 @@ export function writeConfig(
     cluster: plan.cluster,
     id: member.id,
     data: member.name,
-    members: founders.map(({ id, name, peer, client }) => ({ id, name, peer, client })),
+    members: listed.map(({ id, name, peer, client }) => ({ id, name, peer, client })),
     listen: {
       client: settings.clientListener ?? listenAt(member.client),
       peer: member.peer,
