@@ -81,11 +81,34 @@ async function draws(t: Test, engine: Engine, database: Postgres | MariaDb): Pro
     t.equal(await ana.run('U_Open'), '')
     t.match(await ana.run('U_TrError'), 'inicie o job U_TrSettler')
     await ana.run('U_Close', false)
-    const other = await start('settler')
-    t.strictSame(await Promise.all([settler.run('U_TrSettleDoubts'), other.run('U_TrSettleDoubts')]), [
+    // The settler creates the table in whatever language the database speaks.
+    const inGerman = () =>
+      start('settler', server, (own) => ({ ...own, tcsqlerror: () => 'existiert nicht' }))
+    const [one, other] = [await inGerman(), await inGerman()]
+    t.strictSame(await Promise.all([one.run('U_TrSettleDoubts'), other.run('U_TrSettleDoubts')]), [
       true,
       true,
     ])
+  })
+
+  await t.test('a table that cannot be read is not called missing', async (t) => {
+    for (const [message, code] of [
+      ['could not serialize access due to read/write dependencies among transactions', 'database'],
+      ['permission denied for table tranca_numbers', 'database'],
+      ['Lock wait timeout exceeded; try restarting transaction', 'database'],
+      ['relação "tranca_numbers" não existe', 'noTable'],
+      ["Nome de objeto 'tranca_numbers' inválido.", 'noTable'],
+    ] as const) {
+      const thread = await start('rui', server, (own) => ({
+        ...own,
+        tcsqltoarr: (...given) => (String(given[0]).includes('#catalog') ? -19 : own.tcsqltoarr!(...given)),
+        tcsqlerror: () => message,
+      }))
+      t.equal(await thread.run('U_Open'), '')
+      t.equal(await thread.run('U_TrCode'), code, message)
+      t.match(await thread.run('U_TrError'), message)
+      await thread.connection.close()
+    }
   })
 
   await t.test('a committed number is confirmed, and one that is rolled back returns', async (t) => {
