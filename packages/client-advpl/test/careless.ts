@@ -41,7 +41,9 @@ class Failure extends Error {
 }
 
 function answerOf(error: unknown): { error: string; message: string } {
-  return { error: error instanceof Failure ? error.code : 'driver', message: String(error) }
+  // Like DBAccess, the connection gives only the text of an error.
+  const other = String(error).includes('could not serialize access') ? 'conflict' : 'driver'
+  return { error: error instanceof Failure ? error.code : other, message: String(error) }
 }
 
 async function failureOf(thread: Thread): Promise<Failure> {

@@ -88,9 +88,8 @@ export class Company {
     // Emergency draws compete for one number.
     if (client === 'emergency') return error === 'conflict'
     // AdvPL gets no count of inserted rows, so it reads its row. At this level, that read can fail the draw or the COMMIT.
-    return (
-      client === 'advpl' && level === 'SERIALIZABLE' && (error === 'database' || error === 'transactionLost')
-    )
+    const isRefused = error === 'database' || error === 'transactionLost' || error === 'conflict'
+    return client === 'advpl' && level === 'SERIALIZABLE' && isRefused
   }
 
   /** The driver, and its first answer. */
