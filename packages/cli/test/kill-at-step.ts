@@ -11,7 +11,8 @@ const { openSync, writeSync } = fs
 
 function after(name: string, subject: unknown): void {
   const step = `${name} ${String(subject)}`
-    .replace(/\S*tranca-machines-\w+/, '')
+    // Temporary folders have random names.
+    .replace(/\S*tranca-(machines|inspect)-\w+/, '')
     .replace(/[0-9a-f]{16,}|\d+/g, 'N')
     .replace(/^(say .{0,14}).*/s, '$1')
     .replace(/\n/g, ' ')
