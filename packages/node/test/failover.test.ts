@@ -25,17 +25,21 @@ await t.test('nobody waits twice the election time-out, however many voters ther
 })
 
 /** Member 3 of three, which follows member 1 in term 5. Its log ends at index 10. */
-function follower({ isDrained = false, isWitness = false } = {}) {
+function follower({ isDrained = false, isWitness = false, mayStand = true, role = 'follower' } = {}) {
   const clock = new VirtualClock()
   const done: string[] = []
-  const raft = { id: 3, role: 'follower', leader: 1, term: 5, lastTerm: 5, lastIndex: 10 }
+  const raft = { id: 3, role, leader: 1, term: 5, lastTerm: 5, lastIndex: 10 }
   const replica = {
     raft,
     leadership: raft,
     confState: { voters: [1, 2, 3] },
     forgetLeader: () => Object.assign(raft, { leader: 0 }),
     step: ({ type }: VoteRequest) => done.push(type),
-    campaign: () => done.push('campaign'),
+    campaign: () => {
+      if (!mayStand) return
+      raft.role = 'preCandidate'
+      done.push('campaign')
+    },
   }
   const members = {
     isDrained: (id: number) => isDrained && id === 3,
@@ -85,7 +89,10 @@ await t.test("a member does not wait for its turn if the first candidate's log i
   }
   t.strictSame(answerTo(9), ['campaign'])
   t.strictSame(answerTo(10), [])
-  t.strictSame(answerTo(9, { isDrained: true }), [])
+  t.strictSame(answerTo(9, { isDrained: true }), ['tail'])
+  t.strictSame(answerTo(9, { mayStand: false }), ['tail'], 'its disk is full, for example')
+  t.strictSame(answerTo(9, { role: 'preCandidate' }), [], 'it stands already')
+  t.strictSame(answerTo(9, { role: 'preCandidate', isWitness: true }), ['tail'])
   t.strictSame(answerTo(9, { isWitness: true }), ['tail'])
   t.strictSame(answerTo(10, { isWitness: true }), [])
   const { done, failover } = follower()

@@ -66,16 +66,18 @@ export class Failover implements Part {
   /**
    * Raft has seen another member's pre-vote. That member may have noticed first that the leader is gone: then the request is
    * kept until this node notices it too. Or its log is too short to win here: then this node need not wait for its own turn.
-   * A witness sends the missing entries instead, so that it need not lead.
+   * A member that should not lead, for whatever reason, sends the missing entries instead.
    */
   preVoted(request: VoteRequest): void {
     const replica = this.#context.replica()!
     const { role, leader, term, id } = replica.raft
-    if (role !== 'follower' || request.term !== term + 1) return
+    if (role === 'leader' || role === 'candidate' || request.term !== term + 1) return
     if (leader !== 0) this.#early = { request, atMs: this.#context.environment.clock.nowMs() }
     else if (!reaches({ lastTerm: request.logTerm, lastIndex: request.index }, replica.raft)) {
-      if (this.#isElectable(id)) replica.campaign()
-      else if (this.#context.members.isWitness(id)) this.#sendTail(request)
+      const isElectable = this.#isElectable(id)
+      if (isElectable && role === 'follower') replica.campaign()
+      // Still a follower: something else keeps it from standing, such as a full disk.
+      if (!isElectable || replica.raft.role === 'follower') this.#sendTail(request)
     }
   }
 

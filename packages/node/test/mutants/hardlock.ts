@@ -29,6 +29,14 @@ export const mutants: readonly Mutant[] = [
     catchers: ['table:simulator/hardlocks'],
   },
   {
+    id: 'needless-caretaker',
+    bug: 'a member without a hardlock keeps its longer log to itself, is elected, and refuses licenses',
+    file: 'packages/node/src/duties/failover.ts',
+    find: "!isElectable || replica.raft.role === 'follower'",
+    replace: 'this.#context.members.isWitness(id)',
+    catchers: ['table:simulator/hardlocks'],
+  },
+  {
     id: 'no-caretaker',
     bug: 'where no member with a hardlock is left, nobody leads (O15)',
     file: `${src}/hardlocks.ts`,

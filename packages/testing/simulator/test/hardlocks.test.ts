@@ -8,6 +8,7 @@ import { Random } from '@tranca/tool'
 import t from 'tap'
 import { Panel } from '../src/check/panel.ts'
 import { addressOf, Cluster } from '../src/cluster/cluster.ts'
+import type { Member } from '../src/cluster/member.ts'
 import { Calls } from '../src/history/calls.ts'
 import { clientOptions } from '../src/workload/client-options.ts'
 import { Operator } from '../src/workload/operator.ts'
@@ -190,6 +191,41 @@ await t.test('a leader hangs: a witness does not wait for it longer than others'
   const ms = await within(10_000, () => cluster.leader !== undefined && cluster.leader !== before)
   t.ok(ms !== undefined && ms < 900, `led after ${ms} ms`)
 })
+
+for (const reason of ['has no dongle', 'is drained']) {
+  for (const fault of ['is killed', 'loses power', 'hangs', 'is killed, and the third member returns late']) {
+    await t.test(`a member that ${reason} has the longest log, and the leader ${fault}`, async (t) => {
+      const { world, cluster, dongles, within, dongleOf } = await licensed([1, 2, 3])
+      const leader = cluster.leader!
+      const [behind, ahead] = cluster.present.filter((member) => member !== leader) as [Member, Member]
+      if (reason === 'has no dongle') dongles.change(dongleOf(ahead.id), { at: undefined })
+      else {
+        const admin = openAdmin(cluster.clientAddresses, clientOptions(world, world.addHost('admin')))
+        await finish(world, 'drain', admin.request({ op: 'member.drain', id: ahead.id }))
+      }
+      await within(3_000, () => false)
+      world.network.shut(leader.host, behind.host)
+      leader.replica!.proposeTime()
+      await within(20, () => false)
+      t.ok(ahead.replica!.raft.lastIndex > behind.replica!.raft.lastIndex)
+      leader.restartMs = Number.POSITIVE_INFINITY
+      if (fault === 'hangs') leader.host.freeze(20_000)
+      else leader.crash({ machine: fault === 'loses power' })
+      if (fault.endsWith('late')) {
+        behind.restartMs = Number.POSITIVE_INFINITY
+        behind.crash({ machine: false })
+        await within(5_000, () => false)
+        behind.restartMs = 0
+      }
+      const elected = () => [behind, ahead].find(({ replica }) => replica?.leadership.role === 'leader')
+      await within(10_000, () => elected() !== undefined)
+      t.equal(elected()?.id, behind.id, 'the third member is elected first')
+      await within(1_000, () => behind.isServing)
+      t.equal(behind.replica!.ledger.hardlocks.isMissing, false)
+      t.equal(world.violation, undefined)
+    })
+  }
+}
 
 await t.test('a witness looks after the cluster, gives no license, and hands over', async (t) => {
   const { cluster, dongles, within, isMissing } = await licensed([1])
