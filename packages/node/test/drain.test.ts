@@ -56,6 +56,9 @@ t.test('a leader whose disk is full hands over while it still works, and does no
   for (let tick = 0; tick < 1_000; tick++) drain.tick()
   t.same(reasons, ['disk'], 'writes wait during a try, so it is not repeated soon')
   t.notOk(drain.mayStand())
+  drain.serving()
+  drain.tick()
+  t.same(reasons, ['disk', 'disk'], 'the pause ends with its term')
 })
 
 t.test('the last resort comes after several elections without a leader, each time anew', async (t) => {

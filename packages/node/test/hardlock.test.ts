@@ -323,6 +323,7 @@ await t.test('a leader without a hardlock that hands over in vain gives no new l
   const clock = new VirtualClock()
   const proposed: object[] = []
   let tries = 0
+  let term = 5
   const context = {
     config: { hardlock: { graceSeconds: 10, withoutMinutes: 15 } },
     environment: { clock },
@@ -330,7 +331,7 @@ await t.test('a leader without a hardlock that hands over in vain gives no new l
     logger: pino({ level: 'silent' }),
     replica: () => ({
       isServing: true,
-      leadership: { term: 5 },
+      leadership: { term },
       proposeDuty: (duty: object) => proposed.push(duty),
     }),
   } as unknown as NodeContext
@@ -356,6 +357,12 @@ await t.test('a leader without a hardlock that hands over in vain gives no new l
   const before = tries
   pass(30_000)
   t.ok(tries > before, 'it still tries')
+  for (term of [7, 9]) {
+    tries = 0
+    duties.tick(book)
+    duties.tick(book)
+    t.equal(tries, 1, 'as a caretaker it tries at once, whenever it tried in an earlier term')
+  }
   t.end()
 })
 

@@ -19,7 +19,9 @@ export class HardlockDuties {
   /** In which term it left its last escrow, and when. */
   #leftTerm = -1
   #leftMs = 0
-  #triedMs = Number.NEGATIVE_INFINITY
+  /** In which term it last tried to hand over, and when. */
+  #triedTerm = -1
+  #triedMs = 0
   /** Since when this leader's own hardlock is missing. */
   #lostMs: number | undefined
   #heldTerm = -1
@@ -68,7 +70,8 @@ export class HardlockDuties {
     if (!isMissing && (!hasSuccessor || isStuck)) this.#declareMissing(replica)
     if (!hasSuccessor) return
     // Writes wait during a try, and it may fail.
-    if (nowMs - this.#triedMs < limits.hardlockReportMs) return
+    if (this.#triedTerm === replica.leadership.term && nowMs - this.#triedMs < limits.hardlockReportMs) return
+    this.#triedTerm = replica.leadership.term
     this.#triedMs = nowMs
     this.#admin.handOver('hardlock').catch((error: unknown) => this.#context.fail(error as Error))
   }

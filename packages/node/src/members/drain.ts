@@ -38,6 +38,11 @@ export class Drain implements Part {
     return this.#reason === undefined || this.#lastResort.mayStand()
   }
 
+  /** A try of an earlier term is no reason to wait. */
+  serving(): void {
+    this.#waitTicks = 0
+  }
+
   tick(): void {
     if (this.#waitTicks > 0) {
       this.#waitTicks--
