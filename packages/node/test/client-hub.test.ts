@@ -1,7 +1,10 @@
 import { createHash } from 'node:crypto'
 import t from 'tap'
+import { Connection } from '../src/clients/connection.ts'
 import { limits } from '../src/limits.ts'
+import { FakeStream } from './fake-transport.ts'
 import { answers, hi, hub, request } from './hub-kit.ts'
+import { VirtualClock } from './virtual-clock.ts'
 
 t.test('answers leave at the end of a turn, or as soon as enough connections have one', async (t) => {
   const { clock, transport, hub: one } = await hub()
@@ -33,6 +36,16 @@ t.test('many answers of one turn to one connection are one write', async (t) => 
   clock.endTurn()
   t.equal(stream.written.length, 1)
   await one.close()
+})
+
+t.test('a mark and its answer are one write, also if the hub sends at once', async (t) => {
+  const stream = new FakeStream()
+  const host = { originOf: () => ({}), wantsFlush: (connection: Connection) => connection.flush() }
+  const connection = new Connection(stream, host as never, new VirtualClock())
+  connection.sendMark(Uint8Array.of(1))
+  connection.answer('session.close', 7, {})
+  t.equal(stream.written.length, 1)
+  t.match(answers(stream, 'session.close'), [{ event: { event: 'mark' } }, { kind: 'ok', id: 7 }])
 })
 
 t.test('whoever was denied something may acknowledge that, and go on', async (t) => {

@@ -329,23 +329,31 @@ export class Connection implements Worker {
   }
 
   event(event: ServerEventInput): void {
-    if (this.#isClosed || this.#relay) return
+    if (this.#addEvent(event)) this.#wantFlush()
+  }
+
+  /** False: there is nothing to send. */
+  #addEvent(event: ServerEventInput): boolean {
+    if (this.#isClosed || this.#relay) return false
     try {
       encodeEvent(this.#writer, event)
     } catch (error) {
       this.#host.defect(error, `event ${event.event}`)
       // What the client believes would be wrong without it; it asks anew when it comes back.
-      if (event.event !== 'watch') return this.close()
+      if (event.event !== 'watch') {
+        this.close()
+        return false
+      }
       this.#endWatch(event.watch, event.change.revision)
     }
-    this.#wantFlush()
+    return true
   }
 
-  /** Sends the mark, unless it is the one that was sent last. */
+  /** Sends the mark in one write with the answer that follows, unless it is the one that was sent last. */
   sendMark(mark: Uint8Array | undefined): void {
     if (mark === undefined || mark === this.#markSent) return
     this.#markSent = mark
-    this.event({ event: 'mark', mark })
+    this.#addEvent({ event: 'mark', mark })
   }
 
   /** The event of this revision cannot be sent: the watch would have a hole, and one from here on the same. */
