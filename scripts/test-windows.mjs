@@ -5,20 +5,12 @@
 //   npm run test:windows -- --short         some of them, and two kills
 //   npm run test:windows -- storage crash   files whose path has one of the words
 import { spawn, spawnSync } from 'node:child_process'
-import {
-  closeSync,
-  linkSync,
-  mkdirSync,
-  mkdtempSync,
-  openSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-} from 'node:fs'
+import { closeSync, linkSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs'
 import { availableParallelism, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fetchNodeForWindows } from './node-for-windows.mjs'
 import { foreground, home, prepare, say } from './prepare.mjs'
+import { testFiles } from './test-files.mjs'
 import { startWindowsTpm } from './windows-tpm.mjs'
 
 const wine = '/usr/lib/wine/wine64'
@@ -35,10 +27,12 @@ const failureLines = 60
 const rooms = ['storage', 'protocol', 'ledger', 'raft-ts', 'license-key', 'client', 'node', 'cli']
 const shortForm = ['storage/dist/test/system-disk', 'cli/dist/test/windows-member']
 const tpmFile = 'cli/dist/test/windows-tpm'
+/** Each other need of a test file is a program or a right on Linux. */
+const needsMet = ['cluster', 'time']
 /** What these files try is not there. */
 const notThere = {
   'node/dist/test/descriptors': 'limits of a process, as Linux tells them',
-  'client/dist/test/kit': 'signals that hold a process and let it go on',
+  'node/dist/test/log-destination': '/proc, /dev/full and mkfifo',
 }
 
 const words = process.argv.slice(2).filter((word) => word !== '--short')
@@ -47,7 +41,7 @@ await prepare()
 prepareWine()
 const node = join(folder, 'node.exe')
 await prepareFolder()
-const files = testFiles()
+const files = chosenFiles()
 if (files.length === 0) say(`test:windows: no test file has ${words.join(' or ')} in its path`)
 const tpm = files.includes(tpmFile) ? await startWindowsTpm(folder) : {}
 let isGood = files.length > 0
@@ -90,19 +84,23 @@ async function prepareFolder() {
   process.exit(1)
 }
 
-function testFiles() {
-  const found = []
-  for (const room of rooms) {
-    for (const entry of readdirSync(join(home, 'packages', room, 'test'), { recursive: true }).sort()) {
-      if (entry.endsWith('.test.ts')) found.push(`${room}/dist/test/${entry.replace(/\.test\.ts$/, '')}`)
-    }
-  }
+function chosenFiles() {
   const wanted = isShort ? shortForm : words
-  return found.filter((file) => {
-    if (wanted.length > 0) return wanted.some((word) => file.includes(word))
-    if (notThere[file] !== undefined) say(`not there  ${file}: ${notThere[file]}`)
-    return notThere[file] === undefined
+  return testFiles().flatMap(({ program, needs }) => {
+    const file = program.slice('packages/'.length, -'.test.js'.length)
+    if (!rooms.includes(file.split('/')[0])) return []
+    if (wanted.length > 0) return wanted.some((word) => file.includes(word)) ? [file] : []
+    const missing = missingFor(file, needs)
+    if (missing === '') return [file]
+    say(`not there  ${file}: ${missing}`)
+    return []
   })
+}
+
+/** What a test file needs and does not find under Wine. Empty if it can run. */
+function missingFor(file, needs) {
+  if (file.startsWith('cli/') && !file.includes('/windows-')) return "Linux's shell, paths and file modes"
+  return notThere[file] ?? needs.filter((need) => !needsMet.includes(need)).join(', ')
 }
 
 /** Wine's programs read no pipe of Linux: no input, and the output goes into a file. */
@@ -115,7 +113,11 @@ async function runFile(file) {
     cwd: home,
     env: {
       TAP_TIMEOUT: '600',
+      // tap may remove a test's folder before its members stop, and Windows removes no open file. The folders stay until the next run.
+      TAP_SAVE_FIXTURE: '1',
+      TAP_CWD: folder,
       ...env,
+      NODE_OPTIONS: `--import=file:///Z:${new URL('wine-keep-alive.mjs', import.meta.url).pathname}`,
       ...(file === tpmFile && tpm),
     },
     stdio: ['ignore', output, output],

@@ -1,18 +1,17 @@
 // A TPM for programs under Wine: swtpm on a port of this machine, behind a tbs.dll that passes commands to it.
 import { execFileSync, spawn } from 'node:child_process'
-import { cpSync, mkdirSync } from 'node:fs'
+import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { home } from './prepare.mjs'
 
 /**
- * Puts the library and koffi beside Node for Windows, and starts swtpm, which ends with this process.
+ * Puts the library and koffi's native module beside Node for Windows, and starts swtpm, which ends with this process.
  * Returns the environment variables with which programs find it.
  */
 export async function startWindowsTpm(folder) {
   const { addNative, KOFFI_NATIVE } = await import('../packages/distribution/dist/src/windows.js')
   const { freePorts } = await import('../packages/tool/dist/src/free-ports.js')
   const modules = join(folder, 'node_modules')
-  cpSync(join(home, 'node_modules/koffi'), join(modules, 'koffi'), { recursive: true })
   addNative(home, join(folder, 'native'), KOFFI_NATIVE, join(modules, KOFFI_NATIVE))
   const source = join(home, 'packages/hardlock/test/windows/tbs.c')
   const options = ['-O2', '-Wall', '-Wextra', '-Werror', '-shared', '-static']
@@ -27,5 +26,5 @@ export async function startWindowsTpm(folder) {
   })
   tpm.unref()
   process.on('exit', () => tpm.kill())
-  return { TRANCA_TBS_PORT: String(port), WINEDLLOVERRIDES: 'tbs=n' }
+  return { TRANCA_TBS_PORT: String(port), WINEDLLOVERRIDES: 'tbs=n', NODE_PATH: modules }
 }

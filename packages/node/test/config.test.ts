@@ -179,10 +179,12 @@ t.test('the key that signs borrow tokens is for its owner only', async (t) => {
   const read = (name: string) =>
     readBorrowKey({ vendorPublicKey: 'v.pem', borrowKey: `${directory}/${name}` })
   chmodSync(`${directory}/private.pem`, 0o640)
-  t.throws(() => read('private.pem'), {
-    code: 'CONFIG_INVALID',
-    message: /^license\.borrowKey: .*private\.pem: mode 0640; expected 0600/,
-  })
+  if (process.platform !== 'win32') {
+    t.throws(() => read('private.pem'), {
+      code: 'CONFIG_INVALID',
+      message: /^license\.borrowKey: .*private\.pem: mode 0640; expected 0600/,
+    })
+  }
   for (const name of ['private.pem', 'public.pem']) chmodSync(`${directory}/${name}`, 0o600)
   t.same(read('private.pem'), { privateKeyPem, keyId })
   const error = t.throws(() => read('public.pem'), { code: 'CONFIG_INVALID' }) as unknown as Error

@@ -1,6 +1,7 @@
 // Needs: cluster
 import { chmodSync } from 'node:fs'
 import { createServer, type IncomingMessage } from 'node:http'
+import { resolve } from 'node:path'
 import { Ledger, type Result } from '@tranca/ledger'
 import {
   canonicalize,
@@ -507,7 +508,7 @@ await t.test('the address must be encrypted or local, and hold no credentials', 
   t.match(complaint('hidden'), /url: not an address/)
   t.notMatch(plain + secret + complaint('ftp://127.0.0.1/hidden') + complaint('hidden'), /hidden/)
   const proxied = { ...full, proxy: 'http://proxy.test:3128', proxyCa: 'company.pem' }
-  t.same(parse(proxied).license?.validation, { ...proxied, proxyCa: '/company.pem' })
+  t.same(parse(proxied).license?.validation, { ...proxied, proxyCa: resolve('/company.pem') })
   for (const proxy of [
     'proxy.test',
     'http://ana:hidden@proxy.test',
@@ -518,7 +519,7 @@ await t.test('the address must be encrypted or local, and hold no credentials', 
       message: /license\.validation: proxy: (?!.*hidden).*expected http:/,
     })
   const withLogin = { ...proxied, proxyLoginFile: 'proxy-login' }
-  t.match(parse(withLogin).license?.validation, { proxyLoginFile: '/proxy-login' })
+  t.match(parse(withLogin).license?.validation, { proxyLoginFile: resolve('/proxy-login') })
   t.throws(() => parse({ ...full, proxyLoginFile: 'proxy-login' }), {
     message: /proxyLoginFile: needs proxy/,
   })
@@ -539,7 +540,8 @@ await t.test('the address must be encrypted or local, and hold no credentials', 
     return readVendor({ ...parse(full).license!, vendorPublicKey: `${folder}/vendor.pem`, validation })
   }
   t.match(read('login', 0o600)?.proxy, { url: 'http://proxy.test:3128', login: 'ana:hidden' })
-  t.throws(() => read('login', 0o644), { message: /proxyLoginFile: .*login: mode 0644; expected 0600/ })
+  if (process.platform !== 'win32')
+    t.throws(() => read('login', 0o644), { message: /proxyLoginFile: .*login: mode 0644; expected 0600/ })
   t.throws(() => read('lost', 0o600), { message: /proxyLoginFile: (?!.*hidden).*expected one line/ })
   t.throws(() => parse({ ...full, retryMinutes: 0 }), { message: /license\.validation\.retryMinutes/ })
 })
