@@ -4,8 +4,9 @@ import { readFileSync } from 'node:fs'
 import { type RequestOptions, request } from 'node:https'
 import { join } from 'node:path'
 import { choosePorts } from '@tranca/dev-cluster'
+import { freePorts } from '@tranca/tool/free-ports'
 import t from 'tap'
-import { until } from './kit.ts'
+import { start, until } from './kit.ts'
 import { SecureCluster } from './secure-kit.ts'
 
 t.setTimeout(800_000)
@@ -48,4 +49,22 @@ await t.test('a node with listen.http serves HTTPS, and knows its callers as the
   }
   t.match(await get('/v1/me', member), { body: { role: /^monitor$/ } }, "a member's probe may only read")
   t.match(new X509Certificate(member.cert).subjectAltName, /127\.0\.0\.1/)
+})
+
+t.test('a gateway that cannot load says why in the log, and its member serves', async (t) => {
+  const [peer, client, http] = (await freePorts(3)).map((port) => `127.0.0.1:${port}`)
+  const members = [{ id: 1, name: 'n1', peer, client }]
+  const config = { cluster: 'erp', id: 1, data: 'data', listen: { http }, members }
+  const state = t.testdir({ 'node.yml': JSON.stringify(config) })
+  // The library that hashes passwords looks for its native module there.
+  const env = { NAPI_RS_NATIVE_LIBRARY_PATH: join(state, 'absent.node') }
+  const member = start(['node', 'start', '-c', join(state, 'node.yml')], { state, env })
+  try {
+    await until('the member serves', () => member.stdout().includes('"msg":"serves"'))
+    await until('the failure is logged', () => member.stdout().includes('the gateway cannot start'))
+    t.match(member.stdout(), /absent\.node.*the gateway cannot start/)
+  } finally {
+    member.kill('SIGTERM')
+  }
+  t.match(await member.ended, { code: 0 })
 })

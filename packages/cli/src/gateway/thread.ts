@@ -1,7 +1,6 @@
 import { dirname } from 'node:path'
 import { parentPort, workerData } from 'node:worker_threads'
-import { type GatewayOptions, openGateway, type People } from '@tranca/gateway'
-import { monitorOptions, monitorSites, people } from '@tranca/monitor'
+import type { GatewayOptions, People } from '@tranca/gateway'
 import type { Config } from '@tranca/node'
 import { clientAddresses, gatewayCredentials, logFor } from '@tranca/node/for-gateway'
 import { readPem } from '@tranca/tool/saved-file'
@@ -12,6 +11,9 @@ const { config, logFd } = workerData as { readonly config: Config; readonly logF
 const logger = logFor(config, 'gateway', logFd)
 
 async function open() {
+  // Loaded here, so that the log also names a module that this machine cannot load.
+  const { openGateway } = await import('@tranca/gateway')
+  const { monitorOptions, monitorSites, people } = await import('@tranca/monitor')
   const credentials = gatewayCredentials(config, logger, (refusal) => parentPort!.postMessage({ refusal }))
   return openGateway({
     listen: config.listen.http!,
@@ -28,14 +30,14 @@ async function open() {
       vendorUrl: config.license?.validation?.url,
       sendsUsage: config.license?.validation?.sendUsage,
     }),
-    people: await peopleOf(config),
+    people: (await peopleOf(config)) ?? people,
     emergency: emergencyOf(config),
     log: logger,
   })
 }
 
-async function peopleOf({ http: { directory: settings } }: Config): Promise<People> {
-  if (settings === undefined) return people
+async function peopleOf({ http: { directory: settings } }: Config): Promise<People | undefined> {
+  if (settings === undefined) return undefined
   const { Directory, peopleWith, watchDirectory } = await import('@tranca/monitor/internal/directory')
   const directory = new Directory(settings)
   watchDirectory(directory, (servers) => {
@@ -66,6 +68,9 @@ async function serve(): Promise<void> {
     logger.error({ err }, 'the gateway cannot start; it is tried again')
     throw err
   })
+  process.on('uncaughtExceptionMonitor', (err) =>
+    logger.error({ err }, 'the gateway failed; it starts again'),
+  )
   parentPort!.once('message', () => {
     void gateway.close().finally(() => parentPort!.close())
   })
