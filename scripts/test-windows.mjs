@@ -34,6 +34,35 @@ const notThere = {
   'node/dist/test/descriptors': 'limits of a process, as Linux tells them',
   'node/dist/test/log-destination': '/proc, /dev/full and mkfifo',
 }
+/** These files fail under Wine. Most need Linux's shell, paths or file modes, or the library that hashes passwords. */
+const failingFiles = [
+  'activation',
+  'alarm',
+  'alarm-sharing',
+  'certificates',
+  'configs',
+  'dev-tls',
+  'doc-commands',
+  'docs',
+  'enroll',
+  'failover',
+  'gateway',
+  'hardlock',
+  'init',
+  'license-borrow',
+  'license-dev',
+  'license-routine',
+  'members',
+  'options',
+  'probe',
+  'program',
+  'renumber',
+  'restore',
+  'revoke',
+  'suggested-commands',
+  'support-bundle',
+  'user',
+].map((name) => `cli/dist/test/${name}`)
 
 const words = process.argv.slice(2).filter((word) => word !== '--short')
 const isShort = process.argv.includes('--short')
@@ -90,16 +119,16 @@ function chosenFiles() {
     const file = program.slice('packages/'.length, -'.test.js'.length)
     if (!rooms.includes(file.split('/')[0])) return []
     if (wanted.length > 0) return wanted.some((word) => file.includes(word)) ? [file] : []
-    const missing = missingFor(file, needs)
-    if (missing === '') return [file]
-    say(`not there  ${file}: ${missing}`)
+    const reason = whyLeftOut(file, needs)
+    if (reason === '') return [file]
+    say(`not there  ${file}: ${reason}`)
     return []
   })
 }
 
-/** What a test file needs and does not find under Wine. Empty if it can run. */
-function missingFor(file, needs) {
-  if (file.startsWith('cli/') && !file.includes('/windows-')) return "Linux's shell, paths and file modes"
+/** Says why a test file is left out. The text is empty if the file can run. */
+function whyLeftOut(file, needs) {
+  if (failingFiles.includes(file)) return 'known to fail under Wine'
   return notThere[file] ?? needs.filter((need) => !needsMet.includes(need)).join(', ')
 }
 
