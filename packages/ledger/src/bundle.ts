@@ -1,6 +1,6 @@
 import { expect } from '@tranca/messages'
 import type { BundlePart, SequenceSpec } from './contract.ts'
-import { BUNDLE_LEVEL } from './levels.ts'
+import { BUNDLE_LEVEL, CAPACITY_LEVEL } from './levels.ts'
 import { licenseCheckout } from './license/checkout.ts'
 import type { Asked } from './license/pool.ts'
 import { PARTS_PER_BUNDLE_MAX } from './limits.ts'
@@ -40,7 +40,7 @@ export const bundle: SessionCommand<'bundle'> = {
     }
     const unknown = parts.find(({ op }) => !Object.hasOwn(operations, op))
     if (unknown !== undefined) return invalid('parts.op', unknown.op, expect('bundlePart'))
-    const bad = checkDistinct(parts) ?? checkRoom(state, parts)
+    const bad = checkDistinct(parts) ?? checkRoom(state, session.namespace, parts)
     if (bad !== undefined) return bad
     for (let part = 0; part < parts.length; part += 1) {
       const found = operationOf(parts[part]!).look(state, session, requestOf(parts[part]!, owner))
@@ -50,7 +50,7 @@ export const bundle: SessionCommand<'bundle'> = {
   },
 
   take(state, session, { owner, parts }) {
-    return state.core.withOneToken((token) => {
+    const takeAll = (token: number): Answer<'bundle'> => {
       const results: Results = []
       const undos: (() => void)[] = []
       const before = state.core.order
@@ -73,7 +73,8 @@ export const bundle: SessionCommand<'bundle'> = {
         if (isCheckout) undos.push(() => state.licenses.grants.undo(grant as number, before, kept))
       }
       return { ok: true, value: { token, results } }
-    })
+    }
+    return state.core.namespaces.admitted(() => state.core.withOneToken(takeAll))
   },
 }
 
@@ -104,12 +105,14 @@ function checkDistinct(parts: readonly BundlePart[]): Refusal | undefined {
 /** Each part is looked at by itself; new names must fit together. */
 function checkRoom(
   { locks, semaphores, sequences, core }: State,
+  namespace: string,
   parts: readonly BundlePart[],
 ): Refusal | undefined {
   let names = 0
   for (const part of parts) names += part.op === 'lock.acquire' ? part.locks.length : 1
   const { namesMax } = core.limits
-  const most = Math.max(locks.table.size, semaphores.table.size, sequences.counters.size)
+  const tables = [locks.table, semaphores.table, sequences.counters]
+  const most = Math.max(...tables.map((one) => (core.level < CAPACITY_LEVEL ? one : one.in(namespace)).size))
   return most + names > namesMax ? refuse('namesExceeded', { max: namesMax }) : undefined
 }
 

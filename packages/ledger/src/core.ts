@@ -1,7 +1,9 @@
 import { strict as assert } from 'node:assert'
 import type { EventKind } from '@tranca/protocol'
+import { Namespaces } from './capacity/namespaces.ts'
 import type { Stamp } from './entry.ts'
 import type { LedgerEvent } from './events.ts'
+import { Jobs } from './job/jobs.ts'
 import type { Limits } from './limits.ts'
 import type { Result } from './result.ts'
 import { type Row, type RowKey, Rows } from './rows.ts'
@@ -103,6 +105,8 @@ export class Core implements Row {
   readonly sink: Sink
   readonly rows = new Rows()
   readonly timers = new Timers()
+  readonly namespaces = new Namespaces()
+  readonly jobs = new Jobs(this.rows)
   timeMs = 0
   wallMs = 0
   index = 0
@@ -262,6 +266,7 @@ export class Core implements Row {
       ...(this.loss && { loss: this.loss }),
       ...(this.lineage && { lineage: this.lineage }),
       ...(this.setBack && { setBack: this.setBack }),
+      ...(this.namespaces.budget && { budget: this.namespaces.budget }),
     }
   }
 }

@@ -4,6 +4,7 @@ import {
   activationBegun,
   activationReleased,
 } from './activation/duties.ts'
+import { memoryMeasured } from './capacity/duties.ts'
 import { credentialSeen } from './credential/duties.ts'
 import { isLedByFormat1, leaveFormat1 } from './format1.ts'
 import {
@@ -82,6 +83,7 @@ const levelRaised: Duty<'level.raised'> = ({ core, hardlocks, licenses, sequence
 export const duties: Duties = {
   'leader.start': leaderStart,
   'session.expire': sessionExpire,
+  'memory.measured': memoryMeasured,
   'session.named': sessionNamed,
   'credential.seen': credentialSeen,
   'history.written': historyWritten,

@@ -1,3 +1,4 @@
+import { CHARACTER_BYTES, type Kind, type Namespace, rowBytes } from './capacity/namespace.ts'
 import type { Holder, Installation, LockMode, QueueEntry } from './contract.ts'
 import { HashTable } from './hash-table.ts'
 import { IdMap } from './id-map.ts'
@@ -15,6 +16,9 @@ import type { ClaimsRow } from './wait/claims.ts'
 // A Resource is a name that can be waited for (a lock, a semaphore). A Waiter is one request; it has a
 // Claim on each resource it asks for and is granted when all its claims are free, so a request over
 // resources of different kinds is no special case.
+
+export const ANSWERS_PER_BLOCK = 64
+export const ANSWER_BLOCK_BYTES = ANSWERS_PER_BLOCK * rowBytes.answer
 
 /** A client process. Lives in the row `s/<id>`. */
 export class Session implements Row {
@@ -44,6 +48,10 @@ export class Session implements Row {
   lastId = 0
   /** False from the step in which it ends: nothing may be granted to it any more (O3). */
   alive = true
+  /** Where its memory is counted. A session that a preview makes up has none. */
+  account: Namespace | undefined = undefined
+  /** It has ended, and a job gives back what it still holds. */
+  isEnding = false
   readonly owners = new HashTable<Owner>()
   readonly answers = new IdMap<Answer>()
   /** The answers that nobody acknowledges, in the order of their times: see `kept-answers.ts`. */
@@ -88,6 +96,12 @@ export class Session implements Row {
     return owner
   }
 
+  /** Answers come and go with every request, so their memory is counted in blocks. */
+  addAnswer(answer: Answer): void {
+    this.answers.add(answer)
+    if (this.answers.size % ANSWERS_PER_BLOCK === 0) this.account?.charge('requests', ANSWER_BLOCK_BYTES)
+  }
+
   rowKey(): RowKey<'s'> {
     return `s/${this.id}`
   }
@@ -115,6 +129,7 @@ export class Session implements Row {
       ...(this.detached && { detached: true }),
       ...(this.livesUntilMs > 0 && { livesUntilMs: this.livesUntilMs }),
       ...(this.keptOrder > 0 && { keptOrder: this.keptOrder }),
+      ...(this.isEnding && { isEnding: true }),
     }
   }
 }
@@ -130,6 +145,14 @@ export type SessionFields = {
   readonly codesMax: number
   readonly openedMs: number
   readonly detached?: boolean
+}
+
+const holdingCosts: { readonly [K in Holding['kind']]: { readonly kind: Kind; readonly bytes: number } } = {
+  lock: { kind: 'locks', bytes: rowBytes.holding },
+  permits: { kind: 'semaphores', bytes: rowBytes.holding },
+  code: { kind: 'codes', bytes: rowBytes.holding },
+  reservation: { kind: 'numbers', bytes: rowBytes.reservation },
+  grant: { kind: 'licenses', bytes: rowBytes.grant },
 }
 
 /** A user or thread inside a session. Exists while it holds or waits for something. */
@@ -154,6 +177,8 @@ export class Owner {
     if (last === undefined) this.firstHolding = holding
     else last.nextOfOwner = holding
     this.lastHolding = holding
+    const { kind, bytes } = holdingCosts[holding.kind]
+    this.session.account?.charge(kind, bytes + CHARACTER_BYTES * this.name.length)
   }
 
   removeHolding(holding: Holding): void {
@@ -164,6 +189,8 @@ export class Owner {
     else next.previousOfOwner = previous
     holding.previousOfOwner = undefined
     holding.nextOfOwner = undefined
+    const { kind, bytes } = holdingCosts[holding.kind]
+    this.session.account?.charge(kind, -bytes - CHARACTER_BYTES * this.name.length)
     this.vanishIfIdle()
   }
 
@@ -173,6 +200,7 @@ export class Owner {
     if (last === undefined) this.firstWaiter = waiter
     else last.nextOfOwner = waiter
     this.lastWaiter = waiter
+    this.session.account?.charge('requests', rowBytes.waiter + rowBytes.claim * waiter.claims.length)
   }
 
   removeWaiter(waiter: Waiter): void {
@@ -183,6 +211,7 @@ export class Owner {
     else next.previousOfOwner = previous
     waiter.previousOfOwner = undefined
     waiter.nextOfOwner = undefined
+    this.session.account?.charge('requests', -rowBytes.waiter - rowBytes.claim * waiter.claims.length)
     this.vanishIfIdle()
   }
 

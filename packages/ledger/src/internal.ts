@@ -1,5 +1,6 @@
 // Only for the other packages of this project.
 
+export type { Capacity } from './capacity/report.ts'
 export { SCHEDULE_LEVEL } from './levels.ts'
 export type { PreviewRun } from './preview/preview.ts'
 export type { LicenseChange } from './preview/types.ts'

@@ -13,6 +13,7 @@ import type { State } from './state.ts'
 export function checkState(state: State): void {
   const seen = { orders: new Set<number>(), timers: 0 }
   for (const session of state.sessions.table.values()) checkSession(state, session, seen)
+  for (const session of state.sessions.ending.values()) checkSession(state, session, seen)
   checkLocks(state, seen)
   checkCodes(state)
   checkSemaphores(state)
@@ -28,8 +29,8 @@ interface Seen {
 
 function checkSession(state: State, session: Session, seen: Seen): void {
   const who = `session ${session.id}`
-  assert(session.alive, `${who} is in the table, so it is alive`)
-  assert(state.sessions.byKey.get(session.key) === session, `${who} is found by its key`)
+  assert(session.alive !== session.isEnding, `${who} is in the table, so it is alive`)
+  assert(session.isEnding || state.sessions.byKey.get(session.key) === session, `${who} is found by its key`)
   const count = { lock: 0, permits: 0, code: 0, reservation: 0, grant: 0 }
   let waiting = 0
   for (const lease of session.leases.values()) {
@@ -133,15 +134,16 @@ function checkHolds(resource: ResourceHold['resource'], state: State): void {
       `token ${hold.token} of ${resource.key} was given out`,
     )
     const { session } = hold.owner
-    assert(state.sessions.table.get(session.id) === session, `only living sessions hold ${resource.key}`)
+    assert(state.sessions.isKnown(session), `only living sessions hold ${resource.key}`)
     assert(session.owners.get(hold.owner.name) === hold.owner, `the holder of ${resource.key} is known`)
   }
   assert.equal(owners.size, resource.holdCount, `${resource.key} has as many holders as counted`)
 }
 
 function checkLocks(state: State, seen: Seen): void {
-  for (const [key, lock] of state.locks.table) {
-    assert.equal(lock.key, key)
+  for (const lock of state.locks.table.values()) {
+    const { key } = lock
+    assert.equal(state.locks.table.get(key), lock)
     assert(
       lock.firstHold !== undefined || lock.firstClaim !== undefined || lock.delay !== undefined,
       `lock ${key} exists because it is held, waited for or resting (O24)`,
@@ -159,14 +161,15 @@ function checkLocks(state: State, seen: Seen): void {
 }
 
 function checkCodes(state: State): void {
-  for (const [key, hold] of state.codes.table) {
-    const { session } = hold.owner
-    assert(state.sessions.table.get(session.id) === session, `only living sessions reserve the code ${key}`)
+  for (const { key, owner } of state.codes.table.values()) {
+    const { session } = owner
+    assert(state.sessions.isKnown(session), `only living sessions reserve the code ${key}`)
   }
 }
 
 function checkSemaphores(state: State): void {
-  for (const [key, semaphore] of state.semaphores.table) {
+  for (const semaphore of state.semaphores.table.values()) {
+    const { key } = semaphore
     assert(
       semaphore.explicit || semaphore.firstHold !== undefined || semaphore.firstClaim !== undefined,
       `semaphore ${key} exists because it is defined, held or waited for (O24)`,

@@ -2,6 +2,7 @@ import type { Succession } from '@tranca/license-key/internal'
 import { expect } from '@tranca/messages'
 import type { CommandRequest, DutyRequest, ReadRequest, RequestOf, ResultOf } from '@tranca/protocol'
 import type { ActivationRow } from './activation/activation.ts'
+import { type Capacity, capacityOf } from './capacity/report.ts'
 import { commands } from './commands.ts'
 import { Core, type Loss, type Sink } from './core.ts'
 import type { CredentialsView } from './credential/credentials.ts'
@@ -15,10 +16,11 @@ import {
 import { duties } from './duties.ts'
 import type { Call, ClientCommand, Stamp } from './entry.ts'
 import { UNKNOWN_BODY } from './format1.ts'
-import type { Session, Waiter } from './graph.ts'
+import { ANSWERS_PER_BLOCK, type Session, type Waiter } from './graph.ts'
 import { gives, type HardlocksView } from './hardlock/duties.ts'
 import type { HistoryView } from './history/history.ts'
 import { checkState } from './invariants.ts'
+import { checkIdle, runStep } from './job/run.ts'
 import { isWork, noteWork } from './license/activity.ts'
 import type { Deadline } from './license/deadline.ts'
 import { type HourlyUse, hourlyUse } from './license/hourly-use.ts'
@@ -29,6 +31,7 @@ import type { UsagePart } from './license/usage-part.ts'
 import { defaultLimits, type Limits } from './limits.ts'
 import type { LockDelay } from './lock/lock.ts'
 import type { MemberRow } from './member/tables.ts'
+import { nameOf, namespaceOf } from './names.ts'
 import type { AnswerTo, AnyCommand } from './operation.ts'
 import { beginPreview, type PreviewOptions, type PreviewRun } from './preview/preview.ts'
 import type { LicenseChange } from './preview/types.ts'
@@ -201,6 +204,8 @@ export class Ledger {
       this.#fire(due)
       this.#state.waiters.settle()
     }
+    const job = core.jobs.queue[0]
+    if (job !== undefined && job.dueMs <= core.timeMs) runStep(this.#state)
   }
 
   /**
@@ -229,9 +234,10 @@ export class Ledger {
       return isSame ? answer?.result : refuse('idReused', { id })
     }
     if (!Number.isSafeInteger(id)) return invalid('id', id, expect('wholeNumber'))
-    const { answersPerSessionMax } = this.#core.limits
-    if (session.answers.size + session.waiting.size >= answersPerSessionMax) {
-      return refuse('tooManyOutstanding', { max: answersPerSessionMax })
+    const outstanding = session.answers.size + session.waiting.size
+    if (outstanding >= Math.min(ANSWERS_PER_BLOCK, this.#core.limits.answersPerSessionMax)) {
+      const full = this.#checkOutstanding(session, command)
+      if (full !== undefined) return full
     }
     session.lastId = id
     this.#core.rows.mark(session)
@@ -263,10 +269,8 @@ export class Ledger {
       return asked.body === body ? answer?.result : refuse('idReused', { request })
     }
     for (const answer of takeOldAnswers(session, core.timeMs)) sessions.forget(session, answer.id)
-    const { answersPerSessionMax: max } = core.limits
-    if (request !== '' && session.answers.size + session.waiting.size >= max) {
-      return refuse('tooManyOutstanding', { max })
-    }
+    const full = request === '' ? undefined : this.#checkOutstanding(session, command)
+    if (full !== undefined) return full
     session.lastId += 1
     const id = session.lastId
     core.rows.mark(session)
@@ -280,6 +284,17 @@ export class Ledger {
       session.requests.set(request, id)
     } else if (session.alive && request !== '') waiters.remember(session, id, body, result, request)
     return result
+  }
+
+  /** Whether the session may have one more answer or wait. The refusal is not stored. */
+  #checkOutstanding(session: Session, { operation }: ClientCommand): Refusal | undefined {
+    const { limits, namespaces } = this.#core
+    const outstanding = session.answers.size + session.waiting.size
+    const max = limits.answersPerSessionMax
+    if (outstanding >= max) return refuse('tooManyOutstanding', { max })
+    // Whoever gives something back ends waits, so only many answers refuse that.
+    const counted = 'waitMs' in operation ? outstanding : session.answers.size
+    return counted < ANSWERS_PER_BLOCK ? undefined : namespaces.check(session.namespace, 'requests')
   }
 
   /** The last command with a {@link Call} was known already. */
@@ -314,9 +329,13 @@ export class Ledger {
     return this.applyDuty(dutyOfInternal(command))
   }
 
-  /** Cluster time of the earliest timer; the leader proposes an entry when it has passed. */
+  /** Cluster time of the earliest timer or step of a job; the leader proposes an entry when it has passed. */
   nextDeadlineMs(): number | undefined {
-    return this.#core.timers.nextDeadlineMs()
+    const { jobs, timers, timeMs } = this.#core
+    const timerMs = timers.nextDeadlineMs()
+    const job = jobs.queue[0]
+    if (job === undefined) return timerMs
+    return Math.min(Math.max(job.dueMs, timeMs + 1), timerMs ?? Number.POSITIVE_INFINITY)
   }
 
   /** Answers a read from memory. An empty namespace in the read means the session's. */
@@ -331,13 +350,9 @@ export class Ledger {
       namespace: string,
       wallMs: number,
     ) => AnswerTo<R>
-    const asked = 'namespace' in request ? request.namespace : ''
-    return read(
-      this.#state,
-      request,
-      asked || (session?.namespace ?? ''),
-      Math.max(wallMs, this.#state.core.wallMs),
-    )
+    const namespace = ('namespace' in request && request.namespace) || (session?.namespace ?? '')
+    const busy = this.#core.jobs.queue.length > 0 ? checkIdle(this.#state, namespace, request) : undefined
+    return busy ?? read(this.#state, request, namespace, Math.max(wallMs, this.#core.wallMs))
   }
 
   /** Whom a key, rules or the share of a site would shut out. It changes nothing. */
@@ -348,6 +363,16 @@ export class Ledger {
   /** How much there is of what, for status and metrics. */
   counts(): Counts {
     return this.#state.counts()
+  }
+
+  /** How much of the members' memory is used, and by whom. */
+  capacity(): Capacity {
+    return capacityOf(this.#state)
+  }
+
+  /** The smallest heap among the members, as the ledger knows it. */
+  get heapBytes(): number | undefined {
+    return this.#core.namespaces.budget?.heapBytes
   }
 
   /** Notes a command that the leader has refused. Returns whether the result of {@link stops} may have changed. */
@@ -369,6 +394,11 @@ export class Ledger {
     digest: string,
   ): { readonly name: string; readonly by: string; readonly wallMs: number } | undefined {
     return this.#state.sequences.attested.get(digest)?.rowValue()
+  }
+
+  /** Reports from before this time of the wall clock cannot be confirmed. Undefined: no digest is kept. */
+  get oldestAttestedMs(): number | undefined {
+    return this.#state.sequences.attested.oldest?.wallMs
   }
 
   /** Gaps that must be declared to the tax authority, and are not yet. */
@@ -399,12 +429,9 @@ export class Ledger {
   /** The gapless sequences that have issued numbers, and of which no comparison with the documents is kept. */
   *neverReconciled(): Generator<{ namespace: string; name: string }> {
     const { reconciliations, table } = this.#state.sequences
-    const compared = new Set<string>()
-    for (const key of reconciliations.keys()) compared.add(key.split('\0', 2).join('\0'))
     for (const { counters, key, spec } of table.values()) {
-      if (spec.kind !== 'gapless' || counters.size === 0 || compared.has(key)) continue
-      const [namespace = '', name = ''] = key.split('\0')
-      yield { namespace, name }
+      if (spec.kind !== 'gapless' || counters.size === 0 || reconciliations.lastBelow(key)) continue
+      yield { namespace: namespaceOf(key), name: nameOf(key) }
     }
   }
 
@@ -577,6 +604,9 @@ export class Ledger {
     const command = commandOf.get(operation.op)
     if (command === undefined) return unknownOperation(operation)
     if (this.#state.hardlocks.isOver && gives.has(operation.op)) return refuse('noHardlock')
+    const busy =
+      this.#core.jobs.queue.length > 0 ? checkIdle(this.#state, session.namespace, operation) : undefined
+    if (busy !== undefined) return busy
     if (session.grantCount > 0 && 'owner' in operation && workCommands.has(operation.op))
       noteWork(this.#core, session, operation.owner)
     let found = command.look(this.#state, session, operation)

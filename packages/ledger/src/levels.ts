@@ -105,6 +105,9 @@ export const GAP_DATE_LEVEL = 7
 /** One `sequence.reserve` can draw for several owners. */
 export const SHARED_DRAW_LEVEL = 7
 
+/** Limits count for each namespace, memory bounds all growth, and long work is done in steps. */
+export const CAPACITY_LEVEL = 7
+
 /** `{yy}` in a new prefix stands for the year. */
 export const SHORT_YEAR_LEVEL = 7
 

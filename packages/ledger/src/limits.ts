@@ -39,6 +39,8 @@ export interface Limits {
   readonly settlementsMax: number
   /** Numbers of a sequence that a client may skip at once, unless its administrator says otherwise. */
   readonly jumpMax: number
+  /** Counters or holdings that one entry works on. More of them make a job. */
+  readonly stepMax: number
 }
 
 export const defaultLimits: Limits = {
@@ -60,6 +62,7 @@ export const defaultLimits: Limits = {
   doubtsMax: 100_000,
   settlementsMax: 65_536,
   jumpMax: 1_000,
+  stepMax: 1_000,
 }
 
 /** The protocol's bounds: another number here does not compile. */

@@ -53,6 +53,7 @@ export type Prefix =
   | 'I'
   | 'G'
   | 'S'
+  | 'Y'
 
 /** The key of a row in the table with this prefix. */
 export type RowKey<P extends Prefix = Prefix> = P | `${P}/${string}`

@@ -4,6 +4,7 @@ import { credentialTable } from './credential/tables.ts'
 import { claimedTable, confirmedTable, databaseTable } from './database/tables.ts'
 import { hardlockTable } from './hardlock/tables.ts'
 import { historyTable, trailTable } from './history/tables.ts'
+import { jobTable } from './job/tables.ts'
 import {
   borrowTable,
   coolDownTable,
@@ -87,6 +88,7 @@ const coreShape = rowOf({
     }),
   ),
   setBack: optional(record({ second: count, members: list(record({ id: count, start: count })) })),
+  budget: optional(record({ heapBytes: count, bytes: count })),
 })
 type CoreRow = TypeOf<typeof coreShape>
 
@@ -111,6 +113,7 @@ const coreTable: Table<'x', CoreRow> = {
       core.loss = row.loss
       core.lineage = row.lineage
       core.setBack = row.setBack
+      core.namespaces.budget = row.budget
       core.stored = true
     }
   },
@@ -162,6 +165,7 @@ export const tables: { readonly [P in Prefix]: Table<P, unknown> } = {
   d: grantTable,
   w: waiterTable,
   L: leaseTable,
+  Y: jobTable,
 }
 
 /** Everything that is stored, each as one row, in no meaningful order. */

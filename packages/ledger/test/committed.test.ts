@@ -145,7 +145,7 @@ t.test('a confused client changes nothing', async (t) => {
   claim('000040', keyOf('nf'), world.open('stranger', { namespace: 'other' }))
   for (const value of ['40', '00004x', '000001']) claim(value)
   granted(accept())
-  t.strictSame([draw(), reported()], ['000002', []])
+  t.strictSame([draw(), reported()], ['000002', ['stranger 000040']], 'its word counts only in its namespace')
 })
 
 t.test('the list of doubts tells clients of a restore', async (t) => {

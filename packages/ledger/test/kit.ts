@@ -148,7 +148,11 @@ export class World {
     this.checkpoint()
     this.checkStored()
     const rows = [...this.#disk].reverse().map(([key, value]) => ({ key, value: JSON.parse(value) }))
+    const { usedBytes } = this.ledger.capacity()
     this.ledger = Ledger.restore(rows, { sink: this, limits: this.limits })
+    const restoredBytes = this.ledger.capacity().usedBytes
+    if (restoredBytes !== usedBytes)
+      throw new Error(`${usedBytes} bytes were counted, and the rows have ${restoredBytes}`)
     this.newLeader()
   }
 }

@@ -1,5 +1,8 @@
 import t from 'tap'
-import { nameKey, nameOf, page } from '../src/names.ts'
+import { NamespaceTable, SortedTable } from '../src/capacity/namespace-table.ts'
+import { Namespaces } from '../src/capacity/namespaces.ts'
+import { page } from '../src/capacity/page.ts'
+import { nameKey, nameOf } from '../src/names.ts'
 import { GAPLESS, granted, SCOPE, WALL, World } from './kit.ts'
 
 const asked = { namespace: 'erp', prefix: '', limit: 9 }
@@ -15,14 +18,18 @@ t.test('pages have each wanted row once and in order, however the table is order
   const wanted = Array.from({ length: count }, (_, at) => at)
     .filter((at) => at % 3 > 0)
     .map(nameAt)
-  for (const step of [1, 37, count - 1]) {
+  const cases = [1, 37, count - 1].flatMap((step) =>
+    [NamespaceTable, SortedTable].map((Table) => ({ step, Table })),
+  )
+  for (const { step, Table } of cases) {
     const order = Array.from({ length: count }, (_, at) => (at * step) % count)
-    const table = new Map(
-      order.flatMap((at) => ['erp', 'erp2'].map((space) => [nameKey(space, nameAt(at)), at])),
-    )
+    const table = new Table<{ key: string; at: number }>(new Namespaces(), 'locks', 1)
+    for (const at of order)
+      for (const key of ['erp', 'erp2'].map((space) => nameKey(space, nameAt(at))))
+        table.set(key, { key, at })
     for (const limit of [1, 2, 7, 33, 34, 66, 67, 68]) {
       const read = (after?: string) =>
-        page(table, 'erp', { prefix: 'n', limit, ...(after && { after }) }, 1_000, (at) => at % 3 > 0)
+        page(table, 'erp', { prefix: 'n', limit, ...(after && { after }) }, 1_000, ({ at }) => at % 3 > 0)
       const pages = [read()]
       while (pages.at(-1)!.rest.next !== undefined) pages.push(read(pages.at(-1)!.rest.next))
       t.strictSame(

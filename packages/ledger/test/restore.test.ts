@@ -144,10 +144,13 @@ function claimRows(): RowEntry[] {
   return [...world.ledger.rows()].filter(({ key }) => key[0] === 'M')
 }
 
-const rows: readonly RowEntry[] = [...fullWorld().ledger.rows(), ...claimRows()].map(({ key, value }) => ({
-  key,
-  value: JSON.parse(JSON.stringify(value)),
-}))
+const job = { key: 'Y/1', value: { kind: 'accept', prefix: 'erp\0', after: '', index: 1, dueMs: 0 } }
+const rows: readonly RowEntry[] = [...fullWorld().ledger.rows(), ...claimRows(), job].map(
+  ({ key, value }) => ({
+    key,
+    value: JSON.parse(JSON.stringify(value)),
+  }),
+)
 
 /** The complaint, or the ledger; anything else is an error of the restore. */
 function restored(changed: readonly RowEntry[]): LedgerError | Ledger {

@@ -54,8 +54,13 @@ export const ledgerCauses = {
   databaseOnly:
     'The sequence is bound to a database: it issues numbers only in its transactions, and takes no authorized ranges. See `sequence.bind`. `{name, database}`',
   queueFull: 'Too many requests wait for the name.',
-  namesExceeded: 'The cluster has reached its limit of names.',
-  sessionsExceeded: 'The cluster has reached its limit of sessions.',
+  namesExceeded: 'The namespace has reached its limit of names. Below feature level 7, the cluster has.',
+  sessionsExceeded:
+    'The namespace has reached its limit of sessions. Below feature level 7, the cluster has.',
+  memoryExceeded:
+    'The members have no memory for more of this kind in this namespace. What exists goes on. `{namespace, kind}`',
+  namespaceBusy:
+    'The cluster is still holding or copying the counters of the namespace. Repeat the request in a few seconds. `{namespace}`',
   exhausted: 'All units in force are in use.',
   notInContract: 'No installed key contains any of the products.',
   notDistributed: 'The contract has units, but none for this type of installation.',

@@ -23,12 +23,17 @@ export function counterKey(
   { company, branch, period }: CounterScope,
 ): string {
   const parts = [name, withoutBlankEnds(company), withoutBlankEnds(branch), period]
-  const readable = parts.map((part) => part.replace(/[^\w.-]/g, '_')).join('/')
+  const readable = parts.map(readablePart).join('/')
   let hash = FNV_OFFSET
   for (const byte of new TextEncoder().encode([namespace, ...parts].join('\0'))) {
     hash = BigInt.asUintN(64, (hash ^ BigInt(byte)) * FNV_PRIME)
   }
   return `${readable.slice(0, READABLE_LENGTH_MAX)}#${hash.toString(16).padStart(16, '0')}`
+}
+
+/** A name, company, branch or period as a {@link counterKey} shows it. */
+export function readablePart(part: string): string {
+  return part.replace(/[^\w.-]/g, '_')
 }
 
 /** The part of a {@link counterKey} that is for people, such as `nf/01/0101`. */

@@ -1,6 +1,6 @@
 // Only for the other packages of this project.
 export { formatAddress } from './address.ts'
-export { counterLabel } from './counter-key.ts'
+export { counterLabel, readablePart } from './counter-key.ts'
 export { advance, countAfter, countBetween, reaches, valueWithAfter } from './digit-arithmetic.ts'
 export { encodeMark, markIn } from './frames/mark.ts'
 export { isNearEnd } from './near-end.ts'

@@ -1,3 +1,5 @@
+import { rowBytes } from '../capacity/namespace.ts'
+import { NamespaceTable } from '../capacity/namespace-table.ts'
 import type { Holder } from '../contract.ts'
 import type { Core } from '../core.ts'
 import { Holding, type Owner } from '../graph.ts'
@@ -48,10 +50,11 @@ export class CodeHold extends Holding implements Row {
 
 export class Codes {
   readonly core: Core
-  readonly table = new Map<string, CodeHold>()
+  readonly table: NamespaceTable<CodeHold>
 
   constructor(core: Core) {
     this.core = core
+    this.table = new NamespaceTable(core.namespaces, 'codes', rowBytes.code)
   }
 
   /** Takes a code that nobody has. `key`: the name in its namespace. */

@@ -1,4 +1,5 @@
-import { nameOf, page } from '../names.ts'
+import { page } from '../capacity/page.ts'
+import { nameOf } from '../names.ts'
 import type { Read } from '../operation.ts'
 
 export const codeList: Read<'code.list'> = ({ codes }, request, namespace) => {

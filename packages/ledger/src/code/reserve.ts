@@ -1,3 +1,4 @@
+import { checkNames } from '../capacity/room.ts'
 import { isName, isOwner, NAME_EXPECTED, nameKey, OWNER_EXPECTED } from '../names.ts'
 import type { Answer, SessionCommand } from '../operation.ts'
 import { type Found, invalid, refuse } from '../result.ts'
@@ -21,10 +22,8 @@ export const codeReserve: SessionCommand<'code.reserve', Looked> = {
       const isMine = held.owner.session === session && held.owner.name === owner
       return isMine ? { ok: true, key, isMine } : refuse('codeHeld', { code, holder: held.view() })
     }
-    const { namesMax } = codes.core.limits
     if (session.codeCount >= session.codesMax) return refuse('codesExceeded', { max: session.codesMax })
-    if (codes.table.size >= namesMax) return refuse('namesExceeded', { max: namesMax })
-    return { ok: true, key, isMine: false }
+    return checkNames(codes.core, codes.table, session.namespace, 'codes') ?? { ok: true, key, isMine: false }
   },
 
   take({ codes }, session, { owner, code }, { key, isMine }) {

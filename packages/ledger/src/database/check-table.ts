@@ -1,5 +1,5 @@
 import type { Session } from '../graph.ts'
-import { PROOF_LEVEL } from '../levels.ts'
+import { CAPACITY_LEVEL, PROOF_LEVEL } from '../levels.ts'
 import type { SessionCommand } from '../operation.ts'
 import { hasServedSince } from '../recovery/interruptions.ts'
 import type { State } from '../state.ts'
@@ -36,20 +36,23 @@ const EXPECTED_MS = 600_000
 const START_STEPS_MAX = 20
 
 export const sequenceCheckTable: SessionCommand<'sequence.checkTable'> = {
-  look: () => ({ ok: true }),
+  // A client repeats what it has seen committed until the cluster has room for it.
+  look: ({ core }, { namespace }, { committed }) =>
+    (committed && core.namespaces.check(namespace, 'reports')) || { ok: true },
 
   take(state, session, request) {
     const { committed, uncommitted, failure } = request
     const database = state.sequences.databases.open(session, request.database)
     if ((committed ?? uncommitted ?? failure) !== undefined) {
-      if (database && committed) noteCommitted(state, session, database.value.id, committed)
+      if (committed && (database || state.core.level >= CAPACITY_LEVEL))
+        noteCommitted(state, session, database?.value.id ?? request.database, committed)
       if (database && uncommitted) noteUncommitted(state, database, uncommitted)
       if (database && failure) noteTry(state, session, database, failure)
       return { ok: true, value: {} }
     }
     const isUnknown = request.start === 'otherServer' && database?.value.mark === undefined
     if (isUnknown) return { ok: true, value: { verdict: 'copy' } }
-    if (database === undefined) return { ok: true, value: CHECKED }
+    if (database === undefined) return { ok: true, value: state.core.level < CAPACITY_LEVEL ? CHECKED : {} }
     if (state.core.level < PROOF_LEVEL) return { ok: true, value: checkAtLevel6(state, database, request) }
     return { ok: true, value: answer(state, session, database, request) }
   },

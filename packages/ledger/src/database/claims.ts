@@ -1,4 +1,7 @@
+import { rowBytes } from '../capacity/namespace.ts'
+import { NamespaceTable } from '../capacity/namespace-table.ts'
 import type { Core } from '../core.ts'
+import { CAPACITY_LEVEL } from '../levels.ts'
 import { byCodeUnits, nameKey, namespaceOf } from '../names.ts'
 import { count, flag, list, record, rowOf, type TypeOf, text } from '../row-shape.ts'
 import type { Row, RowKey } from '../rows.ts'
@@ -7,6 +10,7 @@ import type { Databases } from './databases.ts'
 
 /** A counter keeps its largest claims. The smaller ones count when an administrator has dismissed a larger one. */
 const CLAIMS_MAX = 16
+/** Below feature level 7. */
 const COUNTERS_MAX = 100_000
 
 export const claimedShape = rowOf({
@@ -47,13 +51,14 @@ export class Claimed implements Row {
 
 /** What clients remember of the time that a restore has lost. A claim stays until an administrator has answered it. */
 export class Claims {
-  readonly table = new Map<string, Claimed>()
+  readonly table: NamespaceTable<Claimed>
   readonly #core: Core
   readonly #databases: Databases
 
   constructor(core: Core, databases: Databases) {
     this.#databases = databases
     this.#core = core
+    this.table = new NamespaceTable(core.namespaces, 'reports', rowBytes.claims)
   }
 
   /** The largest number that a client has claimed for a counter. */
@@ -64,7 +69,8 @@ export class Claims {
   /** Returns false if the claim is known already, or if there is no room for it. */
   add(namespace: string, tableKey: string, claim: Omit<Claim, 'isDismissed'>): boolean {
     const key = nameKey(namespace, tableKey)
-    if (!this.table.has(key) && this.table.size >= COUNTERS_MAX) return false
+    if (!this.table.has(key) && this.table.size >= COUNTERS_MAX && this.#core.level < CAPACITY_LEVEL)
+      return false
     const claimed = this.table.get(key) ?? new Claimed(key, [])
     if (claimed.claims.some(({ value }) => value === claim.value)) return false
     const claims = [...claimed.claims, { ...claim, isDismissed: false }]
@@ -74,7 +80,7 @@ export class Claims {
 
   /** Call it when an administrator has set or released a counter. */
   answer(counter: Counter): void {
-    if (this.table.size === 0) return
+    if (this.table.in(namespaceOf(counter.key)).size === 0) return
     const claimed = this.table.get(nameKey(namespaceOf(counter.key), counter.tableKey))
     if (claimed === undefined) return
     const isOpen = ({ value, isDismissed }: Claim) => isDismissed && value > counter.last
@@ -83,11 +89,8 @@ export class Claims {
 
   /** The largest claim of each counter, if it is about this database. In the order of the counters. */
   of(namespace: string, database: number): Claimed[] {
-    return [...this.table.values()]
-      .filter(
-        ({ key, largest }) =>
-          namespaceOf(key) === namespace && this.#databases.isSame(namespace, largest?.database, database),
-      )
+    return [...this.table.in(namespace).values()]
+      .filter(({ largest }) => this.#databases.isSame(namespace, largest?.database, database))
       .sort((a, b) => byCodeUnits(a.key, b.key))
   }
 

@@ -1,12 +1,14 @@
 import type { RequestOf } from '@tranca/protocol'
 import { isClosed } from '../core.ts'
 import type { Session } from '../graph.ts'
+import { CAPACITY_LEVEL } from '../levels.ts'
 import { nameOf, namespaceOf } from '../names.ts'
 import { recordCounter } from '../sequence/changes.ts'
 import { countBetween, isValue } from '../sequence/digits.ts'
 import { jump } from '../sequence/jump.ts'
 import type { Counter } from '../sequence/sequence.ts'
 import { nextNew, placeOf, scopeOf } from '../sequence/sequences.ts'
+import { countersByTableKey } from '../sequence/table-keys.ts'
 import type { State } from '../state.ts'
 
 // After a restore, each client says how far it has seen the counters come. Its word never holds a counter that issues numbers,
@@ -25,8 +27,11 @@ export function noteCommitted(state: State, session: Session, database: number, 
   const { wallMs: restoredMs } = core.loss
   // A client that has used a later copy of this cluster reports the numbers of that copy. Only a held counter listens to it.
   const isCopyUsed = core.lineage?.service?.copies.some(({ startMs }) => startMs > restoredMs) === true
-  const keys = new Set(committed.map(({ counter }) => counter))
-  const named = [...sequences.counters.values()].filter(({ tableKey }) => keys.has(tableKey))
+  const keys = committed.map(({ counter }) => counter)
+  const named = (core.level < CAPACITY_LEVEL ? sequences.table.namespaces() : [namespace])
+    .flatMap((one) => countersByTableKey(sequences, one, keys))
+    // Two spellings of a branch share a key. The last one counts.
+    .sort((a, b) => (core.level < CAPACITY_LEVEL ? a.linkOrder - b.linkOrder : 0))
   const counters = new Map(named.map((counter) => [counter.tableKey, counter]))
   for (const { counter: key, value } of committed) {
     const counter = counters.get(key)

@@ -1,6 +1,9 @@
+import { CHARACTER_BYTES, rowBytes } from '../capacity/namespace.ts'
+import { NamespaceTable, type SortedTable } from '../capacity/namespace-table.ts'
 import type { Core } from '../core.ts'
 import type { Session } from '../graph.ts'
-import { PROOF_LEVEL, TABLE_CHECK_LEVEL } from '../levels.ts'
+import type { WorkOf } from '../job/jobs.ts'
+import { CAPACITY_LEVEL, PROOF_LEVEL, TABLE_CHECK_LEVEL } from '../levels.ts'
 import { byCodeUnits, nameKey } from '../names.ts'
 import type { Binding, Counter } from '../sequence/sequence.ts'
 import { Confirmed, confirmedKey, Database, type DatabaseChange, type DatabaseRow } from './database.ts'
@@ -10,6 +13,7 @@ import type { Range } from './ranges.ts'
 const GENERATION_MS = 30 * 86_400_000
 /** Databases that take turns on a counter need a range for each turn. */
 const RANGES_MAX = 20_000
+/** These two hold below feature level 7. From there on, only memory limits them. */
 const CONFIRMED_MAX = 200_000
 const DATABASES_MAX = 10_000
 
@@ -17,7 +21,9 @@ const DATABASES_MAX = 10_000
 export class Databases {
   readonly #core: Core
   /** By namespace and id. */
-  readonly #table = new Map<string, Database>()
+  readonly #table: NamespaceTable<Database>
+  /** Several namespaces may use one database. */
+  readonly #byId = new Map<number, Set<Database>>()
   readonly #byCounter = new Map<Counter, Confirmed[]>()
   /** By the key of the counter without its period. */
   readonly #byScope = new Map<string, Set<Confirmed>>()
@@ -25,10 +31,32 @@ export class Databases {
 
   constructor(core: Core) {
     this.#core = core
+    this.#table = new NamespaceTable(core.namespaces, 'checks', rowBytes.database)
   }
 
   all(): Iterable<Database> {
     return this.#table.values()
+  }
+
+  /** In no meaningful order. */
+  in(namespace: string): Database[] {
+    return [...this.#table.in(namespace).values()]
+  }
+
+  namespaces(): string[] {
+    return this.#table.namespaces()
+  }
+
+  withId(id: number): Database[] {
+    return [...(this.#byId.get(id) ?? [])]
+  }
+
+  /** Each id that stands for the same table as this one in some namespace. */
+  idsLike(id: number): number[] {
+    const others = this.withId(id).flatMap(({ value: { namespace } }) =>
+      this.in(namespace).filter(({ value }) => this.isSame(namespace, value.id, id)),
+    )
+    return [...new Set([id, ...others.map(({ value }) => value.id)])]
   }
 
   /** An id that its table has no longer gives the database with the present id. */
@@ -85,9 +113,7 @@ export class Databases {
   }
 
   #aliasesOf({ value: { namespace, id } }: Database): Database[] {
-    return [...this.#table.values()].filter(
-      ({ value }) => value.aliasOf === id && value.namespace === namespace,
-    )
+    return this.in(namespace).filter(({ value }) => value.aliasOf === id)
   }
 
   /** Finds or adds a database, and forgets its old numbers. Undefined: there are too many databases. */
@@ -99,8 +125,10 @@ export class Databases {
       this.#expire(known, generation)
       return known
     }
-    for (const other of this.#table.values()) this.#removeIfUnused(other, generation)
-    if (this.#table.size >= DATABASES_MAX) return undefined
+    const isCounted = core.level < CAPACITY_LEVEL
+    for (const other of isCounted ? [...this.all()] : this.in(namespace))
+      this.#removeIfUnused(other, generation)
+    if (isCounted ? this.#table.size >= DATABASES_MAX : this.isFull(namespace)) return undefined
     const database = this.link({
       namespace,
       id,
@@ -119,9 +147,29 @@ export class Databases {
     return database
   }
 
+  /** The numbers of further counters and databases of this namespace are not checked. */
+  isFull(namespace: string): boolean {
+    const core = this.#core
+    if (core.level < CAPACITY_LEVEL) return this.#confirmedCount >= CONFIRMED_MAX
+    return core.namespaces.check(namespace, 'checks') !== undefined
+  }
+
+  /** Removes it with its aliases, and with what it has confirmed. */
+  remove(database: Database): void {
+    for (const confirmed of [...database.confirmed.values()]) this.#remove(confirmed)
+    for (const one of [database, ...this.#aliasesOf(database)]) {
+      const { namespace, id } = one.value
+      this.#table.delete(nameKey(namespace, String(id)))
+      const sameId = this.#byId.get(id)!
+      if (sameId.delete(one) && sameId.size === 0) this.#byId.delete(id)
+      this.#core.rows.remove(one)
+    }
+  }
+
   link(row: DatabaseRow): Database {
     const database = new Database(row)
     this.#table.set(nameKey(row.namespace, String(row.id)), database)
+    this.#byId.set(row.id, (this.#byId.get(row.id) ?? new Set<Database>()).add(database))
     return database
   }
 
@@ -215,7 +263,13 @@ export class Databases {
     this.#byCounter.set(counter, [...(this.#byCounter.get(counter) ?? []), confirmed])
     const scope = scopeKeyOf(counter)
     this.#byScope.set(scope, (this.#byScope.get(scope) ?? new Set<Confirmed>()).add(confirmed))
-    this.#confirmedCount += 1
+    this.#count(confirmed, 1)
+  }
+
+  #count({ database, counter }: Confirmed, sign: 1 | -1): void {
+    this.#confirmedCount += sign
+    const bytes = rowBytes.confirmed + CHARACTER_BYTES * counter.key.length
+    this.#core.namespaces.open(database.value.namespace).charge('checks', sign * bytes)
   }
 
   #begin(session: Session, counter: Counter, id: number, generation: number): Confirmed | undefined {
@@ -226,7 +280,7 @@ export class Databases {
         ? undefined
         : database?.confirmed.get(confirmedKey(counter.tableKey, generation))
     if (known !== undefined) return known
-    if (database === undefined || this.#confirmedCount >= CONFIRMED_MAX) return undefined
+    if (database === undefined || this.isFull(session.namespace)) return undefined
     const confirmed = new Confirmed(database, counter, generation)
     this.linkConfirmed(confirmed)
     const sharing = new Set([...this.#byScope.get(scopeKeyOf(counter))!].map((one) => one.database))
@@ -242,28 +296,40 @@ export class Databases {
   #expire(database: Database, generation: number): void {
     if (database.value.generation >= generation) return
     this.change(database, { generation })
-    for (const confirmed of [...database.confirmed.values()]) {
-      if (!isExpired(confirmed.generation, this.#core.wallMs)) continue
-      if (confirmed.lost.list.length === 0) {
-        this.#remove(confirmed)
-        continue
-      }
-      confirmed.unchecked.takeAll()
-      confirmed.found.takeAll()
-      this.changed(confirmed)
+    const { level, limits, jobs } = this.#core
+    const { namespace, id } = database.value
+    if (level >= CAPACITY_LEVEL && database.confirmed.size > limits.stepMax)
+      jobs.add({ kind: 'expire', namespace, after: '', database: id })
+    else for (const confirmed of [...database.confirmed.values()]) this.#forgetIfExpired(confirmed)
+  }
+
+  expireStep(counters: SortedTable<Counter>, work: WorkOf<'expire'>): WorkOf<'expire'> | undefined {
+    const { stepMax } = this.#core.limits
+    const database = this.get(work.namespace, work.database)
+    const visited = counters.take(nameKey(work.namespace, ''), work.after, stepMax)
+    for (const confirmed of visited.flatMap((counter) => this.confirmedOf(counter))) {
+      if (confirmed.database === database) this.#forgetIfExpired(confirmed)
     }
+    return visited.length < stepMax ? undefined : { ...work, after: visited.at(-1)!.key }
+  }
+
+  #forgetIfExpired(confirmed: Confirmed): void {
+    if (!isExpired(confirmed.generation, this.#core.wallMs)) return
+    if (confirmed.lost.list.length === 0) {
+      this.#remove(confirmed)
+      return
+    }
+    confirmed.unchecked.takeAll()
+    confirmed.found.takeAll()
+    this.changed(confirmed)
   }
 
   #removeIfUnused(database: Database, generation: number): void {
     if (database.value.aliasOf !== undefined) return
     this.#expire(database, generation)
-    const { namespace, issued, sinceMs } = database.value
+    const { issued, sinceMs } = database.value
     const lastUse = generationOf(Math.max(issued, sinceMs))
-    if (database.confirmed.size > 0 || !isExpired(lastUse, this.#core.wallMs)) return
-    for (const one of [database, ...this.#aliasesOf(database)]) {
-      this.#table.delete(nameKey(namespace, String(one.value.id)))
-      this.#core.rows.remove(one)
-    }
+    if (database.confirmed.size === 0 && isExpired(lastUse, this.#core.wallMs)) this.remove(database)
   }
 
   #remove(confirmed: Confirmed): void {
@@ -276,7 +342,7 @@ export class Databases {
     const scope = scopeKeyOf(counter)
     this.#byScope.get(scope)!.delete(confirmed)
     if (this.#byScope.get(scope)!.size === 0) this.#byScope.delete(scope)
-    this.#confirmedCount -= 1
+    this.#count(confirmed, -1)
     this.#core.rows.remove(confirmed)
   }
 }

@@ -1,7 +1,7 @@
 import { expect } from '@tranca/messages'
 import { counterLabel } from '@tranca/protocol/internal'
 import type { Session } from '../graph.ts'
-import { nameOf, namespaceOf } from '../names.ts'
+import { nameOf } from '../names.ts'
 import { type Found, invalid, type Refusal } from '../result.ts'
 import type { Sequences } from '../sequence/sequences.ts'
 import type { State } from '../state.ts'
@@ -25,8 +25,8 @@ export function findClaim(
   const isMeant = (claim: Claim) =>
     claim.value === value.padStart(claim.value.length, '0') &&
     databases.get(namespace, claim.database) === database
-  const [found, other] = [...claims.table.values()]
-    .filter(({ key }) => namespaceOf(key) === namespace && isNamed(nameOf(key)))
+  const [found, other] = [...claims.table.in(namespace).values()]
+    .filter(({ key }) => isNamed(nameOf(key)))
     .flatMap((claimed) => claimed.claims.filter(isMeant).map((claim) => ({ claimed, claim })))
   if (found !== undefined && other === undefined) return { ok: true, ...found }
   return invalid('dismiss', `${counter} ${value}`, expect('committedNumber'))

@@ -49,11 +49,12 @@ export function noteUncommitted(
 /** Those of them that are still open. */
 export function stillUncommitted(
   { sequences }: State,
-  { value: { uncommitted } }: Database,
+  { value: { uncommitted, id: database } }: Database,
 ): number[] | undefined {
   if (uncommitted === undefined) return undefined
-  const open = new Set([...sequences.bound].map(({ order }) => order))
-  for (const { id } of sequences.doubts.all()) open.add(id)
+  const ids = sequences.databases.idsLike(database)
+  const open = new Set(sequences.bound.of(ids).map(({ order }) => order))
+  for (const { id } of sequences.doubts.bound.of(ids)) open.add(id)
   const kept = uncommitted.filter((id) => open.has(id))
   return kept.length > 0 ? kept : undefined
 }

@@ -129,7 +129,7 @@ function countAgain(state: State, database: Database, report: Report): void {
 function hasMissing({ sequences }: State, { confirmed, value }: Database): boolean {
   return (
     [...confirmed.values()].some(({ lost }) => lost.list.length > 0) ||
-    [...sequences.doubts.all()].some((doubt) => isHeld(doubt) && doubt.binding?.database === value.id)
+    sequences.doubts.bound.of([value.id]).some(isHeld)
   )
 }
 

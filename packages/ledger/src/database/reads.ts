@@ -32,8 +32,9 @@ const CLAIMS_SHOWN_MAX = 20
 
 export const sequenceDatabases: Read<'sequence.databases'> = (state, request, namespace, wallMs) => {
   const { after = -1, limit, database: asked, skip = 0 } = request
-  const found = [...state.sequences.databases.all()]
-    .filter(({ value }) => value.namespace === namespace && value.id > after && value.aliasOf === undefined)
+  const found = state.sequences.databases
+    .in(namespace)
+    .filter(({ value }) => value.id > after && value.aliasOf === undefined)
     .filter(
       ({ value }) => asked === undefined || state.sequences.databases.isSame(namespace, value.id, asked),
     )
@@ -45,15 +46,17 @@ export const sequenceDatabases: Read<'sequence.databases'> = (state, request, na
 
 /** The databases of all namespaces that need an administrator, as many as fit into one answer. */
 export function troubledDatabases(state: State, wallMs: number): DatabaseView[] {
-  const held = [...state.sequences.doubts.all()].filter(isHeld)
-  const troubled = [...state.sequences.databases.all()]
+  const { databases, doubts } = state.sequences
+  const troubled = [...databases.all()]
     .filter(({ value }) => value.aliasOf === undefined)
     .filter(
       (database) =>
         Object.keys(signsOf(state, database, wallMs)).length > 0 ||
         isSecond(state, database, wallMs) ||
         recentlyEmptied(database, wallMs) !== undefined ||
-        held.some((doubt) => isOf(state, doubt, database.value.namespace, database.value.id)) ||
+        doubts
+          .in(database.value.namespace)
+          .some((one) => isHeld(one) && isOf(state, one, database.value.namespace, database.value.id)) ||
         [...database.confirmed.values()].some(({ lost }) => lost.list.length > 0),
     )
   troubled.sort((a, b) => a.value.order - b.value.order || a.value.id - b.value.id)
@@ -82,7 +85,8 @@ function viewOf(state: State, database: Database, wallMs: number, skip: number):
       rangesOf(one).map((range) => ({ ...range, counter: one.counter, inDoubt: false })),
     )
   const doubts = (isWanted: (doubt: Doubt) => boolean): Listed[] =>
-    [...state.sequences.doubts.all()]
+    state.sequences.doubts
+      .in(namespace)
       .filter(isWanted)
       .map(({ counter, value }) => ({ counter, from: value, to: value, inDoubt: true }))
   const lost = mayLag(database, wallMs) ? [] : joined(listed(({ lost }) => lost.list))
@@ -141,7 +145,7 @@ function recentlyEmptied({ value: { emptied }, confirmed }: Database, wallMs: nu
 /** A restore of the cluster answers the sign that it was behind. */
 function signsOf(state: State, database: Database, wallMs: number) {
   const { core, sequences } = state
-  const { namespace, id, aheadMs, foreignMarkMs, failing, olderMarks, issued } = database.value
+  const { namespace, id, client, aheadMs, foreignMarkMs, failing, olderMarks, issued } = database.value
   const twinMs = otherTable(state, database, wallMs)?.checkedBy.seenMs ?? database.value.twinMs
   const isUsed = wallMs - Math.max(issued, failing?.seenMs ?? 0) < FAILING.endsAfterMs
   const fails =
@@ -157,6 +161,8 @@ function signsOf(state: State, database: Database, wallMs: number) {
     ...(twinMs !== undefined && wallMs - twinMs < TWIN_MS && { twinMs }),
     ...(aheadMs !== undefined && aheadMs > (core.loss?.wallMs ?? 0) && { aheadMs }),
     ...(foreignMarkMs !== undefined && wallMs - foreignMarkMs < WARNING_MS && { foreignMarkMs }),
+    ...(isUsed &&
+      sequences.databases.isFull(namespace) && { unchecked: { client, failure: 'memoryExceeded' } }),
     ...(isUsed &&
       fails &&
       database.pending.size > 0 && { unchecked: { client: failing.client, failure: failing.failure } }),
@@ -196,7 +202,9 @@ function isSecond(state: State, database: Database, wallMs: number): boolean {
   const isUsed = (one: Database | undefined): boolean =>
     wallMs - Math.max(sinceMs, one?.value.issued ?? 0, one?.latest?.reservedMs ?? 0) < WARNING_MS
   if (!isAccepted && isUsed(database) && isUsed(state.sequences.databases.get(namespace, first))) return true
-  return [...state.sequences.doubts.all()].some(
-    (doubt) => isOf(state, doubt, namespace, first) && (!isAccepted || doubt.binding!.reservedMs < sinceMs),
-  )
+  return state.sequences.doubts
+    .in(namespace)
+    .some(
+      (doubt) => isOf(state, doubt, namespace, first) && (!isAccepted || doubt.binding!.reservedMs < sinceMs),
+    )
 }

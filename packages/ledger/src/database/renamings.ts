@@ -26,11 +26,9 @@ export function renamingsOf({ core, sequences }: State, database: Database): Ren
     checkedBy !== undefined &&
     value.checkedBy !== undefined &&
     !differ(checkedBy, value.checkedBy, 'timeline', 'address', 'catalog')
-  return [...sequences.databases.all()]
-    .filter(
-      (other) =>
-        other !== database && other.value.namespace === namespace && other.value.aliasOf === undefined,
-    )
+  return sequences.databases
+    .in(namespace)
+    .filter((other) => other !== database && other.value.aliasOf === undefined)
     .sort((a, b) => a.value.id - b.value.id)
     .flatMap(
       (other) =>

@@ -19,6 +19,7 @@ type Surveyed = NonNullable<DatabaseRow['survey']>['counters'][number]
 /** No generation reaches it. */
 const TAG = 1_000_000
 const PARTS = 8
+/** Held counters of one namespace. */
 const COUNTERS_MAX = 5_000
 /** With more ranges of one counter, or of all, a survey stays incomplete. */
 const RANGES_MAX = 500
@@ -29,17 +30,16 @@ const AGAIN_MS = 30_000
 const VALID_MS = 180_000
 
 /** Call it when counters are held: what was counted before says nothing of the time that is lost. */
-export function resetSurveys({ core, databases }: Sequences): void {
+export function resetSurveys({ core, databases }: Sequences, affected: Iterable<Database>): void {
   if (core.level < EVIDENCE_LEVEL) return
-  for (const database of databases.all()) {
+  for (const database of affected) {
     const timeline = database.value.checkedBy?.timeline ?? '-'
     databases.change(database, { survey: { timeline, counters: [] }, isAsked: true })
   }
 }
 
 export function askForSurveys({ databases }: Sequences, namespace: string): void {
-  for (const database of databases.all())
-    if (database.value.namespace === namespace) databases.change(database, { isAsked: true })
+  for (const database of databases.in(namespace)) databases.change(database, { isAsked: true })
 }
 
 export function isSurveyTask(task: Task): boolean {
@@ -155,10 +155,12 @@ function counted(before: Surveyed, { from, to }: Range, count: number, countedMs
 }
 
 function heldIn(sequences: Sequences, namespace: string): NewCounter[] {
-  const { core, held, counters, table } = sequences
-  const existing = (held === 0 || held > COUNTERS_MAX ? [] : [...counters.values()])
-    .filter(({ heldFrom }) => heldFrom > 0)
-    .map(({ sequence, scopeKey }) => ({ sequenceKey: sequence.key, scopeKey }))
+  const { core, heldCounters, table } = sequences
+  const held = heldCounters.table.in(namespace)
+  const existing = (held.size > COUNTERS_MAX ? [] : [...held.values()]).map(({ sequence, scopeKey }) => ({
+    sequenceKey: sequence.key,
+    scopeKey,
+  }))
   const refused = (core.loss?.refused ?? []).filter(
     (one) => !table.get(one.sequenceKey)?.counters.has(one.scopeKey),
   )
@@ -167,8 +169,12 @@ function heldIn(sequences: Sequences, namespace: string): NewCounter[] {
   )
 }
 
-function isSurveyed({ core, table, held }: Sequences, { sequenceKey, scopeKey }: NewCounter): boolean {
+function isSurveyed(
+  { core, table, heldCounters }: Sequences,
+  { sequenceKey, scopeKey }: NewCounter,
+): boolean {
   const sequence = table.get(sequenceKey)
+  const held = heldCounters.table.in(namespaceOf(sequenceKey)).size
   if (sequence?.spec.kind !== 'gapless' || held > COUNTERS_MAX) return false
   const counter = sequence.counters.get(scopeKey)
   if (counter !== undefined) return counter.heldFrom > 0 && isAllDigits(counter.last)
@@ -208,7 +214,7 @@ function lastConfirmed({ doubts }: Sequences, counter: Counter): string | undefi
   const { first = counter.sequence.spec.start, last, gaps } = counter
   if (first > last || !isAllDigits(first)) return undefined
   const confirmed = new Ranges('decimal', [first, last])
-  const open = counter.inDoubt === 0 ? [] : [...doubts.all()].filter((one) => one.counter === counter)
+  const open = doubts.of(counter)
   const others = [
     ...gaps
       .map(({ record }) => record)

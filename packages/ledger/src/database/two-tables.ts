@@ -66,9 +66,10 @@ export function noteOtherTable(
     ...(known === undefined && { heldUpTo: core.order, askedUntilMs: core.wallMs + ROUND_MS }),
   })
   // After `checked`, the client would return the numbers that this table lacks.
+  const ids = sequences.databases.idsLike(id)
   const open = [
-    ...sequences.doubts.all(),
-    ...[...sequences.bound].filter(({ owner }) => owner.session.id === observer.session),
+    ...sequences.doubts.bound.of(ids),
+    ...sequences.bound.of(ids).filter(({ owner }) => owner.session.id === observer.session),
   ]
   if (open.some((one) => !isHeld(one) && isOf(state, one, namespace, id))) return { verdict: 'unread' }
   if (known === undefined || !hasOtherMark || core.wallMs - known.sinceMs < APART_MS) return CHECKED

@@ -31,6 +31,8 @@ export const licenseCheckout: SessionCommand<'license.checkout', Asked> = {
   look({ licenses }, session, request) {
     const asked = ask(licenses, session, request)
     if (!asked.ok) return asked
+    const full = licenses.core.namespaces.check(session.namespace, 'licenses')
+    if (full !== undefined) return full
     if (licenses.canGive(asked, undefined)) return asked
     const isUsable = licenses.validity.refusal() === undefined
     const { product, waitMs, mode } = request

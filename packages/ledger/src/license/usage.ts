@@ -29,6 +29,8 @@ interface Refused {
   readonly lacked?: { readonly machine: string; readonly units: number } | undefined
 }
 
+/** Usage belongs to no namespace. With a row for so many bytes of the budget, it takes about a quarter on top of it. */
+const BUDGET_PER_ROW = 1_500
 /** Machines that one row of refusals keeps apart. Further ones share an entry. */
 const MACHINES_MAX = 256
 
@@ -244,7 +246,11 @@ export class UsageLog {
   }
 
   #open(hour: number, product: number, key: string, consumer: Consumer | undefined): UsageRow | undefined {
-    const { usageRowsMax } = this.#core.limits
+    const { limits, namespaces } = this.#core
+    const usageRowsMax = Math.min(
+      limits.usageRowsMax,
+      (namespaces.budget?.bytes ?? Number.POSITIVE_INFINITY) / BUDGET_PER_ROW,
+    )
     if (this.#keeping.usageDays === 0) return undefined
     let rows = this.#hours.get(hour)
     if (rows === undefined) {

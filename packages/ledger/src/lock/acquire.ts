@@ -1,8 +1,9 @@
 import { expect } from '@tranca/messages'
 import type { RequestOf } from '@tranca/protocol'
+import { checkNames } from '../capacity/room.ts'
 import type { LockMode } from '../contract.ts'
 import { type Owner, type Session, Waiter, type WaiterFields } from '../graph.ts'
-import { OVERDUE_LEVEL, TASK_LEVEL } from '../levels.ts'
+import { CAPACITY_LEVEL, OVERDUE_LEVEL, TASK_LEVEL } from '../levels.ts'
 import { WAIT_MS_MAX } from '../limits.ts'
 import { isName, isOwner, NAME_EXPECTED, nameKey, nameOf, OWNER_EXPECTED } from '../names.ts'
 import type { Answer, SessionCommand } from '../operation.ts'
@@ -42,7 +43,6 @@ export const lockAcquire: SessionCommand<'lock.acquire', Looked> = {
 
     const { table } = locks
     const { namespace } = session
-    const { namesMax } = locks.core.limits
     const asking = session.owners.get(request.owner)
     const found: (Lock | string)[] = []
     let heldToken = 0
@@ -83,7 +83,12 @@ export const lockAcquire: SessionCommand<'lock.acquire', Looked> = {
       const full = fullQueue(locks, found)
       if (full !== undefined) return full
     }
-    if (table.size + wanted.length > namesMax) return refuse('namesExceeded', { max: namesMax })
+    // An owner that holds every name already needs no more memory.
+    const full =
+      isReentrance && locks.core.level >= CAPACITY_LEVEL
+        ? undefined
+        : checkNames(locks.core, table, namespace, 'locks', wanted.length)
+    if (full !== undefined) return full
     return {
       ok: true,
       locks: found,

@@ -14,8 +14,9 @@ const LISTED_MAX = 1_000
 
 export const sequenceEvidence: Read<'sequence.evidence'> = (state, { name, scope }, namespace, nowMs) => {
   const { core, sequences } = state
-  const databases = [...sequences.databases.all()]
-    .filter(({ value }) => value.namespace === namespace && value.aliasOf === undefined)
+  const databases = sequences.databases
+    .in(namespace)
+    .filter(({ value }) => value.aliasOf === undefined)
     .sort((a, b) => a.value.id - b.value.id)
   const common = {
     nowMs,
@@ -26,10 +27,8 @@ export const sequenceEvidence: Read<'sequence.evidence'> = (state, { name, scope
   if (name === undefined || scope === undefined) {
     const found = newCountersOf(state, namespace)
     const uses = databases.flatMap(usesOf).slice(0, LISTED_MAX)
-    const hasSequences = [...sequences.table.keys()].some((key) => namespaceOf(key) === namespace)
-    const holders = [...sequences.doubts.all()]
-      .filter(({ counter }) => namespaceOf(counter.key) === namespace)
-      .map(({ session }) => session)
+    const hasSequences = sequences.table.in(namespace).size > 0
+    const holders = sequences.doubts.in(namespace).map(({ session }) => session)
     const ended = [...new Set(holders)].filter((id) => !state.sessions.table.has(id)).slice(0, LISTED_MAX)
     const unsettled = state.emergencies
       .alarms()

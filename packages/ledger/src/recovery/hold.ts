@@ -1,10 +1,12 @@
-import { type Core, isClosed, type Loss } from '../core.ts'
+import { isClosed, type Loss } from '../core.ts'
 import { resetSurveys } from '../database/survey.ts'
 import { gapReasons } from '../frozen-texts.ts'
-import { byCodeUnits, namespaceOf } from '../names.ts'
+import type { WorkOf } from '../job/jobs.ts'
+import type { Step } from '../job/step.ts'
+import { CAPACITY_LEVEL } from '../levels.ts'
+import { byCodeUnits, nameKey, namespaceOf } from '../names.ts'
 import type { Duty } from '../operation.ts'
 import { DONE } from '../result.ts'
-import type { Doubt } from '../sequence/doubts.ts'
 import { lostReason } from '../sequence/jump.ts'
 import type { Counter } from '../sequence/sequence.ts'
 import type { Sequences } from '../sequence/sequences.ts'
@@ -20,7 +22,6 @@ export const sequencesHeld: Duty<'sequences.held'> = (state, { servedMs }) => {
   if (loss === undefined || servedMs <= loss.wallMs) return DONE
   if (loss.accepted.length > 0 || sequences.held < sequences.counters.size)
     history.write('sequences.held', {})
-  for (const counter of sequences.counters.values()) endReservations(state, counter)
   holdNumbers(state, { index: loss.index, wallMs: Math.max(core.wallMs, servedMs), by: loss.by })
   return DONE
 }
@@ -29,33 +30,53 @@ export const sequencesHeld: Duty<'sequences.held'> = (state, { servedMs }) => {
  * Entries that this ledger does not have may have issued any number. So each counter waits for an administrator, also one
  * that does not exist yet. Numbers that came back are `lost`, and numbers in doubt never become free.
  */
-export function holdNumbers(
-  { sequences, core }: State,
-  { index, wallMs, by, setBack }: Omit<Loss, 'accepted'>,
-): void {
+export function holdNumbers(state: State, { index, wallMs, by, setBack }: Omit<Loss, 'accepted'>): void {
+  const { sequences, core } = state
   core.loss = { index, wallMs, by, accepted: [], ...(setBack && { setBack }) }
-  for (const doubt of sequences.doubts.all()) markRestored(core, doubt)
-  for (const counter of sequences.counters.values()) holdSince(sequences, counter, index, by)
-  resetSurveys(sequences)
+  resetSurveys(sequences, sequences.databases.all())
+  if (core.level >= CAPACITY_LEVEL) {
+    const work: WorkOf<'hold'> = { kind: 'hold', namespace: '', after: '', index, by }
+    // An earlier job may still give numbers back, or release counters.
+    const rest = core.jobs.queue.length > 0 ? work : holdStep(state, work)
+    if (rest !== undefined) core.jobs.add(rest)
+    return
+  }
+  const counters = [...sequences.counters.values()].sort((a, b) => a.linkOrder - b.linkOrder)
+  for (const counter of counters) endReservations(state, counter)
+  for (const counter of counters) holdSince(sequences, counter, index, by)
+}
+
+export const holdStep: Step<'hold'> = (state, work) => {
+  const { sequences, core } = state
+  let left = core.limits.stepMax
+  for (const namespace of sequences.counters.namespaces().sort(byCodeUnits)) {
+    if (namespace < work.namespace) continue
+    const counters = sequences.counters.take(nameKey(namespace, ''), work.after, left)
+    for (const counter of counters) {
+      endReservations(state, counter)
+      holdSince(sequences, counter, work.index, work.by)
+    }
+    left -= counters.length
+    if (left === 0) return { ...work, namespace, after: counters.at(-1)!.key }
+  }
+  return undefined
 }
 
 /** Does the same to one counter, while its sessions go on. */
 export function holdCounter(state: State, counter: Counter): void {
   const { sequences, core } = state
   endReservations(state, counter)
-  for (const doubt of sequences.doubts.all()) if (doubt.counter === counter) markRestored(core, doubt)
   holdSince(sequences, counter, core.index, '')
-  resetSurveys(sequences)
-}
-
-function markRestored(core: Core, doubt: Doubt): void {
-  doubt.isRestored = true
-  core.rows.mark(doubt)
+  resetSurveys(sequences, sequences.databases.in(namespaceOf(counter.key)))
 }
 
 /** A rollback would let its number be issued again. */
 function endReservations({ sequences }: State, counter: Counter): void {
-  for (const reservation of [...counter.reserved.values()]) {
+  if (counter.reserved.size === 0) return
+  const reservations = [...counter.reserved.values()]
+  // The order of that table differs among members.
+  if (sequences.core.level >= CAPACITY_LEVEL) reservations.sort((a, b) => a.order - b.order)
+  for (const reservation of reservations) {
     const { binding, failures, owner, value } = reservation
     if (binding !== undefined) {
       // Its transaction may still commit, and confirm it.
@@ -63,11 +84,15 @@ function endReservations({ sequences }: State, counter: Counter): void {
       continue
     }
     sequences.endReservation(reservation)
-    counter.free.add(value)
+    sequences.addFree(counter, value)
   }
 }
 
 function holdSince(sequences: Sequences, counter: Counter, index: number, by: string): void {
+  for (const doubt of sequences.doubts.of(counter)) {
+    doubt.isRestored = true
+    sequences.core.rows.mark(doubt)
+  }
   // Held since an earlier restore, it waits for what was lost since then.
   if (counter.heldFrom === 0) sequences.hold(counter, index)
   const namespace = namespaceOf(counter.key)
@@ -81,7 +106,6 @@ function holdSince(sequences: Sequences, counter: Counter, index: number, by: st
 /** The namespaces in use in which no counter may begin since a restore, in order. */
 export function closedNamespaces({ sequences, core: { loss } }: State): string[] {
   if (loss === undefined) return []
-  const used = new Set([...sequences.table.keys()].map(namespaceOf))
-  for (const { value } of sequences.databases.all()) used.add(value.namespace)
+  const used = new Set([...sequences.table.namespaces(), ...sequences.databases.namespaces()])
   return [...used].filter((namespace) => isClosed(loss, namespace)).sort(byCodeUnits)
 }

@@ -1,6 +1,7 @@
 import { type CommandRequest, isAllDigits } from '@tranca/protocol'
 import { prefixOf } from '@tranca/protocol/internal'
-import type { Core, Floor, Loss } from '../core.ts'
+import { checkNames } from '../capacity/room.ts'
+import type { Core, Floor, Loss, NewCounter } from '../core.ts'
 import { askForSurveys } from '../database/survey.ts'
 import type { Session } from '../graph.ts'
 import { EVIDENCE_LEVEL } from '../levels.ts'
@@ -15,14 +16,20 @@ import { type Place, type Sequences, scopeOf } from '../sequence/sequences.ts'
 // A counter that began after a backup is not in it. Programs know its definition, and documents its last number. The two may
 // arrive in either order.
 
-/** Of each of the two lists. */
+/** Of each of the two lists: for one namespace, and for all together. */
 const REMEMBERED_MAX = 1_000
+const ALL_REMEMBERED_MAX = 10_000
+
+function roomIn(list: readonly NewCounter[], namespace: string): number {
+  const own = list.filter(({ sequenceKey }) => namespaceOf(sequenceKey) === namespace)
+  return Math.min(REMEMBERED_MAX - own.length, ALL_REMEMBERED_MAX - list.length)
+}
 
 export const sequenceExpect: SessionCommand<'sequence.expect'> = {
-  look({ core }, _session, { floors, reason }) {
+  look({ core }, { namespace }, { floors, reason }) {
     if (reason.length < 1 || reason.length > REASON_LENGTH_MAX)
       return refuse('badReason', { length: reason.length, min: 1, max: REASON_LENGTH_MAX })
-    const isFull = (core.loss?.floors?.length ?? 0) + floors.length > REMEMBERED_MAX
+    const isFull = floors.length > roomIn(core.loss?.floors ?? [], namespace)
     return isFull ? refuse('namesExceeded', { max: REMEMBERED_MAX }) : READY
   },
 
@@ -63,12 +70,12 @@ export function noteHeldDraws(sequences: Sequences, session: Session, request: C
 function noteNewCounter(sequences: Sequences, session: Session, place: Place): boolean {
   const { core, table } = sequences
   const { sequenceKey, scopeKey, spec } = place
-  if (place.sequence === undefined && table.size >= core.limits.namesMax) return false
+  if (place.sequence === undefined && checkNames(core, table, session.namespace, 'sequences')) return false
   const sequence = place.sequence ?? sequences.define(sequenceKey, spec)
   if (beginAtFloors(sequences, session, { ...place, sequence })) return true
   const { refused = [] } = core.loss!
   const isKnown = refused.some((one) => one.sequenceKey === sequenceKey && one.scopeKey === scopeKey)
-  if (isKnown || refused.length >= REMEMBERED_MAX) return false
+  if (isKnown || roomIn(refused, session.namespace) < 1) return false
   changeLoss(core, { refused: [...refused, { sequenceKey, scopeKey }] })
   askForSurveys(sequences, session.namespace)
   return false
@@ -86,7 +93,8 @@ function beginAtFloors(sequences: Sequences, session: Session, asked: Place): bo
     const value = lastNumberOf(floor, place)
     return value === undefined || value < (sequences.claimAt(place) ?? '') ? [] : [{ place, value }]
   })
-  if (starts.length < own.length || counters.size + own.length > core.limits.namesMax) return false
+  if (starts.length < own.length || checkNames(core, counters, session.namespace, 'counters', own.length))
+    return false
   changeLoss(core, { floors: floors.filter((one) => !own.includes(one)) })
   for (const { place, value } of starts) {
     const counter = sequences.moveTo(place, value, session, '')

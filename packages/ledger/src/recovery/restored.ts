@@ -3,6 +3,7 @@ import { Core, type Sink } from '../core.ts'
 import type { ClientRow } from '../credential/client.ts'
 import { duties } from '../duties.ts'
 import { checkState } from '../invariants.ts'
+import { finishJobs } from '../job/run.ts'
 import { REVOCATION_LEVEL } from '../levels.ts'
 import { takeOver } from '../license/take-over.ts'
 import { defaultLimits } from '../limits.ts'
@@ -87,6 +88,7 @@ export function restored(rows: Iterable<RowEntry>, restoration: Restoration): Re
   for (const [name, row] of restoration.revocations ?? []) state.credentials.set(name, row)
   state.history.restored(before, restoration)
   holdNumbers(state, { index: restoration.index, wallMs, by })
+  finishJobs(state)
   state.licenses.delegated.giveUpAll(0, 0)
   if (restoration.isCopy === true) {
     state.activation.end('copied')

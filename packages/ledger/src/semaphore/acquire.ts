@@ -1,5 +1,6 @@
 import { expect } from '@tranca/messages'
 import type { RequestOf } from '@tranca/protocol'
+import { checkNames } from '../capacity/room.ts'
 import { type Owner, type Session, Waiter, type WaiterFields } from '../graph.ts'
 import { PERMITS_MAX, WAIT_MS_MAX } from '../limits.ts'
 import { isName, isOwner, NAME_EXPECTED, nameKey, nameOf, OWNER_EXPECTED } from '../names.ts'
@@ -32,11 +33,9 @@ export const semaphoreAcquire: SessionCommand<'semaphore.acquire', Looked> = {
     const total = semaphore?.total ?? request.total
     if (total === undefined) return refuse('unknownSemaphore', { name })
     if (permits > total) return refuse('permitsExceedTotal', { name, permits, total })
-    if (semaphore === undefined) {
-      const { namesMax } = core.limits
-      if (table.size >= namesMax) return refuse('namesExceeded', { max: namesMax })
-      return { ok: true, key, semaphore, total, isFree: true }
-    }
+    const full = checkNames(core, table, session.namespace, 'semaphores', semaphore === undefined ? 1 : 0)
+    if (full !== undefined) return full
+    if (semaphore === undefined) return { ok: true, key, semaphore, total, isFree: true }
     const isFree = semaphore.firstClaim === undefined && semaphore.used + permits <= total
     if (!isFree) {
       if (waitMs === 0) return refuse('noPermits', usage(semaphores, semaphore))

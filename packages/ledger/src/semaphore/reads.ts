@@ -1,4 +1,5 @@
-import { nameKey, nameOf, page } from '../names.ts'
+import { page } from '../capacity/page.ts'
+import { nameKey, nameOf } from '../names.ts'
 import type { Read } from '../operation.ts'
 import { refuse } from '../result.ts'
 import { holdersAsked, queueOf } from '../shown.ts'

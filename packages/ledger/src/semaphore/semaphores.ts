@@ -1,3 +1,5 @@
+import { rowBytes } from '../capacity/namespace.ts'
+import { NamespaceTable } from '../capacity/namespace-table.ts'
 import type { Core } from '../core.ts'
 import type { Owner } from '../graph.ts'
 import { nameOf } from '../names.ts'
@@ -8,10 +10,11 @@ import { PermitHold, Semaphore } from './semaphore.ts'
 export class Semaphores {
   readonly core: Core
   readonly waiters: Waiters
-  readonly table = new Map<string, Semaphore>()
+  readonly table: NamespaceTable<Semaphore>
 
   constructor(core: Core, waiters: Waiters) {
     this.core = core
+    this.table = new NamespaceTable(core.namespaces, 'semaphores', rowBytes.semaphore)
     this.waiters = waiters
   }
 

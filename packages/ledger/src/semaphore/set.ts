@@ -1,4 +1,5 @@
 import { expect } from '@tranca/messages'
+import { checkNames } from '../capacity/room.ts'
 import { PERMITS_MAX } from '../limits.ts'
 import { isName, NAME_EXPECTED, nameKey } from '../names.ts'
 import type { SessionCommand } from '../operation.ts'
@@ -15,9 +16,8 @@ export const semaphoreSet: SessionCommand<'semaphore.set'> = {
     if (!isName(name)) return invalid('name', name, NAME_EXPECTED)
     if (!isPermits(total)) return invalid('total', total, expect('range', { min: 1, max: PERMITS_MAX }))
     const { core, table } = semaphores
-    const { namesMax } = core.limits
     const isNew = !table.has(nameKey(session.namespace, name))
-    return isNew && table.size >= namesMax ? refuse('namesExceeded', { max: namesMax }) : READY
+    return (isNew && checkNames(core, table, session.namespace, 'semaphores')) || READY
   },
 
   take({ semaphores, history }, session, { name, total }) {

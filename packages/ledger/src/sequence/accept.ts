@@ -1,19 +1,23 @@
 import { expect } from '@tranca/messages'
 import { isClosed } from '../core.ts'
+import type { Step } from '../job/step.ts'
+import { CAPACITY_LEVEL } from '../levels.ts'
 import { ACCEPTED_MAX, NAME_LENGTH_MAX, REASON_LENGTH_MAX } from '../limits.ts'
-import { byCodeUnits, isName, isOwner, nameKey, nameOf, namespaceOf, OWNER_EXPECTED } from '../names.ts'
+import { byCodeUnits, isName, isOwner, nameKey, nameOf, OWNER_EXPECTED } from '../names.ts'
 import type { SessionCommand } from '../operation.ts'
 import { closedNamespaces } from '../recovery/hold.ts'
 import { changeLoss, forgetNewCounters } from '../recovery/new-counters.ts'
 import { type Found, invalid, type Refusal, refuse } from '../result.ts'
 import type { Counter } from './sequence.ts'
 import { placeOf, type Sequences, scopeOf } from './sequences.ts'
+import { countersByTableKey } from './table-keys.ts'
 
 // sequence.accept: after a restore, an administrator takes it on himself that no number of a sequence was issued by
 // what was lost. Without a name: of any sequence of the namespace, also of those that do not exist yet.
 
 interface Looked extends Found {
-  readonly counters: ReadonlyMap<string, Counter>
+  /** The key of the sequence, or the namespace. */
+  readonly parent: string
   /** The whole namespace is accepted, which it was not before. */
   readonly isNew: boolean
 }
@@ -31,21 +35,19 @@ export const sequenceAccept: SessionCommand<'sequence.accept', Looked> = {
     const accepted = core.loss?.accepted ?? []
     const isNew = name === '' && isClosed(core.loss, namespace)
     if (isNew && accepted.length >= ACCEPTED_MAX) return refuse('namesExceeded', { max: ACCEPTED_MAX })
-    const counters = sequence?.counters ?? sequences.counters
-    return checkClaims(sequences, namespace, counters.values()) ?? { ok: true, counters, isNew }
+    const parent = sequence?.key ?? namespace
+    return checkClaims(sequences, namespace, `${parent}\0`) ?? { ok: true, parent, isNew }
   },
 
-  take(state, session, { name, reason, everywhere }, { counters, isNew }) {
+  take(state, session, { name, reason, everywhere }, { parent, isNew }) {
     const { sequences, core, history } = state
     const { namespace } = session
-    const begin = nameKey(namespace, '')
-    let count = 0
-    for (const counter of counters.values()) {
-      if (counter.heldFrom === 0 || !counter.key.startsWith(begin)) continue
-      sequences.hold(counter, 0)
-      sequences.claims.answer(counter)
-      count += 1
-    }
+    const held = sequences.heldCounters.table
+    const count = held.countBelow(parent)
+    const prefix = `${parent}\0`
+    if (core.level >= CAPACITY_LEVEL && count > core.limits.stepMax)
+      core.jobs.add({ kind: 'accept', prefix, after: '', index: core.index })
+    else for (const counter of [...held.from(prefix)]) release(sequences, counter)
     if (isNew) changeLoss(core, { accepted: [...core.loss!.accepted, namespace].sort(byCodeUnits) })
     if (name === '') forgetNewCounters(sequences, namespace)
     if (isNew && everywhere && closedNamespaces(state).length === 0) changeLoss(core, { isAccepted: true })
@@ -55,15 +57,27 @@ export const sequenceAccept: SessionCommand<'sequence.accept', Looked> = {
   },
 }
 
+/** A counter stays held if something has spoken against it since the administrator's word. */
+export const acceptStep: Step<'accept'> = ({ sequences, core }, work) => {
+  const counters = sequences.heldCounters.table.take(work.prefix, work.after, core.limits.stepMax)
+  for (const counter of counters) {
+    if (counter.heldFrom <= work.index && sequences.claimAt(placeOf(counter)) === undefined)
+      release(sequences, counter)
+  }
+  return counters.length < core.limits.stepMax ? undefined : { ...work, after: counters.at(-1)!.key }
+}
+
+function release(sequences: Sequences, counter: Counter): void {
+  sequences.hold(counter, 0)
+  sequences.claims.answer(counter)
+}
+
 /** A client knows that a held counter has issued more. The refusal names the first such counter. */
-function checkClaims(
-  sequences: Sequences,
-  namespace: string,
-  counters: Iterable<Counter>,
-): Refusal | undefined {
+function checkClaims(sequences: Sequences, namespace: string, prefix: string): Refusal | undefined {
   const committedOf = (counter: Counter) => sequences.claimAt(placeOf(counter))
-  const [first] = [...counters]
-    .filter((one) => one.heldFrom > 0 && namespaceOf(one.key) === namespace && committedOf(one) !== undefined)
+  const claimed = [...sequences.claims.table.in(namespace).keys()].map(nameOf)
+  const [first] = countersByTableKey(sequences, namespace, claimed)
+    .filter((one) => one.heldFrom > 0 && one.key.startsWith(prefix) && committedOf(one) !== undefined)
     .sort((a, b) => byCodeUnits(a.key, b.key))
   if (first === undefined) return undefined
   const { sequence, heldFrom, last } = first

@@ -4,7 +4,6 @@ import { prefixOf } from '@tranca/protocol/internal'
 import { byCodeUnits, isOwner, nameOf, OWNER_EXPECTED } from '../names.ts'
 import type { SessionCommand } from '../operation.ts'
 import { type Found, invalid, refuse } from '../result.ts'
-import { Attested } from './attested.ts'
 import { countBetween } from './digits.ts'
 import type { Counter } from './sequence.ts'
 import { cap, type Sequences, scopeOf } from './sequences.ts'
@@ -15,7 +14,6 @@ import { checkPeriod } from './settle.ts'
 
 /** A frame has room for it. */
 const REPORT_LENGTH_MAX = 500_000
-const ATTESTED_MAX = 10_000
 
 interface Looked extends Found {
   readonly report: string
@@ -27,7 +25,7 @@ export const sequenceAttest: SessionCommand<'sequence.attest', Looked> = {
     if (!isOwner(owner)) return invalid('owner', owner, OWNER_EXPECTED)
     const place = sequences.locate(session, request)
     if (!place.ok) return place
-    const bad = checkPeriod(place, request)
+    const bad = checkPeriod(place, request) ?? core.namespaces.check(session.namespace, 'reports')
     if (bad !== undefined) return bad
     if (place.counter === undefined) return invalid('scope', name, expect('usedCounter'))
     const max = REPORT_LENGTH_MAX
@@ -38,23 +36,9 @@ export const sequenceAttest: SessionCommand<'sequence.attest', Looked> = {
     return length > max ? refuse('reportTooLong', { name, length, max }) : { ok: true, report }
   },
 
-  take({ sequences, core }, session, { name }, { report }) {
+  take({ sequences }, session, { name }, { report }) {
     const digest = createHash('sha256').update(report).digest('hex')
-    if (!sequences.attested.has(digest)) {
-      const attested = new Attested(digest, {
-        order: core.nextOrder(),
-        name,
-        by: session.who,
-        wallMs: core.wallMs,
-      })
-      sequences.attested.set(digest, attested)
-      core.rows.mark(attested)
-      if (sequences.attested.size > ATTESTED_MAX) {
-        const [oldest] = sequences.attested.values()
-        sequences.attested.delete(oldest!.digest)
-        core.rows.remove(oldest!)
-      }
-    }
+    sequences.attested.add(digest, name, session)
     return { ok: true, value: { report, digest } }
   },
 }
@@ -74,7 +58,7 @@ function reportOf(
   const { start, digits } = sequence.spec
   const prefix = prefixOf(sequence.spec, scopeOf(counter).period)
   const from = start <= last ? start : last
-  const inDoubt = [...doubts.all()].filter((doubt) => doubt.counter === counter)
+  const inDoubt = doubts.of(counter)
   const gapCount = gaps.reduce((sum, { record }) => sum + record.count, 0)
   const issued = cap(countBetween(from, last, digits))
   const open = free.size + reserved.size + inDoubt.length

@@ -1,23 +1,28 @@
+import { CHARACTER_BYTES, rowBytes } from '../capacity/namespace.ts'
+import type { Core } from '../core.ts'
+import { CAPACITY_LEVEL } from '../levels.ts'
 import type { Row, RowKey } from '../rows.ts'
 
 /** The digest of a report. Row `Q/<digest>`. */
 export class Attested implements Row {
   readonly digest: string
-  /** The oldest one goes first when there are too many. */
   readonly order: number
   readonly name: string
   readonly by: string
   readonly wallMs: number
+  /** Undefined below feature level 7. */
+  readonly namespace: string | undefined
   dirtyAt = -1
   stored = false
   gone = false
 
-  constructor(digest: string, { order, name, by, wallMs }: ReturnType<Attested['rowValue']>) {
+  constructor(digest: string, { order, name, by, wallMs, namespace }: ReturnType<Attested['rowValue']>) {
     this.digest = digest
     this.order = order
     this.name = name
     this.by = by
     this.wallMs = wallMs
+    this.namespace = namespace
   }
 
   rowKey(): RowKey<'Q'> {
@@ -29,8 +34,74 @@ export class Attested implements Row {
     readonly name: string
     readonly by: string
     readonly wallMs: number
+    readonly namespace?: string
   } {
-    const { order, name, by, wallMs } = this
-    return { order, name, by, wallMs }
+    const { order, name, by, wallMs, namespace } = this
+    return { order, name, by, wallMs, ...(namespace !== undefined && { namespace }) }
+  }
+}
+
+/** Below feature level 7, the cluster keeps no more. */
+const ATTESTED_MAX = 10_000
+/** Tax authorities may ask for ten years after the end of a year. */
+const KEPT_MS = 11 * 366 * 86_400_000
+
+/** The digests of all reports, the oldest first. */
+export class Attestations {
+  readonly #core: Core
+  readonly #table = new Map<string, Attested>()
+
+  constructor(core: Core) {
+    this.#core = core
+  }
+
+  get oldest(): Attested | undefined {
+    return this.#table.values().next().value
+  }
+
+  get(digest: string): Attested | undefined {
+    return this.#table.get(digest)
+  }
+
+  values(): Iterable<Attested> {
+    return this.#table.values()
+  }
+
+  /** Keeps a digest that is new, and forgets the oldest one if its time is over. */
+  add(
+    digest: string,
+    name: string,
+    { who, namespace }: { readonly who: string; readonly namespace: string },
+  ): void {
+    if (this.#table.has(digest)) return
+    const core = this.#core
+    const { wallMs } = core
+    const isCounted = core.level < CAPACITY_LEVEL
+    const attested = new Attested(digest, {
+      order: core.nextOrder(),
+      name,
+      by: who,
+      wallMs,
+      ...(!isCounted && { namespace }),
+    })
+    this.link(attested)
+    core.rows.mark(attested)
+    const oldest = this.oldest!
+    if (isCounted ? this.#table.size <= ATTESTED_MAX : wallMs - oldest.wallMs <= KEPT_MS) return
+    this.#table.delete(oldest.digest)
+    this.#charge(oldest, -1)
+    core.rows.remove(oldest)
+  }
+
+  link(attested: Attested): void {
+    this.#table.set(attested.digest, attested)
+    this.#charge(attested, 1)
+  }
+
+  #charge({ namespace, name }: Attested, sign: 1 | -1): void {
+    if (namespace === undefined) return
+    this.#core.namespaces
+      .open(namespace)
+      .charge('reports', sign * (rowBytes.report + CHARACTER_BYTES * name.length))
   }
 }

@@ -20,12 +20,12 @@ export const sequenceBind: SessionCommand<'sequence.bind', Looked> = {
     const { key, spec, isChained } = sequence
     if (spec.kind !== 'gapless') return refuse('wrongKind', { name, kind: spec.kind, wanted: 'gapless' })
     if (isChained) return invalid('name', name, expect('unchained'))
-    if ([...sequences.authorized.keys()].some((counter) => counter.startsWith(`${key}\0`))) {
+    if (sequences.authorized.lastBelow(key) !== undefined) {
       return invalid('name', name, expect('withoutRanges'))
     }
     const bad = emergencies.entries.has(key)
       ? emergencies.checkDatabase(name, key, database)
-      : emergencies.checkRoom()
+      : emergencies.checkRoom(namespace)
     return bad ?? { ok: true, sequence }
   },
 

@@ -1,6 +1,9 @@
 import { expect } from '@tranca/messages'
+import type { SortedTable } from '../capacity/namespace-table.ts'
 import type { Session } from '../graph.ts'
-import { byCodeUnits, nameKey, nameOf, namespaceOf } from '../names.ts'
+import type { Step } from '../job/step.ts'
+import { CAPACITY_LEVEL } from '../levels.ts'
+import { nameKey, nameOf, namespaceOf } from '../names.ts'
 import type { SessionCommand } from '../operation.ts'
 import { type Found, invalid, type Refusal, refuse } from '../result.ts'
 import type { State } from '../state.ts'
@@ -24,28 +27,18 @@ export const sequenceCopy: SessionCommand<'sequence.copy', Looked> = {
     if (!isForTests || namespace === session.namespace)
       return invalid('namespace', session.namespace, expect('testNamespace'))
     if (originals.length === 0) return invalid('from', namespace, expect('usedNamespace'))
-    let [names, counters] = [sequences.table.size, sequences.counters.size]
-    for (const original of originals) {
-      const name = nameOf(original.key)
-      const copy = sequences.table.get(nameKey(session.namespace, name))
-      if (copy === undefined) names += 1
-      for (const scopeKey of [...original.counters.keys()].sort()) {
-        const { heldFrom, last } = original.counters.get(scopeKey)!
-        if (heldFrom > 0) return refuse('sequenceHeld', { name, heldFrom, last })
-        if (copy?.counters.has(scopeKey) !== true) counters += 1
-      }
+    if (core.jobs.isBusy(namespace)) return refuse('namespaceBusy', { namespace })
+    const [held] = sequences.heldCounters.table.from(nameKey(namespace, ''))
+    if (held !== undefined) {
+      const { sequence, heldFrom, last } = held
+      return refuse('sequenceHeld', { name: nameOf(sequence.key), heldFrom, last })
     }
-    const { namesMax: max } = core.limits
-    return Math.max(names, counters) > max ? refuse('namesExceeded', { max }) : { ok: true, originals, own }
+    return checkRoom(sequences, namespace, session.namespace) ?? { ok: true, originals, own }
   },
 
   take(state, session, { from: namespace, database }, { originals, own }) {
     const { sequences, core, history } = state
-    for (const doubt of [...sequences.doubts.all()]) {
-      if (namespaceOf(doubt.counter.key) === session.namespace) sequences.doubts.remove(doubt)
-    }
-    for (const result of [...sequences.reconciliations.values()]) {
-      if (namespaceOf(result.key) !== session.namespace) continue
+    for (const result of [...sequences.reconciliations.in(session.namespace).values()]) {
       sequences.reconciliations.delete(result.key)
       core.rows.remove(result)
     }
@@ -54,18 +47,22 @@ export const sequenceCopy: SessionCommand<'sequence.copy', Looked> = {
       sequence.testDatabase = database
       core.rows.mark(sequence)
       state.emergencies.bind(sequence.key, undefined)
-      for (const counter of [...sequence.counters.values()]) {
-        remove(state, counter)
-        beginAfter(sequences, sequence, counter)
-      }
     }
     sequences.testDatabases.set(database, session.namespace)
-    let counters = 0
-    for (const original of originals) {
-      const sequence = defineLike(state, nameKey(session.namespace, nameOf(original.key)), original)
-      sequence.testDatabase = database
-      for (const counter of original.counters.values()) beginAfter(sequences, sequence, counter)
-      counters += original.counters.size
+    const counters = sequences.counters.in(namespace).size
+    const isLong = counters + sequences.counters.in(session.namespace).size > core.limits.stepMax
+    if (isLong && core.level >= CAPACITY_LEVEL) {
+      // A sequence stores that the namespace is for tests.
+      if (own.length === 0) defineLike(state, session.namespace, originals[0]!, database)
+      const after = nameKey(session.namespace, '')
+      core.jobs.add({ kind: 'copy', namespace: session.namespace, after, from: namespace, database })
+    } else {
+      for (const sequence of own)
+        for (const counter of [...sequence.counters.values()]) reset(sequences, counter)
+      for (const original of originals) {
+        const sequence = defineLike(state, session.namespace, original, database)
+        for (const counter of original.counters.values()) beginAfter(sequences, sequence, counter)
+      }
     }
     history.record('sequence.copied', session, {
       name: namespace,
@@ -74,6 +71,43 @@ export const sequenceCopy: SessionCommand<'sequence.copy', Looked> = {
     })
     return { ok: true, value: { sequences: originals.length, counters } }
   },
+}
+
+/** First the namespace's own counters are reset, and then those of the original are copied. */
+export const copyStep: Step<'copy'> = (state, work) => {
+  const { sequences, core } = state
+  const { namespace, from, database } = work
+  const source = namespaceOf(work.after)
+  const counters = sequences.counters.take(nameKey(source, ''), work.after, core.limits.stepMax)
+  for (const counter of counters) {
+    const name = nameOf(counter.sequence.key)
+    const original = sequences.table.get(nameKey(from, name))
+    if (source === from) beginAfter(sequences, defineLike(state, namespace, original!, database), counter)
+    else if (original && checkSameForm(counter.sequence.spec, original.spec)) sequences.removeCounter(counter)
+    else reset(sequences, counter)
+  }
+  if (counters.length === core.limits.stepMax) return { ...work, after: counters.at(-1)!.key }
+  if (source === namespace) return { ...work, after: nameKey(from, '') }
+  for (const original of sequencesOf(sequences, from))
+    if (original.counters.size === 0) defineLike(state, namespace, original, database)
+  return undefined
+}
+
+function checkRoom({ core, counters, table }: Sequences, from: string, to: string): Refusal | undefined {
+  const { namespaces, limits, level } = core
+  const isOver = (rows: SortedTable<{ readonly key: string }>) => {
+    const size = level < CAPACITY_LEVEL ? rows.size : rows.in(to).size
+    if (size + rows.in(from).size <= limits.namesMax) return false
+    const added = [...rows.in(from).keys()].filter((key) => !rows.has(nameKey(to, nameOf(key))))
+    return size + added.length > limits.namesMax
+  }
+  if (isOver(table) || isOver(counters)) return refuse('namesExceeded', { max: limits.namesMax })
+  const bytesOf = (name: string) => {
+    const { sequences = 0, counters = 0 } = namespaces.byName.get(name)?.bytes ?? {}
+    return sequences + counters
+  }
+  const moreBytes = bytesOf(from) - bytesOf(to)
+  return moreBytes > 0 ? namespaces.check(to, 'counters', moreBytes) : undefined
 }
 
 /** A copy for tests must not take the numbers of production, nor production those of a copy. */
@@ -87,53 +121,50 @@ export function checkTestCopy(
   if (own === namespace) return undefined
   if (own !== undefined) return invalid('namespace', namespace, expect('namespaceOfCopy', { namespace: own }))
   if (sequence?.testDatabase === undefined) return undefined
-  const isOriginal = [...databases.all()].some(
-    ({ value, confirmed }) => value.id === database && value.namespace !== namespace && confirmed.size > 0,
-  )
+  const isOriginal = databases
+    .withId(database)
+    .some(({ value, confirmed }) => value.namespace !== namespace && confirmed.size > 0)
   return isOriginal ? invalid('namespace', namespace, expect('namespaceOfOriginal')) : undefined
 }
 
 function sequencesOf({ table }: Sequences, namespace: string): Sequence[] {
-  return [...table.values()]
-    .filter(({ key }) => namespaceOf(key) === namespace)
-    .sort((a, b) => byCodeUnits(a.key, b.key))
+  return [...table.in(namespace).values()]
 }
 
 /** Nobody declares the gaps of tests, and an authority gave its ranges to the original alone. */
-function defineLike(state: State, key: string, original: Sequence): Sequence {
-  const { sequences, core } = state
+function defineLike(
+  { sequences, core }: State,
+  namespace: string,
+  original: Sequence,
+  database: number,
+): Sequence {
+  const key = nameKey(namespace, nameOf(original.key))
   const sequence = sequences.table.get(key) ?? sequences.define(key, original.spec)
   if (checkSameForm(sequence.spec, original.spec) !== undefined) {
-    for (const counter of [...sequence.counters.values()]) remove(state, counter)
-    for (const ranges of [...sequences.authorized.keys()])
-      if (ranges.startsWith(`${key}\0`)) sequences.authorize(ranges, [])
+    for (const counter of [...sequence.counters.values()]) sequences.removeCounter(counter)
+    for (const ranges of [...sequences.authorized.from(`${key}\0`)]) sequences.authorize(ranges.key, [])
   }
   sequence.redefine(original.spec)
   sequence.jumpMax = original.jumpMax
   sequence.isChained = original.isChained
+  sequence.testDatabase = database
   core.rows.mark(sequence)
   return sequence
 }
 
 /** A counter never goes back, so the same command without a new copy of the database does no harm. */
 function beginAfter(sequences: Sequences, sequence: Sequence, { scopeKey, last, hash }: Counter): void {
-  const counter = sequence.counters.get(scopeKey) ?? new Counter(sequences.core, sequence, scopeKey, last)
+  const known = sequence.counters.get(scopeKey)
+  const counter = known ?? new Counter(sequences.core, sequence, scopeKey, last)
   if (last > counter.last) counter.last = last
   counter.first = successor(counter.last, sequence.spec.digits)
   counter.hash = hash
-  sequence.addCounter(counter)
-  sequences.counters.set(counter.key, counter)
+  if (known === undefined) sequences.linkCounter(counter)
   sequences.core.rows.mark(counter)
 }
 
-/** Its doubts are gone already. */
-function remove({ sequences, core }: State, counter: Counter): void {
-  for (const reservation of [...counter.reserved.values()]) sequences.endReservation(reservation)
-  for (const [from, to] of counter.free.takeAll()) sequences.suspects.forget(counter.key, from, to)
-  for (const gap of counter.gaps) core.rows.remove(gap)
-  sequences.databases.forgetCounter(counter)
-  sequences.hold(counter, 0)
-  counter.sequence.removeCounter(counter)
-  sequences.counters.delete(counter.key)
-  core.rows.remove(counter)
+/** It keeps only its last number. */
+function reset(sequences: Sequences, counter: Counter): void {
+  sequences.removeCounter(counter)
+  beginAfter(sequences, counter.sequence, counter)
 }

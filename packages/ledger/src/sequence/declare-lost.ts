@@ -32,7 +32,7 @@ export const sequenceDeclareLost: SessionCommand<'sequence.declareLost', Looked>
     if (from < first || !reaches(from, last, spec.digits)) return invalid('from', from, issued)
     if (to > last || !reaches(from, to, spec.digits)) return invalid('to', to, issued)
     const isInRange = ({ value }: { readonly value: string }) => from <= value && value <= to
-    const doubts = [...sequences.doubts.all()].filter((one) => one.counter === counter && isInRange(one))
+    const doubts = sequences.doubts.of(counter).filter(isInRange)
     const [open] = [
       ...[...counter.reserved.values()].filter(isInRange),
       ...doubts.filter(({ document }) => document !== 'databaseBehind'),
@@ -87,9 +87,8 @@ function redeclare(
     // An auditor must still find what the authority has said.
     const kept = filing?.protocol ? { filing: { ...filing, state: 'reopened' as const } } : {}
     const declared = { ...record, ...part, ...author, count, kind: 'declared' as const, ...kept }
-    counter.gaps.push(new Gap(counter.key, state.core.nextOrder(), declared))
+    state.sequences.addGap(counter, new Gap(counter.key, state.core.nextOrder(), declared))
     counter.jumpedFrom = undefined
-    state.core.rows.mark(counter.gaps.at(-1)!)
     state.core.rows.mark(counter)
     total += count
   }

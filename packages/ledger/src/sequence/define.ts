@@ -1,8 +1,9 @@
 import { expect } from '@tranca/messages'
+import { checkNames } from '../capacity/room.ts'
 import { PERIOD_PREFIX_LEVEL } from '../levels.ts'
 import { isName, nameKey } from '../names.ts'
 import type { SessionCommand } from '../operation.ts'
-import { invalid, READY, refuse } from '../result.ts'
+import { invalid, READY } from '../result.ts'
 import { recordChanges, settingsOf } from './changes.ts'
 import { checkPrefix, checkPrefixChange, periodPrefixesOf, sharedPrefixOf, withPrefixKind } from './prefix.ts'
 import { checkSameForm, checkSpec, isSameSpec } from './spec.ts'
@@ -17,10 +18,7 @@ export const sequenceDefine: SessionCommand<'sequence.define'> = {
     const sequence = table.get(nameKey(session.namespace, name))
     const bad = checkSpec(spec) ?? checkPrefix(core, spec, sequence?.spec)
     if (bad !== undefined) return bad
-    if (sequence === undefined) {
-      const { namesMax } = core.limits
-      return table.size >= namesMax ? refuse('namesExceeded', { max: namesMax }) : READY
-    }
+    if (sequence === undefined) return checkNames(core, table, session.namespace, 'sequences') ?? READY
     return (
       (sequences.isFormFixed(sequence) ? checkSameForm(sequence.spec, spec) : undefined) ??
       checkPrefixChange(sequence, withPrefixKind(core, spec, sequence.spec)) ??

@@ -1,7 +1,7 @@
 import { expect } from '@tranca/messages'
 import { NAME_LENGTH_MAX } from '../limits.ts'
 import type { SessionCommand } from '../operation.ts'
-import { invalid, refuse } from '../result.ts'
+import { invalid } from '../result.ts'
 import { Doubt } from './doubts.ts'
 import { findOpen, type Settled } from './settle.ts'
 
@@ -13,17 +13,16 @@ interface Leaving extends Settled {
 }
 
 export const sequenceDepart: SessionCommand<'sequence.depart', Leaving> = {
-  look({ sequences, core }, session, request) {
+  look({ sequences }, session, request) {
     const { document } = request
     if (typeof document !== 'string' || document.length > NAME_LENGTH_MAX) {
       return invalid('document', document, expect('length', { min: 0, max: NAME_LENGTH_MAX }))
     }
     const found = findOpen(sequences, session, request)
     if (!found.ok) return found
-    const { doubtsMax: max } = core.limits
-    if (!(found.open instanceof Doubt) && sequences.doubts.size >= max)
-      return refuse('doubtsExceeded', { max })
-    return found as Leaving
+    return (
+      (found.open instanceof Doubt ? undefined : sequences.checkDoubts(session, false)) ?? (found as Leaving)
+    )
   },
 
   take({ sequences, core }, session, { owner, value, document }, { open }) {
@@ -32,10 +31,7 @@ export const sequenceDepart: SessionCommand<'sequence.depart', Leaving> = {
         open.document = document
         core.rows.mark(open)
       }
-      if (open.binding !== undefined) {
-        open.binding = undefined
-        core.rows.mark(open)
-      }
+      sequences.doubts.unbind(open)
       return { ok: true, value: { value, id: open.id } }
     }
     sequences.doubt(open, { document }, { session, name: owner })

@@ -1,5 +1,9 @@
+import { rowBytes } from '../capacity/namespace.ts'
+import { SortedTable } from '../capacity/namespace-table.ts'
 import type { Core } from '../core.ts'
+import { nameKey } from '../names.ts'
 import type { Row, RowKey } from '../rows.ts'
+import { Bindings } from './bindings.ts'
 import type { Binding, Counter, Reservation } from './sequence.ts'
 
 /**
@@ -94,10 +98,13 @@ export type DoubtCause =
 export class Doubts {
   readonly #core: Core
   /** By counter and value. */
-  readonly #table = new Map<string, Doubt>()
+  readonly #table: SortedTable<Doubt>
+  /** Those that wait for a database. */
+  readonly bound = new Bindings<Doubt>()
 
   constructor(core: Core) {
     this.#core = core
+    this.#table = new SortedTable(core.namespaces, 'numbers', rowBytes.doubt)
   }
 
   get size(): number {
@@ -131,6 +138,28 @@ export class Doubts {
     return this.#table.values()
   }
 
+  /** By counter and value. */
+  in(namespace: string, namePrefix = ''): Doubt[] {
+    return [...this.#table.from(nameKey(namespace, namePrefix))]
+  }
+
+  countIn(namespace: string): number {
+    return this.#table.in(namespace).size
+  }
+
+  /** By value. */
+  of(counter: Counter): Doubt[] {
+    return counter.inDoubt === 0 ? [] : [...this.#table.from(`${counter.key}\0`)]
+  }
+
+  /** Its database no longer decides about it. */
+  unbind(doubt: Doubt): void {
+    if (doubt.binding === undefined) return
+    this.bound.delete(doubt, doubt.binding)
+    doubt.binding = undefined
+    this.#core.rows.mark(doubt)
+  }
+
   get(counter: Counter, value: string): Doubt | undefined {
     return counter.inDoubt === 0 ? undefined : this.#table.get(keyOf(counter, value))
   }
@@ -157,11 +186,13 @@ export class Doubts {
   link(doubt: Doubt): void {
     this.#table.set(keyOf(doubt.counter, doubt.value), doubt)
     doubt.counter.inDoubt += 1
+    if (doubt.binding !== undefined) this.bound.add(doubt, doubt.binding)
   }
 
   remove(doubt: Doubt): void {
     this.#table.delete(keyOf(doubt.counter, doubt.value))
     doubt.counter.inDoubt -= 1
+    if (doubt.binding !== undefined) this.bound.delete(doubt, doubt.binding)
     this.#core.rows.remove(doubt)
   }
 }

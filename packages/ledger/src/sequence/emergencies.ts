@@ -1,3 +1,6 @@
+import { rowBytes } from '../capacity/namespace.ts'
+import { SortedTable } from '../capacity/namespace-table.ts'
+import { checkNames } from '../capacity/room.ts'
 import type { Scope } from '../contract.ts'
 import type { Core } from '../core.ts'
 import { namespaceOf, withoutBlankEnds } from '../names.ts'
@@ -53,13 +56,14 @@ export interface EmergencyAlarm {
 
 /** What the cluster keeps about numbers that programs issue without it. */
 export class Emergencies {
-  readonly entries = new Map<string, EmergencyEntry>()
+  readonly entries: SortedTable<EmergencyEntry>
   /** Records that had the code {@link TWICE}. It is not stored: a start finds them among the gaps. */
   readonly twice = new Set<Gap>()
   readonly #core: Core
 
   constructor(core: Core) {
     this.#core = core
+    this.entries = new SortedTable(core.namespaces, 'reports', rowBytes.report)
   }
 
   /** Refuses a number that an emergency may have issued, or may issue without knowing of this one. */
@@ -84,9 +88,8 @@ export class Emergencies {
   }
 
   /** Whether one more entry fits. */
-  checkRoom(): Refusal | undefined {
-    const { namesMax: max } = this.#core.limits
-    return this.entries.size < max ? undefined : refuse('namesExceeded', { max })
+  checkRoom(namespace: string): Refusal | undefined {
+    return checkNames(this.#core, this.entries, namespace, 'reports')
   }
 
   /** Undefined ends the binding. */

@@ -55,7 +55,12 @@ export function recordRun(state: State, session: Session, counter: Counter, run:
 }
 
 /** The numbers before the run get a new record. The old record keeps those after it, so later runs still find it. */
-export function cutOut({ core }: State, counter: Counter, gap: Gap, run: Pick<Run, 'from' | 'to'>): void {
+export function cutOut(
+  { core, sequences }: State,
+  counter: Counter,
+  gap: Gap,
+  run: Pick<Run, 'from' | 'to'>,
+): void {
   const { digits } = counter.sequence.spec
   const { record } = gap
   const part = (from: string, to: string): GapRecord => {
@@ -65,15 +70,13 @@ export function cutOut({ core }: State, counter: Counter, gap: Gap, run: Pick<Ru
   if (before > 0n) {
     const to = advance(record.from, before - 1n, digits)!
     const first = new Gap(counter.key, core.nextOrder(), part(record.from, to))
-    counter.gaps.push(first)
-    core.rows.mark(first)
+    sequences.addGap(counter, first)
   }
   const next = successor(run.to, digits)
   if (next !== undefined && next <= record.to) {
     gap.record = part(next, record.to)
     core.rows.mark(gap)
   } else {
-    counter.gaps.splice(counter.gaps.indexOf(gap), 1)
-    core.rows.remove(gap)
+    sequences.removeGap(counter, gap)
   }
 }

@@ -12,7 +12,7 @@ export const emergencyTable: Table<'E', EmergencyRow> = {
       entry.stored = true
       emergencies.entries.set(key, entry)
     }
-    for (const { gaps } of sequences.counters.values()) {
+    for (const { gaps } of sequences.irregular) {
       for (const gap of gaps) {
         const { filing } = gap.record
         if (filing?.state === 'used' && filing.code === TWICE) emergencies.twice.add(gap)

@@ -45,7 +45,8 @@ export const sequenceEmergencyUse: SessionCommand<'sequence.emergencyUse', Looke
     const place = found.ok ? found : undefined
     const misfit = valuesOf(request).find((value) => !fits(value, place))
     const bad =
-      (place && sequences.checkRoom(place)) ?? (misfit === undefined ? undefined : emergencies.checkRoom())
+      (place && sequences.checkRoom(place)) ??
+      (misfit === undefined ? undefined : emergencies.checkRoom(session.namespace))
     return bad ?? { ok: true, place, misfit }
   },
 
@@ -94,8 +95,7 @@ function moveOn(state: State, session: Session, place: Place, largest: string): 
  */
 function openEnd({ sequences }: State, counter: Counter, largest: string): (readonly [string, string])[] {
   const top = largest < counter.last ? largest : counter.last
-  const doubts =
-    counter.inDoubt === 0 ? [] : [...sequences.doubts.all()].filter((one) => one.counter === counter)
+  const doubts = sequences.doubts.of(counter)
   const singles = [...counter.reserved.values(), ...doubts].map(({ value }) => [value, value] as const)
   const ranges = [...counter.free.ranges(), ...singles].filter(([from]) => from <= top)
   const found: (readonly [string, string])[] = []

@@ -23,7 +23,10 @@ export const sequenceEnsureAtLeast: SessionCommand<'sequence.ensureAtLeast', Loo
     const place = lookAtJump(sequences, session, request)
     if (!place.ok) return place
     const { counter } = place
-    const tooFar = checkJump(sequences, request, place)
+    const isJump = counter !== undefined && request.value > counter.last
+    const tooFar =
+      checkJump(sequences, request, place) ??
+      (isJump ? sequences.core.namespaces.check(session.namespace, 'gaps') : undefined)
     if (counter !== undefined && tooFar === undefined) return place
     if (!isOfEarlierPeriod(sequences, place, request.value)) return tooFar ?? place
     if (!request.scope.period) return { ...place, isOutdated: true }

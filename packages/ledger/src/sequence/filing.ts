@@ -85,17 +85,17 @@ export interface Unfiled {
 export function unfiledGaps(sequences: Sequences, wallMs: number): Unfiled {
   let count = 0
   let overdue = 0
-  for (const { spec, mustFile, counters } of sequences.table.values()) {
-    if (!mustFile) continue
-    const today = periodOf(wallMs, spec.utcOffsetMinutes, 'day')
+  for (const counter of sequences.irregular) {
+    if (counter.gaps.length === 0 && counter.free.size === 0) sequences.irregular.delete(counter)
+    if (!counter.sequence.mustFile) continue
+    const { utcOffsetMinutes } = counter.sequence.spec
     const add = (sinceMs: number) => {
       count += 1
-      if (today > dueDay(periodOf(sinceMs, spec.utcOffsetMinutes, 'month'))) overdue += 1
+      const today = periodOf(wallMs, utcOffsetMinutes, 'day')
+      if (today > dueDay(periodOf(sinceMs, utcOffsetMinutes, 'month'))) overdue += 1
     }
-    for (const counter of counters.values()) {
-      for (const run of strandedOf(sequences, counter, wallMs)) add(run.wallMs)
-      for (const gap of counter.gaps) if (isUnfiled(gap)) add(gap.record.wallMs)
-    }
+    for (const run of strandedOf(sequences, counter, wallMs)) add(run.wallMs)
+    for (const gap of counter.gaps) if (isUnfiled(gap)) add(gap.record.wallMs)
   }
   return { count, overdue }
 }

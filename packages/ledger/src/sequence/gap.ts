@@ -35,7 +35,9 @@ export const sequenceGap: SessionCommand<'sequence.gap', Looked> = {
     ) {
       return refuse('notFree', { name, from, to })
     }
-    return { ok: true, counter, doubt }
+    // Settling a doubt frees as much as its record takes.
+    const full = doubt === undefined ? sequences.core.namespaces.check(session.namespace, 'gaps') : undefined
+    return full ?? { ok: true, counter, doubt }
   },
 
   take(state, session, { owner, from, to, reason }, { counter, doubt }) {

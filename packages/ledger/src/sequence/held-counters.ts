@@ -1,13 +1,22 @@
+import { SortedTable } from '../capacity/namespace-table.ts'
+import type { Namespaces } from '../capacity/namespaces.ts'
 import { namespaceOf } from '../names.ts'
 import type { Counter } from './sequence.ts'
 
 /** The held counters by namespace and period, so that a report need not visit a million of them. It is not stored. */
 export class HeldCounters {
+  readonly table: SortedTable<Counter>
   readonly #groups = new Map<string, Set<Counter>>()
+
+  constructor(namespaces: Namespaces) {
+    this.table = new SortedTable(namespaces)
+  }
 
   /** Call it after each change of `heldFrom`. */
   update(counter: Counter): void {
     if (counter.heldFrom === 0 && this.#groups.size === 0) return
+    if (counter.heldFrom > 0) this.table.set(counter.key, counter)
+    else this.table.delete(counter.key)
     const { scopeKey, sequence } = counter
     const key = namespaceOf(sequence.key) + scopeKey.slice(scopeKey.lastIndexOf('\0'))
     const group = this.#groups.get(key) ?? new Set()

@@ -17,8 +17,10 @@ export const sequenceInDoubt: Read<'sequence.inDoubt'> = (
   wallMs,
 ) => {
   const { prefix, after = 0, limit, database, reserved = false } = request
-  const open = reserved && database !== undefined ? [...sequences.bound].map(asDoubt) : []
-  const found = [...sequences.doubts.all(), ...open]
+  const ids = database === undefined ? [] : sequences.databases.idsLike(database)
+  const doubts =
+    database === undefined ? sequences.doubts.in(namespace, prefix) : sequences.doubts.bound.of(ids)
+  const found = [...doubts, ...(reserved ? sequences.bound.of(ids).map(asDoubt) : [])]
     .filter((doubt) => {
       const { id, counter, binding } = doubt
       const { sequence } = counter
@@ -92,7 +94,8 @@ function presentPrefix({ authorized }: Sequences, { counter, value }: Listed): s
 /** It looks at all namespaces: they share the table, and any of their clients prunes it. */
 function settledBeforeMs({ bound, doubts, core, databases }: Sequences, database: number): number {
   let oldestMs = core.wallMs
-  for (const open of [bound, doubts.all()]) {
+  const ids = databases.idsLike(database)
+  for (const open of [bound.of(ids), doubts.bound.of(ids)]) {
     for (const { binding, counter } of open) {
       if (binding && databases.isSame(namespaceOf(counter.key), binding.database, database))
         oldestMs = Math.min(oldestMs, binding.reservedMs)

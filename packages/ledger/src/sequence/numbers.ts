@@ -43,10 +43,7 @@ function* openRuns(sequences: Sequences, counter: Counter, nowMs: number): Gener
   for (const [from, to] of counter.free.ranges()) yield { from, to, state: 'free' }
   for (const { from, to } of holesOf(sequences, counter, nowMs)) yield { from, to, state: 'stranded' }
   for (const { value } of counter.reserved.values()) yield { from: value, to: value, state: 'reserved' }
-  if (counter.inDoubt === 0) return
-  for (const { counter: own, value } of sequences.doubts.all()) {
-    if (own === counter) yield { from: value, to: value, state: 'inDoubt' }
-  }
+  for (const { value } of sequences.doubts.of(counter)) yield { from: value, to: value, state: 'inDoubt' }
 }
 
 function* confirmedRuns({ settlements }: Sequences, { key }: Counter, sinceMs?: number): Generator<Run> {

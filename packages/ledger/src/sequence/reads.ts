@@ -1,4 +1,5 @@
-import { byCodeUnits, nameKey, nameOf, page, pageSize, withoutBlankEnds } from '../names.ts'
+import { page } from '../capacity/page.ts'
+import { byCodeUnits, nameKey, nameOf, pageSize, withoutBlankEnds } from '../names.ts'
 import type { Read } from '../operation.ts'
 import { refuse } from '../result.ts'
 import { countAfter } from './digits.ts'
@@ -48,16 +49,17 @@ export const sequenceGet: Read<'sequence.get'> = ({ sequences }, { name, scope }
 }
 
 export const sequenceList: Read<'sequence.list'> = ({ sequences }, request, namespace, wallMs) => {
-  const isStranded = (counter: Counter) => strandedOf(sequences, counter, wallMs).length > 0
-  const setAside = setAsideOf(sequences)
+  const isStranded = (counter: Counter) =>
+    counter.free.size > 0 && strandedOf(sequences, counter, wallMs).length > 0
+  const setAside = setAsideOf(sequences, namespace)
   const filters = {
     gaps: (counter: Counter) => counter.gaps.length > 0 || isStranded(counter),
     held: (counter: Counter) => sequences.heldFrom(counter.sequence.key, counter) !== 0,
     attention: (counter: Counter) =>
       isNearlyUsedUp(counter, wallMs) ||
-      setAside.has(counter) ||
+      (counter.inDoubt > 0 && setAside.has(counter)) ||
       counter.isStartSuspect ||
-      ignoredSettingsOf(counter, wallMs).length > 0 ||
+      (counter.sequence.ignored !== undefined && ignoredSettingsOf(counter, wallMs).length > 0) ||
       isFailing(counter, wallMs) ||
       passedOverOf(sequences, counter, wallMs) !== undefined ||
       isStranded(counter) ||
@@ -112,9 +114,9 @@ function passedOverOf(sequences: Sequences, counter: Counter, wallMs: number) {
 }
 
 /** For each counter with numbers that are set aside: how many, and the smallest one. */
-function setAsideOf({ doubts }: Sequences) {
+function setAsideOf({ doubts }: Sequences, namespace: string) {
   const found = new Map<Counter, { count: number; value: string; id: number }>()
-  for (const { isSetAside, counter, value, id } of doubts.all()) {
+  for (const { isSetAside, counter, value, id } of doubts.in(namespace)) {
     if (!isSetAside) continue
     const before = found.get(counter)
     const first = before !== undefined && before.value < value ? before : { value, id }
@@ -176,15 +178,11 @@ export const sequenceGaps: Read<'sequence.gaps'> = ({ sequences }, request, name
  * `reconcile` of 0.3.0 frees a doubt that is newer than the last record of lost documents, and reads that time from `wallMs`.
  * So while such a doubt from before the record is open, the record is not listed as older than it.
  */
-function listedMs({ doubts }: Sequences, { record, counterKey }: Gap): number {
+function listedMs({ counters, doubts }: Sequences, { record, counterKey }: Gap): number {
   let { wallMs } = record
   if (!record.wasConfirmed || record.recordedMs === undefined) return wallMs
-  for (const { counter, sinceMs, isSetAside, document } of doubts.all()) {
-    if (
-      counter.key === counterKey &&
-      sinceMs <= record.recordedMs &&
-      (isSetAside || document === 'transactionLost')
-    )
+  for (const { sinceMs, isSetAside, document } of doubts.of(counters.get(counterKey)!)) {
+    if (sinceMs <= record.recordedMs && (isSetAside || document === 'transactionLost'))
       wallMs = Math.max(wallMs, sinceMs)
   }
   return wallMs

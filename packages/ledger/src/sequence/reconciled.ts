@@ -1,13 +1,16 @@
 import { expect } from '@tranca/messages'
-import { nameKey, page, withNext, withoutBlankEnds } from '../names.ts'
+import { page } from '../capacity/page.ts'
+import { CAPACITY_LEVEL } from '../levels.ts'
+import { nameKey, withNext, withoutBlankEnds } from '../names.ts'
 import type { Read, SessionCommand } from '../operation.ts'
 import { type Found, invalid, refuse } from '../result.ts'
 import { Reconciliation, type ReconciliationRow, type Span } from './reconciliation.ts'
-import type { Sequence } from './sequence.ts'
-import { scopeOf } from './sequences.ts'
+import type { Counter, Sequence } from './sequence.ts'
+import { type Sequences, scopeOf } from './sequences.ts'
 
 // sequence.reconciled: a client has compared the sequence with the documents. Only a summary is kept, for `doctor`.
 
+/** Below feature level 7, the cluster keeps no more, whatever they say. */
 const RECONCILIATIONS_MAX = 10_000
 
 interface Looked extends Found {
@@ -15,15 +18,20 @@ interface Looked extends Found {
 }
 
 export const sequenceReconciled: SessionCommand<'sequence.reconciled', Looked> = {
-  look({ sequences }, { namespace }, { name, results }) {
+  look({ sequences, core }, { namespace }, { name, results }) {
     const sequence = sequences.table.get(nameKey(namespace, name))
     if (sequence === undefined) return refuse('unknownSequence', { name })
     const bad = results.find(({ company, branch }) => (company + branch).includes('\0'))
-    if (bad === undefined) return { ok: true, sequence }
-    return invalid('results', `${bad.company}/${bad.branch}`, expect('scopeWithoutNul'))
+    if (bad !== undefined)
+      return invalid('results', `${bad.company}/${bad.branch}`, expect('scopeWithoutNul'))
+    const isNew = results.some(
+      ({ company, branch }) => !sequences.reconciliations.has(keyOf(sequence, company, branch)),
+    )
+    return (isNew && core.namespaces.check(namespace, 'reports')) || { ok: true, sequence }
   },
 
-  take({ sequences: { reconciliations }, core }, { client }, request, { sequence }) {
+  take({ sequences, core }, { client }, request, { sequence }) {
+    const { reconciliations } = sequences
     const remove = (one: Reconciliation) => {
       reconciliations.delete(one.key)
       core.rows.remove(one)
@@ -32,14 +40,13 @@ export const sequenceReconciled: SessionCommand<'sequence.reconciled', Looked> =
       asked === undefined || withoutBlankEnds(asked) === part
     const begin = `${sequence.key}\0`
     const kept = new Map<string, ReconciliationRow>()
-    for (const one of reconciliations.values()) {
-      if (!one.key.startsWith(begin)) continue
+    for (const one of [...reconciliations.from(begin)]) {
       const [company, branch] = one.key.slice(begin.length).split('\0')
       if (!isCompared(request.company, company) || !isCompared(request.branch, branch)) continue
       if (isCovered(one.result, request.within)) remove(one)
       else kept.set(one.key, one.result)
     }
-    const positions = positionsOf(sequence)
+    const positionOf = positionsOf(sequences, sequence)
     for (const { company, branch, documents, differences, span, inFlight } of request.results) {
       const key = keyOf(sequence, company, branch)
       const earlier = kept.get(key)
@@ -48,15 +55,15 @@ export const sequenceReconciled: SessionCommand<'sequence.reconciled', Looked> =
       const found = earlier === undefined ? now : joined(earlier, now)
       const before = reconciliations.get(key)
       if (before !== undefined) remove(before)
-      const [order, position] = [core.nextOrder(), positions.get(key) ?? '']
+      const [order, position] = [core.nextOrder(), positionOf(key)]
       const result = { order, documents, ...found, inFlight, client, wallMs: core.wallMs, position }
       const reconciliation = new Reconciliation(key, result)
       reconciliations.set(key, reconciliation)
       core.rows.mark(reconciliation)
     }
-    for (const oldest of reconciliations.values()) {
-      if (reconciliations.size <= RECONCILIATIONS_MAX) break
-      remove(oldest)
+    if (core.level < CAPACITY_LEVEL && reconciliations.size > RECONCILIATIONS_MAX) {
+      const oldestFirst = [...reconciliations.values()].sort((a, b) => a.result.order - b.result.order)
+      for (const one of oldestFirst.slice(0, -RECONCILIATIONS_MAX)) remove(one)
     }
     return { ok: true, value: { count: request.results.length, kept: kept.size } }
   },
@@ -65,12 +72,13 @@ export const sequenceReconciled: SessionCommand<'sequence.reconciled', Looked> =
 export const sequenceReconciliations: Read<'sequence.reconciliations'> = (state, request, namespace) => {
   const { reconciliations, table } = state.sequences
   const found = page(reconciliations, namespace, request, state.core.limits.listMax)
-  const positions = new Map<string, ReadonlyMap<string, string>>()
+  const positions = new Map<string, (key: string) => string>()
   const views = found.keys.map((key) => {
     const [, name = '', company = '', branch = ''] = key.split('\0')
-    if (!positions.has(name)) positions.set(name, positionsOf(table.get(nameKey(namespace, name))!))
+    if (!positions.has(name))
+      positions.set(name, positionsOf(state.sequences, table.get(nameKey(namespace, name))!))
     const { documents, differences, inFlight, client, wallMs, position } = reconciliations.get(key)!.result
-    const hasMoved = (positions.get(name)!.get(key) ?? '') > position
+    const hasMoved = positions.get(name)!(key) > position
     return { name, company, branch, documents, differences, inFlight, client, wallMs, hasMoved }
   })
   return { ok: true, value: withNext({ reconciliations: views }, found.rest.next) }
@@ -99,13 +107,20 @@ function keyOf({ key }: Sequence, company: string, branch: string): string {
   return `${key}\0${withoutBlankEnds(company)}\0${withoutBlankEnds(branch)}`
 }
 
-/** How far each company and branch has counted. */
-function positionsOf(sequence: Sequence): ReadonlyMap<string, string> {
-  const positions = new Map<string, string>()
-  for (const counter of sequence.counters.values()) {
-    const { company, branch, period } = scopeOf(counter)
-    const [key, position] = [keyOf(sequence, company, branch), `${period}\0${counter.last}`]
-    if (position > (positions.get(key) ?? '')) positions.set(key, position)
+/** How far a company and branch has counted, by the key of its result. */
+function positionsOf({ counters }: Sequences, sequence: Sequence): (key: string) => string {
+  const padded = new Map<string, string>()
+  for (const scopeKey of [...sequence.padded.values()].flat()) {
+    const counter = sequence.counters.get(scopeKey)
+    if (counter === undefined) continue
+    const { company, branch } = scopeOf(counter)
+    const key = keyOf(sequence, company, branch)
+    padded.set(key, later(padded.get(key), counter))
   }
-  return positions
+  return (key) => later(padded.get(key), counters.lastBelow(key))
+}
+
+function later(position = '', counter: Counter | undefined): string {
+  const own = counter === undefined ? '' : `${counter.period}\0${counter.last}`
+  return own > position ? own : position
 }

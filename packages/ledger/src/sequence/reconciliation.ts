@@ -7,7 +7,7 @@ export interface Span {
 }
 
 export interface ReconciliationRow {
-  /** The oldest one goes first when there are too many. */
+  /** Below feature level 7, the oldest one goes first when there are too many. */
   readonly order: number
   readonly documents: number
   readonly differences: number

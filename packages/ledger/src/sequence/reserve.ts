@@ -50,10 +50,11 @@ export const sequenceReserve: SessionCommand<'sequence.reserve', Looked> = {
       state.emergencies.checkDraw(name, place, request.database) ??
       checkSeed(place, seedIfAbsent) ??
       sequences.checkRoom(place) ??
+      state.core.namespaces.check(session.namespace, 'numbers') ??
       (request.database === undefined
         ? undefined
         : (checkTestCopy(sequences, session, place.sequence, request.database) ??
-          checkBindable(state, name, place))) ??
+          checkBindable(state, session, name, place))) ??
       (request.confirm !== undefined && place.sequence?.isChained
         ? refuse('needsHash', { name })
         : undefined) ??
@@ -144,10 +145,14 @@ function reserveMore(state: State, session: Session, request: RequestOf<'sequenc
 }
 
 /** The table has no place for the hash of a chained document. And each bound reservation may become a doubt. */
-function checkBindable({ sequences, core }: State, name: string, { sequence }: Place): Refusal | undefined {
+function checkBindable(
+  { sequences }: State,
+  session: Session,
+  name: string,
+  { sequence }: Place,
+): Refusal | undefined {
   if (sequence?.isChained === true) return invalid('name', name, expect('unchainedInDatabase'))
-  const { doubtsMax: max } = core.limits
-  return sequences.doubts.size + sequences.bound.size >= max ? refuse('doubtsExceeded', { max }) : undefined
+  return sequences.checkDoubts(session, true)
 }
 
 /** Undefined: no ranges are authorized, so every number is. */

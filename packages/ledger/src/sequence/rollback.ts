@@ -65,7 +65,7 @@ export function endRolledBack(
     const gap = { from: value, to: value, numbers: 1n, kind: 'lost' as const, reason, sinceMs: open.sinceMs }
     sequences.recordGap(counter, gap, session, owner)
   } else {
-    counter.free.add(value)
+    sequences.addFree(counter, value)
     sequences.noteFreeChanged(counter)
     if (open.failures !== undefined) sequences.suspects.add(counter.key, value, open.failures)
     core.emitReason('sequence.returned', session.namespace, name, session.id, owner, value, 'rolledBack')

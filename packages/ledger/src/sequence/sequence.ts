@@ -13,6 +13,8 @@ import type { IgnoredSettings, MonthEnds, Seeds } from './period-rows.ts'
 import type { Rollbacks } from './rollbacks.ts'
 import { copySpec } from './spec.ts'
 
+const NOT_PADDED: ReadonlyMap<string, readonly string[]> = new Map()
+
 /** A named sequence: its form, and a counter for each scope. Row `q/<namespace>\0<name>`. */
 export class Sequence implements Row {
   readonly key: string
@@ -20,7 +22,7 @@ export class Sequence implements Row {
   /** By `company \0 branch \0 period`. */
   readonly counters = new Map<string, Counter>()
   /** Keys of counters that an earlier version made with blanks at the ends of company or branch, by the key without them. */
-  readonly padded = new Map<string, string[]>()
+  padded: ReadonlyMap<string, readonly string[]> = NOT_PADDED
   /** How many counters each period has. */
   readonly periods = new Map<string, number>()
   /** What programs have asked for in vain with their `spec`. */
@@ -136,6 +138,8 @@ export class Counter implements Row {
   readonly gaps: Gap[] = []
   /** How many of its numbers are in doubt. */
   inDoubt = 0
+  /** In which order this member met the counters. Below feature level 7, a hold follows it. */
+  linkOrder = 0
   #tableKey: string | undefined
   dirtyAt = -1
   stored = false
@@ -150,8 +154,12 @@ export class Counter implements Row {
     if (!scopeKey.includes(' ')) return
     const [company = '', branch = '', period] = scopeKey.split('\0')
     const plain = `${withoutBlankEnds(company)}\0${withoutBlankEnds(branch)}\0${period}`
-    if (plain !== scopeKey)
-      sequence.padded.set(plain, [...(sequence.padded.get(plain) ?? []), scopeKey].sort())
+    if (plain === scopeKey) return
+    const padded = (sequence.padded === NOT_PADDED ? new Map() : sequence.padded) as Map<
+      string,
+      readonly string[]
+    >
+    sequence.padded = padded.set(plain, [...(padded.get(plain) ?? []), scopeKey].sort())
   }
 
   get period(): string {

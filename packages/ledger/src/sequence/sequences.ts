@@ -1,11 +1,15 @@
 import { expect } from '@tranca/messages'
 import { counterKey } from '@tranca/protocol'
+import { CHARACTER_BYTES, rowBytes } from '../capacity/namespace.ts'
+import { SortedTable } from '../capacity/namespace-table.ts'
+import { checkNames } from '../capacity/room.ts'
 import type { GapRecord, Scope, SequenceSpec } from '../contract.ts'
 import { type Core, isClosed } from '../core.ts'
 import { Claims } from '../database/claims.ts'
 import { Databases } from '../database/databases.ts'
 import type { Session } from '../graph.ts'
 import {
+  CAPACITY_LEVEL,
   GAP_DATE_LEVEL,
   PADDED_LEVEL,
   PASS_OVER_LEVEL,
@@ -17,8 +21,9 @@ import {
 import { REASON_LENGTH_MAX } from '../limits.ts'
 import { isName, nameKey, nameOf, namespaceOf, withoutBlankEnds } from '../names.ts'
 import { invalid, type Refusal, refuse } from '../result.ts'
-import type { Attested } from './attested.ts'
+import { Attestations } from './attested.ts'
 import { Authorization, type AuthorizedRange, type Unusable } from './authorized.ts'
+import { Bindings } from './bindings.ts'
 import { countBetween, isValue, successor } from './digits.ts'
 import { type DoubtCause, Doubts } from './doubts.ts'
 import { type Failure, Failures } from './failures.ts'
@@ -53,37 +58,48 @@ interface Asked {
 /** All sequences, and the few ways in which one changes. Each operation has its own file. */
 export class Sequences {
   readonly core: Core
-  readonly table = new Map<string, Sequence>()
-  /** By their own key, for restore and lists. */
-  readonly counters = new Map<string, Counter>()
+  readonly table: SortedTable<Sequence>
+  /** By their own key, for restore, lists and jobs. */
+  readonly counters: SortedTable<Counter>
   /** Counters that issue nothing since a restore. */
-  held = 0
-  readonly heldCounters = new HeldCounters()
-  /** Reports, by their digest, the oldest first. */
-  readonly attested = new Map<string, Attested>()
-  /** By their own key, the oldest first. */
-  readonly reconciliations = new Map<string, Reconciliation>()
+  readonly heldCounters: HeldCounters
+  /** It has each counter with gap records or free numbers, and some that had them. It is not stored. */
+  readonly irregular = new Set<Counter>()
+  readonly attested: Attestations
+  readonly reconciliations: SortedTable<Reconciliation>
   /** Authorized ranges, by the key of their counter. */
-  readonly authorized = new Map<string, Authorization>()
+  readonly authorized: SortedTable<Authorization>
   /** The namespace of each database that is a copy for tests, by its id. The sequences store it. */
   readonly testDatabases = new Map<number, string>()
   readonly doubts: Doubts
   readonly suspects: Suspects
   /** The reservations that a database records. */
-  readonly bound = new Set<Reservation>()
+  readonly bound = new Bindings<Reservation>()
   readonly settlements: Settlements
   readonly databases: Databases
   readonly claims: Claims
   /** The last scope that was asked for, and its key: most requests are about the same one as the request before. */
   #lastScope = { company: '', branch: '', period: '', key: '\0\0' }
+  #linked = 0
 
   constructor(core: Core) {
     this.core = core
+    const { namespaces } = core
+    this.table = new SortedTable(namespaces, 'sequences', rowBytes.sequence)
+    this.counters = new SortedTable(namespaces, 'counters', rowBytes.counter)
+    this.reconciliations = new SortedTable(namespaces, 'reports', rowBytes.report)
+    this.authorized = new SortedTable(namespaces, 'reports', rowBytes.authorization)
+    this.heldCounters = new HeldCounters(namespaces)
+    this.attested = new Attestations(core)
     this.doubts = new Doubts(core)
     this.suspects = new Suspects(core)
     this.settlements = new Settlements(core)
     this.databases = new Databases(core)
     this.claims = new Claims(core, this.databases)
+  }
+
+  get held(): number {
+    return this.heldCounters.table.size
   }
 
   /** Finds sequence and counter; with a spec, a missing sequence is not an error. Changes nothing. */
@@ -174,7 +190,7 @@ export class Sequences {
       return refuse('chainOpen', { name, value, id, inDoubt: false, client: owner.session.client })
     }
     if (counter.inDoubt === 0) return undefined
-    const inDoubt = [...this.doubts.all()].filter((one) => one.counter === counter)
+    const inDoubt = this.doubts.of(counter)
     const doubt = inDoubt.reduce((first, one) => (one.id < first.id ? one : first))
     return refuse('chainOpen', {
       name,
@@ -187,11 +203,22 @@ export class Sequences {
 
   /** Whether a new sequence and counter still fit. */
   checkRoom(place: Place): Refusal | undefined {
-    const { namesMax } = this.core.limits
-    if (place.counter === undefined && this.counters.size >= namesMax) {
-      return refuse('namesExceeded', { max: namesMax })
-    }
-    return undefined
+    if (place.counter !== undefined) return undefined
+    const { core, counters } = this
+    const namespace = namespaceOf(place.sequenceKey)
+    return (
+      (place.sequence === undefined ? core.namespaces.check(namespace, 'sequences') : undefined) ??
+      checkNames(core, counters, namespace, 'counters')
+    )
+  }
+
+  /** Whether one more number may go into doubt. Below level 7, the whole cluster shares the limit. */
+  checkDoubts({ account, namespace }: Session, withBound: boolean): Refusal | undefined {
+    const { core, doubts, bound } = this
+    const { doubtsMax: max } = core.limits
+    if (doubts.size + (withBound ? bound.size : 0) < max) return undefined
+    const own = doubts.countIn(namespace) + (withBound ? account!.boundCount : 0)
+    return core.level >= CAPACITY_LEVEL && own < max ? undefined : refuse('doubtsExceeded', { max })
   }
 
   /** Refuses to issue numbers that may have been issued already by entries that a restore lost. */
@@ -209,6 +236,7 @@ export class Sequences {
     const { sequenceKey, spec, counter } = place
     if (this.claims.table.size === 0) return undefined
     const namespace = namespaceOf(sequenceKey)
+    if (this.claims.table.in(namespace).size === 0) return undefined
     const value = this.claims.largestOf(namespace, counterKey(namespace, nameOf(sequenceKey), scopeOf(place)))
     const isAbove = value !== undefined && value > (counter?.last ?? '')
     return isAbove && isValue(value, spec.digits, spec.width) ? value : undefined
@@ -224,8 +252,6 @@ export class Sequences {
   }
 
   hold(counter: Counter, heldFrom: number): void {
-    if (counter.heldFrom === 0 && heldFrom > 0) this.held += 1
-    if (counter.heldFrom > 0 && heldFrom === 0) this.held -= 1
     counter.heldFrom = heldFrom
     this.heldCounters.update(counter)
     // What was lost may have issued numbers after the jump.
@@ -240,6 +266,54 @@ export class Sequences {
     return sequence
   }
 
+  linkCounter(counter: Counter): void {
+    this.#linked += 1
+    counter.linkOrder = this.#linked
+    counter.sequence.addCounter(counter)
+    this.counters.set(counter.key, counter)
+  }
+
+  /** Removes it with all that belongs to it. Numbers that were open in it are forgotten. */
+  removeCounter(counter: Counter): void {
+    for (const reservation of [...counter.reserved.values()]) this.endReservation(reservation)
+    for (const doubt of this.doubts.of(counter)) this.doubts.remove(doubt)
+    for (const [from, to] of counter.free.takeAll()) this.suspects.forget(counter.key, from, to)
+    for (const gap of counter.gaps.splice(0)) this.#forgetGap(gap)
+    this.databases.forgetCounter(counter)
+    this.hold(counter, 0)
+    this.irregular.delete(counter)
+    counter.sequence.removeCounter(counter)
+    this.counters.delete(counter.key)
+    this.core.rows.remove(counter)
+  }
+
+  addGap(counter: Counter, gap: Gap): void {
+    counter.gaps.push(gap)
+    this.irregular.add(counter)
+    this.#chargeGap(gap, 1)
+    if (!gap.stored) this.core.rows.mark(gap)
+  }
+
+  removeGap({ gaps }: Counter, gap: Gap): void {
+    gaps.splice(gaps.indexOf(gap), 1)
+    this.#forgetGap(gap)
+  }
+
+  #forgetGap(gap: Gap): void {
+    this.#chargeGap(gap, -1)
+    this.core.rows.remove(gap)
+  }
+
+  #chargeGap({ counterKey: key, record: { reason, owner } }: Gap, sign: 1 | -1): void {
+    const bytes = rowBytes.gap + CHARACTER_BYTES * (key.length + reason.length + owner.length)
+    this.core.namespaces.open(namespaceOf(key)).charge('gaps', sign * bytes)
+  }
+
+  addFree(counter: Counter, value: string): void {
+    counter.free.add(value)
+    this.irregular.add(counter)
+  }
+
   /** Moves the counter, made if absent, to `value`, and warns when it comes near its end. */
   moveTo(place: Place, value: string, session: Session, owner: string): Counter {
     const sequence = place.sequence ?? this.define(place.sequenceKey, place.spec)
@@ -248,8 +322,7 @@ export class Sequences {
     if (counter === undefined) {
       counter = new Counter(this.core, sequence, place.scopeKey, value)
       const heldFrom = this.heldFrom(sequence.key, undefined)
-      sequence.addCounter(counter)
-      this.counters.set(counter.key, counter)
+      this.linkCounter(counter)
       this.hold(counter, heldFrom)
     }
     if (this.core.level >= GAP_DATE_LEVEL && sequence.spec.kind === 'gapless')
@@ -339,17 +412,11 @@ export class Sequences {
 
   /** Takes the last jump back: nothing was issued since. A counter that began with it is as if it had never been. */
   takeBack(counter: Counter): GapRecord | undefined {
-    const { jumpedFrom = '', gaps, key, sequence } = counter
+    const { jumpedFrom = '' } = counter
     const gap = this.jumpOf(counter)
-    if (gap !== undefined) {
-      gaps.splice(gaps.indexOf(gap), 1)
-      this.core.rows.remove(gap)
-    }
+    if (gap !== undefined) this.removeGap(counter, gap)
     if (jumpedFrom === '') {
-      sequence.removeCounter(counter)
-      this.counters.delete(key)
-      this.databases.forgetCounter(counter)
-      this.core.rows.remove(counter)
+      this.removeCounter(counter)
       return undefined
     }
     counter.last = jumpedFrom
@@ -361,7 +428,10 @@ export class Sequences {
   addReservation(reservation: Reservation): void {
     const { counter, owner } = reservation
     counter.reserved.set(reservation.value, reservation)
-    if (reservation.binding !== undefined) this.bound.add(reservation)
+    if (reservation.binding !== undefined) {
+      this.bound.add(reservation, reservation.binding)
+      owner.session.account!.boundCount += 1
+    }
     owner.addHolding(reservation)
     owner.session.reservationCount += 1
     if (reservation.deadlineMs >= 0) this.core.timers.set(reservation)
@@ -373,7 +443,10 @@ export class Sequences {
     this.core.timers.clear(reservation)
     this.core.rows.remove(reservation)
     counter.reserved.delete(reservation.value)
-    if (reservation.binding !== undefined) this.bound.delete(reservation)
+    if (reservation.binding !== undefined) {
+      this.bound.delete(reservation, reservation.binding)
+      owner.session.account!.boundCount -= 1
+    }
     owner.session.reservationCount -= 1
     owner.removeHolding(reservation)
   }
@@ -420,7 +493,7 @@ export class Sequences {
       return
     }
     this.endReservation(reservation)
-    counter.free.add(value)
+    this.addFree(counter, value)
     this.noteFreeChanged(counter)
     if (failures !== undefined) this.suspects.add(counter.key, value, failures)
     if (this.core.level >= PASS_OVER_LEVEL)
@@ -438,7 +511,7 @@ export class Sequences {
 
   /** There are numbers, or ranges of them: in another form, no range would say anything about the next number. */
   isFormFixed({ key, counters }: Sequence): boolean {
-    return counters.size > 0 || [...this.authorized.keys()].some((counter) => counter.startsWith(`${key}\0`))
+    return counters.size > 0 || this.authorized.lastBelow(key) !== undefined
   }
 
   /** An empty list: every number may be issued. */
@@ -505,11 +578,10 @@ export class Sequences {
       ...(wasConfirmed && { wasConfirmed }),
       ...(wallMs < recordedMs && { recordedMs }),
     })
-    counter.gaps.push(entry)
+    this.addGap(counter, entry)
     this.#forgetRollbacks(counter, from, to)
     this.suspects.forget(counter.key, from, to)
     this.databases.forget(counter, { from, to })
-    this.core.rows.mark(entry)
     const value = from === to ? from : `${from}..${to}`
     this.core.emitReason('sequence.gap', session.namespace, name, session.id, owner, value, reason)
     return count

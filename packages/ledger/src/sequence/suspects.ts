@@ -1,4 +1,7 @@
+import { rowBytes } from '../capacity/namespace.ts'
+import { NamespaceTable } from '../capacity/namespace-table.ts'
 import type { Core } from '../core.ts'
+import { namespaceOf } from '../names.ts'
 import type { Row, RowKey } from '../rows.ts'
 
 /** After this many holders could not use a suspect number, it is passed over. Below level 7, it is set aside. */
@@ -36,10 +39,11 @@ export class Suspect implements Row {
 export class Suspects {
   readonly #core: Core
   /** By the key of the counter, then by value. */
-  readonly #table = new Map<string, Map<string, Suspect>>()
+  readonly #table: NamespaceTable<Map<string, Suspect>>
 
   constructor(core: Core) {
     this.#core = core
+    this.#table = new NamespaceTable(core.namespaces, 'numbers', rowBytes.suspects)
   }
 
   *all(): Iterable<Suspect> {
@@ -54,6 +58,7 @@ export class Suspects {
 
   link(suspect: Suspect): void {
     const suspects = this.#table.get(suspect.counterKey) ?? new Map<string, Suspect>()
+    if (!suspects.has(suspect.value)) this.#charge(suspect, rowBytes.suspect)
     this.#table.set(suspect.counterKey, suspects.set(suspect.value, suspect))
   }
 
@@ -63,9 +68,14 @@ export class Suspects {
     const suspect = suspects?.get(value)
     if (suspects === undefined || suspect === undefined) return undefined
     suspects.delete(value)
+    this.#charge(suspect, -rowBytes.suspect)
     if (suspects.size === 0) this.#table.delete(counterKey)
     this.#core.rows.remove(suspect)
     return suspect.failures
+  }
+
+  #charge({ counterKey }: Suspect, bytes: number): void {
+    this.#core.namespaces.open(namespaceOf(counterKey)).charge('numbers', bytes)
   }
 
   /** These numbers will never be issued again. */

@@ -111,10 +111,8 @@ export const counterTable: Table<'c', CounterRow> = {
       counter.jumpGapsFrom = value.jumpGapsFrom
       counter.rollbacks = value.rollbacks && new Rollbacks(value.rollbacks)
       counter.failures = value.failures && new Failures(counter, value.failures)
-      if (heldFrom > 0) sequences.held += 1
+      sequences.linkCounter(counter)
       sequences.heldCounters.update(counter)
-      sequence.addCounter(counter)
-      sequences.counters.set(key, counter)
     }
   },
 }
@@ -136,6 +134,7 @@ export const freeTable: Table<'f', FreeRow> = {
     for (const { key, value } of rows) {
       const [counter, id] = splitLast(key)
       counterOf(sequences, counter).free.restore(id, value)
+      sequences.irregular.add(counterOf(sequences, counter))
     }
   },
 }
@@ -176,7 +175,7 @@ export const gapTable: Table<'g', GapRecord> = {
       const [counter, id] = splitLast(key)
       const gap = new Gap(counter, id, value)
       gap.stored = true
-      counterOf(sequences, counter).gaps.push(gap)
+      sequences.addGap(counterOf(sequences, counter), gap)
     }
   },
 }
@@ -211,7 +210,7 @@ export const authorizationTable: Table<'R', AuthorizationRow> = {
   },
 }
 
-const attestedShape = rowOf({ order: count, name: text, by: text, wallMs: ms })
+const attestedShape = rowOf({ order: count, name: text, by: text, wallMs: ms, namespace: optional(text) })
 
 /** Digests of reports, by digest. */
 export const attestedTable: Table<'Q', TypeOf<typeof attestedShape>> = {
@@ -222,7 +221,7 @@ export const attestedTable: Table<'Q', TypeOf<typeof attestedShape>> = {
     for (const { key, value } of rows) {
       const attested = new Attested(key, value)
       attested.stored = true
-      sequences.attested.set(key, attested)
+      sequences.attested.link(attested)
     }
   },
 }

@@ -36,10 +36,9 @@ export const sequenceUndo: SessionCommand<'sequence.undo', Looked> = {
     const { last: value, jumpedFrom: before = '' } = counter
     for (const gap of freeNumbersTaken(counter)) {
       const { from, to } = gap.record
-      counter.gaps.splice(counter.gaps.indexOf(gap), 1)
-      core.rows.remove(gap)
+      sequences.removeGap(counter, gap)
       for (let free = from; free <= to; free = successor(free, counter.sequence.spec.digits)!)
-        counter.free.add(free)
+        sequences.addFree(counter, free)
       sequences.noteFreeChanged(counter)
       const numbers = from === to ? from : `${from}..${to}`
       core.emitReason('sequence.returned', session.namespace, name, session.id, owner, numbers, 'undone')

@@ -1,5 +1,7 @@
 import type { CodeHold } from '../code/codes.ts'
 import type { Holding, Session } from '../graph.ts'
+import type { Step } from '../job/step.ts'
+import { CAPACITY_LEVEL } from '../levels.ts'
 import type { EndReason } from '../license/grants.ts'
 import type { Grant } from '../license/pool.ts'
 import type { LockHold } from '../lock/lock.ts'
@@ -11,7 +13,7 @@ import { endLease } from './leases.ts'
 
 // How more than one thing is given up at once. First the waits end, so that nothing is granted to who is going; then
 // what is held goes back, in the order in which it was taken; what others get of it is settled at the end of the
-// same step.
+// same step. A session that holds very much ends at once, and a job gives back what it held.
 
 interface Ending {
   readonly delayMs: number
@@ -25,14 +27,49 @@ export function endSession(state: State, session: Session, { delayMs, reason, wa
   session.alive = false
   const waiters = [...session.waiting.values()].sort(byOrder)
   for (const waiter of waiters) state.waiters.refuse(waiter, waits)
+  const { core, sessions } = state
+  const holdings = holdingsOf(session)
+  const isLong = core.level >= CAPACITY_LEVEL && holdings.length > core.limits.stepMax
+  // Licenses do not wait for a job, because their rules expect a living session.
+  for (const holding of holdings)
+    if (!isLong || holding.kind === 'grant') letGo(state, holding, delayMs, reason)
+  for (const lease of [...session.leases.values()]) endLease(core, session, lease)
+  for (const answer of session.answers.values()) sessions.forget(session, answer.id)
+  if (!isLong) {
+    sessions.remove(session)
+    return
+  }
+  sessions.beginEnd(session)
+  core.rows.mark(session)
+  core.jobs.add({ kind: 'endSession', session: session.id, delayMs, reason })
+}
+
+/** What sessions that are ending held when their jobs began here, the oldest last. It only spares each step the sorting. */
+const remaining = new WeakMap<Session, Holding[]>()
+
+export const endSessionStep: Step<'endSession'> = (state, job) => {
+  const session = state.sessions.get(job.session)
+  const holdings = remaining.get(session) ?? holdingsOf(session).reverse()
+  remaining.set(session, holdings)
+  for (let count = 0; count < state.core.limits.stepMax && holdings.length > 0; ) {
+    const holding = holdings.pop()!
+    // Another session may have settled it, or an administrator taken it away.
+    if (holding.previousOfOwner === undefined && holding.owner.firstHolding !== holding) continue
+    letGo(state, holding, job.delayMs, job.reason as EndReason)
+    count += 1
+  }
+  if (session.owners.size > 0) return job
+  state.sessions.remove(session)
+  return undefined
+}
+
+/** In the order in which they were taken. */
+function holdingsOf({ owners }: Session): Holding[] {
   const holdings: Holding[] = []
-  for (const owner of session.owners.values()) {
+  for (const owner of owners.values()) {
     for (let each = owner.firstHolding; each !== undefined; each = each.nextOfOwner) holdings.push(each)
   }
-  for (const holding of holdings.sort(byOrder)) letGo(state, holding, delayMs, reason)
-  for (const lease of [...session.leases.values()]) endLease(state.core, session, lease)
-  for (const answer of session.answers.values()) state.sessions.forget(session, answer.id)
-  state.sessions.remove(session)
+  return holdings.sort(byOrder)
 }
 
 /** A kind that an owner can hold and that is missing here does not compile. */

@@ -1,6 +1,7 @@
 import { expect } from '@tranca/messages'
 import type { RequestOf } from '@tranca/protocol'
 import { Session } from '../graph.ts'
+import { CAPACITY_LEVEL } from '../levels.ts'
 import {
   CODES_MAX_MAX,
   LOCK_DELAY_MS_MAX,
@@ -40,9 +41,15 @@ export function findOrOpen(
   const known = sessions.byKey.get(key)
   if (known !== undefined) return otherSession(known, { ...operation, detached }) ?? known
   const { sessionsMax } = core.limits
-  if (sessions.table.size >= sessionsMax) return refuse('sessionsExceeded', { max: sessionsMax })
-  core.session += 1
   const { namespace, client, installation, ttlMs, lockDelayMs, codesMax } = operation
+  const count =
+    core.level < CAPACITY_LEVEL
+      ? sessions.table.size
+      : (core.namespaces.byName.get(namespace)?.sessionCount ?? 0)
+  if (count >= sessionsMax) return refuse('sessionsExceeded', { max: sessionsMax })
+  const full = core.namespaces.check(namespace, 'sessions')
+  if (full !== undefined) return full
+  core.session += 1
   const session = new Session({
     id: core.session,
     key,

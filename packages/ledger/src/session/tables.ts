@@ -36,6 +36,7 @@ const sessionShape = numbered(
     detached: optional(flag),
     livesUntilMs: optional(ms),
     keptOrder: optional(count),
+    isEnding: optional(flag),
   }),
 )
 export type SessionRow = TypeOf<typeof sessionShape>
@@ -44,7 +45,7 @@ export type SessionRow = TypeOf<typeof sessionShape>
 export const sessionTable: Table<'s', SessionRow> = {
   shape: sessionShape,
   order: byKey,
-  rows: ({ sessions }) => sessions.table.values(),
+  rows: ({ sessions }) => [...sessions.table.values(), ...sessions.ending.values()],
   restore({ sessions }, rows) {
     for (const { value } of rows) {
       const session = new Session(value)
@@ -56,6 +57,7 @@ export const sessionTable: Table<'s', SessionRow> = {
       session.keptOrder = value.keptOrder ?? 0
       session.stored = true
       sessions.add(session)
+      if (value.isEnding) sessions.beginEnd(session)
     }
   },
 }
@@ -91,7 +93,7 @@ export const answerTable: Table<'a', AnswerFields> = {
       const session = sessions.get(Number(key.slice(0, at)))
       const answer = new Answer(session.id, Number(key.slice(at + 1)), value)
       answer.stored = true
-      session.answers.add(answer)
+      session.addAnswer(answer)
       if (answer.request !== '') keepAnswer(session, answer)
     }
   },

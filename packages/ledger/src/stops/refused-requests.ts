@@ -40,6 +40,7 @@ const MEMORY_MS: Readonly<Partial<Record<Refusal['cause'], number>>> = {
   chainOpen: HOUR_MS,
   doubtsExceeded: HOUR_MS,
   namesExceeded: HOUR_MS,
+  memoryExceeded: HOUR_MS,
   notLicensed: HOUR_MS,
   expired: HOUR_MS,
   restricted: HOUR_MS,

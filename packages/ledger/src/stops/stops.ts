@@ -1,5 +1,7 @@
 import type { ResultOf } from '@tranca/protocol'
+import type { Namespace } from '../capacity/namespace.ts'
 import type { LicenseTried } from '../contract.ts'
+import { CAPACITY_LEVEL } from '../levels.ts'
 import { nameOf, namespaceOf } from '../names.ts'
 import { endOfPeriodMs } from '../sequence/period.ts'
 import type { Counter } from '../sequence/sequence.ts'
@@ -105,12 +107,18 @@ function unsettledStops(state: State): Stop[] {
   return [{ service: 'numbers', cause: 'unsettled', isTotal: false, count: all.length, counters }]
 }
 
-function limitStops({ codes, core: { limits }, licenses, locks, semaphores, sessions }: State): Stop[] {
-  const names = Math.max(locks.table.size, codes.table.size, semaphores.table.size)
+function limitStops({ codes, core, licenses, locks, semaphores, sessions }: State): Stop[] {
+  const { limits, level, namespaces } = core
+  const tables = [locks.table, codes.table, semaphores.table]
+  const isReached = (max: number, total: number, countIn: (namespace: Namespace) => number) =>
+    total >= max &&
+    (level < CAPACITY_LEVEL || [...namespaces.byName.values()].some((one) => countIn(one) >= max))
   const services = ['numbers', 'locks', ...(licenses.validity.key ? ['licenses'] : [])]
   return [
-    ...(names >= limits.namesMax ? [{ service: 'locks', cause: 'namesExceeded', isTotal: false }] : []),
-    ...(sessions.table.size >= limits.sessionsMax
+    ...(tables.some((table) => isReached(limits.namesMax, table.size, ({ name }) => table.in(name).size))
+      ? [{ service: 'locks', cause: 'namesExceeded', isTotal: false }]
+      : []),
+    ...(isReached(limits.sessionsMax, sessions.table.size, ({ sessionCount }) => sessionCount)
       ? services.map((service) => ({ service, cause: 'sessionsExceeded', isTotal: false }))
       : []),
   ]

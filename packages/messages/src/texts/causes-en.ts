@@ -106,8 +106,12 @@ export const causesEn = {
   'cause.sequenceHeld':
     "'{name}' is held: the cluster was restored from index {heldFrom}, and later numbers may already be in use. An administrator runs: tranca sequence reconcile --settle{namespace:options}",
   'cause.queueFull': 'The queue is full. Try again later.',
-  'cause.namesExceeded': 'The cluster already has the maximum number of names. Release some first.',
-  'cause.sessionsExceeded': 'The cluster already has the maximum number of sessions. Try again later.',
+  'cause.namesExceeded': 'The maximum number of names is reached. Release some first.',
+  'cause.sessionsExceeded': 'The maximum number of sessions is reached. Try again later.',
+  'cause.memoryExceeded':
+    'The members have no memory for more of this kind ({kind}) in namespace {namespace}. What exists goes on. To see what has grown: tranca doctor',
+  'cause.namespaceBusy':
+    'The cluster is still holding or copying the counters of namespace {namespace}. Try again in a few seconds.',
   'cause.exhausted':
     'No unit is free: {products}. Held by {holders}; {queued} waiting{earliest}. Wait, or ask a holder: tranca license grants.',
   'cause.notInContract':

@@ -107,8 +107,12 @@ export const causesPtBr: Readonly<Record<keyof typeof causesEn, string>> = {
   'cause.sequenceHeld':
     "'{name}' está retida: o cluster foi restaurado a partir do índice {heldFrom}, e números posteriores podem já estar em uso. Um administrador executa: tranca sequence reconcile --settle{namespace:options}",
   'cause.queueFull': 'A fila está cheia. Tente mais tarde.',
-  'cause.namesExceeded': 'O cluster já tem o número máximo de nomes. Libere alguns antes.',
-  'cause.sessionsExceeded': 'O cluster já tem o número máximo de sessões. Tente mais tarde.',
+  'cause.namesExceeded': 'O número máximo de nomes foi atingido. Libere alguns antes.',
+  'cause.sessionsExceeded': 'O número máximo de sessões foi atingido. Tente mais tarde.',
+  'cause.memoryExceeded':
+    'Os membros não têm memória para mais itens deste tipo ({kind}) no namespace {namespace}. O que existe continua. Para ver o que cresceu: tranca doctor',
+  'cause.namespaceBusy':
+    'O cluster ainda está retendo ou copiando os contadores do namespace {namespace}. Tente de novo em alguns segundos.',
   'cause.exhausted':
     'Nenhuma unidade livre: {products}. Com {holders}; {queued} esperando{earliest}. Espere ou fale com quem está usando: tranca license grants.',
   'cause.notInContract':

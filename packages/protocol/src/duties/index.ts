@@ -33,6 +33,7 @@ import { memberPromoted } from './member-promoted.ts'
 import { memberRemoved } from './member-removed.ts'
 import { memberSeen } from './member-seen.ts'
 import { memberSet } from './member-set.ts'
+import { memoryMeasured } from './memory-measured.ts'
 import { sequencesHeld } from './sequences-held.ts'
 import { sessionExpire } from './session-expire.ts'
 import { sessionNamed } from './session-named.ts'
@@ -79,6 +80,7 @@ const dutyList = [
   marksBegun,
   clusterCopyUsed,
   clusterCutOff,
+  memoryMeasured,
   clusterSetBack,
   levelRaised,
 ] as const

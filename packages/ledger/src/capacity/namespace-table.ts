@@ -1,0 +1,124 @@
+import sortedBtree from 'sorted-btree'
+import { namespaceOf } from '../names.ts'
+import { CHARACTER_BYTES, type Kind } from './namespace.ts'
+import type { Namespaces } from './namespaces.ts'
+
+/** The rows of one namespace, by their whole keys. */
+export interface Part<V> {
+  readonly size: number
+  get(key: string): V | undefined
+  set(key: string, value: V): unknown
+  delete(key: string): boolean
+  keys(): Iterable<string>
+  values(): Iterable<V>
+  forEach(visit: (value: V, key: string) => void): unknown
+}
+
+/** What one row takes of the members' memory, in addition to its key. */
+interface Cost {
+  readonly kind: Kind
+  readonly bytes: number
+}
+
+const NO_ROWS: Part<never> = new Map<string, never>()
+
+/** A table whose keys begin with `namespace \0`. Each namespace has its own part, so no read visits the rows of another. */
+export class NamespaceTable<V> {
+  size = 0
+  readonly #namespaces: Namespaces
+  readonly #number: number
+  readonly #cost: Cost | undefined
+
+  /** Without a kind, it is an index of rows that another table counts. */
+  constructor(namespaces: Namespaces, kind?: Kind, bytes = 0) {
+    this.#namespaces = namespaces
+    this.#number = namespaces.nextTable()
+    this.#cost = kind && { kind, bytes }
+  }
+
+  get(key: string): V | undefined {
+    const namespace = this.#namespaces.byName.get(key.slice(0, key.indexOf('\0')))
+    return (namespace?.parts[this.#number] as Part<V> | undefined)?.get(key)
+  }
+
+  has(key: string): boolean {
+    return this.get(key) !== undefined
+  }
+
+  set(key: string, value: V): void {
+    const name = key.slice(0, key.indexOf('\0'))
+    const namespace = this.#namespaces.byName.get(name) ?? this.#namespaces.open(name)
+    namespace.parts[this.#number] ??= this.newPart()
+    const part = namespace.parts[this.#number] as Part<V>
+    const { size } = part
+    part.set(key, value)
+    if (part.size === size) return
+    this.size += 1
+    if (this.#cost) namespace.charge(this.#cost.kind, this.#cost.bytes + CHARACTER_BYTES * key.length)
+  }
+
+  delete(key: string): void {
+    const namespace = this.#namespaces.byName.get(key.slice(0, key.indexOf('\0')))
+    if (!(namespace?.parts[this.#number] as Part<V> | undefined)?.delete(key)) return
+    this.size -= 1
+    if (this.#cost) namespace!.charge(this.#cost.kind, -this.#cost.bytes - CHARACTER_BYTES * key.length)
+  }
+
+  in(namespace: string): Part<V> {
+    return (this.#namespaces.byName.get(namespace)?.parts[this.#number] as Part<V> | undefined) ?? NO_ROWS
+  }
+
+  /** Those that have a row here, in no meaningful order. */
+  namespaces(): string[] {
+    return [...this.#namespaces.byName.keys()].filter((name) => this.in(name).size > 0)
+  }
+
+  /** In no meaningful order. */
+  *values(): Generator<V> {
+    if (this.size === 0) return
+    for (const name of this.namespaces()) yield* this.in(name).values()
+  }
+
+  protected newPart(): Part<V> {
+    return new Map()
+  }
+}
+
+type Tree<V> = InstanceType<typeof sortedBtree.default<string, V>>
+
+/** Its parts are in the order of their keys, which is the same on every member. It must not change while somebody iterates. */
+export class SortedTable<V> extends NamespaceTable<V> {
+  /** The rows whose keys begin with `prefix` and follow `after`. The prefix has at least the namespace and its \0. */
+  *from(prefix: string, after = ''): Generator<V> {
+    const part = this.in(namespaceOf(prefix))
+    if (part.size === 0) return
+    for (const [key, value] of (part as Tree<V>).entries(after > prefix ? after : prefix)) {
+      if (!key.startsWith(prefix)) return
+      if (key !== after) yield value
+    }
+  }
+
+  /** The first `max` rows of {@link from}. */
+  take(prefix: string, after: string, max: number): V[] {
+    const rows: V[] = []
+    for (const row of this.from(prefix, after)) if (rows.push(row) >= max) break
+    return rows
+  }
+
+  /** The last row whose key begins with `parent` and a \0. */
+  lastBelow(parent: string): V | undefined {
+    const part = this.in(namespaceOf(`${parent}\0`))
+    const [key, value] = (part.size > 0 && (part as Tree<V>).nextLowerPair(`${parent}\x01`)) || []
+    return key?.startsWith(`${parent}\0`) ? value : undefined
+  }
+
+  /** How many keys begin with `parent` and a \0. */
+  countBelow(parent: string): number {
+    const part = this.in(namespaceOf(`${parent}\0`))
+    return part.size === 0 ? 0 : (part as Tree<V>).forRange(`${parent}\0`, `${parent}\x01`, false)
+  }
+
+  protected override newPart(): Part<V> {
+    return new sortedBtree.default<string, V>(undefined, sortedBtree.simpleComparator)
+  }
+}

@@ -1,0 +1,117 @@
+import { CAPACITY_LEVEL } from '../levels.ts'
+import { byCodeUnits, nameOf } from '../names.ts'
+import type { State } from '../state.ts'
+import { type Kind, kinds, type Namespace } from './namespace.ts'
+import type { Part } from './namespace-table.ts'
+
+/** One kind in one namespace. */
+export interface Consumer {
+  readonly namespace: string
+  readonly kind: Kind
+  readonly bytes: number
+  /** More of it is refused. */
+  readonly isRefused: boolean
+  /** Of a kind with names: how many there are, and how most of them begin, followed by `*`. */
+  readonly count?: number
+  readonly pattern?: string
+}
+
+/** A limit that counts things, and to which a namespace has come near. */
+export interface NearLimit {
+  readonly namespace: string
+  readonly limit: 'sessionsMax' | 'doubtsMax'
+  readonly count: number
+  readonly max: number
+}
+
+export interface Capacity {
+  /** An estimate, which is the same on all members. */
+  readonly usedBytes: number
+  /** These two are absent until the heaps are measured. */
+  readonly budgetBytes?: number
+  readonly heapBytes?: number
+  /** What takes most memory, the largest first. Empty while more than half of the budget is free. */
+  readonly largest: readonly Consumer[]
+  readonly nearLimits: readonly NearLimit[]
+}
+
+const WARNING_SHARE = 0.5
+const NEAR_SHARE = 0.8
+const LISTED_MAX = 5
+/** A smaller share of what is used is not worth naming, unless nothing is larger. */
+const LISTED_SHARE = 0.1
+const SAMPLE_SIZE = 200
+
+export function capacityOf(state: State): Capacity {
+  const { usedBytes, budget, byName } = state.core.namespaces
+  const isTight = budget !== undefined && usedBytes >= WARNING_SHARE * budget.bytes
+  return {
+    usedBytes,
+    ...(budget && { budgetBytes: budget.bytes, heapBytes: budget.heapBytes }),
+    largest: isTight ? largestOf(state) : [],
+    nearLimits: [...byName.values()].flatMap((one) => nearLimitsOf(state, one)).slice(0, LISTED_MAX),
+  }
+}
+
+function largestOf(state: State): Consumer[] {
+  const { namespaces } = state.core
+  const all = [...namespaces.byName.values()]
+    .sort((a, b) => b.totalBytes - a.totalBytes || byCodeUnits(a.name, b.name))
+    .slice(0, LISTED_MAX)
+    .flatMap(({ name, bytes }) => kinds.map((kind) => ({ namespace: name, kind, bytes: bytes[kind] })))
+    .sort((a, b) => b.bytes - a.bytes)
+    .map((one) => ({ ...one, isRefused: namespaces.check(one.namespace, one.kind) !== undefined }))
+  return all
+    .filter(
+      ({ bytes, isRefused }, at) =>
+        at === 0 || (isRefused && bytes > 0) || bytes >= LISTED_SHARE * namespaces.usedBytes,
+    )
+    .slice(0, LISTED_MAX)
+    .map((one) => {
+      const names = namesOf(state, one.kind)?.in(one.namespace)
+      return names?.size ? { ...one, count: names.size, pattern: patternOf(names) } : one
+    })
+}
+
+function namesOf({ codes, locks, semaphores, sequences }: State, kind: Kind) {
+  const tables: Partial<Record<Kind, { in(namespace: string): Part<unknown> }>> = {
+    locks: locks.table,
+    codes: codes.table,
+    semaphores: semaphores.table,
+    sequences: sequences.table,
+    counters: sequences.counters,
+  }
+  return tables[kind]
+}
+
+/** The longest beginning of half of the names, without the digits at its end. The parts of a counter's name have `/` between them. */
+function patternOf(names: Part<unknown>): string {
+  const stride = Math.ceil(names.size / SAMPLE_SIZE)
+  const sample: string[] = []
+  let at = 0
+  names.forEach((_, key) => {
+    if (at++ % stride === 0) sample.push(nameOf(key))
+  })
+  sample.sort(byCodeUnits)
+  const half = sample.length >> 1
+  const shared = sample.slice(half).map((name, first) => sharedBeginning(sample[first]!, name))
+  const longest = shared.reduce((one, other) => (other.length > one.length ? other : one))
+  return `${longest.replace(/\d+$/, '').replaceAll('\0', '/')}*`
+}
+
+function sharedBeginning(one: string, other: string): string {
+  const [ones, others] = [[...one], [...other]]
+  const end = ones.findIndex((character, at) => character !== others[at])
+  return end < 0 ? one : ones.slice(0, end).join('')
+}
+
+function nearLimitsOf(
+  { core, sequences }: State,
+  { name, sessionCount, boundCount }: Namespace,
+): NearLimit[] {
+  if (core.level < CAPACITY_LEVEL) return []
+  const counts = { sessionsMax: sessionCount, doubtsMax: boundCount + sequences.doubts.countIn(name) }
+  return (['sessionsMax', 'doubtsMax'] as const)
+    .map((limit) => ({ namespace: name, limit, count: counts[limit], max: core.limits[limit] }))
+    .filter(({ count, max }) => count >= NEAR_SHARE * max)
+}

@@ -1,0 +1,19 @@
+import type { Core } from '../core.ts'
+import { CAPACITY_LEVEL } from '../levels.ts'
+import { type Refusal, refuse } from '../result.ts'
+import type { Kind } from './namespace.ts'
+import type { NamespaceTable } from './namespace-table.ts'
+
+/** Whether a namespace may have more names in a table: by their number, and by the members' memory. */
+export function checkNames(
+  core: Core,
+  table: Pick<NamespaceTable<unknown>, 'size' | 'in'>,
+  namespace: string,
+  kind: Kind,
+  more = 1,
+): Refusal | undefined {
+  const { namesMax: max } = core.limits
+  if (table.size + more > max && (core.level < CAPACITY_LEVEL || table.in(namespace).size + more > max))
+    return refuse('namesExceeded', { max })
+  return core.namespaces.check(namespace, kind)
+}

@@ -1,0 +1,44 @@
+import type { CommandRequest, ReadRequest } from '@tranca/protocol'
+import { holdStep } from '../recovery/hold.ts'
+import { type Refusal, refuse } from '../result.ts'
+import { acceptStep } from '../sequence/accept.ts'
+import { copyStep } from '../sequence/copy.ts'
+import { endSessionStep } from '../session/give-up.ts'
+import type { State } from '../state.ts'
+import type { Work } from './jobs.ts'
+import type { Step } from './step.ts'
+
+/** Between two steps, the leader serves the others. */
+const PAUSE_MS = 20
+
+const steps: { readonly [K in Work['kind']]: Step<K> } = {
+  endSession: endSessionStep,
+  hold: holdStep,
+  accept: acceptStep,
+  copy: copyStep,
+  expire: ({ sequences }, work) => sequences.databases.expireStep(sequences.counters, work),
+}
+
+/** There must be a job. */
+export function runStep(state: State): void {
+  const { jobs, timeMs } = state.core
+  const { work } = jobs.queue[0]!
+  jobs.noteStep((steps[work.kind] as Step<Work['kind']>)(state, work), timeMs + PAUSE_MS)
+  state.waiters.settle()
+}
+
+/** For a state that no member serves. */
+export function finishJobs(state: State): void {
+  while (state.core.jobs.queue.length > 0) runStep(state)
+}
+
+export function checkIdle(
+  { core }: State,
+  namespace: string,
+  request: CommandRequest | ReadRequest | { readonly op: string },
+): Refusal | undefined {
+  const isOfSequences = ('parts' in request ? request.parts : [request]).some(({ op }) =>
+    op.startsWith('sequence.'),
+  )
+  return isOfSequences && core.jobs.isBusy(namespace) ? refuse('namespaceBusy', { namespace }) : undefined
+}

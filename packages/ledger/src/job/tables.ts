@@ -1,0 +1,26 @@
+import { count, ms, oneOf, rowOf, type Shape, text } from '../row-shape.ts'
+import { byKey, type Table } from '../table.ts'
+import { Job, type JobRow, type Work, type WorkOf } from './jobs.ts'
+
+const anyJob = rowOf({ kind: oneOf('endSession', 'hold', 'accept', 'copy', 'expire'), dueMs: ms })
+
+const shapes: { readonly [K in Work['kind']]: Shape<Omit<WorkOf<K>, 'kind'>> } = {
+  endSession: rowOf({ session: count, delayMs: ms, reason: text }),
+  hold: rowOf({ namespace: text, after: text, index: count, by: text }),
+  accept: rowOf({ prefix: text, after: text, index: count }),
+  copy: rowOf({ namespace: text, after: text, from: text, database: count }),
+  expire: rowOf({ namespace: text, after: text, database: count }),
+}
+
+export const jobTable: Table<'Y', JobRow> = {
+  shape: (key, value) => shapes[anyJob(key, value).kind](key, value) as JobRow,
+  order: byKey,
+  rows: ({ core }) => core.jobs.queue,
+  restore({ core }, rows) {
+    for (const { key, value } of rows) {
+      const job = new Job(Number(key), value)
+      job.stored = true
+      core.jobs.queue.push(job)
+    }
+  },
+}

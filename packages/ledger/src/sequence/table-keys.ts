@@ -1,0 +1,30 @@
+import { readablePart } from '@tranca/protocol/internal'
+import { nameKey, nameOf } from '../names.ts'
+import type { Counter } from './sequence.ts'
+import type { Sequences } from './sequences.ts'
+
+/** The counters of a namespace that have these keys in a table. Only those whose names look like the key are hashed. */
+export function countersByTableKey(
+  { counters, table }: Sequences,
+  namespace: string,
+  tableKeys: readonly string[],
+): Counter[] {
+  const found: Counter[] = []
+  for (const tableKey of tableKeys) {
+    // A long key is cut, and `_` may stand for any character.
+    const [name = '', ...scope] = tableKey.slice(0, tableKey.lastIndexOf('#')).split('/')
+    for (const sequence of table.from(nameKey(namespace, plainBeginning(name)))) {
+      const shown = readablePart(nameOf(sequence.key))
+      if (scope.length === 0 ? !shown.startsWith(name) : shown !== name) continue
+      const beginning = sequence.padded.size > 0 ? '' : plainBeginning(scope.join('\0'))
+      for (const counter of counters.from(`${sequence.key}\0${beginning}`)) {
+        if (counter.tableKey === tableKey) found.push(counter)
+      }
+    }
+  }
+  return found
+}
+
+function plainBeginning(text: string): string {
+  return text.split('_', 1)[0]!
+}
