@@ -73,6 +73,24 @@ class FailingCommit:
             raise ConnectionError("the connection broke")
 
 
+class MigratedAfterRollback:
+    """A migration waits for the transaction of this connection, and takes the table away when it is rolled back."""
+
+    def __init__(self, connection: Any) -> None:
+        self._connection = connection
+        self._is_migrated = False
+
+    def __getattr__(self, name: str) -> Any:
+        return getattr(self._connection, name)
+
+    def rollback(self) -> None:
+        self._connection.rollback()
+        if not self._is_migrated:
+            self._is_migrated = True
+            query(self._connection, "ALTER TABLE tranca_numbers RENAME TO dropped")
+            self._connection.commit()
+
+
 class Pool:
     """It waits for a free connection, and knows the most that were out at a time."""
 
@@ -191,6 +209,15 @@ class Cases(unittest.TestCase):
         self.assertEqual(self.states(4), ["confirmed", "free", "free", "free"])
         query(self.db, "ALTER TABLE dropped RENAME TO tranca_numbers")
         self.db.commit()
+
+    def test_a_rollback_returns_its_number_although_a_migration_takes_the_table_at_once(self) -> None:
+        with self.assertRaises(KeyError), self.numbers.transaction(MigratedAfterRollback(self.db)) as draw:
+            draw(self.nf)
+            raise KeyError("the user gives up")
+        query(self.db, "ALTER TABLE dropped RENAME TO tranca_numbers")
+        self.db.commit()
+        # Without evidence from its holder, a number of an emptied table would stay in doubt.
+        self.assertEqual(self.evidence("000001"), "writeRefused")
 
     def test_only_the_owner_of_a_connection_may_commit_inside_the_block(self) -> None:
         with self.numbers.transaction(self.db) as draw:

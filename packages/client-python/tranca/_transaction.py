@@ -26,6 +26,7 @@ class Attempt:
         self._is_borrowed = is_borrowed
         self._is_sqlite = table.dialect.name == "sqlite"
         self._is_marked = False
+        self._has_looked = False
         self._used: dict[Row, str] = {}
         # The rows that no savepoint can take back.
         self._outermost: set[Row] = set()
@@ -76,6 +77,10 @@ class Attempt:
         self.committed = {row for row in kept if self._table.has_committed(self.connection, row, kept[row])}
 
     def roll_back(self) -> None:
+        # A migration that waits for this transaction may drop the table right after the ROLLBACK. So look before it.
+        with suppress(Exception):  # A transaction that has failed does not answer.
+            if self._exposed and not self._has_looked:
+                self._exposed &= set(self._suspects())
         with suppress(Exception):  # The first error says more.
             self.connection.rollback()
             self.has_ended = True
@@ -115,6 +120,7 @@ class Attempt:
 
     def _suspects(self) -> list[Row]:
         """The rows that were written in another transaction than the present one."""
+        self._has_looked = True
         if not self._used:
             return []
         if self._is_marked:
