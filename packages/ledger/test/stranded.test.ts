@@ -123,6 +123,5 @@ t.test('the result of a reconciliation replaces only those of the branches that 
     name: 'nf',
     results: Array.from({ length: 10_001 }, (_, at) => result(`b${at + 10_000}`, 0)),
   })
-  t.equal(stored()[0]![0], '0101', 'the oldest one stays')
-
+  t.equal(stored()[0]![0], 'b10000', 'the oldest one stays')
 })

@@ -20,6 +20,7 @@ export type Kind = (typeof kinds)[number]
  * `test/capacity-heap.test.ts` compares them with a real heap.
  */
 export const rowBytes = {
+  namespace: 1_500,
   session: 1_800,
   answer: 400,
   waiter: 600,
@@ -68,6 +69,7 @@ export class Namespace {
   constructor(name: string, totals: Totals) {
     this.name = name
     this.#totals = totals
+    totals.usedBytes += rowBytes.namespace
   }
 
   /** @param bytes below zero when a row goes; it must then be as large as when the row came */
@@ -75,6 +77,8 @@ export class Namespace {
     this.bytes[kind] += bytes
     this.totalBytes += bytes
     this.#totals.usedBytes += bytes
-    if (this.totalBytes === 0) this.#totals.byName.delete(this.name)
+    if (this.totalBytes > 0) return
+    this.#totals.byName.delete(this.name)
+    this.#totals.usedBytes -= rowBytes.namespace
   }
 }

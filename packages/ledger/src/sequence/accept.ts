@@ -43,7 +43,7 @@ export const sequenceAccept: SessionCommand<'sequence.accept', Looked> = {
     const { sequences, core, history } = state
     const { namespace } = session
     const held = sequences.heldCounters.table
-    const count = held.countBelow(parent)
+    const count = name === '' ? held.in(namespace).size : held.countBelow(parent)
     const prefix = `${parent}\0`
     if (core.level >= CAPACITY_LEVEL && count > core.limits.stepMax)
       core.jobs.add({ kind: 'accept', prefix, after: '', index: core.index })

@@ -1,0 +1,186 @@
+import t from 'tap'
+import { restored } from '../src/index.ts'
+import { GAPLESS, granted, outcome, World } from './kit.ts'
+import { about, finishJobs, lock, post, setBack, type Tenant, tenant } from './tenant-kit.ts'
+
+const STEP = 4
+const BRANCHES = Array.from({ length: 10 }, (_, at) => `b${at}`)
+const DAY_MS = 86_400_000
+
+/** Each branch has a confirmed number, a free one, a reserved one, and one that its database records. */
+function company(stepMax: number) {
+  const world = new World({ stepMax })
+  const [retail, shop] = [tenant(world, 'retail'), tenant(world, 'shop')]
+  for (const branch of BRANCHES) {
+    post(retail, 'nf', branch, { database: 1 })
+    for (const more of [{}, {}, { database: 1 }])
+      retail({ op: 'sequence.reserve', ...about('nf', branch), ...more })
+    retail({ op: 'sequence.rollback', ...about('nf', branch), value: '000002' })
+    lock(retail, branch)
+  }
+  post(shop, 'nf')
+  return { world, retail, shop }
+}
+type Company = ReturnType<typeof company>
+
+const accept = (send: Tenant) => send({ op: 'sequence.accept', owner: '', name: '', reason: 'compared' })
+const copy = (send: Tenant) => send({ op: 'sequence.copy', from: 'retail', database: 2 })
+
+/** What does not depend on when, and in which order, the work was done. */
+function outcomeOf(world: World): unknown[] {
+  const timeless = (key: string, value: unknown) =>
+    /Ms$|^(id|reason)$/.test(key) ? undefined : key === 'heldFrom' || value
+  return world
+    .rows()
+    .filter(([key]) => /^[qcfgDTlrsWY]\//.test(key))
+    .map(
+      ([key, value]) =>
+        `${/^[fg]/.test(key) ? key.replace(/\d+$/, '') : key} ${JSON.stringify(value, timeless)}`,
+    )
+    .sort()
+}
+
+const works: Record<string, (company: Company, finish: () => void) => void> = {
+  'the end of a session': ({ retail }) => retail({ op: 'session.close' }),
+  'a set-back': ({ world }) => setBack(world),
+  'the acceptance of a loss': ({ world }, finish) => {
+    setBack(world)
+    finish()
+    t.equal(granted(accept(tenant(world, 'retail'))).count, BRANCHES.length)
+  },
+  'a copy for tests': ({ world }) => granted(copy(tenant(world, 'staging'))),
+  'a second copy, after tests': ({ world }, finish) => {
+    const staging = tenant(world, 'staging')
+    copy(staging)
+    finish()
+    for (const branch of [...BRANCHES, 'own'])
+      staging({ op: 'sequence.reserve', ...about('nf', branch), count: 9 })
+    granted(copy(staging))
+  },
+  'the expiry of checked numbers': ({ world, retail }) => {
+    world.pass(70 * DAY_MS)
+    retail({ op: 'sequence.checkTable', database: 1, failure: 'none' })
+  },
+}
+
+for (const [name, work] of Object.entries(works)) {
+  t.test(`${name} has the same result in steps, with a new leader after each, as at once`, async (t) => {
+    const [inSteps, steady, atOnce] = [STEP, STEP, 1_000].map(company) as [Company, Company, Company]
+    const finish = ({ world }: Company, isFailing: boolean) =>
+      finishJobs(world, () => {
+        world.ledger.checkInvariants()
+        if (isFailing) world.failOver()
+        else world.newLeader()
+      })
+    const steps = [inSteps, steady, atOnce].map((one) => {
+      work(one, () => finish(one, one === inSteps))
+      return finish(one, one === inSteps)
+    })
+    t.ok(steps[0]! >= 2 && steps[2] === 0, `steps: ${steps}`)
+    t.strictSame(inSteps.world.rows(), steady.world.rows(), 'a member that has restarted has the same rows')
+    t.strictSame(outcomeOf(inSteps.world), outcomeOf(atOnce.world))
+  })
+}
+
+t.test('a session that is ending is gone for its client, and its neighbors go on', async (t) => {
+  const { world, retail, shop } = company(STEP)
+  const other = tenant(world, 'retail')
+  granted(retail({ op: 'session.close' }))
+  t.strictSame([outcome(lock(retail, 'more')), outcome(post(shop, 'nf'))], ['sessionUnknown', 'ok'])
+  t.equal(outcome(lock(other, 'b9', 'u', 60_000)), 'waits')
+  const { reserved } = granted(world.query({ op: 'sequence.get', namespace: 'retail', ...about('nf', 'b9') }))
+  t.equal((reserved as unknown[]).length, 2)
+  finishJobs(world)
+  t.strictSame(
+    world.answers.map(({ result }) => result.ok),
+    [true],
+    'the waiter gets the lock',
+  )
+  t.equal(world.ledger.counts().inDoubt, BRANCHES.length)
+})
+
+t.test('while counters are being held, none of them issues a number or can be released', async (t) => {
+  const { world } = company(STEP)
+  setBack(world)
+  const senders = ['retail', 'shop'].map((namespace) => tenant(world, namespace))
+  const seen = new Set<string>()
+  finishJobs(world, () => {
+    for (const send of senders)
+      for (const branch of [...BRANCHES, '0101']) seen.add(outcome(post(send, 'nf', branch)))
+    t.equal(outcome(accept(senders[1]!)), 'namespaceBusy')
+    t.equal(
+      outcome(world.query({ op: 'sequence.list', namespace: 'shop', prefix: '', limit: 9 })),
+      'namespaceBusy',
+    )
+    t.equal(outcome(lock(senders[1]!, 'stock')), 'ok')
+  })
+  t.strictSame(
+    [...seen].filter((one) => one !== 'sequenceHeld'),
+    ['namespaceBusy'],
+  )
+  t.equal(world.ledger.counts().held, BRANCHES.length + 1)
+})
+
+t.test('a counter that a client claims during the acceptance stays held', async (t) => {
+  const { world, retail } = company(STEP)
+  const { row } = granted(retail({ op: 'sequence.reserve', ...about('nf', 'b9'), database: 1 })) as {
+    row: { counter: string }
+  }
+  setBack(world)
+  finishJobs(world)
+  const admin = tenant(world, 'retail')
+  granted(accept(admin))
+  admin({ op: 'sequence.checkTable', database: 1, committed: [{ counter: row.counter, value: '000040' }] })
+  finishJobs(world)
+  t.strictSame(
+    ['b8', 'b9'].map((branch) => outcome(post(admin, 'nf', branch))),
+    ['ok', 'sequenceHeld'],
+  )
+})
+
+t.test('a backup from the middle of a job is restored with nothing left to do', async (t) => {
+  const { world, retail } = company(STEP)
+  retail({ op: 'session.close' })
+  copy(tenant(world, 'staging'))
+  const members = [{ id: 1, name: 'n1', peer: 'n1:1', client: 'n1:2' }]
+  const restoration = {
+    incarnation: '2-ab',
+    index: world.ledger.index,
+    term: 1,
+    wallMs: world.wallMs,
+    by: 'ana',
+    members,
+  }
+  const { rows, held } = restored(world.ledger.rows(), restoration)
+  t.strictSame([rows.filter(({ key }) => /^[Ysrlf]\//.test(key)), held], [[], 2 * BRANCHES.length + 1])
+})
+
+t.test('a claim finds its counter, whatever its names look like in the table', async (t) => {
+  const world = new World()
+  const before = tenant(world, 'erp')
+  const places = [
+    ['nota fiscal', 'São Paulo'],
+    ['nota_fiscal', 'S_o Paulo'],
+    ['x'.repeat(100), '1'],
+    ['nf', 'y'.repeat(64)],
+    ['nf', ''],
+  ] as const
+  const counters = places.map(([name, branch]) => {
+    const { row } = granted(
+      before({ op: 'sequence.reserve', ...about(name, branch), spec: GAPLESS, database: 1 }),
+    )
+    return (row as { counter: string }).counter
+  })
+  setBack(world)
+  const admin = tenant(world, 'erp')
+  granted(accept(admin))
+  admin({
+    op: 'sequence.checkTable',
+    database: 1,
+    committed: counters.map((counter) => ({ counter, value: '000040' })),
+  })
+  t.strictSame(
+    places.map(([name, branch]) => granted(admin({ op: 'sequence.reserve', ...about(name, branch) })).value),
+    places.map(() => '000041'),
+  )
+})
