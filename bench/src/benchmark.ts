@@ -16,6 +16,8 @@ import { runBench } from './measure/run.ts'
 import { adversityPage } from './page/adversity.ts'
 import { htmlPage } from './page/page.ts'
 import { previewTable, runPreview } from './preview/preview.ts'
+import { tenantLines } from './tenants/print.ts'
+import { runTenants } from './tenants/run.ts'
 
 const home = fileURLToPath(new URL('../../..', import.meta.url))
 
@@ -68,6 +70,15 @@ async function main(args: readonly string[]): Promise<number> {
       const result = await runPreview({ ...surroundings, quick, tls, hardlocks })
       report(result, previewTable(result))
       return result.rows.every(({ elections }) => elections === 0) ? exitCodes.ok : exitCodes.rowFailed
+    }
+    if (parsed.tenants) {
+      const { quick, tls, hardlocks } = parsed
+      const result = await runTenants({ ...surroundings, quick, tls, hardlocks })
+      report(result, tenantLines(result))
+      const isCalm = result.sizes
+        .flatMap(({ phases }) => phases)
+        .every((one) => one.refusals + one.elections === 0)
+      return isCalm ? exitCodes.ok : exitCodes.rowFailed
     }
     if (parsed.adversity) {
       const { seconds, only, tls, hardlocks } = parsed

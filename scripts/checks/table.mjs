@@ -359,6 +359,7 @@ const ofReleases = [
   { name: 'rooms', full: drill('rooms'), ...installedPackage },
   { name: 'idle', full: drill('idle'), ...installedPackage },
   { name: 'package', full: 'npm run -s test:package', alone: true, needs: ['package', 'windows'] },
+  { name: 'tenants', full: 'npm run -s bench -- --tenants --quick', alone: true, reads: 'code' },
   { name: 'bench', full: 'npm run -s bench -- --quick', alone: true, reads: 'code' },
 ]
 

@@ -23,6 +23,8 @@ export interface BenchArguments {
   readonly billing: boolean
   /** Only the preview of a change of licenses. */
   readonly preview: boolean
+  /** Only a small tenant beside a thousand others. */
+  readonly tenants: boolean
   readonly tls: boolean
   readonly hardlocks: boolean
   readonly json: string | undefined
@@ -54,6 +56,8 @@ Options:
                      an earlier release; only with --quick (1,000 numbers), --no-tls, --no-hardlocks and --json
   --preview          the preview of a license rule for 10,000 and 100,000 holders, and the pause of other clients;
                      only with --quick (10,000 holders), --no-tls, --no-hardlocks and --json
+  --tenants          a small tenant beside 1,000 namespaces with a million counters, and beside a tenth of that; takes
+                     ten minutes and 8 GB; only with --quick (a tenth of both), --no-tls, --no-hardlocks and --json
   --quick            measure less, and only with 1, 64 and 256 clients; takes several minutes
   --only ROWS        measure only these families (lock) or rows (lock/64, lock/1x256), separated by commas
   --clients COUNTS   numbers of connections, separated by commas (default: 1,16,64,256,1000; with --quick 1,64,256);
@@ -114,6 +118,7 @@ export function parseArguments(args: readonly string[]): BenchArguments {
       failover: { type: 'boolean', default: false },
       billing: { type: 'boolean', default: false },
       preview: { type: 'boolean', default: false },
+      tenants: { type: 'boolean', default: false },
       'no-tls': { type: 'boolean', default: false },
       'no-hardlocks': { type: 'boolean', default: false },
       json: { type: 'string' },
@@ -132,6 +137,7 @@ export function parseArguments(args: readonly string[]): BenchArguments {
   if (failover) refuseOthers(args, 'failover', ['json', 'html'])
   if (billing) refuseOthers(args, 'billing', ['quick', 'no-tls', 'no-hardlocks', 'json'])
   if (preview) refuseOthers(args, 'preview', ['quick', 'no-tls', 'no-hardlocks', 'json'])
+  if (values.tenants) refuseOthers(args, 'tenants', ['quick', 'no-tls', 'no-hardlocks', 'json'])
   refuseTogether(values)
   const clients = values.clients === undefined ? undefined : clientCounts(values.clients)
   const defaults = stages || http || quick ? FEW_CLIENTS : DEFAULT_CLIENTS
@@ -150,6 +156,7 @@ export function parseArguments(args: readonly string[]): BenchArguments {
     failover,
     billing,
     preview,
+    tenants: values.tenants,
     tls: !values['no-tls'],
     hardlocks: !values['no-hardlocks'],
     json,
