@@ -8,8 +8,9 @@ const generators = [
   ...['advpl', 'dotnet', 'java', 'python'].map((name) => [`packages/client-${name}/dist/test/contract.js`]),
   ['packages/cli/dist/test/commands-page.js'],
   ['packages/testing/drills/dist/src/erp/careless/differences-main.js'],
-  // With TRANCA_UPDATE, these tests write the tables of checks and of packages.
+  // With TRANCA_UPDATE, these tests write the tables of checks, limits and packages.
   ['packages/distribution/dist/test/table-of-checks.test.js'],
+  ['packages/node/dist/test/limits-page.test.js'],
   ['packages/tool/dist/test/rooms.test.js'],
 ]
 

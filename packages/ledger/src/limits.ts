@@ -43,39 +43,59 @@ export interface Limits {
   readonly stepMax: number
 }
 
-export const defaultLimits: Limits = {
-  sessionsMax: 100_000,
-  answersPerSessionMax: 65_536,
-  namesMax: 10_000_000,
-  locksPerRequestMax: 64,
-  queueLengthMax: 100_000,
-  deadlockStepsMax: 10_000,
-  holdersShownMax: 32,
-  entriesShownMax: 1_000,
-  listMax: 1_000,
-  usageDays: 30,
-  usageRowsMax: 1_000_000,
-  denialsMax: 10_000,
-  historyMax: 1_000,
-  unsentMax: 50_000,
-  clientsMax: 10_000,
-  doubtsMax: 100_000,
-  settlementsMax: 65_536,
-  jumpMax: 1_000,
-  stepMax: 1_000,
-}
-
 /** The protocol's bounds: another number here does not compile. */
 type Wire = typeof wireLimits
 
+export interface Limit {
+  readonly max: number
+  /** Whose things it counts. Below feature level 7, the cluster shares the limits of a namespace. */
+  readonly of: 'request' | 'session' | 'name' | 'sequence' | 'namespace' | 'cluster'
+  /** `cut`: the answer has a part, and says so. `later`: the rest follows in later entries. `skipped`: it is left undone. */
+  readonly beyond: 'refused' | 'oldestGo' | 'cut' | 'later' | 'skipped'
+}
+
+/** The limits that a cluster can reach. docs/limits.md is made from it. Memory bounds the rest: see `capacity/namespaces.ts`. */
+export const limitTable = {
+  namesMax: { max: 10_000_000, of: 'namespace', beyond: 'refused' },
+  sessionsMax: { max: 100_000, of: 'namespace', beyond: 'refused' },
+  doubtsMax: { max: 100_000, of: 'namespace', beyond: 'refused' },
+  floorsMax: { max: 1_000, of: 'namespace', beyond: 'refused' },
+  surveyedMax: { max: 5_000, of: 'namespace', beyond: 'skipped' },
+  jumpMax: { max: 1_000, of: 'sequence', beyond: 'refused' },
+  queueLengthMax: { max: 100_000, of: 'name', beyond: 'refused' },
+  answersPerSessionMax: { max: 65_536, of: 'session', beyond: 'refused' },
+  locksPerRequestMax: { max: 64, of: 'request', beyond: 'refused' },
+  deadlockStepsMax: { max: 10_000, of: 'request', beyond: 'skipped' },
+  stepMax: { max: 1_000, of: 'request', beyond: 'later' },
+  listMax: { max: 1_000, of: 'request', beyond: 'cut' },
+  entriesShownMax: { max: 1_000, of: 'request', beyond: 'cut' },
+  holdersShownMax: { max: 32, of: 'request', beyond: 'cut' },
+  clientsMax: { max: 10_000, of: 'cluster', beyond: 'refused' },
+  usersMax: { max: 1_000, of: 'cluster', beyond: 'refused' },
+  sitesMax: { max: 200, of: 'cluster', beyond: 'refused' },
+  rulesMax: { max: 10_000, of: 'cluster', beyond: 'refused' },
+  acceptedMax: { max: 10_000, of: 'cluster', beyond: 'refused' },
+  allFloorsMax: { max: 10_000, of: 'cluster', beyond: 'refused' },
+  settlementsMax: { max: 65_536, of: 'cluster', beyond: 'oldestGo' },
+  historyMax: { max: 1_000, of: 'cluster', beyond: 'oldestGo' },
+  unsentMax: { max: 50_000, of: 'cluster', beyond: 'oldestGo' },
+  usageDays: { max: 30, of: 'cluster', beyond: 'oldestGo' },
+  usageRowsMax: { max: 1_000_000, of: 'cluster', beyond: 'oldestGo' },
+  denialsMax: { max: 10_000, of: 'cluster', beyond: 'oldestGo' },
+} as const satisfies Record<keyof Limits, Limit> & Record<string, Limit>
+
+export const defaultLimits: Limits = Object.fromEntries(
+  Object.entries(limitTable).map(([name, { max }]) => [name, max]),
+) as Record<keyof typeof limitTable, number>
+
+export const ACCEPTED_MAX = limitTable.acceptedMax.max
+
 // Fixed by the contract with clients, not by configuration.
 export const NAME_LENGTH_MAX: Wire['nameSizeMax'] = 512
-/** Namespaces of which a loss can be accepted. */
-export const ACCEPTED_MAX = 10_000
 /** Other clusters of the customer that may get units. */
-export const SITES_MAX: Wire['sitesMax'] = 200
+export const SITES_MAX: Wire['sitesMax'] = limitTable.sitesMax.max
 /** People who may sign in to the web pages. */
-export const USERS_MAX: Wire['usersMax'] = 1_000
+export const USERS_MAX: Wire['usersMax'] = limitTable.usersMax.max
 export const PREFIX_LENGTH_MAX: Wire['prefixLengthMax'] = 64
 export const SESSION_KEY_BYTES: Wire['sessionKeySize'] = 16
 export const TTL_MS_MIN: Wire['ttlMinMs'] = 2_000
@@ -88,7 +108,7 @@ export const WIDTH_MAX: Wire['widthMax'] = 20
 /** Authorized ranges of one counter, and ranges that a site is told of at once. */
 export const RANGES_MAX: Wire['rangesMax'] = 100
 export const SITE_RANGES_MAX: Wire['siteRangesMax'] = 200
-export const RULES_MAX: Wire['rulesMax'] = 10_000
+export const RULES_MAX: Wire['rulesMax'] = limitTable.rulesMax.max
 export const BLOCK_MAX: Wire['sequenceCountMax'] = 10_000
 export const UTC_OFFSET_MINUTES_MAX: Wire['utcOffsetMinutesMax'] = 840
 export const REASON_LENGTH_MIN: Wire['reasonLengthMin'] = 15

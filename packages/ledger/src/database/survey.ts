@@ -1,6 +1,7 @@
 import { counterKey, isAllDigits } from '@tranca/protocol'
 import type { NewCounter } from '../core.ts'
 import { EVIDENCE_LEVEL } from '../levels.ts'
+import { limitTable } from '../limits.ts'
 import { byCodeUnits, nameOf, namespaceOf } from '../names.ts'
 import { advance, countBetween, successor } from '../sequence/digits.ts'
 import type { Counter } from '../sequence/sequence.ts'
@@ -19,8 +20,7 @@ type Surveyed = NonNullable<DatabaseRow['survey']>['counters'][number]
 /** No generation reaches it. */
 const TAG = 1_000_000
 const PARTS = 8
-/** Held counters of one namespace. */
-const COUNTERS_MAX = 5_000
+const COUNTERS_MAX = limitTable.surveyedMax.max
 /** With more ranges of one counter, or of all, a survey stays incomplete. */
 const RANGES_MAX = 500
 const ALL_RANGES_MAX = 20_000

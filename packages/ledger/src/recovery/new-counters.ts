@@ -5,7 +5,7 @@ import type { Core, Floor, Loss, NewCounter } from '../core.ts'
 import { askForSurveys } from '../database/survey.ts'
 import type { Session } from '../graph.ts'
 import { EVIDENCE_LEVEL } from '../levels.ts'
-import { REASON_LENGTH_MAX } from '../limits.ts'
+import { limitTable, REASON_LENGTH_MAX } from '../limits.ts'
 import { nameKey, namespaceOf } from '../names.ts'
 import type { SessionCommand } from '../operation.ts'
 import { READY, refuse } from '../result.ts'
@@ -17,8 +17,8 @@ import { type Place, type Sequences, scopeOf } from '../sequence/sequences.ts'
 // arrive in either order.
 
 /** Of each of the two lists: for one namespace, and for all together. */
-const REMEMBERED_MAX = 1_000
-const ALL_REMEMBERED_MAX = 10_000
+const REMEMBERED_MAX = limitTable.floorsMax.max
+const ALL_REMEMBERED_MAX = limitTable.allFloorsMax.max
 
 function roomIn(list: readonly NewCounter[], namespace: string): number {
   const own = list.filter(({ sequenceKey }) => namespaceOf(sequenceKey) === namespace)
