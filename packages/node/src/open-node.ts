@@ -1,6 +1,7 @@
 import { type Logger, pino } from 'pino'
 import type { Config } from './config/schema.ts'
 import { type Environment, machine, randomHex } from './environment/environment.ts'
+import { heapBytesOf } from './environment/heap-size.ts'
 import { LogDestination } from './environment/log-destination.ts'
 import { NodeError } from './errors.ts'
 import { readBorrowKey } from './licenses/borrow-key.ts'
@@ -27,7 +28,9 @@ export interface NodeOptions {
  * @throws {NodeError} and the storage's `StorageRefusal`, with what to do
  */
 export async function openNode(config: Config, options: NodeOptions = {}): Promise<Node> {
-  const environment = { ...machine, ...options.environment }
+  // A node with its own clock is simulated: what it does must not depend on the heap of this process.
+  const heap = options.environment?.clock ? {} : { heapBytes: heapBytesOf() }
+  const environment = { ...machine, ...heap, ...options.environment }
   const self = config.members.find((member) => member.id === config.id)
   const name = self?.name ?? `n${config.id}`
   const destination = LogDestination.output

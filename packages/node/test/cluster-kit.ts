@@ -70,6 +70,8 @@ export class TestCluster {
 
   /** What the version can do that nodes are started with from now on. */
   featureLevel = featureLevel
+  /** The heaps that members tell from their next start on, by id. */
+  readonly heaps = new Map<number, number>()
 
   static async start(
     t: Test,
@@ -133,7 +135,12 @@ export class TestCluster {
   async startNode(id: number, more: object = {}, logger?: Logger): Promise<Node> {
     const level = process.env.TRANCA_LOG ?? 'silent'
     const mortal = new Mortal(() => Date.now() + this.wallOffsetMs)
-    const environment = { ...mortal.environment, featureLevel: this.featureLevel }
+    const heapBytes = this.heaps.get(id)
+    const environment = {
+      ...mortal.environment,
+      featureLevel: this.featureLevel,
+      ...(heapBytes && { heapBytes }),
+    }
     const node = await openNode(this.configOf(id, more), { logger: logger ?? pino({ level }), environment })
     this.nodes.set(id, node)
     this.#mortals.set(id, mortal)

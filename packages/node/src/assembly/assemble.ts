@@ -70,6 +70,7 @@ function partsOf(context: NodeContext, security: Security, built: Built): Parts 
     waiting,
     membership,
     membership.levels,
+    membership.heaps,
     built.setBack,
     hardlocks,
     built.disks,

@@ -34,6 +34,8 @@ export interface Environment {
   readonly directoryServers?: () => readonly object[] | undefined
   /** What this version can do. A simulator also shows an older one. */
   readonly featureLevel: number
+  /** The size to which the old generation of the heap may grow. Absent: this member sets no bound for the ledger. */
+  readonly heapBytes?: number
   /** @deprecated Use the option `probe` of `openNode`. */
   readonly probe?: object
 }

@@ -22,6 +22,7 @@ import { VERSION } from '../version.ts'
 import { type Electorate, storedElectorates, storedPromotion } from './electorate.ts'
 import { FeatureLevels } from './feature-levels.ts'
 import { foundingRows } from './founding.ts'
+import { Heaps } from './heaps.ts'
 import { Histories } from './histories.ts'
 import type { LogEnd } from './log-end.ts'
 import { verdictOn } from './log-points.ts'
@@ -58,6 +59,7 @@ export class Membership implements Part {
   readonly standing: OwnStanding
   readonly duties: MemberDuties
   readonly levels: FeatureLevels
+  readonly heaps: Heaps
   readonly #context: NodeContext
   readonly #options: MembershipOptions
   readonly #run: string
@@ -95,6 +97,7 @@ export class Membership implements Part {
       greetAgain: () => peers.greetAgain(),
     })
     this.levels = new FeatureLevels(context)
+    this.heaps = new Heaps(context)
     this.duties = new MemberDuties({
       self: config.id,
       replica: () => replica()!,
@@ -207,6 +210,7 @@ export class Membership implements Part {
       ...(oldServedMs !== undefined && { oldServedMs }),
       ...(position && { position }),
       ...(afterMs !== undefined && { probeAfterMs: afterMs }),
+      ...(environment.heapBytes !== undefined && { heapBytes: environment.heapBytes }),
       electorate: running
         ? { index: running.applied, voters: running.confState.voters }
         : this.#storedElectorate,
@@ -339,10 +343,11 @@ export class Membership implements Part {
    * Whoever has not applied its log may not know all members yet; then it waits for {@link tick}.
    */
   firstDuties(): readonly DutyRequest[] {
-    const { applied, raft } = this.#context.replica()!
+    const { applied, ledger, raft } = this.#context.replica()!
     // The last entry is the empty one with which the term began.
-    const duty = applied + 1 >= raft.lastIndex ? this.levels.due() : undefined
-    return duty ? [duty] : []
+    if (applied + 1 < raft.lastIndex) return []
+    const raise = this.levels.due()
+    return [raise, this.heaps.due(raise?.level ?? ledger.level)].filter((duty) => duty !== undefined)
   }
 
   serving(): void {
@@ -392,6 +397,7 @@ export class Membership implements Part {
   #heard(hello: Hello): void {
     this.#latest.set(hello.id, hello)
     this.levels.heard(hello)
+    this.heaps.heard(hello)
     if (hello.oldServedMs !== undefined) this.#hold.served(hello.oldServedMs)
   }
 

@@ -84,6 +84,8 @@ export const helloSchema = z.object({
     .optional(),
   /** See `probeAfterMs`. Absent also in greetings of versions that know no probes. */
   probeAfterMs: z.int().min(1).optional(),
+  /** The size to which the old generation of its heap may grow. Absent in greetings of feature level 6 and below. */
+  heapBytes: z.int().min(1).optional(),
   /** The voters as of the last entry that it has applied; absent if it belongs to nothing. */
   electorate: z
     .object({ index: z.int().min(0), voters: z.array(z.int().min(1)).max(limits.membersMax).readonly() })
