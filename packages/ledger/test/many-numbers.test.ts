@@ -87,6 +87,7 @@ t.test('one failed run does not look like a counter of which every number fails'
   const numbers = draw(limits.numbersPerRequestMax)
   t.equal(settle('rollback', numbers), limits.numbersPerRequestMax)
   const afterGroup = isFailing()
-  for (const { value, id } of draw(100)) granted(client.do({ op: 'sequence.rollback', ...about, value, id }))
+  for (let round = 0; round < 40; round++)
+    for (const { value, id } of draw(2)) granted(client.do({ op: 'sequence.rollback', ...about, value, id }))
   t.strictSame([afterGroup, isFailing()], [undefined, true])
 })

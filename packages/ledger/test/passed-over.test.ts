@@ -83,6 +83,19 @@ t.test('a document that fails all night moves the counter only a little', async 
   }
 })
 
+t.test('numbers that were open together and fail together are no failing counter', async (t) => {
+  const shop = erp()
+  together(shop, [false, false, true])
+  shop.post()
+  together(shop, Array(100).fill(false))
+  t.notOk(shop.attention()[0]?.isFailing)
+  for (let round = 0; round < 36; round++) {
+    shop.world.failOver()
+    together(shop, [false, false])
+  }
+  t.match(shop.attention(), [{ isFailing: true }])
+})
+
 t.test('an imported number is offered ever more rarely, and a restart changes nothing', async (t) => {
   const [shop, restarted] = [overtaken(), overtaken()]
   const first = Array.from({ length: 100 }, () => shop.post())

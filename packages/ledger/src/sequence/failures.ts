@@ -1,4 +1,4 @@
-import { count, flag, list, record, type TypeOf, text } from '../row-shape.ts'
+import { count, flag, list, optional, record, type TypeOf, text } from '../row-shape.ts'
 import { countBetween } from './digits.ts'
 import { type OpenNumbers, PassedOver, runField } from './passed-over.ts'
 import { FAILING_AFTER, NUMBERS_MAX, type Rollbacks } from './rollbacks.ts'
@@ -14,6 +14,10 @@ const SEARCH_CYCLE = 256
 export const failuresField = record({
   /** Failures since the last confirmation, without those of numbers that are passed over. */
   inARow: count,
+  /** The same, but failures without a draw between them count as one: their numbers were open together. */
+  rounds: optional(count),
+  /** A number was drawn since the last of them. */
+  hasDrawn: optional(flag),
   /** The counter's last number at the first of them. */
   lastBefore: text,
   /** Confirmations since the last of them. */
@@ -46,6 +50,8 @@ export class Failures {
   readonly passedOver: PassedOver
   readonly #counter: OpenNumbers
   #inARow: number
+  #rounds: number
+  #hasDrawn: boolean
   #lastBefore: string
   #successes: number
   #draws: number
@@ -56,6 +62,8 @@ export class Failures {
     this.passedOver = new PassedOver(counter, row.runs ?? [])
     this.#counter = counter
     this.#inARow = row.inARow ?? 0
+    this.#rounds = row.rounds ?? this.#inARow
+    this.#hasDrawn = row.hasDrawn ?? false
     this.#lastBefore = row.lastBefore ?? counter.last
     this.#successes = row.successes ?? 0
     this.#draws = row.draws ?? 0
@@ -78,7 +86,7 @@ export class Failures {
   }
 
   get isFailing(): boolean {
-    return this.#inARow >= FAILING_AFTER
+    return this.#rounds >= FAILING_AFTER
   }
 
   /** The free number of `from` .. `to` for the next draw. Undefined: it should take a larger one. */
@@ -93,6 +101,7 @@ export class Failures {
   noteDraw(value: string, id: number): void {
     this.passedOver.noteDraw(value, id, this.#draws, this.#successes)
     this.#draws += 1
+    this.#hasDrawn = true
   }
 
   /**
@@ -108,6 +117,8 @@ export class Failures {
     const isAbandoned = sinceLoss >= FAILURES_MAX
     if (!isAbandoned && (failure === 'lost' || failure === 'batch')) return
     if (this.#inARow === 0) this.#lastBefore = this.#counter.last
+    if (this.#inARow === 0 || this.#hasDrawn) this.#rounds += 1
+    this.#hasDrawn = false
     this.#inARow += 1
     this.#successes = 0
     const before = this.#numbers.find((one) => one.value === value)
@@ -128,6 +139,7 @@ export class Failures {
 
   noteConfirmation(value: string): void {
     this.#inARow = 0
+    this.#rounds = 0
     this.#draws = 0
     this.#successes += 1
     this.forget(value, value)
@@ -153,6 +165,7 @@ export class Failures {
   /** Somebody has moved the counter, so earlier failures say nothing about the next number. */
   noteJump(): void {
     this.#inARow = 0
+    this.#rounds = 0
   }
 
   /** These numbers are neither free nor reserved any more. */
@@ -166,6 +179,8 @@ export class Failures {
   rowValue(): FailuresRow {
     return {
       inARow: this.#inARow,
+      rounds: this.#rounds,
+      hasDrawn: this.#hasDrawn,
       lastBefore: this.#lastBefore,
       successes: this.#successes,
       draws: this.#draws,
