@@ -59,15 +59,17 @@ export class ConnectorCaller implements Caller {
     return isOpen(this.#sessions.current())
   }
 
+  /** @param waitedMs the part of its patience that the call has used up */
   withSession<T>(
     what: string,
     options: CallOptions,
     work: (session: Session, options: CallOptions) => Promise<T>,
+    waitedMs = 0,
   ): Promise<T> {
     if (this.signal.aborted) return Promise.reject(this.signal.reason)
     const session = this.#sessions.current()
     if (session.status !== 'opening') return work(session, options)
-    return this.#whenOpen(session, what, options).then((rest) => work(session, rest))
+    return this.#whenOpen(session, what, options, waitedMs).then((rest) => work(session, rest))
   }
 
   call<N extends OperationName>(request: RequestOf<N>, options: CallOptions): Promise<ResultOf<N>>
@@ -128,7 +130,7 @@ export class ConnectorCaller implements Caller {
   }
 
   /** Gives the options for the rest of the call. */
-  async #whenOpen(session: Session, what: string, options: CallOptions): Promise<CallOptions> {
+  async #whenOpen(session: Session, what: string, options: CallOptions, waitedMs = 0): Promise<CallOptions> {
     const { clock, patienceMs, waitingMax, mode } = this.#settings
     const trouble = callTrouble(what, options)
     if (trouble !== undefined) throw trouble
@@ -136,14 +138,17 @@ export class ConnectorCaller implements Caller {
     if (this.#waiting.size >= waitingMax) throw new QueueFullError(what, waitingMax)
     const { signal, deadlineMs = Number.POSITIVE_INFINITY } = options
     const sinceMs = clock.now()
+    const leftMs = Math.max(0, Math.ceil(patienceMs - waitedMs))
     const stop = new AbortController()
     const until = anySignal([stop.signal, ...(signal ? [signal] : [])])
     this.#waiting.add(stop)
     try {
-      await session.opened({ signal: until.signal, deadlineMs: Math.min(deadlineMs, patienceMs) })
+      await session.opened({ signal: until.signal, deadlineMs: Math.min(deadlineMs, leftMs) })
     } catch (error) {
       if (stop.signal.aborted) throw new RefusedError(what, 'emergencyOnly', {})
-      throw error instanceof DeadlineError && patienceMs < deadlineMs ? unreachable(what, error) : error
+      throw error instanceof DeadlineError && leftMs < deadlineMs
+        ? unreachable(what, error, this.#settings)
+        : error
     } finally {
       until.release()
       this.#waiting.delete(stop)
@@ -157,8 +162,9 @@ function isOpen({ status }: Session): boolean {
   return status === 'live' || status === 'uncertain'
 }
 
-function unreachable(what: string, { detail }: DeadlineError): TrancaError {
+function unreachable(what: string, { detail }: DeadlineError, { patienceMs, mode }: Settings): TrancaError {
   const answers = Object.entries(detail.addresses ?? {}).map(([address, said]) => `${address}: ${said}`)
-  const message = `${what}: no leader was found within ${detail.deadlineMs} ms (${answers.join('; ')})`
-  return new TrancaError('unreachable', message, { detail })
+  const noKey = mode?.problem === undefined ? '' : `, and no emergency can begin: ${mode.problem}`
+  const message = `${what}: no leader was found within ${patienceMs} ms (${answers.join('; ')})${noKey}`
+  return new TrancaError('unreachable', message, { detail: { ...detail, deadlineMs: patienceMs } })
 }

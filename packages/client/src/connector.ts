@@ -83,8 +83,8 @@ export class Connector extends EventEmitter<ConnectorEvents> {
         onSession,
         onBegan: () => this.#caller.endWaits(),
         onNotRegranted: ({ view }, error) => this.emit('notRegranted', view!, error),
-        wait: async (what, over, signal) => {
-          const session = await this.#caller.withSession(what, { signal }, (one) => one.opened())
+        wait: async (what, over, signal, waitedMs) => {
+          const session = await this.#caller.withSession(what, { signal }, (one) => one.opened(), waitedMs)
           await session.within(over, what, { deadlineMs: defaultMs })
         },
       })

@@ -11,7 +11,7 @@ export class RefusedError extends TrancaError {
   readonly operation: string
 
   constructor(operation: string, cause: string, detail: Detail) {
-    super(cause, `${operation} was refused: ${cause}${describe(detail)}${cureOf(operation, cause)}`, {
+    super(cause, `${operation} was refused: ${cause}${describe(detail)}${cureOf(operation, cause, detail)}`, {
       detail,
     })
     this.operation = operation
@@ -110,7 +110,16 @@ export class WatchCompactedError extends TrancaError {
   }
 }
 
-function cureOf(operation: string, cause: string): string {
+function needOfEmergency(operation: string, { name }: Detail): string {
+  if (operation === 'lock.acquire') return 'only draw.lock gives a lock, and it needs emergency.database'
+  if (operation !== 'sequence.reserve') return 'this call is not possible'
+  if (name === undefined)
+    return 'a number needs emergency.database, and a draw in a transaction of that database'
+  return 'a sequence must be in emergency.database.sequences, and a program must have bound it before the outage'
+}
+
+function cureOf(operation: string, cause: string, detail: Detail): string {
+  if (cause === 'emergencyOnly') return `: without the cluster, ${needOfEmergency(operation, detail)}`
   const takesSpec = operation === 'sequence.reserve' || operation === 'sequence.next'
   if (takesSpec && cause === 'sequenceHeld')
     return ': an administrator runs tranca sequence reconcile --settle'

@@ -94,6 +94,26 @@ await t.test('a connector that the cluster refuses has no emergency, and asks ag
   await world.until(tranca.close())
 })
 
+await t.test(
+  'without a key, patience counts from the call, and the error says what is missing',
+  async (t) => {
+    const { world, cluster, reach } = fakeCluster()
+    const emergency = { vendorPublicKey: vendor.publicKeyPem, file: '' }
+    const tranca = new Connector({ ...reach, namespace: 'test', emergency })
+    await world.until(tranca.owner('u').license(4_000))
+    for (const node of cluster.nodes) node.isUp = false
+    cluster.kill()
+    await world.pass(15_000)
+    const sinceMs = world.now()
+    await t.rejects(world.until(tranca.owner('u').license(4_000)), {
+      code: 'unreachable',
+      message: /within 90000 ms .*no emergency.*emergency\.file.*TRANCA_EMERGENCY/,
+    })
+    t.ok(Math.abs(world.now() - sinceMs - 90_000) < 1_000, `after ${world.now() - sinceMs} ms`)
+    await world.until(tranca.close())
+  },
+)
+
 await t.test('what comes after a settlement is settled the next time', async (t) => {
   const folder = t.testdir()
   const journal = new Journal(folder, 'erp')

@@ -14,6 +14,7 @@ export function findEmergency(options: {
   readonly wallMs: number
 }): FoundEmergency {
   const { file, installationId, vendorPublicKey, wallMs } = options
+  if (file === '') return no('no key file is named: set emergency.file or TRANCA_EMERGENCY')
   let text: Buffer
   try {
     if (statSync(file).size > KEY_FILE_SIZE_MAX) return no(`${file} is too large for a key`)

@@ -73,7 +73,7 @@ interface Front {
   onBegan?(): void
   onSession?(session: Session): void
   /** Limits the wait of a call for the cluster or the emergency. Without it, a refusal of the program ends everything. */
-  wait?(what: string, over: Promise<void>, signal: AbortSignal): Promise<void>
+  wait?(what: string, over: Promise<void>, signal: AbortSignal, waitedMs: number): Promise<void>
 }
 
 interface Works<T> {
@@ -220,6 +220,7 @@ export class Emergency {
 
   /** Does the work where it is possible now, and again elsewhere if that place goes away in between. */
   async run<T>(what: string, { deadlineMs, signal }: CallOptions, works: Works<T>): Promise<T> {
+    const sinceMs = this.#clock.now()
     const given = new AbortController()
     const late = new DeadlineError(what, deadlineMs ?? 0, this.status)
     const timer =
@@ -239,7 +240,9 @@ export class Emergency {
           if (phase === 'emergency') return await works.emergency(moved)
           if (phase === 'cluster') return await works.cluster(session, until.signal)
           const over = whenAborted(until.signal)
-          await (this.#front.wait?.(what, over, until.signal) ?? over)
+          // A wait in the queue of a cluster that answers uses up no patience.
+          const waitedMs = Math.max(0, Math.min(this.#clock.now() - sinceMs, this.mode.silenceMs))
+          await (this.#front.wait?.(what, over, until.signal, waitedMs) ?? over)
         } catch (error) {
           if (stop.aborted) throw reasonOf(what, stop)
           // The place went away, and with it what was asked for. The next one is asked.

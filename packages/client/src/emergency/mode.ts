@@ -76,6 +76,8 @@ export class EmergencyMode {
   #isMaintaining = false
   #isClosed = false
   #timer: Timer | undefined
+  /** @internal Why the last look of this silence found no key. */
+  problem: string | undefined
 
   constructor(settings: ModeSettings, handlers: ModeHandlers) {
     this.#settings = settings
@@ -103,6 +105,7 @@ export class EmergencyMode {
     if (this.#silentSinceMs !== undefined) return
     this.#silentSinceMs = sinceMs
     this.#wasLookedFor = false
+    this.problem = undefined
     this.#schedule()
   }
 
@@ -124,7 +127,7 @@ export class EmergencyMode {
   answered(): void {
     const wasSilent = this.#silentSinceMs !== undefined
     // A process that stood still has missed its looks.
-    if (this.#silenceMs() >= this.#awayMs()) this.lost()
+    if (this.silenceMs >= this.#awayMs()) this.lost()
     this.#silentSinceMs = undefined
     if (this.#phase === 'searching' || this.#phase === 'emergency') {
       this.#move('returning')
@@ -142,7 +145,7 @@ export class EmergencyMode {
     const { afterMs, clock, lookMs } = this.#settings
     if (this.#timer !== undefined) clock.clearTimer(this.#timer)
     if (this.#isClosed) return
-    const silenceMs = this.#silenceMs()
+    const silenceMs = this.silenceMs
     const untilLossMs = this.#awayMs() - silenceMs
     const untilBeginMs = this.#wasLookedFor ? lookMs : afterMs - silenceMs
     const pauseMs = Math.min(lookMs, untilBeginMs, untilLossMs > 0 ? untilLossMs : lookMs)
@@ -150,7 +153,7 @@ export class EmergencyMode {
   }
 
   #look(): void {
-    const silenceMs = this.#silenceMs()
+    const silenceMs = this.silenceMs
     const isDue = silenceMs >= this.#settings.afterMs
     this.#wasLookedFor = isDue
     this.#schedule()
@@ -178,6 +181,7 @@ export class EmergencyMode {
       this.#move('searching')
       this.#reportEnd('midnight')
     }
+    this.problem = found.problem
     this.#handlers.onNoKey(found.problem)
   }
 
@@ -247,7 +251,8 @@ export class EmergencyMode {
     this.#handlers.onEnded(reason)
   }
 
-  #silenceMs(): number {
+  /** @internal How long nobody has answered; negative while somebody does. */
+  get silenceMs(): number {
     if (this.#silentSinceMs === undefined) return Number.NEGATIVE_INFINITY
     return this.#settings.clock.now() - this.#silentSinceMs
   }

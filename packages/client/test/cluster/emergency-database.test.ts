@@ -153,7 +153,10 @@ t.test('without the cluster too, a seed of an earlier period begins no counter',
 })
 
 t.test('what has no arbiter is refused', async (t) => {
-  await t.rejects(b.invoice({}, 'unlisted'), { code: 'emergencyOnly' })
+  await t.rejects(b.invoice({}, 'unlisted'), {
+    code: 'emergencyOnly',
+    message: /\(unlisted\).*database\.sequences/,
+  })
   await t.rejects(b.erp.owner('ana').number('nf'), { code: 'emergencyOnly' })
   await t.rejects(
     b.erp.owner('ana').withLock('closing', () => 1),

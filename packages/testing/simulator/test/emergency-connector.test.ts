@@ -35,7 +35,7 @@ await t.test('licenses go on, and what needs the cluster fails with a code', asy
   const [before, left, lock] = [await signIn('ana'), await signIn('left'), await done(ana.lock('a'))]
   await cut()
   await t.rejects(signIn('bia'), { code: 'unreachable' }, 'without a key')
-  const waiting = t.rejects(ana.lock('b'), { code: 'emergencyOnly' })
+  const waiting = t.rejects(ana.lock('b'), { code: 'emergencyOnly', message: /draw\.lock/ })
   scene.giveKey(host)
   const during = await signIn('bia')
   await waiting
@@ -51,6 +51,7 @@ await t.test('licenses go on, and what needs the cluster fails with a code', asy
     () => tranca.session(),
   ])
     await t.rejects(done<unknown>(call()), { code: 'emergencyOnly' })
+  await t.rejects(done(ana.sequence('nf').reserve()), { message: /emergency\.database/ })
   await t.rejects(ana.license(product.full, { units: -1 }), { code: 'invalid' })
   await during.renew()
   t.equal(await tranca.owner('web').besideLicense(product.full, () => 7), 7)
