@@ -7,7 +7,7 @@ import { withOracleLimit } from './oracle-limit.ts'
 import { runPrepared } from './prepared.ts'
 import { chainAfterDeadlock, closeConnection, rollBackMssql } from './rollback.ts'
 import { type Foreign, has } from './shape.ts'
-import { bind, type Connection, connectionOf, type Query } from './sql.ts'
+import { bind, type Connection, connectionOf, MYSQL_READING, PG_READING, type Query } from './sql.ts'
 
 // The pools of drivers and frameworks, known by their shapes. None of them is a dependency.
 
@@ -108,8 +108,10 @@ function adapted(adapter: Adapter, isHandle: (handle: unknown) => boolean): Driv
 
 function pg(pool: Foreign): Driver {
   const placeholder = (position: number): string => `$${position}`
-  const run: (client: Foreign) => Connection['run'] = (client) => async (sql, values) =>
-    client.query(...bind(sql, values, placeholder))
+  const run: (client: Foreign) => Connection['run'] = (client) => async (sql, given) => {
+    const [text, values] = bind(sql, given, placeholder)
+    return client.query({ ...PG_READING, text, values })
+  }
   return driver(
     (client) => has(client, 'query') && client !== pool,
     run,
@@ -128,7 +130,8 @@ function pg(pool: Foreign): Driver {
       return {
         run: run(client),
         runOften: (sql, values) => runPrepared(client, ...bind(sql, values, placeholder)),
-        takesScripts: () => !hasFailed,
+        // Behind a statement of the application, the script would commit before its successor is known.
+        takesScripts: () => !hasFailed && client.readyForQuery !== false,
         handle: client,
         pooled: client,
         release,
@@ -140,9 +143,9 @@ function pg(pool: Foreign): Driver {
 function mysql2(pool: Foreign): Driver {
   const run: (connection: Foreign) => Connection['run'] = (given) => async (sql, values) => {
     const connection = has(given, 'promise') ? given.promise() : given
-    const [result] = await (values
-      ? connection.execute(...bind(sql, values, () => '?'))
-      : connection.query(sql))
+    const [text, list] = bind(sql, values, () => '?')
+    const statement = { ...MYSQL_READING, sql: text }
+    const [result] = await (values ? connection.execute(statement, list) : connection.query(statement))
     return result
   }
   return driver(
@@ -161,14 +164,17 @@ function mysql2(pool: Foreign): Driver {
 }
 
 function knex(instance: Foreign): Driver {
+  const { dialect } = instance.client
+  const reading = dialect === 'mysql' ? MYSQL_READING : dialect === 'postgresql' ? PG_READING : undefined
   const run =
     (on: Foreign, connection?: unknown): Connection['run'] =>
     async (sql, values) => {
       const raw = on.raw(...bind(sql, values, () => '?'))
+      if (reading) raw.options(reading)
       if (instance.client.config?.postProcessResponse)
         raw.client = Object.create(raw.client, { postProcessResponse: { value: (rows: unknown) => rows } })
       const result = await (connection === undefined ? raw : raw.connection(connection))
-      return instance.client.dialect === 'mysql' ? result[0] : result
+      return dialect === 'mysql' ? result[0] : result
     }
   return driver(
     (trx) => trx?.isTransaction === true,
@@ -180,7 +186,7 @@ function knex(instance: Foreign): Driver {
       const limited: Connection['run'] = (sql, values) =>
         withOracleLimit(connection, sql, () => own(sql, values))
       return {
-        run: client.dialect === 'oracle' ? limited : own,
+        run: dialect === 'oracle' ? limited : own,
         pooled: connection,
         transaction: (work, options) =>
           instance.transaction(work, { doNotRejectOnRollback: false, ...options, connection }),
@@ -202,6 +208,9 @@ function sequelize(instance: Foreign): Driver {
   const run: (transaction: Foreign) => Connection['run'] = (transaction) => async (sql, values) => {
     const [text, list] = bind(sql, values, (position) => `$${position}`)
     const isRead = sql.startsWith('SELECT')
+    // Sequelize passes no `typeCast` for one statement, and with parameters that of the application would get binary data.
+    if (isRead && values && instance.getDialect() === 'mysql')
+      return connectionOf(run(transaction)).run(sql, values)
     const options = { transaction, useMaster: true, retry: { max: 1 }, ...(values && { bind: list }) }
     const result = await instance.query(text, { ...options, ...(isRead && { type: 'SELECT', plain: false }) })
     if (isRead) return result

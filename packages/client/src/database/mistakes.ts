@@ -53,6 +53,11 @@ export function transactionEnded(what: string): TrancaError {
   return mistake('transactionEnded', what)
 }
 
+export function workEndedEarly(what: string): TrancaError {
+  const problem = 'the work returned before this call had ended, so its transaction was rolled back'
+  return new TrancaError('invalid', `${what}: ${problem}: expected await for each draw and statement`)
+}
+
 export function sharedConnection(who: 'settler' | 'transaction'): TrancaError {
   const problem = 'two transactions use one connection at the same time: give each one its own'
   return who === 'settler' ? mistake('sharedConnection') : new TrancaError('sharedConnection', problem)

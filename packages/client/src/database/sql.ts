@@ -18,6 +18,20 @@ export interface Connection {
   takesScripts?(): boolean
 }
 
+/** Options of a statement for mysql2. Only a function overrides the application's `typeCast`. */
+export const MYSQL_READING = { typeCast: (_: unknown, next: () => unknown) => next(), nestTables: false }
+
+/** The readers of `int8` and `int4`, for a pool of pg with `binary`. */
+const BINARY: Readonly<Record<number, (bytes: Buffer) => unknown>> = {
+  20: (bytes) => bytes.readBigInt64BE(),
+  23: (bytes) => bytes.readInt32BE(),
+}
+
+/** Options of a statement for pg, which override the application's parsers. */
+export const PG_READING = {
+  types: { getTypeParser: (oid: number, format: string) => (format === 'binary' && BINARY[oid]) || String },
+}
+
 /** Replaces each `:name` by a driver's placeholder, and lists the values in their order. */
 export function bind(
   sql: string,

@@ -8,6 +8,7 @@ import {
   transactionEnded,
   transactionFailed,
   transactionLost,
+  workEndedEarly,
 } from './mistakes.ts'
 import type { Source } from './source.ts'
 import { type Connection, messageOf, type Query, selectNumber } from './sql.ts'
@@ -49,7 +50,8 @@ export class Transaction {
   #committed: ReadonlySet<number> = new Set()
   #last: Promise<unknown> = Promise.resolve()
   #isOpen = true
-  #hasFailed = false
+  /** The first call that was refused because the work had ended. */
+  #refused: string | undefined
   #hasSteps = false
   #id: string | undefined
   #key: string | undefined
@@ -62,20 +64,21 @@ export class Transaction {
     this.connection = connection
   }
 
-  /** The application's work still runs. */
-  get isOpen(): boolean {
+  /** Whether the application's work still runs. If not, the call must fail, and no COMMIT is sent any more. */
+  admits(what: string): boolean {
+    if (!this.#isOpen) this.#refused ??= what
     return this.#isOpen
   }
 
   /** Runs statements of the library, after those of the steps before. `what` names the step in an error. */
   async step<T>(what: string, statements: () => Promise<T>): Promise<T> {
-    if (!this.#isOpen) throw transactionEnded(what)
+    if (!this.admits(what)) throw transactionEnded(what)
     this.#hasSteps = true
     const result = this.#last.then(statements)
     this.#last = result.catch(() => undefined)
     const value = await result
-    // Another task of the work has failed meanwhile. A number that the caller got now would be issued again.
-    if (this.#hasFailed) throw transactionEnded(what)
+    // The work has ended meanwhile. A number that the caller got now would be issued again, or commit without its document.
+    if (!this.admits(what)) throw transactionEnded(what)
     return value
   }
 
@@ -116,19 +119,18 @@ export class Transaction {
     try {
       if (mark !== '') await this.connection.run(mark)
       result = await work()
-    } catch (error) {
-      this.#hasFailed = true
-      throw error
     } finally {
       this.#isOpen = false
       await this.#last
     }
     if (this.#lost !== undefined) throw this.#lost
-    const script =
-      commits && this.#id !== undefined && this.connection.takesScripts?.() && this.table.commitOf(this.#id)
+    const takesScript = commits && this.#refused === undefined && this.connection.takesScripts?.()
+    const script = takesScript && this.#id !== undefined && this.table.commitOf(this.#id)
     if (script) await this.#verifyAndCommit(script)
     else {
+      // Its answer comes after those of the statements that the work did not wait for.
       if (this.#hasSteps) await this.#verify()
+      if (this.#refused !== undefined) throw workEndedEarly(this.#refused)
       if (commits) await this.connection.run('COMMIT')
       else if (this.#pooled === undefined) this.#committed = await this.#keptRows()
     }
@@ -292,7 +294,10 @@ async function transact<T>(
     let result: T
     if (lease.transaction === undefined) {
       if (begin !== '') await lease.run(begin)
-      result = await run(lease.handle && guarded(lease.handle, () => transaction?.isOpen === true), lease)
+      result = await run(
+        lease.handle && guarded(lease.handle, (what) => transaction?.admits(what) === true),
+        lease,
+      )
     } else
       result = await lease.transaction(
         (handle) => run(handle, plan.source.connectionOf(handle)),
