@@ -84,7 +84,7 @@ export const en = {
   'option.serviceLogs': 'folder of its log files; default: logs, beside the configuration',
   'option.untilStdinEnds': 'stop when standard input ends',
   'option.members': 'number of members (1 to 9)',
-  'option.dir': 'folder for configurations, data and logs',
+  'option.dir': 'folder for configurations, data and logs; FOLDER.pid beside it is overwritten',
   'option.fresh': 'first remove the cluster that is in this folder',
   'option.port': 'first client port (for members +100, for health +200)',
   'option.watch': 'repeat at each interval',

@@ -85,7 +85,7 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'option.serviceLogs': 'pasta dos arquivos de log; padrão: logs, ao lado da configuração',
   'option.untilStdinEnds': 'para quando a entrada padrão termina',
   'option.members': 'número de membros (1 a 9)',
-  'option.dir': 'pasta para configurações, dados e logs',
+  'option.dir': 'pasta para configurações, dados e logs; PASTA.pid, ao lado dela, é sobrescrito',
   'option.fresh': 'antes, remove o cluster que está nesta pasta',
   'option.port': 'primeira porta de clientes (para os membros +100, para a saúde +200)',
   'option.watch': 'repete a cada intervalo',

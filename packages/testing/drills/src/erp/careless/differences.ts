@@ -121,14 +121,14 @@ export const differences: readonly Difference[] = [
     driver: 'emergency',
     client: 'TypeScript',
     cases: withoutMany,
-    en: 'With emergency mode, each call draws one number.',
-    pt: 'Com o modo de emergência, cada chamada tira um número.',
+    en: 'With `connect({ emergency })` in place of a `Connector`, each call draws one number.',
+    pt: 'Com `connect({ emergency })` no lugar de um `Connector`, cada chamada tira um número.',
   },
   {
     driver: 'emergency',
     client: 'TypeScript',
     cases: { autocommit: null, savepointInSql: null },
-    en: 'With emergency mode, only `transaction` draws. A framework cannot begin and end the transaction.',
-    pt: 'Com o modo de emergência, só `transaction` tira números. Um framework não pode iniciar e terminar a transação.',
+    en: 'With `connect({ emergency })` in place of a `Connector`, only `transaction` draws. A framework cannot begin and end the transaction.',
+    pt: 'Com `connect({ emergency })` no lugar de um `Connector`, só `transaction` tira números. Um framework não pode iniciar e terminar a transação.',
   },
 ]
