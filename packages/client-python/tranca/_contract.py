@@ -605,6 +605,35 @@ OPERATIONS = {
         Row("count"),
     ),
     "sequence.copy": Operation(175, "command", Row("from", "database"), Row("sequences", "counters")),
+    "sequence.removal": Operation(
+        167,
+        "read",
+        Row("namespace", "name", "before", "isTenant", "withRecords", "session", "after"),
+        Row(
+            "sequences",
+            "counters",
+            "gaps",
+            "semaphores",
+            "databases",
+            "names",
+            "drawnMs",
+            "state",
+            "records",
+            "next",
+        ),
+    ),
+    "sequence.close": Operation(
+        168,
+        "command",
+        Row("name", "before", "isTenant", "reuse"),
+        Row("revision", "closedMs"),
+    ),
+    "sequence.remove": Operation(
+        169,
+        "command",
+        Row("name", "before", "isTenant", "revision", "closedMs", "digest", "after"),
+        Row("counters", "next"),
+    ),
     "sequence.bind": Operation(
         95,
         "command",
@@ -822,6 +851,7 @@ OPERATIONS = {
                     ),
                 ),
             ),
+            "isReleasing",
         ),
     ),
     "sequence.expect": Operation(
@@ -1141,6 +1171,7 @@ OPERATIONS = {
             "inDoubt",
             "reservedCount",
             "committed",
+            "closedBefore",
         ),
     ),
     "sequence.list": Operation(

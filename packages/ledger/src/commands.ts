@@ -31,6 +31,8 @@ import { lockDowngrade } from './lock/downgrade.ts'
 import { lockRelease } from './lock/release.ts'
 import type { Commands } from './operation.ts'
 import { sequenceExpect } from './recovery/new-counters.ts'
+import { sequenceClose } from './removal/close.ts'
+import { sequenceRemove } from './removal/remove.ts'
 import { semaphoreAcquire } from './semaphore/acquire.ts'
 import { semaphoreDelete } from './semaphore/delete.ts'
 import { semaphoreRelease } from './semaphore/release.ts'
@@ -119,6 +121,8 @@ export const commands: Commands = {
   'sequence.undo': sequenceUndo,
   'sequence.declareLost': sequenceDeclareLost,
   'sequence.copy': sequenceCopy,
+  'sequence.close': sequenceClose,
+  'sequence.remove': sequenceRemove,
   'sequence.bind': sequenceBind,
   'sequence.emergencyUse': sequenceEmergencyUse,
   'sequence.gap': sequenceGap,

@@ -392,7 +392,9 @@ export class Ledger {
   /** The report with this digest, if it is one of this cluster. */
   attested(
     digest: string,
-  ): { readonly name: string; readonly by: string; readonly wallMs: number } | undefined {
+  ):
+    | { readonly name: string; readonly by: string; readonly wallMs: number; readonly isRemoval?: boolean }
+    | undefined {
     return this.#state.sequences.attested.get(digest)?.rowValue()
   }
 

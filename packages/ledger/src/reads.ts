@@ -26,6 +26,7 @@ import { memberList } from './member/reads.ts'
 import { namespaceList } from './namespaces.ts'
 import type { Reads } from './operation.ts'
 import { sequenceEvidence } from './recovery/evidence.ts'
+import { sequenceRemoval } from './removal/plan.ts'
 import { semaphoreGet, semaphoreList } from './semaphore/reads.ts'
 import { sequenceInDoubt } from './sequence/in-doubt.ts'
 import { sequenceLookup } from './sequence/lookup.ts'
@@ -59,6 +60,7 @@ export const reads: Reads = {
   'sequence.evidence': sequenceEvidence,
   'sequence.databases': sequenceDatabases,
   'sequence.reconciliations': sequenceReconciliations,
+  'sequence.removal': sequenceRemoval,
   'license.list': licenseList,
   'license.metrics': licenseMetrics,
   'license.grants': licenseGrants,

@@ -53,6 +53,7 @@ export type Prefix =
   | 'I'
   | 'G'
   | 'S'
+  | 'X'
   | 'Y'
 
 /** The key of a row in the table with this prefix. */

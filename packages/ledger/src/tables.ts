@@ -22,6 +22,7 @@ import {
 } from './license/tables.ts'
 import { lockTable } from './lock/tables.ts'
 import { memberTable } from './member/tables.ts'
+import { closureTable } from './removal/tables.ts'
 import { count, flag, list, ms, optional, record, rowOf, type TypeOf, text } from './row-shape.ts'
 import type { Prefix, Row } from './rows.ts'
 import { semaphoreTable } from './semaphore/tables.ts'
@@ -148,6 +149,7 @@ export const tables: { readonly [P in Prefix]: Table<P, unknown> } = {
   W: confirmedTable,
   M: claimedTable,
   E: emergencyTable,
+  X: closureTable,
   y: hardlockTable,
   I: activationTable,
   i: keyTable,

@@ -861,6 +861,8 @@ export class Model {
       operation.op === 'sequence.declareLost' ||
       operation.op === 'sequence.documented' ||
       operation.op === 'sequence.expect' ||
+      operation.op === 'sequence.close' ||
+      operation.op === 'sequence.remove' ||
       operation.op === 'sequence.settle' ||
       operation.op === 'sequence.emergencyUse'
     ) {

@@ -112,6 +112,7 @@ function fullWorld(): LicenseWorld {
     op: 'site.lent',
     units: [{ product: 3, unit: 1, issuedMs: world.wallMs, leftMs: 3_600_000 }],
   })
+  a.do({ op: 'sequence.close', name: 'old-*', isTenant: false, reuse: false })
   a.do({ op: 'site.add', site: 'curitiba', replace: false })
   a.do({ op: 'site.delegate', site: 'curitiba', product: 3, min: 1, max: 2 })
   a.do({

@@ -127,6 +127,25 @@ const cases: Readonly<Record<string, Case>> = {
     'sequence.copied',
     '1',
   ],
+  'sequence.close': [
+    after({ op: 'sequence.close', name: 'nf', before: '2020', isTenant: false, reuse: false }),
+    'sequence.closed',
+    '2020',
+  ],
+  'sequence.remove': [
+    (ana) => {
+      const about = { name: 'old', isTenant: false }
+      const closed = granted(ana.do({ op: 'sequence.close', ...about, reuse: false }))
+      return {
+        op: 'sequence.remove',
+        ...about,
+        ...(closed as ResultOf<'sequence.close'>),
+        digest: 'a'.repeat(64),
+      }
+    },
+    'sequence.removed',
+    '0',
+  ],
   'sequence.file': [
     (ana, world) => {
       ana.do(declareGap(ana))

@@ -53,6 +53,12 @@ export const ledgerCauses = {
     'An emergency issued a value that could not be settled. An administrator must first say which number is the last one in use, with `sequence.set`. `{name, value}`',
   databaseOnly:
     'The sequence is bound to a database: it issues numbers only in its transactions, and takes no authorized ranges. See `sequence.bind`. `{name, database}`',
+  sequenceRemoved:
+    'An administrator has removed the sequences with this pattern. See `reuse` of `sequence.close`. `{namespace, name, pattern}`',
+  periodClosed:
+    'An administrator has closed the periods before `before`, for ever. `{namespace, name, period, before}`',
+  removalRefused:
+    'Something must be settled before the removal. `obstacle` is `reserved`, `inDoubt`, `held`, `unsettled`, `missing`, `differs`, `twice`, `unfiled`, `hole`, `range`, `site`, `periodOpen`, `session`, `changed` (the records are out of date), or for `reuse`: `unfinished`. `{obstacle, namespace, name?, company?, branch?, period?, from?, to?, gap?, session?, client?, site?}`',
   queueFull: 'Too many requests wait for the name.',
   namesExceeded: 'The namespace has reached its limit of names. Below feature level 7, the cluster has.',
   sessionsExceeded:

@@ -138,6 +138,16 @@ const contents = {
   },
   'sequence.set': { ...counter, value: 'company/branch/period, and the last number before and after' },
   'sequence.copied': { name: 'the namespace that was copied for tests', value: 'how many counters' },
+  'sequence.closed': {
+    name: 'the sequence, or a pattern',
+    value: 'the period before which it is closed; empty: all of it',
+  },
+  'sequence.removed': {
+    name: 'the sequence, or a pattern',
+    value: 'how many counters',
+    reason: '`periods`, `sequences` or `tenant`',
+  },
+  'sequence.reused': { name: 'the sequence, or a pattern' },
   'sequence.accepted': { ...counter, name: 'the sequence; empty: all', value: 'how many counters were held' },
   'sequence.databaseAccepted': {
     name: 'the id of the database',

@@ -5,3 +5,4 @@ export { advance, countAfter, countBetween, reaches, valueWithAfter } from './di
 export { encodeMark, markIn } from './frames/mark.ts'
 export { isNearEnd } from './near-end.ts'
 export { hasShortYear, namesPeriod, periodPartsIn, prefixOf, splitPeriodPrefix } from './number-prefix.ts'
+export { endsBefore, fitsPattern } from './removal.ts'

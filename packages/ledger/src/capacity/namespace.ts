@@ -41,6 +41,7 @@ export const rowBytes = {
   report: 350,
   authorization: 1_500,
   claims: 600,
+  closure: 350,
   database: 2_500,
   confirmed: 1_500,
 } as const

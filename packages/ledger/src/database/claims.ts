@@ -100,6 +100,12 @@ export class Claims {
     this.#set(claimed, changed)
   }
 
+  /** Its counter is removed. */
+  forget(key: string): void {
+    const claimed = this.table.get(key)
+    if (claimed !== undefined) this.#set(claimed, [])
+  }
+
   #set(claimed: Claimed, claims: readonly Claim[]): void {
     claimed.claims = claims
     if (claims.length > 0) {

@@ -36,6 +36,7 @@ export function noteCommitted(state: State, session: Session, database: number, 
   for (const { counter: key, value } of committed) {
     const counter = counters.get(key)
     if (counter !== undefined && !isForgotten(counter, namespace, value)) continue
+    if (counter === undefined && sequences.closures.hasTableKey(namespace, key)) continue
     if (isCopyUsed && (counter === undefined ? !isClosed(core.loss, namespace) : counter.heldFrom === 0))
       continue
     const isNew = sequences.claims.add(namespace, key, { value, database, client })

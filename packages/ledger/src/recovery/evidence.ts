@@ -4,7 +4,6 @@ import type { Database } from '../database/database.ts'
 import { surveyOf } from '../database/survey.ts'
 import { byCodeUnits, nameKey, nameOf, namespaceOf } from '../names.ts'
 import type { Read } from '../operation.ts'
-import { refuse } from '../result.ts'
 import { scopeOf } from '../sequence/sequences.ts'
 import type { State } from '../state.ts'
 
@@ -18,11 +17,15 @@ export const sequenceEvidence: Read<'sequence.evidence'> = (state, { name, scope
     .in(namespace)
     .filter(({ value }) => value.aliasOf === undefined)
     .sort((a, b) => a.value.id - b.value.id)
+  const isReleasing = core.jobs.queue.some(
+    ({ work }) => work.kind === 'accept' && namespaceOf(work.prefix) === namespace,
+  )
   const common = {
     nowMs,
     level: core.level,
     ...(core.loss && { heldMs: Math.max(0, Math.floor(core.loss.wallMs)) }),
     isClosed: isClosed(core.loss, namespace),
+    ...(isReleasing && { isReleasing }),
   }
   if (name === undefined || scope === undefined) {
     const found = newCountersOf(state, namespace)
@@ -38,7 +41,7 @@ export const sequenceEvidence: Read<'sequence.evidence'> = (state, { name, scope
     return { ok: true, value: { ...common, ...found, ended, unsettled, hasSequences, uses, tables: [] } }
   }
   const sequence = sequences.table.get(nameKey(namespace, name))
-  if (sequence === undefined) return refuse('unknownSequence', { name })
+  if (sequence === undefined) return sequences.unknown(namespace, name)
   const scopeKey = sequences.scopeKeyOf(sequence, scope, sequences.period(sequence.spec, scope.period))
   const counter = sequence.counters.get(scopeKey)
   const tables = databases.map((database) => {

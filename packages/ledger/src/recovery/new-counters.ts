@@ -26,7 +26,9 @@ function roomIn(list: readonly NewCounter[], namespace: string): number {
 }
 
 export const sequenceExpect: SessionCommand<'sequence.expect'> = {
-  look({ core }, { namespace }, { floors, reason }) {
+  look({ core, sequences }, { namespace }, { name, floors, reason }) {
+    const removed = sequences.closures.checkName(nameKey(namespace, name))
+    if (removed !== undefined) return removed
     if (reason.length < 1 || reason.length > REASON_LENGTH_MAX)
       return refuse('badReason', { length: reason.length, min: 1, max: REASON_LENGTH_MAX })
     const isFull = floors.length > roomIn(core.loss?.floors ?? [], namespace)
@@ -59,7 +61,7 @@ export function noteHeldDraws(sequences: Sequences, session: Session, request: C
   let hasBegun = false
   for (const part of 'parts' in request ? request.parts : [request]) {
     if (part.op !== 'sequence.reserve' && part.op !== 'sequence.next') continue
-    const place = sequences.locate(session, part)
+    const place = sequences.locateOpen(session, part)
     if (!place.ok || place.counter !== undefined || sequences.checkHeld(part.name, place) === undefined)
       continue
     if (noteNewCounter(sequences, session, place)) hasBegun = true
@@ -88,12 +90,13 @@ function beginAtFloors(sequences: Sequences, session: Session, asked: Place): bo
   const own = floors.filter(({ sequenceKey }) => sequenceKey === asked.sequenceKey)
   if (asked.sequence!.counters.size > 0 || !own.some(({ scopeKey }) => scopeKey === asked.scopeKey))
     return false
-  const starts = own.flatMap((floor) => {
+  const open = own.filter((one) => !sequences.closures.check(one.sequenceKey, scopeOf(one).period, undefined))
+  const starts = open.flatMap((floor) => {
     const place = { ...asked, scopeKey: floor.scopeKey, period: scopeOf(floor).period }
     const value = lastNumberOf(floor, place)
     return value === undefined || value < (sequences.claimAt(place) ?? '') ? [] : [{ place, value }]
   })
-  if (starts.length < own.length || checkNames(core, counters, session.namespace, 'counters', own.length))
+  if (starts.length < open.length || checkNames(core, counters, session.namespace, 'counters', own.length))
     return false
   changeLoss(core, { floors: floors.filter((one) => !own.includes(one)) })
   for (const { place, value } of starts) {

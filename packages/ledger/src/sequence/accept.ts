@@ -31,7 +31,7 @@ export const sequenceAccept: SessionCommand<'sequence.accept', Looked> = {
       return refuse('badReason', { length: reason.length, min: 1, max: REASON_LENGTH_MAX })
     }
     const sequence = sequences.table.get(nameKey(namespace, name))
-    if (name !== '' && sequence === undefined) return refuse('unknownSequence', { name })
+    if (name !== '' && sequence === undefined) return sequences.unknown(namespace, name)
     const accepted = core.loss?.accepted ?? []
     const isNew = name === '' && isClosed(core.loss, namespace)
     if (isNew && accepted.length >= ACCEPTED_MAX) return refuse('namesExceeded', { max: ACCEPTED_MAX })

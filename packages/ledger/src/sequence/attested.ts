@@ -12,17 +12,23 @@ export class Attested implements Row {
   readonly wallMs: number
   /** Undefined below feature level 7. */
   readonly namespace: string | undefined
+  /** An administrator has handed it in, with the records of a removal. The ledger did not write that file. */
+  readonly isRemoval: boolean
   dirtyAt = -1
   stored = false
   gone = false
 
-  constructor(digest: string, { order, name, by, wallMs, namespace }: ReturnType<Attested['rowValue']>) {
+  constructor(
+    digest: string,
+    { order, name, by, wallMs, namespace, isRemoval = false }: ReturnType<Attested['rowValue']>,
+  ) {
     this.digest = digest
     this.order = order
     this.name = name
     this.by = by
     this.wallMs = wallMs
     this.namespace = namespace
+    this.isRemoval = isRemoval
   }
 
   rowKey(): RowKey<'Q'> {
@@ -35,9 +41,17 @@ export class Attested implements Row {
     readonly by: string
     readonly wallMs: number
     readonly namespace?: string
+    readonly isRemoval?: boolean
   } {
-    const { order, name, by, wallMs, namespace } = this
-    return { order, name, by, wallMs, ...(namespace !== undefined && { namespace }) }
+    const { order, name, by, wallMs, namespace, isRemoval } = this
+    return {
+      order,
+      name,
+      by,
+      wallMs,
+      ...(namespace !== undefined && { namespace }),
+      ...(isRemoval && { isRemoval }),
+    }
   }
 }
 
@@ -72,6 +86,7 @@ export class Attestations {
     digest: string,
     name: string,
     { who, namespace }: { readonly who: string; readonly namespace: string },
+    isRemoval = false,
   ): void {
     if (this.#table.has(digest)) return
     const core = this.#core
@@ -83,6 +98,7 @@ export class Attestations {
       by: who,
       wallMs,
       ...(!isCounted && { namespace }),
+      isRemoval,
     })
     this.link(attested)
     core.rows.mark(attested)

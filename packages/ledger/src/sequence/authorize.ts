@@ -18,7 +18,7 @@ export const sequenceAuthorize: SessionCommand<'sequence.authorize', Place> = {
   look({ sequences, emergencies }, session, request) {
     const { owner, name, reason, ranges } = request
     if (!isOwner(owner)) return invalid('owner', owner, OWNER_EXPECTED)
-    const place = sequences.locate(session, request)
+    const place = sequences.locateOpen(session, request)
     if (!place.ok) return place
     const { kind, digits, reset, width } = place.spec
     if (kind !== 'gapless') return refuse('wrongKind', { name, kind, wanted: 'gapless' })

@@ -15,7 +15,7 @@ interface Looked extends Found {
 export const sequenceBind: SessionCommand<'sequence.bind', Looked> = {
   look({ sequences, emergencies }, { namespace }, { name, database }) {
     const sequence = sequences.table.get(nameKey(namespace, name))
-    if (sequence === undefined) return refuse('unknownSequence', { name })
+    if (sequence === undefined) return sequences.unknown(namespace, name)
     if (database === undefined) return { ok: true, sequence }
     const { key, spec, isChained } = sequence
     if (spec.kind !== 'gapless') return refuse('wrongKind', { name, kind: spec.kind, wanted: 'gapless' })

@@ -19,7 +19,7 @@ export const sequenceConfigure: SessionCommand<'sequence.configure', Looked> = {
     if (jumpMax !== undefined && !isWhole(jumpMax, 0, Number.MAX_SAFE_INTEGER))
       return invalid('jumpMax', jumpMax, expect('wholeNumber'))
     const sequence = sequences.table.get(nameKey(namespace, name))
-    if (sequence === undefined) return refuse('unknownSequence', { name })
+    if (sequence === undefined) return sequences.unknown(namespace, name)
     const { kind } = sequence.spec
     if (chained === true && kind !== 'gapless') return refuse('wrongKind', { name, kind, wanted: 'gapless' })
     return { ok: true, sequence }

@@ -33,7 +33,10 @@ export const sequenceCopy: SessionCommand<'sequence.copy', Looked> = {
       const { sequence, heldFrom, last } = held
       return refuse('sequenceHeld', { name: nameOf(sequence.key), heldFrom, last })
     }
-    return checkRoom(sequences, namespace, session.namespace) ?? { ok: true, originals, own }
+    return (
+      checkClosures(sequences, originals, namespace, session.namespace) ??
+      checkRoom(sequences, namespace, session.namespace) ?? { ok: true, originals, own }
+    )
   },
 
   take(state, session, { from: namespace, database }, { originals, own }) {
@@ -42,6 +45,9 @@ export const sequenceCopy: SessionCommand<'sequence.copy', Looked> = {
       sequences.reconciliations.delete(result.key)
       core.rows.remove(result)
     }
+    // The copy of the database has the documents of closed periods and removed sequences too.
+    for (const { pattern, value } of sequences.closures.in(namespace))
+      sequences.closures.close(nameKey(session.namespace, pattern), value)
     for (const sequence of own) {
       if (sequence.testDatabase !== undefined) sequences.testDatabases.delete(sequence.testDatabase)
       sequence.testDatabase = database
@@ -91,6 +97,21 @@ export const copyStep: Step<'copy'> = (state, work) => {
   for (const original of sequencesOf(sequences, from))
     if (original.counters.size === 0) defineLike(state, namespace, original, database)
   return undefined
+}
+
+function checkClosures(
+  { closures }: Sequences,
+  originals: readonly Sequence[],
+  from: string,
+  to: string,
+): Refusal | undefined {
+  const patterns = closures.in(from).map(({ pattern }) => pattern)
+  if (patterns.length + closures.table.in(to).size === 0) return undefined
+  for (const { key } of originals) {
+    const removed = closures.checkName(key) ?? closures.checkName(nameKey(to, nameOf(key)))
+    if (removed !== undefined) return removed
+  }
+  return closures.checkRoom(to, patterns)
 }
 
 function checkRoom({ core, counters, table }: Sequences, from: string, to: string): Refusal | undefined {
@@ -153,8 +174,13 @@ function defineLike(
 }
 
 /** A counter never goes back, so the same command without a new copy of the database does no harm. */
-function beginAfter(sequences: Sequences, sequence: Sequence, { scopeKey, last, hash }: Counter): void {
+function beginAfter(
+  sequences: Sequences,
+  sequence: Sequence,
+  { scopeKey, period, last, hash }: Counter,
+): void {
   const known = sequence.counters.get(scopeKey)
+  if (known === undefined && sequences.closures.check(sequence.key, period, undefined) !== undefined) return
   const counter = known ?? new Counter(sequences.core, sequence, scopeKey, last)
   if (last > counter.last) counter.last = last
   counter.first = successor(counter.last, sequence.spec.digits)

@@ -16,7 +16,10 @@ export const sequenceDefine: SessionCommand<'sequence.define'> = {
     if (!isName(name) || name.includes('\0')) return invalid('name', name, expect('noNul'))
     const { core, table } = sequences
     const sequence = table.get(nameKey(session.namespace, name))
-    const bad = checkSpec(spec) ?? checkPrefix(core, spec, sequence?.spec)
+    const bad =
+      sequences.closures.checkName(nameKey(session.namespace, name)) ??
+      checkSpec(spec) ??
+      checkPrefix(core, spec, sequence?.spec)
     if (bad !== undefined) return bad
     if (sequence === undefined) return checkNames(core, table, session.namespace, 'sequences') ?? READY
     return (

@@ -40,7 +40,7 @@ const declared: ReadonlySet<string | undefined> = new Set(['exported', 'filed', 
 
 export const sequenceEmergencyUse: SessionCommand<'sequence.emergencyUse', Looked> = {
   look({ sequences, emergencies }, session, request) {
-    const found = sequences.locate(session, request)
+    const found = sequences.locateOpen(session, request)
     if (!found.ok && found.cause !== 'unknownSequence') return found
     const place = found.ok ? found : undefined
     const misfit = valuesOf(request).find((value) => !fits(value, place))

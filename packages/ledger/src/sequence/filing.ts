@@ -34,7 +34,7 @@ export const sequenceFile: SessionCommand<'sequence.file', Looked> = {
   look({ sequences }, { namespace }, { owner, name, gaps: ids, state, protocol, code }) {
     if (!isOwner(owner)) return invalid('owner', owner, OWNER_EXPECTED)
     const sequence = sequences.table.get(nameKey(namespace, name))
-    if (sequence === undefined) return refuse('unknownSequence', { name })
+    if (sequence === undefined) return sequences.unknown(namespace, name)
     if (!Object.hasOwn(from, state))
       return invalid('state', state, expect('anyOf', { options: Object.keys(from) }))
     if (state === 'accepted' && protocol === '') return invalid('protocol', protocol, expect('protocol'))

@@ -2,7 +2,7 @@ import { expect } from '@tranca/messages'
 import type { ResultOf } from '@tranca/protocol'
 import { nameKey } from '../names.ts'
 import type { Read } from '../operation.ts'
-import { invalid, refuse } from '../result.ts'
+import { invalid } from '../result.ts'
 import { isValue } from './digits.ts'
 import type { Counter } from './sequence.ts'
 import type { Sequences } from './sequences.ts'
@@ -12,12 +12,14 @@ type Fate = Omit<ResultOf<'sequence.lookup'>, 'name' | 'scope' | 'value'>
 /** What became of one number. */
 export const sequenceLookup: Read<'sequence.lookup'> = ({ sequences }, { name, scope, value }, namespace) => {
   const sequence = sequences.table.get(nameKey(namespace, name))
-  if (sequence === undefined) return refuse('unknownSequence', { name })
+  if (sequence === undefined) return sequences.unknown(namespace, name)
   const { digits, width } = sequence.spec
   if (!isValue(value, digits, width)) return invalid('value', value, expect(digits, { count: width }))
   const { company, branch } = scope
   const period = sequences.period(sequence.spec, scope.period)
   const counter = sequence.counters.get(sequences.scopeKeyOf(sequence, scope, period))
+  const gone = sequences.closures.checkGone(sequence.key, period, counter)
+  if (gone !== undefined) return gone
   const fate = counter === undefined ? { state: 'neverIssued' } : fateOf(sequences, counter, value)
   return { ok: true, value: { name, scope: { company, branch, period }, value, ...fate } }
 }

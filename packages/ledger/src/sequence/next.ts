@@ -25,7 +25,7 @@ export const sequenceNext: SessionCommand<'sequence.next', Looked> = {
     if (!isOwner(owner)) return invalid('owner', owner, OWNER_EXPECTED)
     if (!isWhole(count, 1, BLOCK_MAX))
       return invalid('count', count, expect('range', { min: 1, max: BLOCK_MAX }))
-    const place = sequences.locate(session, request)
+    const place = sequences.locateOpen(session, request)
     if (!place.ok) return place
     const { kind, digits } = place.spec
     if (kind !== 'fast') return refuse('wrongKind', { name, kind, wanted: 'fast' })

@@ -1,7 +1,6 @@
 import type { ResultOf } from '@tranca/protocol'
 import { byCodeUnits, nameKey, withNext } from '../names.ts'
 import type { Read } from '../operation.ts'
-import { refuse } from '../result.ts'
 import type { Counter } from './sequence.ts'
 import type { Sequences } from './sequences.ts'
 import { holesOf } from './stranded.ts'
@@ -15,9 +14,11 @@ const RUNS_MAX = 5_000
 export const sequenceNumbers: Read<'sequence.numbers'> = ({ sequences }, request, namespace, nowMs) => {
   const { name, scope, sinceMs, after = '' } = request
   const sequence = sequences.table.get(nameKey(namespace, name))
-  if (sequence === undefined) return refuse('unknownSequence', { name })
+  if (sequence === undefined) return sequences.unknown(namespace, name)
   const period = sequences.period(sequence.spec, scope.period)
   const counter = sequence.counters.get(sequences.scopeKeyOf(sequence, scope, period))
+  const gone = sequences.closures.checkGone(sequence.key, period, counter)
+  if (gone !== undefined) return gone
   if (counter === undefined) return { ok: true, value: { nowMs, runs: [] } }
   const found = [...openRuns(sequences, counter, nowMs), ...confirmedRuns(sequences, counter, sinceMs)]
     .filter(({ to }) => to > after)

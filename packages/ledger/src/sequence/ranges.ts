@@ -1,6 +1,5 @@
 import { nameKey } from '../names.ts'
 import type { Read } from '../operation.ts'
-import { refuse } from '../result.ts'
 import { type Authorization, type AuthorizedRange, rangeOf } from './authorized.ts'
 import { countBetween, successor } from './digits.ts'
 import { periodOf } from './period.ts'
@@ -14,7 +13,7 @@ export const sequenceRanges: Read<'sequence.ranges'> = (
   namespace,
 ) => {
   const sequence = sequences.table.get(nameKey(namespace, name))
-  if (sequence === undefined) return refuse('unknownSequence', { name })
+  if (sequence === undefined) return sequences.unknown(namespace, name)
   const scopeKey = sequences.scopeKeyOf(sequence, scope, '')
   const authorization = sequences.authorized.get(`${sequence.key}\0${scopeKey}`)
   if (authorization === undefined) return { ok: true, value: { ranges: [] } }

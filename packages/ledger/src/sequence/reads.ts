@@ -1,7 +1,6 @@
 import { page } from '../capacity/page.ts'
 import { byCodeUnits, nameKey, nameOf, pageSize, withoutBlankEnds } from '../names.ts'
 import type { Read } from '../operation.ts'
-import { refuse } from '../result.ts'
 import { countAfter } from './digits.ts'
 import { isUnfiled } from './filing.ts'
 import { ignoredSettingsOf } from './ignored-settings.ts'
@@ -18,11 +17,15 @@ const FAILING_MS = 86_400_000
 
 export const sequenceGet: Read<'sequence.get'> = ({ sequences }, { name, scope }, namespace) => {
   const sequence = sequences.table.get(nameKey(namespace, name))
-  if (sequence === undefined) return refuse('unknownSequence', { name })
+  if (sequence === undefined) return sequences.unknown(namespace, name)
   const { company, branch } = scope
   const period = sequences.period(sequence.spec, scope.period)
   const scopeKey = sequences.scopeKeyOf(sequence, scope, period)
   const counter = sequence.counters.get(scopeKey)
+  const gone = sequences.closures.checkGone(sequence.key, period, counter)
+  if (gone !== undefined) return gone
+  const closedBefore =
+    sequence.spec.reset === 'never' ? undefined : sequences.closures.closedBefore(sequence.key)
   const committed = sequences.claimAt({ sequenceKey: sequence.key, spec: sequence.spec, counter, scopeKey })
   const { timeMs, limits } = sequences.core
   const reservations = [...(counter?.reserved.values() ?? [])].sort((a, b) => byCodeUnits(a.value, b.value))
@@ -44,6 +47,7 @@ export const sequenceGet: Read<'sequence.get'> = ({ sequences }, { name, scope }
       left: cap(left),
       ...(isFull && { reservedCount: reservations.length }),
       ...(committed && { committed }),
+      ...(closedBefore && { closedBefore }),
     },
   }
 }
@@ -146,7 +150,12 @@ const STRANDED = 'stranded '
 export const sequenceGaps: Read<'sequence.gaps'> = ({ sequences }, request, namespace, wallMs) => {
   const { name, scope, after, limit } = request
   const sequence = sequences.table.get(nameKey(namespace, name))
-  if (sequence === undefined) return refuse('unknownSequence', { name })
+  if (sequence === undefined) return sequences.unknown(namespace, name)
+  if (scope?.period) {
+    const counter = sequence.counters.get(sequences.scopeKeyOf(sequence, scope, scope.period))
+    const gone = sequences.closures.checkGone(sequence.key, scope.period, counter)
+    if (gone !== undefined) return gone
+  }
   const afterRun = after?.startsWith(STRANDED) ? after : ''
   const afterId = afterRun === '' ? Number(after ?? 0) : Number.POSITIVE_INFINITY
   const size = pageSize(limit, sequences.core.limits.listMax)

@@ -3,7 +3,7 @@ import { page } from '../capacity/page.ts'
 import { CAPACITY_LEVEL } from '../levels.ts'
 import { nameKey, withNext, withoutBlankEnds } from '../names.ts'
 import type { Read, SessionCommand } from '../operation.ts'
-import { type Found, invalid, refuse } from '../result.ts'
+import { type Found, invalid } from '../result.ts'
 import { Reconciliation, type ReconciliationRow, type Span } from './reconciliation.ts'
 import type { Counter, Sequence } from './sequence.ts'
 import { type Sequences, scopeOf } from './sequences.ts'
@@ -20,7 +20,7 @@ interface Looked extends Found {
 export const sequenceReconciled: SessionCommand<'sequence.reconciled', Looked> = {
   look({ sequences, core }, { namespace }, { name, results }) {
     const sequence = sequences.table.get(nameKey(namespace, name))
-    if (sequence === undefined) return refuse('unknownSequence', { name })
+    if (sequence === undefined) return sequences.unknown(namespace, name)
     const bad = results.find(({ company, branch }) => (company + branch).includes('\0'))
     if (bad !== undefined)
       return invalid('results', `${bad.company}/${bad.branch}`, expect('scopeWithoutNul'))

@@ -40,7 +40,7 @@ export const sequenceReserve: SessionCommand<'sequence.reserve', Looked> = {
     if (ttlMs !== undefined && !isWhole(ttlMs, 0, WAIT_MS_MAX)) {
       return invalid('ttlMs', ttlMs, expect('range', { min: 0, max: WAIT_MS_MAX }))
     }
-    const place = sequences.locate(session, request)
+    const place = sequences.locateOpen(session, request)
     if (!place.ok) return place
     const { spec, counter } = place
     if (spec.kind !== 'gapless') return refuse('wrongKind', { name, kind: spec.kind, wanted: 'gapless' })

@@ -63,7 +63,8 @@ export function noteSeed(
   if (place.counter === undefined && numbersBefore(counter) !== undefined) {
     counter.isStartSuspect = request.scope.period
       ? isOfEarlierPeriod(sequences, place, value)
-      : [...counter.sequence.periods.keys()].some((period) => period < place.period)
+      : [...counter.sequence.periods.keys()].some((period) => period < place.period) ||
+        sequences.closures.closedBefore(place.sequenceKey) !== undefined
   }
   if (hasSeed(counter, value)) return
   const others = (counter.seeds ?? []).filter((seed) => seed.session !== session.id)

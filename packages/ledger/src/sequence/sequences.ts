@@ -20,6 +20,7 @@ import {
 } from '../levels.ts'
 import { REASON_LENGTH_MAX } from '../limits.ts'
 import { isName, nameKey, nameOf, namespaceOf, withoutBlankEnds } from '../names.ts'
+import { Closures } from '../removal/closures.ts'
 import { invalid, type Refusal, refuse } from '../result.ts'
 import { Attestations } from './attested.ts'
 import { Authorization, type AuthorizedRange, type Unusable } from './authorized.ts'
@@ -78,6 +79,7 @@ export class Sequences {
   readonly settlements: Settlements
   readonly databases: Databases
   readonly claims: Claims
+  readonly closures: Closures
   /** The last scope that was asked for, and its key: most requests are about the same one as the request before. */
   #lastScope = { company: '', branch: '', period: '', key: '\0\0' }
   #linked = 0
@@ -96,6 +98,7 @@ export class Sequences {
     this.settlements = new Settlements(core)
     this.databases = new Databases(core)
     this.claims = new Claims(core, this.databases)
+    this.closures = new Closures(core)
   }
 
   get held(): number {
@@ -119,7 +122,7 @@ export class Sequences {
       if (bad !== undefined) return bad
     }
     const inForce = sequence?.spec ?? (spec && withPrefixKind(this.core, spec))
-    if (inForce === undefined) return refuse('unknownSequence', { name })
+    if (inForce === undefined) return this.unknown(session.namespace, name)
     const period = this.period(inForce, given)
     const scopeKey = this.scopeKeyOf(sequence, scope, period)
     const counter = sequence?.counters.get(scopeKey)
@@ -127,7 +130,19 @@ export class Sequences {
       const bad = this.#checkPeriod(given, inForce)
       if (bad !== undefined) return bad
     }
-    return { ok: true, sequence, sequenceKey, spec: inForce, counter, scopeKey, period }
+    const gone = this.closures.checkGone(sequenceKey, period, counter)
+    return gone ?? { ok: true, sequence, sequenceKey, spec: inForce, counter, scopeKey, period }
+  }
+
+  /** As {@link locate}, for an operation that moves the counter: it must not be closed. */
+  locateOpen(session: Session, asked: Asked): Place | Refusal {
+    const place = this.locate(session, asked)
+    return (place.ok && this.closures.check(place.sequenceKey, place.period, place.counter)) || place
+  }
+
+  /** Why there is no such sequence. */
+  unknown(namespace: string, name: string): Refusal {
+    return this.closures.checkName(nameKey(namespace, name)) ?? refuse('unknownSequence', { name })
   }
 
   /**
@@ -231,6 +246,16 @@ export class Sequences {
     return refuse('sequenceHeld', { name, heldFrom, ...(counter && { last: counter.last }) })
   }
 
+  /** Since a restore, it waits for an administrator's word on its last number. */
+  isHeldOrClaimed(counter: Counter): boolean {
+    if (counter.heldFrom > 0) return true
+    const namespace = namespaceOf(counter.key)
+    return (
+      this.claims.table.in(namespace).size > 0 &&
+      this.claims.largestOf(namespace, counter.tableKey) !== undefined
+    )
+  }
+
   /** The largest number that a client saw committed, if the counter has not come that far. */
   claimAt(place: Pick<Place, 'sequenceKey' | 'spec' | 'counter' | 'scopeKey'>): string | undefined {
     const { sequenceKey, spec, counter } = place
@@ -297,6 +322,10 @@ export class Sequences {
   removeGap({ gaps }: Counter, gap: Gap): void {
     gaps.splice(gaps.indexOf(gap), 1)
     this.#forgetGap(gap)
+  }
+
+  removeLastGaps({ gaps }: Counter, count: number): void {
+    for (const gap of gaps.splice(-count)) this.#forgetGap(gap)
   }
 
   #forgetGap(gap: Gap): void {
@@ -510,7 +539,9 @@ export class Sequences {
   }
 
   /** There are numbers, or ranges of them: in another form, no range would say anything about the next number. */
-  isFormFixed({ key, counters }: Sequence): boolean {
+  isFormFixed({ key, counters, spec }: Sequence): boolean {
+    // With another kind of period, the numbers of a closed one would come again.
+    if (spec.reset !== 'never' && this.closures.closedBefore(key) !== undefined) return true
     return counters.size > 0 || this.authorized.lastBelow(key) !== undefined
   }
 

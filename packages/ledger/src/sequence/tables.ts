@@ -210,7 +210,14 @@ export const authorizationTable: Table<'R', AuthorizationRow> = {
   },
 }
 
-const attestedShape = rowOf({ order: count, name: text, by: text, wallMs: ms, namespace: optional(text) })
+const attestedShape = rowOf({
+  order: count,
+  name: text,
+  by: text,
+  wallMs: ms,
+  namespace: optional(text),
+  isRemoval: optional(flag),
+})
 
 /** Digests of reports, by digest. */
 export const attestedTable: Table<'Q', TypeOf<typeof attestedShape>> = {

@@ -18,7 +18,7 @@ export const sequenceUndo: SessionCommand<'sequence.undo', Looked> = {
   look({ sequences }, session, request) {
     const { owner, name, reason } = request
     if (!isOwner(owner)) return invalid('owner', owner, OWNER_EXPECTED)
-    const place = sequences.locate(session, request)
+    const place = sequences.locateOpen(session, request)
     if (!place.ok) return place
     const bad = checkReason(reason) ?? checkPeriod(place, request)
     if (bad !== undefined) return bad

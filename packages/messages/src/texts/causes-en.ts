@@ -105,6 +105,41 @@ export const causesEn = {
   'cause.backwards': 'The counter has already passed that value, and it never goes back.',
   'cause.sequenceHeld':
     "'{name}' is held: the cluster was restored from index {heldFrom}, and later numbers may already be in use. An administrator runs: tranca sequence reconcile --settle{namespace:options}",
+  'cause.sequenceRemoved':
+    "'{name}' was removed by an administrator, and gives no numbers. Use another name. To allow it again, with counters that begin at their start: tranca sequence remove {pattern:arg} --reuse{namespace:options}",
+  'cause.periodClosed':
+    "Period {period} of '{name}' is closed, like all before {before}, and gives no numbers. Check the date of the document. The period's numbers are in the file of records that its removal wrote.",
+  'cause.removalRefused': '{counter} cannot be removed: {obstacle}.',
+  'cause.removalRefused.reserved':
+    '{counter} cannot be removed: {client} has reserved number {from}. Wait until it is settled, or end that session: tranca session end {session:arg} --reason TEXT',
+  'cause.removalRefused.inDoubt':
+    '{counter} cannot be removed: it has numbers in doubt. Settle them: tranca sequence reconcile --settle{namespace:options}',
+  'cause.removalRefused.held':
+    '{counter} cannot be removed: since a restore, its last number is not known. Run: tranca sequence reconcile --settle{namespace:options}',
+  'cause.removalRefused.unsettled':
+    "{counter} cannot be removed: an emergency issued '{from}', which could not be settled. Find the largest number in the ERP, then run: tranca sequence set {name:arg} LAST_NUMBER{scope:options} --reason TEXT",
+  'cause.removalRefused.missing':
+    '{counter} cannot be removed: a database lacks some of its confirmed numbers. Run: tranca sequence reconcile --settle{namespace:options}',
+  'cause.removalRefused.differs':
+    '{counter} cannot be removed: the last comparison with the documents found differences. Settle them with a list of the documents: tranca sequence reconcile {name:arg} FILE --settle{namespace:options}',
+  'cause.removalRefused.twice':
+    '{counter} cannot be removed: the numbers {from} to {to} may be on two documents. Correct the documents, then run: tranca sequence file {name:arg} {gap:arg} --state used{namespace:options}',
+  'cause.removalRefused.unfiled':
+    "{counter} cannot be removed: gap {gap} ({from} to {to}) must still be declared. Export it, and record the authority's answer with 'sequence file': tranca sequence gaps {name:arg}{scope:options}",
+  'cause.removalRefused.hole':
+    '{counter} cannot be removed: the numbers {from} to {to} are unused, and must be declared. Make a gap of them: tranca sequence gap {name:arg} {from:arg} {to:arg}{scope:options} --reason TEXT',
+  'cause.removalRefused.range':
+    '{counter} cannot be removed: the authorized range {from} to {to} is still valid. Wait for its last day, or run: tranca sequence authorize {name:arg} --clear{namespace:options}{company:options}{branch:options} --reason TEXT',
+  'cause.removalRefused.site':
+    "{counter} cannot be removed: site '{site}' has the numbers {from} to {to}. Wait until the last day of that range is over: tranca sequence ranges {name:arg}{namespace:options}{company:options}{branch:options}",
+  'cause.removalRefused.periodOpen':
+    '{counter} cannot be removed: period {period} has not ended in the time zone of the sequence. Name an earlier period with --before.',
+  'cause.removalRefused.changed':
+    '{counter} cannot be removed: it has changed since the records were read. Run the command again.',
+  'cause.removalRefused.session':
+    'Namespace {namespace} is in use: {client} has session {session}. Stop that program. If it is gone, wait or run: tranca session end {session:arg} --reason TEXT',
+  'cause.removalRefused.unfinished':
+    '{counter} is half removed. Finish that first: tranca sequence remove {pattern:arg} --records FILE{namespace:options}',
   'cause.queueFull': 'The queue is full. Try again later.',
   'cause.namesExceeded': 'The maximum number of names is reached. Release some first.',
   'cause.sessionsExceeded': 'The maximum number of sessions is reached. Try again later.',

@@ -106,6 +106,41 @@ export const causesPtBr: Readonly<Record<keyof typeof causesEn, string>> = {
   'cause.backwards': 'O contador já passou desse valor e nunca volta.',
   'cause.sequenceHeld':
     "'{name}' está retida: o cluster foi restaurado a partir do índice {heldFrom}, e números posteriores podem já estar em uso. Um administrador executa: tranca sequence reconcile --settle{namespace:options}",
+  'cause.sequenceRemoved':
+    "'{name}' foi removida por um administrador e não emite números. Use outro nome. Para permiti-la de novo, com contadores que recomeçam do início: tranca sequence remove {pattern:arg} --reuse{namespace:options}",
+  'cause.periodClosed':
+    "O período {period} de '{name}' está fechado, como todos os anteriores a {before}, e não emite números. Confira a data do documento. Os números do período estão no arquivo de registros que a remoção gravou.",
+  'cause.removalRefused': 'Não é possível remover {counter}: {obstacle}.',
+  'cause.removalRefused.reserved':
+    'Não é possível remover {counter}: {client} reservou o número {from}. Espere a conclusão ou encerre essa sessão: tranca session end {session:arg} --reason TEXTO',
+  'cause.removalRefused.inDoubt':
+    'Não é possível remover {counter}: há números em dúvida. Acerte-os: tranca sequence reconcile --settle{namespace:options}',
+  'cause.removalRefused.held':
+    'Não é possível remover {counter}: desde uma restauração, o último número não é conhecido. Execute: tranca sequence reconcile --settle{namespace:options}',
+  'cause.removalRefused.unsettled':
+    "Não é possível remover {counter}: uma emergência emitiu '{from}', que não pôde ser conciliado. Procure o maior número no ERP e execute: tranca sequence set {name:arg} ULTIMO_NUMERO{scope:options} --reason TEXTO",
+  'cause.removalRefused.missing':
+    'Não é possível remover {counter}: faltam números confirmados em um banco de dados. Execute: tranca sequence reconcile --settle{namespace:options}',
+  'cause.removalRefused.differs':
+    'Não é possível remover {counter}: a última comparação com os documentos achou diferenças. Acerte-as com uma lista dos documentos: tranca sequence reconcile {name:arg} ARQUIVO --settle{namespace:options}',
+  'cause.removalRefused.twice':
+    'Não é possível remover {counter}: os números de {from} a {to} podem estar em dois documentos. Corrija os documentos e execute: tranca sequence file {name:arg} {gap:arg} --state used{namespace:options}',
+  'cause.removalRefused.unfiled':
+    "Não é possível remover {counter}: a lacuna {gap} ({from} a {to}) ainda deve ser inutilizada. Exporte-a e registre a resposta da SEFAZ com 'sequence file': tranca sequence gaps {name:arg}{scope:options}",
+  'cause.removalRefused.hole':
+    'Não é possível remover {counter}: os números de {from} a {to} não foram usados e devem ser inutilizados. Registre-os como lacuna: tranca sequence gap {name:arg} {from:arg} {to:arg}{scope:options} --reason TEXTO',
+  'cause.removalRefused.range':
+    'Não é possível remover {counter}: a faixa autorizada de {from} a {to} ainda é válida. Espere o último dia dela ou execute: tranca sequence authorize {name:arg} --clear{namespace:options}{company:options}{branch:options} --reason TEXTO',
+  'cause.removalRefused.site':
+    "Não é possível remover {counter}: o site '{site}' tem os números de {from} a {to}. Espere passar o último dia dessa faixa: tranca sequence ranges {name:arg}{namespace:options}{company:options}{branch:options}",
+  'cause.removalRefused.periodOpen':
+    'Não é possível remover {counter}: o período {period} ainda não terminou no fuso horário da sequência. Informe um período anterior em --before.',
+  'cause.removalRefused.changed':
+    'Não é possível remover {counter}: houve mudanças depois da leitura dos registros. Execute o comando de novo.',
+  'cause.removalRefused.session':
+    'O namespace {namespace} está em uso: {client} tem a sessão {session}. Pare esse programa. Se ele já terminou, espere ou execute: tranca session end {session:arg} --reason TEXTO',
+  'cause.removalRefused.unfinished':
+    'A remoção de {counter} parou no meio. Conclua-a antes: tranca sequence remove {pattern:arg} --records ARQUIVO{namespace:options}',
   'cause.queueFull': 'A fila está cheia. Tente mais tarde.',
   'cause.namesExceeded': 'O número máximo de nomes foi atingido. Libere alguns antes.',
   'cause.sessionsExceeded': 'O número máximo de sessões foi atingido. Tente mais tarde.',

@@ -35,7 +35,9 @@ export function causeText(error: Refused, texts: Wording, reader: 'cli' | 'http'
   const values = fields(error, texts)
   const variant = variantOf(error.code, error.detail)
   const own = reader === 'http' ? texts.find(`http.${variant}`, values) : undefined
-  return own ?? texts.find(`cause.${variant}`, values)
+  const text = own ?? texts.find(`cause.${variant}`, values)
+  // A newer cluster may know more obstacles.
+  return error.code === 'removalRefused' ? (text ?? texts.find('cause.removalRefused', values)) : text
 }
 
 /** Reasons for which the vendor's service gives no usable answer, and the network is not to blame. */
@@ -81,6 +83,7 @@ export function variantOf(code: string, detail: Readonly<Record<string, unknown>
   if (code === 'levelTooLow' && detail.validFrom !== undefined) return 'levelTooLow.earlyKey'
   if (code === 'lastVoter' && detail.othersLack === 'hardlock') return 'lastVoter.hardlock'
   if ((code === 'backwards' || code === 'sequenceHeld') && 'committed' in detail) return `${code}.committed`
+  if (code === 'removalRefused') return `${code}.${String(detail.obstacle)}`
   if (code === 'USAGE' && 'lines' in detail) return 'USAGE.lines'
   if (code === 'memberExists' && detail.name === '') return 'memberExists.gone'
   if (code === 'unknownSequence' && 'elsewhere' in detail) return 'unknownSequence.elsewhere'
@@ -121,6 +124,8 @@ function fields(error: Refused, texts: Wording): TextValues {
     typeof detail.holderCount === 'number' ? detail.holderCount : undefined,
   )
   if (Array.isArray(detail.cycle)) values.cycle = cycleText(detail.cycle)
+  if (error.code === 'removalRefused')
+    values.counter = [values.name, values.company, values.branch, values.period].filter(Boolean).join('/')
   values.queued ??= 0
   return isLicenseDetail(detail) ? { ...values, ...licenseFields(detail, texts) } : values
 }

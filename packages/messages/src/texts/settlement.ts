@@ -87,6 +87,7 @@ const { say } = catalog(
     mayHaveLost:
       '{counter} was not compared, and may have lost documents too when the database went back. Only a list with this sequence shows that.',
     noRows: 'The list has no rows.',
+    removed: 'Documents of closed periods and removed sequences, which were not compared: {count}.',
     leftOut: '{counter}: the list lacks the oldest numbers, {numbers}. They count as archived.',
     notCompared: '{counter}: the list has none of its documents, so they were not compared.',
     tooNew: '{counter}: not compared, because they are open or too new for the list: {count}.',
@@ -208,6 +209,7 @@ const { say } = catalog(
     mayHaveLost:
       '{counter} não foi comparada e também pode ter perdido documentos quando o banco voltou no tempo. Só uma lista com esta sequência mostra isso.',
     noRows: 'A lista não tem nenhuma linha.',
+    removed: 'Documentos de períodos fechados e de sequências removidas, que não foram comparados: {count}.',
     leftOut: '{counter}: faltam na lista os números mais antigos, {numbers}. Eles contam como arquivados.',
     notCompared: '{counter}: a lista não tem nenhum documento dele, por isso não houve comparação.',
     tooNew: '{counter}: não comparados, por estarem em aberto ou serem mais novos que a lista: {count}.',

@@ -92,6 +92,7 @@ import { sequenceAttest } from './sequence-attest.ts'
 import { sequenceAuthorize } from './sequence-authorize.ts'
 import { sequenceBind } from './sequence-bind.ts'
 import { sequenceCheckTable } from './sequence-check-table.ts'
+import { sequenceClose } from './sequence-close.ts'
 import { sequenceConfigure } from './sequence-configure.ts'
 import { sequenceConfirm } from './sequence-confirm.ts'
 import { sequenceCopy } from './sequence-copy.ts'
@@ -117,6 +118,8 @@ import { sequenceNumbers } from './sequence-numbers.ts'
 import { sequenceRanges } from './sequence-ranges.ts'
 import { sequenceReconciled } from './sequence-reconciled.ts'
 import { sequenceReconciliations } from './sequence-reconciliations.ts'
+import { sequenceRemoval } from './sequence-removal.ts'
+import { sequenceRemove } from './sequence-remove.ts'
 import { sequenceReserve } from './sequence-reserve.ts'
 import { sequenceRollback } from './sequence-rollback.ts'
 import { sequenceSet } from './sequence-set.ts'
@@ -157,11 +160,11 @@ import { watchStop } from './watch-stop.ts'
  * | 16-31 | sessions, owners, requests |
  * | 32-47 | locks and record codes |
  * | 48-63 | semaphores |
- * | 64-79, 176-187, 197 | sequences |
+ * | 64-79, 167-187, 197 | sequences |
  * | 80-111 | licenses, and bundles of licenses, locks and numbers |
  * | 112-127 | node: status, health, watches |
  * | 128-159, 188-196 | members, leadership and administration |
- * | 160-175 | license keys |
+ * | 160-166 | license keys |
  * | 198-207 | gateway |
  * | 208-211 | hardlock |
  * | 212-215 | certificates and tokens of clients |
@@ -210,6 +213,9 @@ export const operationList = [
   sequenceUndo,
   sequenceDeclareLost,
   sequenceCopy,
+  sequenceRemoval,
+  sequenceClose,
+  sequenceRemove,
   sequenceBind,
   sequenceEmergencyUse,
   sequenceAuthorize,

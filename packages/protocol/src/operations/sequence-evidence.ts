@@ -56,6 +56,7 @@ export const sequenceEvidence = operation({
       'Which database has recently drawn from which sequence; at most 1,000 pairs.',
     ),
     tables: told(many(table), 'One for each database of the namespace.'),
+    isReleasing: optional(boolean, '`sequence.accept` has not released all its counters yet.'),
   },
   example: { namespace: 'producao' },
   exampleResult: {

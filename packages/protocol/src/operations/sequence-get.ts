@@ -43,6 +43,7 @@ export const sequenceGet = operation({
     inDoubt: byDefault(count, 0, 'Numbers in doubt: see `sequence.inDoubt`.'),
     reservedCount: optional(count, 'How many are reserved, if `reserved` is full: it has at most 1,000.'),
     committed: optional(value, 'A number after `last` that a client saw committed before a restore.'),
+    closedBefore: optional(word, 'The periods that end before this year, month or day are closed.'),
   },
   example: { namespace: 'producao', name: 'nf', scope: { company: '01', branch: '0101', period: '2026' } },
   exampleResult: {

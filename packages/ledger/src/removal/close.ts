@@ -1,0 +1,58 @@
+import { expect } from '@tranca/messages'
+import type { RequestOf } from '@tranca/protocol'
+import type { Session } from '../graph.ts'
+import { nameKey } from '../names.ts'
+import type { SessionCommand } from '../operation.ts'
+import { invalid, READY, type Refusal, refuse } from '../result.ts'
+import type { State } from '../state.ts'
+import { checkSessions, obstacleAt } from './obstacles.ts'
+import { checkSelection } from './selection.ts'
+
+// sequence.close: names or periods issue no more numbers, so the records that are read next are complete. With `reuse`, a removed
+// name is allowed again.
+
+export const sequenceClose: SessionCommand<'sequence.close'> = {
+  look(state, session, request) {
+    const { core, sequences } = state
+    const { namespace } = session
+    const bad = checkSelection(request, core.wallMs)
+    if (bad !== undefined) return bad
+    // The copy has taken the closures when it began, and would lack both this one and its counters.
+    if (core.jobs.queue.some(({ work }) => work.kind === 'copy' && work.from === namespace))
+      return refuse('namespaceBusy', { namespace })
+    if (request.reuse) return checkReuse(state, session, request) ?? READY
+    return (
+      (request.isTenant ? checkSessions(state, namespace, session.id) : undefined) ??
+      sequences.closures.checkRoom(namespace, [request.name]) ??
+      READY
+    )
+  },
+
+  take({ core, sequences: { closures }, history }, session, { name, before, reuse }) {
+    const { namespace } = session
+    const key = nameKey(namespace, name)
+    if (reuse) {
+      const closure = closures.table.get(key)!
+      closures.change(closure, { isRemoved: undefined, removed: undefined, cut: undefined })
+      history.record('sequence.reused', session, { name, namespace })
+    } else {
+      if (closures.close(key, { before, isRemoved: before === undefined }))
+        history.record('sequence.closed', session, { name, value: before ?? '', namespace })
+      const closure = closures.table.get(key)!
+      closures.change(closure, { removed: closure.value.removed ?? 0 })
+    }
+    return { ok: true, value: { revision: core.order, closedMs: Math.max(0, Math.floor(core.wallMs)) } }
+  },
+}
+
+function checkReuse(
+  { sequences: { closures, counters } }: State,
+  { namespace }: Session,
+  { name, before }: RequestOf<'sequence.close'>,
+): Refusal | undefined {
+  if (before !== undefined) return invalid('before', before, expect('staysClosed'))
+  const key = nameKey(namespace, name)
+  const { isRemoved, cut } = closures.table.get(key)?.value ?? {}
+  if (!isRemoved) return closures.checkName(key) ?? invalid('name', name, expect('removedName'))
+  return cut !== undefined && counters.has(cut) ? obstacleAt(cut, 'unfinished', { pattern: name }) : undefined
+}

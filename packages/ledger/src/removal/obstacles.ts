@@ -1,0 +1,144 @@
+import { endsBefore } from '@tranca/protocol/internal'
+import { nameKey, withoutBlankEnds } from '../names.ts'
+import { type Detail, type Refusal, refuse } from '../result.ts'
+import type { Authorization } from '../sequence/authorized.ts'
+import { type EmergencyEntry, TWICE } from '../sequence/emergencies.ts'
+import { isUnfiled } from '../sequence/filing.ts'
+import { endOfPeriodMs, periodOf } from '../sequence/period.ts'
+import type { Reconciliation } from '../sequence/reconciliation.ts'
+import type { Counter, Sequence } from '../sequence/sequence.ts'
+import type { State } from '../state.ts'
+import { type Item, isGoing, partsOf, type Selection } from './selection.ts'
+
+// What keeps something from being removed: it is in use, or somebody must still answer for it.
+
+type Obstacle =
+  | 'reserved'
+  | 'inDoubt'
+  | 'held'
+  | 'unsettled'
+  | 'missing'
+  | 'differs'
+  | 'twice'
+  | 'unfiled'
+  | 'hole'
+  | 'range'
+  | 'site'
+  | 'periodOpen'
+  | 'changed'
+  | 'unfinished'
+
+export function obstacleAt(key: string, obstacle: Obstacle, more: Detail = {}): Refusal {
+  return refuse('removalRefused', { obstacle, ...partsOf(key), ...more })
+}
+
+export function checkItem(
+  state: State,
+  selection: Selection,
+  item: Item,
+  wallMs: number,
+): Refusal | undefined {
+  if (item.kind === 'sequence') return checkEnded(item.row, selection, wallMs)
+  if (item.kind === 'result') return checkResult(item.row, selection)
+  if (!isGoing(selection, item)) return undefined
+  if (item.kind === 'ranges') return checkRanges(state, item.row, wallMs)
+  if (item.kind === 'emergency') return checkEmergency(item.row)
+  const { sequences, emergencies } = state
+  const counter = item.row
+  const { company, branch, period } = partsOf(counter.key)
+  if (
+    selection.before !== undefined &&
+    endOfPeriodMs(period, counter.sequence.spec.utcOffsetMinutes) >= wallMs
+  )
+    return obstacleAt(counter.key, 'periodOpen')
+  const branchKey = `${counter.sequence.key}\0${withoutBlankEnds(company)}\0${withoutBlankEnds(branch)}`
+  return (
+    checkOpenNumbers(state, counter) ??
+    checkEmergency(emergencies.entries.get(branchKey)) ??
+    checkResult(sequences.reconciliations.get(branchKey), selection) ??
+    checkGaps(counter) ??
+    checkRanges(state, sequences.authorized.get(counter.key), wallMs)
+  )
+}
+
+/** @param own the session of the removal */
+export function checkSessions(
+  { core, sessions }: State,
+  namespace: string,
+  own: number | undefined,
+): Refusal | undefined {
+  const ownCount = own !== undefined && sessions.table.get(own)?.namespace === namespace ? 1 : 0
+  if ((core.namespaces.byName.get(namespace)?.sessionCount ?? 0) <= ownCount) return undefined
+  const { id: session, client } = [...sessions.table.values()]
+    .filter((one) => one.namespace === namespace && one.id !== own)
+    .reduce((first, one) => (one.id < first.id ? one : first))
+  return refuse('removalRefused', { obstacle: 'session', namespace, session, client })
+}
+
+function checkOpenNumbers({ sequences }: State, counter: Counter): Refusal | undefined {
+  const { key, reserved } = counter
+  if (reserved.size > 0) {
+    const { value, owner } = [...reserved.values()].reduce((first, one) =>
+      one.order < first.order ? one : first,
+    )
+    return obstacleAt(key, 'reserved', {
+      from: value,
+      session: owner.session.id,
+      client: owner.session.client,
+    })
+  }
+  if (counter.inDoubt > 0) return obstacleAt(key, 'inDoubt')
+  if (sequences.isHeldOrClaimed(counter)) return obstacleAt(key, 'held')
+  return sequences.databases.lostOf(counter).length > 0 ? obstacleAt(key, 'missing') : undefined
+}
+
+function checkGaps({ key, gaps, free, last, sequence: { mustFile } }: Counter): Refusal | undefined {
+  for (const gap of gaps) {
+    const { from, to, filing } = gap.record
+    if (filing?.code === TWICE) return obstacleAt(key, 'twice', { gap: gap.id, from, to })
+    if (mustFile && isUnfiled(gap)) return obstacleAt(key, 'unfiled', { gap: gap.id, from, to })
+  }
+  // Free numbers at the end of a counter leave no hole.
+  const [first] = mustFile ? free.ranges() : []
+  return first !== undefined && first[1] < last
+    ? obstacleAt(key, 'hole', { from: first[0], to: first[1] })
+    : undefined
+}
+
+function checkEmergency(entry: EmergencyEntry | undefined): Refusal | undefined {
+  if (entry?.row.value === undefined || entry.row.isResolved === true) return undefined
+  return obstacleAt(entry.key, 'unsettled', { from: entry.row.value })
+}
+
+/** Differences in periods that stay are no obstacle. */
+function checkResult(one: Reconciliation | undefined, { before }: Selection): Refusal | undefined {
+  if (one === undefined || one.result.differences === 0) return undefined
+  const first = one.result.span?.from.split('/', 1)[0]
+  const isElsewhere = before !== undefined && first !== undefined && !endsBefore(first, before)
+  return isElsewhere ? undefined : obstacleAt(one.key, 'differs')
+}
+
+function checkRanges(
+  { sequences }: State,
+  authorization: Authorization | undefined,
+  wallMs: number,
+): Refusal | undefined {
+  if (authorization === undefined) return undefined
+  const { key, ranges } = authorization
+  const { namespace, name } = partsOf(key)
+  const offset = sequences.table.get(nameKey(namespace, name))?.spec.utcOffsetMinutes ?? 0
+  const today = periodOf(wallMs, offset, 'day')
+  for (const { from, to, site, validUntil } of ranges) {
+    if (validUntil < today) continue
+    return site === undefined
+      ? obstacleAt(key, 'range', { from, to })
+      : obstacleAt(key, 'site', { from, to, site })
+  }
+  return undefined
+}
+
+/** The present period would be closed too, also if it has no counter yet. */
+function checkEnded({ key, spec }: Sequence, { before }: Selection, wallMs: number): Refusal | undefined {
+  const period = periodOf(wallMs, spec.utcOffsetMinutes, spec.reset)
+  return endsBefore(period, before) ? obstacleAt(key, 'periodOpen', { period }) : undefined
+}

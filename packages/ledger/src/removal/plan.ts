@@ -1,0 +1,86 @@
+import { nameKey, withNext } from '../names.ts'
+import type { Read } from '../operation.ts'
+import type { State } from '../state.ts'
+import { checkItem, checkSessions } from './obstacles.ts'
+import { recordsOf } from './records.ts'
+import {
+  checkSelection,
+  cursorAt,
+  isGoing,
+  itemsOf,
+  partsOf,
+  readCursor,
+  type Selection,
+  sizeOf,
+} from './selection.ts'
+
+// sequence.removal: what would go, and its records. A page visits at most `stepMax` things, or one counter with more.
+
+const NAMES_MAX = 5
+/** With one more record, and three bytes for each character, a frame has room for them. */
+const RECORDS_LENGTH_MAX = 150_000
+
+export const sequenceRemoval: Read<'sequence.removal'> = (state, request, namespace, wallMs) => {
+  const { isTenant, withRecords } = request
+  const cursor = readCursor(request.after)
+  if ('ok' in cursor) return cursor
+  const bad =
+    checkSelection(request, wallMs) ??
+    (isTenant ? checkSessions(state, namespace, request.session) : undefined)
+  if (bad !== undefined) return bad
+  const counts = { sequences: 0, counters: 0, gaps: 0 }
+  const names = new Set<string>()
+  let [records, drawnMs, left] = ['', 0, state.core.limits.stepMax]
+  const isFull = () => left <= 0 || records.length >= RECORDS_LENGTH_MAX
+  const page = (next?: string) => {
+    const value = {
+      ...counts,
+      ...restOf(state, namespace, isTenant && request.after === undefined),
+      names: [...names],
+      ...(drawnMs > 0 && { drawnMs: Math.floor(drawnMs) }),
+      state: stateOf(state, namespace, request),
+      records,
+    }
+    return { ok: true, value: withNext(value, next) } as const
+  }
+  for (const item of itemsOf(state, namespace, request, cursor)) {
+    if (isFull()) return page(cursorAt(item))
+    const goes = isGoing(request, item)
+    let offset = cursorAt(item, cursor.offset) === request.after ? cursor.offset : 0
+    if (offset === 0) {
+      const obstacle = checkItem(state, request, item, wallMs)
+      if (obstacle !== undefined) return obstacle
+      if (item.kind === 'sequence') counts.sequences += 1
+      if (goes && names.size < NAMES_MAX) names.add(partsOf(item.row.key).name)
+      if (goes && item.kind === 'counter') {
+        counts.counters += 1
+        counts.gaps += item.row.gaps.length
+        drawnMs = Math.max(drawnMs, item.row.movedMs ?? 0)
+      }
+    }
+    const leftBefore = left
+    // A counter's records mean little without the definition, so those of a sequence that stays are there too.
+    for (const record of withRecords && (goes || item.kind === 'sequence') ? recordsOf(item, offset) : []) {
+      if (isFull()) return page(cursorAt(item, offset))
+      records += `${JSON.stringify(record)}\n`
+      offset += 1
+      left -= 1
+    }
+    if (left === leftBefore) left -= goes ? sizeOf(item) : 1
+  }
+  return page()
+}
+
+function restOf({ semaphores, sequences }: State, namespace: string, isCounted: boolean) {
+  if (!isCounted) return { semaphores: 0, databases: 0 }
+  return {
+    semaphores: semaphores.table.in(namespace).size,
+    databases: sequences.databases.in(namespace).length,
+  }
+}
+
+function stateOf({ sequences }: State, namespace: string, { name, before }: Selection): string {
+  const closed = sequences.closures.table.get(nameKey(namespace, name))?.value
+  const isCovered = before === undefined ? closed?.isRemoved === true : before <= (closed?.before ?? '')
+  return !isCovered ? 'open' : closed?.removed === undefined ? 'removed' : 'closed'
+}

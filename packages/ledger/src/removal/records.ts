@@ -1,0 +1,63 @@
+import { prefixOf } from '@tranca/protocol/internal'
+import type { Counter, Gap } from '../sequence/sequence.ts'
+import { copySpec } from '../sequence/spec.ts'
+import { type Item, partsOf } from './selection.ts'
+
+// What an auditor gets of a removal. Each number of a counter from `from` to `to` that is in no other record was issued.
+
+/** The records of an item, without the first `offset`. */
+export function* recordsOf(item: Item, offset: number): Generator<object> {
+  const { name: sequence, company, branch, period } = partsOf(item.row.key)
+  const about = { sequence, scope: { company, branch, period } }
+  if (item.kind === 'counter') yield* ofCounter(item.row, about, offset)
+  else if (item.kind === 'ranges') {
+    for (const range of item.row.ranges.slice(offset)) yield { record: 'range', ...about, ...range }
+  } else if (item.kind === 'sequence' && offset === 0) {
+    const { spec, mustFile, isChained, pastPrefixes } = item.row
+    yield { record: 'sequence', sequence, ...copySpec(spec), mustFile, isChained, pastPrefixes }
+  }
+}
+
+function* ofCounter(counter: Counter, about: object, offset: number): Generator<object> {
+  const { sequence, period, last, first, hash, free, gaps, movedMs } = counter
+  const { start } = sequence.spec
+  if (offset === 0) {
+    yield {
+      record: 'counter',
+      ...about,
+      prefix: prefixOf(sequence.spec, period),
+      from: start <= last ? start : last,
+      to: last,
+      beganAt: first,
+      ...(hash !== '' && { hash }),
+      ...(movedMs !== undefined && { drawnAt: momentOf(movedMs) }),
+    }
+  }
+  const { rangeCount } = free
+  let at = 1
+  if (offset <= rangeCount)
+    for (const [from, to] of free.ranges()) if (at++ >= offset) yield { record: 'free', ...about, from, to }
+  for (at = Math.max(0, offset - 1 - rangeCount); at < gaps.length; at += 1)
+    yield { record: 'gap', ...about, ...ofGap(gaps[at]!) }
+}
+
+function ofGap({ id, record }: Gap): object {
+  const { from, to, count, kind, wasConfirmed, reason, client, owner, filing, wallMs, recordedMs } = record
+  const times = {
+    at: momentOf(recordedMs ?? wallMs),
+    ...(recordedMs !== undefined && { since: momentOf(wallMs) }),
+  }
+  const filed = filing && {
+    state: filing.state,
+    protocol: filing.protocol,
+    code: filing.code,
+    client: filing.client,
+    owner: filing.owner,
+    at: momentOf(filing.wallMs),
+  }
+  return { id, from, to, count, kind, wasConfirmed, reason, client, owner, ...times, filed }
+}
+
+function momentOf(wallMs: number): string {
+  return new Date(wallMs).toISOString()
+}

@@ -1,0 +1,189 @@
+import { expect } from '@tranca/messages'
+import type { RequestOf } from '@tranca/protocol'
+import { page } from '../capacity/page.ts'
+import type { NewCounter } from '../core.ts'
+import { nameKey, withNext } from '../names.ts'
+import type { SessionCommand } from '../operation.ts'
+import { changeLoss } from '../recovery/new-counters.ts'
+import { type Found, invalid, type Refusal } from '../result.ts'
+import type { Counter, Sequence } from '../sequence/sequence.ts'
+import { type Sequences, scopeOf } from '../sequence/sequences.ts'
+import type { State } from '../state.ts'
+import type { Closure } from './closures.ts'
+import { checkItem, checkSessions, obstacleAt } from './obstacles.ts'
+import {
+  checkSelection,
+  cursorAt,
+  END,
+  type Item,
+  isGoing,
+  itemsOf,
+  readCursor,
+  sizeOf,
+} from './selection.ts'
+
+// sequence.remove: one batch of at most `stepMax` things. Each is checked again, because open numbers and gaps could change while
+// the records were read.
+
+type Request = RequestOf<'sequence.remove'>
+
+interface Batch extends Found {
+  readonly closure: Closure
+  /** All of one kind. */
+  readonly items: readonly Item[]
+  /** It has too many gap records for one batch, and only loses some. */
+  readonly cut?: Counter
+  readonly next: string | undefined
+}
+
+export const sequenceRemove: SessionCommand<'sequence.remove', Batch> = {
+  look(state, { namespace, id }, request) {
+    const { name, before, isTenant, digest } = request
+    const bad =
+      checkSelection(request, state.core.wallMs) ??
+      (isTenant ? checkSessions(state, namespace, id) : undefined)
+    if (bad !== undefined) return bad
+    if (!/^[0-9a-f]{64}$/.test(digest)) return invalid('digest', digest, expect('recordsDigest'))
+    const key = nameKey(namespace, name)
+    const closure = state.sequences.closures.table.get(key)
+    if (closure === undefined || closure.value.order > request.revision) return obstacleAt(key, 'changed')
+    const isClosed = before === undefined ? closure.value.isRemoved : before <= (closure.value.before ?? '')
+    const isEarly = isTenant && request.after === END && state.sequences.table.in(namespace).size > 0
+    return isClosed && !isEarly ? batchOf(state, namespace, request, closure) : obstacleAt(key, 'changed')
+  },
+
+  take(state, session, { name, before, isTenant, digest, after }, { closure, items, cut, next: rest }) {
+    const { sequences, core, history } = state
+    const { namespace } = session
+    sequences.attested.add(digest, name, session, true)
+    const counters = items.flatMap(({ kind, row }) => (kind === 'counter' ? [row] : []))
+    forgetEvidence(sequences, namespace, counters)
+    for (const item of items) removeItem(state, item)
+    if (items[0]?.kind === 'sequence') forgetTestDatabases(sequences, namespace)
+    if (cut !== undefined) sequences.removeLastGaps(cut, core.limits.stepMax)
+    const next = rest ?? (isTenant && (after !== END || removeRest(state, namespace)) ? END : undefined)
+    const isUnfinished = closure.value.removed !== undefined || items.length > 0
+    const removed = (closure.value.removed ?? 0) + counters.length
+    const earlierCut = closure.value.cut
+    sequences.closures.change(closure, {
+      removed: next === undefined ? undefined : removed,
+      cut:
+        cut?.key ?? (earlierCut !== undefined && sequences.counters.has(earlierCut) ? earlierCut : undefined),
+    })
+    if (next === undefined && isUnfinished) {
+      forgetExpected(sequences)
+      const reason = isTenant ? 'tenant' : before === undefined ? 'sequences' : 'periods'
+      history.record('sequence.removed', session, { name, value: String(removed), reason, namespace })
+    }
+    return { ok: true, value: withNext({ counters: counters.length }, next) }
+  },
+}
+
+function batchOf(state: State, namespace: string, request: Request, closure: Closure): Batch | Refusal {
+  const cursor = readCursor(request.after)
+  if ('ok' in cursor) return cursor
+  const { wallMs, limits } = state.core
+  const items: Item[] = []
+  let left = limits.stepMax
+  for (const item of itemsOf(state, namespace, request, cursor)) {
+    const goes = isGoing(request, item)
+    const size = goes ? sizeOf(item) : 1
+    const isFull = size > left && left < limits.stepMax
+    if (isFull || item.kind !== (items[0] ?? item).kind)
+      return { ok: true, closure, items, next: cursorAt(item) }
+    left -= size
+    if (!goes) continue
+    const bad = checkItem(state, request, item, wallMs) ?? checkRecorded(state, request, item)
+    if (bad !== undefined) return bad
+    if (item.kind === 'counter' && item.row.gaps.length > limits.stepMax)
+      return { ok: true, closure, items, cut: item.row, next: cursorAt(item) }
+    items.push(item)
+  }
+  return { ok: true, closure, items, next: undefined }
+}
+
+/** Refuses what the records may lack, and a sequence that something still needs. */
+function checkRecorded(state: State, { revision, closedMs }: Request, item: Item): Refusal | undefined {
+  const isNewer =
+    item.kind === 'counter' &&
+    item.row.gaps.some(({ id, record }) => id > revision || Math.floor(record.filing?.wallMs ?? 0) > closedMs)
+  const isNeeded = item.kind === 'sequence' && hasParts(state, item.row)
+  return isNewer || isNeeded ? obstacleAt(item.row.key, 'changed') : undefined
+}
+
+function hasParts({ sequences, emergencies }: State, { key, counters }: Sequence): boolean {
+  const below = [sequences.authorized, sequences.reconciliations, emergencies.entries]
+  return counters.size > 0 || emergencies.entries.has(key) || below.some((table) => table.lastBelow(key))
+}
+
+function removeItem({ sequences, emergencies, core }: State, item: Item): void {
+  if (item.kind === 'counter') {
+    sequences.removeCounter(item.row)
+    return
+  }
+  const { authorized: ranges, reconciliations: result, table: sequence } = sequences
+  const tables = { ranges, result, sequence, emergency: emergencies.entries }
+  tables[item.kind].delete(item.row.key)
+  core.rows.remove(item.row)
+}
+
+/** The application may delete the rows of these counters now, so no check of its table may look for them. */
+function forgetEvidence(
+  { databases, claims, core }: Sequences,
+  namespace: string,
+  counters: readonly Counter[],
+): void {
+  const all = databases.in(namespace)
+  if (all.length + claims.table.in(namespace).size === 0) return
+  const keys = new Set(counters.map(({ tableKey }) => tableKey))
+  for (const key of keys) claims.forget(nameKey(namespace, key))
+  for (const database of all) {
+    if (keys.has(database.value.oldest?.counter ?? '')) databases.change(database, { oldest: undefined })
+    if (!keys.has(database.latest?.counter ?? '')) continue
+    database.latest = undefined
+    core.rows.mark(database)
+  }
+}
+
+/** Only sequences store that their namespace is a copy for tests. */
+function forgetTestDatabases({ testDatabases, table }: Sequences, namespace: string): void {
+  const isUsed = (database: number) => {
+    for (const { testDatabase } of table.in(namespace).values()) if (testDatabase === database) return true
+    return false
+  }
+  for (const [database, own] of testDatabases)
+    if (own === namespace && !isUsed(database)) testDatabases.delete(database)
+}
+
+/** Since a restore, the cluster may wait for counters that can no longer begin. */
+function forgetExpected({ core, closures }: Sequences): void {
+  const { refused, floors } = core.loss ?? {}
+  const isOpen = (one: NewCounter) =>
+    closures.check(one.sequenceKey, scopeOf(one).period, undefined) === undefined
+  if (refused !== undefined) changeLoss(core, { refused: refused.filter(isOpen) })
+  if (floors !== undefined) changeLoss(core, { floors: floors.filter(isOpen) })
+}
+
+/** Removes some of what a tenant has besides its sequences. Returns whether there was any. */
+function removeRest(
+  { sequences: { claims, databases }, semaphores, core }: State,
+  namespace: string,
+): boolean {
+  const { stepMax } = core.limits
+  const asked = { prefix: '', limit: stepMax }
+  const claimed = page(claims.table, namespace, asked, stepMax).keys
+  for (const key of claimed) claims.forget(key)
+  if (claimed.length > 0) return true
+  const known = databases.in(namespace).sort((a, b) => a.value.id - b.value.id)
+  // An alias goes with its database.
+  for (const database of known.slice(0, stepMax)) if (!database.gone) databases.remove(database)
+  if (known.length > 0) return true
+  const defined = page(semaphores.table, namespace, asked, stepMax, ({ explicit }) => explicit).keys
+  for (const key of defined) {
+    const semaphore = semaphores.table.get(key)!
+    semaphore.explicit = false
+    core.rows.mark(semaphore)
+    semaphore.vanishIfIdle()
+  }
+  return defined.length > 0
+}

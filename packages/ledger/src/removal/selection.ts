@@ -1,0 +1,105 @@
+import { expect } from '@tranca/messages'
+import { endsBefore, fitsPattern } from '@tranca/protocol/internal'
+import type { SortedTable } from '../capacity/namespace-table.ts'
+import { UTC_OFFSET_MINUTES_MAX } from '../limits.ts'
+import { isName, nameKey, nameOf } from '../names.ts'
+import { invalid, type Refusal } from '../result.ts'
+import type { Authorization } from '../sequence/authorized.ts'
+import type { EmergencyEntry } from '../sequence/emergencies.ts'
+import { isPeriod, periodOf } from '../sequence/period.ts'
+import type { Reconciliation } from '../sequence/reconciliation.ts'
+import type { Counter, Sequence } from '../sequence/sequence.ts'
+import type { State } from '../state.ts'
+
+// The rows that a removal is about. Its plan, its records and its batches all visit them in this order.
+
+export interface Selection {
+  readonly name: string
+  readonly before?: string | undefined
+  readonly isTenant: boolean
+}
+
+/** A counter goes before the rules that limit it, and a sequence after all that needs it. */
+const kinds = ['counter', 'ranges', 'result', 'emergency', 'sequence'] as const
+
+export type Item =
+  | { readonly kind: 'counter'; readonly row: Counter }
+  | { readonly kind: 'ranges'; readonly row: Authorization }
+  | { readonly kind: 'result'; readonly row: Reconciliation }
+  | { readonly kind: 'emergency'; readonly row: EmergencyEntry }
+  | { readonly kind: 'sequence'; readonly row: Sequence }
+
+/** The row with which a page begins, and how many of its records the pages before have. */
+export interface Cursor {
+  readonly stage: number
+  readonly offset: number
+  /** Without the namespace. */
+  readonly key: string
+}
+
+/** After all items. */
+export const END = `${kinds.length} 0 `
+
+export function cursorAt({ kind, row }: Item, offset = 0): string {
+  return `${kinds.indexOf(kind)} ${offset} ${nameOf(row.key)}`
+}
+
+export function readCursor(after = '0 0 '): Cursor | Refusal {
+  const [, stage, offset, key] = /^([0-5]) (\d{1,15}) (.*)$/s.exec(after) ?? []
+  if (key === undefined) return invalid('after', after, expect('pageCursor'))
+  return { stage: Number(stage), offset: Number(offset), key }
+}
+
+export function checkSelection({ name, before, isTenant }: Selection, wallMs: number): Refusal | undefined {
+  if (!isName(name) || name.includes('\0')) return invalid('name', name, expect('noNul'))
+  if (isTenant && (name !== '*' || before !== undefined)) return invalid('name', name, expect('wholeTenant'))
+  if (before === undefined) return undefined
+  const isWritten = (['year', 'month', 'day'] as const).some((reset) => isPeriod(before, reset))
+  const today = periodOf(wallMs, UTC_OFFSET_MINUTES_MAX, 'day')
+  return isWritten && before <= today ? undefined : invalid('before', before, expect('begunPeriod'))
+}
+
+/** All rows with a fitting name, also those that stay. No table may change meanwhile. */
+export function* itemsOf(
+  { sequences, emergencies }: State,
+  namespace: string,
+  { name }: Selection,
+  cursor: Cursor,
+): Generator<Item> {
+  const tables: Record<Item['kind'], SortedTable<Item['row']>> = {
+    counter: sequences.counters,
+    ranges: sequences.authorized,
+    result: sequences.reconciliations,
+    emergency: emergencies.entries,
+    sequence: sequences.table,
+  }
+  const prefix = nameKey(namespace, name.endsWith('*') ? name.slice(0, -1) : name)
+  const fits = ({ key }: Item['row']) => fitsPattern(partsOf(key).name, name)
+  for (const [stage, kind] of kinds.entries()) {
+    if (stage < cursor.stage) continue
+    const begin = stage === cursor.stage ? nameKey(namespace, cursor.key) : ''
+    const first = begin === '' ? undefined : tables[kind].get(begin)
+    if (first !== undefined && fits(first)) yield { kind, row: first } as Item
+    for (const row of tables[kind].from(prefix, begin)) {
+      // Longer names follow all rows of a name.
+      if (!fits(row)) break
+      yield { kind, row } as Item
+    }
+  }
+}
+
+export function isGoing({ before }: Selection, item: Item): boolean {
+  return before === undefined || (item.kind === 'counter' && endsBefore(item.row.period, before))
+}
+
+/** How many records it has, and so how much work it is. */
+export function sizeOf(item: Item): number {
+  if (item.kind === 'counter') return 1 + item.row.free.rangeCount + item.row.gaps.length
+  return item.kind === 'ranges' ? item.row.ranges.length : 1
+}
+
+/** Parts that a key does not have are empty. */
+export function partsOf(key: string) {
+  const [namespace = '', name = '', company = '', branch = '', period = ''] = key.split('\0')
+  return { namespace, name, company, branch, period }
+}

@@ -1,0 +1,16 @@
+import { boolean, name, text } from '../schema/scalars.ts'
+import { byDefault, optional, told } from '../schema/schema.ts'
+
+/** What a removal is about. */
+export const removalFields = {
+  name: told(name, 'A sequence. With `*` at its end: all sequences that begin like this.'),
+  before: optional(
+    text({ min: 4, max: 10, plain: true }),
+    'A year, month or day. Only the counters of periods that end before it go, and the sequences stay.',
+  ),
+  isTenant: byDefault(
+    boolean,
+    false,
+    'With `*` as the name: the semaphores and databases of the namespace go too. No other session may be open in it.',
+  ),
+}
