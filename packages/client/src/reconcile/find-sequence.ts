@@ -1,7 +1,7 @@
 import type { Reader } from '../lists.ts'
 import type { ResultOf } from '../operations.ts'
 
-/** The definition and the current period of a sequence; undefined: there is none yet. */
+/** The definition and the current period of a sequence; undefined: there is none yet, or it was removed. */
 export async function findSequence(
   reader: Reader,
   namespace: string,
@@ -10,7 +10,8 @@ export async function findSequence(
   try {
     return await reader.request({ op: 'sequence.get', namespace, name, scope: { company: '', branch: '' } })
   } catch (error) {
-    if ((error as { code?: string }).code === 'unknownSequence') return undefined
+    const { code } = error as { code?: string }
+    if (code === 'unknownSequence' || code === 'sequenceRemoved') return undefined
     throw error
   }
 }

@@ -23,9 +23,8 @@ export class ClusterReader {
     this.#about = { namespace: session.namespace, name }
   }
 
-  async spec(): Promise<Counter['spec']> {
-    const scope = { company: '', branch: '' }
-    return (await this.#session.request({ op: 'sequence.get', ...this.#about, scope })).spec
+  definition(): Promise<Pick<ResultOf<'sequence.get'>, 'spec' | 'closedBefore'>> {
+    return this.#session.request({ op: 'sequence.get', ...this.#about, scope: { company: '', branch: '' } })
   }
 
   /** The leader's wall clock. Undefined: it is of a version below feature level 5. */

@@ -67,8 +67,9 @@ export async function reconcile(
     compared.push({ scope, values, ...(await reader[how](scope, values.sort(), elsewhere, rules)) })
     missingRows.push(await missing.judge(compared.at(-1)!, rules, ageMs))
   }
-  if (compared.every(({ documents }) => documents === 0)) {
-    const count = sorter.documents + sorter.others
+  const isAllClosed = compared.length === 0 && sorter.closed > 0
+  if (!isAllClosed && compared.every(({ documents }) => documents === 0)) {
+    const count = sorter.documents + sorter.others + sorter.closed
     throw count === 0 ? new ReconcileError('empty') : new ReconcileError('outside', { count })
   }
 
@@ -81,7 +82,9 @@ export async function reconcile(
   )
   const { differences, results } = await listDifferences(compared, repairs)
   const within =
-    options.forget === true ? undefined : spanCompared({ ...options, from, to }, compared[0]!.scope)
+    options.forget === true
+      ? undefined
+      : spanCompared({ ...options, from, to }, compared[0]?.scope.period ?? '')
   const about = { name, ...sorter.asked, ...(within && { within }) }
   const kept = clusterMs === undefined ? undefined : await record(session, about, results)
   const summaries = results.map(({ counter }) => counter)
@@ -94,6 +97,7 @@ export async function reconcile(
     missingRows: missingRows.flat(),
     drafts: sorter.drafts,
     amendments: sorter.amendments,
+    ...(sorter.closed > 0 && { closed: sorter.closed }),
     isRecorded: kept !== undefined,
     hasEarlierDifferences: (kept ?? 0) > 0,
   }
@@ -105,14 +109,20 @@ export async function openSorter(
   options: ReconcileOptions,
   more: readonly Pile['scope'][] = [],
 ) {
-  const spec = await reader.spec()
+  const { spec, closedBefore } = await reader.definition()
   const counters = await reader.counters()
   const ranges = new Map<string, Awaited<ReturnType<ClusterReader['ranges']>>>()
   if (spec.kind === 'gapless' && spec.reset === 'never') {
     for (const { scope } of counters) ranges.set(scopeKey(scope), await reader.ranges(scope))
   }
   const prefixes = [spec, ...[...ranges.values()].flat(), options].flatMap(({ prefix = '' }) => prefix)
-  const sorter = new Sorter(spec, prefixes, [...counters.map(({ scope }) => scope), ...more], options)
+  const sorter = new Sorter(
+    spec,
+    prefixes,
+    [...counters.map(({ scope }) => scope), ...more],
+    options,
+    closedBefore,
+  )
   return { spec, counters, ranges, sorter }
 }
 

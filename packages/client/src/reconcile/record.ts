@@ -2,7 +2,7 @@ import { limits } from '@tranca/protocol'
 import { RefusedError } from '../errors.ts'
 import type { Fault } from './compare.ts'
 import { scopeKey } from './sorter.ts'
-import type { ComparedCounter, ReconcileOptions, Requester, Scope } from './types.ts'
+import type { ComparedCounter, ReconcileOptions, Requester } from './types.ts'
 
 /** Positions of the form `period/value`. */
 interface Span {
@@ -31,11 +31,10 @@ const END = '~'
 /**
  * Undefined: all periods and numbers.
  *
- * @param scope of the only counter, if there is `from` or `to`
+ * @param own the period of the only counter, if there is `from` or `to`
  */
-export function spanCompared({ period, since, from, to }: ReconcileOptions, scope: Scope): Span | undefined {
-  if ((from ?? to) !== undefined)
-    return { from: `${scope.period}/${from ?? ''}`, to: `${scope.period}/${to ?? END}` }
+export function spanCompared({ period, since, from, to }: ReconcileOptions, own: string): Span | undefined {
+  if ((from ?? to) !== undefined) return { from: `${own}/${from ?? ''}`, to: `${own}/${to ?? END}` }
   if ((period ?? since) === undefined) return undefined
   return { from: [period ?? '', since ?? ''].sort()[1]!, to: (period ?? '') + END }
 }

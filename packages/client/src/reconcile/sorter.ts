@@ -1,5 +1,11 @@
 import { limits } from '@tranca/protocol'
-import { hasShortYear, periodPartsIn, prefixOf, splitPeriodPrefix } from '@tranca/protocol/internal'
+import {
+  endsBefore,
+  hasShortYear,
+  periodPartsIn,
+  prefixOf,
+  splitPeriodPrefix,
+} from '@tranca/protocol/internal'
 import { looseCode, periodOf, type Spec, textOfDate, valueIn } from './cells.ts'
 import { ReconcileError } from './error.ts'
 import { copyOf, documentsMax } from './memory.ts'
@@ -32,6 +38,11 @@ export class Sorter {
   amendments = 0
   /** Documents of counters and series that are not compared. */
   others = 0
+  /** Documents whose counters were removed with their periods. */
+  closed = 0
+  readonly #closedBefore: string | undefined
+  /** Those that have a counter. A closed one has until its removal is finished. */
+  readonly #periods: ReadonlySet<string>
   readonly #spec: Spec
   readonly #prefixes: readonly string[]
   /** Those of the prefixes that name their period, such as `INV/{year}/`. */
@@ -47,12 +58,20 @@ export class Sorter {
   readonly #scopes: readonly Scope[]
   readonly #codes: Readonly<Record<'company' | 'branch', readonly string[]>>
   /** By the cells as they are written. Null: not compared. */
-  readonly #found = new Map<string, Pile | null>()
+  readonly #found = new Map<string, Pile | null | 'closed'>()
   #position = 0
 
   /** @param scopes of all counters of the sequence */
-  constructor(spec: Spec, prefixes: readonly string[], scopes: readonly Scope[], options: ReconcileOptions) {
+  constructor(
+    spec: Spec,
+    prefixes: readonly string[],
+    scopes: readonly Scope[],
+    options: ReconcileOptions,
+    closedBefore?: string,
+  ) {
     this.#spec = spec
+    this.#closedBefore = closedBefore
+    this.#periods = new Set(scopes.map(({ period }) => period))
     this.#prefixes = [...new Set(prefixes.map((one) => one.trim()))]
       .filter(Boolean)
       .sort((a, b) => b.length - a.length)
@@ -89,8 +108,8 @@ export class Sorter {
     const series = textOf(document.series)
     const prefixed = this.#split(text ?? '')
     const pile = this.#isOfSeries(series, line) ? this.#find(document, line, prefixed?.period) : null
-    if (pile === null) {
-      this.others += 1
+    if (pile === null || pile === 'closed') {
+      this[pile ?? 'others'] += 1
       return
     }
     if (series !== undefined) this.#checkSeries(pile, series, line)
@@ -166,19 +185,24 @@ export class Sorter {
   }
 
   /** @param named the period in the number's prefix: it tells the counter better than the date of the document */
-  #find(document: DocumentNumber, line: number, named: string | undefined): Pile | null {
+  #find(document: DocumentNumber, line: number, named: string | undefined): Pile | null | 'closed' {
     const [company, branch] = [textOf(document.company), textOf(document.branch)]
     const period = named ?? this.#period(textOf(document.period), line)
+    // There may be more of them than counters are allowed here.
+    if (period !== undefined && endsBefore(period, this.#closedBefore) && !this.#periods.has(period))
+      return 'closed'
     const key = `${company}\0${branch}\0${period}`
     let pile = this.#found.get(key)
     if (pile !== undefined) return pile
     if (this.#found.size >= COUNTERS_MAX)
       throw new ReconcileError('tooMany', { field: 'counters', expected: COUNTERS_MAX })
-    pile = this.#pileOf({
+    const scope = {
       company: company === undefined ? this.#only('company') : this.#code('company', company, line, true),
       branch: branch === undefined ? this.#only('branch') : this.#code('branch', branch, line, true),
       period: period ?? this.#only('period'),
-    })
+    }
+    const isGone = endsBefore(scope.period, this.#closedBefore) && !this.piles.has(scopeKey(scope))
+    pile = isGone ? 'closed' : this.#pileOf(scope)
     this.#found.set(key, pile)
     return pile
   }
@@ -216,10 +240,12 @@ export class Sorter {
       this.#scopes.filter((scope) => this.#isCompared(scope)),
       field,
     )
-    if (all.length <= 1) return all[0] ?? ''
+    // A document without a period may be of a closed one.
+    const mayBeClosed = field === 'period' && this.#closedBefore !== undefined
+    if (all.length <= 1 && !mayBeClosed) return all[0] ?? ''
     throw new ReconcileError('field', {
       field,
-      expected: all
+      expected: (all.length > 0 ? all : [periodExamples[this.#spec.reset]])
         .slice(0, NAMED_MAX)
         .map((one) => `'${one}'`)
         .join(', '),

@@ -145,6 +145,8 @@ export interface Reconciliation {
   readonly drafts: number
   /** Documents whose number is that of another one with a suffix, such as `00001-1`. They are passed over. */
   readonly amendments: number
+  /** Documents of closed periods. They are not compared. Absent: there is none. */
+  readonly closed?: number
   /** False: the cluster is below feature level 5, and `doctor` does not know of this result. */
   readonly isRecorded: boolean
   /** `doctor` still reports an earlier result, because some of its differences are outside of what was compared. */

@@ -19,7 +19,7 @@ export interface Coverage {
 /** Sorts after every number. */
 export const END = '~'
 
-export function checkList(draft: Draft, { isCounted, rows, readMs }: SortedDocuments): void {
+export function checkList(draft: Draft, { isCounted, rows, readMs, removed }: SortedDocuments): void {
   const value = draft.answerTo('rows')
   if (value === undefined && !isCounted) {
     draft.refusals.push({ code: 'uncounted' })
@@ -27,6 +27,7 @@ export function checkList(draft: Draft, { isCounted, rows, readMs }: SortedDocum
   } else if (value !== undefined && value !== String(rows))
     draft.refusals.push({ code: 'cut', value, count: rows })
   if (rows === 0) draft.notes.push({ code: 'noRows' })
+  if (removed !== undefined) draft.notes.push({ code: 'removed', count: removed })
   if (readMs < draft.incidentMs) draft.refusals.push({ code: 'madeBefore', atMs: draft.incidentMs })
 }
 

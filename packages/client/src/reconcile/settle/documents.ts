@@ -6,6 +6,7 @@ import { findSequence } from '../find-sequence.ts'
 import { documentsMax } from '../memory.ts'
 import { ClusterReader } from '../read-cluster.ts'
 import { openSorter } from '../reconcile.ts'
+import { SequenceNames } from '../removed.ts'
 import { PERIOD, type Sorter } from '../sorter.ts'
 import type { DocumentNumber, ReconcileOptions, Requester } from '../types.ts'
 import { readEvidence } from './evidence.ts'
@@ -43,12 +44,17 @@ export async function readDocuments(
   const evidence = await readEvidence(session)
   const readMs = evidence.nowMs - (Date.now() - startMs) - ageMs
   const takers = new Map<string, Sorter | FloorFinder>()
+  const names = new SequenceNames(session)
+  // Its refusal names the removal.
+  if (name !== undefined && (await names.stateOf(name)) === 'removed')
+    await new ClusterReader(session, name).definition()
   if (name !== undefined) takers.set(name, await takerOf(session, name, evidence, options))
   const counters = [...(await listCountersOf(session, [session.namespace])), ...evidence.refused]
   const known = groupBy([...new Set(counters.map((one) => one.name))], looseName)
   const meant = new Map(name === undefined ? [] : [[name, name]])
   const max = documentsMax()
   let count = 0
+  let removed = 0
   for await (const rows of list.read()) {
     for (const row of rows) {
       const cell = row.sequence ?? name
@@ -57,6 +63,11 @@ export async function readDocuments(
       if (cell === '' && row.number === '') continue
       if (!meant.has(cell)) {
         checkName(cell, row.line ?? 0, meant.size)
+        const hasCounters = known.get(looseName(cell))?.includes(cell) === true
+        if (!hasCounters && (await names.stateOf(cell)) === 'removed') {
+          if (name === undefined) removed += 1
+          continue
+        }
         meant.set(cell, await nameMeantBy(session, cell, known))
       }
       const own = meant.get(cell)!
@@ -66,7 +77,7 @@ export async function readDocuments(
     }
     count += rows.length
     // With one name, its sorter has the limit, and counts only the rows that it keeps.
-    if (name === undefined && count > max)
+    if (name === undefined && count - removed > max)
       throw new ReconcileError('tooMany', { field: 'documents', expected: max })
   }
   if (list.rows === 0 && name === undefined && !list.isComplete) throw new ReconcileError('empty')
@@ -75,7 +86,19 @@ export async function readDocuments(
   const unknown = [...takers.values()].flatMap((taker) => (taker instanceof FloorFinder ? taker.floors : []))
   const { files, rows, isComplete: isCounted } = list
   const selection = { name, company, branch, period }
-  return { selection, sequences, unknown, since, files, rows, isCounted, readMs, graceMs }
+  for (const taker of takers.values()) if (!(taker instanceof FloorFinder)) removed += taker.closed
+  return {
+    selection,
+    sequences,
+    unknown,
+    ...(removed > 0 && { removed }),
+    since,
+    files,
+    rows,
+    isCounted,
+    readMs,
+    graceMs,
+  }
 }
 
 function looseName(text: string): string {
@@ -118,7 +141,7 @@ async function takerOf(
   const asked = refused.filter((one) => one.name === name).map(({ scope }) => scope)
   const reader = new ClusterReader(session, name)
   // One list may have sequences with periods and without.
-  const hasPeriods = options.name !== undefined || (await reader.spec()).reset !== 'never'
+  const hasPeriods = options.name !== undefined || (await reader.definition()).spec.reset !== 'never'
   // A held counter needs its largest document, also if its period is said to be archived.
   return (
     await openSorter(reader, hasPeriods && !isClosed ? options : { ...options, since: undefined }, asked)

@@ -5,6 +5,7 @@ import { findSequence } from '../find-sequence.ts'
 import { ClusterReader, type Counter } from '../read-cluster.ts'
 import { type Database, readDatabases } from '../read-databases.ts'
 import { earlierThan } from '../reconcile.ts'
+import { isRemovedCounter } from '../removed.ts'
 import type { Requester } from '../types.ts'
 import { EVIDENCE_LEVEL, readEvidence, SETTLE_LEVEL } from './evidence.ts'
 import { type CounterName, groupBy, keyOf, latestOf } from './names.ts'
@@ -138,6 +139,7 @@ async function readClaims(session: Requester, databases: readonly Database[], kn
   const unknownClaims: SettlementFacts['unknownClaims'][number][] = []
   for (const { counter: key, value, database } of all) {
     const counter = keys.find(key)
+    if (counter && (await isRemovedCounter(session, counter))) continue
     const sequence = counter && (await findSequence(session, namespace, counter.name))
     if (counter && sequence?.spec.width === value.length)
       claims.set(keyOf(counter), { ...counter, value, database })

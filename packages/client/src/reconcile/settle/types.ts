@@ -31,6 +31,8 @@ export interface SortedDocuments {
   readonly sequences: ReadonlyMap<string, SequenceDocuments>
   /** The largest numbers of the sequences that the cluster does not have. */
   readonly unknown: readonly ListedFloor[]
+  /** Documents of closed periods and removed sequences. */
+  readonly removed?: number
   /** Earlier periods are archived. */
   readonly since: string | undefined
   readonly files: number
@@ -166,7 +168,7 @@ export type OpenItem = Line<
 
 /** It does not keep the numbers from being settled. */
 export type Note = Line<
-  'leftOut' | 'tooNew' | 'notCompared' | 'expected' | 'exportLost' | 'mayHaveLost' | 'noRows'
+  'leftOut' | 'tooNew' | 'notCompared' | 'expected' | 'exportLost' | 'mayHaveLost' | 'noRows' | 'removed'
 >
 
 /** What only a person can know. */

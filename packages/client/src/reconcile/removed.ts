@@ -1,0 +1,49 @@
+import { fitsPattern } from '@tranca/protocol/internal'
+import { RefusedError } from '../errors.ts'
+import type { Reader } from '../lists.ts'
+import type { CounterName } from './counter-keys.ts'
+import { passing } from './release.ts'
+import type { Requester } from './types.ts'
+
+const LOOKUPS_MAX = 10_000
+
+type NameState = 'known' | 'removed' | 'unknown'
+
+/** Tells the names of a list apart. One request answers for all names that were removed with one pattern. */
+export class SequenceNames {
+  readonly #session: Requester
+  readonly #states = new Map<string, NameState>()
+  readonly #patterns: string[] = []
+
+  constructor(session: Requester) {
+    this.#session = session
+  }
+
+  async stateOf(name: string): Promise<NameState> {
+    const known = this.#states.get(name)
+    if (known !== undefined) return known
+    if (this.#patterns.some((pattern) => fitsPattern(name, pattern))) return 'removed'
+    if (this.#states.size >= LOOKUPS_MAX) return 'unknown'
+    const { namespace } = this.#session
+    const found = await this.#session
+      .request({ op: 'sequence.get', namespace, name, scope: { company: '', branch: '' } })
+      .catch(passing('unknownSequence', 'sequenceRemoved', 'denied'))
+    const isRemoved = found instanceof RefusedError && found.code === 'sequenceRemoved'
+    const pattern = isRemoved ? String(found.detail.pattern) : ''
+    if (pattern.endsWith('*')) this.#patterns.push(pattern)
+    const state = isRemoved ? 'removed' : found instanceof Error ? 'unknown' : 'known'
+    this.#states.set(name, state)
+    return state
+  }
+}
+
+/** Whether the counter is gone with its sequence or its period. */
+export async function isRemovedCounter(
+  reader: Reader,
+  { namespace, name, scope }: CounterName,
+): Promise<boolean> {
+  const found = await reader
+    .request({ op: 'sequence.get', namespace, name, scope })
+    .catch(passing('unknownSequence', 'sequenceRemoved', 'periodClosed'))
+  return found instanceof RefusedError && found.code !== 'unknownSequence'
+}
