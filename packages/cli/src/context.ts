@@ -62,7 +62,7 @@ export class Context {
   readonly #options: CommonOptions
   readonly #knownTls: NetworkFlags | undefined
 
-  constructor(io: Io, texts: Texts, options: CommonOptions) {
+  constructor(io: Io, texts: Texts, options: CommonOptions, namespace = options.namespace) {
     const { env } = io
     this.io = io
     this.texts = texts
@@ -74,10 +74,15 @@ export class Context {
     this.knowsCluster = addresses !== undefined || known !== undefined
     this.#options = options
     this.#knownTls = known?.tls
-    this.namespace = options.namespace ?? nonEmpty(env.TRANCA_NAMESPACE) ?? DEFAULT_NAMESPACE
+    this.namespace = namespace ?? nonEmpty(env.TRANCA_NAMESPACE) ?? DEFAULT_NAMESPACE
     this.timeoutMs = parseDuration(options.timeout ?? nonEmpty(env.TRANCA_TIMEOUT) ?? DEFAULT_TIMEOUT)
     this.client = `tranca@${hostname()}`
     this.owner = nonEmpty(env.USER) ?? nonEmpty(env.USERNAME) ?? 'tranca'
+  }
+
+  /** The same call, about a namespace that an argument names. */
+  inNamespace(namespace: string): Context {
+    return new Context(this.io, this.texts, this.#options, namespace)
   }
 
   /** Only the commands that use it look for it: not every user has a home directory. */

@@ -41,6 +41,7 @@ const byErrorCode: Readonly<Record<string, ExitCode>> = {
   busy: exitCodes.unreachable,
   draining: exitCodes.unreachable,
   unsupportedVersion: exitCodes.unreachable,
+  NOTHING_TO_REMOVE: exitCodes.refused,
   helloDenied: exitCodes.refused,
   notProved: exitCodes.refused,
   hardlockFailed: exitCodes.refused,

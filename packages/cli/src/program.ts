@@ -28,6 +28,7 @@ import { addCluster } from './commands/renumber.ts'
 import { addRestore } from './commands/restore.ts'
 import { addSemaphore } from './commands/semaphore.ts'
 import { addSequence } from './commands/sequence.ts'
+import { addNamespace } from './commands/sequence-remove.ts'
 import { addService } from './commands/service.ts'
 import { addSession } from './commands/session.ts'
 import { addSite } from './commands/site.ts'
@@ -69,6 +70,7 @@ export function addCommands(kit: Kit, program: Command): void {
   addCode(kit, program)
   addSemaphore(kit, program)
   addSequence(kit, program)
+  addNamespace(kit, program)
   addSession(kit, program)
   addWatch(kit, program)
   program.commandsGroup(texts.get('group.licenses'))

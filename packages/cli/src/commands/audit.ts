@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto'
-import { readFileSync } from 'node:fs'
+import { createReadStream } from 'node:fs'
 import type { AuditReport } from '@tranca/node'
 import type { Command } from 'commander'
 import { nodeDirectory, readAtRest } from '../at-rest.ts'
@@ -8,6 +8,7 @@ import type { Context } from '../context.ts'
 import { formatMoment } from '../durations.ts'
 import { Exit, failed } from '../errors.ts'
 import { exitCodes } from '../exit-codes.ts'
+import { RECORDS_FORMAT } from '../numbering/records-file.ts'
 
 export function addAudit(kit: Kit, program: Command): void {
   leaf(
@@ -31,30 +32,49 @@ export function addAudit(kit: Kit, program: Command): void {
       const directory = nodeDirectory(given)
       // Loads the node's code only here: other commands do not need it.
       const { auditDirectory } = await import('@tranca/node')
-      const digest = options.report === undefined ? undefined : digestOf(options.report)
-      const report = await readAtRest(directory, () => auditDirectory(directory, digest))
-      context.out.data({ directory, ...report }, () => {
+      const file = options.report === undefined ? undefined : await readReport(options.report)
+      const report = await readAtRest(directory, () => auditDirectory(directory, file?.digest))
+      const { attested, oldestAttestedMs = 0 } = report
+      const isTooOld = file !== undefined && attested === undefined && file.attestedByMs < oldestAttestedMs
+      context.out.data({ directory, ...report, ...(isTooOld && { isTooOld }) }, () => {
         show(context, directory, report)
-        if (digest !== undefined) showAttested(context, options.report!, report)
+        if (isTooOld)
+          context.out.warn('say.reportTooOld', { file: options.report, at: formatMoment(oldestAttestedMs) })
+        else if (file !== undefined) showAttested(context, options.report!, report)
       })
-      if (digest !== undefined && report.attested === undefined) throw new Exit(exitCodes.refused)
+      if (file !== undefined && attested === undefined) throw new Exit(exitCodes.refused)
       if (!report.ok) throw new Exit(exitCodes.refused)
     },
   )
 }
 
-function digestOf(file: string): string {
+/** The records of a removal get their digest when they are complete. */
+const RECORDS_WRITTEN_MS = 86_400_000
+
+/** `attestedByMs`: by the file's own date, the cluster had its digest then. NaN: it has no date. */
+async function readReport(file: string): Promise<{ digest: string; attestedByMs: number }> {
+  const hash = createHash('sha256')
+  let head: string | undefined
   try {
-    return createHash('sha256').update(readFileSync(file)).digest('hex')
+    for await (const chunk of createReadStream(file) as AsyncIterable<Buffer>) {
+      head ??= chunk.toString()
+      hash.update(chunk)
+    }
   } catch (error) {
     throw failed(`--report ${file}`, error)
   }
+  const atMs = Date.parse(/"at": ?"([^"]+)"/.exec(head ?? '')?.[1] ?? '')
+  const isRecords = head?.startsWith(`{"report":"${RECORDS_FORMAT}"`) === true
+  return { digest: hash.digest('hex'), attestedByMs: atMs + (isRecords ? RECORDS_WRITTEN_MS : 0) }
 }
 
 function showAttested({ out }: Context, file: string, { attested }: AuditReport): void {
-  if (attested === undefined) out.warn('say.notAttested', { file })
-  else
-    out.say('say.attested', { file, name: attested.name, by: attested.by, at: formatMoment(attested.wallMs) })
+  if (attested === undefined) {
+    out.warn('say.notAttested', { file })
+    return
+  }
+  const { name, by, wallMs, isRemoval } = attested
+  out.say(isRemoval ? 'remove.attested' : 'say.attested', { file, name, by, at: formatMoment(wallMs) })
 }
 
 function show({ out, texts }: Context, directory: string, report: AuditReport): void {

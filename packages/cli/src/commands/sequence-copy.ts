@@ -1,11 +1,12 @@
 import { randomInt } from 'node:crypto'
-import { type Dialect, dialects } from '@tranca/client/internal'
+import { type Dialect, dialects, whenIdle } from '@tranca/client/internal'
 import { printable } from '@tranca/tool'
 import type { Command } from 'commander'
 import { type Kit, leaf } from '../command-kit.ts'
 import type { Context } from '../context.ts'
 import { usage } from '../errors.ts'
 import { QueryTool } from '../numbering/query-tool.ts'
+import { readerIn } from '../numbering/reader.ts'
 
 interface Options {
   readonly from?: string
@@ -62,6 +63,7 @@ async function copy(context: Context, { from, namespace }: Options, words: reado
     tool.run(statementsFor(dialect, database))
     if (tool.selectNumber(ownId) !== database || countOtherPlaces(tool, dialect) > 0) throw tool.failure()
   }
+  await context.withAdmin((admin) => whenIdle(readerIn(admin, namespace)))
   out.data({ namespace, from, database, ...result }, () =>
     out.say('copy.done', { namespace: printable(namespace), from: printable(from), ...result }),
   )

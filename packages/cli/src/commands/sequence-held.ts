@@ -1,4 +1,4 @@
-import { type CounterName, listCountersOf, listNamespaces } from '@tranca/client/internal'
+import { type CounterName, listCountersOf, listNamespaces, whenIdle } from '@tranca/client/internal'
 import { printable } from '@tranca/tool'
 import type { Context } from '../context.ts'
 import { Exit } from '../errors.ts'
@@ -77,7 +77,10 @@ export async function releaseHeld(
         if (isHeld || last !== counter.last)
           released.push({ namespace, name, scope, last, unused, ...source })
       }
-      if (isAccepted) await session.request({ op: 'sequence.accept', owner, name: '', reason })
+      if (isAccepted) {
+        await session.request({ op: 'sequence.accept', owner, name: '', reason })
+        await whenIdle(session)
+      }
     } finally {
       await session.close()
     }

@@ -166,6 +166,7 @@ function show(context: Context, result: Reconciliation, limit: number): void {
   }
   if (drafts > 0) paragraph('reconcile.drafts', { count: drafts })
   if (amendments > 0) paragraph('reconcile.amendments', { count: amendments })
+  if (result.closed !== undefined) paragraph('reconcile.closed', { count: result.closed })
   paragraph('reconcile.total', { documents: sum('documents'), differences: sum('differences') })
   warnOfMore(out, limit, Math.max(counters.length, findings.length))
 }

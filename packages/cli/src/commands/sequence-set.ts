@@ -1,4 +1,5 @@
 import type { Session } from '@tranca/client'
+import { whenIdle } from '@tranca/client/internal'
 import { printable } from '@tranca/tool'
 import { confirm } from '../confirm.ts'
 import type { Context } from '../context.ts'
@@ -92,6 +93,7 @@ export async function setSequences(
 /** Releases the counters that are still held: those of one sequence, or without a name all. */
 async function accept(context: Context, session: Session, only: string, reason: string) {
   const { owner, timeoutMs: deadlineMs } = context
+  await whenIdle(session)
   const released = (await listCounters(context, session, only))
     .filter(({ name, heldFrom }) => heldFrom !== undefined && (only === '' || name === only))
     .map(({ name, company, branch, period, last }) => ({ name, company, branch, period, last }))
@@ -99,6 +101,7 @@ async function accept(context: Context, session: Session, only: string, reason: 
     { op: 'sequence.accept', owner, name: only, reason },
     { deadlineMs },
   )
+  await whenIdle(session)
   return { accepted: count, released }
 }
 

@@ -8,11 +8,11 @@ import {
   namespacesInUse,
   planSettlement,
   type Reader,
-  type Requester,
   readDocuments,
   type SettlementFacts,
   type SettlementPlan,
   type Step,
+  whenIdle,
 } from '@tranca/client/internal'
 import { shellWord } from '@tranca/tool/sentences'
 import { yesOrNo } from '../confirm.ts'
@@ -23,6 +23,7 @@ import { exitCodes } from '../exit-codes.ts'
 import { refuseGiven } from '../given-options.ts'
 import { LONG_WORK } from '../numbering/batches.ts'
 import { DocumentFiles } from '../numbering/documents.ts'
+import { readerIn } from '../numbering/reader.ts'
 import { SettleDialog } from '../numbering/settle-dialog.ts'
 import { wholeNumber } from '../numbers.ts'
 import { rowLimit } from '../pages.ts'
@@ -151,7 +152,12 @@ async function gather(
   const namespaces =
     options.namespace === undefined ? await listNamespaces(admin, context.namespace) : [context.namespace]
   const homesOf = async (name: string) => {
-    const found = await Promise.all(namespaces.map((namespace) => findSequence(admin, namespace, name)))
+    const found = await Promise.all(
+      namespaces.map(async (namespace) => {
+        await whenIdle(readerIn(admin, namespace))
+        return findSequence(admin, namespace, name)
+      }),
+    )
     return namespaces.filter((_, at) => found[at] !== undefined)
   }
   /** Its error names the namespaces that have the sequence. */
@@ -183,9 +189,4 @@ async function gather(
   const all: SettlementFacts[] = []
   for (const namespace of wanted) all.push(await gatherWhenCounted(readerIn(admin, namespace), { selection }))
   return namespacesInUse(all)
-}
-
-/** Reading needs no session, so a person may take any time for the questions. */
-function readerIn(admin: Reader, namespace: string): Requester {
-  return { namespace, request: admin.request.bind(admin) as Requester['request'] }
 }

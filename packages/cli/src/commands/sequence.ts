@@ -28,6 +28,7 @@ import {
 } from './sequence-options.ts'
 import { addRanges } from './sequence-ranges.ts'
 import { addReconcile } from './sequence-reconcile.ts'
+import { addRemove } from './sequence-remove.ts'
 import { addReport } from './sequence-report.ts'
 import { addReservations } from './sequence-reserve.ts'
 import { setSequences } from './sequence-set.ts'
@@ -135,6 +136,7 @@ export function addSequence(kit: Kit, program: Command): void {
   addImport(kit, sequence)
   addReconcile(kit, sequence)
   addReport(kit, sequence)
+  addRemove(kit, sequence)
   addDatabases(kit, sequence)
   addGaps(kit, sequence)
   addDeclare(kit, sequence)

@@ -1,4 +1,5 @@
-import { listCountersOf, passing, type Requester } from '@tranca/client/internal'
+import { listCountersOf, passing, type Requester, SequenceNames } from '@tranca/client/internal'
+import { limits } from '@tranca/protocol'
 import type { DocumentRow } from '@tranca/tool/internal'
 import type { DocumentFiles } from './documents.ts'
 
@@ -12,19 +13,27 @@ export async function* ownRows(
   name: string,
 ): AsyncGenerator<readonly DocumentRow[]> {
   let names: ReadonlySet<string> | undefined
-  const isOwn = ({ sequence = name }: DocumentRow) => {
-    if (sequence === name) return true
-    if (names!.has(sequence)) return false
-    input.unused.add('sequence')
-    return true
-  }
+  // A sequence whose counters were removed still has its documents.
+  const withoutCounters = new SequenceNames(session)
   for await (const rows of input.read()) {
-    if (rows[0]?.sequence === undefined) yield rows
-    else {
-      names ??= await namesIn(session)
-      yield rows.filter(isOwn)
+    if (rows[0]?.sequence === undefined) {
+      yield rows
+      continue
     }
+    names ??= await namesIn(session)
+    const others = new Set<string>()
+    for (const cell of new Set(rows.map(({ sequence = name }) => sequence))) {
+      if (cell === name) continue
+      if (names.has(cell) || (mayBeName(cell) && (await withoutCounters.stateOf(cell)) !== 'unknown'))
+        others.add(cell)
+      else input.unused.add('sequence')
+    }
+    yield rows.filter(({ sequence = name }) => !others.has(sequence))
   }
+}
+
+function mayBeName(cell: string): boolean {
+  return /\D/.test(cell) && /^\P{Cc}+$/u.test(cell) && Buffer.byteLength(cell) <= limits.nameSizeMax
 }
 
 async function namesIn(session: Requester): Promise<Set<string>> {

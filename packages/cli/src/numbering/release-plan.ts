@@ -5,6 +5,7 @@ import {
   type CounterName,
   collect,
   findSequence,
+  isRemovedCounter,
   listCountersOf,
   partsOf,
   type Reader,
@@ -69,6 +70,7 @@ export async function planReleases(
 ): Promise<{ readonly releases: Release[]; readonly remaining: Remaining[] }> {
   const counters = await listCountersOf(reader, rules.namespaces)
   const keys = new CounterKeys(rules.namespaces, counters)
+  const listed = new Set(counters.map(({ namespace, name, scope }) => counterKey(namespace, name, scope)))
   const doubts = await doubtsByKey(reader, rules.namespaces)
   const releases: Release[] = []
   const remaining: Remaining[] = []
@@ -80,6 +82,7 @@ export async function planReleases(
     const rows = tables.counters.get(key)!
     if (rows.used.length === 0) continue
     const counter = keys.find(key)
+    if (counter !== undefined && !listed.has(key) && (await isRemovedCounter(reader, counter))) continue
     if (counter === undefined || !(await findSequence(reader, counter.namespace, counter.name))) {
       const [name = '', company = '', branch = '', period = ''] = partsOf(key)
       const shown = counter ?? { namespace: '', name, scope: { company, branch, period } }

@@ -9,6 +9,7 @@ import { healthEn } from './health.ts'
 import { keyScheduleEn } from './key-schedule.ts'
 import { numberTablesEn } from './number-tables.ts'
 import { reconcileEn } from './reconcile.ts'
+import { removalEn } from './removal.ts'
 import { revocationEn } from './revocation.ts'
 import { setupEn } from './setup.ts'
 import { shortHelpEn } from './short-help.ts'
@@ -26,6 +27,7 @@ export const en = {
   ...declarationsEn,
   ...databasesEn,
   ...reconcileEn,
+  ...removalEn,
   ...numberTablesEn,
   ...setupEn,
   // --- the program ---
@@ -145,7 +147,7 @@ export const en = {
   'option.mustFile': 'yes or no: its gaps must be declared to the tax authority in time',
   'option.chained': 'yes or no: each document has the hash of the one before',
   'option.hash': 'hash of the document, for a chained sequence',
-  'option.auditReport': "a file of 'sequence report': did this cluster write exactly this?",
+  'option.auditReport': "a file of 'sequence report' or of a removal: is it unchanged?",
   'option.reportFile': 'file for the report (default: standard output)',
   'option.reason': 'the reason, as text',
   'option.export': 'export format: csv, json or inutnfe (declarations for the Brazilian tax authority)',
@@ -784,6 +786,8 @@ export const en = {
   'say.attested': '{file}: written by this cluster at {at}, for {by}: sequence {name}. Not changed since.',
   'say.notAttested':
     '{file}: this directory has no digest of it. The file was changed, or another cluster wrote it, or a restore has lost its digest.',
+  'say.reportTooOld':
+    '{file}: by its date, it is older than the oldest digest that the cluster keeps, of {at}. So it can be neither confirmed nor refuted.',
   'say.reported': 'Digest {digest}. Any member confirms it: tranca audit DIRECTORY --report FILE',
   'say.importQuestion': 'Set {count} sequences to these numbers?',
   'say.importDry': 'Nothing was changed. {count} sequences would be set.',

@@ -10,6 +10,7 @@ import { healthPtBr } from './health.ts'
 import { keySchedulePtBr } from './key-schedule.ts'
 import { numberTablesPtBr } from './number-tables.ts'
 import { reconcilePtBr } from './reconcile.ts'
+import { removalPtBr } from './removal.ts'
 import { revocationPtBr } from './revocation.ts'
 import { setupPtBr } from './setup.ts'
 import { shortHelpPtBr } from './short-help.ts'
@@ -27,6 +28,7 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   ...declarationsPtBr,
   ...databasesPtBr,
   ...reconcilePtBr,
+  ...removalPtBr,
   ...numberTablesPtBr,
   ...setupPtBr,
   // --- o programa ---
@@ -147,7 +149,7 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'option.mustFile': 'yes (sim) ou no (não): as lacunas precisam ser inutilizadas no prazo',
   'option.chained': 'yes (sim) ou no (não): cada documento tem o hash do anterior',
   'option.hash': 'hash do documento, em uma sequência encadeada',
-  'option.auditReport': "um arquivo de 'sequence report': foi este cluster que o gravou, exatamente assim?",
+  'option.auditReport': "um arquivo de 'sequence report' ou de uma remoção: está inalterado?",
   'option.reportFile': 'arquivo do relatório (padrão: saída padrão)',
   'option.reason': 'o motivo, em texto',
   'option.export': 'formato de exportação: csv, json ou inutnfe (pedidos de inutilização)',
@@ -798,6 +800,8 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'say.attested': '{file}: gravado por este cluster em {at}, para {by}: sequência {name}. Não foi alterado.',
   'say.notAttested':
     '{file}: este diretório não tem o digest dele. O arquivo foi alterado, ou outro cluster o gerou, ou uma restauração perdeu o digest.',
+  'say.reportTooOld':
+    '{file}: pela data, é anterior ao digest mais antigo que o cluster guarda, de {at}. Por isso, não pode ser confirmado nem refutado.',
   'say.reported': 'Digest {digest}. Qualquer membro o confirma: tranca audit DIRETÓRIO --report ARQUIVO',
   'say.importQuestion': 'Definir {count} sequências com estes números?',
   'say.importDry': 'Nada foi alterado. {count} sequências seriam definidas.',

@@ -108,6 +108,7 @@ export const reconcileEn = {
   'reconcile.foreign': 'Documents from before the counter began, or from a jump: {count}.',
   'reconcile.inFlight': 'Not checked, because they are open or too new for this export: {count}.',
   'reconcile.unchecked': 'Free numbers that members below feature level 5 cannot name: {count}.',
+  'reconcile.closed': 'Not compared, because their periods are closed: {count}.',
   'reconcile.drafts': 'Rows without a number: {count}.',
   'reconcile.total': 'Documents: {documents}. Differences: {differences}.',
   'stranded.periodEnded': 'number not used before its period ended',
@@ -235,6 +236,7 @@ export const reconcilePtBr: Readonly<Record<keyof typeof reconcileEn, string>> =
   'reconcile.inFlight':
     'Não conferidos, por estarem em aberto ou serem mais novos que a exportação: {count}.',
   'reconcile.unchecked': 'Números livres que membros abaixo do nível de recursos 5 não informam: {count}.',
+  'reconcile.closed': 'Não comparados, porque seus períodos estão fechados: {count}.',
   'reconcile.drafts': 'Linhas sem número: {count}.',
   'reconcile.total': 'Documentos: {documents}. Diferenças: {differences}.',
   'stranded.periodEnded': 'número não utilizado até o fim do período',

@@ -38,6 +38,8 @@ export interface AuditReport {
   readonly violation?: Violation
   /** Of the digests that were asked for: what the cluster remembers of the report, or undefined. */
   readonly attested?: Attested | undefined
+  /** With a digest: reports from before this time cannot be confirmed. */
+  readonly oldestAttestedMs?: number | undefined
 }
 
 export type Attested = ReturnType<Ledger['attested']>
@@ -74,7 +76,9 @@ export function audit(contents: DirectoryContents, digest?: string): AuditReport
     products: new Set(units.map(({ product }) => product)).size,
     units,
     ...(violation === undefined ? {} : { violation }),
-    ...(digest === undefined ? {} : { attested: replay.attested(digest) }),
+    ...(digest === undefined
+      ? {}
+      : { attested: replay.attested(digest), oldestAttestedMs: replay.oldestAttestedMs }),
   }
 }
 
@@ -94,6 +98,10 @@ class Replay {
 
   attested(digest: string): Attested {
     return this.#ledger?.attested(digest)
+  }
+
+  get oldestAttestedMs(): number | undefined {
+    return this.#ledger?.oldestAttestedMs
   }
 
   run(entries: readonly Entry[]): Violation | undefined {

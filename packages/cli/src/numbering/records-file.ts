@@ -1,0 +1,45 @@
+import { createHash } from 'node:crypto'
+import { existsSync } from 'node:fs'
+import { open, rm } from 'node:fs/promises'
+import { dirname } from 'node:path'
+import { CliError } from '../errors.ts'
+
+export const RECORDS_FORMAT = 'tranca removal 1'
+
+const PARTS_MAX = 1_000
+
+/**
+ * Where the records go. The file of an interrupted removal has the only records of what is gone already, so the rest gets a file
+ * beside it: `FILE.2`, `FILE.3`.
+ */
+export function freeRecordsPath(file: string, isContinued: boolean): string {
+  for (let part = 1; part <= (isContinued ? PARTS_MAX : 1); part += 1) {
+    const path = part === 1 ? file : `${file}.${part}`
+    if (!existsSync(path)) return path
+  }
+  throw new CliError('FILE_EXISTS', `${file} exists`, { file })
+}
+
+/** Writes a new file, and returns its SHA-256 when it is on the disk. It asks for the first text only when the file is open. */
+export async function writeRecords(path: string, texts: AsyncIterable<string>): Promise<string> {
+  const hash = createHash('sha256')
+  const file = await open(path, 'wx')
+  try {
+    for await (const text of texts) {
+      hash.update(text)
+      await file.appendFile(text)
+    }
+    await file.sync()
+  } catch (error) {
+    await file.close()
+    await rm(path, { force: true })
+    throw error
+  }
+  await file.close()
+  // Windows cannot open a folder.
+  if (process.platform !== 'win32') {
+    const folder = await open(dirname(path), 'r')
+    await folder.sync().finally(() => folder.close())
+  }
+  return hash.digest('hex')
+}
