@@ -2201,6 +2201,7 @@ OPERATIONS = {
                     "codes",
                     "semaphores",
                     "sequences",
+                    "counters",
                     "held",
                     ("setBack", Keyed("atMs", "proof", "witness")),
                     "inDoubt",
@@ -2902,6 +2903,20 @@ OPERATIONS = {
                                 "products",
                                 "clients",
                             ),
+                        ),
+                    ),
+                    (
+                        "capacity",
+                        Keyed(
+                            "usedBytes",
+                            "budgetBytes",
+                            "heapBytes",
+                            "members",
+                            (
+                                "largest",
+                                ListOf(Keyed("namespace", "kind", "bytes", "isRefused", "count", "pattern")),
+                            ),
+                            ("nearLimits", ListOf(Keyed("namespace", "limit", "count", "max"))),
                         ),
                     ),
                 ),

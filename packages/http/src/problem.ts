@@ -69,6 +69,7 @@ const statuses: Readonly<Record<string, number>> = {
   notFound: 404,
   notAllowed: 405,
   queueFull: 503,
+  namespaceBusy: 503,
   tooManyOutstanding: 503,
   outstandingExceeded: 503,
   noLeader: 503,

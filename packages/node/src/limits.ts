@@ -63,6 +63,14 @@ export const limits = {
   doubtAgeMs: 3_600_000,
   /** A report of this age is good enough for whoever asks next. */
   statusAgeMs: 50,
+  /** When memory is tight, the report of who takes it walks the largest tables. It is reused for this time. */
+  capacityAgeMs: 3_000,
+  /** While memory is tight and nobody asks, it is made this often, for the log. */
+  capacityTightLookMs: 30_000,
+  /** The log says again that memory is tight only after it was not for this time. */
+  capacityCalmMs: 600_000,
+  /** A walk over all namespaces that takes `quickMs` or more is followed by a rest of `restFactor` times as long. */
+  walk: { quickMs: 10, restFactor: 200, restMsMax: 60_000 },
   /**
    * Bytes of entries in one append message, if it has several. A member reads a message in one go: a thousand small entries
    * take it a tenth of a second, and a mebibyte of them longer than the others wait for a sign of life.

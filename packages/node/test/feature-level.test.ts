@@ -90,6 +90,34 @@ t.test('a rolling upgrade serves all the while, and a downgrade is refused befor
   await until('it is back', async () => (await cluster.health(last!.id)).ok === true)
 })
 
+t.test('the smallest heap is in the log once the level allows it, and follows the members', async (t) => {
+  const GIB = 2 ** 30
+  const cluster = await TestCluster.prepare(t, 3, t.testdir())
+  const heapIs = (heapBytes: number | undefined, members: string[]) =>
+    until(`a heap of ${heapBytes}`, async () => {
+      const { capacity } = (await cluster.admin.ask(cluster.addresses[0]!, 'node.examine')).examination
+      return capacity?.heapBytes === heapBytes && String(capacity?.members) === String(members)
+    })
+  for (const { id } of cluster.members) cluster.heaps.set(id, (5 - id) * GIB)
+  await Promise.all([cluster.startNode(1), cluster.startNode(2)])
+  cluster.featureLevel = duties['memory.measured'].level - 1
+  await cluster.startNode(3)
+  await cluster.whenServing()
+  await heapIs(undefined, [])
+
+  cluster.featureLevel = featureLevel
+  for (const [own, smallest, name] of [
+    [2, 2, 'n3'],
+    [8, 3, 'n2'],
+  ] as const) {
+    cluster.heaps.set(3, own * GIB)
+    await cluster.stopNode(3)
+    await cluster.startNode(3)
+    await heapIs(smallest * GIB, [name])
+  }
+  t.pass('all members know it')
+})
+
 t.test('a leader does nothing by itself that a member of the version before cannot read', async (t) => {
   const calendar = duties['license.calendar'] as { level: number }
   calendar.level = featureLevel

@@ -1,6 +1,6 @@
 import t from 'tap'
 import { ServiceReport } from '../src/admin/service-report.ts'
-import { examinationFor } from '../src/clients/reads.ts'
+import { examinationFor } from '../src/clients/examination.ts'
 import { Metrics } from '../src/parts/metrics.ts'
 import { Rights } from '../src/security/rights.ts'
 
@@ -38,11 +38,7 @@ t.test('a client with limited rights hears only of its own counters', async (t) 
   const rights = new Rights([{ client: 'north', namespaces: ['north'], names: { sequence: ['nf'] } }])
   const answerWith = (one: object) => ({ ok: true, value: { examination: { stops: [one] } } })
   const seenBy = (name: string) =>
-    examinationFor(
-      { principal: { name, role: 'client' } } as never,
-      answerWith(stop) as never,
-      rights as never,
-    )
+    examinationFor({ name, role: 'client' } as never, answerWith(stop) as never, rights as never)
   t.strictSame(seenBy('north'), answerWith({ ...unnamed, counters: [counters[0]], clients: undefined }))
   t.strictSame(seenBy('other'), answerWith(stop))
 })

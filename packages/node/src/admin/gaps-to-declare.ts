@@ -3,14 +3,15 @@ import type { Sentence } from '@tranca/tool/sentences'
 import type { NodeContext } from '../parts/context.ts'
 import type { Part } from '../parts/part.ts'
 import { say } from '../texts/reports.ts'
+import { rested } from './rested.ts'
 
 /** Gaps that must be declared to the tax authority by the 10th of the next month. A late one costs a fine. */
 export class GapsToDeclare implements Part {
-  readonly #context: NodeContext
+  readonly #unfiled: () => Unfiled
 
   constructor(context: NodeContext) {
-    this.#context = context
-    const { metrics } = context
+    const { environment, ledger, metrics } = context
+    this.#unfiled = rested(environment.clock, () => ledger().unfiledGaps(environment.clock.wallMs()))
     metrics.gauge('tranca_gaps_to_declare', 'Gap records that must be declared and are not yet', () => {
       return this.#unfiled().count
     })
@@ -23,10 +24,5 @@ export class GapsToDeclare implements Part {
     const { overdue } = this.#unfiled()
     if (overdue === 0) return []
     return [say('gapsOverdue', { overdue })]
-  }
-
-  #unfiled(): Unfiled {
-    const { environment, ledger } = this.#context
-    return ledger().unfiledGaps(environment.clock.wallMs())
   }
 }

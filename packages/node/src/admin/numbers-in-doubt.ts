@@ -1,9 +1,11 @@
+import type { Ledger } from '@tranca/ledger'
 import { operations } from '@tranca/protocol'
 import type { Sentence } from '@tranca/tool/sentences'
 import { limits } from '../limits.ts'
 import type { NodeContext } from '../parts/context.ts'
 import type { Part } from '../parts/part.ts'
 import { say } from '../texts/reports.ts'
+import { rested } from './rested.ts'
 
 /**
  * Numbers whose documents were sent, and nobody has reported the result. They wait for a person or a program, so
@@ -11,10 +13,15 @@ import { say } from '../texts/reports.ts'
  */
 export class NumbersInDoubt implements Part {
   readonly #context: NodeContext
+  readonly #neverReconciled: () => ReturnType<typeof neverReconciledOf>
+  readonly #troubledDatabases: () => readonly object[]
 
   constructor(context: NodeContext) {
     this.#context = context
-    const { ledger, metrics } = context
+    const { environment, ledger, metrics } = context
+    const { clock } = environment
+    this.#neverReconciled = rested(clock, () => neverReconciledOf(ledger()))
+    this.#troubledDatabases = rested(clock, () => ledger().troubledDatabases(clock.wallMs()))
     metrics.gauge('tranca_numbers_in_doubt', 'Numbers whose documents were sent', () => {
       return ledger().counts().inDoubt
     })
@@ -30,15 +37,12 @@ export class NumbersInDoubt implements Part {
   examine(): object {
     const { ledger, replica } = this.#context
     if (!replica()?.isServing || ledger().level < operations['sequence.reconciliations'].level) return {}
-    const all = [...ledger().neverReconciled()]
-    const [first] = all
-    const databases = ledger().troubledDatabases(this.#context.environment.clock.wallMs())
+    const neverReconciled = this.#neverReconciled()
+    const databases = this.#troubledDatabases()
     const closed = ledger().closedNamespaces()
     return {
       ...(closed.length > 0 && { newCountersHeld: { count: closed.length, namespace: closed[0] } }),
-      ...(first && {
-        neverReconciled: { count: all.length, namespace: first.namespace, sequence: first.name },
-      }),
+      ...(neverReconciled && { neverReconciled }),
       ...(databases.length > 0 && { databases }),
     }
   }
@@ -69,4 +73,13 @@ export class NumbersInDoubt implements Part {
     const sinceMs = ledger().oldestDoubtMs
     return sinceMs === undefined ? 0 : Math.max(0, environment.clock.wallMs() - sinceMs)
   }
+}
+
+function neverReconciledOf(ledger: Ledger) {
+  let found: { count: number; readonly namespace: string; readonly sequence: string } | undefined
+  for (const { namespace, name } of ledger.neverReconciled()) {
+    found ??= { count: 0, namespace, sequence: name }
+    found.count += 1
+  }
+  return found
 }

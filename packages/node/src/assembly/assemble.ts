@@ -1,6 +1,7 @@
 import { Ledger } from '@tranca/ledger'
 import { EmergencyNumbers } from '../admin/emergency-numbers.ts'
 import { GapsToDeclare } from '../admin/gaps-to-declare.ts'
+import { LedgerMemory } from '../admin/ledger-memory.ts'
 import { Machine } from '../admin/machine.ts'
 import { NumbersInDoubt } from '../admin/numbers-in-doubt.ts'
 import { ServiceProbe } from '../admin/service-probe.ts'
@@ -87,6 +88,7 @@ function partsOf(context: NodeContext, security: Security, built: Built): Parts 
     new EmergencyNumbers(context),
     new GapsToDeclare(context),
     new ServiceReport(context),
+    new LedgerMemory(context, membership.heaps),
     alarms,
     new Peers(context, hub),
     replicaReport,

@@ -4,8 +4,9 @@ import { limits } from '../limits.ts'
 import type { Answers } from './answers.ts'
 import type { Connection } from './connection.ts'
 import { deedOf } from './deed.ts'
+import { examinationFor } from './examination.ts'
 import type { HubState } from './hub-state.ts'
-import { examinationFor, readFor } from './reads.ts'
+import { readFor } from './reads.ts'
 import type { ShownMarks } from './shown-marks.ts'
 import type { WatchRequests } from './watch-requests.ts'
 import { withWhereabouts } from './where-from.ts'
@@ -92,7 +93,9 @@ export class NodeRequests {
           connection,
           id,
           request.op,
-          this.#hub.services.examine().then((result) => examinationFor(connection, result, this.#hub.access)),
+          this.#hub.services
+            .examine()
+            .then((result) => examinationFor(connection.principal!, result, this.#hub.access)),
         )
         return
       case 'node.certificates': {

@@ -41,23 +41,6 @@ export function readFor(
   return { ok: true, value: { ...page, numbers } }
 }
 
-/** An examination that names only the refused counters that this client may see. Clients are named to those who may list sessions. */
-export function examinationFor({ principal }: Connection, result: Result, access: Access): Result {
-  if (!result.ok) return result
-  const { examination } = result.value as ResultOf<'node.examine'>
-  const stops = examination.stops?.map(({ clients, counters, ...stop }) => ({
-    ...stop,
-    clients: access.mayUse(principal!, '') ? clients : undefined,
-    counters: counters?.filter(
-      ({ namespace, name }) =>
-        access.mayUse(principal!, namespace) && access.mayHear(principal!, { kind: 'sequence.issued', name }),
-    ),
-  }))
-  return stops === undefined
-    ? result
-    : ({ ok: true, value: { examination: { ...examination, stops } } } as Result)
-}
-
 /** A client may always ask what its own session holds, also after it has lost the right to a name. */
 function forbiddenHeld(
   connection: Connection,

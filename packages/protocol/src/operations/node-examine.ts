@@ -4,6 +4,7 @@ import { dictionary } from '../schema/free.ts'
 import { boolean, count, word } from '../schema/scalars.ts'
 import { byDefault, optional, told } from '../schema/schema.ts'
 import { sentence } from '../schema/sentence.ts'
+import { capacity } from './capacity-shapes.ts'
 import { delivery } from './history-shapes.ts'
 import { alarmAgeMs, alarmJobFields } from './node-alarms.ts'
 import { databaseView } from './sequence-databases.ts'
@@ -192,6 +193,7 @@ const examination = map({
     many(namedStop),
     'At the leader: the stops of `status`, with up to ten names of each kind that the caller may see.',
   ),
+  capacity: optional(capacity, 'The memory that the data takes. It may be a few seconds old.'),
 })
 
 /** What only the node itself can find out about its machine and its configuration. */

@@ -104,6 +104,7 @@ const report = map({
   codes: byDefault(count, 0),
   semaphores: byDefault(count, 0),
   sequences: byDefault(count, 0),
+  counters: optional(count, 'Number of counters of all sequences.'),
   held: byDefault(count, 0, 'Number of counters that issue nothing since a restore.'),
   setBack: optional(
     map({

@@ -1,0 +1,118 @@
+import type { Capacity } from '@tranca/ledger/internal'
+import type { DutyRequest } from '@tranca/protocol'
+import type { Sentence } from '@tranca/tool/sentences'
+import { limits } from '../limits.ts'
+import type { Heaps } from '../members/heaps.ts'
+import type { NodeContext } from '../parts/context.ts'
+import type { Part } from '../parts/part.ts'
+import { say } from '../texts/reports.ts'
+
+type Consumer = Capacity['largest'][number]
+
+/** In characters. The parts of a counter's name together may be longer than a word of the protocol. */
+const PATTERN_LENGTH_MAX = 120
+const LOG_LINES = [
+  '',
+  'the data takes more than half of the memory that it may: see tranca doctor',
+  'the data has filled its memory, and some growth is refused: see tranca doctor',
+] as const
+
+/** Tells how much of the members' memory the ledger takes. `health` names no tenant, because every client may read it. */
+export class LedgerMemory implements Part {
+  readonly #context: NodeContext
+  readonly #heaps: Pick<Heaps, 'membersWith'>
+  #last: { readonly atMs: number; readonly capacity: Capacity } | undefined
+  /** The worst of `LOG_LINES` that was written, and when it was last true. */
+  #logged = { stage: 0, seenMs: 0 }
+
+  constructor(context: NodeContext, heaps: Pick<Heaps, 'membersWith'>) {
+    this.#context = context
+    this.#heaps = heaps
+    const { metrics } = context
+    metrics.gauge('tranca_data_used_bytes', 'Estimate of the memory that the data takes', () => {
+      return this.#capacity().usedBytes
+    })
+    metrics.gaugeBy('tranca_data_allowed_bytes', 'What the smallest heap allows the data to take', [], () => {
+      const { budgetBytes } = this.#capacity()
+      return budgetBytes === undefined ? [] : [[{}, budgetBytes]]
+    })
+    metrics.gaugeBy(
+      'tranca_data_largest_bytes',
+      'What takes most memory. Only while the data takes more than half of what is allowed',
+      ['namespace', 'kind', 'pattern'],
+      () =>
+        this.#capacity()
+          .largest.slice(0, 1)
+          .map(({ namespace, kind, pattern = '', bytes }) => [{ namespace, kind, pattern }, bytes]),
+    )
+  }
+
+  /** The log gets its line also if nobody asks. */
+  tick(): void {
+    if (this.#context.ledger().heapBytes === undefined) return
+    this.#capacity(this.#last?.capacity.largest.length ? limits.capacityTightLookMs : limits.capacityAgeMs)
+  }
+
+  applied({ op }: DutyRequest): void {
+    if (op === 'memory.measured') this.#last = undefined
+  }
+
+  installed(): void {
+    this.#last = undefined
+  }
+
+  warnings(): Sentence[] {
+    const { usedBytes, budgetBytes, largest } = this.#capacity()
+    if (budgetBytes === undefined || largest.length === 0) return []
+    const percent = Math.floor((100 * usedBytes) / budgetBytes)
+    return [say(largest.some(({ isRefused }) => isRefused) ? 'memoryFull' : 'memoryTight', { percent })]
+  }
+
+  examine(): object {
+    const capacity = this.#capacity()
+    return { capacity: { ...capacity, members: this.#smallest(capacity) } }
+  }
+
+  #capacity(ageMaxMs: number = limits.capacityAgeMs): Capacity {
+    const { environment, ledger } = this.#context
+    const atMs = environment.clock.nowMs()
+    if (this.#last !== undefined && atMs - this.#last.atMs < ageMaxMs) return this.#last.capacity
+    const found = ledger().capacity()
+    const capacity = { ...found, largest: causeFirst(found.largest).map(withShortPattern) }
+    this.#last = { atMs, capacity }
+    this.#log(capacity, atMs)
+    return capacity
+  }
+
+  #log(capacity: Capacity, nowMs: number): void {
+    const { usedBytes, budgetBytes, heapBytes, largest } = capacity
+    const stage = largest.some(({ isRefused }) => isRefused) ? 2 : Math.min(largest.length, 1)
+    if (stage < this.#logged.stage && nowMs - this.#logged.seenMs < limits.capacityCalmMs) return
+    if (stage > this.#logged.stage) {
+      const facts = { usedBytes, budgetBytes, heapBytes, members: this.#smallest(capacity), ...largest[0] }
+      this.#context.logger.warn(facts, LOG_LINES[stage])
+    }
+    this.#logged = { stage, seenMs: nowMs }
+  }
+
+  #smallest({ heapBytes }: Capacity): string[] {
+    return heapBytes === undefined ? [] : this.#heaps.membersWith(heapBytes)
+  }
+}
+
+/** Each sequence has a counter, which is a little larger. So where most counters have a sequence of their own, the sequences grow. */
+function causeFirst(largest: readonly Consumer[]): readonly Consumer[] {
+  const [first] = largest
+  if (first?.kind !== 'counters') return largest
+  const cause = largest.find(
+    ({ namespace, kind, count = 0 }) =>
+      namespace === first.namespace && kind === 'sequences' && 2 * count > (first.count ?? 0),
+  )
+  return cause === undefined ? largest : [cause, ...largest.filter((one) => one !== cause)]
+}
+
+function withShortPattern(consumer: Consumer): Consumer {
+  const characters = [...(consumer.pattern ?? '')]
+  if (characters.length <= PATTERN_LENGTH_MAX) return consumer
+  return { ...consumer, pattern: `${characters.slice(0, PATTERN_LENGTH_MAX).join('')}*` }
+}

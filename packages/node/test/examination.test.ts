@@ -1,0 +1,43 @@
+import t from 'tap'
+import { rested } from '../src/admin/rested.ts'
+import { examinationFor } from '../src/clients/examination.ts'
+import type { Access, Principal } from '../src/security/access.ts'
+
+t.test('an examination names no other tenant', async (t) => {
+  const access = {
+    mayUse: (_: Principal, namespace: string) => namespace === 'shop',
+    mayHear: (_: Principal, { name }: { name: string }) => !name.startsWith('secret'),
+  } as unknown as Access
+  const consumer = { kind: 'locks', bytes: 1, isRefused: true }
+  const own = { ...consumer, namespace: 'shop', count: 2 }
+  const other = { namespace: 'other' }
+  const largest = [
+    { ...own, ...other, pattern: 'theirs*' },
+    { ...own, pattern: 'secret*' },
+    { ...own, pattern: 'ours*' },
+  ]
+  const examination = {
+    capacity: { largest, nearLimits: [other] },
+    databases: [other, { namespace: 'shop' }],
+    neverReconciled: other,
+    newCountersHeld: other,
+  }
+  const seen = examinationFor({} as Principal, { ok: true, value: { examination } } as never, access)
+  t.strictSame(JSON.parse(JSON.stringify(seen)).value.examination, {
+    capacity: { largest: [consumer, own, largest[2]], nearLimits: [] },
+    databases: [{ namespace: 'shop' }],
+  })
+})
+
+t.test('only a walk that is slow twice is followed by a rest', async (t) => {
+  let [nowMs, costMs, walks] = [0, 1, 0]
+  const walk = rested({ nowMs: () => nowMs }, () => {
+    nowMs += costMs
+    return ++walks
+  })
+  t.strictSame([walk(), walk(), walk()], [1, 2, 3])
+  costMs = 50
+  t.strictSame([walk(), walk(), walk()], [4, 5, 5])
+  nowMs += 10_000
+  t.equal(walk(), 6)
+})

@@ -1,0 +1,36 @@
+import { map } from '../schema/containers.ts'
+import { boolean, count, word } from '../schema/scalars.ts'
+import { optional, told } from '../schema/schema.ts'
+import { many } from './shapes.ts'
+
+const consumer = map({
+  namespace: optional(word, 'Absent: the caller may not see it.'),
+  kind: told(word, 'As in `memoryExceeded`.'),
+  bytes: count,
+  isRefused: told(boolean, 'More of it is refused.'),
+  count: optional(count, 'Of a kind with names: how many there are.'),
+  pattern: optional(word, 'How most of these names begin, followed by `*`.'),
+})
+
+const nearLimit = map({
+  namespace: word,
+  limit: told(word, '`sessionsMax` or `doubtsMax`.'),
+  count,
+  max: count,
+})
+
+/** How much of the members' memory the ledger takes, and for whom. */
+export const capacity = map({
+  usedBytes: told(count, 'An estimate, which is the same on all members.'),
+  budgetBytes: optional(count, 'What the smallest heap allows; absent: the heaps are not measured yet.'),
+  heapBytes: optional(count, 'The smallest heap.'),
+  members: told(many(word), 'The members that have this heap, as far as this node has heard.'),
+  largest: told(
+    many(consumer),
+    'What takes most memory, the likely cause first. Empty while more than half of the budget is free.',
+  ),
+  nearLimits: told(
+    many(nearLimit),
+    'Namespaces that have reached 80 % of a limit, if the caller may see them.',
+  ),
+})
