@@ -58,6 +58,12 @@ const families: readonly Family[] = [
     belongs: ({ values }, head) =>
       values.database === head.values.database && values.namespace === head.values.namespace,
   },
+  { heads: ['sessionsExceeded'], details: ['sessionsNearLimit'] },
+  {
+    heads: ['counterWaits'],
+    details: ['numbersNearLimit'],
+    belongs: ({ code, values }, head) => code !== head.code && values.namespace === head.values.namespace,
+  },
   { heads: ['counterUsedUp'], details: ['sequenceEnds'], belongs: ({ values }) => values.left === 0 },
 ]
 

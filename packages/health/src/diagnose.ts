@@ -2,6 +2,7 @@ import type { Facts } from './facts.ts'
 import type { Finding, FindingCode } from './finding.ts'
 import { checkAlarms } from './rules/alarms.ts'
 import { checkBlocked } from './rules/blocked.ts'
+import { checkMemory, checkNearLimits, MEMORY_CODES } from './rules/capacity.ts'
 import { checkAuthority, checkCertificates, checkClientCertificates } from './rules/certificates.ts'
 import { checkLostSessions, checkRefusedClients, hasProductionSessions } from './rules/clients.ts'
 import * as cluster from './rules/cluster.ts'
@@ -71,6 +72,8 @@ const checks: readonly (readonly [Topic, (facts: Facts) => Finding[]])[] = [
   ['numbers', checkStoppedNumbers],
   ['numbers', checkRefusedCounters],
   ['cluster', checkLimits],
+  ['cluster', checkMemory],
+  ['cluster', checkNearLimits],
   ['numbers', checkSetBackWithoutCounters],
   ['numbers', checkDatabases],
   ['numbers', checkCounters],
@@ -110,6 +113,7 @@ const OF_ONE_CLIENT: ReadonlySet<FindingCode> = new Set([
   'counterUsedUp',
   'counterUnauthorized',
   'counterWaits',
+  ...MEMORY_CODES,
 ])
 
 /** Whether the cluster was just seen to serve, and no outage is known. That of one client or counter does not count while others work. */

@@ -57,10 +57,14 @@ interface InNamespace {
 
 export interface Numbering {
   readonly counters: readonly (ResultOf<'sequence.list'>['sequences'][number] & InNamespace)[]
-  /** The last comparisons with the documents. Absent: they could not be read. */
+  /** The last comparisons with the documents, without those in `agreed`. Absent: they could not be read. */
   readonly reconciliations?:
     | readonly (ResultOf<'sequence.reconciliations'>['reconciliations'][number] & InNamespace)[]
     | undefined
+  /** The sum of comparisons that need no attention, and the time of the oldest. */
+  readonly agreed?: { readonly documents: number; readonly wallMs: number } | undefined
+  /** Namespaces that were not read to their end: how many, and the first. */
+  readonly unread?: { readonly count: number; readonly namespace: string } | undefined
   /** Gaps that a tax authority must still hear of: all, those that are late, and the next last day. */
   readonly gapsDue?: { readonly count: number; readonly overdue: number; readonly nextMs: number } | undefined
 }

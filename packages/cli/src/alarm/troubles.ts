@@ -9,7 +9,7 @@ import {
   type Verdict,
   verdictOf,
 } from '@tranca/health'
-import { isServing, occasionOf } from '@tranca/health/internal'
+import { isServing, MEMORY_CODES, occasionOf } from '@tranca/health/internal'
 import { findingText } from '../findings.ts'
 import type { Texts } from '../texts/index.ts'
 import { problemKey, withoutCauses } from './keys.ts'
@@ -25,10 +25,13 @@ export interface Look {
 }
 
 const SILENCE = 'silence'
+/** The keys of all findings about memory. What takes most of it may change, and the trouble stays the same. */
+const MEMORY_TIGHT = 'memoryTight'
+const MEMORY_FULL = 'memoryFull'
 const BLOCKED = ['usersWaiting', 'usersRefused']
 
 /** A trouble that has turned into a worse one is not solved. */
-const WORSE: Readonly<Record<string, FindingCode | FindingCode[]>> = {
+const WORSE: Readonly<Record<string, FindingCode | FindingCode[] | typeof MEMORY_FULL>> = {
   certificateEnds: 'certificateEnded',
   certificateNotRenewed: 'certificateEnded',
   clientCertificateEnds: 'clientCertificateEnded',
@@ -36,6 +39,7 @@ const WORSE: Readonly<Record<string, FindingCode | FindingCode[]>> = {
   diskLow: 'diskFull',
   gapsDue: 'gapsOverdue',
   licenseEnds: 'licenseEnded',
+  [MEMORY_TIGHT]: MEMORY_FULL,
   oneHardlock: 'noHardlock',
   productFull: 'productQueued',
   reconciledLongAgo: 'documentsDiffer',
@@ -74,7 +78,8 @@ export function lookOf(facts: Facts, texts: Texts): Look {
     // A member that is still away may have a finding with another code by now.
     if (code === 'memberSilent') return away.includes(first)
     if (!facts.isLed || unseen.includes(first) || unseen.includes(second)) return true
-    if (topic === 'numbers' ? !facts.numbering : topic !== 'cluster' && !facts.license) return true
+    const hasAllNumbers = facts.numbering !== undefined && facts.numbering.unread === undefined
+    if (topic === 'numbers' ? !hasAllNumbers : topic !== 'cluster' && !facts.license) return true
     if (BLOCKED.includes(code) && !facts.blocked) return true
     const worse = [WORSE[code] ?? code]
       .flat()
@@ -104,7 +109,8 @@ export function troubleOf(finding: TopicFinding, texts: Texts): Trouble {
 }
 
 /** The same for the same trouble, although its figures or the errors of the network change. */
-function keyOf({ code, values, problem }: Finding): string {
+function keyOf({ code, severity, values, problem }: Finding): string {
+  if (MEMORY_CODES.includes(code)) return severity === 'bad' ? MEMORY_FULL : MEMORY_TIGHT
   const { address, from, name, reason, to, unit, use } = values
   if (problem && (code === 'complaint' || code === 'warning')) return `${code} ${name} ${problemKey(problem)}`
   if (BLOCKED.includes(code)) return [code, values.product, values.installation, values.cause].join(' ')

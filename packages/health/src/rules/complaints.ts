@@ -3,6 +3,7 @@ import type { ReportCode } from '@tranca/node/texts'
 import type { Facts } from '../facts.ts'
 import { bad, type Finding, outage, warn } from '../finding.ts'
 import { identityOf, type Problem, problemsOf } from '../problems/problem.ts'
+import { capacityIn, checkMemory } from './capacity.ts'
 
 /** Another rule finds these troubles in the facts. */
 const COVERED: ReadonlySet<string> = new Set<ReportCode>([
@@ -31,9 +32,12 @@ export function hasOwnRule(sentence: string): boolean {
 }
 
 /** What the nodes themselves say: why one cannot work, and what somebody must look after before it can harm. */
-export function checkHealth({ best, isLed, numbering, patients }: Facts): Finding[] {
+export function checkHealth(facts: Facts): Finding[] {
+  const { best, isLed, numbering, patients } = facts
+  const hasMemoryFinding = capacityIn(facts) !== undefined || checkMemory(facts).length > 0
   const isCovered = ({ code }: Problem) =>
     COVERED.has(code) ||
+    ((code === 'memoryTight' || code === 'memoryFull') && hasMemoryFinding) ||
     (code === 'noLeader' && !isLed) ||
     (code === 'failedNumbers' && numbering?.counters.some(({ setAside }) => setAside) === true) ||
     (code === 'gapsOverdue' && (numbering?.gapsDue?.overdue ?? 0) > 0)

@@ -11,7 +11,12 @@ const UNNAMED = { client: '-', server: '-' }
 /** What the checks of the tables `tranca_numbers` have found, in all namespaces. */
 export function checkDatabases(facts: Facts): Finding[] {
   const leader = examined(facts).find(({ name }) => facts.isLed && name === facts.best.name)
-  const findings = (leader?.databases ?? []).flatMap(findingsOf)
+  const all = (leader?.databases ?? []).flatMap(findingsOf)
+  // Each database of a namespace reports this one.
+  const isRepeated = ({ code, values }: Finding, at: number) =>
+    code === 'countersUnchecked' &&
+    all.findIndex((one) => one.code === code && one.values.name === values.name) < at
+  const findings = all.filter((finding, at) => !isRepeated(finding, at))
   const closed = leader?.newCountersHeld
   if (closed !== undefined) findings.push(warn('newCountersHeld', closed))
   // An alarm shows only its first lines, so the warnings come last.
@@ -63,7 +68,9 @@ function findingsOf(found: Database): Finding[] {
     const values = { ...about, otherClient, otherServer, numbers: listOf(other?.numbers ?? lost) }
     findings.push(other?.numbers.length === 0 ? warn('tableBehind', values) : bad('databaseTwice', values))
   }
-  if (unchecked !== undefined) findings.push(warn('tableUnchecked', { ...about, ...unchecked }))
+  if (unchecked?.failure === 'memoryExceeded')
+    findings.push(warn('countersUnchecked', { name: `${namespace}/checks`, namespace }))
+  else if (unchecked !== undefined) findings.push(warn('tableUnchecked', { ...about, ...unchecked }))
   if (found.keepsMarks) findings.push(warn('marksNotDeleted', about))
   if (found.foreignMarkMs !== undefined) findings.push(warn('foreignMark', about))
   if (aheadMs !== undefined) findings.push(bad('tableAhead', about))

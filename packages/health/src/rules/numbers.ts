@@ -81,13 +81,21 @@ export function checkReconciliations({ numbering, nowMs }: Facts): Finding[] {
         ageMs: Math.max(0, nowMs - wallMs),
       }
       if (count > 0) return [bad('documentsDiffer', { ...values, count })]
-      return hasMoved && values.ageMs > RECONCILED_AGE_MAX_MS ? [warn('reconciledLongAgo', values)] : []
+      return isReconciledLongAgo({ hasMoved, wallMs }, nowMs) ? [warn('reconciledLongAgo', values)] : []
     },
   )
-  if (found.length > 0 || results.length === 0) return worst(found, 'moreReconciliations')
-  const count = results.reduce((sum, { documents }) => sum + documents, 0)
-  const oldestMs = results.reduce((oldest, { wallMs }) => Math.min(oldest, wallMs), nowMs)
+  const agreed = [...results, ...(numbering?.agreed ? [numbering.agreed] : [])]
+  if (found.length > 0 || agreed.length === 0 || numbering?.unread) return worst(found, 'moreReconciliations')
+  const count = agreed.reduce((sum, { documents }) => sum + documents, 0)
+  const oldestMs = agreed.reduce((oldest, { wallMs }) => Math.min(oldest, wallMs), nowMs)
   return [ok('reconciled', { count, ageMs: nowMs - oldestMs })]
+}
+
+export function isReconciledLongAgo(
+  { hasMoved, wallMs }: { readonly hasMoved: boolean; readonly wallMs: number },
+  nowMs: number,
+): boolean {
+  return hasMoved && nowMs - wallMs > RECONCILED_AGE_MAX_MS
 }
 
 /** Only a comparison finds a number that a program's mistake has put on two documents. A new cluster has had none. */

@@ -8,7 +8,7 @@ export function ofAllMembers({ best }: Pick<Facts, 'best'>, seen: number, findin
   return seen >= best.members.length ? [finding] : []
 }
 
-export function checkUnknown({ isLed, patients, unread = [] }: Facts): Finding[] {
+export function checkUnknown({ isLed, numbering, patients, unread = [] }: Facts): Finding[] {
   // One that has not answered at all has its own finding.
   const unexamined = patients.filter(({ examination }) => examination === undefined)
   const names = unexamined.map(({ status }) => status.name).join(', ')
@@ -18,5 +18,6 @@ export function checkUnknown({ isLed, patients, unread = [] }: Facts): Finding[]
     ...(unexamined.length > 0 ? [info('membersUnknown', { names })] : []),
     ...(unread.includes('license') ? [warn('licenseUnknown')] : []),
     ...(unread.includes('numbers') ? [warn('numbersUnknown')] : []),
+    ...(numbering?.unread ? [warn('numbersPartlyUnknown', numbering.unread)] : []),
   ]
 }

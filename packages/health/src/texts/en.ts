@@ -289,9 +289,35 @@ export const en = {
   countersUnnamed:
     'The ERP gets no numbers of {count:number} {count:counter|counters}. To see which, an administrator runs: tranca doctor',
   sessionsExceeded:
-    'The cluster has reached its limit of sessions, so no other program can connect. Find the program that does not close its sessions: tranca session list',
+    'The limit of sessions is reached in a namespace, so no other program can connect there. Find the program that does not close its sessions: tranca session list',
   namesExceeded:
-    'The cluster has reached its limit of locks, codes, semaphores or counters, and refuses new ones. Find the program that makes so many: tranca session list',
+    'The limit of locks, codes, semaphores or counters is reached in a namespace, so new ones are refused there. Find the program that makes so many: tranca session list',
+  memoryOfSequences:
+    'The data takes {percent:number} % of the memory that the smallest heap allows ({members}, {heapMib:number} MiB), and {state:said}: the largest part is {count:number} sequences in namespace {namespace}, most of them named {pattern}. Correct the program that makes them. If they are a mistake, see what this would remove: tranca sequence remove {pattern:arg} --records FILE{namespace:options} ; if they are needed, give all members a larger heap: see docs/limits.md.',
+  memoryOfCounters:
+    'The data takes {percent:number} % of the memory that the smallest heap allows ({members}, {heapMib:number} MiB), and {state:said}: the largest part is {count:number} counters in namespace {namespace}, most of them named {pattern}. If a program puts an id into the company or branch, correct it. For old periods of a sequence, see what this would remove: tranca sequence remove NAME --before PERIOD --records FILE{namespace:options} ; if they are needed, give all members a larger heap: see docs/limits.md.',
+  memoryOfLocks:
+    'The data takes {percent:number} % of the memory that the smallest heap allows ({members}, {heapMib:number} MiB), and {state:said}: the largest part is {count:number} locks in namespace {namespace}, most of them named {pattern}. Correct the program that does not release them. Find it: tranca lock list{namespace:options} ; restart it, or end its session: tranca session end ID --reason TEXT ; if they are needed, give all members a larger heap: see docs/limits.md.',
+  memoryOfCodes:
+    'The data takes {percent:number} % of the memory that the smallest heap allows ({members}, {heapMib:number} MiB), and {state:said}: the largest part is {count:number} codes in namespace {namespace}, most of them named {pattern}. Correct the program that does not release them. Find it: tranca lock list --codes{namespace:options} ; restart it, or end its session: tranca session end ID --reason TEXT ; if they are needed, give all members a larger heap: see docs/limits.md.',
+  memoryOfSemaphores:
+    'The data takes {percent:number} % of the memory that the smallest heap allows ({members}, {heapMib:number} MiB), and {state:said}: the largest part is {count:number} semaphores in namespace {namespace}, most of them named {pattern}. Correct the program that makes them. See them: tranca semaphore list{namespace:options} ; if they are needed, give all members a larger heap: see docs/limits.md.',
+  memoryOfSessions:
+    'The data takes {percent:number} % of the memory that the smallest heap allows ({members}, {heapMib:number} MiB), and {state:said}: the largest part is {what:said} in namespace {namespace}. Correct the program that keeps so many. Find it: tranca session list ; restart it, or end its session: tranca session end ID --reason TEXT ; if they are needed, give all members a larger heap: see docs/limits.md.',
+  memoryOfRecords:
+    'The data takes {percent:number} % of the memory that the smallest heap allows ({members}, {heapMib:number} MiB), and {state:said}: the largest part is {what:said} in namespace {namespace}. If a program makes them by mistake, correct it. If they are needed, give all members a larger heap: see docs/limits.md.',
+  memoryUnnamed:
+    'The data takes {percent:number} % of the memory that the smallest heap allows ({members}, {heapMib:number} MiB), and {state:said}. To see what takes it, an administrator runs: tranca doctor',
+  memoryExceeded:
+    'The members have no memory for more names or numbers in some namespace. Correct the program that makes so many, or give all members a larger heap: see docs/limits.md.',
+  sessionsNearLimit:
+    'Namespace {namespace} has {count:number} sessions, and may have {max:number}. Find the program that does not close its sessions: tranca session list',
+  numbersNearLimit:
+    'Namespace {namespace} has {count:number} numbers that are open or in doubt, and may have {max:number}. Find the program that does not confirm or return its numbers: tranca session list ; see those in doubt: tranca sequence list --in-doubt{namespace:options}',
+  countersUnchecked:
+    'The numbers of further counters in namespace {namespace} are not checked against their databases, because the members have no memory for it. A loss of their commits would go unnoticed. Remove old periods, or give all members a larger heap: see docs/limits.md.',
+  numbersPartlyUnknown:
+    'The sequences of {count:number} {count:namespace|namespaces} were not read completely, such as {namespace}. The cluster is still holding or copying counters there, too many need attention, or the time ran out. Other findings may be missing for them.',
   alarms: 'The alarm job runs on {names}, and no delivery has failed.',
   historySent: 'The history goes to {target}.',
   historyUndelivered:
@@ -504,5 +530,19 @@ export const wordsEn = {
   noCredentials: 'neither a certificate nor a token was shown',
   notLicensed: 'the license key does not have this feature',
   sessionsExceeded: 'the cluster has as many sessions as it can hold',
+  nothingRefused: 'nothing is refused yet',
+  growthRefused: 'some growth is refused',
+  'kind.sessions': 'sessions',
+  'kind.requests': 'waiting requests and their answers',
+  'kind.licenses': 'granted licenses',
+  'kind.locks': 'locks',
+  'kind.codes': 'codes',
+  'kind.semaphores': 'semaphores',
+  'kind.sequences': 'sequences',
+  'kind.counters': 'counters',
+  'kind.numbers': 'numbers that are open or in doubt',
+  'kind.gaps': 'gap records',
+  'kind.reports': 'reports and comparisons',
+  'kind.checks': 'checks of databases',
   otherProgram: 'another program listens there',
 } as const

@@ -293,9 +293,35 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
   countersUnnamed:
     'O ERP não recebe números de {count:number} {count:contador|contadores}. Para ver quais, um administrador executa: tranca doctor',
   sessionsExceeded:
-    'O cluster atingiu o limite de sessões, e nenhum outro programa consegue se conectar. Procure o programa que não fecha as sessões: tranca session list',
+    'O limite de sessões foi atingido em um namespace, e nenhum outro programa consegue se conectar a ele. Procure o programa que não fecha as sessões: tranca session list',
   namesExceeded:
-    'O cluster atingiu o limite de travas, códigos, semáforos ou contadores, e recusa novos. Procure o programa que cria tantos: tranca session list',
+    'O limite de travas, códigos, semáforos ou contadores foi atingido em um namespace, e novos são recusados nele. Procure o programa que cria tantos: tranca session list',
+  memoryOfSequences:
+    'Os dados ocupam {percent:number} % da memória que o menor heap permite ({members}, {heapMib:number} MiB), e {state:said}: a maior parte são {count:number} sequências no namespace {namespace}, a maioria com o nome {pattern}. Corrija o programa que as cria. Se foram um engano, veja o que isto removeria: tranca sequence remove {pattern:arg} --records ARQUIVO{namespace:options} ; se são necessárias, aumente o heap de todos os membros: veja docs/pt-BR/limites.md.',
+  memoryOfCounters:
+    'Os dados ocupam {percent:number} % da memória que o menor heap permite ({members}, {heapMib:number} MiB), e {state:said}: a maior parte são {count:number} contadores no namespace {namespace}, a maioria com o nome {pattern}. Se um programa põe um id na empresa ou na filial, corrija-o. Para os períodos antigos de uma sequência, veja o que isto removeria: tranca sequence remove NOME --before PERIODO --records ARQUIVO{namespace:options} ; se são necessários, aumente o heap de todos os membros: veja docs/pt-BR/limites.md.',
+  memoryOfLocks:
+    'Os dados ocupam {percent:number} % da memória que o menor heap permite ({members}, {heapMib:number} MiB), e {state:said}: a maior parte são {count:number} travas no namespace {namespace}, a maioria com o nome {pattern}. Corrija o programa que não as libera. Procure-o: tranca lock list{namespace:options} ; reinicie-o, ou encerre a sessão dele: tranca session end ID --reason TEXTO ; se são necessárias, aumente o heap de todos os membros: veja docs/pt-BR/limites.md.',
+  memoryOfCodes:
+    'Os dados ocupam {percent:number} % da memória que o menor heap permite ({members}, {heapMib:number} MiB), e {state:said}: a maior parte são {count:number} códigos no namespace {namespace}, a maioria com o nome {pattern}. Corrija o programa que não os libera. Procure-o: tranca lock list --codes{namespace:options} ; reinicie-o, ou encerre a sessão dele: tranca session end ID --reason TEXTO ; se são necessários, aumente o heap de todos os membros: veja docs/pt-BR/limites.md.',
+  memoryOfSemaphores:
+    'Os dados ocupam {percent:number} % da memória que o menor heap permite ({members}, {heapMib:number} MiB), e {state:said}: a maior parte são {count:number} semáforos no namespace {namespace}, a maioria com o nome {pattern}. Corrija o programa que os cria. Veja-os: tranca semaphore list{namespace:options} ; se são necessários, aumente o heap de todos os membros: veja docs/pt-BR/limites.md.',
+  memoryOfSessions:
+    'Os dados ocupam {percent:number} % da memória que o menor heap permite ({members}, {heapMib:number} MiB), e {state:said}: a maior parte são {what:said} no namespace {namespace}. Corrija o programa que retém tanto. Procure-o: tranca session list ; reinicie-o, ou encerre a sessão dele: tranca session end ID --reason TEXTO ; se tudo isso é necessário, aumente o heap de todos os membros: veja docs/pt-BR/limites.md.',
+  memoryOfRecords:
+    'Os dados ocupam {percent:number} % da memória que o menor heap permite ({members}, {heapMib:number} MiB), e {state:said}: a maior parte são {what:said} no namespace {namespace}. Se um programa cria isso por engano, corrija-o. Se tudo isso é necessário, aumente o heap de todos os membros: veja docs/pt-BR/limites.md.',
+  memoryUnnamed:
+    'Os dados ocupam {percent:number} % da memória que o menor heap permite ({members}, {heapMib:number} MiB), e {state:said}. Para ver o que a ocupa, um administrador executa: tranca doctor',
+  memoryExceeded:
+    'Os membros não têm memória para mais nomes ou números em algum namespace. Corrija o programa que cria tantos, ou aumente o heap de todos os membros: veja docs/pt-BR/limites.md.',
+  sessionsNearLimit:
+    'O namespace {namespace} tem {count:number} sessões, e pode ter {max:number}. Procure o programa que não fecha as sessões: tranca session list',
+  numbersNearLimit:
+    'O namespace {namespace} tem {count:number} números abertos ou em dúvida, e pode ter {max:number}. Procure o programa que não confirma nem devolve os números: tranca session list ; veja os que estão em dúvida: tranca sequence list --in-doubt{namespace:options}',
+  countersUnchecked:
+    'Os números de outros contadores do namespace {namespace} não são conferidos com os bancos, porque os membros não têm memória para isso. Uma perda dos commits deles passaria despercebida. Remova períodos antigos, ou aumente o heap de todos os membros: veja docs/pt-BR/limites.md.',
+  numbersPartlyUnknown:
+    'As sequências de {count:number} {count:namespace|namespaces} não foram lidas por inteiro, como as de {namespace}. O cluster ainda retém ou copia contadores lá, há contadores demais que pedem atenção, ou o tempo acabou. Podem faltar outros achados sobre elas.',
   alarms: 'A tarefa de alarmes roda em {names}, e nenhuma entrega falhou.',
   historySent: 'O histórico vai para {target}.',
   historyUndelivered:
@@ -511,5 +537,19 @@ export const wordsPtBr: Readonly<Record<keyof typeof wordsEn, string>> = {
   noCredentials: 'nenhum certificado ou token foi apresentado',
   notLicensed: 'a chave de licença não tem essa funcionalidade',
   sessionsExceeded: 'o cluster atingiu o limite de sessões',
+  nothingRefused: 'nada é recusado ainda',
+  growthRefused: 'parte do crescimento é recusada',
+  'kind.sessions': 'sessões',
+  'kind.requests': 'pedidos em espera e suas respostas',
+  'kind.licenses': 'licenças concedidas',
+  'kind.locks': 'travas',
+  'kind.codes': 'códigos',
+  'kind.semaphores': 'semáforos',
+  'kind.sequences': 'sequências',
+  'kind.counters': 'contadores',
+  'kind.numbers': 'números abertos ou em dúvida',
+  'kind.gaps': 'registros de lacunas',
+  'kind.reports': 'relatórios e conferências',
+  'kind.checks': 'conferências de bancos',
   otherProgram: 'outro programa atende nessa porta',
 }

@@ -1,0 +1,71 @@
+import { type Examination, examined, type Facts } from '../facts.ts'
+import { bad, type Finding, type FindingCode, outage, warn } from '../finding.ts'
+import { stopsIn } from '../verdict/stops.ts'
+
+type Capacity = NonNullable<Examination['capacity']>
+type Consumer = Capacity['largest'][number]
+
+/** They say the same trouble, and differ in their advice. */
+export const MEMORY_CODES: readonly FindingCode[] = [
+  'memoryOfSequences',
+  'memoryOfCounters',
+  'memoryOfLocks',
+  'memoryOfCodes',
+  'memoryOfSemaphores',
+  'memoryOfSessions',
+  'memoryOfRecords',
+  'memoryUnnamed',
+  'memoryExceeded',
+]
+
+const WITH_PATTERN: ReadonlyMap<string, FindingCode> = new Map([
+  ['sequences', 'memoryOfSequences'],
+  ['counters', 'memoryOfCounters'],
+  ['locks', 'memoryOfLocks'],
+  ['codes', 'memoryOfCodes'],
+  ['semaphores', 'memoryOfSemaphores'],
+])
+const END_WITH_SESSIONS = ['sessions', 'requests', 'licenses', 'locks', 'codes', 'numbers']
+const NEAR_CODES: ReadonlyMap<string, FindingCode> = new Map([
+  ['sessionsMax', 'sessionsNearLimit'],
+  ['doubtsMax', 'numbersNearLimit'],
+])
+
+/** All members hold the same data. The leader's view is the newest. */
+export function capacityIn(facts: Facts): Capacity | undefined {
+  const known = examined(facts).filter(({ capacity }) => capacity !== undefined)
+  return (known.find(({ name }) => name === facts.best.name) ?? known[0])?.capacity
+}
+
+export function checkMemory(facts: Facts): Finding[] {
+  const isStopped = stopsIn(facts).some(({ cause }) => cause === 'memoryExceeded')
+  const { usedBytes = 0, budgetBytes, heapBytes = 0, members = [], largest = [] } = capacityIn(facts) ?? {}
+  const [cause] = largest
+  if (cause === undefined || !budgetBytes) return isStopped ? [outage('memoryExceeded')] : []
+  const isRefused = isStopped || largest.some((one) => one.isRefused)
+  const { namespace, kind, count, pattern } = cause
+  const values = {
+    percent: Math.floor((100 * usedBytes) / budgetBytes),
+    heapMib: Math.round(heapBytes / 2 ** 20),
+    members: members.join(', ') || '?',
+    state: isRefused ? 'growthRefused' : 'nothingRefused',
+    ...(namespace !== undefined && { namespace, consumer: kind, what: `kind.${kind}` }),
+    ...(pattern !== undefined && { count, pattern }),
+  }
+  return [(isStopped ? outage : isRefused ? bad : warn)(codeOf(cause), values)]
+}
+
+function codeOf({ namespace, kind, pattern = '*' }: Consumer): FindingCode {
+  if (namespace === undefined) return 'memoryUnnamed'
+  // `*` would remove all sequences, and a word that begins with `-` would be read as an option.
+  const isUsable = pattern !== '*' && !(kind === 'sequences' && /^[-*]/.test(pattern))
+  const named = isUsable ? WITH_PATTERN.get(kind) : undefined
+  return named ?? (END_WITH_SESSIONS.includes(kind) ? 'memoryOfSessions' : 'memoryOfRecords')
+}
+
+export function checkNearLimits(facts: Facts): Finding[] {
+  return (capacityIn(facts)?.nearLimits ?? []).flatMap(({ namespace, limit, count, max }) => {
+    const code = NEAR_CODES.get(limit)
+    return code === undefined ? [] : [warn(code, { name: `${namespace}/${limit}`, namespace, count, max })]
+  })
+}
