@@ -39,3 +39,11 @@ export function gapsDue(gaps: readonly Gap[], nowMs: number): GapsDue {
     nextMs: coming.length === 0 ? 0 : coming.reduce((first, day) => Math.min(first, day)),
   }
 }
+
+export function joinGapsDue(one: GapsDue, other: GapsDue): GapsDue {
+  return {
+    count: one.count + other.count,
+    overdue: one.overdue + other.overdue,
+    nextMs: Math.min(one.nextMs || other.nextMs, other.nextMs || one.nextMs),
+  }
+}

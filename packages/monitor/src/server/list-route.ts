@@ -16,11 +16,14 @@ import {
   takeExport,
 } from '@tranca/web/server'
 import { csvWordsOf } from './csv.ts'
+import { withPageProblems } from './numbers/problems.ts'
 import type { Aged } from './reading.ts'
 
 /** What a list is asked for, besides filters, sort and page. */
 export interface Wish<Choice extends string> {
   readonly language: Language
+  /** The filter of this name; '' without one. */
+  readonly namespace: string
   readonly choices: Readonly<Record<Choice, string>>
 }
 
@@ -39,7 +42,8 @@ const ageMaxMs = 15_000
 
 /** @param renew lets the next reading of each list ask the cluster */
 export function listRoutes(renew: () => void) {
-  return <Row, Choice extends string = never>(list: List<Row, Choice>) => listRoute(list, renew)
+  return <Row, Choice extends string = never>(list: List<Row, Choice>) =>
+    withPageProblems(listRoute(list, renew))
 }
 
 /** `GET /v1/monitor/NAME`: one page of a list as JSON; all of it with `format=csv`. */
@@ -69,7 +73,7 @@ function listRoute<Row, Choice extends string>(list: List<Row, Choice>, renew: (
       const asked = checked(() => readAsked(query, listing))
       const quick = isCsv ? undefined : await list.quick?.(admin, asked)
       if (quick !== undefined) return visit.send(200, { ...quick.value, ...ageOf(quick) })
-      const get = () => read(admin, { language, choices })
+      const get = () => read(admin, { language, choices, namespace: asked.filters.get('namespace') ?? '' })
       const found = await get()
       if (!isCsv) return visit.send(200, { ...pageOf(found.value, listing, asked), ...ageOf(found) })
       const value = await current(found, () => {

@@ -93,7 +93,7 @@ export const mayListHoldings = (admin: Admin) =>
     admin.request({ op: 'semaphore.list', namespace: '', limit: 1 }),
   ])
 
-const namespacesOf = async (admin: Admin) =>
+export const namespacesOf = async (admin: Admin) =>
   (await collect(admin, { op: 'namespace.list' }, 'namespaces')).rows
 
 async function ofAll<Row>(
@@ -172,6 +172,21 @@ export async function queuedLocks(admin: Admin): Promise<readonly Holding[] | un
   return withAllHolders(admin, rows)
 }
 
+export function counterRow(
+  namespace: string,
+  counter: ResultOf<'sequence.list'>['sequences'][number],
+): Counter {
+  const { company, branch, period } = counter.scope
+  // Rows with the same name are in the order of their ids.
+  const order = encodeURIComponent(`${company} ${branch} ${period} `)
+  return {
+    ...counter,
+    prefix: prefixOf(counter.spec, period),
+    namespace,
+    id: order + rowId(namespace, counter.name, company, branch, period),
+  }
+}
+
 /** @param only a leader of an older version ignores it, so the caller must expect other counters too */
 export const allCounters = (
   admin: Admin,
@@ -184,21 +199,12 @@ export const allCounters = (
       namespace,
       ...(only && { only }),
     })) {
-      for (const counter of sequences) {
-        const { company, branch, period } = counter.scope
-        // Rows with the same name are in the order of their ids.
-        const order = encodeURIComponent(`${company} ${branch} ${period} `)
-        rows.push({
-          ...counter,
-          prefix: prefixOf(counter.spec, period),
-          namespace,
-          id: order + rowId(namespace, counter.name, company, branch, period),
-        })
-      }
+      for (const counter of sequences) rows.push(counterRow(namespace, counter))
     }
     return rows
   })
 
+/** For a leader whose status does not count them. */
 export async function countCounters(admin: Admin): Promise<number> {
   let count = 0
   for (const namespace of await namespacesOf(admin)) {
@@ -237,13 +243,24 @@ const readsAtOnce = 16
 
 /** The gap records and the stranded numbers of the counters that have some. */
 export async function allGaps(admin: Admin, counters: readonly Counter[]): Promise<readonly Gap[]> {
+  const all: Gap[] = []
+  let runs = 0
+  for await (const gaps of gapBatches(admin, counters)) {
+    for (const gap of gaps) all.push(gap.kind === 'free' ? { ...gap, id: -++runs } : gap)
+  }
+  return all
+}
+
+/** The same for a few sequences at a time. Stranded numbers have no id yet. */
+export async function* gapBatches(
+  admin: Admin,
+  counters: readonly Counter[],
+): AsyncGenerator<readonly Gap[]> {
   const sequences = new Map(
     counters
       .filter(({ gaps, stranded }) => gaps > 0 || stranded !== undefined)
       .map((one) => [`${one.namespace}\0${one.name}`, one]),
   )
-  const all: Gap[] = []
-  let runs = 0
   const read = async ({ namespace, name, spec, mustFile = false }: Counter) => {
     const { utcOffsetMinutes } = spec
     const about = (period: string) => ({
@@ -263,9 +280,8 @@ export async function allGaps(admin: Admin, counters: readonly Counter[]): Promi
   const left = [...sequences.values()]
   for (let at = 0; at < left.length; at += readsAtOnce) {
     const found = await Promise.all(left.slice(at, at + readsAtOnce).map(read))
-    for (const gap of found.flat()) all.push(gap.kind === 'free' ? { ...gap, id: -++runs } : gap)
+    yield found.flat()
   }
-  return all
 }
 
 export const allDoubts = (admin: Admin): Promise<readonly Doubt[]> =>

@@ -155,7 +155,7 @@ export class Watch {
     }
     const ifSeen = async <T>(reading: Reading<T>) => ((await seesNames) ? ifLed(reading) : undefined)
     const [machines, licenses, today, refused, shortages, blocked, key, numbering] = await Promise.all([
-      readings.machines.get(admin),
+      seesNames.then((seesAll) => (seesAll ? readings.machines.get(admin) : readings.machinesOf(admin))),
       ifLed(readings.licenses),
       ifLed(readings.today),
       ifLed(readings.refusedToday),
@@ -169,6 +169,7 @@ export class Watch {
       (a, b) => b.term - a.term || Number(b.role === 'leader') - Number(a.role === 'leader'),
     )[0]
     const leading = reports.find(({ role, term }) => role === 'leader' && term === best?.term)
+    const counters = numbering && (best?.counters ?? (await ifSeen(readings.counterCount))?.value)
     const atMs = Date.now()
     const facts = factsOf(nodes.value, machines.value)
     const isSlow =
@@ -241,7 +242,7 @@ export class Watch {
       validity: licenses?.value.validity,
       figures: counted && { ...figuresOf(counted, today?.value), ...(!isBehind && known(refused)) },
       shortages: known(shortages),
-      numbering: { counters: known(numbering)?.count, gapsDue: known(numbering)?.gapsDue.count },
+      numbering: { counters: known(numbering) && counters, gapsDue: known(numbering)?.gapsDue.count },
       attention,
       cards: cardsOf(attention),
       verdict,

@@ -1,7 +1,16 @@
-import { type Admin, TrancaError } from '@tranca/client'
+import { type Admin, RefusedError, TrancaError } from '@tranca/client'
+import { pagesOf } from '@tranca/client/internal'
 import type { Numbering } from '@tranca/health'
-import { type GapsDue, gapsDue } from './gap-filing.ts'
-import { allCounters, allGaps, allReconciliations, type Counter } from './names.ts'
+import { isReconciledLongAgo } from '@tranca/health/internal'
+import { type GapsDue, gapsDue, joinGapsDue } from './gap-filing.ts'
+import { type Counter, counterRow, gapBatches, namespacesOf, type Reconciliation } from './names.ts'
+
+/** An alarm job has two minutes for all its work. */
+const DEADLINE_MS = 40_000
+/** Rows of one kind that are kept. */
+const KEPT_MAX = 10_000
+/** Beyond that, each namespace still keeps so many, so that none hides the troubles of another. */
+const KEPT_OF_EACH = 10
 
 /** What the rules of health need of the sequences. Undefined: the caller may not see them, or the cluster did not answer. */
 export async function readNumbering(admin: Admin, nowMs: number): Promise<Numbering | undefined> {
@@ -13,11 +22,21 @@ export async function readNumbering(admin: Admin, nowMs: number): Promise<Number
   }
 }
 
-/** Reads only the counters that need attention. */
+/** Reads only the counters that need attention, and keeps only the comparisons that do. */
 export async function numberingOf(admin: Admin, nowMs: number) {
-  const counters = await allCounters(admin, 'attention')
-  const reconciliations = await allReconciliations(admin)
-  return { counters, reconciliations, gapsDue: await readGapsDue(admin, counters, nowMs) }
+  const survey = new Survey(admin, nowMs)
+  const unread: string[] = []
+  for (const namespace of await namespacesOf(admin)) {
+    if (!(await survey.read(namespace))) unread.push(namespace)
+  }
+  const { counters, differing, old, agreed, due } = survey
+  return {
+    counters: counters.rows,
+    reconciliations: [...differing.rows, ...old.rows],
+    ...(agreed && { agreed }),
+    gapsDue: due,
+    ...(unread.length > 0 && { unread: { count: unread.length, namespace: unread[0]! } }),
+  }
 }
 
 /** Reads only the gaps that a tax authority must hear of. */
@@ -27,5 +46,92 @@ export async function readGapsDue(
   nowMs: number,
 ): Promise<GapsDue> {
   const filed = counters.filter(({ mustFile }) => mustFile)
-  return gapsDue(await allGaps(admin, filed), nowMs)
+  let due = gapsDue([], nowMs)
+  for await (const gaps of gapBatches(admin, filed)) due = joinGapsDue(due, gapsDue(gaps, nowMs))
+  return due
+}
+
+/** Rows that come namespace after namespace. */
+class Kept<Row extends { readonly namespace: string }> {
+  readonly rows: Row[] = []
+
+  /** False: there is no room for it. */
+  add(row: Row): boolean {
+    const isFull = this.rows.length >= KEPT_MAX && this.rows.at(-KEPT_OF_EACH)!.namespace === row.namespace
+    if (!isFull) this.rows.push(row)
+    return !isFull
+  }
+}
+
+class Survey {
+  readonly counters = new Kept<Counter>()
+  readonly differing = new Kept<Reconciliation>()
+  readonly old = new Kept<Reconciliation>()
+  agreed: Numbering['agreed']
+  due: GapsDue
+  readonly #admin: Admin
+  readonly #nowMs: number
+  readonly #endMs = performance.now() + DEADLINE_MS
+
+  constructor(admin: Admin, nowMs: number) {
+    this.#admin = admin
+    this.#nowMs = nowMs
+    this.due = gapsDue([], nowMs)
+  }
+
+  /** False: some of the namespace, or all of it, is not read. */
+  async read(namespace: string): Promise<boolean> {
+    if (this.#isLate) return false
+    try {
+      const hasAllCounters = await this.#readCounters(namespace)
+      return (await this.#readReconciliations(namespace)) && hasAllCounters
+    } catch (error) {
+      if (error instanceof RefusedError && error.code === 'namespaceBusy') return false
+      throw error
+    }
+  }
+
+  get #isLate(): boolean {
+    return performance.now() > this.#endMs
+  }
+
+  async #readCounters(namespace: string): Promise<boolean> {
+    const admin = this.#admin
+    const kept = this.counters.rows.length
+    let isWhole = true
+    for await (const page of pagesOf(admin, { op: 'sequence.list', namespace, only: 'attention' })) {
+      isWhole =
+        page.sequences.every((counter) => this.counters.add(counterRow(namespace, counter))) &&
+        !(page.next !== undefined && this.#isLate)
+      if (!isWhole) break
+    }
+    const filed = this.counters.rows.slice(kept).filter(({ mustFile }) => mustFile)
+    for await (const gaps of gapBatches(admin, filed)) {
+      this.due = joinGapsDue(this.due, gapsDue(gaps, this.#nowMs))
+      if (this.#isLate) return false
+    }
+    return isWhole
+  }
+
+  async #readReconciliations(namespace: string): Promise<boolean> {
+    let isWhole = true
+    try {
+      for await (const page of pagesOf(this.#admin, { op: 'sequence.reconciliations', namespace })) {
+        for (const one of page.reconciliations) isWhole = this.#note({ ...one, namespace }) && isWhole
+        if (page.next !== undefined && this.#isLate) return false
+      }
+    } catch (error) {
+      // A leader of an older version keeps none.
+      if (!(error instanceof RefusedError && error.code === 'unknownOperation')) throw error
+    }
+    return isWhole
+  }
+
+  #note(result: Reconciliation): boolean {
+    if (result.differences > 0) return this.differing.add(result)
+    if (isReconciledLongAgo(result, this.#nowMs)) return this.old.add(result)
+    const { documents = 0, wallMs = result.wallMs } = this.agreed ?? {}
+    this.agreed = { documents: documents + result.documents, wallMs: Math.min(wallMs, result.wallMs) }
+    return true
+  }
 }

@@ -25,7 +25,7 @@ const rightMs = 60_000
  * Who may see what was read for others. The nodes decide it: the first one who looks after a while asks them anew, and does
  * not wait for that.
  */
-class Right {
+export class Right {
   readonly #ask: (admin: Admin) => Promise<unknown>
   readonly #answers = new WeakMap<Admin, { readonly atMs: number; readonly answer: Promise<unknown> }>()
 

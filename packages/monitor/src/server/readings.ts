@@ -5,6 +5,7 @@ import type { LicenseKey } from '@tranca/license-key'
 import { graceMs, LateMembers } from './late-members.ts'
 import { type Metric, metricRows } from './lists/named.ts'
 import { siteRows } from './lists/sites.ts'
+import { NamedReading } from './named-reading.ts'
 import {
   allCounters,
   allDoubts,
@@ -72,30 +73,29 @@ export class Readings {
     { restFactor: 0 },
   )
   /** What the members find out about their machines: disks, certificates, backups. */
-  readonly machines = new Reading(
-    async (admin) => examineMembers(admin, (await this.nodes.get(admin)).value, { deadlineMs: graceMs }),
-    { freshMs: 5_000, restFactor: 0 },
-  )
+  readonly machines = this.#newMachines()
+  #machinesByCaller = new WeakMap<Admin, Readings['machines']>()
   readonly key = new Reading(readKey, { freshMs: 10_000 })
   readonly policy = new Reading((admin) => admin.request({ op: 'policy.get' }), { freshMs: 5_000 })
-  readonly holdings = new Reading(allHoldings, { right: mayListHoldings })
+  readonly holdings = new NamedReading(allHoldings, { right: mayListHoldings })
   /** A long list of locks is read rarely. Its queues are read each second. */
-  readonly queues = new Reading(queuedLocks, { right: mayListHoldings })
-  readonly counters = new Reading(
+  readonly queues = new NamedReading(queuedLocks, { right: mayListHoldings })
+  readonly counters = new NamedReading(
     async (admin) => withReconciliations(await allCounters(admin), await allReconciliations(admin)),
     { freshMs: 3_000, right: mayListSequences },
   )
-  readonly gaps = new Reading(async (admin) => allGaps(admin, await allCounters(admin, 'gaps')), {
+  readonly gaps = new NamedReading(async (admin) => allGaps(admin, await allCounters(admin, 'gaps')), {
     freshMs: 5_000,
     right: mayListSequences,
   })
   /** What the overview looks at all the time. The cluster finds the few counters that matter. */
-  readonly numbering = new Reading(
-    async (admin) => ({ ...(await numberingOf(admin, Date.now())), count: await countCounters(admin) }),
-    { freshMs: 5_000, right: mayListSequences },
-  )
-  readonly numbers = new Reading(readNumbers, { freshMs: 2_000, right: mayListSequences })
-  readonly doubts = new Reading(allDoubts, { right: mayListSequences })
+  readonly numbering = new Reading((admin) => numberingOf(admin, Date.now()), {
+    freshMs: 5_000,
+    right: mayListSequences,
+  })
+  readonly counterCount = new Reading(countCounters, { freshMs: 5_000, right: mayListSequences })
+  readonly numbers = new NamedReading(readNumbers, { freshMs: 2_000, right: mayListSequences })
+  readonly doubts = new NamedReading(allDoubts, { right: mayListSequences })
   /** Only for the lines that every caller may read, such as changes of the leader. */
   readonly history = new Reading(allHistory)
   #historyByCaller = new WeakMap<Admin, Reading<Awaited<ReturnType<typeof allHistory>>>>()
@@ -158,8 +158,9 @@ export class Readings {
   /** Somebody who looks has changed something: each of them shows it from now on. */
   changed(): void {
     this.#historyByCaller = new WeakMap()
+    this.#machinesByCaller = new WeakMap()
     for (const one of Object.values(this)) {
-      if (one instanceof Reading || one instanceof ReadingFamily) one.changed()
+      if (one instanceof Reading || one instanceof NamedReading || one instanceof ReadingFamily) one.changed()
     }
   }
 
@@ -168,6 +169,20 @@ export class Readings {
     const reading = this.#historyByCaller.get(admin) ?? new Reading(allHistory)
     this.#historyByCaller.set(admin, reading)
     return reading.get(admin)
+  }
+
+  /** For a caller who may not see all names. The nodes give it only its own namespaces, so it shares no examination. */
+  machinesOf(admin: Admin) {
+    const reading = this.#machinesByCaller.get(admin) ?? this.#newMachines()
+    this.#machinesByCaller.set(admin, reading)
+    return reading.get(admin)
+  }
+
+  #newMachines(): Reading<Awaited<ReturnType<typeof examineMembers>>> {
+    return new Reading(
+      async (admin) => examineMembers(admin, (await this.nodes.get(admin)).value, { deadlineMs: graceMs }),
+      { freshMs: 5_000, restFactor: 0 },
+    )
   }
 
   async #today(admin: Admin) {

@@ -275,15 +275,30 @@ function lists(
     listRoute({
       name: 'holdings',
       listing: holdings,
-      read: async (admin) => {
-        const [all, queues] = await Promise.all([readings.holdings.get(admin), readings.queues.get(admin)])
+      read: async (admin, { namespace }) => {
+        const [all, queues] = await Promise.all([
+          readings.holdings.get(admin, namespace),
+          readings.queues.get(admin, namespace),
+        ])
         if (queues.value === undefined || queues.atMs <= all.atMs) return all
         return { ...all, value: withQueues(all.value, queues.value) }
       },
     }),
-    listRoute({ name: 'sequences', listing: counters, read: (admin) => readings.counters.get(admin) }),
-    listRoute({ name: 'gaps', listing: gaps, read: (admin) => readings.gaps.get(admin) }),
-    listRoute({ name: 'doubts', listing: doubts, read: (admin) => readings.doubts.get(admin) }),
+    listRoute({
+      name: 'sequences',
+      listing: counters,
+      read: (admin, { namespace }) => readings.counters.get(admin, namespace),
+    }),
+    listRoute({
+      name: 'gaps',
+      listing: gaps,
+      read: (admin, { namespace }) => readings.gaps.get(admin, namespace),
+    }),
+    listRoute({
+      name: 'doubts',
+      listing: doubts,
+      read: (admin, { namespace }) => readings.doubts.get(admin, namespace),
+    }),
     listRoute({
       name: 'audit',
       listing: deeds,

@@ -4,6 +4,7 @@ export const numbersEn: typeof numbersPtBr = {
   showOnly: 'Show only',
   more: (count: string) => `And ${count} more.`,
   options: {
+    namespace: 'Namespace',
     name: 'Sequence',
     company: 'Company',
     branch: 'Branch',

@@ -3,6 +3,7 @@ export const numbersPtBr = {
   showOnly: 'Mostrar só',
   more: (count: string) => `E mais ${count}.`,
   options: {
+    namespace: 'Namespace',
     name: 'Sequência',
     company: 'Empresa',
     branch: 'Filial',

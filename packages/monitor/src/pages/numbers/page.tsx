@@ -10,7 +10,7 @@ import { OpenList } from './open-list.tsx'
 import { SettlePanel } from './settle-panel.tsx'
 import { useSettlement } from './use-settlement.ts'
 
-const filterNames = ['name', 'company', 'branch'] as const
+const filterNames = ['name', 'company', 'branch', 'namespace'] as const
 
 /** All about document numbers: how to put them right, what is open, and each counter. */
 export function NumbersPage({ query }: PageProps) {
@@ -26,7 +26,7 @@ export function NumbersPage({ query }: PageProps) {
       <div class="stack numbers">
         <Verdict only="numbers" />
         <Banners />
-        <SettlePanel settling={settling} />
+        <SettlePanel settling={settling} namespace={filters.namespace!} />
         {settling.plan === undefined && (
           <>
             <div class="actions">

@@ -9,9 +9,11 @@ import { useFresh } from './use-fresh.ts'
 import type { Input, Settling } from './use-settlement.ts'
 
 /** The one procedure: the ERP's list, the plan, and its result. */
-export function SettlePanel({ settling }: { settling: Settling }) {
+export function SettlePanel({ settling, namespace }: { settling: Settling; namespace: string }) {
   const words = useMonitor().texts.numbers.settle
-  const { value: namespaces = [] } = useFresh<readonly NamespaceSummary[]>('namespaces')
+  const { value: namespaces = [] } = useFresh<readonly NamespaceSummary[]>(
+    `namespaces?${new URLSearchParams({ namespace })}`,
+  )
   const { plan, applied, interrupted, busy, trouble } = settling
   if (namespaces.length === 0 && plan === undefined && applied === undefined && trouble === '') return null
   return (

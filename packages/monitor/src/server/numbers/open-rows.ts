@@ -37,6 +37,7 @@ export const openListing: Listing<OpenRow> = {
       of: (row) => (row.kind !== 'closed' ? 'open' : row.gap.filing?.state === 'used' ? 'used' : 'closed'),
       match: 'whole',
     },
+    namespace: { of: ({ namespace }) => namespace },
     name: { of: ({ name }) => name },
     company: { of: ({ scope }) => scope.company },
     branch: { of: ({ scope }) => scope.branch },

@@ -13,6 +13,10 @@ export const { say } = catalog(
       'The work was ended, perhaps because it needed too much memory or time. Begin again with fewer periods, or use tranca sequence reconcile --settle.',
     tooManyNumbers:
       'These are {count} numbers, and this page declares at most {max} at a time. Use tranca sequence gaps --export inutnfe.',
+    tooManyRows:
+      'All namespaces together have more than {max} rows, so they were not read. Write the whole name of one into the filter Namespace.',
+    tooManyRowsIn:
+      'Namespace {namespace} has more than {max} rows, so it was not read. Use tranca sequence list or tranca lock list, with --prefix.',
   },
   {
     inUse: '{name} está acertando números neste membro. Tente de novo em dois minutos.',
@@ -25,6 +29,10 @@ export const { say } = catalog(
       'O trabalho foi encerrado, talvez por precisar de memória ou tempo demais. Comece de novo com menos períodos, ou use tranca sequence reconcile --settle.',
     tooManyNumbers:
       'São {count} números, e esta página inutiliza no máximo {max} por vez. Use tranca sequence gaps --export inutnfe.',
+    tooManyRows:
+      'Todos os namespaces juntos têm mais de {max} linhas, e por isso não foram lidos. Escreva o nome inteiro de um no filtro Namespace.',
+    tooManyRowsIn:
+      'O namespace {namespace} tem mais de {max} linhas, e por isso não foi lido. Use tranca sequence list ou tranca lock list, com --prefix.',
   },
 )
 
@@ -49,12 +57,20 @@ export function numbersRoute(
   name: string,
   answer: (visit: Visit, caller: Caller) => Promise<unknown>,
 ): ExtraRoute {
-  return {
+  return withPageProblems({
     method,
     path: `/v1/monitor/numbers/${name}`,
+    answer: async (visit, caller) => visit.send(200, await answer(visit, caller)),
+  })
+}
+
+/** The same route, which answers a {@link PageProblem} with its words. */
+export function withPageProblems(route: ExtraRoute): ExtraRoute {
+  return {
+    ...route,
     async answer(visit, caller) {
       try {
-        visit.send(200, await answer(visit, caller))
+        await route.answer(visit, caller)
       } catch (error) {
         if (!(error instanceof PageProblem)) throw error
         const { status, sentence } = error

@@ -19,26 +19,30 @@ export function numbersRoutes(readings: Readings): readonly ExtraRoute[] {
     listRoute({
       name: 'numbers/open',
       listing: openListing,
-      read: (admin) => numbers.get(admin).then(({ value, atMs }) => ({ value: value.open, atMs })),
+      read: (admin, { namespace }) =>
+        numbers.get(admin, namespace).then(({ value, atMs }) => ({ value: value.open, atMs })),
     }),
     listRoute({
       name: 'numbers/counters',
       listing: counters,
-      read: (admin) => numbers.get(admin).then(({ value, atMs }) => ({ value: value.counters, atMs })),
+      read: (admin, { namespace }) =>
+        numbers.get(admin, namespace).then(({ value, atMs }) => ({ value: value.counters, atMs })),
     }),
     numbersRoute(
       'GET',
       'namespaces',
-      async (_visit, { admin }) => (await numbers.get(admin)).value.namespaces,
+      async ({ query }, { admin }) =>
+        (await numbers.get(admin, textIn('namespace', query.get('namespace') ?? ''))).value.namespaces,
     ),
     numbersRoute('GET', 'lookup', async ({ query }, { admin }) => {
       const text = (field: string) => textIn(field, query.get(field) ?? '').trim()
       const filters = new URLSearchParams({
+        namespace: text('namespace'),
         name: text('name'),
         company: text('company'),
         branch: text('branch'),
       })
-      const { value } = await numbers.get(admin)
+      const { value } = await numbers.get(admin, text('namespace'))
       const chosen = select<CounterRow>(value.counters, counters, readAsked(filters, counters))
       return lookUp(admin, chosen, value.gaps, text('number'))
     }),

@@ -1,0 +1,47 @@
+import { type Admin, RefusedError } from '@tranca/client'
+import t from 'tap'
+import { NamedReading } from '../src/server/named-reading.ts'
+import { allDoubts } from '../src/server/names.ts'
+import { numberingOf } from '../src/server/numbering.ts'
+
+const NOW_MS = Date.UTC(2026, 11, 18)
+
+/** @param answers by namespace, for every operation */
+function adminOf(answers: Readonly<Record<string, () => object>>) {
+  const asked: string[] = []
+  const request = async ({ op, namespace }: { readonly op: string; readonly namespace: string }) => {
+    if (op === 'namespace.list') return { namespaces: Object.keys(answers) }
+    asked.push(namespace)
+    return { sequences: [], reconciliations: [], ...answers[namespace]!() }
+  }
+  return { admin: { request } as unknown as Admin, asked }
+}
+const rows = (length: number, row: object) => Array.from({ length }, () => row)
+const results = (count: number, more: object) => () => ({
+  reconciliations: rows(count, { documents: 2, differences: 0, wallMs: NOW_MS, hasMoved: true, ...more }),
+})
+
+await t.test('doctor keeps few rows, and no tenant hides the troubles of another', async (t) => {
+  const { admin } = adminOf({
+    clean: results(30_000, {}),
+    busy: () => {
+      throw new RefusedError('sequence.list', 'namespaceBusy', {})
+    },
+    flood: results(30_000, { differences: 1 }),
+    shop: results(1, { differences: 1 }),
+  })
+  const { agreed, reconciliations, unread } = await numberingOf(admin, NOW_MS)
+  t.strictSame(agreed, { documents: 60_000, wallMs: NOW_MS })
+  t.strictSame([reconciliations.length, reconciliations.at(-1)?.namespace], [10_001, 'shop'])
+  t.strictSame(unread, { count: 2, namespace: 'busy' })
+})
+
+await t.test('a list that is too long asks for a namespace, and is not read again and again', async (t) => {
+  const doubts = (count: number) => () => ({ numbers: rows(count, {}) })
+  const { admin, asked } = adminOf({ large: doubts(20), shop: doubts(3) })
+  const reading = new NamedReading(allDoubts, { right: async () => {}, rowsMax: 10 })
+  for (const _ of [1, 2]) await t.rejects(reading.get(admin), { message: 'tooManyRows' })
+  t.equal((await reading.get(admin, 'shop')).value.length, 3)
+  for (const _ of [1, 2]) await t.rejects(reading.get(admin, 'large'), { message: 'tooManyRowsIn' })
+  t.strictSame(asked, ['large', 'shop', 'large'])
+})
