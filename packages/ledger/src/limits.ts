@@ -61,6 +61,8 @@ export const limitTable = {
   doubtsMax: { max: 100_000, of: 'namespace', beyond: 'refused' },
   floorsMax: { max: 1_000, of: 'namespace', beyond: 'refused' },
   surveyedMax: { max: 5_000, of: 'namespace', beyond: 'skipped' },
+  closuresMax: { max: 10_000, of: 'namespace', beyond: 'refused' },
+  patternsMax: { max: 100, of: 'namespace', beyond: 'refused' },
   jumpMax: { max: 1_000, of: 'sequence', beyond: 'refused' },
   queueLengthMax: { max: 100_000, of: 'name', beyond: 'refused' },
   answersPerSessionMax: { max: 65_536, of: 'session', beyond: 'refused' },

@@ -47,6 +47,8 @@ const words: Record<keyof typeof table | Row['of'] | Row['beyond'] | 'head', rea
     'held counters that are looked up in `tranca_numbers`',
     'contadores retidos que são procurados em `tranca_numbers`',
   ],
+  closuresMax: ['removed or closed names', 'nomes removidos ou fechados'],
+  patternsMax: ['those of them that end with `*`', 'dentre eles, os que terminam com `*`'],
   jumpMax: [
     'numbers that a client skips at once, by default',
     'números que um cliente pula de uma vez, por padrão',

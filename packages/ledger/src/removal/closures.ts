@@ -3,6 +3,7 @@ import { endsBefore, fitsPattern } from '@tranca/protocol/internal'
 import { rowBytes } from '../capacity/namespace.ts'
 import { NamespaceTable } from '../capacity/namespace-table.ts'
 import type { Core } from '../core.ts'
+import { limitTable } from '../limits.ts'
 import { byCodeUnits, nameKey, nameOf, namespaceOf } from '../names.ts'
 import { type Refusal, refuse } from '../result.ts'
 import { count, flag, optional, rowOf, type TypeOf, text } from '../row-shape.ts'
@@ -10,10 +11,9 @@ import type { Row, RowKey } from '../rows.ts'
 import { endOfPeriodMs } from '../sequence/period.ts'
 import type { Counter } from '../sequence/sequence.ts'
 
-/** Of one namespace. */
-const CLOSURES_MAX = 10_000
+const CLOSURES_MAX = limitTable.closuresMax.max
 /** Each draw looks at all that end with `*`. */
-const PATTERNS_MAX = 100
+const PATTERNS_MAX = limitTable.patternsMax.max
 
 export const closureShape = rowOf({
   /** Records that were read before this order number say nothing about it. */
