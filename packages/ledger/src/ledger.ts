@@ -282,7 +282,10 @@ export class Ledger {
       waiter.body = body
       waiter.request = request
       session.requests.set(request, id)
-    } else if (session.alive && request !== '') waiters.remember(session, id, body, result, request)
+    } else if (session.alive && request !== '' && (result.ok || result.cause !== 'namespaceBusy')) {
+      // A caller that finds the namespace busy repeats the request under the same key.
+      waiters.remember(session, id, body, result, request)
+    }
     return result
   }
 

@@ -22,6 +22,7 @@ export type Counts = {
   readonly codes: number
   readonly semaphores: number
   readonly sequences: number
+  readonly counters: number
   /** Counters that issue nothing since a restore. */
   readonly held: number
   /** Numbers whose document was sent. */
@@ -81,6 +82,7 @@ export class State {
       codes: this.codes.table.size,
       semaphores: this.semaphores.table.size,
       sequences: this.sequences.table.size,
+      counters: this.sequences.counters.size,
       held: this.sequences.held,
       inDoubt: this.sequences.doubts.size,
       ...this.emergencies.counts(),

@@ -44,6 +44,10 @@ for (const [kind, grow] of Object.entries(runaways)) {
     world.failOver()
     t.equal(outcome(grow(wild!, count)), 'memoryExceeded', 'also with the next leader')
     t.ok(world.ledger.capacity().largest.some((one) => one.kind === kind && one.isRefused))
+    t.strictSame(
+      world.ledger.stops(world.wallMs).map(({ service }) => service),
+      kind === 'locks' || kind === 'codes' ? ['locks'] : [],
+    )
     t.strictSame(workday(shop!, 'monday'), WORKS)
     t.strictSame(workday(tenant(world, 'new'), 'monday'), WORKS)
     if (kind !== 'numbers')

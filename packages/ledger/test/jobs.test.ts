@@ -121,6 +121,16 @@ t.test('while counters are being held, none of them issues a number or can be re
   t.equal(world.ledger.counts().held, BRANCHES.length + 1)
 })
 
+t.test('a call that found its namespace busy is executed when it is repeated', async (t) => {
+  const { world } = company(STEP)
+  granted(copy(tenant(world, 'erp')))
+  const remote = world.openRemote('gateway')
+  const draw = () => outcome(remote.call('ab', { op: 'sequence.reserve', ...about('nf', 'b1') }))
+  const first = draw()
+  finishJobs(world)
+  t.strictSame([first, draw()], ['namespaceBusy', 'ok'])
+})
+
 t.test('a counter that a client claims during the acceptance stays held', async (t) => {
   const { world, retail } = company(STEP)
   const { row } = granted(retail({ op: 'sequence.reserve', ...about('nf', 'b9'), database: 1 })) as {

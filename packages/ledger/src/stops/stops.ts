@@ -114,7 +114,11 @@ function limitStops({ codes, core, licenses, locks, semaphores, sessions }: Stat
     total >= max &&
     (level < CAPACITY_LEVEL || [...namespaces.byName.values()].some((one) => countIn(one) >= max))
   const services = ['numbers', 'locks', ...(licenses.validity.key ? ['licenses'] : [])]
+  const lacksMemory = [...namespaces.byName.values()].some(({ name, bytes }) =>
+    (['locks', 'codes'] as const).some((kind) => bytes[kind] > 0 && namespaces.check(name, kind)),
+  )
   return [
+    ...(lacksMemory ? [{ service: 'locks', cause: 'memoryExceeded', isTotal: false }] : []),
     ...(tables.some((table) => isReached(limits.namesMax, table.size, ({ name }) => table.in(name).size))
       ? [{ service: 'locks', cause: 'namesExceeded', isTotal: false }]
       : []),
