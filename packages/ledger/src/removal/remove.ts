@@ -60,7 +60,7 @@ export const sequenceRemove: SessionCommand<'sequence.remove', Batch> = {
     forgetEvidence(sequences, namespace, counters)
     for (const item of items) removeItem(state, item)
     if (items[0]?.kind === 'sequence') forgetTestDatabases(sequences, namespace)
-    if (cut !== undefined) sequences.removeLastGaps(cut, core.limits.stepMax)
+    if (cut !== undefined) sequences.gaps.removeLast(cut, core.limits.stepMax)
     const next = rest ?? (isTenant && (after !== END || removeRest(state, namespace)) ? END : undefined)
     const isUnfinished = closure.value.removed !== undefined || items.length > 0
     const removed = (closure.value.removed ?? 0) + counters.length

@@ -87,7 +87,7 @@ function redeclare(
     // An auditor must still find what the authority has said.
     const kept = filing?.protocol ? { filing: { ...filing, state: 'reopened' as const } } : {}
     const declared = { ...record, ...part, ...author, count, kind: 'declared' as const, ...kept }
-    state.sequences.addGap(counter, new Gap(counter.key, state.core.nextOrder(), declared))
+    state.sequences.gaps.add(counter, new Gap(counter.key, state.core.nextOrder(), declared))
     counter.jumpedFrom = undefined
     state.core.rows.mark(counter)
     total += count

@@ -80,7 +80,7 @@ function withdraw(state: State, { client }: Session, counter: Counter, range: Ra
     const filing = { state: 'used', protocol, code, client, owner: RECONCILE, wallMs: core.wallMs } as const
     const count = cap(countBetween(part.from, part.to, digits))
     const used = new Gap(counter.key, core.nextOrder(), { ...record, ...part, count, filing })
-    state.sequences.addGap(counter, used)
+    state.sequences.gaps.add(counter, used)
   }
   return taken
 }

@@ -70,13 +70,13 @@ export function cutOut(
   if (before > 0n) {
     const to = advance(record.from, before - 1n, digits)!
     const first = new Gap(counter.key, core.nextOrder(), part(record.from, to))
-    sequences.addGap(counter, first)
+    sequences.gaps.add(counter, first)
   }
   const next = successor(run.to, digits)
   if (next !== undefined && next <= record.to) {
     gap.record = part(next, record.to)
     core.rows.mark(gap)
   } else {
-    sequences.removeGap(counter, gap)
+    sequences.gaps.remove(counter, gap)
   }
 }

@@ -1,6 +1,6 @@
 import { expect } from '@tranca/messages'
 import { counterKey } from '@tranca/protocol'
-import { CHARACTER_BYTES, rowBytes } from '../capacity/namespace.ts'
+import { rowBytes } from '../capacity/namespace.ts'
 import { SortedTable } from '../capacity/namespace-table.ts'
 import { checkNames } from '../capacity/room.ts'
 import type { GapRecord, Scope, SequenceSpec } from '../contract.ts'
@@ -29,6 +29,7 @@ import { countBetween, isValue, successor } from './digits.ts'
 import { type DoubtCause, Doubts } from './doubts.ts'
 import { type Failure, Failures } from './failures.ts'
 import { leftOutMs, noteMove } from './gap-dates.ts'
+import { GapRecords } from './gap-records.ts'
 import { HeldCounters } from './held-counters.ts'
 import { isPeriod, periodOf } from './period.ts'
 import { checkPrefix, withPrefixKind } from './prefix.ts'
@@ -66,6 +67,7 @@ export class Sequences {
   readonly heldCounters: HeldCounters
   /** It has each counter with gap records or free numbers, and some that had them. It is not stored. */
   readonly irregular = new Set<Counter>()
+  readonly gaps: GapRecords
   readonly attested: Attestations
   readonly reconciliations: SortedTable<Reconciliation>
   /** Authorized ranges, by the key of their counter. */
@@ -92,6 +94,7 @@ export class Sequences {
     this.reconciliations = new SortedTable(namespaces, 'reports', rowBytes.report)
     this.authorized = new SortedTable(namespaces, 'reports', rowBytes.authorization)
     this.heldCounters = new HeldCounters(namespaces)
+    this.gaps = new GapRecords(core, this.irregular)
     this.attested = new Attestations(core)
     this.doubts = new Doubts(core)
     this.suspects = new Suspects(core)
@@ -303,39 +306,13 @@ export class Sequences {
     for (const reservation of [...counter.reserved.values()]) this.endReservation(reservation)
     for (const doubt of this.doubts.of(counter)) this.doubts.remove(doubt)
     for (const [from, to] of counter.free.takeAll()) this.suspects.forget(counter.key, from, to)
-    for (const gap of counter.gaps.splice(0)) this.#forgetGap(gap)
+    this.gaps.removeLast(counter, counter.gaps.length)
     this.databases.forgetCounter(counter)
     this.hold(counter, 0)
     this.irregular.delete(counter)
     counter.sequence.removeCounter(counter)
     this.counters.delete(counter.key)
     this.core.rows.remove(counter)
-  }
-
-  addGap(counter: Counter, gap: Gap): void {
-    counter.gaps.push(gap)
-    this.irregular.add(counter)
-    this.#chargeGap(gap, 1)
-    if (!gap.stored) this.core.rows.mark(gap)
-  }
-
-  removeGap({ gaps }: Counter, gap: Gap): void {
-    gaps.splice(gaps.indexOf(gap), 1)
-    this.#forgetGap(gap)
-  }
-
-  removeLastGaps({ gaps }: Counter, count: number): void {
-    for (const gap of gaps.splice(-count)) this.#forgetGap(gap)
-  }
-
-  #forgetGap(gap: Gap): void {
-    this.#chargeGap(gap, -1)
-    this.core.rows.remove(gap)
-  }
-
-  #chargeGap({ counterKey: key, record: { reason, owner } }: Gap, sign: 1 | -1): void {
-    const bytes = rowBytes.gap + CHARACTER_BYTES * (key.length + reason.length + owner.length)
-    this.core.namespaces.open(namespaceOf(key)).charge('gaps', sign * bytes)
   }
 
   addFree(counter: Counter, value: string): void {
@@ -443,7 +420,7 @@ export class Sequences {
   takeBack(counter: Counter): GapRecord | undefined {
     const { jumpedFrom = '' } = counter
     const gap = this.jumpOf(counter)
-    if (gap !== undefined) this.removeGap(counter, gap)
+    if (gap !== undefined) this.gaps.remove(counter, gap)
     if (jumpedFrom === '') {
       this.removeCounter(counter)
       return undefined
@@ -609,7 +586,7 @@ export class Sequences {
       ...(wasConfirmed && { wasConfirmed }),
       ...(wallMs < recordedMs && { recordedMs }),
     })
-    this.addGap(counter, entry)
+    this.gaps.add(counter, entry)
     this.#forgetRollbacks(counter, from, to)
     this.suspects.forget(counter.key, from, to)
     this.databases.forget(counter, { from, to })

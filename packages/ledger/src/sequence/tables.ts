@@ -175,7 +175,7 @@ export const gapTable: Table<'g', GapRecord> = {
       const [counter, id] = splitLast(key)
       const gap = new Gap(counter, id, value)
       gap.stored = true
-      sequences.addGap(counterOf(sequences, counter), gap)
+      sequences.gaps.add(counterOf(sequences, counter), gap)
     }
   },
 }

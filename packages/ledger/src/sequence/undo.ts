@@ -36,7 +36,7 @@ export const sequenceUndo: SessionCommand<'sequence.undo', Looked> = {
     const { last: value, jumpedFrom: before = '' } = counter
     for (const gap of freeNumbersTaken(counter)) {
       const { from, to } = gap.record
-      sequences.removeGap(counter, gap)
+      sequences.gaps.remove(counter, gap)
       for (let free = from; free <= to; free = successor(free, counter.sequence.spec.digits)!)
         sequences.addFree(counter, free)
       sequences.noteFreeChanged(counter)

@@ -360,8 +360,8 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'gap-not-kept',
     bug: 'a gap is known until the next crash, and missing from checkpoints',
-    file: `${src}/sequence/sequences.ts`,
-    find: '    this.core.rows.mark(entry)\n',
+    file: `${src}/sequence/gap-records.ts`,
+    find: '    if (!gap.stored) this.#core.rows.mark(gap)\n',
     replace: '',
     catchers: ['table:ledger/model', 'simulator'],
   },

@@ -1,0 +1,42 @@
+import { CHARACTER_BYTES, rowBytes } from '../capacity/namespace.ts'
+import type { Core } from '../core.ts'
+import { namespaceOf } from '../names.ts'
+import type { Counter, Gap } from './sequence.ts'
+
+/** Gap records come and go only here, so that their rows and their memory are counted. */
+export class GapRecords {
+  readonly #core: Core
+  readonly #irregular: Set<Counter>
+
+  /** @param irregular gets each counter that has a record */
+  constructor(core: Core, irregular: Set<Counter>) {
+    this.#core = core
+    this.#irregular = irregular
+  }
+
+  add(counter: Counter, gap: Gap): void {
+    counter.gaps.push(gap)
+    this.#irregular.add(counter)
+    this.#charge(gap, 1)
+    if (!gap.stored) this.#core.rows.mark(gap)
+  }
+
+  remove({ gaps }: Counter, gap: Gap): void {
+    gaps.splice(gaps.indexOf(gap), 1)
+    this.#forget(gap)
+  }
+
+  removeLast({ gaps }: Counter, count: number): void {
+    for (const gap of gaps.splice(Math.max(0, gaps.length - count))) this.#forget(gap)
+  }
+
+  #forget(gap: Gap): void {
+    this.#charge(gap, -1)
+    this.#core.rows.remove(gap)
+  }
+
+  #charge({ counterKey: key, record: { reason, owner } }: Gap, sign: 1 | -1): void {
+    const bytes = rowBytes.gap + CHARACTER_BYTES * (key.length + reason.length + owner.length)
+    this.#core.namespaces.open(namespaceOf(key)).charge('gaps', sign * bytes)
+  }
+}
