@@ -84,10 +84,11 @@ export class Company {
   }
 
   /** Whether the database has refused an act because of its neighbors, and the error says so. */
-  excuses({ error }: Answer): boolean {
+  excuses({ error, hasHiddenConflict }: Answer): boolean {
     const { client, level } = this.setting
     // Emergency draws compete for one number.
-    if (client === 'emergency') return error === 'conflict'
+    if (client === 'emergency')
+      return error === 'conflict' || (error === 'transactionLost' && hasHiddenConflict === true)
     // AdvPL gets no count of inserted rows, so it reads its row. At this level, that read can fail the draw or the COMMIT.
     const isRefused = error === 'database' || error === 'transactionLost' || error === 'conflict'
     return client === 'advpl' && level === 'SERIALIZABLE' && isRefused

@@ -16,6 +16,7 @@ function failure(error: Error & { code?: string }): Answer {
 async function play(erp: Erp, act: Act): Promise<Answer> {
   const drawn: Drawn[] = []
   let rows = ''
+  let hasHiddenConflict = false as boolean
   let late: (() => Promise<void>) | undefined
   const run = async (steps: readonly Step[], tools: Tools): Promise<void> => {
     for (const step of steps) await runStep(step, tools)
@@ -45,11 +46,16 @@ async function play(erp: Erp, act: Act): Promise<Answer> {
       case 'sleep':
         return delay(step[1])
       case 'try':
-        return run(step[1], tools).catch(() => undefined)
+        return run(step[1], tools).catch((error: Error) => {
+          if (failure(error).error === 'conflict') hasHiddenConflict = true
+        })
       case 'savepoint':
         await tools.query('SAVEPOINT own')
         return run(step[1], tools).catch(async (error: unknown) => {
-          await tools.query('ROLLBACK TO SAVEPOINT own')
+          // A deadlock on MariaDB takes the savepoint with it, and its error says more.
+          await tools.query('ROLLBACK TO SAVEPOINT own').catch((second: unknown) => {
+            if (failure(error as Error).error !== 'conflict') throw second
+          })
           throw error
         })
       case 'nested':
@@ -70,7 +76,14 @@ async function play(erp: Erp, act: Act): Promise<Answer> {
   const end = await erp.play(act, (tools) => run(act.steps, tools)).then(() => ({}), failure)
   const lateError = await late?.().catch((error: Error) => failure(error).error)
   const numbers = drawn.map(({ text }) => text)
-  return { id: act.id, ...end, numbers, isLost: erp.isLost(), ...(lateError && { late: lateError }) }
+  return {
+    id: act.id,
+    ...end,
+    numbers,
+    isLost: erp.isLost(),
+    ...(lateError && { late: lateError }),
+    ...(hasHiddenConflict && { hasHiddenConflict }),
+  }
 }
 
 const say = (answer: Answer): void => console.log(JSON.stringify(answer))

@@ -49,6 +49,8 @@ export interface Answer {
   readonly numbers?: readonly string[]
   /** The error of the late task. */
   readonly late?: string
+  /** A step `try` has swallowed a deadlock or a serialization failure. */
+  readonly hasHiddenConflict?: boolean
   /** The session is lost, so this process can draw no more. */
   readonly isLost?: boolean
 }
