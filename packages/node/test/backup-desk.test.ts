@@ -25,3 +25,25 @@ await t.test('whoever asks for a new backup, but not for its first piece, holds 
   await desk.close()
   t.equal(open, 0)
 })
+
+await t.test('a backup that was read to its end makes room for the next one', async (t) => {
+  let [ids, size] = [0, 3]
+  const desk = new BackupDesk({
+    open: async () => {
+      async function* bytes() {
+        yield Buffer.alloc(size)
+      }
+      return { head: {}, bytes: bytes(), close: async () => {} } as unknown as OpenBackup
+    },
+    clock: new VirtualClock(),
+    newId: () => String(++ids),
+  })
+  const begin = async () => {
+    const result = await desk.read({ op: 'backup.read', backup: '', piece: 0 })
+    return result.ok ? result.value.isLast : result.cause
+  }
+  t.strictSame([await begin(), await begin(), await begin()], [true, true, true])
+  size = 2 ** 21
+  t.strictSame([await begin(), await begin(), await begin()], [false, false, 'busy'])
+  await desk.close()
+})

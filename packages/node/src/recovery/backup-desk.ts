@@ -63,10 +63,15 @@ export class BackupDesk {
   }
 
   async #begin(): Promise<Reading | Refusal> {
-    if (this.#readings.size + this.#opening >= limits.backupsMax)
-      return refuse('busy', { max: limits.backupsMax })
+    const isFull = this.#readings.size + this.#opening >= limits.backupsMax
+    // One that was read to its end stays only in case its last answer was lost.
+    const finished = isFull
+      ? [...this.#readings.values()].find(({ isLast, isBusy }) => isLast && !isBusy)
+      : undefined
+    if (isFull && finished === undefined) return refuse('busy', { max: limits.backupsMax })
     this.#opening += 1
     try {
+      if (finished !== undefined) await this.#end(finished)
       const backup = await this.#open()
       const reading: Reading = {
         id: this.#newId(),
