@@ -74,6 +74,34 @@ await t.test('an interrupted removal is finished, and its names stay refused', a
   t.match((await ask('sequence', 'get', 'item-7')).stderr, "tranca sequence remove 'item-*' --reuse -n shop")
 })
 
+await t.test(
+  'the counters of wrong companies go, and the refusal says how to allow them again',
+  async (t) => {
+    await withSession(shop, (session) =>
+      session.request({
+        op: 'sequence.next',
+        owner: 'u',
+        name: 'till',
+        scope: { company: 'order-1', branch: '' },
+        spec: { ...spec, kind: 'fast', reset: 'never' },
+      }),
+    )
+    t.equal(
+      (await ask('sequence', 'remove', 'till', '--before', '2020')).code,
+      exitCodes.refused,
+      'it has no periods',
+    )
+    t.equal((await ask('sequence', 'remove', 'till', '--company', 'other')).code, exitCodes.refused)
+    const remove = ['sequence', 'remove', 'till', '--company', 'order-*']
+    t.match(await askJson(...remove, '--records', file('tills'), '--yes'), { counters: 1, isRemoved: true })
+    t.match(
+      (await ask('sequence', 'get', 'till', '--company', 'order-1')).stderr,
+      "tranca sequence remove till --reuse --company 'order-*' --branch '*' -n shop",
+    )
+    t.match(await askJson(...remove, '--branch', '*', '--reuse', '--yes'), { isReused: true })
+  },
+)
+
 await t.test('the documents of closed periods and removed sequences are no differences', async (t) => {
   await askJson('sequence', 'remove', '*', '--before', '2020', '--records', file('2019'), '--yes')
   t.match((await ask('sequence', 'get', 'nf', '--period', '2019')).stderr, /Period 2019 of 'nf' is closed/)

@@ -608,7 +608,16 @@ OPERATIONS = {
     "sequence.removal": Operation(
         167,
         "read",
-        Row("namespace", "name", "before", "isTenant", "withRecords", "session", "after"),
+        Row(
+            "namespace",
+            "name",
+            "before",
+            ("scope", Row("company", "branch")),
+            "isTenant",
+            "withRecords",
+            "session",
+            "after",
+        ),
         Row(
             "sequences",
             "counters",
@@ -625,13 +634,22 @@ OPERATIONS = {
     "sequence.close": Operation(
         168,
         "command",
-        Row("name", "before", "isTenant", "reuse"),
+        Row("name", "before", ("scope", Row("company", "branch")), "isTenant", "reuse"),
         Row("revision", "closedMs"),
     ),
     "sequence.remove": Operation(
         169,
         "command",
-        Row("name", "before", "isTenant", "revision", "closedMs", "digest", "after"),
+        Row(
+            "name",
+            "before",
+            ("scope", Row("company", "branch")),
+            "isTenant",
+            "revision",
+            "closedMs",
+            "digest",
+            "after",
+        ),
         Row("counters", "next"),
     ),
     "sequence.bind": Operation(
@@ -2916,6 +2934,7 @@ OPERATIONS = {
                                 "largest",
                                 ListOf(Keyed("namespace", "kind", "bytes", "isRefused", "count", "pattern")),
                             ),
+                            ("removals", ListOf(Keyed("namespace", "name"))),
                             ("nearLimits", ListOf(Keyed("namespace", "limit", "count", "max"))),
                         ),
                     ),

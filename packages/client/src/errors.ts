@@ -120,6 +120,8 @@ function needOfEmergency(operation: string, { name }: Detail): string {
 
 function cureOf(operation: string, cause: string, detail: Detail): string {
   if (cause === 'emergencyOnly') return `: without the cluster, ${needOfEmergency(operation, detail)}`
+  if (cause === 'memoryExceeded') return ': an administrator runs tranca doctor, which names what has grown'
+  if (cause === 'periodClosed') return `: an administrator has closed the period ${detail.period}`
   const takesSpec = operation === 'sequence.reserve' || operation === 'sequence.next'
   if (takesSpec && cause === 'sequenceHeld')
     return ': an administrator runs tranca sequence reconcile --settle'

@@ -37,12 +37,20 @@ t.test('one finding says how full the memory is, and who takes it', async (t) =>
   t.strictSame(codes(factsWith({})), [])
   t.strictSame(codes(largest({})), ['warn memoryOfSequences'])
   const [line] = lines(largest({}))
-  t.match(line, /62 %.*n2, 128 MiB.*nothing is refused yet.*23000 sequences in namespace shop/)
+  t.match(line, /62 %.*n2, 128 MiB.*nothing is refused at the moment.*23000 sequences in namespace shop/)
   t.match(line, "tranca sequence remove 'item-of-order-*' --records FILE -n shop ;")
   t.strictSame(codes(largest({ isRefused: true })), ['bad memoryOfSequences'])
-  t.match(lines(largest({ kind: 'counters' })), ['--before PERIOD'])
+  t.match(lines(largest({ kind: 'counters' })), [/--company PATTERN.*--before PERIOD/])
   t.match(lines(largest({ kind: 'locks' })), ['tranca lock list -n shop'])
-  t.match(lines(largest({ kind: 'numbers', pattern: undefined })), ['numbers that are open or in doubt in'])
+  t.match(lines(largest({ kind: 'numbers', pattern: undefined })), [
+    /open or in doubt in.*reconcile --settle -n shop/,
+  ])
+})
+
+t.test('a removal that is not finished is a warning', async (t) => {
+  const facts = factsWith({ removals: [{ namespace: 'shop', name: 'item-*' }] })
+  t.match(lines(facts), [/removal of item-\* in namespace shop is not finished/])
+  t.notMatch(JSON.stringify(diagnose(withoutNames(facts))), /shop|item/)
 })
 
 t.test('no advice removes all sequences', async (t) => {

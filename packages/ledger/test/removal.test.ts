@@ -14,6 +14,7 @@ const valueAt = (number: number) => String(number).padStart(6, '0')
 interface Selection {
   readonly name: string
   readonly before?: string
+  readonly scope?: { company: string; branch: string }
   readonly isTenant?: boolean
 }
 
@@ -118,6 +119,39 @@ class Story {
     })
   }
 }
+
+await t.test('the counters of wrong companies go, and their sequence goes on', async (t) => {
+  const story = new Story({ stepMax: 4 })
+  const draw = (company: string) =>
+    story.do({ op: 'sequence.next', ...nf, scope: { ...SCOPE, company }, count: 1, spec: FAST })
+  const companies = ['01', 'order', ...Array.from({ length: 9 }, (_, at) => `order-${at}`), 'z']
+  for (const company of companies) draw(company)
+  const results = companies.map((company) => ({
+    ...SCOPE,
+    company,
+    documents: 1,
+    differences: company === '01' ? 1 : 0,
+    inFlight: 0,
+  }))
+  story.do({ op: 'sequence.reconciled', name: 'nf', results })
+  const wrong = { name: 'nf', scope: { company: 'order-*', branch: '*' } }
+  t.equal(story.records(wrong).filter(({ record }) => record === 'counter').length, 9)
+  t.equal(outcome(story.page({ ...wrong, before: '2020' })), 'invalid')
+  story.close(wrong)
+  story.world.failOver()
+  t.same(story.world.ledger.capacity().removals, [{ namespace: 'erp', name: 'nf/order-*' }])
+  story.remove(wrong)
+  t.equal(story.world.ledger.capacity().removals, undefined)
+  t.same([story.keys('q').length, story.keys('c').length, story.keys('C').length], [1, 3, 3])
+  t.equal(granted(draw('01')).last, '000002')
+  t.same(
+    ['order-1', ' order-1 ', 'order-99', '02'].map((one) => outcome(draw(one))),
+    [...Array(3).fill('sequenceRemoved'), 'ok'],
+  )
+  t.match(refused(draw('order-1')), { pattern: 'nf', ...wrong.scope })
+  granted(story.close(wrong, true))
+  t.equal(granted(draw('order-1')).last, '000001')
+})
 
 await t.test('a pattern goes in bounded batches, and stays refused until it is allowed again', async (t) => {
   const story = new Story({ stepMax: 4 })

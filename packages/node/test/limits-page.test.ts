@@ -48,7 +48,10 @@ const words: Record<keyof typeof table | Row['of'] | Row['beyond'] | 'head', rea
     'contadores retidos que são procurados em `tranca_numbers`',
   ],
   closuresMax: ['removed or closed names', 'nomes removidos ou fechados'],
-  patternsMax: ['those of them that end with `*`', 'dentre eles, os que terminam com `*`'],
+  patternsMax: [
+    'those of them with `*`, a company or a branch',
+    'dentre eles, os que têm `*`, empresa ou filial',
+  ],
   jumpMax: [
     'numbers that a client skips at once, by default',
     'números que um cliente pula de uma vez, por padrão',

@@ -145,7 +145,7 @@ const contents = {
   'sequence.removed': {
     name: 'the sequence, or a pattern',
     value: 'how many counters',
-    reason: '`periods`, `sequences` or `tenant`',
+    reason: '`periods`, `counters`, `sequences` or `tenant`',
   },
   'sequence.reused': { name: 'the sequence, or a pattern' },
   'sequence.accepted': { ...counter, name: 'the sequence; empty: all', value: 'how many counters were held' },

@@ -14,6 +14,8 @@ import type { TextKey, TextValues } from '../texts/index.ts'
 
 interface Options {
   readonly before?: string
+  readonly company?: string
+  readonly branch?: string
   readonly records?: string
   readonly reuse?: boolean
   readonly yes?: boolean
@@ -39,12 +41,14 @@ export function addRemove(kit: Kit, sequence: Command): void {
       args: [['<name>', 'argument.removed']],
       options: [
         ['--before <period>', 'option.removeBefore'],
+        ['--company <pattern>', 'option.removeCompany'],
+        ['--branch <pattern>', 'option.removeBranch'],
         ['--reuse', 'option.removeReuse'],
         ...sharedOptions,
       ],
       shared: 'namespace',
       examples: [
-        "tranca sequence remove 'item-of-order-*'",
+        "tranca sequence remove nf --company 'order-*'",
         "tranca sequence remove 'item-of-order-*' --records items.jsonl",
         "tranca sequence remove '*' --before 2020 --records until-2019.jsonl --yes",
         'tranca sequence remove nf --reuse',
@@ -53,10 +57,16 @@ export function addRemove(kit: Kit, sequence: Command): void {
     },
     (context, options: Options, name: string) => {
       const { before } = options
-      if (options.reuse) return reuse(context, options, name)
-      return remove(context, options, { name, ...(before !== undefined && { before }), isTenant: false })
+      if (before !== undefined) refuseGiven(options, ['company', 'branch'], 'notWith', '--before')
+      const removal = { name, ...scopeOf(options), ...(before !== undefined && { before }), isTenant: false }
+      return options.reuse ? reuse(context, options, removal) : remove(context, options, removal)
     },
   )
+}
+
+function scopeOf({ company, branch }: Options): Pick<Removal, 'scope'> {
+  if (company === undefined && branch === undefined) return {}
+  return { scope: { company: company?.trim() ?? '*', branch: branch?.trim() ?? '*' } }
 }
 
 /** `namespace remove`: ends a tenant. */
@@ -94,7 +104,7 @@ async function remove(context: Context, { records, yes }: Options, removal: Remo
   })
   const about = { namespace, ...removal }
   const hasRows = plan.names.length + plan.semaphores + plan.databases > 0
-  if (plan.state === 'open' && !hasRows && plan.sequences === 0)
+  if (plan.state === 'open' && !hasRows && (plan.sequences === 0 || removal.scope))
     throw new CliError('NOTHING_TO_REMOVE', `nothing fits ${removal.name} in ${namespace}`, about)
   if (plan.state === 'removed' && !hasRows) {
     out.data({ ...about, ...plan, isRemoved: true }, () => say(context, 'remove.already'))
@@ -128,12 +138,12 @@ async function remove(context: Context, { records, yes }: Options, removal: Remo
 
 function planText(
   { namespace, texts }: Context,
-  { name, before, isTenant }: Removal,
+  { name, before, scope, isTenant }: Removal,
   plan: RemovalPlan,
 ): string {
   const { sequences, counters, gaps, semaphores, databases, names, drawnMs } = plan
-  const kind = isTenant ? 'tenant' : before === undefined ? 'sequences' : 'periods'
-  const values = { namespace, name, before, sequences, counters, gaps, semaphores, databases }
+  const kind = isTenant ? 'tenant' : scope ? 'counters' : before === undefined ? 'sequences' : 'periods'
+  const values = { namespace, name, before, ...scope, sequences, counters, gaps, semaphores, databases }
   return [
     texts.get(`remove.plan.${kind}`, values),
     ...(names.length > 0 ? [texts.get('remove.names', { names })] : []),
@@ -144,13 +154,14 @@ function planText(
     .join('')
 }
 
-async function reuse(context: Context, options: Options, name: string): Promise<void> {
+async function reuse(context: Context, options: Options, removal: Removal): Promise<void> {
   const { namespace, out, texts, io } = context
+  const { name } = removal
   refuseGiven(options, ['before', 'records'], 'notWith', '--reuse')
   if (out.form !== 'json' || (!options.yes && io.ask !== undefined))
     io.stderr.write(wrapped(texts.get('remove.reuseWarning', { name })))
   await confirm(context, texts.get('remove.reuseAsk'), options.yes)
-  await context.withSession((session) => session.request({ op: 'sequence.close', name, reuse: true }))
+  await context.withSession((session) => session.request({ op: 'sequence.close', ...removal, reuse: true }))
   out.data({ namespace, name, isReused: true }, () => say(context, 'remove.reused', { name }))
 }
 

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 import { existsSync } from 'node:fs'
-import { open, rm } from 'node:fs/promises'
+import { open, rename, rm } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { CliError } from '../errors.ts'
 
@@ -23,7 +23,9 @@ export function freeRecordsPath(file: string, isContinued: boolean): string {
 /** Writes a new file, and returns its SHA-256 when it is on the disk. It asks for the first text only when the file is open. */
 export async function writeRecords(path: string, texts: AsyncIterable<string>): Promise<string> {
   const hash = createHash('sha256')
-  const file = await open(path, 'wx')
+  // A run that is killed must not leave a file that looks like the records of something.
+  const partial = `${path}.partial`
+  const file = await open(partial, 'w')
   try {
     for await (const text of texts) {
       hash.update(text)
@@ -32,10 +34,12 @@ export async function writeRecords(path: string, texts: AsyncIterable<string>): 
     await file.sync()
   } catch (error) {
     await file.close()
-    await rm(path, { force: true })
+    await rm(partial, { force: true })
     throw error
   }
   await file.close()
+  if (existsSync(path)) throw new CliError('FILE_EXISTS', `${path} exists`, { file: path })
+  await rename(partial, path)
   // Windows cannot open a folder.
   if (process.platform !== 'win32') {
     const folder = await open(dirname(path), 'r')

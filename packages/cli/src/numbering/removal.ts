@@ -7,6 +7,8 @@ export interface Removal {
   /** With `*` at its end: all that begin like this. */
   readonly name: string
   readonly before?: string
+  /** Patterns, too. The sequences stay. */
+  readonly scope?: { readonly company: string; readonly branch: string }
   readonly isTenant: boolean
 }
 
@@ -54,9 +56,9 @@ export async function applyRemoval(
   async function* lines(): AsyncGenerator<string> {
     closed = await session.request({ op: 'sequence.close', ...removal })
     onStep('closed')
-    const { name, before, isTenant } = removal
+    const { name, before, scope, isTenant } = removal
     const at = new Date(closed.closedMs).toISOString()
-    yield `${JSON.stringify({ report: RECORDS_FORMAT, at, namespace: session.namespace, name, before, isTenant })}\n`
+    yield `${JSON.stringify({ report: RECORDS_FORMAT, at, namespace: session.namespace, name, before, scope, isTenant })}\n`
     for await (const page of pagesOf(session, removal, true)) {
       add(counts, page)
       yield page.records

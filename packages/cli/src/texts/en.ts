@@ -792,7 +792,8 @@ export const en = {
   'say.importQuestion': 'Set {count} sequences to these numbers?',
   'say.importDry': 'Nothing was changed. {count} sequences would be set.',
   'say.imported': 'Set: {set}. Left as they are: {left}.',
-  'say.sessionEnded': 'Session {session} has ended. Everything that it held is free.',
+  'say.sessionEnded':
+    'Session {session} has ended. Everything that it held is free, except numbers that wait for their database.',
   'say.released': 'Released: {names}.',
   'say.reserved':
     'Reserved: {text}. Session {session}, yours until {until}. Then: tranca sequence confirm {name:arg} {value:arg}{scope:options}',

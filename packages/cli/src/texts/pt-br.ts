@@ -806,7 +806,8 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'say.importQuestion': 'Definir {count} sequências com estes números?',
   'say.importDry': 'Nada foi alterado. {count} sequências seriam definidas.',
   'say.imported': 'Definidas: {set}. Mantidas como estão: {left}.',
-  'say.sessionEnded': 'A sessão {session} foi encerrada. Tudo o que ela tinha está livre.',
+  'say.sessionEnded':
+    'A sessão {session} foi encerrada. Tudo o que ela tinha está livre, exceto os números que esperam pelo banco de dados.',
   'say.released': 'Trava liberada: {names}.',
   'say.reserved':
     'Reservado: {text}. Sessão {session}, seu até {until}. Depois: tranca sequence confirm {name:arg} {value:arg}{scope:options}',

@@ -13,6 +13,7 @@ export const MEMORY_CODES: readonly FindingCode[] = [
   'memoryOfCodes',
   'memoryOfSemaphores',
   'memoryOfSessions',
+  'memoryOfNumbers',
   'memoryOfRecords',
   'memoryUnnamed',
   'memoryExceeded',
@@ -25,7 +26,7 @@ const WITH_PATTERN: ReadonlyMap<string, FindingCode> = new Map([
   ['codes', 'memoryOfCodes'],
   ['semaphores', 'memoryOfSemaphores'],
 ])
-const END_WITH_SESSIONS = ['sessions', 'requests', 'licenses', 'locks', 'codes', 'numbers']
+const END_WITH_SESSIONS = ['sessions', 'requests', 'licenses', 'locks', 'codes']
 const NEAR_CODES: ReadonlyMap<string, FindingCode> = new Map([
   ['sessionsMax', 'sessionsNearLimit'],
   ['doubtsMax', 'numbersNearLimit'],
@@ -57,6 +58,7 @@ export function checkMemory(facts: Facts): Finding[] {
 
 function codeOf({ namespace, kind, pattern = '*' }: Consumer): FindingCode {
   if (namespace === undefined) return 'memoryUnnamed'
+  if (kind === 'numbers') return 'memoryOfNumbers'
   // `*` would remove all sequences, and a word that begins with `-` would be read as an option.
   const isUsable = pattern !== '*' && !(kind === 'sequences' && /^[-*]/.test(pattern))
   const named = isUsable ? WITH_PATTERN.get(kind) : undefined
@@ -64,8 +66,13 @@ function codeOf({ namespace, kind, pattern = '*' }: Consumer): FindingCode {
 }
 
 export function checkNearLimits(facts: Facts): Finding[] {
-  return (capacityIn(facts)?.nearLimits ?? []).flatMap(({ namespace, limit, count, max }) => {
+  const { nearLimits = [], removals = [] } = capacityIn(facts) ?? {}
+  const unfinished = removals.map(({ namespace, name }) =>
+    warn('removalUnfinished', { name: `${namespace}/${name}`, namespace, pattern: name }),
+  )
+  const near = nearLimits.flatMap(({ namespace, limit, count, max }) => {
     const code = NEAR_CODES.get(limit)
     return code === undefined ? [] : [warn(code, { name: `${namespace}/${limit}`, namespace, count, max })]
   })
+  return [...unfinished, ...near]
 }

@@ -295,7 +295,7 @@ export const en = {
   memoryOfSequences:
     'The data takes {percent:number} % of the memory that the smallest heap allows ({members}, {heapMib:number} MiB), and {state:said}: the largest part is {count:number} sequences in namespace {namespace}, most of them named {pattern}. Correct the program that makes them. If they are a mistake, see what this would remove: tranca sequence remove {pattern:arg} --records FILE{namespace:options} ; if they are needed, give all members a larger heap: see docs/limits.md.',
   memoryOfCounters:
-    'The data takes {percent:number} % of the memory that the smallest heap allows ({members}, {heapMib:number} MiB), and {state:said}: the largest part is {count:number} counters in namespace {namespace}, most of them named {pattern}. If a program puts an id into the company or branch, correct it. For old periods of a sequence, see what this would remove: tranca sequence remove NAME --before PERIOD --records FILE{namespace:options} ; if they are needed, give all members a larger heap: see docs/limits.md.',
+    'The data takes {percent:number} % of the memory that the smallest heap allows ({members}, {heapMib:number} MiB), and {state:said}: the largest part is {count:number} counters in namespace {namespace}, most of them named {pattern}. If a program puts an id into the company or branch, correct it, and see what this would remove: tranca sequence remove NAME --company PATTERN --branch PATTERN{namespace:options} ; for old periods of a sequence, see what this would remove: tranca sequence remove NAME --before PERIOD --records FILE{namespace:options} ; if they are needed, give all members a larger heap: see docs/limits.md.',
   memoryOfLocks:
     'The data takes {percent:number} % of the memory that the smallest heap allows ({members}, {heapMib:number} MiB), and {state:said}: the largest part is {count:number} locks in namespace {namespace}, most of them named {pattern}. Correct the program that does not release them. Find it: tranca lock list{namespace:options} ; restart it, or end its session: tranca session end ID --reason TEXT ; if they are needed, give all members a larger heap: see docs/limits.md.',
   memoryOfCodes:
@@ -304,6 +304,10 @@ export const en = {
     'The data takes {percent:number} % of the memory that the smallest heap allows ({members}, {heapMib:number} MiB), and {state:said}: the largest part is {count:number} semaphores in namespace {namespace}, most of them named {pattern}. Correct the program that makes them. See them: tranca semaphore list{namespace:options} ; if they are needed, give all members a larger heap: see docs/limits.md.',
   memoryOfSessions:
     'The data takes {percent:number} % of the memory that the smallest heap allows ({members}, {heapMib:number} MiB), and {state:said}: the largest part is {what:said} in namespace {namespace}. Correct the program that keeps so many. Find it: tranca session list ; restart it, or end its session: tranca session end ID --reason TEXT ; if they are needed, give all members a larger heap: see docs/limits.md.',
+  memoryOfNumbers:
+    'The data takes {percent:number} % of the memory that the smallest heap allows ({members}, {heapMib:number} MiB), and {state:said}: the largest part is {what:said} in namespace {namespace}. If a program still keeps them open, correct it: tranca session list ; settle those in doubt: tranca sequence reconcile --settle{namespace:options} ; if they are needed, give all members a larger heap: see docs/limits.md.',
+  removalUnfinished:
+    'The removal of {pattern} in namespace {namespace} is not finished, and these counters give no numbers. Unless it is still running, repeat the command that began it.',
   memoryOfRecords:
     'The data takes {percent:number} % of the memory that the smallest heap allows ({members}, {heapMib:number} MiB), and {state:said}: the largest part is {what:said} in namespace {namespace}. If a program makes them by mistake, correct it. If they are needed, give all members a larger heap: see docs/limits.md.',
   memoryUnnamed:
@@ -530,7 +534,7 @@ export const wordsEn = {
   noCredentials: 'neither a certificate nor a token was shown',
   notLicensed: 'the license key does not have this feature',
   sessionsExceeded: 'the cluster has as many sessions as it can hold',
-  nothingRefused: 'nothing is refused yet',
+  nothingRefused: 'nothing is refused at the moment',
   growthRefused: 'some growth is refused',
   'kind.sessions': 'sessions',
   'kind.requests': 'waiting requests and their answers',

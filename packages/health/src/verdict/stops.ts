@@ -22,5 +22,5 @@ export function withoutNames(facts: Facts): Facts {
 function capacityWithoutNames({ capacity }: Examination): Pick<Examination, 'capacity'> {
   if (capacity === undefined) return {}
   const largest = capacity.largest.map(({ kind, bytes, isRefused }) => ({ kind, bytes, isRefused }))
-  return { capacity: { ...capacity, largest, nearLimits: [] } }
+  return { capacity: { ...capacity, largest, nearLimits: [], removals: [] } }
 }

@@ -1,5 +1,6 @@
 import { CAPACITY_LEVEL } from '../levels.ts'
-import { byCodeUnits, nameOf } from '../names.ts'
+import { byCodeUnits, nameOf, namespaceOf } from '../names.ts'
+import { labelOf } from '../removal/closures.ts'
 import type { State } from '../state.ts'
 import { type Kind, kinds, type Namespace } from './namespace.ts'
 import type { Part } from './namespace-table.ts'
@@ -33,6 +34,8 @@ export interface Capacity {
   /** What takes most memory, the largest first. Empty while more than half of the budget is free. */
   readonly largest: readonly Consumer[]
   readonly nearLimits: readonly NearLimit[]
+  /** Those that have begun and are not finished. Absent: there is none. */
+  readonly removals?: readonly { readonly namespace: string; readonly name: string }[]
 }
 
 const WARNING_SHARE = 0.5
@@ -45,8 +48,12 @@ const SAMPLE_SIZE = 200
 export function capacityOf(state: State): Capacity {
   const { usedBytes, budget, byName } = state.core.namespaces
   const isTight = budget !== undefined && usedBytes >= WARNING_SHARE * budget.bytes
+  const removals = [...state.sequences.closures.unfinished]
+    .slice(0, LISTED_MAX)
+    .map(({ key }) => ({ namespace: namespaceOf(key), name: labelOf(key) }))
   return {
     usedBytes,
+    ...(removals.length > 0 && { removals }),
     ...(budget && { budgetBytes: budget.bytes, heapBytes: budget.heapBytes }),
     largest: isTight ? largestOf(state) : [],
     nearLimits: [...byName.values()].flatMap((one) => nearLimitsOf(state, one)).slice(0, LISTED_MAX),

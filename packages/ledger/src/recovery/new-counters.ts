@@ -90,7 +90,7 @@ function beginAtFloors(sequences: Sequences, session: Session, asked: Place): bo
   const own = floors.filter(({ sequenceKey }) => sequenceKey === asked.sequenceKey)
   if (asked.sequence!.counters.size > 0 || !own.some(({ scopeKey }) => scopeKey === asked.scopeKey))
     return false
-  const open = own.filter((one) => !sequences.closures.check(one.sequenceKey, scopeOf(one).period, undefined))
+  const open = own.filter((one) => !sequences.closures.check(one.sequenceKey, one.scopeKey, undefined))
   const starts = open.flatMap((floor) => {
     const place = { ...asked, scopeKey: floor.scopeKey, period: scopeOf(floor).period }
     const value = lastNumberOf(floor, place)

@@ -5,8 +5,9 @@ import { nameKey } from '../names.ts'
 import type { SessionCommand } from '../operation.ts'
 import { invalid, READY, type Refusal, refuse } from '../result.ts'
 import type { State } from '../state.ts'
+import { labelOf } from './closures.ts'
 import { checkSessions, obstacleAt } from './obstacles.ts'
-import { checkSelection } from './selection.ts'
+import { checkSelection, closureName } from './selection.ts'
 
 // sequence.close: names or periods issue no more numbers, so the records that are read next are complete. With `reuse`, a removed
 // name is allowed again.
@@ -23,14 +24,16 @@ export const sequenceClose: SessionCommand<'sequence.close'> = {
     if (request.reuse) return checkReuse(state, session, request) ?? READY
     return (
       (request.isTenant ? checkSessions(state, namespace, session.id) : undefined) ??
-      sequences.closures.checkRoom(namespace, [request.name]) ??
+      sequences.closures.checkRoom(namespace, [closureName(request)]) ??
       READY
     )
   },
 
-  take({ core, sequences: { closures }, history }, session, { name, before, reuse }) {
+  take({ core, sequences: { closures }, history }, session, request) {
     const { namespace } = session
-    const key = nameKey(namespace, name)
+    const { before, reuse } = request
+    const key = nameKey(namespace, closureName(request))
+    const name = labelOf(key)
     if (reuse) {
       const closure = closures.table.get(key)!
       closures.change(closure, { isRemoved: undefined, removed: undefined, cut: undefined })
@@ -48,11 +51,12 @@ export const sequenceClose: SessionCommand<'sequence.close'> = {
 function checkReuse(
   { sequences: { closures, counters } }: State,
   { namespace }: Session,
-  { name, before }: RequestOf<'sequence.close'>,
+  request: RequestOf<'sequence.close'>,
 ): Refusal | undefined {
+  const { name, before } = request
   if (before !== undefined) return invalid('before', before, expect('staysClosed'))
-  const key = nameKey(namespace, name)
-  const { isRemoved, cut } = closures.table.get(key)?.value ?? {}
-  if (!isRemoved) return closures.checkName(key) ?? invalid('name', name, expect('removedName'))
+  const { isRemoved, cut } = closures.table.get(nameKey(namespace, closureName(request)))?.value ?? {}
+  if (!isRemoved)
+    return closures.checkName(nameKey(namespace, name)) ?? invalid('name', name, expect('removedName'))
   return cut !== undefined && counters.has(cut) ? obstacleAt(cut, 'unfinished', { pattern: name }) : undefined
 }

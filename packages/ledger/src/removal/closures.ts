@@ -3,8 +3,8 @@ import { endsBefore, fitsPattern } from '@tranca/protocol/internal'
 import { rowBytes } from '../capacity/namespace.ts'
 import { NamespaceTable } from '../capacity/namespace-table.ts'
 import type { Core } from '../core.ts'
-import { limitTable } from '../limits.ts'
-import { byCodeUnits, nameKey, nameOf, namespaceOf } from '../names.ts'
+import { limitTable, NAME_LENGTH_MAX } from '../limits.ts'
+import { byCodeUnits, nameKey, nameOf, namespaceOf, withoutBlankEnds } from '../names.ts'
 import { type Refusal, refuse } from '../result.ts'
 import { count, flag, optional, rowOf, type TypeOf, text } from '../row-shape.ts'
 import type { Row, RowKey } from '../rows.ts'
@@ -12,7 +12,6 @@ import { endOfPeriodMs } from '../sequence/period.ts'
 import type { Counter } from '../sequence/sequence.ts'
 
 const CLOSURES_MAX = limitTable.closuresMax.max
-/** Each draw looks at all that end with `*`. */
 const PATTERNS_MAX = limitTable.patternsMax.max
 
 export const closureShape = rowOf({
@@ -28,10 +27,37 @@ export const closureShape = rowOf({
 })
 export type ClosureRow = TypeOf<typeof closureShape>
 
-/** What has ended of a sequence, or of all that begin alike. Row `X/<namespace>\0<pattern>`. */
+export interface ScopePattern {
+  readonly company: string
+  readonly branch: string
+}
+
+export function fitsScope({ company, branch }: ScopePattern, pattern: ScopePattern): boolean {
+  return (
+    fitsPattern(withoutBlankEnds(company), pattern.company) &&
+    fitsPattern(withoutBlankEnds(branch), pattern.branch)
+  )
+}
+
+/** The name of a closure for people, such as `nf/c*` or `nf/01/till-*`. */
+export function labelOf(key: string): string {
+  return nameOf(key)
+    .replace(/\0\*$/, '')
+    .replaceAll('\0', '/')
+    .slice(0, NAME_LENGTH_MAX / 4)
+}
+
+/** Whether it is more than one name. Each draw looks at all of these. */
+function isWide(name: string): boolean {
+  return name.endsWith('*') || name.includes('\0')
+}
+
+/** What has ended of a sequence, or of all that begin alike. Row `X/<namespace>\0<pattern>`, perhaps with `\0<company>\0<branch>`. */
 export class Closure implements Row {
   readonly key: string
   readonly pattern: string
+  /** Only the counters that fit these two patterns have ended. */
+  readonly scope: ScopePattern | undefined
   value: ClosureRow
   dirtyAt = -1
   stored = false
@@ -39,7 +65,9 @@ export class Closure implements Row {
 
   constructor(key: string, value: ClosureRow) {
     this.key = key
-    this.pattern = nameOf(key)
+    const [pattern = '', company, branch = ''] = nameOf(key).split('\0')
+    this.pattern = pattern
+    this.scope = company === undefined ? undefined : { company, branch }
     this.value = value
   }
 
@@ -59,6 +87,8 @@ const NONE: readonly Closure[] = []
 /** Removed names and closed periods. They outlive their counters, so that none of those begins again. */
 export class Closures {
   readonly table: NamespaceTable<Closure>
+  /** Their removals have begun, and are not finished. It is not stored. */
+  readonly unfinished = new Set<Closure>()
   readonly #patterns: NamespaceTable<Closure>
   readonly #core: Core
 
@@ -72,7 +102,7 @@ export class Closures {
   checkName(sequenceKey: string): Refusal | undefined {
     if (this.table.size === 0) return undefined
     const [pattern] = this.#of(sequenceKey)
-      .filter(({ value }) => value.isRemoved)
+      .filter(({ value, scope }) => value.isRemoved && scope === undefined)
       .map((one) => one.pattern)
       .sort(byCodeUnits)
     if (pattern === undefined) return undefined
@@ -94,9 +124,10 @@ export class Closures {
    * Refuses new numbers. A counter goes on until its period ends in its own time zone. One that is absent never begins, whatever
    * becomes of clocks and time zones.
    */
-  check(sequenceKey: string, period: string, counter: Counter | undefined): Refusal | undefined {
+  check(sequenceKey: string, scopeKey: string, counter: Counter | undefined): Refusal | undefined {
     if (this.table.size === 0) return undefined
-    const removed = this.checkName(sequenceKey)
+    const [company = '', branch = '', period = ''] = scopeKey.split('\0')
+    const removed = this.checkName(sequenceKey) ?? this.#checkScope(sequenceKey, { company, branch })
     if (removed !== undefined) return removed
     const before = this.closedBefore(sequenceKey)
     if (!endsBefore(period, before)) return undefined
@@ -110,12 +141,26 @@ export class Closures {
     })
   }
 
+  #checkScope(sequenceKey: string, asked: ScopePattern): Refusal | undefined {
+    const [closure] = this.#of(sequenceKey)
+      .filter(({ scope }) => scope !== undefined && fitsScope(asked, scope))
+      .sort((a, b) => byCodeUnits(a.key, b.key))
+    if (closure === undefined) return undefined
+    const { pattern, scope } = closure
+    return refuse('sequenceRemoved', {
+      namespace: namespaceOf(sequenceKey),
+      name: nameOf(sequenceKey),
+      pattern,
+      ...scope,
+    })
+  }
+
   /** Refuses only if the counter is gone, or half gone. Until then, it can be read and settled. */
-  checkGone(sequenceKey: string, period: string, counter: Counter | undefined): Refusal | undefined {
+  checkGone(sequenceKey: string, scopeKey: string, counter: Counter | undefined): Refusal | undefined {
     if (this.table.size === 0) return undefined
     const isGone =
       counter === undefined || this.#of(sequenceKey).some(({ value }) => value.cut === counter.key)
-    return isGone ? this.check(sequenceKey, period, undefined) : undefined
+    return isGone ? this.check(sequenceKey, scopeKey, undefined) : undefined
   }
 
   /** Whether a key of `tranca_numbers` is certainly that of a closed counter. Its `_` may stand for other characters. */
@@ -126,7 +171,8 @@ export class Closures {
       const [name = '', company = '', branch = '', period = ''] = shown.map((part) =>
         part.replaceAll('_', character),
       )
-      const isClosed = this.check(nameKey(namespace, name), period, undefined) !== undefined
+      const isClosed =
+        this.check(nameKey(namespace, name), `${company}\0${branch}\0${period}`, undefined) !== undefined
       return isClosed && counterKey(namespace, name, { company, branch, period }) === tableKey
     })
   }
@@ -136,7 +182,7 @@ export class Closures {
     const added = patterns.filter((pattern) => !this.table.has(nameKey(namespace, pattern)))
     if (this.table.in(namespace).size + added.length > CLOSURES_MAX)
       return refuse('namesExceeded', { max: CLOSURES_MAX })
-    const wide = this.#patterns.in(namespace).size + added.filter((one) => one.endsWith('*')).length
+    const wide = this.#patterns.in(namespace).size + added.filter(isWide).length
     return wide > PATTERNS_MAX ? refuse('namesExceeded', { max: PATTERNS_MAX }) : undefined
   }
 
@@ -163,6 +209,8 @@ export class Closures {
       ...(removed !== undefined && { removed }),
       ...(cut !== undefined && { cut }),
     }
+    if (removed === undefined) this.unfinished.delete(closure)
+    else this.unfinished.add(closure)
     if (before !== undefined || isRemoved) {
       this.#core.rows.mark(closure)
       return
@@ -175,7 +223,8 @@ export class Closures {
   link(key: string, value: ClosureRow): Closure {
     const closure = new Closure(key, value)
     this.table.set(key, closure)
-    if (key.endsWith('*')) this.#patterns.set(key, closure)
+    if (isWide(nameOf(key))) this.#patterns.set(key, closure)
+    if (value.removed !== undefined) this.unfinished.add(closure)
     return closure
   }
 
@@ -191,7 +240,7 @@ export class Closures {
     if (this.table.in(namespace).size === 0) return NONE
     const name = nameOf(sequenceKey)
     const own = this.table.get(sequenceKey)
-    const found = own === undefined ? [] : [own]
+    const found = own === undefined || isWide(name) ? [] : [own]
     for (const one of this.#patterns.in(namespace).values())
       if (fitsPattern(name, one.pattern)) found.push(one)
     return found

@@ -39,8 +39,9 @@ export function checkItem(
   wallMs: number,
 ): Refusal | undefined {
   if (item.kind === 'sequence') return checkEnded(item.row, selection, wallMs)
-  if (item.kind === 'result') return checkResult(item.row, selection)
+  if (item.kind === 'result' && selection.scope === undefined) return checkResult(item.row, selection)
   if (!isGoing(selection, item)) return undefined
+  if (item.kind === 'result') return checkResult(item.row, selection)
   if (item.kind === 'ranges') return checkRanges(state, item.row, wallMs)
   if (item.kind === 'emergency') return checkEmergency(item.row)
   const { sequences, emergencies } = state
@@ -81,6 +82,8 @@ function checkOpenNumbers({ sequences }: State, counter: Counter): Refusal | und
     const { value, owner } = [...reserved.values()].reduce((first, one) =>
       one.order < first.order ? one : first,
     )
+    // Its session has ended, and the number is on its way into doubt.
+    if (owner.session.isEnding) return obstacleAt(key, 'inDoubt')
     return obstacleAt(key, 'reserved', {
       from: value,
       session: owner.session.id,

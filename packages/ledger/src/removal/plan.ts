@@ -5,6 +5,7 @@ import { checkItem, checkSessions } from './obstacles.ts'
 import { recordsOf } from './records.ts'
 import {
   checkSelection,
+  closureName,
   cursorAt,
   isGoing,
   itemsOf,
@@ -50,7 +51,8 @@ export const sequenceRemoval: Read<'sequence.removal'> = (state, request, namesp
     if (offset === 0) {
       const obstacle = checkItem(state, request, item, wallMs)
       if (obstacle !== undefined) return obstacle
-      if (item.kind === 'sequence') counts.sequences += 1
+      if (item.kind === 'sequence' && (request.before === undefined || item.row.spec.reset !== 'never'))
+        counts.sequences += 1
       if (goes && names.size < NAMES_MAX) names.add(partsOf(item.row.key).name)
       if (goes && item.kind === 'counter') {
         counts.counters += 1
@@ -79,8 +81,9 @@ function restOf({ semaphores, sequences }: State, namespace: string, isCounted: 
   }
 }
 
-function stateOf({ sequences }: State, namespace: string, { name, before }: Selection): string {
-  const closed = sequences.closures.table.get(nameKey(namespace, name))?.value
+function stateOf({ sequences }: State, namespace: string, selection: Selection): string {
+  const { before } = selection
+  const closed = sequences.closures.table.get(nameKey(namespace, closureName(selection)))?.value
   const isCovered = before === undefined ? closed?.isRemoved === true : before <= (closed?.before ?? '')
   return !isCovered ? 'open' : closed?.removed === undefined ? 'removed' : 'closed'
 }

@@ -7,12 +7,13 @@ import type { SessionCommand } from '../operation.ts'
 import { changeLoss } from '../recovery/new-counters.ts'
 import { type Found, invalid, type Refusal } from '../result.ts'
 import type { Counter, Sequence } from '../sequence/sequence.ts'
-import { type Sequences, scopeOf } from '../sequence/sequences.ts'
+import type { Sequences } from '../sequence/sequences.ts'
 import type { State } from '../state.ts'
-import type { Closure } from './closures.ts'
+import { type Closure, labelOf } from './closures.ts'
 import { checkItem, checkSessions, obstacleAt } from './obstacles.ts'
 import {
   checkSelection,
+  closureName,
   cursorAt,
   END,
   type Item,
@@ -38,13 +39,13 @@ interface Batch extends Found {
 
 export const sequenceRemove: SessionCommand<'sequence.remove', Batch> = {
   look(state, { namespace, id }, request) {
-    const { name, before, isTenant, digest } = request
+    const { before, isTenant, digest } = request
     const bad =
       checkSelection(request, state.core.wallMs) ??
       (isTenant ? checkSessions(state, namespace, id) : undefined)
     if (bad !== undefined) return bad
     if (!/^[0-9a-f]{64}$/.test(digest)) return invalid('digest', digest, expect('recordsDigest'))
-    const key = nameKey(namespace, name)
+    const key = nameKey(namespace, closureName(request))
     const closure = state.sequences.closures.table.get(key)
     if (closure === undefined || closure.value.order > request.revision) return obstacleAt(key, 'changed')
     const isClosed = before === undefined ? closure.value.isRemoved : before <= (closure.value.before ?? '')
@@ -52,9 +53,10 @@ export const sequenceRemove: SessionCommand<'sequence.remove', Batch> = {
     return isClosed && !isEarly ? batchOf(state, namespace, request, closure) : obstacleAt(key, 'changed')
   },
 
-  take(state, session, { name, before, isTenant, digest, after }, { closure, items, cut, next: rest }) {
+  take(state, session, { before, scope, isTenant, digest, after }, { closure, items, cut, next: rest }) {
     const { sequences, core, history } = state
     const { namespace } = session
+    const name = labelOf(closure.key)
     sequences.attested.add(digest, name, session, true)
     const counters = items.flatMap(({ kind, row }) => (kind === 'counter' ? [row] : []))
     forgetEvidence(sequences, namespace, counters)
@@ -72,7 +74,7 @@ export const sequenceRemove: SessionCommand<'sequence.remove', Batch> = {
     })
     if (next === undefined && isUnfinished) {
       forgetExpected(sequences)
-      const reason = isTenant ? 'tenant' : before === undefined ? 'sequences' : 'periods'
+      const reason = isTenant ? 'tenant' : scope ? 'counters' : before === undefined ? 'sequences' : 'periods'
       history.record('sequence.removed', session, { name, value: String(removed), reason, namespace })
     }
     return { ok: true, value: withNext({ counters: counters.length }, next) }
@@ -158,8 +160,7 @@ function forgetTestDatabases({ testDatabases, table }: Sequences, namespace: str
 /** Since a restore, the cluster may wait for counters that can no longer begin. */
 function forgetExpected({ core, closures }: Sequences): void {
   const { refused, floors } = core.loss ?? {}
-  const isOpen = (one: NewCounter) =>
-    closures.check(one.sequenceKey, scopeOf(one).period, undefined) === undefined
+  const isOpen = (one: NewCounter) => closures.check(one.sequenceKey, one.scopeKey, undefined) === undefined
   if (refused !== undefined) changeLoss(core, { refused: refused.filter(isOpen) })
   if (floors !== undefined) changeLoss(core, { floors: floors.filter(isOpen) })
 }

@@ -10,13 +10,20 @@ import { isPeriod, periodOf } from '../sequence/period.ts'
 import type { Reconciliation } from '../sequence/reconciliation.ts'
 import type { Counter, Sequence } from '../sequence/sequence.ts'
 import type { State } from '../state.ts'
+import { fitsScope, type ScopePattern } from './closures.ts'
 
 // The rows that a removal is about. Its plan, its records and its batches all visit them in this order.
 
 export interface Selection {
   readonly name: string
   readonly before?: string | undefined
+  readonly scope?: ScopePattern | undefined
   readonly isTenant: boolean
+}
+
+/** The key of its closure, without the namespace. */
+export function closureName({ name, scope }: Selection): string {
+  return scope === undefined ? name : `${name}\0${scope.company}\0${scope.branch}`
 }
 
 /** A counter goes before the rules that limit it, and a sequence after all that needs it. */
@@ -50,10 +57,17 @@ export function readCursor(after = '0 0 '): Cursor | Refusal {
   return { stage: Number(stage), offset: Number(offset), key }
 }
 
-export function checkSelection({ name, before, isTenant }: Selection, wallMs: number): Refusal | undefined {
+export function checkSelection(
+  { name, before, scope, isTenant }: Selection,
+  wallMs: number,
+): Refusal | undefined {
   if (!isName(name) || name.includes('\0')) return invalid('name', name, expect('noNul'))
-  if (isTenant && (name !== '*' || before !== undefined)) return invalid('name', name, expect('wholeTenant'))
+  if (isTenant && (name !== '*' || (before ?? scope) !== undefined))
+    return invalid('name', name, expect('wholeTenant'))
+  if (scope !== undefined && (scope.company + scope.branch).includes('\0'))
+    return invalid('scope', `${scope.company}/${scope.branch}`, expect('scopeWithoutNul'))
   if (before === undefined) return undefined
+  if (scope !== undefined) return invalid('before', before, expect('withoutScope'))
   const isWritten = (['year', 'month', 'day'] as const).some((reset) => isPeriod(before, reset))
   const today = periodOf(wallMs, UTC_OFFSET_MINUTES_MAX, 'day')
   return isWritten && before <= today ? undefined : invalid('before', before, expect('begunPeriod'))
@@ -88,7 +102,12 @@ export function* itemsOf(
   }
 }
 
-export function isGoing({ before }: Selection, item: Item): boolean {
+export function isGoing({ before, scope }: Selection, item: Item): boolean {
+  if (scope !== undefined) {
+    // A sequence and its binding belong to no company.
+    const [, , company, branch = ''] = item.row.key.split('\0')
+    return company !== undefined && fitsScope({ company, branch }, scope)
+  }
   return before === undefined || (item.kind === 'counter' && endsBefore(item.row.period, before))
 }
 

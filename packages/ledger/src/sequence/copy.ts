@@ -46,8 +46,8 @@ export const sequenceCopy: SessionCommand<'sequence.copy', Looked> = {
       core.rows.remove(result)
     }
     // The copy of the database has the documents of closed periods and removed sequences too.
-    for (const { pattern, value } of sequences.closures.in(namespace))
-      sequences.closures.close(nameKey(session.namespace, pattern), value)
+    for (const { key, value } of sequences.closures.in(namespace))
+      sequences.closures.close(nameKey(session.namespace, nameOf(key)), value)
     for (const sequence of own) {
       if (sequence.testDatabase !== undefined) sequences.testDatabases.delete(sequence.testDatabase)
       sequence.testDatabase = database
@@ -105,7 +105,7 @@ function checkClosures(
   from: string,
   to: string,
 ): Refusal | undefined {
-  const patterns = closures.in(from).map(({ pattern }) => pattern)
+  const patterns = closures.in(from).map(({ key }) => nameOf(key))
   if (patterns.length + closures.table.in(to).size === 0) return undefined
   for (const { key } of originals) {
     const removed = closures.checkName(key) ?? closures.checkName(nameKey(to, nameOf(key)))
@@ -174,13 +174,9 @@ function defineLike(
 }
 
 /** A counter never goes back, so the same command without a new copy of the database does no harm. */
-function beginAfter(
-  sequences: Sequences,
-  sequence: Sequence,
-  { scopeKey, period, last, hash }: Counter,
-): void {
+function beginAfter(sequences: Sequences, sequence: Sequence, { scopeKey, last, hash }: Counter): void {
   const known = sequence.counters.get(scopeKey)
-  if (known === undefined && sequences.closures.check(sequence.key, period, undefined) !== undefined) return
+  if (known === undefined && sequences.closures.check(sequence.key, scopeKey, undefined) !== undefined) return
   const counter = known ?? new Counter(sequences.core, sequence, scopeKey, last)
   if (last > counter.last) counter.last = last
   counter.first = successor(counter.last, sequence.spec.digits)

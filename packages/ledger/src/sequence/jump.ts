@@ -26,11 +26,11 @@ export function lookAtJump(sequences: Sequences, session: Session, request: Jump
   }
   const place = sequences.locate(session, request)
   if (!place.ok) return place
-  const { sequenceKey, period, counter } = place
+  const { sequenceKey, scopeKey, counter } = place
   // A closed counter that a restore holds cannot be removed until an administrator has set it.
   const isRelease =
     request.op === 'sequence.set' && counter !== undefined && sequences.isHeldOrClaimed(counter)
-  const closed = isRelease ? undefined : sequences.closures.check(sequenceKey, period, counter)
+  const closed = isRelease ? undefined : sequences.closures.check(sequenceKey, scopeKey, counter)
   if (closed !== undefined) return closed
   const { digits, width } = place.spec
   if (!isValue(value, digits, width)) return invalid('value', value, expect(digits, { count: width }))

@@ -17,8 +17,9 @@ export const sequenceLookup: Read<'sequence.lookup'> = ({ sequences }, { name, s
   if (!isValue(value, digits, width)) return invalid('value', value, expect(digits, { count: width }))
   const { company, branch } = scope
   const period = sequences.period(sequence.spec, scope.period)
-  const counter = sequence.counters.get(sequences.scopeKeyOf(sequence, scope, period))
-  const gone = sequences.closures.checkGone(sequence.key, period, counter)
+  const scopeKey = sequences.scopeKeyOf(sequence, scope, period)
+  const counter = sequence.counters.get(scopeKey)
+  const gone = sequences.closures.checkGone(sequence.key, scopeKey, counter)
   if (gone !== undefined) return gone
   const fate = counter === undefined ? { state: 'neverIssued' } : fateOf(sequences, counter, value)
   return { ok: true, value: { name, scope: { company, branch, period }, value, ...fate } }

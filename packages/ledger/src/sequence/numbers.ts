@@ -16,8 +16,9 @@ export const sequenceNumbers: Read<'sequence.numbers'> = ({ sequences }, request
   const sequence = sequences.table.get(nameKey(namespace, name))
   if (sequence === undefined) return sequences.unknown(namespace, name)
   const period = sequences.period(sequence.spec, scope.period)
-  const counter = sequence.counters.get(sequences.scopeKeyOf(sequence, scope, period))
-  const gone = sequences.closures.checkGone(sequence.key, period, counter)
+  const scopeKey = sequences.scopeKeyOf(sequence, scope, period)
+  const counter = sequence.counters.get(scopeKey)
+  const gone = sequences.closures.checkGone(sequence.key, scopeKey, counter)
   if (gone !== undefined) return gone
   if (counter === undefined) return { ok: true, value: { nowMs, runs: [] } }
   const found = [...openRuns(sequences, counter, nowMs), ...confirmedRuns(sequences, counter, sinceMs)]

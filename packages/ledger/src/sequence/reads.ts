@@ -22,7 +22,7 @@ export const sequenceGet: Read<'sequence.get'> = ({ sequences }, { name, scope }
   const period = sequences.period(sequence.spec, scope.period)
   const scopeKey = sequences.scopeKeyOf(sequence, scope, period)
   const counter = sequence.counters.get(scopeKey)
-  const gone = sequences.closures.checkGone(sequence.key, period, counter)
+  const gone = sequences.closures.checkGone(sequence.key, scopeKey, counter)
   if (gone !== undefined) return gone
   const closedBefore =
     sequence.spec.reset === 'never' ? undefined : sequences.closures.closedBefore(sequence.key)
@@ -152,8 +152,9 @@ export const sequenceGaps: Read<'sequence.gaps'> = ({ sequences }, request, name
   const sequence = sequences.table.get(nameKey(namespace, name))
   if (sequence === undefined) return sequences.unknown(namespace, name)
   if (scope?.period) {
-    const counter = sequence.counters.get(sequences.scopeKeyOf(sequence, scope, scope.period))
-    const gone = sequences.closures.checkGone(sequence.key, scope.period, counter)
+    const scopeKey = sequences.scopeKeyOf(sequence, scope, scope.period)
+    const counter = sequence.counters.get(scopeKey)
+    const gone = sequences.closures.checkGone(sequence.key, scopeKey, counter)
     if (gone !== undefined) return gone
   }
   const afterRun = after?.startsWith(STRANDED) ? after : ''

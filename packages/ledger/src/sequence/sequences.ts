@@ -133,14 +133,14 @@ export class Sequences {
       const bad = this.#checkPeriod(given, inForce)
       if (bad !== undefined) return bad
     }
-    const gone = this.closures.checkGone(sequenceKey, period, counter)
+    const gone = this.closures.checkGone(sequenceKey, scopeKey, counter)
     return gone ?? { ok: true, sequence, sequenceKey, spec: inForce, counter, scopeKey, period }
   }
 
   /** As {@link locate}, for an operation that moves the counter: it must not be closed. */
   locateOpen(session: Session, asked: Asked): Place | Refusal {
     const place = this.locate(session, asked)
-    return (place.ok && this.closures.check(place.sequenceKey, place.period, place.counter)) || place
+    return (place.ok && this.closures.check(place.sequenceKey, place.scopeKey, place.counter)) || place
   }
 
   /** Why there is no such sequence. */

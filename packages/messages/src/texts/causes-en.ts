@@ -107,6 +107,8 @@ export const causesEn = {
     "'{name}' is held: the cluster was restored from index {heldFrom}, and later numbers may already be in use. An administrator runs: tranca sequence reconcile --settle{namespace:options}",
   'cause.sequenceRemoved':
     "'{name}' was removed by an administrator, and gives no numbers. Use another name. To allow it again, with counters that begin at their start: tranca sequence remove {pattern:arg} --reuse{namespace:options}",
+  'cause.sequenceRemoved.scope':
+    "An administrator has removed the counters of '{name}' for this company and branch, so they give no numbers. To allow them again, from their start: tranca sequence remove {pattern:arg} --reuse --company {company:arg} --branch {branch:arg}{namespace:options}",
   'cause.periodClosed':
     "Period {period} of '{name}' is closed, like all before {before}, and gives no numbers. Check the date of the document. The period's numbers are in the file of records that its removal wrote.",
   'cause.removalRefused': '{counter} cannot be removed: {obstacle}.',

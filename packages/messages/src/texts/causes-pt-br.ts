@@ -108,6 +108,8 @@ export const causesPtBr: Readonly<Record<keyof typeof causesEn, string>> = {
     "'{name}' está retida: o cluster foi restaurado a partir do índice {heldFrom}, e números posteriores podem já estar em uso. Um administrador executa: tranca sequence reconcile --settle{namespace:options}",
   'cause.sequenceRemoved':
     "'{name}' foi removida por um administrador e não emite números. Use outro nome. Para permiti-la de novo, com contadores que recomeçam do início: tranca sequence remove {pattern:arg} --reuse{namespace:options}",
+  'cause.sequenceRemoved.scope':
+    "Um administrador removeu os contadores de '{name}' para esta empresa e filial, e eles não emitem números. Para permiti-los de novo, desde o início: tranca sequence remove {pattern:arg} --reuse --company {company:arg} --branch {branch:arg}{namespace:options}",
   'cause.periodClosed':
     "O período {period} de '{name}' está fechado, como todos os anteriores a {before}, e não emite números. Confira a data do documento. Os números do período estão no arquivo de registros que a remoção gravou.",
   'cause.removalRefused': 'Não é possível remover {counter}: {obstacle}.',

@@ -84,6 +84,7 @@ export function variantOf(code: string, detail: Readonly<Record<string, unknown>
   if (code === 'lastVoter' && detail.othersLack === 'hardlock') return 'lastVoter.hardlock'
   if ((code === 'backwards' || code === 'sequenceHeld') && 'committed' in detail) return `${code}.committed`
   if (code === 'removalRefused') return `${code}.${String(detail.obstacle)}`
+  if (code === 'sequenceRemoved' && 'company' in detail) return `${code}.scope`
   if (code === 'USAGE' && 'lines' in detail) return 'USAGE.lines'
   if (code === 'memberExists' && detail.name === '') return 'memberExists.gone'
   if (code === 'unknownSequence' && 'elsewhere' in detail) return 'unknownSequence.elsewhere'

@@ -69,7 +69,8 @@ export class LedgerMemory implements Part {
   }
 
   examine(): object {
-    const capacity = this.#capacity()
+    // A look is cheap while memory is not tight, and a flood can fill it within the age of the last one.
+    const capacity = this.#capacity(this.#last?.capacity.largest.length ? limits.capacityAgeMs : 0)
     return { capacity: { ...capacity, members: this.#smallest(capacity) } }
   }
 

@@ -38,6 +38,13 @@ export function examinationFor(principal: Principal, result: Result, access: Acc
         ...capacity,
         largest: capacity.largest.map(consumerOf),
         nearLimits: capacity.nearLimits.filter(isOwn),
+        ...(capacity.removals && {
+          removals: capacity.removals.filter(
+            ({ namespace, name }) =>
+              access.mayHear(principal, { kind: 'sequence.issued', name }) &&
+              access.mayUse(principal, namespace),
+          ),
+        }),
       },
     }),
     ...(databases && { databases: databases.filter(isOwn) }),

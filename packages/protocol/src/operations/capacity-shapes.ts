@@ -29,6 +29,10 @@ export const capacity = map({
     many(consumer),
     'What takes most memory, the likely cause first. Empty while more than half of the budget is free.',
   ),
+  removals: optional(
+    many(map({ namespace: word, name: word })),
+    'Removals that have begun and are not finished, if the caller may see them.',
+  ),
   nearLimits: told(
     many(nearLimit),
     'Namespaces that have reached 80 % of a limit, if the caller may see them.',

@@ -1,5 +1,7 @@
+import { struct } from '../schema/containers.ts'
 import { boolean, name, text } from '../schema/scalars.ts'
 import { byDefault, optional, told } from '../schema/schema.ts'
+import { scopePart } from './shapes.ts'
 
 /** What a removal is about. */
 export const removalFields = {
@@ -7,6 +9,10 @@ export const removalFields = {
   before: optional(
     text({ min: 4, max: 10, plain: true }),
     'A year, month or day. Only the counters of periods that end before it go, and the sequences stay.',
+  ),
+  scope: optional(
+    struct({ company: scopePart, branch: scopePart }),
+    'Only the counters of these companies and branches go, and the sequences stay. Each may end with `*`. Not with `before`.',
   ),
   isTenant: byDefault(
     boolean,

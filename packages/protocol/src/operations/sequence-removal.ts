@@ -21,7 +21,10 @@ export const sequenceRemoval = operation({
     after,
   },
   result: {
-    sequences: told(count, 'Sequences with such a name. With `before`, they stay.'),
+    sequences: told(
+      count,
+      'Sequences with such a name. With `before` or `scope` they stay, and with `before` only those with periods count.',
+    ),
     counters: count,
     gaps: told(count, 'Gap records.'),
     semaphores: count,
