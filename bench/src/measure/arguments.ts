@@ -57,7 +57,7 @@ Options:
   --preview          the preview of a license rule for 10,000 and 100,000 holders, and the pause of other clients;
                      only with --quick (10,000 holders), --no-tls, --no-hardlocks and --json
   --tenants          a small tenant beside 1,000 namespaces with a million counters, and beside a tenth of that; takes
-                     ten minutes and 8 GB; only with --quick (a tenth of both), --no-tls, --no-hardlocks and --json
+                     eight minutes and 6 GB; only with --quick (a tenth of both), --no-tls, --no-hardlocks and --json
   --quick            measure less, and only with 1, 64 and 256 clients; takes several minutes
   --only ROWS        measure only these families (lock) or rows (lock/64, lock/1x256), separated by commas
   --clients COUNTS   numbers of connections, separated by commas (default: 1,16,64,256,1000; with --quick 1,64,256);
