@@ -85,13 +85,7 @@ export function neighborsWork(
         })
     },
     async 'its crash'() {
-      await tranca(target, [
-        'session',
-        'end',
-        String(billing.id),
-        '--reason',
-        'the billing run has crashed',
-      ])
+      await tranca(target, ['session', 'end', String(billing.id), '--reason', 'the billing run has crashed'])
       const inDoubt = async (): Promise<number | undefined> =>
         (await admin.request({ op: 'sequence.list', namespace: utility })).sequences[0]?.inDoubt
       while ((await inDoubt()) !== blocks * BLOCK) await delay(POLL_MS)

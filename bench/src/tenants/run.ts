@@ -7,6 +7,7 @@ import { median } from '@tranca/drills/median'
 import { cpuSecondsOf, rssBytesOf } from '@tranca/tool'
 import { checkQuiet } from '../headline/quiet.ts'
 import { type OwnTarget, type Protection, startTarget } from '../measure/cluster.ts'
+import { untilQuiet } from '../measure/growth/growth.ts'
 import { untilLevel } from '../measure/recovery/level.ts'
 import { type LongWork, measureEntries } from './entries.ts'
 import { measurePhase, neighborsWork, type Phase } from './phases.ts'
@@ -15,6 +16,7 @@ import { addTenants, openTenant, openTools, tranca } from './provider.ts'
 const COUNTERS_EACH = 1_000
 /** For the checkpoint of the new counters. */
 const SETTLE_MS = 11_000
+const SETTLE_SECONDS_MAX = 60
 const DOCTOR = { tenants: 300, counters: 330, runs: 3 } as const
 
 interface Options extends Protection {
@@ -89,6 +91,11 @@ async function measureCluster(
       await addTenants(target, sizes.at(-1)?.tenants ?? 0, tenants, COUNTERS_EACH)
       await delay(SETTLE_MS, undefined, { signal })
       const recovery = await measureRecovery(target, admin, signal)
+      // The follower still compacts what it has received.
+      await untilQuiet(
+        target.local().map(({ pid }) => pid),
+        { settleSecondsMax: SETTLE_SECONDS_MAX, signal },
+      )
       const phases = [await watched('doctor and monitor')]
       // The numbers in doubt stay, so only the last size has these neighbors.
       const works = sizes.length === 0 ? {} : neighborsWork(target, admin, scale)

@@ -115,9 +115,9 @@ async function look(
 }
 
 /** Waits until the nodes have nothing left to do, and returns the waiting time in seconds. */
-async function untilQuiet(
+export async function untilQuiet(
   pids: readonly (number | undefined)[],
-  { settleSecondsMax, signal }: GrowthOptions,
+  { settleSecondsMax, signal }: Pick<GrowthOptions, 'settleSecondsMax' | 'signal'>,
 ): Promise<number> {
   let seconds = 0
   for (let before = cpuOf(pids); seconds < settleSecondsMax; seconds++) {
