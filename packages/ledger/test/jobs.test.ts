@@ -5,6 +5,7 @@ import { about, finishJobs, lock, post, setBack, type Tenant, tenant } from './t
 
 const STEP = 4
 const BRANCHES = Array.from({ length: 10 }, (_, at) => `b${at}`)
+const MORE_BOUND = 9
 const DAY_MS = 86_400_000
 
 /** Each branch has a confirmed number, a free one, a reserved one, and one that its database records. */
@@ -18,6 +19,8 @@ function company(stepMax: number) {
     retail({ op: 'sequence.rollback', ...about('nf', branch), value: '000002' })
     lock(retail, branch)
   }
+  // More than a step takes.
+  retail({ op: 'sequence.reserve', ...about('nf', 'b3'), database: 1, count: MORE_BOUND })
   post(shop, 'nf')
   return { world, retail, shop }
 }
@@ -96,7 +99,7 @@ t.test('a session that is ending is gone for its client, and its neighbors go on
     [true],
     'the waiter gets the lock',
   )
-  t.equal(world.ledger.counts().inDoubt, BRANCHES.length)
+  t.equal(world.ledger.counts().inDoubt, BRANCHES.length + MORE_BOUND)
 })
 
 t.test('while counters are being held, none of them issues a number or can be released', async (t) => {

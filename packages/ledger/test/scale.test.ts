@@ -87,9 +87,6 @@ const [few, many] = [await callsBeside(SIZES[0]!), await callsBeside(SIZES[1]!)]
 await inspector.post('Profiler.stopPreciseCoverage')
 
 t.test('ten times the rows do not make twice the work', async (t) => {
-  for (const [name, calls] of few) {
-    // A step marks all doubts of a counter, with three calls for each.
-    const allowed = 2 * calls + (name === 'cluster.setBack' ? 3 * SIZES[1]! : 0)
-    t.ok(calls > 0 && many.get(name)! < allowed, `${name}: ${calls} and ${many.get(name)} calls`)
-  }
+  for (const [name, calls] of few)
+    t.ok(calls > 0 && many.get(name)! < 2 * calls, `${name}: ${calls} and ${many.get(name)} calls`)
 })

@@ -13,6 +13,8 @@ export type Work =
       readonly kind: 'hold'
       readonly namespace: string
       readonly after: string
+      /** The doubts of the next counter are done up to this value. */
+      readonly marked: string
       readonly index: number
       readonly by: string
     }

@@ -6,7 +6,7 @@ const anyJob = rowOf({ kind: oneOf('endSession', 'hold', 'accept', 'copy', 'expi
 
 const shapes: { readonly [K in Work['kind']]: Shape<Omit<WorkOf<K>, 'kind'>> } = {
   endSession: rowOf({ session: count, delayMs: ms, reason: text }),
-  hold: rowOf({ namespace: text, after: text, index: count, by: text }),
+  hold: rowOf({ namespace: text, after: text, marked: text, index: count, by: text }),
   accept: rowOf({ prefix: text, after: text, index: count }),
   copy: rowOf({ namespace: text, after: text, from: text, database: count }),
   expire: rowOf({ namespace: text, after: text, database: count }),

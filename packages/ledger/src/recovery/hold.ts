@@ -1,4 +1,4 @@
-import { isClosed, type Loss } from '../core.ts'
+import { type Core, isClosed, type Loss } from '../core.ts'
 import { resetSurveys } from '../database/survey.ts'
 import { gapReasons } from '../frozen-texts.ts'
 import type { WorkOf } from '../job/jobs.ts'
@@ -7,6 +7,7 @@ import { CAPACITY_LEVEL } from '../levels.ts'
 import { byCodeUnits, nameKey, namespaceOf } from '../names.ts'
 import type { Duty } from '../operation.ts'
 import { DONE } from '../result.ts'
+import type { Doubt } from '../sequence/doubts.ts'
 import { lostReason } from '../sequence/jump.ts'
 import type { Counter } from '../sequence/sequence.ts'
 import type { Sequences } from '../sequence/sequences.ts'
@@ -35,7 +36,7 @@ export function holdNumbers(state: State, { index, wallMs, by, setBack }: Omit<L
   core.loss = { index, wallMs, by, accepted: [], ...(setBack && { setBack }) }
   resetSurveys(sequences, sequences.databases.all())
   if (core.level >= CAPACITY_LEVEL) {
-    const work: WorkOf<'hold'> = { kind: 'hold', namespace: '', after: '', index, by }
+    const work: WorkOf<'hold'> = { kind: 'hold', namespace: '', after: '', marked: '', index, by }
     // An earlier job may still give numbers back, or release counters.
     const rest = core.jobs.queue.length > 0 ? work : holdStep(state, work)
     if (rest !== undefined) core.jobs.add(rest)
@@ -43,21 +44,27 @@ export function holdNumbers(state: State, { index, wallMs, by, setBack }: Omit<L
   }
   const counters = [...sequences.counters.values()].sort((a, b) => a.linkOrder - b.linkOrder)
   for (const counter of counters) endReservations(state, counter)
+  markRestored(core, sequences.doubts.all())
   for (const counter of counters) holdSince(sequences, counter, index, by)
 }
 
 export const holdStep: Step<'hold'> = (state, work) => {
   const { sequences, core } = state
   let left = core.limits.stepMax
+  let { after, marked } = work
   for (const namespace of sequences.counters.namespaces().sort(byCodeUnits)) {
     if (namespace < work.namespace) continue
-    const counters = sequences.counters.take(nameKey(namespace, ''), work.after, left)
-    for (const counter of counters) {
+    for (const counter of sequences.counters.take(nameKey(namespace, ''), after, left)) {
       endReservations(state, counter)
+      const doubts = sequences.doubts.take(counter, marked, left)
+      markRestored(core, doubts)
+      if (doubts.length === left) return { ...work, namespace, after, marked: doubts.at(-1)!.value }
       holdSince(sequences, counter, work.index, work.by)
+      after = counter.key
+      marked = ''
+      left -= doubts.length + 1
+      if (left === 0) return { ...work, namespace, after, marked }
     }
-    left -= counters.length
-    if (left === 0) return { ...work, namespace, after: counters.at(-1)!.key }
   }
   return undefined
 }
@@ -66,8 +73,16 @@ export const holdStep: Step<'hold'> = (state, work) => {
 export function holdCounter(state: State, counter: Counter): void {
   const { sequences, core } = state
   endReservations(state, counter)
+  markRestored(core, sequences.doubts.of(counter))
   holdSince(sequences, counter, core.index, '')
   resetSurveys(sequences, sequences.databases.in(namespaceOf(counter.key)))
+}
+
+function markRestored(core: Core, doubts: Iterable<Doubt>): void {
+  for (const doubt of doubts) {
+    doubt.isRestored = true
+    core.rows.mark(doubt)
+  }
 }
 
 /** A rollback would let its number be issued again. */
@@ -89,10 +104,6 @@ function endReservations({ sequences }: State, counter: Counter): void {
 }
 
 function holdSince(sequences: Sequences, counter: Counter, index: number, by: string): void {
-  for (const doubt of sequences.doubts.of(counter)) {
-    doubt.isRestored = true
-    sequences.core.rows.mark(doubt)
-  }
   // Held since an earlier restore, it waits for what was lost since then.
   if (counter.heldFrom === 0) sequences.hold(counter, index)
   const namespace = namespaceOf(counter.key)

@@ -152,6 +152,11 @@ export class Doubts {
     return counter.inDoubt === 0 ? [] : [...this.#table.from(`${counter.key}\0`)]
   }
 
+  /** The first `max` of them whose values are above `after`. */
+  take({ key, inDoubt }: Counter, after: string, max: number): Doubt[] {
+    return inDoubt === 0 ? [] : this.#table.take(`${key}\0`, `${key}\0${after}`, max)
+  }
+
   /** Its database no longer decides about it. */
   unbind(doubt: Doubt): void {
     if (doubt.binding === undefined) return
