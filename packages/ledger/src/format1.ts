@@ -58,7 +58,7 @@ export function leaveFormat1({ core, members, sequences, sessions }: State): voi
     for (const { id, result } of [...session.answers.values()]) {
       sessions.forget(session, id)
       const answer = new Answer(session.id, id, { body: UNKNOWN_BODY, result: commonResult(result) })
-      session.addAnswer(answer)
+      session.answers.add(answer)
       core.rows.mark(answer)
     }
   }

@@ -1,7 +1,7 @@
 import { CHARACTER_BYTES, type Kind, type Namespace, rowBytes } from './capacity/namespace.ts'
 import type { Holder, Installation, LockMode, QueueEntry } from './contract.ts'
 import { HashTable } from './hash-table.ts'
-import { IdMap } from './id-map.ts'
+import { BLOCK_SIZE, IdMap } from './id-map.ts'
 import { type Refusal, type Result, refuse } from './result.ts'
 import type { Row, RowKey } from './rows.ts'
 import type { Answer } from './session/answer.ts'
@@ -16,9 +16,6 @@ import type { ClaimsRow } from './wait/claims.ts'
 // A Resource is a name that can be waited for (a lock, a semaphore). A Waiter is one request; it has a
 // Claim on each resource it asks for and is granted when all its claims are free, so a request over
 // resources of different kinds is no special case.
-
-export const ANSWERS_PER_BLOCK = 64
-export const ANSWER_BLOCK_BYTES = ANSWERS_PER_BLOCK * rowBytes.answer
 
 /** A client process. Lives in the row `s/<id>`. */
 export class Session implements Row {
@@ -53,7 +50,9 @@ export class Session implements Row {
   /** It has ended, and a job gives back what it still holds. */
   isEnding = false
   readonly owners = new HashTable<Owner>()
-  readonly answers = new IdMap<Answer>()
+  readonly answers = new IdMap<Answer>((sign) =>
+    this.account?.charge('requests', sign * BLOCK_SIZE * rowBytes.answer),
+  )
   /** The answers that nobody acknowledges, in the order of their times: see `kept-answers.ts`. */
   firstKept: Answer | undefined = undefined
   lastKept: Answer | undefined = undefined
@@ -94,12 +93,6 @@ export class Session implements Row {
       this.owners.set(name, owner)
     }
     return owner
-  }
-
-  /** Answers come and go with every request, so their memory is counted in blocks. */
-  addAnswer(answer: Answer): void {
-    this.answers.add(answer)
-    if (this.answers.size % ANSWERS_PER_BLOCK === 0) this.account?.charge('requests', ANSWER_BLOCK_BYTES)
   }
 
   rowKey(): RowKey<'s'> {

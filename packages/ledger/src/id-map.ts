@@ -1,4 +1,6 @@
 const CAPACITY_MIN = 8
+/** Values come and go with every request, so their memory is counted in blocks of so many. */
+export const BLOCK_SIZE = 64
 
 /**
  * Values by their `id`, with open addressing over one array. The ids are scattered over the array, because
@@ -9,6 +11,12 @@ const CAPACITY_MIN = 8
 export class IdMap<V extends { readonly id: number }> {
   size = 0
   #slots: (V | undefined)[] = []
+  readonly #onBlock: ((sign: 1 | -1) => void) | undefined
+
+  /** @param onBlock hears when a block of values has become full, or is no longer full */
+  constructor(onBlock?: (sign: 1 | -1) => void) {
+    this.#onBlock = onBlock
+  }
 
   get(id: number): V | undefined {
     const slots = this.#slots
@@ -28,6 +36,7 @@ export class IdMap<V extends { readonly id: number }> {
   add(value: V): void {
     if (this.size * 2 >= this.#slots.length) this.#grow()
     this.size += 1
+    if (this.size % BLOCK_SIZE === 0) this.#onBlock?.(1)
     this.#place(value)
   }
 
@@ -40,6 +49,7 @@ export class IdMap<V extends { readonly id: number }> {
     while (slots[at] !== undefined && slots[at]!.id !== id) at = (at + 1) & mask
     const found = slots[at]
     if (found === undefined) return undefined
+    if (this.size % BLOCK_SIZE === 0) this.#onBlock?.(-1)
     this.size -= 1
     // Values behind the hole move up if it lies between their own place and where they stand.
     let hole = at

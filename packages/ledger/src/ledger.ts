@@ -16,9 +16,10 @@ import {
 import { duties } from './duties.ts'
 import type { Call, ClientCommand, Stamp } from './entry.ts'
 import { UNKNOWN_BODY } from './format1.ts'
-import { ANSWERS_PER_BLOCK, type Session, type Waiter } from './graph.ts'
+import type { Session, Waiter } from './graph.ts'
 import { gives, type HardlocksView } from './hardlock/duties.ts'
 import type { HistoryView } from './history/history.ts'
+import { BLOCK_SIZE } from './id-map.ts'
 import { checkState } from './invariants.ts'
 import { checkIdle, runStep } from './job/run.ts'
 import { isWork, noteWork } from './license/activity.ts'
@@ -235,7 +236,7 @@ export class Ledger {
     }
     if (!Number.isSafeInteger(id)) return invalid('id', id, expect('wholeNumber'))
     const outstanding = session.answers.size + session.waiting.size
-    if (outstanding >= Math.min(ANSWERS_PER_BLOCK, this.#core.limits.answersPerSessionMax)) {
+    if (outstanding >= Math.min(BLOCK_SIZE, this.#core.limits.answersPerSessionMax)) {
       const full = this.#checkOutstanding(session, command)
       if (full !== undefined) return full
     }
@@ -297,7 +298,7 @@ export class Ledger {
     if (outstanding >= max) return refuse('tooManyOutstanding', { max })
     // Whoever gives something back ends waits, so only many answers refuse that.
     const counted = 'waitMs' in operation ? outstanding : session.answers.size
-    return counted < ANSWERS_PER_BLOCK ? undefined : namespaces.check(session.namespace, 'requests')
+    return counted < BLOCK_SIZE ? undefined : namespaces.check(session.namespace, 'requests')
   }
 
   /** The last command with a {@link Call} was known already. */

@@ -297,7 +297,7 @@ await t.test('closed numbers can be settled, and the records must then be read a
   t.equal(outcome(story.batch(all, last, 'x')), 'invalid')
   t.match(story.records(all), [
     { record: 'counter', sequence: 'nf', scope: SCOPE, from: '000001', to: '000002' },
-    { record: 'gap', from: '000001', reason, filed: { state: 'filed', protocol: '135' } },
+    { record: 'gap', from: '000001', reason, filed: { state: /^filed$/, protocol: '135' } },
     { record: 'counter' },
     { record: 'sequence', kind: 'gapless' },
   ])

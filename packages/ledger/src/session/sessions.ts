@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { CHARACTER_BYTES, rowBytes } from '../capacity/namespace.ts'
 import type { Core } from '../core.ts'
-import { ANSWER_BLOCK_BYTES, ANSWERS_PER_BLOCK, type Owner, type Session } from '../graph.ts'
+import type { Owner, Session } from '../graph.ts'
 
 /** All sessions, by number and by key. */
 export class Sessions {
@@ -56,10 +56,7 @@ export class Sessions {
 
   forget(session: Session, id: number): void {
     const answer = session.answers.delete(id)
-    if (answer === undefined) return
-    this.core.rows.remove(answer)
-    if ((session.answers.size + 1) % ANSWERS_PER_BLOCK === 0)
-      session.account?.charge('requests', -ANSWER_BLOCK_BYTES)
+    if (answer !== undefined) this.core.rows.remove(answer)
   }
 
   ownerOf(sessionId: number, name: string): Owner {

@@ -93,7 +93,7 @@ export const answerTable: Table<'a', AnswerFields> = {
       const session = sessions.get(Number(key.slice(0, at)))
       const answer = new Answer(session.id, Number(key.slice(at + 1)), value)
       answer.stored = true
-      session.addAnswer(answer)
+      session.answers.add(answer)
       if (answer.request !== '') keepAnswer(session, answer)
     }
   },

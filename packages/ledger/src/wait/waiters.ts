@@ -113,7 +113,7 @@ export class Waiters {
   remember(session: Session, id: number, body: number, result: Result, request = ''): void {
     const stored = resultToStore(result, this.#core.level)
     const answer = new Answer(session.id, id, { body, result: stored, request, atMs: this.#core.timeMs })
-    session.addAnswer(answer)
+    session.answers.add(answer)
     if (request !== '') keepAnswer(session, answer)
     this.#core.rows.mark(answer)
   }
