@@ -29,9 +29,13 @@ async function snapshot(cluster: TestCluster, ids: readonly number[]): Promise<(
   return async () => {
     await cluster.whenEqual()
     for (const id of ids) await cluster.crashNode(id)
-    // A leader that stays in office has lost nothing.
-    for (const id of cluster.nodes.keys())
-      await until('nobody leads', async () => !(await cluster.health(id)).leader)
+    // A leader that stays in office has lost nothing. One that was elected between the crashes does not serve yet.
+    for (const id of cluster.nodes.keys()) {
+      await until('nobody leads', async () => {
+        const { role, leader } = await cluster.status(id)
+        return role !== 'leader' && leader === undefined
+      })
+    }
     for (const id of ids) {
       rmSync(cluster.dataOf(id), { recursive: true })
       cpSync(`${cluster.dataOf(id)}-old`, cluster.dataOf(id), { recursive: true })
