@@ -130,7 +130,7 @@ function pg(pool: Foreign): Driver {
       return {
         run: run(client),
         runOften: (sql, values) => runPrepared(client, ...bind(sql, values, placeholder)),
-        // Behind a statement of the application, the script would commit before its successor is known.
+        // While a statement of the application runs, the script would commit before the next one is known.
         takesScripts: () => !hasFailed && client.readyForQuery !== false,
         handle: client,
         pooled: client,

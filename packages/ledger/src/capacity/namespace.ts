@@ -26,7 +26,7 @@ export const rowBytes = {
   waiter: 600,
   claim: 500,
   holding: 350,
-  /** At least that of the doubt that it may become. */
+  /** A reservation counts at least as much as the doubt that it may become. */
   reservation: 550,
   grant: 1_200,
   lock: 250,

@@ -23,8 +23,9 @@ const workKinds: ReadonlySet<Kind> = new Set([
   'codes',
   'numbers',
 ])
-/** For them, this share always counts as free, until the ledger holds so many times its budget. */
+/** For those kinds, at least this share of the budget counts as free. */
 const WORK_FREE_SHARE = 0.01
+/** That exception ends when the ledger holds this many times its budget. */
 const WORK_BUDGET = 1.25
 
 /** All namespaces, and the rule by which they share the members' memory. */
@@ -36,7 +37,7 @@ export class Namespaces implements Totals {
   #tables = 0
   #isAdmitted = false
 
-  /** Call `charge` on it next. */
+  /** Finds or adds a namespace. The caller must then charge a row to it, because only its last row removes it. */
   open(name: string): Namespace {
     let namespace = this.byName.get(name)
     if (namespace === undefined) {
@@ -89,7 +90,7 @@ export class Namespaces implements Totals {
     }
   }
 
-  /** A program that makes a namespace for each order has no large one. */
+  /** Refuses a new namespace when many small ones have nearly filled the budget, as with one for each order. */
   #isOneTooMany(namespace: Namespace | undefined, bytes: number): boolean {
     const isNew = namespace === undefined || namespace.totalBytes === namespace.bytes.sessions
     if (!isNew || this.usedBytes < (1 - RESERVE_SHARE) * bytes) return false
