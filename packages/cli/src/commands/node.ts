@@ -1,10 +1,10 @@
 import { containerFiles } from '@tranca/tool/container'
+import { TUNE_AFTER_MS, tuneGarbageCollector } from '@tranca/tool/internal/garbage-collector'
 import type { Command } from 'commander'
 import { group, type Kit, leaf } from '../command-kit.ts'
 import { Exit } from '../errors.ts'
 import { exitCodes } from '../exit-codes.ts'
 import { GatewayThread } from '../gateway/gateway-thread.ts'
-import { allowHeapGrowth } from '../heap-growth.ts'
 import { keepingOwner } from '../machine/keep-owner.ts'
 import { becomeUser, nodeProcess } from '../node-process.ts'
 import { tellReady } from '../service-manager.ts'
@@ -67,7 +67,7 @@ export function addNode(kit: Kit, program: Command): void {
           environment,
         })
         tellReady(context.io.env)
-        allowHeapGrowth()
+        setTimeout(tuneGarbageCollector, TUNE_AFTER_MS).unref()
         gateway = config.listen.http === undefined ? undefined : new GatewayThread(config)
         if (gateway)
           gateway.onRefused = ({ arrival, reason }) => running.refusedClients.refused(arrival, reason)
