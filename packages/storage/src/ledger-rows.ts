@@ -61,6 +61,8 @@ function hasChecksum(storeKey: string, bytes: Buffer): boolean {
 }
 
 const lanes = 4
+/** A `Map` grows by copying all its entries at once, which stops a member with a million rows for half a second. */
+const slotMaps = 256
 
 /**
  * A hash over all rows that does not depend on their order: the sum of each row's hash (SHA-256 cut to 128 bits, added
@@ -68,14 +70,14 @@ const lanes = 4
  * hash.
  */
 export class RowHashes {
-  #slots = new Map<string, number>()
+  readonly #slots: Map<string, number>[] = []
   #values = new Uint32Array(lanes * 1024)
   #free: number[] = []
   #used = 0
   readonly #sum = new Uint32Array(lanes)
 
   get rows(): number {
-    return this.#slots.size
+    return this.#used - this.#free.length
   }
 
   /** 32 hexadecimal digits. */
@@ -84,10 +86,11 @@ export class RowHashes {
   }
 
   set(storeKey: string, bytes: Buffer): void {
-    let slot = this.#slots.get(storeKey)
+    const slots = this.#slotsOf(storeKey)
+    let slot = slots.get(storeKey)
     if (slot === undefined) {
       slot = this.#free.pop() ?? this.#used++
-      this.#slots.set(storeKey, slot)
+      slots.set(storeKey, slot)
       if ((slot + 1) * lanes > this.#values.length) this.#grow()
     } else {
       this.#subtract(slot)
@@ -101,11 +104,18 @@ export class RowHashes {
   }
 
   delete(storeKey: string): void {
-    const slot = this.#slots.get(storeKey)
+    const slots = this.#slotsOf(storeKey)
+    const slot = slots.get(storeKey)
     if (slot === undefined) return
     this.#subtract(slot)
-    this.#slots.delete(storeKey)
+    slots.delete(storeKey)
     this.#free.push(slot)
+  }
+
+  #slotsOf(storeKey: string): Map<string, number> {
+    const at = crc32(storeKey) % slotMaps
+    this.#slots[at] ??= new Map()
+    return this.#slots[at]
   }
 
   #subtract(slot: number): void {
