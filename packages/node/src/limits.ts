@@ -34,6 +34,8 @@ export const limits = {
   handOverToldMs: 3_600_000,
   /** Commands of one turn go into entries of at most this size (docs/internals/requests.md, "How a request flows"). */
   entrySizeMax: 1024 * 1024,
+  /** Commands, parts of bundles and reserved numbers in one entry of several commands. A turn can end only between entries. */
+  entryWorkMax: 256,
   /** An entry that has been on its way for longer may be followed by others before it is committed. */
   entryAloneMs: 5,
   /** Those who were just answered have so long to ask again, where so many work at a time; this share is enough. */
@@ -89,8 +91,8 @@ export const limits = {
   snapshotInVainMs: 10_000,
   /** A member that has got a snapshot and does not go on from there for so long: the log is not kept for it any more. */
   snapshotFollowMs: 30_000,
-  /** Rows that one checkpoint takes in one go, about a microsecond each; fewer would write again what soon changes again. */
-  changedRowsMax: 40_000,
+  /** Rows that one checkpoint takes in one go, a few microseconds each; fewer would write again what soon changes again. */
+  changedRowsMax: 10_000,
   /** Followers hear of a commit after so long, if no append or heartbeat has told them before. */
   commitTellMs: 5,
   /** A peer whose socket holds more unsent bytes than this gets no further messages until it drains. */

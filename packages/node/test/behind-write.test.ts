@@ -1,5 +1,6 @@
 import type { Entry } from '@tranca/raft-ts'
 import t from 'tap'
+import { limits } from '../src/limits.ts'
 import { encodeBatch } from '../src/replica/batch.ts'
 import type { Replica } from '../src/replica/replica.ts'
 import { replicaOfThree } from './replica-kit.ts'
@@ -27,11 +28,18 @@ class Follower {
   readonly writes: (() => void)[] = []
   #index = 0
 
-  constructor() {
+  /** @param applyMs how long each entry takes */
+  constructor(applyMs = 0) {
     this.replica = replicaOfThree({
       id: 2,
       clock: this.clock,
-      probe: { executed: () => undefined, applied: ({ index }) => this.done.push(`apply ${index}`) },
+      probe: {
+        executed: () => undefined,
+        applied: ({ index }) => {
+          this.done.push(`apply ${index}`)
+          this.clock.stall(applyMs)
+        },
+      },
       written: async ({ entries: [first] }) => {
         if (!first) return
         this.done.push(`write ${first.index}`)
@@ -114,6 +122,50 @@ t.test('what comes without a write is applied at once', async (t) => {
   follower.replica.step({ type: 'heartbeat', from: 1, to: 2, term: 1, commit: 1, context: '' })
   await follower.turn()
   t.same(follower.take(), ['apply 1'])
+})
+
+t.test('slow entries are applied over several turns, each once and in order', async (t) => {
+  const follower = new Follower(0.75 * limits.turnMs)
+  for (let i = 0; i < 5; i++) follower.hear({ commit: 0 })
+  await follower.turn()
+  follower.take()
+  const turns: string[][] = []
+  for (const commit of [3, 5, 5]) {
+    follower.replica.step({ type: 'heartbeat', from: 1, to: 2, term: 1, commit, context: '' })
+    await follower.turn()
+    turns.push(follower.take())
+  }
+  t.strictSame(turns.flat(), ['apply 1', 'apply 2', 'apply 3', 'apply 4', 'apply 5'])
+  t.strictSame(turns[0], ['apply 1', 'apply 2'])
+})
+
+t.test('commands that reserve many numbers get entries of their own', async (t) => {
+  const clock = new VirtualClock()
+  const leader = replicaOfThree({ id: 1, clock })
+  const settle = async () => {
+    for (let i = 0; i < 25; i++) await Promise.resolve(clock.endTurn())
+  }
+  leader.campaign()
+  await settle()
+  leader.step({ type: 'voteResponse', from: 2, to: 1, term: 1, reject: false })
+  await settle()
+  const { lastIndex: index } = leader.raft
+  leader.step({
+    type: 'appendResponse',
+    from: 2,
+    to: 1,
+    term: 1,
+    index,
+    reject: false,
+    rejectHint: 0,
+    logTerm: 0,
+  })
+  await settle()
+  const command = { kind: 'client', session: 1, generation: 1, acks: [], body: 0, bytes: new Uint8Array(9) }
+  for (const [id, count] of [500, 200, undefined, 50, 200].entries())
+    leader.propose({ ...command, id, operation: { op: 'sequence.reserve', count } } as never)
+  await settle()
+  t.equal(leader.raft.lastIndex - index, 3)
 })
 
 t.test('entries that a snapshot has overtaken are skipped', async (t) => {

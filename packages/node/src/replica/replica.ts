@@ -133,7 +133,7 @@ export class Replica {
   #cancelTelling: Cancel | undefined
   #leadership: Leadership
   #serving = false
-  /** What may be applied in the next turn: it came along with a write, which goes first. */
+  /** What may be applied in the next turn: it came along with a write, which goes first, or this turn has no time left. */
   #behindWrite: StorageApply[] = []
   /** Index of this term's `leader.start`; 0 until proposed. */
   #startIndex = 0
@@ -373,15 +373,20 @@ export class Replica {
     return this.#gathering.mayLeave(commands, oldest?.proposedMs ?? 0)
   }
 
-  /** Makes entries of what has queued up, each at most `entrySizeMax`. */
+  /** Makes entries of what has queued up, each at most `entrySizeMax` and `entryWorkMax`. */
   #flushQueue(): void {
     let from = 0
     while (from < this.#queue.length) {
       let to = from
       let size = 0
+      let work = 0
       while (to < this.#queue.length) {
-        size += itemSize(this.#queue[to]!)
-        if (size > limits.entrySizeMax && to > from) break
+        const proposal = this.#queue[to]!
+        size += itemSize(proposal)
+        const operation = proposal.kind === 'client' ? proposal.operation : proposal.command
+        if (operation.op === 'bundle') work += operation.parts.length
+        else work += operation.op === 'sequence.reserve' ? (operation.count ?? 1) : 1
+        if ((size > limits.entrySizeMax || work > limits.entryWorkMax) && to > from) break
         to++
       }
       if (!this.#append(this.#queue, { from, to })) break
@@ -426,14 +431,14 @@ export class Replica {
       this.#noteLeadership()
       for (const state of ready.readStates) this.#reads.confirmed(state.context, state.index)
       const outgoing = new Map<NodeId, Message[]>()
-      let isWriting = this.#behindWrite.length > 0
+      let isWriting = false
       for (const message of ready.messages) {
         if (message.type === 'storageAppend') {
           this.#store(message)
           if (message.entries.length > 0) isWriting = true
         } else if (message.type !== 'storageApply') collect(outgoing, message)
         else if (isWriting) this.#behindWrite.push(message)
-        else this.#apply(message)
+        else this.#apply(message, startedMs)
       }
       for (const [to, messages] of outgoing) this.#ports.send(to, messages)
       this.#serveReads()
@@ -449,7 +454,8 @@ export class Replica {
   #applyBehindWrite(): void {
     const requests = this.#behindWrite
     this.#behindWrite = []
-    for (const request of requests) this.#apply(request)
+    const startedMs = this.#clock.nowMs()
+    for (const request of requests) this.#apply(request, startedMs)
     this.#serveReads()
   }
 
@@ -495,14 +501,20 @@ export class Replica {
     for (const [to, messages] of outgoing) this.#ports.send(to, messages)
   }
 
-  #apply(request: StorageApply): void {
+  /** An entry of a few bytes can be a whole step of a job, so the time decides how many are applied in one turn. */
+  #apply(request: StorageApply, startedMs: number): void {
+    const { entries } = request
     let commands = 0
-    for (const entry of request.entries) {
+    let count = 0
+    while (this.#behindWrite.length === 0 && count < entries.length) {
+      if (count > 0 && this.#clock.nowMs() - startedMs > limits.turnMs) break
+      const entry = entries[count++]!
       // A snapshot that overtook the request stands for these.
       if (entry.index > this.#applied) commands += this.#applyEntry(entry)
     }
-    this.#ports.entriesApplied(request.entries.length, commands)
-    this.#deliver(request.responses)
+    this.#ports.entriesApplied(count, commands)
+    if (count === entries.length) this.#deliver(request.responses)
+    else this.#behindWrite.push({ ...request, entries: entries.slice(count) })
   }
 
   #applyEntry(entry: Entry): number {

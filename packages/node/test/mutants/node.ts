@@ -126,8 +126,8 @@ export const mutants: readonly Mutant[] = [
     id: 'read-forgotten-behind-write',
     bug: 'a read that waits for what is applied behind a write is not answered by it',
     file: `${src}/replica/replica.ts`,
-    find: '    for (const request of requests) this.#apply(request)\n    this.#serveReads()\n',
-    replace: '    for (const request of requests) this.#apply(request)\n',
+    find: '    for (const request of requests) this.#apply(request, startedMs)\n    this.#serveReads()\n',
+    replace: '    for (const request of requests) this.#apply(request, startedMs)\n',
     catchers: ['table:node/behind-write'],
   },
   {
