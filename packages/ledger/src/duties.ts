@@ -16,7 +16,6 @@ import {
   hardlockVerifier,
 } from './hardlock/duties.ts'
 import { historyNoted, historySent, historyWritten, sessionNamed } from './history/duties.ts'
-import { GAP_DATE_LEVEL, SEED_LEVEL } from './levels.ts'
 import {
   licenseCalendar,
   licenseNotValidated,
@@ -44,8 +43,7 @@ import { beginService, clusterCutOff, noteInterruption } from './recovery/interr
 import { marksBegun, noteTerm } from './recovery/lineage.ts'
 import { clusterSetBack } from './recovery/set-back.ts'
 import { DONE } from './result.ts'
-import { dateHoles } from './sequence/gap-dates.ts'
-import { findLateStarts } from './sequence/seeds.ts'
+import { upgradeCounters } from './sequence/upgrade.ts'
 import { sessionExpire } from './session/expire.ts'
 
 /** First entry of each new term: the ledger remembers the term of its stamp. */
@@ -61,7 +59,8 @@ const leaderStart: Duty<'leader.start'> = (state, { nonce, isRestart }) => {
 }
 
 /** All members can do more. */
-const levelRaised: Duty<'level.raised'> = ({ core, hardlocks, licenses, sequences }, { level }) => {
+const levelRaised: Duty<'level.raised'> = (state, { level }) => {
+  const { core, hardlocks, licenses } = state
   if (level > core.level) {
     const before = core.level
     core.level = level
@@ -71,10 +70,7 @@ const levelRaised: Duty<'level.raised'> = ({ core, hardlocks, licenses, sequence
     countAnew(licenses)
     licenses.loans.settleAll()
     if (licenses.validity.hasSchedule && licenses.validity.key !== undefined) licenses.validity.refresh()
-    sequences.dateFreeNumbers()
-    sequences.endTrials()
-    if (before < SEED_LEVEL && level >= SEED_LEVEL) findLateStarts(sequences)
-    if (before < GAP_DATE_LEVEL && level >= GAP_DATE_LEVEL) dateHoles(core, sequences.counters.values())
+    upgradeCounters(state, before)
   }
   return { ok: true, value: { level: core.level } }
 }

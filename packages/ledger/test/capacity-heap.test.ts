@@ -2,18 +2,50 @@
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 import t from 'tap'
-import { World } from './kit.ts'
-import { post, runaways, type Tenant, tenant } from './tenant-kit.ts'
+import { GAPLESS, granted, World } from './kit.ts'
+import { about, finishJobs, post, runaways, type Tenant, tenant } from './tenant-kit.ts'
 
 const COUNT = 10_000
 
 setFlagsFromString('--expose-gc')
 const collect = runInNewContext('gc') as () => void
 
+function leaveFree(send: Tenant, branch: string): void {
+  const { value } = granted(send({ op: 'sequence.reserve', ...about('nf', branch), spec: GAPLESS }))
+  granted(send({ op: 'sequence.rollback', ...about('nf', branch), value }))
+}
+
 const growths: Record<string, (send: Tenant, at: number, world: World) => unknown> = {
   ...runaways,
   'long names': (send, at) => post(send, `${at}`.padEnd(250, 'ő'), `${at}`.padEnd(30, 'x')),
   checks: (send, at) => post(send, 'receipt', `till-${at}`, { database: 1 }),
+  'free numbers of many counters': (send, at) => leaveFree(send, `till-${at}`),
+  'free numbers of one counter': (send, at) => {
+    const { value } = granted(send({ op: 'sequence.reserve', ...about('nf'), spec: GAPLESS, count: 2 }))
+    send({ op: 'sequence.confirm', ...about('nf'), value })
+    if (at === COUNT - 1) send({ op: 'owner.release', owner: 'u' })
+  },
+  'long answers that nobody acknowledges': (send, at, world) => {
+    const operation = { op: 'sequence.reserve', ...about('nf'), spec: GAPLESS, count: 20 } as const
+    world.ledger.apply({
+      session: send.session,
+      generation: 1,
+      id: 2 * at + 1,
+      acks: [],
+      body: 0,
+      operation,
+    } as never)
+    const release = { op: 'owner.release', owner: 'u' } as const
+    world.ledger.apply({
+      session: send.session,
+      generation: 1,
+      id: 2 * at + 2,
+      acks: [],
+      body: 0,
+      operation: release,
+    })
+    world.events.length = 0
+  },
   sessions: (_, _at, world) => tenant(world, 'wild'),
   namespaces: (_, at, world) => post(tenant(world, `order-${at}`), 'nf'),
 }
@@ -34,6 +66,8 @@ for (const [kind, grow] of Object.entries(growths)) {
     }
     const before = heapBytes()
     for (let at = 0; at < COUNT; at += 1) grow(send, at, world)
+    finishJobs(world)
+    world.events.length = 0
     const [real, estimate] = [heapBytes() - before, world.ledger.capacity().usedBytes].map((bytes) =>
       Math.round(bytes / COUNT),
     )

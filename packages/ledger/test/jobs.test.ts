@@ -1,6 +1,8 @@
 import t from 'tap'
+import type { DatabaseView } from '../src/database/reads.ts'
 import { restored } from '../src/index.ts'
 import { GAPLESS, granted, outcome, World } from './kit.ts'
+import { check, DATABASE, type Drawn, type Table } from './table-kit.ts'
 import { about, finishJobs, lock, post, setBack, type Tenant, tenant } from './tenant-kit.ts'
 
 const STEP = 4
@@ -45,7 +47,29 @@ function outcomeOf(world: World): unknown[] {
 
 const works: Record<string, (company: Company, finish: () => void) => void> = {
   'the end of a session': ({ retail }) => retail({ op: 'session.close' }),
+  "an owner's release": ({ retail }) => granted(retail({ op: 'owner.release', owner: 'u' })),
+  "an owner's release, and then the end of its session": ({ retail }) => {
+    granted(retail({ op: 'owner.release', owner: 'u' }))
+    retail({ op: 'session.close' })
+  },
   'a set-back': ({ world }) => setBack(world),
+  'a set-back with many small sessions': ({ world }) => {
+    for (const name of BRANCHES) {
+      const small = tenant(world, 'shop')
+      for (const table of ['stock', 'price']) granted(lock(small, `${table}/${name}`))
+    }
+    setBack(world)
+  },
+  'a set-back with many free numbers of lost holders': ({ world }, finish) => {
+    const printing = tenant(world, 'printing')
+    for (let at = 0; at < 12; at += 1) {
+      granted(printing({ op: 'sequence.reserve', ...about('nf'), spec: GAPLESS, count: 2 }))
+      granted(post(printing, 'nf'))
+    }
+    printing({ op: 'session.close' })
+    finish()
+    setBack(world)
+  },
   'the acceptance of a loss': ({ world }, finish) => {
     setBack(world)
     finish()
@@ -101,6 +125,79 @@ t.test('a session that is ending is gone for its client, and its neighbors go on
   )
   t.equal(world.ledger.counts().inDoubt, BRANCHES.length + MORE_BOUND)
 })
+
+t.test(
+  "an owner's locks are free at once, and the job leaves what the next owner of that name takes",
+  async (t) => {
+    const { world, retail } = company(STEP)
+    granted(retail({ op: 'owner.release', owner: 'u' }))
+    t.equal(outcome(lock(tenant(world, 'retail'), 'b9')), 'ok')
+    granted(lock(retail, 'b8'))
+    const { value } = granted(retail({ op: 'sequence.reserve', ...about('nf', 'b9') }))
+    t.ok(finishJobs(world) >= 2)
+    t.equal(outcome(lock(tenant(world, 'retail'), 'b8')), 'held')
+    t.equal(outcome(retail({ op: 'sequence.confirm', ...about('nf', 'b9'), value })), 'ok')
+    t.equal(world.ledger.counts().inDoubt, BRANCHES.length + MORE_BOUND)
+  },
+)
+
+t.test('an upgrade in steps gives the counters of all namespaces what it gives them at once', async (t) => {
+  const [inSteps, atOnce] = [STEP, 1_000].map((stepMax) => {
+    const world = new World({ stepMax }, 6)
+    for (const namespace of ['retail', 'retail-2', 'shop']) {
+      const send = tenant(world, namespace)
+      for (const branch of BRANCHES) {
+        granted(send({ op: 'sequence.reserve', ...about('nf', branch), spec: GAPLESS }))
+        post(send, 'nf', branch)
+        granted(send({ op: 'sequence.rollback', ...about('nf', branch), value: '000001' }))
+      }
+    }
+    world.begin()
+    world.ledger.applyDuty({ op: 'level.raised', level: 7 })
+    const steps = finishJobs(world, () => world.failOver())
+    return { steps, counters: world.rows().filter(([key]) => key.startsWith('c/')) }
+  })
+  t.strictSame([inSteps!.steps > 2, atOnce!.steps], [true, 0])
+  t.strictSame(inSteps!.counters, atOnce!.counters)
+  t.equal(inSteps!.counters.filter(([, row]) => 'monthEnds' in (row as object)).length, 3 * BRANCHES.length)
+})
+
+for (const stepMax of [STEP, 1_000]) {
+  t.test(
+    `after a failover, the checks find the lost row of each counter, with steps of ${stepMax}`,
+    async (t) => {
+      const world = new World({ stepMax })
+      const client = world.open('erp')
+      const table: Table = new Set()
+      const postToEach = () => {
+        for (const branch of BRANCHES) {
+          const reserve = {
+            op: 'sequence.reserve',
+            ...about('nf', branch),
+            spec: GAPLESS,
+            database: DATABASE,
+          }
+          const { row, value } = granted(client.do(reserve as never)) as unknown as Drawn
+          table.add(`${row!.counter} ${value}`)
+          granted(client.do({ op: 'sequence.confirm', ...about('nf', branch), value } as never))
+        }
+        check(client, table)
+      }
+      postToEach()
+      const standby = new Set(table)
+      postToEach()
+      check(client, standby, { timeline: '2' })
+      t.equal(finishJobs(world, () => world.failOver()) > 0, stepMax === STEP)
+      check(client, standby, { timeline: '2' })
+      world.pass(DAY_MS)
+      const [{ missing }] = world.ledger.troubledDatabases(world.wallMs) as [DatabaseView]
+      t.strictSame(
+        missing.map(({ from, to }) => `${from}..${to}`),
+        BRANCHES.map(() => '000002..000002'),
+      )
+    },
+  )
+}
 
 t.test('while counters are being held, none of them issues a number or can be released', async (t) => {
   const { world } = company(STEP)

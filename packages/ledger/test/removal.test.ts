@@ -417,7 +417,7 @@ await t.test('a client can see that held counters are still being released', asy
   world.pass(1_000)
   granted(world.open('admin').do({ op: 'sequence.accept', owner: 'u', name: '', reason }))
   t.equal(granted(evidence()).isReleasing, true)
-  for (let step = 0; step < 2; step += 1) world.pass(1_000)
+  for (let step = 0; step < 4; step += 1) world.pass(1_000)
   t.equal(granted(evidence()).isReleasing, undefined)
   t.equal(world.ledger.counts().held, 0)
 })

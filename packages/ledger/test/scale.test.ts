@@ -67,6 +67,9 @@ async function callsBeside(size: number): Promise<Map<string, number>> {
     post(small, 'nf', undefined, { database: 2 }),
     lock(small, 'stock'),
   ])
+  await count('a check of many new numbers', () =>
+    granted(retail({ op: 'sequence.checkTable', database: 1 })),
+  )
   await count('a new database', () => small({ op: 'sequence.checkTable', database: 3 }))
   const staging = tenant(world, 'staging')
   await count('sequence.copy', () => granted(staging({ op: 'sequence.copy', from: 'retail', database: 4 })))

@@ -61,8 +61,8 @@ const words: Record<keyof typeof table | Row['of'] | Row['beyond'] | 'head', rea
   locksPerRequestMax: ['locks', 'travas'],
   deadlockStepsMax: ['steps of the search for a deadlock', 'passos da busca por um deadlock'],
   stepMax: [
-    'counters held, accepted or copied; holdings of an ended session',
-    'contadores retidos, aceitos ou copiados; posses de uma sessão encerrada',
+    'counters held, accepted, copied, recounted or upgraded; holdings of ended sessions; numbers of a released owner',
+    'contadores retidos, aceitos, copiados, recontados ou atualizados; posses de sessões encerradas; números de um dono liberado',
   ],
   listMax: ['rows of a list', 'linhas de uma lista'],
   entriesShownMax: ['waiters or reservations that are named', 'esperas ou reservas citadas'],

@@ -1,5 +1,5 @@
 import sortedBtree from 'sorted-btree'
-import { namespaceOf } from '../names.ts'
+import { byCodeUnits, nameKey, namespaceOf } from '../names.ts'
 import { CHARACTER_BYTES, type Kind } from './namespace.ts'
 import type { Namespaces } from './namespaces.ts'
 
@@ -102,6 +102,19 @@ export class SortedTable<V> extends NamespaceTable<V> {
   take(prefix: string, after: string, max: number): V[] {
     const rows: V[] = []
     for (const row of this.from(prefix, after)) if (rows.push(row) >= max) break
+    return rows
+  }
+
+  /** The first `max` rows of all namespaces that follow the key `after`; '' is before all. */
+  takeOfAll(after: string, max: number): V[] {
+    const first = after === '' ? '' : namespaceOf(after)
+    const rows: V[] = []
+    for (const name of this.namespaces()
+      .filter((one) => one >= first)
+      .sort(byCodeUnits)) {
+      if (rows.length === max) break
+      rows.push(...this.take(nameKey(name, ''), name === first ? after : '', max - rows.length))
+    }
     return rows
   }
 

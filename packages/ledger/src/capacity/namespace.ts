@@ -23,6 +23,8 @@ export const rowBytes = {
   namespace: 1_500,
   session: 1_800,
   answer: 400,
+  /** Each further number in an answer. */
+  answered: 100,
   waiter: 600,
   claim: 500,
   holding: 350,
@@ -34,6 +36,8 @@ export const rowBytes = {
   semaphore: 250,
   sequence: 650,
   counter: 650,
+  freeBlock: 800,
+  freeRange: 80,
   doubt: 400,
   suspects: 400,
   suspect: 150,

@@ -39,7 +39,7 @@ export function applyReport(state: State, database: Database, report: Report): W
   )
     database.latest = isEmptied(report) ? undefined : { ...latest, isNew: false }
   const mayLack = !isWhole || missingSinceMs !== undefined || checkedBy === undefined
-  const lacks = mayLack && [...database.confirmed.values()].some(({ lost }) => lost.list.length > 0)
+  const lacks = mayLack && database.lacking.size > 0
   databases.change(database, {
     checkedBy: observer,
     servers: [...servers.filter((name) => name !== observer.timeline), observer.timeline].slice(
@@ -91,8 +91,8 @@ function noteRefilled({ core, sequences: { databases } }: State, database: Datab
 }
 
 function uncheckLost({ core, sequences }: State, database: Database): void {
-  for (const confirmed of database.confirmed.values()) {
-    if (confirmed.lost.list.length === 0 || isExpired(confirmed.generation, core.wallMs)) continue
+  for (const confirmed of [...database.lacking]) {
+    if (isExpired(confirmed.generation, core.wallMs)) continue
     for (const range of confirmed.lost.list) confirmed.unchecked.add(range)
     sequences.databases.changed(confirmed)
   }

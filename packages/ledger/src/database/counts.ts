@@ -1,6 +1,8 @@
+import type { Step } from '../job/step.ts'
+import { CAPACITY_LEVEL } from '../levels.ts'
 import { holdCounter } from '../recovery/hold.ts'
 import type { State } from '../state.ts'
-import type { Database } from './database.ts'
+import type { Confirmed, Database } from './database.ts'
 import { isExpired } from './databases.ts'
 import { divide } from './ranges.ts'
 import type { Counted, Wanted } from './task.ts'
@@ -13,12 +15,31 @@ const TIMELINE_MS = 300_000
 export const TIMELINES_MAX = 16
 
 /** Lost numbers are counted again too, because the right backup may be restored by now. */
-export function uncheckAll({ core, sequences }: State, database: Database): void {
-  for (const confirmed of database.confirmed.values()) {
-    if (isExpired(confirmed.generation, core.wallMs)) continue
-    for (const range of [...confirmed.found.takeAll(), ...confirmed.lost.list]) confirmed.unchecked.add(range)
-    sequences.databases.changed(confirmed)
+export function uncheckAll(state: State, database: Database): void {
+  const { level, limits, jobs } = state.core
+  const { namespace, id } = database.value
+  if (level < CAPACITY_LEVEL || database.confirmed.size <= limits.stepMax) {
+    for (const confirmed of database.confirmed.values()) uncheck(state, confirmed)
+    return
   }
+  const work = { kind: 'recount', namespace, after: '', database: id } as const
+  // A job that has not begun does the same.
+  const isQueued = jobs.queue.some(
+    ({ work: one }) =>
+      one.kind === 'recount' && one.namespace === namespace && one.database === id && one.after === '',
+  )
+  if (!isQueued) jobs.add(work)
+}
+
+export const recountStep: Step<'recount'> = (state, work) => {
+  const { databases, counters } = state.sequences
+  return databases.visitSome(counters, work, (confirmed) => uncheck(state, confirmed))
+}
+
+function uncheck({ core, sequences }: State, confirmed: Confirmed): void {
+  if (isExpired(confirmed.generation, core.wallMs)) return
+  for (const range of [...confirmed.found.takeAll(), ...confirmed.lost.list]) confirmed.unchecked.add(range)
+  sequences.databases.changed(confirmed)
 }
 
 /** Returns the parts that must be counted to find the missing numbers. */

@@ -1,6 +1,7 @@
 import { count, flag, list, ms, optional, record, rowOf, type TypeOf, text } from '../row-shape.ts'
 import type { Row, RowKey } from '../rows.ts'
 import type { Counter } from '../sequence/sequence.ts'
+import { ConfirmedSet } from './confirmed-set.ts'
 import { type Range, Ranges } from './ranges.ts'
 
 /** A client that has checked a table, and where. A part that it has not named is `-`. */
@@ -116,7 +117,9 @@ export class Database implements Row {
   /** By {@link confirmedKey}. */
   readonly confirmed = new Map<string, Confirmed>()
   /** Those of them with numbers that no check has counted. */
-  readonly pending = new Set<Confirmed>()
+  readonly pending = new ConfirmedSet<Confirmed>()
+  /** Those of them with lost numbers. */
+  readonly lacking = new ConfirmedSet<Confirmed>()
   dirtyAt = -1
   stored = false
   gone = false

@@ -2,7 +2,7 @@ import { CHARACTER_BYTES, rowBytes } from '../capacity/namespace.ts'
 import { NamespaceTable, type SortedTable } from '../capacity/namespace-table.ts'
 import type { Core } from '../core.ts'
 import type { Session } from '../graph.ts'
-import type { WorkOf } from '../job/jobs.ts'
+import type { DatabaseWork, WorkOf } from '../job/jobs.ts'
 import { CAPACITY_LEVEL, PROOF_LEVEL, TABLE_CHECK_LEVEL } from '../levels.ts'
 import { byCodeUnits, nameKey } from '../names.ts'
 import type { Binding, Counter } from '../sequence/sequence.ts'
@@ -211,8 +211,9 @@ export class Databases {
     const { database, unchecked, found, lost } = confirmed
     for (const ranges of [unchecked, found, lost]) if (ranges.limit(RANGES_MAX)) confirmed.isIncomplete = true
     if (confirmed.emptied.list.length > RANGES_MAX) confirmed.emptied.limit(RANGES_MAX)
-    if (unchecked.list.length > 0) database.pending.add(confirmed)
-    else database.pending.delete(confirmed)
+    database.pending.set(confirmed, unchecked.list.length > 0)
+    if (lost.list.length > 0 || database.lacking.size > 0)
+      database.lacking.set(confirmed, lost.list.length > 0)
     this.#core.rows.mark(confirmed)
   }
 
@@ -259,7 +260,8 @@ export class Databases {
   linkConfirmed(confirmed: Confirmed): void {
     const { database, counter, generation } = confirmed
     database.confirmed.set(confirmedKey(counter.tableKey, generation), confirmed)
-    if (confirmed.unchecked.list.length > 0) database.pending.add(confirmed)
+    database.pending.set(confirmed, confirmed.unchecked.list.length > 0)
+    database.lacking.set(confirmed, confirmed.lost.list.length > 0)
     this.#byCounter.set(counter, [...(this.#byCounter.get(counter) ?? []), confirmed])
     const scope = scopeKeyOf(counter)
     this.#byScope.set(scope, (this.#byScope.get(scope) ?? new Set<Confirmed>()).add(confirmed))
@@ -304,11 +306,20 @@ export class Databases {
   }
 
   expireStep(counters: SortedTable<Counter>, work: WorkOf<'expire'>): WorkOf<'expire'> | undefined {
+    return this.visitSome(counters, work, (confirmed) => this.#forgetIfExpired(confirmed))
+  }
+
+  /** One step of a job. Returns what is left. */
+  visitSome<W extends DatabaseWork>(
+    counters: SortedTable<Counter>,
+    work: W,
+    visit: (confirmed: Confirmed) => void,
+  ): W | undefined {
     const { stepMax } = this.#core.limits
     const database = this.get(work.namespace, work.database)
     const visited = counters.take(nameKey(work.namespace, ''), work.after, stepMax)
     for (const confirmed of visited.flatMap((counter) => this.confirmedOf(counter))) {
-      if (confirmed.database === database) this.#forgetIfExpired(confirmed)
+      if (confirmed.database === database) visit(confirmed)
     }
     return visited.length < stepMax ? undefined : { ...work, after: visited.at(-1)!.key }
   }
@@ -335,7 +346,8 @@ export class Databases {
   #remove(confirmed: Confirmed): void {
     const { database, counter, generation } = confirmed
     database.confirmed.delete(confirmedKey(counter.tableKey, generation))
-    database.pending.delete(confirmed)
+    database.pending.set(confirmed, false)
+    database.lacking.set(confirmed, false)
     const others = this.#byCounter.get(counter)!.filter((one) => one !== confirmed)
     if (others.length > 0) this.#byCounter.set(counter, others)
     else this.#byCounter.delete(counter)

@@ -126,11 +126,8 @@ function countAgain(state: State, database: Database, report: Report): void {
   uncheckAll(state, database)
 }
 
-function hasMissing({ sequences }: State, { confirmed, value }: Database): boolean {
-  return (
-    [...confirmed.values()].some(({ lost }) => lost.list.length > 0) ||
-    sequences.doubts.bound.of([value.id]).some(isHeld)
-  )
+function hasMissing({ sequences }: State, { lacking, value }: Database): boolean {
+  return lacking.size > 0 || sequences.doubts.bound.of([value.id]).some(isHeld)
 }
 
 function nextTask(

@@ -57,7 +57,7 @@ export function troubledDatabases(state: State, wallMs: number): DatabaseView[] 
         doubts
           .in(database.value.namespace)
           .some((one) => isHeld(one) && isOf(state, one, database.value.namespace, database.value.id)) ||
-        [...database.confirmed.values()].some(({ lost }) => lost.list.length > 0),
+        database.lacking.size > 0,
     )
   troubled.sort((a, b) => a.value.order - b.value.order || a.value.id - b.value.id)
   return viewsOf(state, troubled.slice(0, RANGES_MAX), wallMs, 0)

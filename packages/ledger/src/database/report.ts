@@ -11,7 +11,6 @@ import {
   markCounter,
   markOf,
   markSpan,
-  newestFirst,
   numberSpans,
   type Span,
   type Task,
@@ -191,16 +190,14 @@ function markSpans(state: State, database: Database, next: number): Span[] {
   ].filter((span) => span !== false)
 }
 
-function sampleSpans({ core }: State, { latest, value, confirmed }: Database, next: number): Span[] {
+function sampleSpans({ core }: State, { latest, value, lacking: withLost }: Database, next: number): Span[] {
   const { oldest, missingSinceMs } = value
   const single = (tag: number, counter: string, from: string): Span => ({ counter, from, to: from, tag })
   const lacking =
     missingSinceMs === undefined
       ? []
-      : [...confirmed.values()].filter(
-          ({ lost, generation }) => lost.list.length > 0 && !isExpired(generation, core.wallMs),
-        )
-  const lost = oneOf(newestFirst(lacking), next)
+      : [...withLost].filter(({ generation }) => !isExpired(generation, core.wallMs))
+  const lost = oneOf(lacking, next)
   return [
     lost !== undefined &&
       single(TAG.lost, lost.counter.tableKey, oneOf(lost.lost.list, Math.floor(next / lacking.length))!.from),

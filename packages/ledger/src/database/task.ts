@@ -1,5 +1,4 @@
 import { counterKey, type RequestOf, type ResultOf } from '@tranca/protocol'
-import { byCodeUnits } from '../names.ts'
 import { countBetween, isValue } from '../sequence/digits.ts'
 import type { State } from '../state.ts'
 import { type Confirmed, confirmedKey, type Database } from './database.ts'
@@ -106,16 +105,9 @@ export function countedOf(
   })
 }
 
-/** The newest generation comes first: a table loses its newest rows. */
-export function newestFirst(confirmed: Iterable<Confirmed>): Confirmed[] {
-  return [...confirmed].sort(
-    (a, b) => b.generation - a.generation || byCodeUnits(a.counter.key, b.counter.key),
-  )
-}
-
 function uncheckedOf({ pending }: Database, max: number): Wanted[] {
   const wanted: Wanted[] = []
-  for (const confirmed of newestFirst(pending)) {
+  for (const confirmed of pending) {
     const room = max - wanted.length
     if (room === 0) break
     for (const range of confirmed.unchecked.list.slice(-room)) wanted.push({ confirmed, ...range })

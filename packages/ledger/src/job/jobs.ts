@@ -8,6 +8,16 @@ export type Work =
       readonly delayMs: number
       readonly reason: string
     }
+  /** A set-back has ended the sessions with ids up to `upTo`. */
+  | { readonly kind: 'endSessions'; readonly upTo: number }
+  /** The owner's numbers go back, if their order is at most `upTo`. */
+  | {
+      readonly kind: 'releaseNumbers'
+      readonly session: number
+      readonly owner: string
+      readonly upTo: number
+    }
+  | { readonly kind: 'upgrade'; readonly after: string }
   /** The namespaces before `namespace` are done. */
   | {
       readonly kind: 'hold'
@@ -27,7 +37,15 @@ export type Work =
       readonly from: string
       readonly database: number
     }
-  | { readonly kind: 'expire'; readonly namespace: string; readonly after: string; readonly database: number }
+  | ({ readonly kind: 'expire' } & DatabaseWork)
+  | ({ readonly kind: 'recount' } & DatabaseWork)
+
+/** It visits what one database has confirmed. */
+export interface DatabaseWork {
+  readonly namespace: string
+  readonly after: string
+  readonly database: number
+}
 
 export type WorkOf<K extends Work['kind']> = Extract<Work, { readonly kind: K }>
 

@@ -1,22 +1,29 @@
 import type { CommandRequest, ReadRequest } from '@tranca/protocol'
+import { recountStep } from '../database/counts.ts'
 import { holdStep } from '../recovery/hold.ts'
 import { type Refusal, refuse } from '../result.ts'
 import { acceptStep } from '../sequence/accept.ts'
 import { copyStep } from '../sequence/copy.ts'
-import { endSessionStep } from '../session/give-up.ts'
+import { upgradeStep } from '../sequence/upgrade.ts'
+import { endSessionStep, endSessionsStep } from '../session/give-up.ts'
+import { releaseNumbersStep } from '../session/release-owner.ts'
 import type { State } from '../state.ts'
 import type { Work } from './jobs.ts'
 import type { Step } from './step.ts'
 
 /** Between two steps, the leader serves the others. */
-const PAUSE_MS = 20
+const PAUSE_MS = 10
 
 const steps: { readonly [K in Work['kind']]: Step<K> } = {
   endSession: endSessionStep,
+  endSessions: endSessionsStep,
+  releaseNumbers: releaseNumbersStep,
+  upgrade: upgradeStep,
   hold: holdStep,
   accept: acceptStep,
   copy: copyStep,
   expire: ({ sequences }, work) => sequences.databases.expireStep(sequences.counters, work),
+  recount: recountStep,
 }
 
 /** There must be a job. */

@@ -2,15 +2,21 @@ import { count, ms, oneOf, rowOf, type Shape, text } from '../row-shape.ts'
 import { byKey, type Table } from '../table.ts'
 import { Job, type JobRow, type Work, type WorkOf } from './jobs.ts'
 
-const anyJob = rowOf({ kind: oneOf('endSession', 'hold', 'accept', 'copy', 'expire'), dueMs: ms })
+const ofDatabase = rowOf({ namespace: text, after: text, database: count })
 
 const shapes: { readonly [K in Work['kind']]: Shape<Omit<WorkOf<K>, 'kind'>> } = {
   endSession: rowOf({ session: count, delayMs: ms, reason: text }),
+  endSessions: rowOf({ upTo: count }),
+  releaseNumbers: rowOf({ session: count, owner: text, upTo: count }),
+  upgrade: rowOf({ after: text }),
   hold: rowOf({ namespace: text, after: text, marked: text, index: count, by: text }),
   accept: rowOf({ prefix: text, after: text, index: count }),
   copy: rowOf({ namespace: text, after: text, from: text, database: count }),
-  expire: rowOf({ namespace: text, after: text, database: count }),
+  expire: ofDatabase,
+  recount: ofDatabase,
 }
+
+const anyJob = rowOf({ kind: oneOf(...(Object.keys(shapes) as Work['kind'][])), dueMs: ms })
 
 export const jobTable: Table<'Y', JobRow> = {
   shape: (key, value) => shapes[anyJob(key, value).kind](key, value) as JobRow,

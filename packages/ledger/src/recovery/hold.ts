@@ -59,11 +59,13 @@ export const holdStep: Step<'hold'> = (state, work) => {
       const doubts = sequences.doubts.take(counter, marked, left)
       markRestored(core, doubts)
       if (doubts.length === left) return { ...work, namespace, after, marked: doubts.at(-1)!.value }
-      holdSince(sequences, counter, work.index, work.by)
+      let count = sequences.suspects.forgetSome(counter.key, left)
+      if (count < left) count += holdSince(sequences, counter, work.index, work.by, left - count)
+      if (count === left) return { ...work, namespace, after, marked }
       after = counter.key
       marked = ''
-      left -= doubts.length + 1
-      if (left === 0) return { ...work, namespace, after, marked }
+      left -= doubts.length + count + 1
+      if (left <= 0) return { ...work, namespace, after, marked }
     }
   }
   return undefined
@@ -103,15 +105,26 @@ function endReservations({ sequences }: State, counter: Counter): void {
   }
 }
 
-function holdSince(sequences: Sequences, counter: Counter, index: number, by: string): void {
+/** Records at most `max` ranges of free numbers as lost, and returns how many. */
+function holdSince(
+  sequences: Sequences,
+  counter: Counter,
+  index: number,
+  by: string,
+  max = Number.POSITIVE_INFINITY,
+): number {
   // Held since an earlier restore, it waits for what was lost since then.
   if (counter.heldFrom === 0) sequences.hold(counter, index)
   const namespace = namespaceOf(counter.key)
+  let count = 0
   for (const [from, to, numbers] of counter.free.takeAll()) {
     const reason = lostReason(counter.heldFrom, gapReasons.openBefore)
     const gap = { from, to, numbers, kind: 'lost' as const, reason }
     sequences.recordGap(counter, gap, { id: 0, client: by, namespace }, 'restore')
+    count += 1
+    if (count === max) break
   }
+  return count
 }
 
 /** The namespaces in use in which no counter may begin since a restore, in order. */

@@ -1,9 +1,7 @@
 import type { RequestOf } from '@tranca/protocol'
 import type { Core } from '../core.ts'
 import type { Duty } from '../operation.ts'
-import { refuse } from '../result.ts'
-import { endSession } from '../session/give-up.ts'
-import type { State } from '../state.ts'
+import { endAllSessions } from '../session/give-up.ts'
 import { holdNumbers } from './hold.ts'
 import { jumpCounters, RESTORE_SECOND_MAX, restoreSecond } from './jumps.ts'
 import { epochOf } from './lineage.ts'
@@ -14,7 +12,7 @@ import { epochOf } from './lineage.ts'
 type Request = RequestOf<'cluster.setBack'>
 
 export const clusterSetBack: Duty<'cluster.setBack'> = (state, request) => {
-  const { core, history, licenses, sessions, waiters } = state
+  const { core, history, licenses, waiters } = state
   if (isHandled(core, request)) return { ok: true, value: { isNew: false } }
   const { aheadMs, epoch, witness } = request
   const wallMs = Math.max(core.wallMs, aheadMs ?? 0)
@@ -23,7 +21,9 @@ export const clusterSetBack: Duty<'cluster.setBack'> = (state, request) => {
     second: secondOf(core, wallMs, epoch),
     members: members.map(({ id, start }) => ({ id, start })),
   }
-  for (const { id } of [...sessions.table.values()]) end(state, id)
+  endAllSessions(state, ({ namespace, client, id }) =>
+    core.emitValue('session.ended', namespace, client, id, '', 'setBack'),
+  )
   waiters.settle()
   const proof = aheadMs === undefined ? 'less' : 'ahead'
   history.setBack({ name: witness, value: String(core.indexBefore), reason: proof })
@@ -49,12 +49,4 @@ function secondOf(core: Core, wallMs: number, lostEpoch = 0): number {
   const rows = [{ key: core.rowKey(), value: core.rowValue() }]
   const byClock = restoreSecond(wallMs, [{ incarnation: core.incarnation, wallMs: core.wallMs, rows }])
   return Math.max(Math.min(byClock, RESTORE_SECOND_MAX), epochOf(core) + 1, lostEpoch + 1)
-}
-
-/** Its process may still be at work, so its lock-delay applies. */
-function end(state: State, id: number): void {
-  const session = state.sessions.get(id)
-  const waits = refuse('sessionUnknown', { session: id })
-  endSession(state, session, { delayMs: session.lockDelayMs, reason: 'sessionExpired', waits })
-  state.core.emitValue('session.ended', session.namespace, session.client, id, '', 'setBack')
 }

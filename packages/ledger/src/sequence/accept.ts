@@ -1,6 +1,6 @@
 import { expect } from '@tranca/messages'
 import { isClosed } from '../core.ts'
-import type { Step } from '../job/step.ts'
+import { heavyStepMax, type Step } from '../job/step.ts'
 import { CAPACITY_LEVEL } from '../levels.ts'
 import { ACCEPTED_MAX, NAME_LENGTH_MAX, REASON_LENGTH_MAX } from '../limits.ts'
 import { byCodeUnits, isName, isOwner, nameKey, nameOf, OWNER_EXPECTED } from '../names.ts'
@@ -59,12 +59,13 @@ export const sequenceAccept: SessionCommand<'sequence.accept', Looked> = {
 
 /** A counter stays held if something has spoken against it since the administrator's word. */
 export const acceptStep: Step<'accept'> = ({ sequences, core }, work) => {
-  const counters = sequences.heldCounters.table.take(work.prefix, work.after, core.limits.stepMax)
+  const max = heavyStepMax(core.limits)
+  const counters = sequences.heldCounters.table.take(work.prefix, work.after, max)
   for (const counter of counters) {
     if (counter.heldFrom <= work.index && sequences.claimAt(placeOf(counter)) === undefined)
       release(sequences, counter)
   }
-  return counters.length < core.limits.stepMax ? undefined : { ...work, after: counters.at(-1)!.key }
+  return counters.length < max ? undefined : { ...work, after: counters.at(-1)!.key }
 }
 
 function release(sequences: Sequences, counter: Counter): void {

@@ -1,7 +1,7 @@
 import { expect } from '@tranca/messages'
 import type { SortedTable } from '../capacity/namespace-table.ts'
 import type { Session } from '../graph.ts'
-import type { Step } from '../job/step.ts'
+import { heavyStepMax, type Step } from '../job/step.ts'
 import { CAPACITY_LEVEL } from '../levels.ts'
 import { nameKey, nameOf, namespaceOf } from '../names.ts'
 import type { SessionCommand } from '../operation.ts'
@@ -84,7 +84,8 @@ export const copyStep: Step<'copy'> = (state, work) => {
   const { sequences, core } = state
   const { namespace, from, database } = work
   const source = namespaceOf(work.after)
-  const counters = sequences.counters.take(nameKey(source, ''), work.after, core.limits.stepMax)
+  const max = heavyStepMax(core.limits)
+  const counters = sequences.counters.take(nameKey(source, ''), work.after, max)
   for (const counter of counters) {
     const name = nameOf(counter.sequence.key)
     const original = sequences.table.get(nameKey(from, name))
@@ -92,7 +93,7 @@ export const copyStep: Step<'copy'> = (state, work) => {
     else if (original && checkSameForm(counter.sequence.spec, original.spec)) sequences.removeCounter(counter)
     else reset(sequences, counter)
   }
-  if (counters.length === core.limits.stepMax) return { ...work, after: counters.at(-1)!.key }
+  if (counters.length === max) return { ...work, after: counters.at(-1)!.key }
   if (source === namespace) return { ...work, after: nameKey(from, '') }
   for (const original of sequencesOf(sequences, from))
     if (original.counters.size === 0) defineLike(state, namespace, original, database)

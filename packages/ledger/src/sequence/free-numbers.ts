@@ -1,6 +1,8 @@
 import { strict as assert } from 'node:assert'
+import { rowBytes } from '../capacity/namespace.ts'
 import type { Digits } from '../contract.ts'
 import type { Core } from '../core.ts'
+import { namespaceOf } from '../names.ts'
 import type { Row, RowKey } from '../rows.ts'
 import { advance, countBetween, reaches, successor } from './digits.ts'
 
@@ -167,6 +169,7 @@ export class FreeNumbers {
       this.size += Number(countBetween(ranges[at]!, ranges[at + 1]!, this.#digits))
     }
     block.stored = true
+    this.#charge(rowBytes.freeBlock + block.from.length * rowBytes.freeRange)
     const before = this.#blocks.findIndex((other) => other.from[0]! > block.from[0]!)
     this.#blocks.splice(before < 0 ? this.#blocks.length : before, 0, block)
   }
@@ -202,7 +205,9 @@ export class FreeNumbers {
     if (block === undefined) {
       block = new Block(this.#counterKey, this.#core.nextOrder())
       this.#blocks.push(block)
+      this.#charge(rowBytes.freeBlock)
     }
+    this.#charge(rowBytes.freeRange)
     block.from.splice(at, 0, from)
     block.to.splice(at, 0, to)
     this.#core.rows.mark(block)
@@ -212,6 +217,7 @@ export class FreeNumbers {
     right.from.push(...block.from.splice(half))
     right.to.push(...block.to.splice(half))
     this.#blocks.splice(blockAt + 1, 0, right)
+    this.#charge(rowBytes.freeBlock)
     this.#core.rows.mark(right)
   }
 
@@ -219,12 +225,18 @@ export class FreeNumbers {
     const block = this.#blocks[blockAt]!
     block.from.splice(at, 1)
     block.to.splice(at, 1)
+    this.#charge(-rowBytes.freeRange)
     if (block.from.length > 0) {
       this.#core.rows.mark(block)
       return
     }
     this.#blocks.splice(blockAt, 1)
+    this.#charge(-rowBytes.freeBlock)
     this.#core.rows.remove(block)
+  }
+
+  #charge(bytes: number): void {
+    this.#core.namespaces.open(namespaceOf(this.#counterKey)).charge('counters', bytes)
   }
 }
 

@@ -23,14 +23,13 @@ export function noteMove(counter: Counter, wallMs: number): void {
 }
 
 /** Holes from a lower feature level keep the date that they had. Call it once, when the level has risen. */
-export function dateHoles(core: Core, counters: Iterable<Counter>): void {
-  for (const counter of counters) {
-    const { free, last, freeChangedMs: wallMs, sequence } = counter
-    const hole = [...free.ranges()].findLast(([, to]) => to < last)
-    if (hole === undefined || wallMs === undefined) continue
-    counter.monthEnds = [{ last: successor(hole[1], sequence.spec.digits)!, wallMs }]
-    core.rows.mark(counter)
-  }
+export function dateHole(core: Core, counter: Counter): void {
+  const { free, last, freeChangedMs: wallMs, monthEnds, sequence } = counter
+  if (free.size === 0 || wallMs === undefined || monthEnds !== undefined) return
+  const hole = [...free.ranges()].findLast(([, to]) => to < last)
+  if (hole === undefined) return
+  counter.monthEnds = [{ last: successor(hole[1], sequence.spec.digits)!, wallMs }]
+  core.rows.mark(counter)
 }
 
 /** By this time a larger number was issued, or the number's period or range was over. Infinity: that is not known. */

@@ -82,17 +82,15 @@ export function lateStartOf(counter: Counter): { from: string; to: string } | un
 }
 
 /** Lower feature levels let a seed begin every period. Call it once, when the level has risen. */
-export function findLateStarts(sequences: Sequences): void {
-  for (const counter of sequences.counters.values()) {
-    // A counter that was only imported has issued nothing.
-    if (counter.period === '' || counter.jumpedFrom === '') continue
-    if (numbersBefore(counter) === undefined) continue
-    // Those levels remember no seeds, so it is enough that the branch has drawn in an earlier period, or began alike there.
-    counter.isStartSuspect = earlierCounters(sequences, placeOf(counter)).some(
-      ({ first = '', last }) => first <= last || first === counter.first,
-    )
-    if (counter.isStartSuspect) sequences.core.rows.mark(counter)
-  }
+export function findLateStart(sequences: Sequences, counter: Counter): void {
+  // A counter that was only imported has issued nothing.
+  if (counter.period === '' || counter.jumpedFrom === '' || counter.isStartSuspect) return
+  if (numbersBefore(counter) === undefined) return
+  // Those levels remember no seeds, so it is enough that the branch has drawn in an earlier period, or began alike there.
+  counter.isStartSuspect = earlierCounters(sequences, placeOf(counter)).some(
+    ({ first = '', last }) => first <= last || first === counter.first,
+  )
+  if (counter.isStartSuspect) sequences.core.rows.mark(counter)
 }
 
 function numbersBefore({ first, sequence }: Counter): { from: string; to: string } | undefined {

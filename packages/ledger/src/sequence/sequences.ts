@@ -61,6 +61,8 @@ interface Asked {
 export class Sequences {
   readonly core: Core
   readonly table: SortedTable<Sequence>
+  /** The counters that have `rollbacks`, which only feature level 6 gives them. */
+  readonly withRollbacks = new Set<Counter>()
   /** By their own key, for restore, lists and jobs. */
   readonly counters: SortedTable<Counter>
   /** Counters that issue nothing since a restore. */
@@ -358,6 +360,8 @@ export class Sequences {
   /** Call it after each change of a counter's rollbacks. */
   keepRollbacks(counter: Counter, rollbacks: Rollbacks): void {
     counter.rollbacks = rollbacks.isEmpty ? undefined : rollbacks
+    if (rollbacks.isEmpty) this.withRollbacks.delete(counter)
+    else this.withRollbacks.add(counter)
     this.core.rows.mark(counter)
   }
 
@@ -368,15 +372,15 @@ export class Sequences {
     this.core.rows.mark(counter)
   }
 
-  /** Call it when the feature level has risen. */
+  /** Call it when the feature level has risen to 7. */
   endTrials(): void {
-    if (this.core.level < PASS_OVER_LEVEL) return
-    for (const counter of this.counters.values()) {
-      if (counter.rollbacks === undefined) continue
+    for (const counter of this.withRollbacks) {
+      if (counter.gone || counter.rollbacks === undefined) continue
       counter.failures = Failures.after(counter, counter.rollbacks)
       counter.rollbacks = undefined
       this.core.rows.mark(counter)
     }
+    this.withRollbacks.clear()
   }
 
   #forgetRollbacks(counter: Counter, from: string, to: string): void {
@@ -402,13 +406,6 @@ export class Sequences {
     const hasLost = rollbacks.noteRollback(value, successor(value, spec.digits))
     this.keepRollbacks(counter, rollbacks)
     return hasLost
-  }
-
-  /** Numbers that came back at a lower feature level have no date. They wait from now on. */
-  dateFreeNumbers(): void {
-    for (const counter of this.counters.values()) {
-      if (counter.free.size > 0 && counter.freeChangedMs === undefined) this.noteFreeChanged(counter)
-    }
   }
 
   /** The record of the last jump; undefined: it jumped over nothing. */

@@ -1,3 +1,4 @@
+import sortedBtree from 'sorted-btree'
 import { rowBytes } from '../capacity/namespace.ts'
 import { NamespaceTable } from '../capacity/namespace-table.ts'
 import type { Core } from '../core.ts'
@@ -35,11 +36,13 @@ export class Suspect implements Row {
   }
 }
 
+type ByValue = InstanceType<typeof sortedBtree.default<string, Suspect>>
+
 /** The suspect numbers of all counters. While one is reserved, its reservation carries the failures. */
 export class Suspects {
   readonly #core: Core
   /** By the key of the counter, then by value. */
-  readonly #table: NamespaceTable<Map<string, Suspect>>
+  readonly #table: NamespaceTable<ByValue>
 
   constructor(core: Core) {
     this.#core = core
@@ -57,9 +60,12 @@ export class Suspects {
   }
 
   link(suspect: Suspect): void {
-    const suspects = this.#table.get(suspect.counterKey) ?? new Map<string, Suspect>()
+    const suspects =
+      this.#table.get(suspect.counterKey) ??
+      new sortedBtree.default<string, Suspect>(undefined, sortedBtree.simpleComparator)
     if (!suspects.has(suspect.value)) this.#charge(suspect, rowBytes.suspect)
-    this.#table.set(suspect.counterKey, suspects.set(suspect.value, suspect))
+    suspects.set(suspect.value, suspect)
+    this.#table.set(suspect.counterKey, suspects)
   }
 
   /** The number is no longer free. Returns its failures; undefined: it was not suspect. */
@@ -80,12 +86,15 @@ export class Suspects {
 
   /** These numbers will never be issued again. */
   forget(counterKey: string, from: string, to: string): void {
-    if (from === to) {
-      this.take(counterKey, from)
-      return
-    }
-    for (const value of this.#table.get(counterKey)?.keys() ?? []) {
-      if (from <= value && value <= to) this.take(counterKey, value)
-    }
+    for (const [value] of this.#table.get(counterKey)?.getRange(from, to, true) ?? [])
+      this.take(counterKey, value)
+  }
+
+  /** Forgets the `max` smallest ones of a counter. Returns how many there were. */
+  forgetSome(counterKey: string, max: number): number {
+    // The library returns one more than it is asked for.
+    const suspects = this.#table.get(counterKey)?.toArray(max).slice(0, max) ?? []
+    for (const [value] of suspects) this.take(counterKey, value)
+    return suspects.length
   }
 }

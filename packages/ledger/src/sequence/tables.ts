@@ -110,6 +110,7 @@ export const counterTable: Table<'c', CounterRow> = {
       counter.freeChangedMs = value.freeChangedMs
       counter.jumpGapsFrom = value.jumpGapsFrom
       counter.rollbacks = value.rollbacks && new Rollbacks(value.rollbacks)
+      if (counter.rollbacks !== undefined) sequences.withRollbacks.add(counter)
       counter.failures = value.failures && new Failures(counter, value.failures)
       sequences.linkCounter(counter)
       sequences.heldCounters.update(counter)

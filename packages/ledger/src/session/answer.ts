@@ -1,3 +1,4 @@
+import { rowBytes } from '../capacity/namespace.ts'
 import type { Result } from '../result.ts'
 import type { Row, RowKey } from '../rows.ts'
 import { withWords } from '../stored-result.ts'
@@ -13,6 +14,8 @@ export class Answer implements Row {
   /** The caller's key of the request, and when it was answered: cluster time. */
   readonly request: string
   readonly atMs: number
+  /** The memory of the numbers that it lists, beyond that of an ordinary answer. */
+  readonly extraBytes: number
   /** In the list of the session's kept answers. */
   nextKept: Answer | undefined = undefined
   dirtyAt = -1
@@ -26,6 +29,8 @@ export class Answer implements Row {
     this.storedResult = result
     this.request = request
     this.atMs = atMs
+    const more = result.ok ? result.value.more : undefined
+    this.extraBytes = Array.isArray(more) ? more.length * rowBytes.answered : 0
   }
 
   /** As the client gets it. */

@@ -1,11 +1,11 @@
 import type { CodeHold } from '../code/codes.ts'
 import type { Holding, Session } from '../graph.ts'
-import type { Step } from '../job/step.ts'
+import { heavyStepMax, type Step } from '../job/step.ts'
 import { CAPACITY_LEVEL } from '../levels.ts'
 import type { EndReason } from '../license/grants.ts'
 import type { Grant } from '../license/pool.ts'
 import type { LockHold } from '../lock/lock.ts'
-import type { Refusal } from '../result.ts'
+import { type Refusal, refuse } from '../result.ts'
 import type { PermitHold } from '../semaphore/semaphore.ts'
 import type { Reservation } from '../sequence/sequence.ts'
 import type { State } from '../state.ts'
@@ -23,44 +23,96 @@ interface Ending {
 }
 
 /** Ends a session: the process is gone, or says that it is done. */
-export function endSession(state: State, session: Session, { delayMs, reason, waits }: Ending): void {
+export function endSession(state: State, session: Session, ending: Ending): void {
+  const { level, limits, jobs } = state.core
+  if (endWithin(state, session, ending, level >= CAPACITY_LEVEL ? limits.stepMax : Number.POSITIVE_INFINITY))
+    return
+  jobs.add({ kind: 'endSession', session: session.id, delayMs: ending.delayMs, reason: ending.reason })
+}
+
+/** Ends all sessions. Their processes may still be at work, so their lock-delays apply. */
+export function endAllSessions(state: State, onEnded: (session: Session) => void): void {
+  const { level, limits, jobs } = state.core
+  let left = level >= CAPACITY_LEVEL ? limits.stepMax : Number.POSITIVE_INFINITY
+  let upTo = 0
+  for (const session of [...state.sessions.table.values()]) {
+    const waits = refuse('sessionUnknown', { session: session.id })
+    const ending = { delayMs: session.lockDelayMs, reason: 'sessionExpired', waits } as const
+    const count = countHoldings(session)
+    if (endWithin(state, session, ending, left)) left -= count
+    else upTo = Math.max(upTo, session.id)
+    onEnded(session)
+  }
+  if (upTo > 0) jobs.add({ kind: 'endSessions', upTo })
+}
+
+/** Returns false if the session holds more than `max` things. A job must then give them back. */
+function endWithin(state: State, session: Session, { delayMs, reason, waits }: Ending, max: number): boolean {
   session.alive = false
   const waiters = [...session.waiting.values()].sort(byOrder)
   for (const waiter of waiters) state.waiters.refuse(waiter, waits)
   const { core, sessions } = state
-  const holdings = holdingsOf(session)
-  const isLong = core.level >= CAPACITY_LEVEL && holdings.length > core.limits.stepMax
+  const isLong = countHoldings(session) > max
   // Licenses do not wait for a job, because their rules expect a living session.
-  for (const holding of holdings)
+  for (const holding of isLong && session.grantCount === 0 ? [] : holdingsOf(session))
     if (!isLong || holding.kind === 'grant') letGo(state, holding, delayMs, reason)
   for (const lease of [...session.leases.values()]) endLease(core, session, lease)
   for (const answer of session.answers.values()) sessions.forget(session, answer.id)
-  if (!isLong) {
-    sessions.remove(session)
-    return
+  if (isLong) {
+    sessions.beginEnd(session)
+    core.rows.mark(session)
+  } else sessions.remove(session)
+  return !isLong
+}
+
+export const endSessionStep: Step<'endSession'> = (state, job) => {
+  const session = state.sessions.get(job.session)
+  giveBackSome(
+    state,
+    session,
+    { delayMs: job.delayMs, reason: job.reason as EndReason },
+    heavyStepMax(state.core.limits),
+  )
+  return state.sessions.isKnown(session) ? job : undefined
+}
+
+export const endSessionsStep: Step<'endSessions'> = (state, job) => {
+  let left = state.core.limits.stepMax
+  const sessions = [...state.sessions.ending.values()].filter(({ id }) => id <= job.upTo)
+  for (const session of sessions.sort((a, b) => a.id - b.id)) {
+    if (left <= 0) return job
+    left -= 1 + giveBackSome(state, session, { delayMs: session.lockDelayMs, reason: 'sessionExpired' }, left)
+    if (state.sessions.isKnown(session)) return job
   }
-  sessions.beginEnd(session)
-  core.rows.mark(session)
-  core.jobs.add({ kind: 'endSession', session: session.id, delayMs, reason })
+  return undefined
 }
 
 /** What sessions that are ending held when their jobs began here, the oldest last. It only spares each step the sorting. */
 const remaining = new WeakMap<Session, Holding[]>()
 
-export const endSessionStep: Step<'endSession'> = (state, job) => {
-  const session = state.sessions.get(job.session)
+/** Removes the session when it holds nothing any more. Returns how many things went back. */
+function giveBackSome(
+  state: State,
+  session: Session,
+  { delayMs, reason }: Omit<Ending, 'waits'>,
+  max: number,
+): number {
   const holdings = remaining.get(session) ?? holdingsOf(session).reverse()
   remaining.set(session, holdings)
-  for (let count = 0; count < state.core.limits.stepMax && holdings.length > 0; ) {
+  let count = 0
+  while (count < max && holdings.length > 0) {
     const holding = holdings.pop()!
     // Another session may have settled it, or an administrator taken it away.
     if (holding.previousOfOwner === undefined && holding.owner.firstHolding !== holding) continue
-    letGo(state, holding, job.delayMs, job.reason as EndReason)
+    letGo(state, holding, delayMs, reason)
     count += 1
   }
-  if (session.owners.size > 0) return job
-  state.sessions.remove(session)
-  return undefined
+  if (session.owners.size === 0) state.sessions.remove(session)
+  return count
+}
+
+function countHoldings({ lockCount, permitCount, codeCount, reservationCount, grantCount }: Session): number {
+  return lockCount + permitCount + codeCount + reservationCount + grantCount
 }
 
 /** In the order in which they were taken. */

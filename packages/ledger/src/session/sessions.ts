@@ -56,7 +56,9 @@ export class Sessions {
 
   forget(session: Session, id: number): void {
     const answer = session.answers.delete(id)
-    if (answer !== undefined) this.core.rows.remove(answer)
+    if (answer === undefined) return
+    if (answer.extraBytes > 0) session.account?.charge('requests', -answer.extraBytes)
+    this.core.rows.remove(answer)
   }
 
   ownerOf(sessionId: number, name: string): Owner {

@@ -94,6 +94,7 @@ export const answerTable: Table<'a', AnswerFields> = {
       const answer = new Answer(session.id, Number(key.slice(at + 1)), value)
       answer.stored = true
       session.answers.add(answer)
+      if (answer.extraBytes > 0) session.account?.charge('requests', answer.extraBytes)
       if (answer.request !== '') keepAnswer(session, answer)
     }
   },

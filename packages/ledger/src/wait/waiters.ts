@@ -114,6 +114,7 @@ export class Waiters {
     const stored = resultToStore(result, this.#core.level)
     const answer = new Answer(session.id, id, { body, result: stored, request, atMs: this.#core.timeMs })
     session.answers.add(answer)
+    if (answer.extraBytes > 0) session.account?.charge('requests', answer.extraBytes)
     if (request !== '') keepAnswer(session, answer)
     this.#core.rows.mark(answer)
   }
