@@ -63,7 +63,7 @@ export async function runTenants(options: Options): Promise<TenantsResult> {
   ]
   onEvent('long entries')
   const doctor = { tenants, counters: tenants * DOCTOR.counters, ms, releaseMs }
-  return { ...cluster, doctor, entries: measureEntries(1_000_000 * scale) }
+  return { ...cluster, doctor, entries: await measureEntries(1_000_000 * scale) }
 }
 
 async function measureCluster(
