@@ -96,11 +96,16 @@ function createProgram(io: ProgramIo, untilStopped: () => Promise<void>): Comman
       const register = checkRegister(parseJson(readText(file, { sizeMax: REGISTER_SIZE_MAX })), '')
       const service = await openService(readConfig(config), log)
       try {
-        const { installations, known, waiting } = await importRegister(service, register)
+        const { installations, known, waiting, afterGap } = await importRegister(service, register)
         io.stdout.write(`${installations} installations imported, ${known.length} known already\n`)
         for (const { installation, validFrom } of waiting) {
           io.stderr.write(
             `${installation} has a key that begins on ${validFrom}. A renewal by the service would apply its quantities at once: for a key before that day, send today's order first.\n`,
+          )
+        }
+        for (const { installation, validFrom } of afterGap) {
+          io.stderr.write(
+            `${installation} has days without a key before ${validFrom}. The service does not count the key of that day: if it is right, send its order then.\n`,
           )
         }
       } finally {

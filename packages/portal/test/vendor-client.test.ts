@@ -126,6 +126,20 @@ t.test('tranca-vendor works alone on its file, and then as a client of the servi
     { installation: 'waits', validFrom: '2027-02-01' },
   ])
 
+  // A mistyped year gets a warning, and an imported key beyond a gap is not renewed.
+  t.match((await issueLater({ quantity: 12 }, { validFrom: '2037-02-01' })).stderr, /more than 6 years/)
+  for (const validFrom of ['2026-12-01', '2037-12-01']) {
+    const mistyped = { ...order, installationId: 'typo', validFrom, months: 12 }
+    writeFileSync(file('typo.json'), JSON.stringify(mistyped))
+    await vendor(['issue', '--order', file('typo.json')], alone)
+  }
+  const withGap = checkRegister(JSON.parse(readFileSync(file('register.json'), 'utf8')), '')
+  t.strictSame((await importRegister(hands.service, withGap)).afterGap, [
+    { installation: 'typo', validFrom: '2037-12-01' },
+  ])
+  const nextYear = await vendor(['renew', '--installation', 'typo', '--months', '12'], env)
+  t.match(keyOf(nextYear.stdout), { validUntil: '2028-11-30' })
+
   // A site: its units come from the center.
   const delegation = { site: 'curitiba', publicKey: publicKeyOfPem(generateKeyPair().publicKeyPem) }
   const branch = { installationId: 'padaria-2', delegation, products: [{ id: 10, quantity: 0 }] }

@@ -1,7 +1,7 @@
 import type { LicenseKey } from '@tranca/license-key'
 import { startMsOf } from '@tranca/license-key/internal'
 import type { Installation, Register } from '@tranca/vendor'
-import { extraUnitsIn, periodsOf } from '@tranca/vendor/internal'
+import { coverageOf, extraUnitsIn, mainRunOf, periodsOf } from '@tranca/vendor/internal'
 import { record } from '../audit.ts'
 import { catalogOf } from '../contracts/catalog.ts'
 import type { Service } from '../service.ts'
@@ -18,6 +18,8 @@ export interface Imported {
   readonly known: readonly string[]
   /** Those with a key that begins later. The store keeps only one version of their terms. */
   readonly waiting: readonly { readonly installation: string; readonly validFrom: string }[]
+  /** Those with a key after days without one. The service does not count that key. */
+  readonly afterGap: Imported['waiting']
 }
 
 /** Takes over the register of `tranca-vendor`: contracts, installations, serial numbers, emergency keys and hardlocks. */
@@ -25,6 +27,7 @@ export async function importRegister(service: Service, register: Register): Prom
   return service.store.change(async (tx) => {
     const known: string[] = []
     const waiting: Imported['waiting'][number][] = []
+    const afterGap: Imported['waiting'][number][] = []
     let installations = 0
     for (const installation of register.installations) {
       const { id } = installation
@@ -34,13 +37,16 @@ export async function importRegister(service: Service, register: Register): Prom
         continue
       }
       await addContract(service, tx, register, installation)
-      await addInstallation(tx, installation)
+      await addInstallation(tx, installation, service.now())
       installations++
       const later = periodsOf(installation).find(({ key }) => startMsOf(key) > service.now())
       if (later !== undefined) waiting.push({ installation: id, validFrom: later.key.validFrom })
+      const { current, later: runs } = coverageOf(installation, service.now())
+      const beyond = runs[current === undefined ? 1 : 0]?.[0]
+      if (beyond !== undefined) afterGap.push({ installation: id, validFrom: beyond.firstDay })
     }
     await record(tx, { by: 'service', action: 'importRegister', detail: { installations } }, service.now())
-    return { contracts: register.contracts.length, installations, known, waiting }
+    return { contracts: register.contracts.length, installations, known, waiting, afterGap }
   })
 }
 
@@ -104,7 +110,7 @@ function termsOf(
   }
 }
 
-async function addInstallation(tx: Tx, installation: Installation): Promise<void> {
+async function addInstallation(tx: Tx, installation: Installation, nowMs: number): Promise<void> {
   const {
     id,
     contractId: contract,
@@ -132,7 +138,8 @@ async function addInstallation(tx: Tx, installation: Installation): Promise<void
       createdBy: 'tranca-vendor',
       createdMs: Date.parse(issuedAt),
       serial,
-      validUntil,
+      // A renewal goes on from this day, so a key beyond a gap does not count.
+      validUntil: mainRunOf(installation, nowMs).at(-1)!.lastDay,
       lastRefreshMs: null,
       releasedMs: null,
       revoked: revoked ? json({ reason: revoked.reason, atMs: Date.parse(revoked.at) }) : null,
