@@ -7,7 +7,7 @@ import { type Finding, warn } from '../finding.ts'
 const OUTAGE_MS = 15_000
 /** Longer than the quiet hours of an alarm target. */
 const SHOWN_MS = 86_400_000
-/** So many events within that time are more than a failover. */
+/** Three events in one hour count as a repeated fault. */
 const REPEATED = 3
 const REPEATED_WITHIN_MS = 3_600_000
 /** While a cluster is set up or moved, its members start without a leader. */

@@ -18,7 +18,7 @@ import { mayLag, otherTable } from './two-tables.ts'
 
 interface Looked extends Found {
   readonly database: Database
-  /** That of the numbers in the request. */
+  /** The counter that the request's numbers belong to. */
   readonly counter?: Counter
   readonly dismissal?: Dismissal
 }

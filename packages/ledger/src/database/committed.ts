@@ -11,8 +11,8 @@ import { nextNew, placeOf, scopeOf } from '../sequence/sequences.ts'
 import { countersByTableKey } from '../sequence/table-keys.ts'
 import type { State } from '../state.ts'
 
-// After a restore, each client says how far it has seen the counters come. Its word never holds a counter that issues numbers,
-// and moves one no further than `sequence.ensureAtLeast` could.
+// After a restore, each client reports the largest number that it has seen committed. A client's report never stops an
+// active counter, and moves one no further than `sequence.ensureAtLeast` could.
 
 type Committed = NonNullable<RequestOf<'sequence.checkTable'>['committed']>
 

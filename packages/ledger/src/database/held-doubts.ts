@@ -5,7 +5,8 @@ import type { Reservation } from '../sequence/sequence.ts'
 import type { State } from '../state.ts'
 import type { Database } from './database.ts'
 
-// A table that went back lacks rows that were committed. So its word does not return a number that was open at that time.
+// A table that went back lacks rows that were committed. A missing row then proves no rollback, so a number that was
+// open at that time stays in doubt.
 
 /** The `document` of a doubt that its table cannot settle. */
 const DATABASE_BEHIND = 'databaseBehind'
