@@ -83,10 +83,17 @@ function commandsOf(page: string): string[] {
 const wordsOf = (line: string): string[] =>
   [...line.replace(/ +# .*$/, '').matchAll(/'([^']*)'|(\S+)/g)].map(([, quoted, plain]) => quoted ?? plain!)
 
-await t.test('the commands of the page about numbers work as written', async (t) => {
+/** The pages about numbers, in English and Portuguese. */
+const numberPages = [
+  ['gaps.md', 'pt-BR/lacunas.md'],
+  ['sequences.md', 'pt-BR/sequencias.md'],
+  ['import.md', 'pt-BR/importacao.md'],
+] as const
+
+await t.test('the commands of the pages about numbers work as written', async (t) => {
   const here = { state, addresses }
   const files = t.testdir({
-    'numbering.csv': 'name,company,branch,period,last\nnf,01,0101,,50000\npedido,01,,,123\n',
+    'numbering.csv': 'name,company,branch,period,last\nnf,01,0101,,40000\npedido,01,,,123\n',
   })
   const place = ['--company', '01', '--branch', '0101']
   const done = async (...words: string[]) => {
@@ -96,7 +103,7 @@ await t.test('the commands of the page about numbers work as written', async (t)
   // What the ERP has done before.
   await done('sequence', 'reserve', 'nf', '--kind', 'gapless', '--width', '9', ...place)
   const ids = new Map<string, string>()
-  for (const line of commandsOf('sequences.md')) {
+  for (const line of numberPages.flatMap(([page]) => commandsOf(page))) {
     if (line.startsWith('sequence gaps')) {
       // Three gaps to declare.
       for (const last of ['000000010', '000000020', '000000030']) {
@@ -113,8 +120,8 @@ await t.test('the commands of the page about numbers work as written', async (t)
   }
   const gaps = await trancaJson<{ to: string; filing: { state: string } }[]>(['sequence', 'gaps', 'nf'], here)
   t.match(
-    gaps.at(-1),
-    { to: '000050000', filing: { state: /^used$/ } },
+    gaps.find(({ to }) => to === '000040000'),
+    { filing: { state: /^used$/ } },
     'the numbers of the old system are in use',
   )
 })
@@ -122,5 +129,5 @@ await t.test('the commands of the page about numbers work as written', async (t)
 await t.test('both languages have the same commands', async (t) => {
   const plain = (page: string) =>
     commandsOf(page).map((line) => line.replace(/'[^']*'| +#.*$/g, '').replace(/\S+\.csv/, 'FILE'))
-  t.same(plain('pt-BR/sequencias.md'), plain('sequences.md'))
+  for (const [english, portuguese] of numberPages) t.same(plain(portuguese), plain(english), english)
 })

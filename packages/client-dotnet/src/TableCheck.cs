@@ -19,7 +19,7 @@ namespace Tranca
     }
 
     /// <summary>
-    /// Lets the cluster compare a table with what it remembers (docs/going-back.md). The cluster says which rows to count, and it
+    /// Lets the cluster compare a table with what it remembers (docs/internals/numbers.md). The cluster says which rows to count, and it
     /// alone decides.
     /// </summary>
     internal sealed class TableCheck

@@ -32,7 +32,7 @@ const fields = fieldsOf(schema)
 /** The lines of the table, by the fields in their first cell. */
 function linesOf(page: string, title: string): Map<string, string> {
   const text = readFileSync(`${docs}${page}`, 'utf8')
-  const section = text.slice(text.indexOf(`\n## ${title}\n`))
+  const section = text.split('\n## ').find((part) => part.startsWith(`${title}\n`))!
   const lines = new Map<string, string>()
   for (const [line, names] of section.matchAll(/^\| (`.*?) \|.*$/gm))
     for (const [, name] of names!.matchAll(/`(.+?)`/g)) lines.set(name!, line)

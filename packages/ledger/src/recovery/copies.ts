@@ -4,7 +4,7 @@ import { DONE } from '../result.ts'
 import { changeService, ENTRY_GAP_MS_MAX, isEntryGap } from './interruptions.ts'
 
 // A mark outside this history proves that there is a second one. That is a loss, unless the second one began with an
-// interruption and ran while this one served (docs/going-back.md). Whatever is unclear counts as a loss.
+// interruption and ran while this one served (docs/internals/numbers.md). Whatever is unclear counts as a loss.
 
 /** A machine restarts within this time. In a longer interruption, the ERP may have been moved to the copy. */
 const RESTART_MS_MAX = 900_000

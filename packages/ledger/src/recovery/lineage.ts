@@ -5,7 +5,7 @@ import { numberOf } from './incarnation.ts'
 import { beginService } from './interruptions.ts'
 
 // A cluster that starts from old copies uses the same terms and indexes a second time. Only the random number of each term
-// tells the two histories apart, so the ledger keeps those of its last terms (docs/going-back.md).
+// tells the two histories apart, so the ledger keeps those of its last terms (docs/internals/numbers.md).
 
 const TERMS_MAX = 100
 

@@ -14,7 +14,7 @@ type Witnesses = Pick<Membership, 'withLess' | 'ahead'>
 
 /**
  * Finds out that the cluster was set back to old copies, and has the ledger treat that as a restore. The proof comes from the
- * members, or from the mark of a client (docs/going-back.md).
+ * members, or from the mark of a client (docs/internals/numbers.md).
  */
 export class SetBack implements Part {
   readonly #context: NodeContext

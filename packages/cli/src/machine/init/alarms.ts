@@ -41,7 +41,7 @@ export async function alarmFilesOf(
   const isPlain =
     options.smtpNoTls ||
     (mayAsk && (await lacksTls(smtp)) && (await agrees(context, texts.get('say.ask.smtpNoTls'))))
-  const text = `# Written by tranca init. All fields: docs/watching.md.\n${stringify(settingsWith(isPlain))}`
+  const text = `# Written by tranca init. All fields: docs/configuration.md.\n${stringify(settingsWith(isPlain))}`
   return { [ALARM_FILE]: text, ...authority }
 }
 
