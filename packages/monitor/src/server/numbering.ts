@@ -2,6 +2,7 @@ import { type Admin, RefusedError, TrancaError } from '@tranca/client'
 import { pagesOf } from '@tranca/client/internal'
 import type { Numbering } from '@tranca/health'
 import { isReconciledLongAgo } from '@tranca/health/internal'
+import type { ResultOf } from '@tranca/protocol'
 import { type GapsDue, gapsDue, joinGapsDue } from './gap-filing.ts'
 import { type Counter, counterRow, gapBatches, namespacesOf, type Reconciliation } from './names.ts'
 
@@ -11,6 +12,8 @@ const DEADLINE_MS = 40_000
 const KEPT_MAX = 10_000
 /** Beyond that, each namespace still keeps so many, so that none hides the troubles of another. */
 const KEPT_OF_EACH = 10
+/** A round trip costs the leader more than the read of a small namespace, so the first pages of so many are asked for together. */
+const NAMESPACES_AT_ONCE = 32
 
 /** What the rules of health need of the sequences. Undefined: the caller may not see them, or the cluster did not answer. */
 export async function readNumbering(admin: Admin, nowMs: number): Promise<Numbering | undefined> {
@@ -26,9 +29,9 @@ export async function readNumbering(admin: Admin, nowMs: number): Promise<Number
 export async function numberingOf(admin: Admin, nowMs: number) {
   const survey = new Survey(admin, nowMs)
   const unread: string[] = []
-  for (const namespace of await namespacesOf(admin)) {
-    if (!(await survey.read(namespace))) unread.push(namespace)
-  }
+  const namespaces = await namespacesOf(admin)
+  for (let at = 0; at < namespaces.length; at += NAMESPACES_AT_ONCE)
+    unread.push(...(await survey.read(namespaces.slice(at, at + NAMESPACES_AT_ONCE))))
   const { counters, differing, old, agreed, due } = survey
   return {
     counters: counters.rows,
@@ -49,6 +52,30 @@ export async function readGapsDue(
   let due = gapsDue([], nowMs)
   for await (const gaps of gapBatches(admin, filed)) due = joinGapsDue(due, gapsDue(gaps, nowMs))
   return due
+}
+
+interface Lists {
+  readonly namespace: string
+  readonly counters: AsyncIterable<ResultOf<'sequence.list'>>
+  readonly reconciliations: AsyncIterable<ResultOf<'sequence.reconciliations'>>
+}
+
+function listsOf(admin: Admin, namespace: string): Lists {
+  return {
+    namespace,
+    counters: prefetched(pagesOf(admin, { op: 'sequence.list', namespace, only: 'attention' })),
+    reconciliations: prefetched(pagesOf(admin, { op: 'sequence.reconciliations', namespace })),
+  }
+}
+
+/** Asks for the first page now. Its error comes when the pages are read. */
+function prefetched<Page>(pages: AsyncGenerator<Page>): AsyncIterable<Page> {
+  const first = pages.next()
+  first.catch(() => {})
+  return (async function* () {
+    yield (await first).value
+    yield* pages
+  })()
 }
 
 /** Rows that come namespace after namespace. */
@@ -79,12 +106,20 @@ class Survey {
     this.due = gapsDue([], nowMs)
   }
 
-  /** False: some of the namespace, or all of it, is not read. */
-  async read(namespace: string): Promise<boolean> {
+  /** Returns the namespaces of which something, or everything, is not read. */
+  async read(namespaces: readonly string[]): Promise<readonly string[]> {
+    if (this.#isLate) return namespaces
+    const unread: string[] = []
+    for (const lists of namespaces.map((namespace) => listsOf(this.#admin, namespace)))
+      if (!(await this.#readOne(lists))) unread.push(lists.namespace)
+    return unread
+  }
+
+  async #readOne(lists: Lists): Promise<boolean> {
     if (this.#isLate) return false
     try {
-      const hasAllCounters = await this.#readCounters(namespace)
-      return (await this.#readReconciliations(namespace)) && hasAllCounters
+      const hasAllCounters = await this.#readCounters(lists)
+      return (await this.#readReconciliations(lists)) && hasAllCounters
     } catch (error) {
       if (error instanceof RefusedError && error.code === 'namespaceBusy') return false
       throw error
@@ -95,11 +130,11 @@ class Survey {
     return performance.now() > this.#endMs
   }
 
-  async #readCounters(namespace: string): Promise<boolean> {
+  async #readCounters({ namespace, counters }: Lists): Promise<boolean> {
     const admin = this.#admin
     const kept = this.counters.rows.length
     let isWhole = true
-    for await (const page of pagesOf(admin, { op: 'sequence.list', namespace, only: 'attention' })) {
+    for await (const page of counters) {
       isWhole =
         page.sequences.every((counter) => this.counters.add(counterRow(namespace, counter))) &&
         !(page.next !== undefined && this.#isLate)
@@ -113,10 +148,10 @@ class Survey {
     return isWhole
   }
 
-  async #readReconciliations(namespace: string): Promise<boolean> {
+  async #readReconciliations({ namespace, reconciliations }: Lists): Promise<boolean> {
     let isWhole = true
     try {
-      for await (const page of pagesOf(this.#admin, { op: 'sequence.reconciliations', namespace })) {
+      for await (const page of reconciliations) {
         for (const one of page.reconciliations) isWhole = this.#note({ ...one, namespace }) && isWhole
         if (page.next !== undefined && this.#isLate) return false
       }
