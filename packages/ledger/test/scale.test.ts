@@ -53,6 +53,12 @@ async function callsBeside(size: number): Promise<Map<string, number>> {
   billing({ op: 'session.close' })
   await steps('the end of a session')
   await read('sequence.list', { only: 'attention' })
+  await count('a page of many doubts', () =>
+    granted(world.query({ op: 'sequence.inDoubt', namespace: 'billing', prefix: '', database: 9, limit: 9 })),
+  )
+  await count('a counter with many doubts', () =>
+    granted(world.query({ op: 'sequence.list', namespace: 'billing', prefix: '', limit: 9 })),
+  )
   await read('sequence.reconciliations')
   await read('sequence.databases')
   await read('sequence.evidence')

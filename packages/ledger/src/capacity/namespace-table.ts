@@ -86,6 +86,8 @@ export class NamespaceTable<V> {
 
 type Tree<V> = InstanceType<typeof sortedBtree.default<string, V>>
 
+const STOP = { break: true } as const
+
 /** Its parts are in the order of their keys, which is the same on every member. It must not change while somebody iterates. */
 export class SortedTable<V> extends NamespaceTable<V> {
   /** The rows whose keys begin with `prefix` and follow `after`. The prefix has at least the namespace and its \0. */
@@ -98,10 +100,17 @@ export class SortedTable<V> extends NamespaceTable<V> {
     }
   }
 
-  /** The first `max` rows of {@link from}. */
-  take(prefix: string, after: string, max: number): V[] {
+  /**
+   * The first `max` rows of {@link from}. It makes no garbage for a row: during a full collection, each megabyte of garbage costs
+   * the member about 80 ms.
+   */
+  take(prefix: string, after = '', max = Number.POSITIVE_INFINITY): V[] {
     const rows: V[] = []
-    for (const row of this.from(prefix, after)) if (rows.push(row) >= max) break
+    const part = this.in(namespaceOf(prefix)) as Tree<V>
+    if (part.size === 0) return rows
+    const visit = (key: string, row: V): typeof STOP | undefined =>
+      !key.startsWith(prefix) || (key !== after && rows.push(row) >= max) ? STOP : undefined
+    part.forRange(after > prefix ? after : prefix, part.maxKey()!, true, visit)
     return rows
   }
 

@@ -21,6 +21,6 @@ export class Bindings<Open> {
 
   /** Of all namespaces, in no meaningful order. */
   of(databases: readonly number[]): Open[] {
-    return databases.flatMap((database) => [...(this.#byDatabase.get(database) ?? [])])
+    return ([] as Open[]).concat(...databases.map((database) => [...(this.#byDatabase.get(database) ?? [])]))
   }
 }

@@ -1,5 +1,5 @@
 import { rowBytes } from '../capacity/namespace.ts'
-import { SortedTable } from '../capacity/namespace-table.ts'
+import { NamespaceTable, SortedTable } from '../capacity/namespace-table.ts'
 import type { Core } from '../core.ts'
 import { nameKey } from '../names.ts'
 import type { Row, RowKey } from '../rows.ts'
@@ -99,12 +99,14 @@ export class Doubts {
   readonly #core: Core
   /** By counter and value. */
   readonly #table: SortedTable<Doubt>
+  readonly #setAside: NamespaceTable<Doubt>
   /** Those that wait for a database. */
   readonly bound = new Bindings<Doubt>()
 
   constructor(core: Core) {
     this.#core = core
     this.#table = new SortedTable(core.namespaces, 'numbers', rowBytes.doubt)
+    this.#setAside = new NamespaceTable(core.namespaces)
   }
 
   get size(): number {
@@ -113,25 +115,33 @@ export class Doubts {
 
   /** Wall clock of the oldest one, epoch ms. Looks at all of them. */
   get oldestMs(): number | undefined {
-    let oldest: number | undefined
-    for (const { sinceMs } of this.#table.values()) {
-      if (oldest === undefined || sinceMs < oldest) oldest = sinceMs
-    }
-    return oldest
+    let oldest: Doubt | undefined
+    this.#forEach((doubt) => {
+      if (oldest === undefined || doubt.sinceMs < oldest.sinceMs) oldest = doubt
+    })
+    return oldest?.sinceMs
   }
 
-  /** Looks at all of them. */
   get setAside(): number {
-    let count = 0
-    for (const { isSetAside } of this.#table.values()) if (isSetAside) count += 1
-    return count
+    return this.#setAside.size
   }
 
   /** Those that a client library has put in doubt because their transactions ended early. Looks at all of them. */
   get ofLostTransactions(): number {
     let count = 0
-    for (const { document } of this.#table.values()) if (document === 'transactionLost') count += 1
+    this.#forEach(({ document }) => {
+      if (document === 'transactionLost') count += 1
+    })
     return count
+  }
+
+  #forEach(visit: (doubt: Doubt) => void): void {
+    if (this.size > 0) for (const name of this.#table.namespaces()) this.#table.in(name).forEach(visit)
+  }
+
+  /** In no meaningful order. */
+  setAsideIn(namespace: string): Iterable<Doubt> {
+    return this.#setAside.in(namespace).values()
   }
 
   all(): Iterable<Doubt> {
@@ -140,7 +150,7 @@ export class Doubts {
 
   /** By counter and value. */
   in(namespace: string, namePrefix = ''): Doubt[] {
-    return [...this.#table.from(nameKey(namespace, namePrefix))]
+    return this.#table.take(nameKey(namespace, namePrefix))
   }
 
   countIn(namespace: string): number {
@@ -149,7 +159,7 @@ export class Doubts {
 
   /** By value. */
   of(counter: Counter): Doubt[] {
-    return counter.inDoubt === 0 ? [] : [...this.#table.from(`${counter.key}\0`)]
+    return counter.inDoubt === 0 ? [] : this.#table.take(`${counter.key}\0`)
   }
 
   /** The first `max` of them whose values are above `after`. */
@@ -190,11 +200,13 @@ export class Doubts {
 
   link(doubt: Doubt): void {
     this.#table.set(keyOf(doubt.counter, doubt.value), doubt)
+    if (doubt.isSetAside) this.#setAside.set(keyOf(doubt.counter, doubt.value), doubt)
     doubt.counter.inDoubt += 1
     if (doubt.binding !== undefined) this.bound.add(doubt, doubt.binding)
   }
 
   remove(doubt: Doubt): void {
+    if (doubt.isSetAside) this.#setAside.delete(keyOf(doubt.counter, doubt.value))
     this.#table.delete(keyOf(doubt.counter, doubt.value))
     doubt.counter.inDoubt -= 1
     if (doubt.binding !== undefined) this.bound.delete(doubt, doubt.binding)

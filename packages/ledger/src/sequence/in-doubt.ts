@@ -20,20 +20,26 @@ export const sequenceInDoubt: Read<'sequence.inDoubt'> = (
   const ids = database === undefined ? [] : sequences.databases.idsLike(database)
   const doubts =
     database === undefined ? sequences.doubts.in(namespace, prefix) : sequences.doubts.bound.of(ids)
-  const found = [...doubts, ...(reserved ? sequences.bound.of(ids).map(asDoubt) : [])]
-    .filter((doubt) => {
-      const { id, counter, binding } = doubt
-      const { sequence } = counter
-      if (
-        id <= after ||
-        (database !== undefined &&
-          (!sequences.databases.isSame(namespace, binding?.database, database) || isHeld(doubt)))
-      )
-        return false
-      return namespaceOf(sequence.key) === namespace && nameOf(sequence.key).startsWith(prefix)
-    })
-    .sort((a, b) => a.id - b.id)
-  const shown = found.slice(0, pageSize(limit, sequences.core.limits.listMax))
+  const isWanted = (doubt: Listed): boolean => {
+    const { key } = doubt.counter.sequence
+    if (
+      database !== undefined &&
+      (isHeld(doubt) || !sequences.databases.isSame(namespace, doubt.binding?.database, database))
+    )
+      return false
+    return namespaceOf(key) === namespace && nameOf(key).startsWith(prefix)
+  }
+  const size = pageSize(limit, core.limits.listMax)
+  const found: Listed[] = []
+  // A crashed billing run leaves 100,000 numbers. Only those that can still be on this page, or begin the next, are looked at.
+  let lastId = Number.POSITIVE_INFINITY
+  const offer = (doubt: Listed): void => {
+    if (isWanted(doubt) && found.push(doubt) > 2 * size) lastId = keepFirst(found, size + 1)
+  }
+  for (const doubt of doubts) if (doubt.id > after && doubt.id < lastId) offer(doubt)
+  for (const open of reserved ? sequences.bound.of(ids) : [])
+    if (open.order > after && open.order < lastId) offer(asDoubt(open))
+  const shown = found.sort(byId).slice(0, size)
   const numbers = shown.map((doubt) => viewOf(sequences, doubt, database))
   const page = withNext({ numbers }, shown.length < found.length ? shown.at(-1)!.id : undefined)
   if (database === undefined) return { ok: true, value: page }
@@ -46,6 +52,16 @@ export const sequenceInDoubt: Read<'sequence.inDoubt'> = (
 }
 
 type Listed = Omit<Doubt, keyof Row | 'isRestored' | 'failures'>
+
+function byId(a: Listed, b: Listed): number {
+  return a.id - b.id
+}
+
+/** Returns the largest id that is kept. */
+function keepFirst(doubts: Listed[], count: number): number {
+  doubts.sort(byId).length = count
+  return doubts[count - 1]!.id
+}
 
 function asDoubt({ order: id, counter, value, prefix, binding, owner }: Reservation): Listed {
   const who = { session: owner.session.id, client: owner.session.client, owner: owner.name }
@@ -97,8 +113,9 @@ function settledBeforeMs({ bound, doubts, core, databases }: Sequences, database
   const ids = databases.idsLike(database)
   for (const open of [bound.of(ids), doubts.bound.of(ids)]) {
     for (const { binding, counter } of open) {
-      if (binding && databases.isSame(namespaceOf(counter.key), binding.database, database))
-        oldestMs = Math.min(oldestMs, binding.reservedMs)
+      if (binding === undefined || binding.reservedMs >= oldestMs) continue
+      if (databases.isSame(namespaceOf(counter.key), binding.database, database))
+        oldestMs = binding.reservedMs
     }
   }
   return oldestMs

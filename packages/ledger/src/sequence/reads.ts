@@ -120,8 +120,7 @@ function passedOverOf(sequences: Sequences, counter: Counter, wallMs: number) {
 /** For each counter with numbers that are set aside: how many, and the smallest one. */
 function setAsideOf({ doubts }: Sequences, namespace: string) {
   const found = new Map<Counter, { count: number; value: string; id: number }>()
-  for (const { isSetAside, counter, value, id } of doubts.in(namespace)) {
-    if (!isSetAside) continue
+  for (const { counter, value, id } of doubts.setAsideIn(namespace)) {
     const before = found.get(counter)
     const first = before !== undefined && before.value < value ? before : { value, id }
     found.set(counter, { count: (before?.count ?? 0) + 1, value: first.value, id: first.id })
