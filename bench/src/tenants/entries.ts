@@ -25,7 +25,7 @@ const TERMS = {
 } as const
 const BLOCK = 500
 /** As often as a member makes a checkpoint. */
-const CHANGED_MAX = 10_000
+const CHANGED_MAX = 5_000
 const LOCKS_EACH = 50
 
 export interface LongWork {

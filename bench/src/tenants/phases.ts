@@ -3,6 +3,7 @@ import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { type Admin, RefusedError, type Session } from '@tranca/client'
+import { pagesOf } from '@tranca/client/internal'
 import type { OwnTarget } from '../measure/cluster.ts'
 import { drawFromEach, openTenant, SPEC, tranca } from './provider.ts'
 
@@ -90,6 +91,21 @@ export function neighborsWork(
         (await admin.request({ op: 'sequence.list', namespace: utility })).sequences[0]?.inDoubt
       while ((await inDoubt()) !== blocks * BLOCK) await delay(POLL_MS)
       await billing.close()
+    },
+    async 'its restart'() {
+      const session = await openTenant(target, utility)
+      // As a client library looks for the numbers that its database must settle.
+      let count = 0
+      for await (const { numbers } of pagesOf(session, {
+        op: 'sequence.inDoubt',
+        namespace: '',
+        prefix: '',
+        database: 1,
+        reserved: true,
+      }))
+        count += numbers.length
+      if (count !== blocks * BLOCK) throw new Error(`${count} numbers are in doubt`)
+      await session.close()
     },
     async 'runaway names'() {
       const session = await openTenant(target, wild)
