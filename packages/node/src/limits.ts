@@ -91,8 +91,8 @@ export const limits = {
   snapshotInVainMs: 10_000,
   /** A member that has got a snapshot and does not go on from there for so long: the log is not kept for it any more. */
   snapshotFollowMs: 30_000,
-  /** Rows that one checkpoint takes in one go, a few microseconds each; fewer would write again what soon changes again. */
-  changedRowsMax: 10_000,
+  /** Rows that one checkpoint takes in one go, which takes 30 µs each during a full collection; fewer would write again what soon changes again. */
+  changedRowsMax: 5_000,
   /** Followers hear of a commit after so long, if no append or heartbeat has told them before. */
   commitTellMs: 5,
   /** A peer whose socket holds more unsent bytes than this gets no further messages until it drains. */

@@ -51,12 +51,12 @@ await t.test('a log that grows fast is cut in between', async (t) => {
 
 await t.test('rows that changed do not pile up for one', async (t) => {
   t.strictSame(
-    checkpointsOf(entries(11, 19), () => 9_999),
+    checkpointsOf(entries(11, 19), () => 4_999),
     [],
   )
   let rows = 0
   t.strictSame(
-    checkpointsOf(entries(11, 14), () => (rows += 4_000)),
+    checkpointsOf(entries(11, 14), () => (rows += 2_000)),
     [13, 14],
   )
 })

@@ -12,8 +12,8 @@ const DEADLINE_MS = 40_000
 const KEPT_MAX = 10_000
 /** Beyond that, each namespace still keeps so many, so that none hides the troubles of another. */
 const KEPT_OF_EACH = 10
-/** A round trip costs the leader more than the read of a small namespace, so the first pages of so many are asked for together. */
-const NAMESPACES_AT_ONCE = 32
+/** A round trip costs the leader more than the read of a small namespace, so this many are asked for together. More would hold up its turns. */
+const NAMESPACES_AT_ONCE = 8
 
 /** What the rules of health need of the sequences. Undefined: the caller may not see them, or the cluster did not answer. */
 export async function readNumbering(admin: Admin, nowMs: number): Promise<Numbering | undefined> {
