@@ -1,6 +1,7 @@
 import type { LicenseRule } from '../contract.ts'
 import { isLentToOther, ownSeat } from './own-seat.ts'
-import type { Asked, Hold, Pool } from './pool.ts'
+import type { Hold } from './place.ts'
+import type { Asked, Pool } from './pool.ts'
 import { type Bound, overMax, unfilledOf } from './rules.ts'
 import type { Verdict } from './verdict.ts'
 

@@ -1,312 +1,45 @@
-import type { ConsumerPart } from '@tranca/license-key'
-import type { About, GrantStatus, Installation } from '../contract.ts'
-import { Holding, type Line, type Owner, type Session, type Waiter } from '../graph.ts'
+import type { Installation } from '../contract.ts'
+import type { Line, Waiter } from '../graph.ts'
 import { HashTable } from '../hash-table.ts'
-import type { Found } from '../result.ts'
 import type { Row, RowKey } from '../rows.ts'
 import { Timers } from '../timers.ts'
-import type { Deadline } from './deadline.ts'
+import { type AskedFieldsOf, AskedOf } from './asked.ts'
+import { CoolDownOf } from './cool-down.ts'
+import { GrantOf } from './grant.ts'
 import type { PeakMeter } from './peak-meter.ts'
+import { PlaceOf } from './place.ts'
 import { isDistributed, type ProductSpec, unitsOf } from './product-spec.ts'
-import type { CoolDownRow, GrantRow, PoolRow, SeatRow } from './row-shapes.ts'
-import type { Bound, PoolRules, Subject } from './rules.ts'
+import type { PoolRow } from './row-shapes.ts'
+import type { PoolRules } from './rules.ts'
+import { SeatOf } from './seat.ts'
 import type { Account } from './usage.ts'
-import type { Verdict } from './verdict.ts'
 
 // A Pool is a product in one installation type. A Seat is what counts in it: some units of one consumer.
 // A Grant is what an owner holds: it asks only, has a seat, or shares one.
 
 export const INSTALLATIONS: readonly Installation[] = ['production', 'homologation', 'development']
 
-/**
- * What a seat is doing. `held`: it has grants, or is assigned or borrowed. `lingering`: it stays with its
- * consumer for a while and counts. `resting`: in the reuse queue; it gives way to whoever needs its units.
- */
-export type SeatState = SeatRow['state']
-
-/** The counted units of one consumer. Row `t/<id>`. */
-export class Seat implements Row {
-  readonly id: number
-  readonly pool: Pool
-  /** undefined: each request by itself. */
-  key: string | undefined
-  subject: Subject
-  units: number
-  /** Running number of the (first) unit in the pool. */
-  readonly unit: number
-  /** Cluster time at which the unit was taken: its age for reuse. */
-  readonly takenMs: number
-  /** Wall clock. */
-  sinceMs: number
-  state: SeatState = 'held'
-  /** Assigned to a named user. */
-  assigned = false
-  /** Who assigned it, for people; '': nobody, or it was before all members knew this. */
-  assignedBy = ''
-  /** Assigned by an administrator, and the user has never worked with it. */
-  isUnused = false
-  borrows = 0
-  /** Units of a pool lease. */
-  isLease = false
-  grantCount = 0
-  firstGrant: Grant | undefined = undefined
-  lastGrant: Grant | undefined = undefined
-  /** End of the rest or the lingering. */
-  deadline: Deadline | undefined = undefined
-  /** While it lingers longer because of a rule: what the application had asked for. */
-  askedLingerMs: number | undefined = undefined
-  /** Place in the reuse queue. */
-  restOrder = 0
-  previousResting: Seat | undefined = undefined
-  nextResting: Seat | undefined = undefined
-  previous: Seat | undefined = undefined
-  next: Seat | undefined = undefined
-  /** Cluster time up to which its use is in the usage log. */
-  accruedMs: number
-  account: Account | undefined = undefined
-  /** The feature that took the units, for usage; '': none, or it was before all members knew this. */
-  feature = ''
-  featureAccount: Account | undefined = undefined
-  dirtyAt = -1
-  stored = false
-  gone = false
-
-  constructor(pool: Pool, fields: SeatFields) {
-    this.pool = pool
-    this.id = fields.id
-    this.key = fields.key
-    this.subject = fields.subject
-    this.units = fields.units
-    this.unit = fields.unit
-    this.takenMs = fields.takenMs
-    this.sinceMs = fields.sinceMs
-    this.accruedMs = fields.accruedMs
-  }
-
-  /** Nobody needs it any more. */
-  get isIdle(): boolean {
-    return this.grantCount === 0 && !this.assigned && this.borrows === 0
-  }
-
-  addGrant(grant: Grant): void {
-    const last = this.lastGrant
-    grant.previousOfSeat = last
-    if (last === undefined) this.firstGrant = grant
-    else last.nextOfSeat = grant
-    this.lastGrant = grant
-    this.grantCount += 1
-  }
-
-  removeGrant(grant: Grant): void {
-    const { previousOfSeat: previous, nextOfSeat: next } = grant
-    if (previous === undefined) this.firstGrant = next
-    else previous.nextOfSeat = next
-    if (next === undefined) this.lastGrant = previous
-    else next.previousOfSeat = previous
-    grant.previousOfSeat = undefined
-    grant.nextOfSeat = undefined
-    this.grantCount -= 1
-  }
-
-  rowKey(): RowKey<'t'> {
-    return `t/${this.id}`
-  }
-
-  rowValue(): SeatRow {
-    const { subject } = this
-    const row: SeatRow = {
-      pool: this.pool.id,
-      user: subject.user,
-      group: subject.group,
-      company: subject.company,
-      host: subject.host,
-      units: this.units,
-      unit: this.unit,
-      takenMs: this.takenMs,
-      sinceMs: this.sinceMs,
-      accruedMs: this.accruedMs,
-      state: this.state,
-      assigned: this.assigned,
-      lease: this.isLease,
-      deadlineMs: this.deadline === undefined ? -1 : this.deadline.deadlineMs,
-      restOrder: this.restOrder,
-    }
-    return {
-      ...row,
-      ...(this.key !== undefined && { key: this.key }),
-      ...(this.isUnused && { unused: true }),
-      ...(this.assignedBy !== '' && { assignedBy: this.assignedBy }),
-      ...(this.askedLingerMs !== undefined && { askedLingerMs: this.askedLingerMs }),
-      ...(this.feature !== '' && { feature: this.feature }),
-    }
-  }
-}
+// A pool and its parts point to each other. So each part takes the pool as a type parameter, and is bound to it here.
+export type Seat = SeatOf<Pool>
+export const Seat = SeatOf<Pool>
+export type Grant = GrantOf<Pool, Seat>
+export const Grant = GrantOf<Pool, Seat>
+export type Asked = AskedOf<Pool, Seat>
+export const Asked = AskedOf<Pool, Seat>
+export type AskedFields = AskedFieldsOf<Pool, Seat>
+export type Place = PlaceOf<Pool, LicenseCaller>
+export const Place = PlaceOf<Pool, LicenseCaller>
+export type CoolDown = CoolDownOf<Pool>
+export const CoolDown = CoolDownOf<Pool>
 
 /** A loan, as a pool sees it. */
 export interface Loan extends Row {
   seat: Seat
 }
 
-export type SeatFields = {
-  readonly id: number
-  readonly key: string | undefined
-  readonly subject: Subject
-  readonly units: number
-  readonly unit: number
-  readonly takenMs: number
-  readonly sinceMs: number
-  readonly accruedMs: number
-}
-
-/**
- * A grant: the part of a pool that an owner holds. It is the row `d/<order>`, and the order is the number of
- * the grant.
- */
-export class Grant extends Holding implements Row {
-  readonly pool: Pool
-  /** undefined: asked only. */
-  readonly seat: Seat | undefined
-  subject: Subject
-  readonly feature: string
-  readonly status: GrantStatus
-  /** Units asked for. */
-  readonly units: number
-  readonly token: number
-  /** Wall clock, epoch ms. */
-  readonly sinceMs: number
-  readonly lingerMs: number
-  /** As asked; 0 = none. A rule may make it shorter. */
-  readonly idleMs: number
-  readonly module: number | undefined
-  readonly about: About | undefined
-  idle: Deadline | undefined = undefined
-  /** Wall clock of the last renewal. */
-  renewedMs: number | undefined = undefined
-  /** When its owner last worked. Only the owner's oldest grant has it. */
-  worked: GrantRow['worked'] = undefined
-  /** A lease's holders. */
-  taken: Set<string> | undefined = undefined
-  previousOfSeat: Grant | undefined = undefined
-  nextOfSeat: Grant | undefined = undefined
-  /** Neighbors among all grants. */
-  previousGrant: Grant | undefined = undefined
-  nextGrant: Grant | undefined = undefined
-  dirtyAt = -1
-  stored = false
-  gone = false
-
-  constructor(owner: Owner, order: number, pool: Pool, seat: Seat | undefined, fields: GrantFields) {
-    super(owner, order)
-    this.pool = pool
-    this.seat = seat
-    this.subject = fields.subject
-    this.feature = fields.feature
-    this.status = fields.status
-    this.units = fields.units
-    this.token = fields.token
-    this.sinceMs = fields.sinceMs
-    this.lingerMs = fields.lingerMs
-    this.idleMs = fields.idleMs
-    this.module = fields.module
-    this.about = fields.about
-  }
-
-  get kind(): 'grant' {
-    return 'grant'
-  }
-
-  override get isWaitedFor(): boolean {
-    return this.seat !== undefined && !this.pool.isEmpty
-  }
-
-  get id(): number {
-    return this.order
-  }
-
-  get ownerWorked(): GrantRow['worked'] {
-    return (this.owner.oldestGrant as Grant | undefined)?.worked
-  }
-
-  /** Wall clock of the last activity; undefined: there was none since the check-out. */
-  get activeMs(): number | undefined {
-    const workedMs = this.ownerWorked?.wallMs ?? 0
-    return workedMs > (this.renewedMs ?? this.sinceMs) ? workedMs : this.renewedMs
-  }
-
-  rowKey(): RowKey<'d'> {
-    return `d/${this.order}`
-  }
-
-  rowValue(): GrantRow {
-    const { subject, owner } = this
-    const row: GrantRow = {
-      session: owner.session.id,
-      owner: owner.name,
-      pool: this.pool.id,
-      seat: this.seat === undefined ? 0 : this.seat.id,
-      feature: this.feature,
-      user: subject.user,
-      group: subject.group,
-      company: subject.company,
-      host: subject.host,
-      status: this.status,
-      units: this.units,
-      token: this.token,
-      sinceMs: this.sinceMs,
-      lingerMs: this.lingerMs,
-      idleMs: this.idleMs,
-      idleAtMs: this.idle === undefined ? -1 : this.idle.deadlineMs,
-      ...(this.module !== undefined && { module: this.module }),
-      ...(this.about !== undefined && { about: this.about }),
-      ...(this.renewedMs !== undefined && { renewedMs: this.renewedMs }),
-      ...(this.worked !== undefined && { worked: this.worked }),
-    }
-    return this.taken === undefined ? row : { ...row, taken: [...this.taken] }
-  }
-}
-
-export type GrantFields = {
-  readonly subject: Subject
-  readonly feature: string
-  readonly status: GrantStatus
-  readonly units: number
-  readonly token: number
-  readonly sinceMs: number
-  readonly lingerMs: number
-  readonly idleMs: number
-  readonly module?: number | undefined
-  readonly about?: About | undefined
-}
-
 /** One who waits, as queues see it. */
 export interface LicenseCaller extends Waiter {
   readonly asked: Asked
-}
-
-/** What holds a request back, while units are free. */
-export interface Hold {
-  readonly rules: PoolRules
-  /** Its MAX; undefined: the units that are left are reserved for others, and it has no reservation. */
-  readonly bound: Bound | undefined
-  /** Units that it needs besides those of its consumer. */
-  readonly need: number
-}
-
-/** A place in one pool's queue. */
-export class Place {
-  readonly caller: LicenseCaller
-  readonly pool: Pool
-  readonly key: string | undefined
-  /** As found at the last look. The units of its consumer are as they were then. */
-  hold: Hold | undefined = undefined
-  previous: Place | undefined = undefined
-  next: Place | undefined = undefined
-
-  constructor(caller: LicenseCaller, pool: Pool) {
-    this.caller = caller
-    this.pool = pool
-    this.key = caller.asked.keyIn(pool)
-  }
 }
 
 /** The queue of a pool. Another file makes it. */
@@ -321,33 +54,6 @@ export interface PoolQueue {
   forgetHolds(key: string): void
   forgetHold(place: Place): void
   places(): Iterable<Place>
-}
-
-/** A consumer that was put out and may not come back yet. Row `o/<pool>\0<key>`. */
-export class CoolDown implements Row {
-  readonly pool: Pool
-  readonly key: string
-  readonly order: number
-  readonly deadlineMs: number
-  deadline: Deadline | undefined = undefined
-  dirtyAt = -1
-  stored = false
-  gone = false
-
-  constructor(pool: Pool, key: string, order: number, deadlineMs: number) {
-    this.pool = pool
-    this.key = key
-    this.order = order
-    this.deadlineMs = deadlineMs
-  }
-
-  rowKey(): RowKey<'o'> {
-    return `o/${this.pool.id}\0${this.key}`
-  }
-
-  rowValue(): CoolDownRow {
-    return { order: this.order, deadlineMs: this.deadlineMs }
-  }
 }
 
 /** What a company has said about a metric. */
@@ -537,136 +243,4 @@ export class Pool implements Row, Line {
 
 export function poolId(product: number, installation: Installation): string {
   return `${product}/${installation}`
-}
-
-/** A check-out, as the pools see it. */
-export class Asked implements Found {
-  readonly ok = true
-  readonly session: Session
-  readonly owner: string
-  readonly subject: Subject
-  readonly units: number
-  readonly priority: number
-  readonly feature: string
-  /** Of the session's installation type, in the order of the list; those that the customer has. */
-  readonly pools: readonly Pool[]
-  /** The group that the application says. */
-  readonly callerGroup: string
-  /** Every part of a consumer key must be there, and an on-demand product that is over its limit ends the list. */
-  readonly isStrict: boolean
-  /** Named units only for users who have one. */
-  readonly isAssignedOnly: boolean
-  readonly isGroupFromKey: boolean
-  /** A unit that goes with its user, who is counted whatever the product counts by. */
-  readonly isBorrow: boolean
-  /** Of a loan: the seat of its user that it shares. */
-  readonly seat: Seat | undefined
-  /** Units that a host hands out by itself. */
-  readonly isLease: boolean
-  /** Pools in which a unit of the same user and business group may be. */
-  readonly groupPools: readonly Pool[]
-  readonly module: number | undefined
-  readonly about: About | undefined
-  /** What was decided about it last; undefined: no pool gives anything. */
-  chosen: Pool | undefined = undefined
-  verdict: Verdict = 'notInContract'
-  #userGroup: string | undefined = undefined
-
-  constructor(session: Session, owner: string, pools: readonly Pool[], fields: AskedFields) {
-    this.session = session
-    this.owner = owner
-    this.pools = pools
-    this.subject = fields.subject
-    this.units = fields.units
-    this.priority = fields.priority
-    this.feature = fields.feature
-    this.callerGroup = fields.callerGroup ?? fields.subject.group
-    this.isStrict = fields.isStrict ?? false
-    this.isAssignedOnly = fields.isAssignedOnly ?? false
-    this.isGroupFromKey = fields.isGroupFromKey ?? false
-    this.isBorrow = fields.isBorrow ?? false
-    this.seat = fields.seat
-    this.isLease = fields.isLease ?? false
-    this.groupPools = fields.groupPools ?? NO_POOLS
-    this.module = fields.module
-    this.about = fields.about
-  }
-
-  /**
-   * The part of the pool's consumer key that is missing. Without it all who leave it out would share one unit.
-   */
-  missingIn(pool: Pool): ConsumerPart | undefined {
-    if (!this.isStrict) return undefined
-    const { consumerKey } = pool.spec
-    for (const part of consumerKey) {
-      if (part === 'session' || part === 'owner') continue
-      // A key without modules knows no business groups: a user without a group is still one consumer.
-      if (part === 'group' && !this.isGroupFromKey && consumerKey.length > 1) continue
-      if ((part === 'callerGroup' ? this.callerGroup : this.subject[part]) === '') return part
-    }
-    return undefined
-  }
-
-  /** Whether a contracted on-demand product before this pool is over its limit: then the list ends there. */
-  isBlockedBefore(pool: Pool): boolean {
-    if (!this.isStrict) return false
-    for (const each of this.pools) {
-      if (each === pool) return false
-      if (each.isOverMetric) return true
-    }
-    return false
-  }
-
-  /** Several units mean nothing where a product counts users or nothing. */
-  unitsOf(pool: Pool): number {
-    return pool.hasUnits ? this.units : 1
-  }
-
-  /** The consumer, by the product's template; undefined where each request counts by itself. */
-  keyIn(pool: Pool): string | undefined {
-    const { consumerKey } = pool.spec
-    if (consumerKey.length === 0) return undefined
-    const { subject } = this
-    if (consumerKey.length === 2 && consumerKey[0] === 'user' && consumerKey[1] === 'group') {
-      this.#userGroup ??= `${subject.user}\0${subject.group}`
-      return this.#userGroup
-    }
-    // One part more than others have, so it is nobody else's.
-    if (this.isBorrow && !consumerKey.includes('user')) return '\0'.repeat(consumerKey.length) + subject.user
-    let key = ''
-    for (const part of consumerKey) {
-      if (key !== '' || part !== consumerKey[0]) key += '\0'
-      if (part === 'session') key += this.session.id
-      else if (part === 'owner') key += `${this.session.id}/${this.owner}`
-      else if (part === 'callerGroup') key += this.callerGroup
-      else key += subject[part]
-    }
-    return key
-  }
-
-  /** What a cool-down holds on to. */
-  coolKeyIn(pool: Pool): string {
-    // Two parts more than others have: the host is kept from leases, and nobody from check-outs.
-    if (this.isLease) return '\0'.repeat(pool.spec.consumerKey.length + 1) + this.subject.host
-    return this.keyIn(pool) ?? this.subject.user
-  }
-}
-
-const NO_POOLS: readonly Pool[] = []
-
-export type AskedFields = {
-  readonly callerGroup?: string
-  readonly isStrict?: boolean
-  readonly isAssignedOnly?: boolean
-  readonly isGroupFromKey?: boolean
-  readonly isBorrow?: boolean
-  readonly seat?: Seat | undefined
-  readonly isLease?: boolean
-  readonly groupPools?: readonly Pool[]
-  readonly module?: number
-  readonly about?: About
-  readonly subject: Subject
-  readonly units: number
-  readonly priority: number
-  readonly feature: string
 }

@@ -7,7 +7,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'site-units-share-a-seat',
     bug: 'all units of a site count as one, if the product counts machines',
-    file: `${src}/license/pool.ts`,
+    file: `${src}/license/asked.ts`,
     find: "if (this.isBorrow && !consumerKey.includes('user'))",
     replace: 'if (consumerKey.length > 9)',
     catchers: ['table:ledger/sites'],
@@ -296,7 +296,7 @@ export const mutants: readonly Mutant[] = [
   {
     id: 'unit-for-each-session',
     bug: 'a user who works in two sessions needs two units',
-    file: `${src}/license/pool.ts`,
+    file: `${src}/license/asked.ts`,
     find: 'this.#userGroup ??= ',
     replace: 'this.#userGroup ??= this.session.id + ',
     catchers: ['simulator'],

@@ -1,0 +1,135 @@
+import type { About, GrantStatus } from '../contract.ts'
+import { Holding, type Owner } from '../graph.ts'
+import type { Row, RowKey } from '../rows.ts'
+import type { Deadline } from './deadline.ts'
+import type { GrantRow } from './row-shapes.ts'
+import type { Subject } from './rules.ts'
+
+/** What a grant needs of its pool. */
+export interface GrantPool {
+  readonly id: string
+  readonly isEmpty: boolean
+}
+
+/**
+ * A grant: the part of a pool that an owner holds. It is the row `d/<order>`, and the order is the number of
+ * the grant.
+ */
+export class GrantOf<Pool extends GrantPool, Seat extends { readonly id: number }>
+  extends Holding
+  implements Row
+{
+  readonly pool: Pool
+  /** undefined: asked only. */
+  readonly seat: Seat | undefined
+  subject: Subject
+  readonly feature: string
+  readonly status: GrantStatus
+  /** Units asked for. */
+  readonly units: number
+  readonly token: number
+  /** Wall clock, epoch ms. */
+  readonly sinceMs: number
+  readonly lingerMs: number
+  /** As asked; 0 = none. A rule may make it shorter. */
+  readonly idleMs: number
+  readonly module: number | undefined
+  readonly about: About | undefined
+  idle: Deadline | undefined = undefined
+  /** Wall clock of the last renewal. */
+  renewedMs: number | undefined = undefined
+  /** When its owner last worked. Only the owner's oldest grant has it. */
+  worked: GrantRow['worked'] = undefined
+  /** A lease's holders. */
+  taken: Set<string> | undefined = undefined
+  previousOfSeat: GrantOf<Pool, Seat> | undefined = undefined
+  nextOfSeat: GrantOf<Pool, Seat> | undefined = undefined
+  /** Neighbors among all grants. */
+  previousGrant: GrantOf<Pool, Seat> | undefined = undefined
+  nextGrant: GrantOf<Pool, Seat> | undefined = undefined
+  dirtyAt = -1
+  stored = false
+  gone = false
+
+  constructor(owner: Owner, order: number, pool: Pool, seat: Seat | undefined, fields: GrantFields) {
+    super(owner, order)
+    this.pool = pool
+    this.seat = seat
+    this.subject = fields.subject
+    this.feature = fields.feature
+    this.status = fields.status
+    this.units = fields.units
+    this.token = fields.token
+    this.sinceMs = fields.sinceMs
+    this.lingerMs = fields.lingerMs
+    this.idleMs = fields.idleMs
+    this.module = fields.module
+    this.about = fields.about
+  }
+
+  get kind(): 'grant' {
+    return 'grant'
+  }
+
+  override get isWaitedFor(): boolean {
+    return this.seat !== undefined && !this.pool.isEmpty
+  }
+
+  get id(): number {
+    return this.order
+  }
+
+  get ownerWorked(): GrantRow['worked'] {
+    return (this.owner.oldestGrant as GrantOf<Pool, Seat> | undefined)?.worked
+  }
+
+  /** Wall clock of the last activity; undefined: there was none since the check-out. */
+  get activeMs(): number | undefined {
+    const workedMs = this.ownerWorked?.wallMs ?? 0
+    return workedMs > (this.renewedMs ?? this.sinceMs) ? workedMs : this.renewedMs
+  }
+
+  rowKey(): RowKey<'d'> {
+    return `d/${this.order}`
+  }
+
+  rowValue(): GrantRow {
+    const { subject, owner } = this
+    const row: GrantRow = {
+      session: owner.session.id,
+      owner: owner.name,
+      pool: this.pool.id,
+      seat: this.seat === undefined ? 0 : this.seat.id,
+      feature: this.feature,
+      user: subject.user,
+      group: subject.group,
+      company: subject.company,
+      host: subject.host,
+      status: this.status,
+      units: this.units,
+      token: this.token,
+      sinceMs: this.sinceMs,
+      lingerMs: this.lingerMs,
+      idleMs: this.idleMs,
+      idleAtMs: this.idle === undefined ? -1 : this.idle.deadlineMs,
+      ...(this.module !== undefined && { module: this.module }),
+      ...(this.about !== undefined && { about: this.about }),
+      ...(this.renewedMs !== undefined && { renewedMs: this.renewedMs }),
+      ...(this.worked !== undefined && { worked: this.worked }),
+    }
+    return this.taken === undefined ? row : { ...row, taken: [...this.taken] }
+  }
+}
+
+export type GrantFields = {
+  readonly subject: Subject
+  readonly feature: string
+  readonly status: GrantStatus
+  readonly units: number
+  readonly token: number
+  readonly sinceMs: number
+  readonly lingerMs: number
+  readonly idleMs: number
+  readonly module?: number | undefined
+  readonly about?: About | undefined
+}
