@@ -23,12 +23,13 @@ export async function collectFacts(
   const facts = factsOf(reports, await examineMembers(admin, reports, { deadlineMs: EXAMINE_TIMEOUT_MS }))
   if (facts === undefined) return undefined
   const options = { deadlineMs: LICENSE_TIMEOUT_MS }
-  const [licenses, key, history, denials] = facts.isLed
+  const [licenses, key, history, denials, sites] = facts.isLed
     ? await Promise.all([
         answerOf(admin.request({ op: 'license.list' }, options)),
         answerOf(admin.request({ op: 'key.show' }, options)),
         answerOf(admin.request({ op: 'history.list', limit: HISTORY_LINES }, options)),
         answerOf(admin.request({ op: 'license.denials', limit: 1, blocked: true }, options)),
+        answerOf(admin.request({ op: 'site.check' }, options)),
       ])
     : []
   return {
@@ -36,6 +37,7 @@ export async function collectFacts(
     license: licenses?.validity,
     products: licenses?.products,
     blocked: denials?.blocked,
+    sites,
     key: key && outlineOf(key.body),
     past: history && {
       events: history.lines

@@ -31,6 +31,7 @@ import { checkHttp, checkVirtualAddress } from './rules/reach.ts'
 import { checkBackupDisks, checkRecoveryFile, checkSetBackWithoutCounters } from './rules/recovery.ts'
 import { checkRoundTrips } from './rules/round-trips.ts'
 import { checkBalancer, checkCertifiedAddress, checkService, isSeenServing } from './rules/service.ts'
+import { checkLeases, checkSiteNumbers } from './rules/sites.ts'
 import { checkLimits, checkRefusedCounters } from './rules/stops.ts'
 import { checkUnknown } from './rules/unknown.ts'
 
@@ -67,6 +68,7 @@ const checks: readonly (readonly [Topic, (facts: Facts) => Finding[]])[] = [
   ['cluster', checkClones],
   ['license', checkLicense],
   ['license', checkValidation],
+  ['products', checkLeases],
   ['products', checkProducts],
   ['products', checkBlocked],
   ['numbers', checkStoppedNumbers],
@@ -76,6 +78,7 @@ const checks: readonly (readonly [Topic, (facts: Facts) => Finding[]])[] = [
   ['cluster', checkNearLimits],
   ['numbers', checkSetBackWithoutCounters],
   ['numbers', checkDatabases],
+  ['numbers', checkSiteNumbers],
   ['numbers', checkCounters],
   ['numbers', checkGaps],
   ['numbers', checkFailingNumbers],

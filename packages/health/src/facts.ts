@@ -36,6 +36,8 @@ export interface Facts {
   /** The people who wait for a unit or are refused. Absent: the leader did not say it. */
   readonly blocked?: ResultOf<'license.denials'>['blocked'] | undefined
   readonly key?: KeyOutline | undefined
+  /** What is wrong between a center and its sites. Absent: the leader did not say it. */
+  readonly sites?: ResultOf<'site.check'> | undefined
   /** Absent: nobody leads, or the caller may not see the names of sequences. */
   readonly numbering?: Numbering | undefined
   /** What was asked for and did not come. `members`: no member sent its examination in time. */

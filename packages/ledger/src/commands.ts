@@ -25,6 +25,7 @@ import { licenseRules } from './license/set-rules.ts'
 import { siteAdd, siteDelegate, siteRemove } from './license/site-desk.ts'
 import { siteGiveBack } from './license/site-give-back.ts'
 import { siteReport } from './license/site-report.ts'
+import { siteTerms } from './license/site-terms.ts'
 import { licenseUnassign } from './license/unassign.ts'
 import { lockAcquire } from './lock/acquire.ts'
 import { lockDowngrade } from './lock/downgrade.ts'
@@ -148,6 +149,7 @@ export const commands: Commands = {
   'site.remove': siteRemove,
   'site.report': siteReport,
   'site.giveBack': siteGiveBack,
+  'site.terms': siteTerms,
   'credential.revoke': credentialRevoke,
   'credential.record': credentialRecord,
   'user.set': userSet,

@@ -108,6 +108,9 @@ export const SHARED_DRAW_LEVEL = 7
 /** Limits count for each namespace, memory bounds all growth, and long work is done in steps. */
 export const CAPACITY_LEVEL = 7
 
+/** A loan at a site ends with the lease. Center and site report missed renewals, and compare their numbers. */
+export const SITE_CHECK_LEVEL = 7
+
 /** `{yy}` in a new prefix stands for the year. */
 export const SHORT_YEAR_LEVEL = 7
 

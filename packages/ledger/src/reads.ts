@@ -19,6 +19,7 @@ import {
   licenseValidity,
 } from './license/reads.ts'
 import { siteUnits } from './license/site.ts'
+import { siteCheck } from './license/site-check.ts'
 import { siteList } from './license/site-desk.ts'
 import { licenseRulesTry } from './license/try-rules.ts'
 import { lockGet, lockList } from './lock/reads.ts'
@@ -75,6 +76,7 @@ export const reads: Reads = {
   'license.borrowed': licenseBorrowed,
   'activation.get': activationGet,
   'site.units': siteUnits,
+  'site.check': siteCheck,
   'site.list': siteList,
   'key.show': keyShow,
   'key.history': keyHistory,

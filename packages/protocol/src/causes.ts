@@ -69,7 +69,8 @@ export const ledgerCauses = {
     'The cluster is still holding or copying the counters of the namespace. Repeat the request in a few seconds. `{namespace}`',
   exhausted: 'All units in force are in use.',
   notInContract: 'No installed key contains any of the products.',
-  notDistributed: 'The contract has units, but none for this type of installation.',
+  notDistributed:
+    'The contract has units, but none for this type of installation. With `leaseEnded`: the lease of this site has ended.',
   notLicensed: 'The feature is not enabled.',
   noHardlock: 'No member of the cluster proves a hardlock.',
   expired: 'The key or the borrowed unit is no longer valid.',

@@ -116,6 +116,10 @@ export const limits = {
   sitesMax: 200,
   siteProductsMax: 200,
   siteRangesMax: 200,
+  /** Counters that a site reports at once, the runs of numbers of each, and the conflicts that a center keeps for it. */
+  siteCountersMax: 200,
+  siteSpansMax: 16,
+  siteConflictsMax: 50,
   /** Id of an installation, characters. */
   installationIdMax: 64,
   keySignatureMax: 128,

@@ -43,6 +43,8 @@ const WORSE: Readonly<Record<string, FindingCode | FindingCode[] | typeof MEMORY
   oneHardlock: 'noHardlock',
   productFull: 'productQueued',
   reconciledLongAgo: 'documentsDiffer',
+  siteLeaseLate: ['siteLeaseEnded', 'siteLeaseEndedThere'],
+  siteNumbersOutside: 'siteNumbersTwice',
   votesNone: ['votesSingle', 'votesInvited', 'disksHang'],
 }
 
@@ -81,6 +83,7 @@ export function lookOf(facts: Facts, texts: Texts): Look {
     const hasAllNumbers = facts.numbering !== undefined && facts.numbering.unread === undefined
     if (topic === 'numbers' ? !hasAllNumbers : topic !== 'cluster' && !facts.license) return true
     if (BLOCKED.includes(code) && !facts.blocked) return true
+    if (code.startsWith('site') && !facts.sites) return true
     const worse = [WORSE[code] ?? code]
       .flat()
       .map((other) => key.replace(code, other).replace(/#noHardlock$/, '#noHardlockOver'))

@@ -150,6 +150,9 @@ async function borrow(
     })
     if (file !== undefined) writeFileSync(file, unit.token)
     const { borrow: id, token } = unit
+    const askedMs = until
+    until = Math.min(until, Date.parse((JSON.parse(token) as { body: { until: string } }).body.until))
+    if (until < askedMs) out.warn('say.borrowShortened', { until: formatMoment(until) })
     out.data({ borrow: id, product, user, untilMs: until, token }, () => {
       if (options.out === undefined) out.raw(token)
       out.say('say.borrowed', { borrow: id, product, user, until: formatMoment(until) })

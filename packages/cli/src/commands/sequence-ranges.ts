@@ -58,7 +58,7 @@ export function addRanges(kit: Kit, sequence: Command): void {
       examples: [
         "tranca sequence authorize folio 000001 005000 --valid-from 2026-01-19 --valid-until 2028-01-19 --reason 'resolution 18764'",
         "tranca sequence authorize folio 005001 009000 --number-prefix SETP --valid-from 2027-06-01 --valid-until 2029-06-01 --attachment CAF-77 --reason 'new CAF'",
-        "tranca sequence authorize nf 500000001 600000000 --site curitiba --reason 'new branch'",
+        "tranca sequence authorize nf 500000001 600000000 --site curitiba --company 01 --branch 0101 --reason 'new branch'",
         "tranca sequence authorize folio --clear --reason 'not needed any more'",
         "tranca sequence authorize nf --clear --site curitiba --reason 'no branch after all'",
       ],
@@ -170,17 +170,45 @@ async function authorize(
   const { site } = options
   const sites =
     site === undefined || options.clear === true ? [] : (await context.ask({ op: 'site.list' })).sites
+  if (site !== undefined && options.clear !== true)
+    await warnOfOtherCounter(context, counter, { from, to, site, reason })
   out.data({ name, ranges, count }, () => {
     if (ranges.length === 0) return out.say('say.rangesCleared', { name })
     if (options.clear === true) return out.say('say.rangesStay', { name, count: ranges.length })
     if (site === undefined) return out.say('say.authorized', { name, ranges: ranges.length, count })
     const given = { name, from, to, site }
+    out.say('say.rangeCovers', { company: `'${counter.scope.company}'`, branch: `'${counter.scope.branch}'` })
     if (sites.some((one) => isAt(one, site))) {
       return out.say('say.numbersForSite', given)
     }
     const today = new Date(context.io.now()).toISOString().slice(0, 10)
     out.say('say.numbersAtSite', { ...given, today, forever: FOREVER })
   })
+}
+
+/** A range covers one counter. If programs use other counters of the sequence and not this one, they will not use the range. */
+async function warnOfOtherCounter(
+  context: Context,
+  {
+    namespace,
+    name,
+    scope,
+  }: { readonly namespace: string; readonly name: string; readonly scope: ReturnType<typeof scopeOf> },
+  range: {
+    readonly from: string | undefined
+    readonly to: string | undefined
+    readonly site: string
+    readonly reason: string
+  },
+): Promise<void> {
+  const { last } = await context.ask({ op: 'sequence.get', namespace, name, scope })
+  if (last !== undefined) return
+  const { sequences } = await context.ask({ op: 'sequence.list', namespace, prefix: name })
+  const inUse = sequences.filter((one) => one.name === name).map((one) => one.scope)
+  const other = inUse.find(({ company }) => company === scope.company) ?? inUse[0]
+  if (other === undefined) return
+  const { company, branch } = other
+  context.out.warn('say.rangeOfUnusedCounter', { ...range, namespace, name, company, branch })
 }
 
 /** Names of sites have no case. Undefined: this cluster. */

@@ -1,5 +1,4 @@
-import { setTimeout as delay } from 'node:timers/promises'
-import { type Cause, connect, TrancaError } from '@tranca/client'
+import { type Admin, type Cause, connect, TrancaError } from '@tranca/client'
 import { type Looked, SiteAgent } from '@tranca/client/site'
 import type { Command } from 'commander'
 import { type Kit, type LeafSpec, leaf } from '../command-kit.ts'
@@ -7,6 +6,7 @@ import type { Context } from '../context.ts'
 import { formatDuration } from '../durations.ts'
 import { CliError } from '../errors.ts'
 import { warnGiven } from '../given-options.ts'
+import { Pace } from '../site/pace.ts'
 import {
   type CenterOptions,
   centerOf,
@@ -19,7 +19,6 @@ import {
   writeSettings,
 } from '../site/settings.ts'
 
-const LOOK_MS = 30_000
 const SESSION_TTL_MS = 10_000
 /** Waiting does not help against these: somebody must change something here or at the center. */
 const LASTING: readonly string[] = [
@@ -120,7 +119,7 @@ async function run(context: Context, options: CenterOptions & { readonly once?: 
   const signals = io.onSignal(['SIGINT', 'SIGTERM', 'SIGHUP'], () => stop.abort())
   try {
     await runAlone(context, stop.signal, (until) =>
-      withAgent(context, settings, (agent) => work(context, agent, until)),
+      withAgent(context, settings, (agent, site) => work(context, agent, site, until)),
     )
   } catch (error) {
     if (!stop.signal.aborted) throw error
@@ -149,7 +148,7 @@ async function runAlone(
 function withAgent<T>(
   context: Context,
   settings: SiteSettings,
-  task: (agent: SiteAgent) => Promise<T>,
+  task: (agent: SiteAgent, site: Admin) => Promise<T>,
 ): Promise<T> {
   const leaseMs = leaseOf(settings)
   const center = centerOf(context, settings)
@@ -163,21 +162,38 @@ function withAgent<T>(
         leaseMs,
         nowMs: () => performance.now(),
       }),
+      site,
     ),
   )
 }
 
-async function work(context: Context, agent: SiteAgent, until: AbortSignal): Promise<void> {
+async function work(context: Context, agent: SiteAgent, site: Admin, until: AbortSignal): Promise<void> {
+  const pace = new Pace()
+  const ended = new AbortController()
+  try {
+    await Promise.all([
+      pace.follow(site, AbortSignal.any([until, ended.signal])),
+      lookOften(context, agent, pace, until),
+    ])
+  } finally {
+    ended.abort()
+  }
+}
+
+async function lookOften(context: Context, agent: SiteAgent, pace: Pace, until: AbortSignal): Promise<void> {
   while (!until.aborted) {
+    let hasFetched = false
     try {
-      tell(context, await agent.look())
+      const looked = await agent.look()
+      hasFetched = looked.lent > 0
+      tell(context, looked)
     } catch (error) {
       const code = (error as { readonly code?: string }).code ?? ''
       const mayPass = error instanceof TrancaError || error instanceof CliError
       if (!mayPass || LASTING.includes(code)) throw error
       context.out.say('say.siteTrouble', { message: (error as Error).message })
     }
-    await delay(LOOK_MS, undefined, { signal: until }).catch(() => undefined)
+    await pace.next(hasFetched, until)
   }
 }
 

@@ -774,7 +774,10 @@ export const en = {
   'say.numbersAtSite':
     "The numbers {from} to {to} of '{name}' belong to {site}. This cluster does not issue them. Now run there:\n  tranca sequence authorize {name:arg} {from:arg} {to:arg}{company:options}{branch:options}{namespace:options} --valid-from {today:arg} --valid-until {forever:arg} --reason {site:arg}",
   'say.numbersForSite':
-    "The numbers {from} to {to} of '{name}' belong to {site}. This cluster does not issue them. {site} fetches them within a minute: tranca sequence ranges {name:arg}{company:options}{branch:options}{namespace:options}",
+    "The numbers {from} to {to} of '{name}' belong to {site}. This cluster does not issue them. {site} fetches them within a minute. Let its ERP wait until this command at the site shows them: tranca sequence ranges {name:arg}{company:options}{branch:options}{namespace:options}",
+  'say.rangeCovers': 'The range covers only draws with company {company} and branch {branch}.',
+  'say.rangeOfUnusedCounter':
+    "Warning: no program here has drawn '{name}' with this company and branch. They use company '{company}' and branch '{branch}', which this range does not cover. If the site uses them too, run:\n  tranca sequence authorize {name:arg} {from:arg} {to:arg} --site {site:arg}{company:options}{branch:options}{namespace:options} --reason {reason:arg}",
   'say.rangesStay':
     "Removed. '{name}' still has ranges: {count}. To remove those of another site: --clear --site NAME.",
   'say.rangesCleared': "'{name}' has no authorized ranges any more: every number may be issued.",
@@ -979,6 +982,7 @@ export const en = {
   'say.releaseAsk': 'Grant {grant} and all grants that share its unit will end. Continue?',
   'say.grantReleased': 'Grant {grant} has ended. Grants ended in total: {ended}.',
   'say.borrowed': "{borrow}: '{user}' has a unit of product {product} until {until}.",
+  'say.borrowShortened': 'The loan ends earlier, at {until}, because the lease of this site ends then.',
   'say.borrowCounts':
     'The unit counts until {until}, because a copy of the token may still be in use. The same user can borrow it again.',
   'say.borrowReturned':

@@ -787,7 +787,10 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'say.numbersAtSite':
     "Os números {from} a {to} de '{name}' são de {site}. Este cluster não os emite. Agora execute lá:\n  tranca sequence authorize {name:arg} {from:arg} {to:arg}{company:options}{branch:options}{namespace:options} --valid-from {today:arg} --valid-until {forever:arg} --reason {site:arg}",
   'say.numbersForSite':
-    "Os números {from} a {to} de '{name}' são de {site}. Este cluster não os emite. {site} os busca em até um minuto: tranca sequence ranges {name:arg}{company:options}{branch:options}{namespace:options}",
+    "Os números {from} a {to} de '{name}' são de {site}. Este cluster não os emite. {site} os busca em até um minuto. O ERP de lá deve esperar até que este comando, na filial, os mostre: tranca sequence ranges {name:arg}{company:options}{branch:options}{namespace:options}",
+  'say.rangeCovers': 'A faixa vale só para pedidos com a empresa {company} e a filial {branch}.',
+  'say.rangeOfUnusedCounter':
+    "Atenção: nenhum programa daqui pediu números de '{name}' com essa empresa e essa filial. Eles usam a empresa '{company}' e a filial '{branch}', que esta faixa não cobre. Se {site} também as usa, execute:\n  tranca sequence authorize {name:arg} {from:arg} {to:arg} --site {site:arg}{company:options}{branch:options}{namespace:options} --reason {reason:arg}",
   'say.rangesStay':
     "Removidas. '{name}' ainda tem faixas: {count}. Para remover as de outra filial: --clear --site NOME.",
   'say.rangesCleared': "'{name}' não tem mais faixas autorizadas: qualquer número pode ser emitido.",
@@ -995,6 +998,8 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'say.releaseAsk': 'A concessão {grant} e todas as que compartilham a unidade vão terminar. Continuar?',
   'say.grantReleased': 'A concessão {grant} foi encerrada. Total de concessões encerradas: {ended}.',
   'say.borrowed': "{borrow}: '{user}' está com uma unidade do produto {product} até {until}.",
+  'say.borrowShortened':
+    'O empréstimo termina antes, em {until}, porque a cessão desta filial termina então.',
   'say.borrowCounts':
     'A unidade conta até {until}, porque pode haver uma cópia do token em uso. O mesmo usuário pode pegá-la emprestada de novo.',
   'say.borrowReturned':

@@ -8,6 +8,7 @@ import {
   wireLimits,
 } from '../index.ts'
 import { type SiteCluster, type TakenNumbers, takeNumbers } from './numbers.ts'
+import { type Issued, StoredTerms, type Terms } from './terms.ts'
 
 const HOUR_MS = 3_600_000
 /** A unit is renewed when a third of its time is over. */
@@ -97,12 +98,41 @@ export class SiteAgent {
       const lost = plans.flatMap((plan) => plan.unknown).filter((one) => !has(fetched.units, one))
       const returned = await this.#giveBack(center, [...plans.flatMap(({ surplus }) => surplus), ...lost])
       const taken = await takeNumbers(this.#options, numbers)
+      const products = plans.map(({ wanted }) => wanted).filter(({ units }) => units > 0)
+      await this.#compare(center, numbers, { leaseMs: Math.floor(lease.durationMs), products })
       const { units, short, mistake } = fetched
       if (mistake !== undefined) throw mistake
       return { lent: units.length, returned, short, numbers: taken }
+    } catch (error) {
+      // The center has removed this site, so no renewal is expected any more.
+      if (error instanceof RefusedError && error.code === 'unknownSite')
+        await (await this.#storedTerms())?.change({ products: [], conflicts: [] })
+      throw error
     } finally {
       await center.close()
     }
+  }
+
+  /** Lets the center compare the numbers of both places, and stores what the site must know without the center. */
+  async #compare(
+    center: Session,
+    numbers: Reported['numbers'],
+    lease: Pick<Terms, 'leaseMs' | 'products'>,
+  ): Promise<void> {
+    const stored = await this.#storedTerms()
+    if (stored === undefined) return
+    const ranges = stored.rangesWith(numbers)
+    await stored.change({ ...lease, ranges })
+    if (ranges.length === 0) return
+    const { conflicts = [] } = await this.#report(center, await this.#own(), {
+      ranges,
+      counters: stored.counters,
+    })
+    await stored.change({ conflicts })
+  }
+
+  #storedTerms(): Promise<StoredTerms | undefined> {
+    return StoredTerms.read(this.#options.site, this.#options.local)
   }
 
   async #own(): Promise<Own> {
@@ -115,7 +145,8 @@ export class SiteAgent {
   }
 
   /** @returns what the site may have */
-  async #report(center: Session, own: Own): Promise<Reported> {
+  async #report(center: Session, own: Own, issued?: Issued): Promise<Reported> {
+    const { leaseMs } = this.#options
     const { site, cluster, returns, units } = own.lent
     const used = own.pools.flatMap(({ product, total, used }) => {
       const alive = aliveOf(own.lent, product).length
@@ -125,7 +156,16 @@ export class SiteAgent {
       .filter((unit) => unit.returned)
       .map(({ product, unit, issuedMs }) => ({ product, unit, issuedMs }))
     const report = (some: typeof returned) =>
-      center.request({ op: 'site.report', site, cluster, returns, used, returned: some })
+      center.request({
+        op: 'site.report',
+        site,
+        cluster,
+        returns,
+        used,
+        returned: some,
+        leaseMs,
+        ...(issued && { issued }),
+      })
     const [first = [], ...more] = inSteps(returned)
     try {
       let reported = await report(first)
@@ -137,7 +177,7 @@ export class SiteAgent {
       // This cluster came back from an old copy, and had given some of its units back since then.
       const [returns, calendarMs] = [Number(error.detail.returns), Number(error.detail.calendarMs)]
       await this.#giveUp({ op: 'site.giveBack', units: [], all: true, returns, calendarMs })
-      return this.#report(center, await this.#own())
+      return this.#report(center, await this.#own(), issued)
     }
   }
 
@@ -154,11 +194,13 @@ export class SiteAgent {
     const { product } = share
     const alive = aliveOf(lent, product)
     const pool = pools.find((each) => each.product === product)
-    const count = this.#countFor(share, pool, alive.length)
+    const refused = lent.refused?.find((each) => each.product === product)?.units ?? 0
+    const count = this.#countFor(share, pool, alive.length, refused)
     const wanted = Array.from({ length: count }, (_, at) => ({ product, unit: at + 1 }))
     const left = new Map(alive.map(({ unit, leftMs }) => [unit, leftMs]))
     const isFresh = (unit: number) => (left.get(unit) ?? 0) >= durationMs * RENEW_BELOW
     return {
+      wanted: { product, units: count },
       due: wanted.filter(({ unit }) => !isFresh(unit) || !share.units.includes(unit)),
       unknown: alive.filter(({ unit }) => !share.units.includes(unit)),
       // The highest numbers go first, so that those that stay are the first ones.
@@ -166,11 +208,11 @@ export class SiteAgent {
     }
   }
 
-  /** One more than are in use, by the busiest moment of the last hour. */
-  #countFor({ product, min, max }: Share, pool: Pool | undefined, alive: number): number {
+  /** One more than are in use or asked for, by the busiest moment of the last hour. */
+  #countFor({ product, min, max }: Share, pool: Pool | undefined, alive: number, refused: number): number {
     const nowMs = this.#options.nowMs()
     const own = (pool?.total ?? 0) - alive
-    const units = (pool?.used ?? 0) + (pool?.queued ?? 0) + 1 - own
+    const units = (pool?.used ?? 0) + (pool?.queued ?? 0) + refused + 1 - own
     // What was before this program began is not known: so the site keeps what it has for an hour.
     const before = this.#needs.get(product) ?? [{ atMs: nowMs, units: alive }]
     const recent = before.filter(({ atMs }) => nowMs - atMs < HOUR_MS)

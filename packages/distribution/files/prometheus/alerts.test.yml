@@ -191,6 +191,28 @@ tests:
               resumo: "Não há backup dos últimos dois dias: veja os logs dos membros."
   - interval: 1m
     input_series:
+      - { series: 'tranca_site_leases_late{instance="n1"}', values: '1x10' }
+    alert_rule_test:
+      - eval_time: 8m
+        alertname: TrancaSiteLeaseLate
+        exp_alerts:
+          - exp_labels: { severity: warning }
+            exp_annotations:
+              summary: "A site has not renewed its lease: run tranca doctor."
+              resumo: "Uma filial não renovou a cessão: execute tranca doctor."
+  - interval: 1m
+    input_series:
+      - { series: 'tranca_site_number_conflicts{instance="n1"}', values: '1x10' }
+    alert_rule_test:
+      - eval_time: 8m
+        alertname: TrancaSiteNumbers
+        exp_alerts:
+          - exp_labels: { severity: warning }
+            exp_annotations:
+              summary: "A site and its center may issue the same numbers: run tranca doctor."
+              resumo: "Uma filial e o centro podem emitir os mesmos números: execute tranca doctor."
+  - interval: 1m
+    input_series:
       - { series: 'tranca_license_end_seconds{instance="n1"}', values: '864000x120' }
     alert_rule_test:
       - eval_time: 90m
@@ -313,6 +335,8 @@ tests:
       - { eval_time: 15m, alertname: TrancaCertificateEnds }
       - { eval_time: 15m, alertname: TrancaBackupOld }
       - { eval_time: 15m, alertname: TrancaLicenseEnds }
+      - { eval_time: 15m, alertname: TrancaSiteLeaseLate }
+      - { eval_time: 15m, alertname: TrancaSiteNumbers }
       - { eval_time: 15m, alertname: TrancaLastHardlock }
       - { eval_time: 15m, alertname: TrancaNoHardlock }
       - { eval_time: 15m, alertname: TrancaNumbersInDoubt }

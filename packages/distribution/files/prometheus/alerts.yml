@@ -168,6 +168,20 @@ groups:
         annotations:
           summary: "The license key ends in less than 15 days: ask your supplier for the next one."
           resumo: "A chave de licença vence em menos de 15 dias: peça a próxima ao fornecedor."
+      - alert: TrancaSiteLeaseLate
+        expr: max by (job, cluster) (tranca_site_leases_late) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "A site has not renewed its lease: run tranca doctor."
+          resumo: "Uma filial não renovou a cessão: execute tranca doctor."
+      - alert: TrancaSiteNumbers
+        expr: max by (job, cluster) (tranca_site_number_conflicts) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "A site and its center may issue the same numbers: run tranca doctor."
+          resumo: "Uma filial e o centro podem emitir os mesmos números: execute tranca doctor."
       - alert: TrancaLastHardlock
         # Where the license key asks for no hardlock, it is 0.
         expr: >

@@ -12,10 +12,15 @@ const OF_KEY = ['notLicensed', 'expired', 'restricted', 'noHardlock']
 const UNINTENDED = ['exhausted', 'reservedForOthers', 'notDistributed', 'invalid']
 
 /** Reports people who wait or are refused, however full their product is. */
-export function checkBlocked({ blocked = [], products = [] }: Facts): Finding[] {
+export function checkBlocked({ blocked = [], products = [], sites }: Facts): Finding[] {
   const found = blocked.flatMap((one) => {
     const { product, name, installation, cause, waiting, waitedMs, refused } = one
     if (OF_KEY.includes(cause)) return []
+    // An ended lease has its own finding.
+    const hasEnded = sites?.leases.some(
+      (each) => each.isOwn && each.kind === 'ended' && each.product === product,
+    )
+    if (hasEnded && installation === 'production') return []
     const pool = products.find((each) => each.product === product && each.installation === installation)
     // A full product has its own alarm.
     const isFull = pool !== undefined && pool.total > 0 && pool.available === 0

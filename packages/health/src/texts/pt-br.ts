@@ -225,6 +225,30 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
     '{name} ({product}): {count:number} {count:pedido espera|pedidos esperam} por uma unidade em {installation:said}, porque {cause:said}. Para ver os detalhes, execute: tranca license explain {wanted:arg}{request:options}',
   usersRefused:
     '{name} ({product}): {count:number} {count:usuário recusado|usuários recusados} em {installation:said}, porque {cause:said}. Para ver os detalhes, execute: tranca license explain {wanted:arg}{request:options}',
+  siteLeaseLate:
+    'A filial {site} não renovou a cessão de {title} ({product}), que termina em {endMs:moment}. Depois disso, os usuários de lá ficam sem unidades. Na filial, execute: systemctl status tranca-site ; para ver a causa: tranca site run --once',
+  siteLeaseEnded:
+    'A cessão de {title} ({product}) terminou: esta filial está sem unidades do centro. Execute: systemctl status tranca-site ; para ver a causa: tranca site run --once',
+  siteLeaseEndedThere:
+    'A cessão de {title} ({product}) à filial {site} terminou, e os usuários de lá não recebem unidades daqui. Na filial, execute: systemctl status tranca-site ; se ela não precisa mais de unidades, execute aqui: tranca site recall {site:arg} --product {product:arg}',
+  siteLoansOutlast:
+    '{count:number} {count:empréstimo|empréstimos} de {title} ({product}) {count:dura|duram} mais que a cessão desta filial. Sem renovação, o centro dá as mesmas unidades a outros. Não recolha as unidades da filial antes que terminem: tranca license borrowed --product {product:arg}',
+  siteNamedTooMany:
+    '{title} ({product}) tem {count:number} {count:usuário nomeado|usuários nomeados} a mais do que as unidades desta filial, e o centro pode dar as mesmas unidades a outros. Peça mais unidades ao centro ou remova um nome: tranca license unassign {product:arg} USUARIO',
+  siteMoreLeases:
+    'Mais {count:number} {count:cessão precisa|cessões precisam} de atenção. No centro, execute: tranca site list',
+  siteNumbersTwice:
+    "A filial {site} e {other:said} emitiram os mesmos números de {counter}, de {first} a {last}. Corrija os documentos no ERP. No centro, dê uma faixa à filial se ela não tem nenhuma deste contador: tranca sequence authorize {sequence:arg} {rangeFrom:arg} {rangeTo:arg} --site {site:arg}{scope:options} --reason 'série compartilhada' ; depois encerre este alarme lá: tranca sequence configure {sequence:arg} --dismiss-warnings{namespace:options}",
+  siteNumbersOutside:
+    "A filial {site} emitiu números de {counter}, de {first} a {last}, fora das suas faixas. O centro também pode emiti-los. No centro, dê uma faixa à filial se ela não tem nenhuma: tranca sequence authorize {sequence:arg} {rangeFrom:arg} {rangeTo:arg} --site {site:arg}{scope:options} --reason 'série compartilhada' ; se o contador do centro está logo abaixo desses números: tranca sequence set {sequence:arg} {last:arg}{scope:options} --reason 'emitidos em uma filial' ; depois encerre este alerta lá: tranca sequence configure {sequence:arg} --dismiss-warnings{namespace:options}",
+  siteNumbersAgain:
+    "O contador {counter} da filial {site} voltou atrás e pode emitir de novo os números de {first} a {last}. Na filial, execute: tranca sequence set {sequence:arg} {last:arg}{scope:options} --reason 'já emitidos' ; depois encerre este alerta no centro: tranca sequence configure {sequence:arg} --dismiss-warnings{namespace:options}",
+  siteRangeUnknown:
+    "A filial {site} tem a faixa de {first} a {last} de {counter}, mas o centro não a conhece, talvez desde uma restauração. No centro, execute: tranca sequence authorize {sequence:arg} {first:arg} {last:arg} --site {site:arg}{scope:options} --reason 'faixa dada antes'",
+  siteRangeNotFetched:
+    'A filial {site} não buscou a faixa de {first} a {last} de {counter} e pode emitir os números do centro. Na filial, execute: systemctl status tranca-site ; para buscá-la agora: tranca site run --once',
+  siteMoreNumbers:
+    'Os números das filiais têm mais {count:number} {count:conflito|conflitos}. Eles aparecem quando os anteriores forem resolvidos.',
   moreBlocked:
     'Há pessoas esperando ou recusadas em mais {count:number} {count:caso|casos}. Para listar as recusas, execute: tranca license denials',
   moreProducts:
@@ -459,6 +483,7 @@ export const wordsPtBr: Readonly<Record<keyof typeof wordsEn, string>> = {
   notAssigned: 'o produto é só para usuários nomeados',
   metricExceeded: 'uma métrica passou do limite',
   notInContract: 'a chave não tem o produto',
+  theCenter: 'o centro',
   notDistributed: 'esse tipo de instalação não tem unidades',
   invalid: 'falta no pedido um campo pelo qual o produto conta',
   notYet: 'ainda não vale',

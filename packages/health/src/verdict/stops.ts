@@ -16,7 +16,7 @@ export function withoutNames(facts: Facts): Facts {
     ...patient,
     examination: examination && { ...examination, stops: [], ...capacityWithoutNames(examination) },
   }))
-  return { ...facts, patients }
+  return { ...facts, patients, sites: facts.sites && { ...facts.sites, conflicts: [] } }
 }
 
 function capacityWithoutNames({ capacity }: Examination): Pick<Examination, 'capacity'> {

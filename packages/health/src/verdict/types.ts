@@ -16,7 +16,7 @@ export interface ServiceVerdict {
   readonly state: 'stopped' | 'partly' | 'unknown' | 'works' | 'unused'
   /** It has been so at least since this wall clock. */
   readonly sinceMs?: number
-  /** Those that stop it for everybody come first. */
+  /** Those that stop it for everybody come first. With `works`: what will stop it unless somebody acts. */
   readonly reasons: readonly Reason[]
 }
 

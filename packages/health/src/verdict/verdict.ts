@@ -49,7 +49,9 @@ export function verdictOf(facts: Facts | undefined): Verdict {
     ...(votesOf(best, true, new Set()).spare < 0 ? [{ code: 'leaderUnconfirmed' }] : []),
     ...(isUnexamined ? [{ code: 'accessInDoubt' }] : []),
   ]
-  return judge(evidence, service?.hasKey ?? license?.state !== 'unlicensed')
+  const verdict = judge(evidence, service?.hasKey ?? license?.state !== 'unlicensed')
+  if (verdict.licenses.state !== 'works' || !service?.lateLeases) return verdict
+  return { ...verdict, licenses: { state: 'works', reasons: [{ code: 'leaseLate' }] } }
 }
 
 /** The verdict for the machine and the credentials of one probe. */

@@ -1,7 +1,7 @@
 import { expect } from '@tranca/messages'
 import type { LicenseRule } from '../contract.ts'
 import { natures } from '../frozen-texts.ts'
-import { SHARED_LOAN_LEVEL } from '../levels.ts'
+import { SHARED_LOAN_LEVEL, SITE_CHECK_LEVEL } from '../levels.ts'
 import { BORROW_DAYS_MAX, BORROWS_PER_SEAT_MAX } from '../limits.ts'
 import { isName, isOwner, NAME_EXPECTED, OWNER_EXPECTED } from '../names.ts'
 import type { SessionCommand } from '../operation.ts'
@@ -12,12 +12,13 @@ import { defaultGroupOf, groupsOf } from './consumer.ts'
 import { deny } from './explain.ts'
 import { lend } from './lend.ts'
 import type { Licenses } from './licenses.ts'
-import { loanEndMs } from './loan-end.ts'
+import { leasedLoanEndMs, loanEndMs } from './loan-end.ts'
 import { Asked, type AskedFields, type Pool, type Seat } from './pool.ts'
 import { subjectOf } from './rules.ts'
 
 // license.borrow: the unit goes with its user. It stays counted until it is returned or its time is over,
 // also if the session ends. The end is a moment of the calendar, and never after the end of what is in force.
+// At a site, a loan is shortened to the lease, because the center gives the unit to others afterwards.
 
 export const licenseBorrow: SessionCommand<'license.borrow', Asked> = {
   look({ licenses }, session, { owner, product, user: given, untilWallMs, group }) {
@@ -54,8 +55,13 @@ export const licenseBorrow: SessionCommand<'license.borrow', Asked> = {
     return licenses.decide(asked, undefined) ? asked : deny(licenses, asked, [product])
   },
 
-  take({ licenses, core }, session, { owner, user, untilWallMs }, asked) {
+  take({ licenses, core }, session, { owner, user, untilWallMs: wantedMs }, asked) {
     const pool = asked.chosen!
+    const isChecked = core.level >= SITE_CHECK_LEVEL
+    const isLeased = isChecked && pool.delegated > 0
+    const untilWallMs = isLeased
+      ? Math.min(wantedMs, leasedLoanEndMs(licenses, pool, asked.subject.user))
+      : wantedMs
     const seat = licenses.seats.seatFor(asked, pool, asked.verdict)
     if (asked.seat !== undefined) licenses.loans.countFor(seat, asked.subject)
     licenses.usage.checkedOut(licenses.tally.accountOf(seat))
@@ -66,14 +72,21 @@ export const licenseBorrow: SessionCommand<'license.borrow', Asked> = {
     const entry = new Borrow(seat, core.nextOrder(), { sinceMs, untilWallMs, deadlineMs, secret })
     lend(licenses, entry)
     // A site gives the unit to users of its own, so it is nobody's here when it comes back.
-    if (licenses.isStrict && licenses.sites.share(user, pool.product) !== undefined)
-      licenses.seats.unassign(seat)
+    const share = licenses.sites.share(user, pool.product)
+    if (licenses.isStrict && share !== undefined) licenses.seats.unassign(seat)
+    if (isChecked && share?.site?.used.has(pool.product) === false) {
+      share.site.used.set(pool.product, 0)
+      core.rows.mark(share.site)
+    }
     core.rows.mark(entry)
     core.rows.mark(seat)
     licenses.loans.settle(pool, asked.subject.user)
     licenses.tally.measure(pool)
     core.emitReason('license.borrowed', session.namespace, pool.label, session.id, owner, user, entry.id)
-    return { ok: true, value: { grant: entry.order, borrow: entry.ticket } }
+    return {
+      ok: true,
+      value: { grant: entry.order, borrow: entry.ticket, ...(untilWallMs < wantedMs && { untilWallMs }) },
+    }
   },
 }
 

@@ -18,6 +18,7 @@ import { deny, explain, isWaitable } from './explain.ts'
 import { lackOf } from './lack.ts'
 import type { Licenses } from './licenses.ts'
 import { Asked, type Grant, type LicenseCaller, Place, type Pool } from './pool.ts'
+import { noteShortage } from './site-demand.ts'
 
 // license.checkout: one look-up for each product of the list that the customer has. Refusals tell all;
 // grants tell little and are fast.
@@ -101,6 +102,7 @@ function wait(licenses: Licenses, session: Session, id: number, asked: Asked, re
   })
   const { label } = asked.pools[0]!
   core.emitValue('license.queued', session.namespace, label, session.id, owner, request.feature)
+  noteShortage(licenses, asked.pools[0], 'exhausted')
   licenses.waiters.start(waiter)
 }
 

@@ -31,6 +31,8 @@ export class Delegated implements Row<'G', DelegatedRow> {
   #returns = 0
   /** Units that the center gave before are refused. */
   #notBeforeMs = 0
+  /** The result of the last contact with the center. Undefined: none was stored yet. */
+  terms: DelegatedRow['terms']
   #deadline: Deadline | undefined
   dirtyAt = -1
   stored = false
@@ -47,7 +49,7 @@ export class Delegated implements Row<'G', DelegatedRow> {
   }
 
   get exists(): boolean {
-    return this.#units.size > 0 || this.#returns > 0
+    return this.#units.size > 0 || this.#returns > 0 || this.terms !== undefined
   }
 
   /** @returns how many of them are news */
@@ -77,20 +79,24 @@ export class Delegated implements Row<'G', DelegatedRow> {
    * Before their time is over. The center may give them to others at once, so nothing here uses them.
    *
    * @param free how many units of the product nobody uses
+   * @param isNeeded whether a loan would outlast the units that are left without these
    */
   giveBack(
     units: readonly Pick<DelegatedUnit, 'product' | 'unit'>[],
     free: (product: number) => number,
+    isNeeded: (units: readonly DelegatedUnit[]) => boolean,
   ): number {
     const asked = units.map(({ product, unit }) => this.#units.get(`${product}/${unit}`))
     const left = new Map<number, number>()
-    const given = asked.filter((one) => {
-      if (one === undefined || this.leftMs(one) === 0) return false
+    const given: DelegatedUnit[] = []
+    for (const one of asked) {
+      if (one === undefined || this.leftMs(one) === 0) continue
       const count = left.get(one.product) ?? free(one.product)
+      if (count <= 0 || isNeeded([...given.filter(({ product }) => product === one.product), one])) continue
       left.set(one.product, count - 1)
-      return count > 0
-    })
-    this.#end(given as DelegatedUnit[], this.#returns)
+      given.push(one)
+    }
+    this.#end(given, this.#returns)
     return given.length
   }
 
@@ -131,6 +137,23 @@ export class Delegated implements Row<'G', DelegatedRow> {
     return Math.max(0, Math.min(endMs - this.#core.timeMs, untilMs - this.#clocksMs()))
   }
 
+  /** The units of a product that are still lent. */
+  aliveOf(product: number): DelegatedUnit[] {
+    return [...this.#units.values()].filter((one) => one.product === product && this.leftMs(one) > 0)
+  }
+
+  /** How many units of a product the site keeps renewing. Undefined: that is not known. */
+  wantedOf(product: number): number | undefined {
+    return this.terms && (this.terms.products.find((one) => one.product === product)?.units ?? 0)
+  }
+
+  /** Whether the site has lost all units of a product without giving them back, and still wants some. */
+  hasEnded(product: number): boolean {
+    const first = this.#units.get(`${product}/1`)
+    if (first === undefined || first.endMs === 0) return false
+    return !this.#inForce.has(product) && this.wantedOf(product) !== 0
+  }
+
   #arm(): void {
     const left = [...this.#units.values()].map((unit) => this.leftMs(unit)).filter((ms) => ms > 0)
     if (this.#deadline !== undefined) this.#core.timers.clear(this.#deadline)
@@ -148,7 +171,8 @@ export class Delegated implements Row<'G', DelegatedRow> {
   }
 
   /** After the pools. */
-  restore({ units, inForce, returns = 0, notBeforeMs = 0 }: DelegatedRow): void {
+  restore({ units, inForce, returns = 0, notBeforeMs = 0, terms }: DelegatedRow): void {
+    this.terms = terms
     this.#returns = returns
     this.#notBeforeMs = notBeforeMs
     for (const unit of units) this.#units.set(`${unit.product}/${unit.unit}`, unit)
@@ -172,6 +196,7 @@ export class Delegated implements Row<'G', DelegatedRow> {
       inForce,
       ...(returns > 0 && { returns }),
       ...(notBeforeMs > 0 && { notBeforeMs }),
+      ...(this.terms !== undefined && { terms: this.terms }),
     }
   }
 }

@@ -2,7 +2,7 @@ import { isShortage } from '@tranca/license-key'
 import { expect, expecting } from '@tranca/messages'
 import type { LedgerCause } from '@tranca/protocol'
 import type { DenialView, LicenseHolder, LicenseRule, LicenseTried } from '../contract.ts'
-import { HOMOLOGATION_LEVEL, SHORTAGE_LEVEL } from '../levels.ts'
+import { HOMOLOGATION_LEVEL, SHORTAGE_LEVEL, SITE_CHECK_LEVEL } from '../levels.ts'
 import { LICENSE_HOLDERS_SHOWN_MAX } from '../limits.ts'
 import { type Detail, type Refusal, refuse } from '../result.ts'
 import { decidingRule, holdOf, judge } from './judge.ts'
@@ -10,6 +10,8 @@ import type { Licenses } from './licenses.ts'
 import type { Asked, Pool, Seat } from './pool.ts'
 import { poolId } from './pool.ts'
 import type { Subject } from './rules.ts'
+import { noteShortage } from './site-demand.ts'
+import { hasLeaseEnded } from './site-leases.ts'
 import type { Verdict } from './verdict.ts'
 
 // Why a check-out is refused: what was tried, who holds it, which rule decided, when it may come free.
@@ -51,6 +53,8 @@ type RefusalDetail = {
   readonly place?: number
   /** From now, cluster time: the first moment at which a time-out may free a unit. */
   readonly earliestFreeMs?: number
+  /** At a site: the product has too few units because the lease has ended. */
+  readonly leaseEnded?: true
 }
 
 /** A pool that may give something later. */
@@ -112,6 +116,13 @@ export function explain(
   const rule = pool === undefined ? undefined : decidingRule(pool, asked, cause as Verdict)
   const queuing = looked[0]?.pool
   const earliest = earliestFreeMs(licenses, asked, cause, pool, looked)
+  const isLeaseEnded =
+    (cause === 'notDistributed' || cause === 'exhausted') &&
+    licenses.core.level >= SITE_CHECK_LEVEL &&
+    tried.some(
+      (one) =>
+        one.outcome === cause && hasLeaseEnded(licenses, licenses.catalog.pool(one.product, installation)),
+    )
   return {
     product,
     detail: {
@@ -124,6 +135,7 @@ export function explain(
       queued: (queuing ?? pool)?.queue.size ?? 0,
       ...(queuing === undefined ? {} : { place: queuing.queue.placeOf(asked.priority, self) }),
       ...(earliest === undefined ? {} : { earliestFreeMs: earliest }),
+      ...(isLeaseEnded && { leaseEnded: true }),
     },
   }
 }
@@ -182,6 +194,7 @@ export function deny(
     ...(licenses.isStrict && circumstancesOf(detail, self && licenses.core.wallMs - self.sinceMs)),
     ...(licenses.core.level >= SHORTAGE_LEVEL && restOfRequest(asked)),
   })
+  noteShortage(licenses, pool, cause)
   const { publicUrl } = licenses.users.policy.value
   return refuse(cause, {
     ...detail,

@@ -291,6 +291,7 @@ export const licenseExplain: Read<'license.explain'> = ({ licenses }, read, name
     ...(isGranted || place === undefined ? {} : { place }),
     ...(isGranted || earliestFreeMs === undefined ? {} : { earliestFreeMs }),
     validity: licenses.validity.state,
+    ...(!isGranted && detail.leaseEnded && { leaseEnded: true }),
   }
   return { ok: true, value: view }
 }

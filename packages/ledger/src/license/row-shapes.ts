@@ -73,12 +73,24 @@ export type ValidityRow = TypeOf<typeof validityShape>
 export const overallShape = rowOf({ ...peaks, sessions: count, sessionsMs: ms })
 export type OverallRow = TypeOf<typeof overallShape>
 
+const counter = { namespace: text, name: text, company: text, branch: text }
+const span = { from: text, to: text }
+const conflict = { kind: text, site: text, other: text, ...counter, ...span, range: optional(record(span)) }
+
 export const delegatedShape = rowOf({
   units: list(record({ product: count, unit: count, issuedMs: ms, untilMs: ms, endMs: ms })),
   /** By product. */
   inForce: list(tuple(count, count)),
   returns: optional(count),
   notBeforeMs: optional(ms),
+  terms: optional(
+    record({
+      leaseMs: ms,
+      products: list(record({ product: count, units: count })),
+      ranges: list(record({ ...counter, ...span })),
+      conflicts: list(record(conflict)),
+    }),
+  ),
 })
 export type DelegatedRow = TypeOf<typeof delegatedShape>
 
@@ -90,6 +102,9 @@ export const siteShape = rowOf({
   /** Product, min and max. */
   shares: list(tuple(count, count, count)),
   used: list(tuple(count, count)),
+  leaseMs: optional(ms),
+  counters: optional(list(record({ ...counter, last: text, spans: list(record(span)) }))),
+  conflicts: optional(list(record({ ...conflict, count, isDismissed: flag }))),
 })
 export type SiteRow = TypeOf<typeof siteShape>
 

@@ -1,10 +1,12 @@
 import type { RequestOf } from '@tranca/protocol'
+import { SITE_CHECK_LEVEL } from '../levels.ts'
 import type { SessionCommand } from '../operation.ts'
 import { type Found, type Refusal, refuse } from '../result.ts'
 import { handOver } from '../sequence/hand-over.ts'
 import { endBorrow } from './lend.ts'
 import type { Licenses } from './licenses.ts'
 import { knownSite } from './site-desk.ts'
+import { compareNumbers, openConflicts } from './site-numbers.ts'
 import type { Site } from './sites.ts'
 
 // site.report, at the center. A unit that a site gives back is free at once: the ledger of the site has given it up before,
@@ -25,7 +27,12 @@ export const siteReport: SessionCommand<'site.report', Known> = {
     return refuse('siteOlder', { site: site.name, returns: site.returns, calendarMs: validity.nowMs() })
   },
 
-  take({ licenses, sequences, core, history }, session, { cluster, returns, returned, used }, { site }) {
+  take(
+    { licenses, sequences, core, history },
+    session,
+    { cluster, returns, returned, used, leaseMs, issued },
+    { site },
+  ) {
     if (site.cluster === '')
       history.write('site.joined', { name: site.name, by: session.who, value: cluster })
     site.cluster = cluster
@@ -36,10 +43,12 @@ export const siteReport: SessionCommand<'site.report', Known> = {
     core.rows.mark(site)
     for (const one of returned) free(licenses, site, one)
     dropRenewed(licenses, site)
-    return {
-      ok: true,
-      value: { shares: sharesOf(licenses, site), numbers: handOver(sequences, site.name, cluster) },
-    }
+    const value = { shares: sharesOf(licenses, site), numbers: handOver(sequences, site.name, cluster) }
+    if (core.level < SITE_CHECK_LEVEL) return { ok: true, value }
+    site.leaseMs = leaseMs
+    if (issued === undefined) return { ok: true, value }
+    compareNumbers(sequences, licenses.sites, site, issued)
+    return { ok: true, value: { ...value, conflicts: openConflicts(sequences, site) } }
   },
 }
 

@@ -1,4 +1,5 @@
 import type { Duty, Read } from '../operation.ts'
+import { refusedUnits } from './site-demand.ts'
 
 /** The center has lent units to this cluster: its license key says who may. */
 export const siteLent: Duty<'site.lent'> = ({ core, licenses: { delegated, validity } }, { units }) => {
@@ -9,11 +10,22 @@ export const siteLent: Duty<'site.lent'> = ({ core, licenses: { delegated, valid
   return { ok: true, value: { count: delegated.add(news) } }
 }
 
-export const siteUnits: Read<'site.units'> = ({ core, licenses: { delegated, validity } }) => {
+export const siteUnits: Read<'site.units'> = ({ core, licenses }, _request, _namespace, wallMs) => {
+  const { delegated, validity } = licenses
   const units = delegated.list().map((each) => {
     const { product, unit, issuedMs, endMs } = each
     return { product, unit, issuedMs, leftMs: delegated.leftMs(each), returned: endMs === 0 }
   })
   const site = validity.key?.delegation?.site ?? ''
-  return { ok: true, value: { site, cluster: core.incarnation, returns: delegated.returns, units } }
+  const refused = refusedUnits(licenses, wallMs)
+  return {
+    ok: true,
+    value: {
+      site,
+      cluster: core.incarnation,
+      returns: delegated.returns,
+      units,
+      ...(refused.length > 0 && { refused }),
+    },
+  }
 }

@@ -18,7 +18,13 @@ export class Site implements Row<'S', SiteRow> {
   returns = 0
   contactMs = 0
   readonly shares = new Map<number, Share>()
+  /** Has each product of which the site had units at its last contact. */
   readonly used = new Map<number, number>()
+  /** For how long it asks for units. Undefined: its release does not say that. */
+  leaseMs: number | undefined
+  /** What it has issued of the sequences that it shares with the center. */
+  counters: NonNullable<SiteRow['counters']> = []
+  conflicts: NonNullable<SiteRow['conflicts']> = []
   dirtyAt = -1
   stored = false
   gone = false
@@ -32,7 +38,7 @@ export class Site implements Row<'S', SiteRow> {
   }
 
   rowValue(): SiteRow {
-    const { name, cluster, returns, contactMs } = this
+    const { name, cluster, returns, contactMs, leaseMs, counters, conflicts } = this
     return {
       name,
       cluster,
@@ -40,6 +46,9 @@ export class Site implements Row<'S', SiteRow> {
       contactMs,
       shares: [...this.shares].map(([product, { min, max }]) => [product, min, max] as const),
       used: [...this.used],
+      ...(leaseMs !== undefined && { leaseMs }),
+      ...(counters.length > 0 && { counters }),
+      ...(conflicts.length > 0 && { conflicts }),
     }
   }
 }
@@ -84,6 +93,16 @@ export class Sites {
   remove(site: Site): void {
     this.#table.delete(keyOf(site.name))
     this.core.rows.remove(site)
+  }
+
+  /** An administrator has dealt with the present conflicts of a sequence. */
+  dismissConflicts(namespace: string, name: string): void {
+    for (const site of this.list()) {
+      site.conflicts = site.conflicts.map((one) =>
+        one.namespace === namespace && one.name === name ? { ...one, isDismissed: true } : one,
+      )
+      this.core.rows.mark(site)
+    }
   }
 
   /** Whether a user of borrowed units is a site, and may have this one. Undefined: it is a person. */

@@ -83,9 +83,19 @@ export const siteTable: Table<'S', SiteRow> = {
   rows: ({ licenses: { sites } }) => sites.list(),
   restore({ licenses: { sites } }, rows) {
     for (const { value } of rows) {
-      const { name, cluster, returns, contactMs, shares, used } = value
+      const {
+        name,
+        cluster,
+        returns,
+        contactMs,
+        shares,
+        used,
+        leaseMs,
+        counters = [],
+        conflicts = [],
+      } = value
       const site = new Site(name)
-      Object.assign(site, { cluster, returns, contactMs, stored: true })
+      Object.assign(site, { cluster, returns, contactMs, leaseMs, counters, conflicts, stored: true })
       for (const [product, min, max] of shares) site.shares.set(product, { min, max })
       for (const [product, units] of used) site.used.set(product, units)
       sites.set(site)

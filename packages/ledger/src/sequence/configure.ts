@@ -37,7 +37,8 @@ export const sequenceConfigure: SessionCommand<'sequence.configure', Looked> = {
   },
 }
 
-function dismiss({ core, history }: State, session: Session, sequence: Sequence): void {
+function dismiss({ core, history, licenses }: State, session: Session, sequence: Sequence): void {
+  licenses.sites.dismissConflicts(session.namespace, nameOf(sequence.key))
   sequence.ignored = sequence.ignored?.map((one) => ({ ...one, isDismissed: true }))
   for (const counter of sequence.counters.values()) {
     if (!counter.isStartSuspect) continue

@@ -73,6 +73,6 @@ interface Place {
   readonly site?: string | undefined
 }
 
-function isAt({ site }: Pick<Place, 'site'>, name: string | undefined): boolean {
+export function isAt({ site }: Pick<Place, 'site'>, name: string | undefined): boolean {
   return site?.toLowerCase() === name?.toLowerCase()
 }

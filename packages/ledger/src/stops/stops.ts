@@ -2,6 +2,7 @@ import type { ResultOf } from '@tranca/protocol'
 import type { Namespace } from '../capacity/namespace.ts'
 import type { LicenseTried } from '../contract.ts'
 import { CAPACITY_LEVEL } from '../levels.ts'
+import { hasLeaseEnded } from '../license/site-leases.ts'
 import { nameOf, namespaceOf } from '../names.ts'
 import { endOfPeriodMs } from '../sequence/period.ts'
 import type { Counter } from '../sequence/sequence.ts'
@@ -18,6 +19,7 @@ export function stopsOf(state: State, refused: readonly RefusedRequest[], wallMs
   for (const stop of [
     ...hardlockStops(state),
     ...keyStops(state),
+    ...leaseStops(state),
     ...heldStops(state, wallMs),
     ...unsettledStops(state),
     ...limitStops(state),
@@ -66,6 +68,17 @@ function keyStops({ core, hardlocks, licenses: { validity } }: State): Stop[] {
   return [
     { service: 'licenses', cause, isTotal: true, ...since(cause === 'expired' ? validity.endMs : missingMs) },
   ]
+}
+
+/** At a site. It stops everybody if no product has a unit left. */
+function leaseStops({ licenses }: State): Stop[] {
+  const pools = licenses.catalog.poolList.filter(
+    ({ installation, listed }) => installation === 'production' && listed,
+  )
+  const products = pools.filter((pool) => hasLeaseEnded(licenses, pool)).map(({ spec }) => spec.name)
+  if (products.length === 0) return []
+  const isTotal = pools.every(({ isCounted, total }) => !isCounted || total === 0)
+  return [{ service: 'licenses', cause: 'leaseEnded', isTotal, products: products.slice(0, NAMED_MAX) }]
 }
 
 function heldStops(state: State, wallMs: number): Stop[] {
@@ -135,6 +148,7 @@ function refusalStops(state: State, refused: RefusedRequest, wallMs: number): St
   const stop = { cause, isTotal: false, ...since(refused.firstMs), clients: [...refused.clients] }
   if (request.op === 'license.checkout') {
     if (cause === licenses.validity.refusal()) return [{ ...stop, service: 'licenses', isTotal: true }]
+    if (detail.leaseEnded === true) return [{ ...stop, service: 'licenses', cause: 'leaseEnded' }]
     // The customer has not bought this feature.
     if (cause === 'notLicensed') return []
     const products = ((detail.tried ?? []) as readonly LicenseTried[])

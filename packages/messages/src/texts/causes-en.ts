@@ -155,6 +155,8 @@ export const causesEn = {
     'No installed key contains any of these products: {products}. Ask the vendor for one of them, then: tranca key install.',
   'cause.notDistributed':
     "The contract has units, but none for this type of installation: {products}. Distribute them at the vendor's portal and run tranca key refresh, or ask the vendor.",
+  'cause.notDistributed.leaseEnded':
+    'The lease of this site has ended, so it has no units from the center: {products}. To see why, run at the site: tranca site run --once',
   'cause.notLicensed':
     "No installed key enables '{name}'. To see the installed key: tranca key show. To install one: tranca key install.",
   'cause.noHardlock':

@@ -156,6 +156,8 @@ export const causesPtBr: Readonly<Record<keyof typeof causesEn, string>> = {
     'Nenhuma chave instalada contém algum destes produtos: {products}. Peça um deles ao fornecedor e depois: tranca key install.',
   'cause.notDistributed':
     'O contrato tem unidades, mas nenhuma para este tipo de instalação: {products}. Distribua-as no portal do fornecedor e execute tranca key refresh, ou peça ao fornecedor.',
+  'cause.notDistributed.leaseEnded':
+    'A cessão desta filial terminou, e ela está sem unidades do centro: {products}. Para ver o motivo, execute na filial: tranca site run --once',
   'cause.notLicensed':
     "Nenhuma chave instalada habilita '{name}'. Para ver a chave instalada: tranca key show. Para instalar uma: tranca key install.",
   'cause.noHardlock':

@@ -65,6 +65,8 @@ export function variantOf(code: string, detail: Readonly<Record<string, unknown>
     return `${code}.${detail.reason}`
   if (code === 'unauthenticated' && DIRECTORY_REASONS.includes(detail.reason))
     return `${code}.${detail.reason}`
+  if ((code === 'notDistributed' || code === 'exhausted') && detail.leaseEnded === true)
+    return 'notDistributed.leaseEnded'
   if (code === 'invalid' && String(detail.field).startsWith('service.')) return 'invalid.service'
   if (code === 'invalid' && detail.field === 'scope.period' && detail.value === '') return 'invalid.noPeriod'
   if (code === 'keyOtherVendor' && detail.field === 'service.publicKeys') return 'keyOtherVendor.service'

@@ -3,16 +3,19 @@ import type { NodeContext } from '../parts/context.ts'
 import type { Part } from '../parts/part.ts'
 import type { Leadership } from '../replica/replica.ts'
 import { ELECTION_MS_MAX, services, stateOf } from './service-state.ts'
+import { SiteReport } from './site-report.ts'
 
 const METRIC_VALUES = { works: 0, partly: 1, stopped: 2 } as const
 
 /** The facts for the verdict: what this leader refuses, or how long this member has had no leader. */
 export class ServiceReport implements Part {
   readonly #context: NodeContext
+  readonly #sites: SiteReport
   #leaderLostMs: number | undefined
 
   constructor(context: NodeContext) {
     this.#context = context
+    this.#sites = new SiteReport(context)
     const { environment, ledger, metrics } = context
     this.#leaderLostMs = environment.clock.nowMs()
     metrics.gauge('tranca_counters_held', 'Counters that issue nothing since a restore', () => {
@@ -46,7 +49,11 @@ export class ServiceReport implements Part {
 
   health(): object {
     const stops = this.#stops()?.map(withoutNames)
-    return stops === undefined ? {} : { service: { hasKey: this.#context.ledger().hasKey, stops } }
+    if (stops === undefined) return {}
+    const { lateLeases } = this.#sites
+    return {
+      service: { hasKey: this.#context.ledger().hasKey, stops, ...(lateLeases > 0 && { lateLeases }) },
+    }
   }
 
   examine(): object {

@@ -136,6 +136,7 @@ export function namespaceOf(
     case 'namespace.list':
     case 'sequence.copy':
     case 'session.list':
+    case 'site.check':
     case 'user.list':
       return ALL
     case 'sequence.accept':

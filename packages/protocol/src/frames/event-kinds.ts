@@ -112,6 +112,7 @@ const contents = {
     reason: '`license`, `emergency`, or `waiting` for a key that takes over later',
   },
   'license.validity': { value: 'the state', reason: 'why: see the shape *validity*' },
+  'site.short': { name: 'the product for which a user of this site has found no free unit' },
 } as const satisfies Readonly<Record<string, EventContents>>
 
 export type EventKind = keyof typeof contents

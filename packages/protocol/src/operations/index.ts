@@ -135,12 +135,14 @@ import { sessionOpen } from './session-open.ts'
 import { sessionRenew } from './session-renew.ts'
 import { sessionResume } from './session-resume.ts'
 import { siteAdd } from './site-add.ts'
+import { siteCheck } from './site-check.ts'
 import { siteDelegate } from './site-delegate.ts'
 import { siteGiveBack } from './site-give-back.ts'
 import { siteLend } from './site-lend.ts'
 import { siteList } from './site-list.ts'
 import { siteRemove } from './site-remove.ts'
 import { siteReport } from './site-report.ts'
+import { siteTerms } from './site-terms.ts'
 import { siteUnits } from './site-units.ts'
 import { status } from './status.ts'
 import { userList } from './user-list.ts'
@@ -322,6 +324,8 @@ export const operationList = [
   siteReport,
   siteList,
   siteGiveBack,
+  siteTerms,
+  siteCheck,
 ] as const
 
 type Listed = (typeof operationList)[number]

@@ -33,6 +33,10 @@ export const licenseBorrow = operation({
       word,
       'Ticket of the borrowed unit. Anybody who has it can get the token, and give the unit back.',
     ),
+    untilWallMs: optional(
+      count,
+      'Only if the loan ends earlier than asked, because the lease of a site ends then.',
+    ),
   },
   example: { owner: 'u1', product: 4_000, user: 'ana', untilWallMs: 1_795_867_200_000 },
   exampleResult: { grant: 814, borrow: 'B814-5d41402abc4b' },

@@ -1,5 +1,5 @@
 import { operation } from '../operation.ts'
-import { count, word } from '../schema/scalars.ts'
+import { boolean, count, word } from '../schema/scalars.ts'
 import { optional, told } from '../schema/schema.ts'
 import {
   company,
@@ -32,6 +32,7 @@ export const explainResult = {
   place: optional(count, 'Place in the queue that a waiting request would get.'),
   earliestFreeMs: optional(count, 'Time from now until a time-out may free the first unit.'),
   validity: validityState,
+  leaseEnded: optional(boolean, 'This cluster is a site, and its lease of the product has ended.'),
 }
 
 /** The answer that a check-out would get now, and the reason. */

@@ -28,7 +28,7 @@ export const sequenceConfigure = operation({
       7,
       optional(
         boolean,
-        'Ends the present `lateStart` and `ignoredSettings` of its counters: see `sequence.list`.',
+        'Ends the present `lateStart` and `ignoredSettings` of its counters: see `sequence.list`. At a center, also ends its conflicts in `site.check`.',
       ),
     ),
   },

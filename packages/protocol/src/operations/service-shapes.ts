@@ -7,7 +7,7 @@ const stopFields = {
   service: told(word, '`numbers`, `locks` or `licenses`.'),
   cause: told(
     word,
-    'The cause with which requests are refused, `diskFull`, or `counterMissing`: the restored data lacks the counter.',
+    'The cause with which requests are refused, `diskFull`, `leaseEnded` at a site, or `counterMissing`: the restored data lacks the counter.',
   ),
   isTotal: told(boolean, 'It stops the service for everybody.'),
   sinceMs: optional(count, 'Wall clock of its beginning, or of the first refusal that this leader saw.'),
@@ -20,6 +20,7 @@ export const serviceReport = optional(
   map({
     hasKey: told(boolean, 'A license key is installed.'),
     stops: many(map(stopFields)),
+    lateLeases: optional(count, 'Leases of sites that were not renewed in time: see `site.check`.'),
   }),
   'At a leader that serves: what it refuses until somebody acts. Absent up to release 0.3.0.',
 )

@@ -2,10 +2,19 @@ import { limits } from '../limits.ts'
 import { operation } from '../operation.ts'
 import { list, struct } from '../schema/containers.ts'
 import { count, integer, name, word } from '../schema/scalars.ts'
-import { byDefault, told } from '../schema/schema.ts'
+import { byDefault, hintSince, optional, told } from '../schema/schema.ts'
 import { product } from './license-shapes.ts'
 import { authorizedRangeFields, namespace, sequenceSpec } from './shapes.ts'
-import { siteCluster, siteMax, siteMin, siteName, siteUnit } from './site-shapes.ts'
+import {
+  siteCluster,
+  siteConflict,
+  siteCounters,
+  siteMax,
+  siteMin,
+  siteName,
+  siteRanges,
+  siteUnit,
+} from './site-shapes.ts'
 
 const { site: _site, ...rangeFields } = authorizedRangeFields
 
@@ -35,6 +44,14 @@ export const siteReport = operation({
         { max: limits.siteUnitsMax },
       ),
       'Units that nobody can use at the site any more. They are free at the center at once.',
+    ),
+    leaseMs: hintSince(7, optional(count, 'For how long the site asks for units.')),
+    issued: hintSince(
+      7,
+      optional(
+        struct({ ranges: siteRanges, counters: siteCounters }),
+        'Asks the center to compare these numbers with its own.',
+      ),
     ),
   },
   result: {
@@ -66,6 +83,10 @@ export const siteReport = operation({
       ),
       [],
       'Ranges of sequences that belong to the site. They belong to it permanently: see `sequence.authorize`.',
+    ),
+    conflicts: optional(
+      list(siteConflict, { max: limits.siteConflictsMax }),
+      'The answer to `issued`. Absent below feature level 7.',
     ),
   },
   example: {

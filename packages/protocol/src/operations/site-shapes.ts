@@ -1,8 +1,9 @@
 import { limits } from '../limits.ts'
 import { list, struct } from '../schema/containers.ts'
-import { count, integer, text, word } from '../schema/scalars.ts'
-import { told } from '../schema/schema.ts'
+import { count, integer, name, text, word } from '../schema/scalars.ts'
+import { optional, told } from '../schema/schema.ts'
 import { product } from './license-shapes.ts'
+import { namespace, value } from './shapes.ts'
 
 // Parts that several operations on sites share.
 
@@ -42,3 +43,45 @@ export const siteProduct = struct({
   ...stillLent,
   used: count,
 })
+
+const counter = { namespace, name, company: word, branch: word }
+const span = { from: value, to: value }
+
+export const siteRanges = told(
+  list(struct({ ...counter, ...span }), { max: limits.siteRangesMax }),
+  'The ranges that the site has got from the center.',
+)
+
+export const siteCounters = told(
+  list(
+    struct({
+      ...counter,
+      last: value,
+      spans: told(list(struct(span), { max: limits.siteSpansMax }), 'Numbers that it has issued, ascending.'),
+    }),
+    { max: limits.siteCountersMax },
+  ),
+  "The site's counters of the sequences of which it has a range.",
+)
+
+export const siteConflict = struct({
+  kind: told(
+    word,
+    '`twice`: two places have issued these numbers. `outside`: the site has issued them, and they are in none of its ranges. `again`: it has issued them, and its counter went back. `unknownRange`: the center does not know this range of the site. `notFetched`: the site has not fetched this range.',
+  ),
+  site: word,
+  other: told(word, 'With `twice`: the other site; empty: the center.'),
+  ...counter,
+  ...span,
+  range: optional(struct(span), 'A range that the center can give the site for this counter.'),
+})
+
+export const siteTermsFields = {
+  leaseMs: told(count, 'For how long the center lends units.'),
+  products: told(
+    list(struct({ product, units: count }), { max: limits.siteProductsMax }),
+    'How many units the site keeps renewing. Products that are not there: none.',
+  ),
+  ranges: siteRanges,
+  conflicts: told(list(siteConflict, { max: limits.siteConflictsMax }), 'As the center has reported them.'),
+}

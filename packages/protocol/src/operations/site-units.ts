@@ -1,7 +1,7 @@
 import { operation } from '../operation.ts'
 import { struct } from '../schema/containers.ts'
 import { boolean, count, word } from '../schema/scalars.ts'
-import { told } from '../schema/schema.ts'
+import { optional, told } from '../schema/schema.ts'
 import { product } from './license-shapes.ts'
 import { many } from './shapes.ts'
 
@@ -26,6 +26,10 @@ export const siteUnits = operation({
         leftMs: told(count, 'For how long it is still lent; 0: no longer.'),
         returned: told(boolean, 'It was given back before its time was over.'),
       }),
+    ),
+    refused: optional(
+      many(struct({ product, units: count })),
+      'Units for the users who were refused in the last minute for lack of one, and have got none since.',
     ),
   },
   example: {},

@@ -1,0 +1,53 @@
+import { setTimeout as delay } from 'node:timers/promises'
+import { type Admin, TrancaError } from '@tranca/client'
+
+const ROUND_MS = 30_000
+/** Users who sign in together are served by one look. */
+const GATHER_MS = 250
+
+type Sleep = (ms: number, signal: AbortSignal) => Promise<void>
+
+const sleep: Sleep = (ms, signal) => delay(ms, undefined, { signal }).catch(() => undefined)
+
+/** When a site asks its center: every 30 seconds, and at once if a user finds no unit. */
+export class Pace {
+  readonly #sleep: Sleep
+  #short = new AbortController()
+  #restMs = GATHER_MS
+
+  constructor(sleepFor = sleep) {
+    this.#sleep = sleepFor
+  }
+
+  /** Runs until the signal. A cluster of an earlier release has no such events, and is served by the rounds alone. */
+  async follow(site: Pick<Admin, 'watch'>, signal: AbortSignal): Promise<void> {
+    while (!signal.aborted) {
+      try {
+        for await (const _ of site.watch({ namespace: '', kinds: ['site.short'], signal })) this.wake()
+      } catch (error) {
+        if (!(error instanceof TrancaError)) throw error
+      }
+      await this.#sleep(ROUND_MS, signal)
+    }
+  }
+
+  /** A user has found no unit. */
+  wake(): void {
+    this.#short.abort()
+  }
+
+  /**
+   * Waits for the next look. While refusals bring no units, as at the site's maximum, the looks become as rare as the rounds.
+   *
+   * @param hasFetched the last look has brought units
+   */
+  async next(hasFetched: boolean, signal: AbortSignal): Promise<void> {
+    if (hasFetched) this.#restMs = GATHER_MS
+    const restMs = this.#restMs
+    await this.#sleep(restMs - GATHER_MS, signal)
+    await this.#sleep(ROUND_MS - restMs, AbortSignal.any([signal, this.#short.signal]))
+    await this.#sleep(GATHER_MS, signal)
+    this.#restMs = this.#short.signal.aborted ? Math.min(ROUND_MS, 2 * restMs) : GATHER_MS
+    this.#short = new AbortController()
+  }
+}

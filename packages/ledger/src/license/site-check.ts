@@ -1,0 +1,26 @@
+import type { Read } from '../operation.ts'
+import { leaseTroubles, PATIENCE_MS } from './site-leases.ts'
+import { issuedAtSite, openConflicts, unfetchedRanges } from './site-numbers.ts'
+
+// site.check, at a center and at a site.
+
+export const siteCheck: Read<'site.check'> = ({ core, licenses, sequences }, { own }, _namespace, wallMs) => {
+  const { terms } = licenses.delegated
+  const isSite = licenses.validity.key?.delegation !== undefined
+  const conflicts = [
+    ...((isSite && terms?.conflicts) || []),
+    ...licenses.sites.list().flatMap((site) => {
+      const isSilent = site.cluster !== '' && wallMs - site.contactMs > PATIENCE_MS
+      return [...openConflicts(sequences, site), ...(isSilent ? unfetchedRanges(sequences, site) : [])]
+    }),
+  ]
+  const { listMax } = core.limits
+  return {
+    ok: true,
+    value: {
+      leases: leaseTroubles(licenses, wallMs).slice(0, listMax),
+      conflicts: conflicts.slice(0, listMax),
+      ...(own === true && terms !== undefined && { terms, counters: issuedAtSite(sequences, terms.ranges) }),
+    },
+  }
+}

@@ -1,0 +1,200 @@
+import type { RequestOf, ResultOf } from '@tranca/protocol'
+import { SITE_CONFLICTS_MAX, SITE_COUNTERS_MAX, SITE_SPANS_MAX } from '../limits.ts'
+import { nameKey, withoutBlankEnds } from '../names.ts'
+import type { AuthorizedRange } from '../sequence/authorized.ts'
+import { isAt } from '../sequence/hand-over.ts'
+import type { Counter } from '../sequence/sequence.ts'
+import { type Sequences, scopeOf } from '../sequence/sequences.ts'
+import {
+  common,
+  isDecimal,
+  issuedBy,
+  type Runs,
+  runsOf,
+  type Span,
+  spanOf,
+  without,
+} from '../sequence/spans.ts'
+import type { Site, Sites } from './sites.ts'
+
+// Once a site has a range of a sequence, it reports what all its counters of that sequence have issued, and the center compares
+// that with each other place. Nothing is refused: a counter that only one place uses needs no range.
+
+type Issued = NonNullable<RequestOf<'site.report'>['issued']>
+type Reported = Issued['counters'][number]
+type Conflict = ResultOf<'site.check'>['conflicts'][number]
+type Stored = Site['conflicts'][number]
+type CounterName = Pick<Reported, 'namespace' | 'name' | 'company' | 'branch'>
+
+/** At a site. If there are too many counters, those that have moved last are reported. */
+export function issuedAtSite(sequences: Sequences, ranges: Issued['ranges']): Reported[] {
+  const found = new Map<string, { counter: Counter; name: CounterName }>()
+  for (const { namespace, name } of new Map(
+    ranges.map((one) => [nameKey(one.namespace, one.name), one]),
+  ).values()) {
+    // Of a counter with periods, the last period comes last.
+    for (const counter of sequences.counters.from(`${nameKey(namespace, name)}\0`)) {
+      if (counter.heldFrom > 0 || !isDecimal(counter.last)) continue
+      const { company, branch } = scopeOf(counter)
+      const own = { namespace, name, company: withoutBlankEnds(company), branch: withoutBlankEnds(branch) }
+      found.set(keyOf(own), { counter, name: own })
+    }
+  }
+  return [...found.values()]
+    .sort((a, b) => (b.counter.movedMs ?? 0) - (a.counter.movedMs ?? 0))
+    .slice(0, SITE_COUNTERS_MAX)
+    .map(({ counter, name }) => {
+      // A counter of an early release does not know its first number.
+      const begin = ranges.find((one) => keyOf(one) === keyOf(name))?.from
+      const runs = issuedBy(counter, begin)
+      const half = SITE_SPANS_MAX / 2
+      const some = runs.filter((_, at) => at < half || at >= runs.length - half)
+      return { ...name, last: counter.last, spans: some.map((run) => spanOf(run, counter.last.length)) }
+    })
+}
+
+/** At the center. A conflict stays until an administrator dismisses it, and comes back if it grows. */
+export function compareNumbers(
+  sequences: Sequences,
+  sites: Sites,
+  site: Site,
+  { ranges, counters }: Issued,
+): void {
+  const others = sites.list().filter((one) => one !== site)
+  const found = [
+    ...counters.flatMap((one) => conflictsOf(sequences, site, others, one, ranges)),
+    ...ranges
+      .filter((range) => without(runsOf([range]), runsOf(rangesOfSite(sequences, site, range))).length > 0)
+      .flatMap((range) => conflictOf('unknownRange', site, range, runsOf([range]), range.to.length)),
+  ]
+  const all = new Map(site.conflicts.map((one) => [idOf(one), one]))
+  // The center has learned such a range again.
+  for (const [id, { kind }] of all)
+    if (kind === 'unknownRange' && !found.some((one) => idOf(one) === id)) all.delete(id)
+  for (const one of found) {
+    const known = all.get(idOf(one))
+    if (known === undefined || one.count > known.count || one.to > known.to) all.set(idOf(one), one)
+  }
+  const rank = ({ kind, isDismissed }: Stored) => (isDismissed ? 2 : Number(kind !== 'twice'))
+  site.conflicts = [...all.values()].sort((a, b) => rank(a) - rank(b)).slice(0, SITE_CONFLICTS_MAX)
+  // What a counter had issued is remembered while it is held or gone.
+  const reported = new Set(counters.map(keyOf))
+  site.counters = [...counters, ...site.counters.filter((one) => !reported.has(keyOf(one)))].slice(
+    0,
+    SITE_COUNTERS_MAX,
+  )
+}
+
+function conflictsOf(
+  sequences: Sequences,
+  site: Site,
+  others: readonly Site[],
+  counter: Reported,
+  ranges: Issued['ranges'],
+): Stored[] {
+  const key = keyOf(counter)
+  const issued = runsOf(counter.spans)
+  const knownOf = ({ counters }: Site) => runsOf(counters.find((one) => keyOf(one) === key)?.spans ?? [])
+  const own = ownCounter(sequences, counter)
+  const width = (own ?? counter).last.length
+  const isReached =
+    own !== undefined && isDecimal(own.last) && issued.some(([from]) => from <= BigInt(own.last))
+  const given = [...rangesOfSite(sequences, site, counter), ...ranges.filter((one) => keyOf(one) === key)]
+  const isDivided = rangesAt(sequences, counter).some((range) => range.site !== undefined)
+  const conflict = (kind: string, runs: Runs, other = '') =>
+    conflictOf(kind, site, counter, runs, width, other)
+  return [
+    ...(isReached ? conflict('twice', common(issued, issuedBy(own))) : []),
+    ...others.flatMap((other) => conflict('twice', common(issued, knownOf(other)), other.name)),
+    ...(isDivided ? conflict('outside', without(issued, runsOf(given))) : []),
+    ...conflict('again', without(knownOf(site), runsOf([{ from: '0', to: counter.last }]))),
+  ]
+}
+
+function conflictOf(
+  kind: string,
+  site: Site,
+  counter: CounterName,
+  runs: Runs,
+  width: number,
+  other = '',
+): Stored[] {
+  if (runs.length === 0) return []
+  const { namespace, name, company, branch } = counter
+  const size = runs.reduce((sum, [from, to]) => sum + to - from + 1n, 0n)
+  const count = Math.min(Number(size), Number.MAX_SAFE_INTEGER)
+  const span = spanOf([runs[0]![0], runs.at(-1)![1]], width)
+  return [
+    { kind, site: site.name, other, namespace, name, company, branch, ...span, count, isDismissed: false },
+  ]
+}
+
+/** The conflicts that nobody has dismissed. */
+export function openConflicts(sequences: Sequences, site: Site): Conflict[] {
+  return site.conflicts
+    .filter(({ isDismissed }) => !isDismissed)
+    .map(({ count: _count, isDismissed: _isDismissed, ...conflict }) => {
+      const range = rangeToGive(sequences, site, conflict)
+      return { ...conflict, ...(range && { range }) }
+    })
+}
+
+/** Until a site has fetched a range, it issues the same numbers as the center. */
+export function unfetchedRanges({ authorized }: Sequences, site: Site): Conflict[] {
+  return [...authorized.values()].flatMap(({ key, ranges }) => {
+    const [namespace = '', name = '', company = '', branch = ''] = key.split('\0')
+    return ranges
+      .filter((range) => isAt(range, site.name) && range.cluster === undefined)
+      .map(({ from, to }) => ({
+        kind: 'notFetched',
+        site: site.name,
+        other: '',
+        namespace,
+        name,
+        company,
+        branch,
+        from,
+        to,
+      }))
+  })
+}
+
+/** The site's range of this counter, or else one of another counter of the sequence that is unused in this one. */
+function rangeToGive(sequences: Sequences, site: Site, counter: CounterName): Span | undefined {
+  const isOwn = (range: AuthorizedRange) =>
+    isAt(range, site.name) && (range.cluster ?? site.cluster) === site.cluster
+  const ranges = rangesAt(sequences, counter)
+  const last = ownCounter(sequences, counter)?.last ?? ''
+  const range =
+    ranges.findLast(isOwn) ??
+    [...sequences.authorized.from(`${nameKey(counter.namespace, counter.name)}\0`)]
+      .flatMap((each) => each.ranges)
+      .find((one) => isOwn(one) && one.from > last && common(runsOf([one]), runsOf(ranges)).length === 0)
+  return range && { from: range.from, to: range.to }
+}
+
+/** A sequence with ranges has no periods. */
+function ownKeyOf(sequences: Sequences, counter: CounterName): string {
+  const key = nameKey(counter.namespace, counter.name)
+  return `${key}\0${sequences.scopeKeyOf(sequences.table.get(key), counter, '')}`
+}
+
+function ownCounter(sequences: Sequences, counter: CounterName): Counter | undefined {
+  return sequences.counters.get(ownKeyOf(sequences, counter))
+}
+
+function rangesAt(sequences: Sequences, counter: CounterName): readonly AuthorizedRange[] {
+  return sequences.authorized.get(ownKeyOf(sequences, counter))?.ranges ?? []
+}
+
+function rangesOfSite(sequences: Sequences, site: Site, counter: CounterName): AuthorizedRange[] {
+  return rangesAt(sequences, counter).filter((range) => isAt(range, site.name))
+}
+
+function keyOf({ namespace, name, company, branch }: CounterName): string {
+  return [namespace, name, company, branch].join('\0')
+}
+
+function idOf(conflict: Stored): string {
+  return [conflict.kind, conflict.other, keyOf(conflict)].join('\0')
+}

@@ -1,0 +1,13 @@
+import type { SessionCommand } from '../operation.ts'
+import { DONE, READY } from '../result.ts'
+
+// site.terms, at a site.
+
+export const siteTerms: SessionCommand<'site.terms'> = {
+  look: () => READY,
+  take({ licenses: { delegated }, core }, _session, { leaseMs, products, ranges, conflicts }) {
+    delegated.terms = { leaseMs, products, ranges, conflicts }
+    core.rows.mark(delegated)
+    return DONE
+  },
+}

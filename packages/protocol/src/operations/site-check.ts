@@ -1,0 +1,52 @@
+import { operation } from '../operation.ts'
+import { struct } from '../schema/containers.ts'
+import { boolean, count, word } from '../schema/scalars.ts'
+import { optional, told } from '../schema/schema.ts'
+import { product } from './license-shapes.ts'
+import { many } from './shapes.ts'
+import { siteConflict, siteCounters, siteTermsFields } from './site-shapes.ts'
+
+const lease = struct({
+  kind: told(
+    word,
+    '`late`: a renewal was missed. `ended`: the lease is over. `loans`: loans last longer than the lease. `named`: more users are named than the site has units.',
+  ),
+  site: word,
+  isOwn: told(boolean, 'This cluster is the site. False: it is its center.'),
+  product,
+  name: word,
+  endMs: told(count, 'When the lease ends, by the wall clock; 0: it has ended.'),
+  count: told(count, 'With `loans` and `named`: how many are too many.'),
+})
+
+/** What is wrong between a center and its sites. */
+export const siteCheck = operation({
+  code: 159,
+  name: 'site.check',
+  kind: 'read',
+  role: 'monitor',
+  level: 7,
+  doc: 'What is wrong with the leases and the divided sequences, at a center and at a site.',
+  fields: { own: optional(boolean, 'At a site: also answer `terms` and `counters`.') },
+  result: {
+    leases: many(lease),
+    conflicts: many(siteConflict),
+    terms: optional(struct(siteTermsFields), 'As `site.terms` has stored them.'),
+    counters: optional(siteCounters),
+  },
+  example: {},
+  exampleResult: {
+    leases: [
+      {
+        kind: 'late',
+        site: 'curitiba',
+        isOwn: false,
+        product: 4_000,
+        name: 'Full',
+        endMs: 1_795_348_800_000,
+        count: 0,
+      },
+    ],
+    conflicts: [],
+  },
+})

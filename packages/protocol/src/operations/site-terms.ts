@@ -1,0 +1,16 @@
+import { operation } from '../operation.ts'
+import { siteTermsFields } from './site-shapes.ts'
+
+/** At a site: the result of its last contact with the center. */
+export const siteTerms = operation({
+  code: 158,
+  name: 'site.terms',
+  kind: 'command',
+  role: 'admin',
+  level: 7,
+  doc: 'At a site: stores the result of the last contact with the center, so that `site.check` can tell when a renewal is missing.',
+  fields: siteTermsFields,
+  result: {},
+  example: { leaseMs: 86_400_000, products: [{ product: 4_000, units: 5 }], ranges: [], conflicts: [] },
+  exampleResult: {},
+})
