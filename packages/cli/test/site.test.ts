@@ -149,6 +149,46 @@ await t.test('units for a site', async (t) => {
     t.match((await tranca(run, site.here)).stderr, /do not fit. order 500..600/)
   })
 
+  await t.test('a number that both places issue is reported, and the advice works as printed', async (t) => {
+    const erp = await connect({ addresses: center.here.addresses, namespace: 'production', client: 'erp' })
+    t.teardown(() => erp.close({ deadlineMs: 500 }))
+    const draw = async (at: typeof erp) => {
+      const spec = { kind: 'gapless', digits: 'decimal', width: 3, start: '001' } as const
+      const number = await at.owner('u').sequence('bill', { company: '01', branch: '0101', spec }).reserve()
+      await number.confirm()
+      return number.value
+    }
+    const found = async (here: typeof center.here) => {
+      await tranca(run, site.here)
+      const { stdout } = await tranca(['doctor', '-o', 'json'], here)
+      const { findings } = JSON.parse(stdout) as { findings: { code: string; text: string }[] }
+      return findings.filter(({ code, text }) => code.startsWith('site') && text.includes('bill'))
+    }
+    await draw(erp)
+    const wrong = ['sequence', 'authorize', 'bill', '500', '600', '--site', 'curitiba', '--company', '01']
+    const { stderr } = await tranca([...wrong, '--reason', 'new'], center.here)
+    t.match(stderr, 'tranca sequence authorize bill 500 600 --site curitiba --company 01 --branch 0101')
+    t.match(stderr, "only draws with company '01' and branch ''")
+    t.strictSame(await found(center.here), [])
+    t.equal(await draw(session), '001')
+    const [atSite] = await found(site.here)
+    t.match(atSite?.text, 'curitiba and the center have both issued numbers of bill/01/0101 from 001 to 001')
+    t.equal((await found(center.here))[0]?.text, atSite!.text)
+    for (const [, command] of atSite!.text.matchAll(/: tranca (.*?)(?: ; |$)/g)) {
+      const args = command!.match(/'[^']*'|\S+/g)!.map((word) => word.replaceAll("'", ''))
+      t.equal((await tranca(args, center.here)).code, exitCodes.ok, command!)
+    }
+    t.strictSame(await found(site.here), [])
+    t.strictSame([await draw(session), await draw(erp)], ['500', '002'])
+    t.strictSame(await found(center.here), [])
+  })
+
+  await t.test('a loan ends with the lease, and the command says so', async (t) => {
+    const until = new Date(Date.now() + 5 * 86_400_000).toISOString()
+    const { stderr } = await tranca(['license', 'borrow', '4000', 'ana', '--until', until], site.here)
+    t.match(stderr, 'because the lease of this site ends then')
+  })
+
   await t.test('another cluster with the name of the site gets nothing', async (t) => {
     const other = await connect({ addresses: center.here.addresses, namespace: 'site', client: 'copy' })
     t.teardown(() => other.close({ deadlineMs: 500 }))

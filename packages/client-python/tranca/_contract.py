@@ -1368,7 +1368,7 @@ OPERATIONS = {
         90,
         "command",
         Row("owner", "product", "user", "untilWallMs", "group"),
-        Row("grant", "borrow"),
+        Row("grant", "borrow", "untilWallMs"),
     ),
     "license.returnBorrowed": Operation(
         91,
@@ -1683,6 +1683,7 @@ OPERATIONS = {
             "place",
             "earliestFreeMs",
             "validity",
+            "leaseEnded",
         ),
     ),
     "license.named": Operation(
@@ -2275,6 +2276,7 @@ OPERATIONS = {
                         Keyed(
                             "hasKey",
                             ("stops", ListOf(Keyed("service", "cause", "isTotal", "sinceMs", "count", "of"))),
+                            "lateLeases",
                         ),
                     ),
                     "leaderlessMs",
@@ -2302,6 +2304,7 @@ OPERATIONS = {
                         Keyed(
                             "hasKey",
                             ("stops", ListOf(Keyed("service", "cause", "isTotal", "sinceMs", "count", "of"))),
+                            "lateLeases",
                         ),
                     ),
                 ),
@@ -3084,6 +3087,7 @@ OPERATIONS = {
             "cluster",
             "returns",
             ("units", ListOf(Row("product", "unit", "issuedMs", "leftMs", "returned"))),
+            ("refused", ListOf(Row("product", "units"))),
         ),
     ),
     "site.add": Operation(152, "command", Row("site", "replace"), Row("added")),
@@ -3098,6 +3102,26 @@ OPERATIONS = {
             "returns",
             ("used", ListOf(Row("product", "units"))),
             ("returned", ListOf(Row("product", "unit", "issuedMs"))),
+            "leaseMs",
+            (
+                "issued",
+                Row(
+                    ("ranges", ListOf(Row("namespace", "name", "company", "branch", "from", "to"))),
+                    (
+                        "counters",
+                        ListOf(
+                            Row(
+                                "namespace",
+                                "name",
+                                "company",
+                                "branch",
+                                "last",
+                                ("spans", ListOf(Row("from", "to"))),
+                            ),
+                        ),
+                    ),
+                ),
+            ),
         ),
         Row(
             ("shares", ListOf(Row("product", "min", "max", "units"))),
@@ -3132,6 +3156,24 @@ OPERATIONS = {
                     ),
                 ),
             ),
+            (
+                "conflicts",
+                ListOf(
+                    Row(
+                        "kind",
+                        "site",
+                        "other",
+                        "namespace",
+                        "name",
+                        "company",
+                        "branch",
+                        "from",
+                        "to",
+                        ("range", Row("from", "to")),
+                    ),
+                ),
+            ),
+            ("sequences", ListOf(Row("namespace", "name"))),
         ),
     ),
     "site.list": Operation(
@@ -3157,6 +3199,98 @@ OPERATIONS = {
         "command",
         Row(("units", ListOf(Row("product", "unit"))), "all", "returns", "calendarMs"),
         Row("count"),
+    ),
+    "site.terms": Operation(
+        158,
+        "command",
+        Row(
+            "leaseMs",
+            ("products", ListOf(Row("product", "units"))),
+            ("ranges", ListOf(Row("namespace", "name", "company", "branch", "from", "to"))),
+            ("sequences", ListOf(Row("namespace", "name"))),
+            (
+                "conflicts",
+                ListOf(
+                    Row(
+                        "kind",
+                        "site",
+                        "other",
+                        "namespace",
+                        "name",
+                        "company",
+                        "branch",
+                        "from",
+                        "to",
+                        ("range", Row("from", "to")),
+                    ),
+                ),
+            ),
+        ),
+        Row(),
+    ),
+    "site.check": Operation(
+        159,
+        "read",
+        Row("own"),
+        Row(
+            ("leases", ListOf(Row("kind", "site", "isOwn", "product", "name", "endMs", "count"))),
+            (
+                "conflicts",
+                ListOf(
+                    Row(
+                        "kind",
+                        "site",
+                        "other",
+                        "namespace",
+                        "name",
+                        "company",
+                        "branch",
+                        "from",
+                        "to",
+                        ("range", Row("from", "to")),
+                    ),
+                ),
+            ),
+            (
+                "terms",
+                Row(
+                    "leaseMs",
+                    ("products", ListOf(Row("product", "units"))),
+                    ("ranges", ListOf(Row("namespace", "name", "company", "branch", "from", "to"))),
+                    ("sequences", ListOf(Row("namespace", "name"))),
+                    (
+                        "conflicts",
+                        ListOf(
+                            Row(
+                                "kind",
+                                "site",
+                                "other",
+                                "namespace",
+                                "name",
+                                "company",
+                                "branch",
+                                "from",
+                                "to",
+                                ("range", Row("from", "to")),
+                            ),
+                        ),
+                    ),
+                ),
+            ),
+            (
+                "counters",
+                ListOf(
+                    Row(
+                        "namespace",
+                        "name",
+                        "company",
+                        "branch",
+                        "last",
+                        ("spans", ListOf(Row("from", "to"))),
+                    ),
+                ),
+            ),
+        ),
     ),
 }
 

@@ -12,12 +12,21 @@ interface World {
   /** Units that the site has: of which product, for how long, and whether they were given back. */
   readonly units?: readonly { product: number; unit: number; leftMs: number; returned: boolean }[]
   readonly endMs?: number
+  readonly refused?: readonly { product: number; units: number }[]
+  readonly max?: number
   /** Throws what the center answers. */
   readonly borrow?: (product: number, count: number) => void
 }
 
 /** An agent between a center and a site that take no more in one request than the protocol allows. */
-function agentIn({ shares, units = [], endMs = calendarMs + 365 * 24 * hourMs, borrow }: World) {
+function agentIn({
+  shares,
+  units = [],
+  endMs = calendarMs + 365 * 24 * hourMs,
+  borrow,
+  refused,
+  max,
+}: World) {
   const done = { lent: [] as string[], until: [] as number[], returned: 0, givenUp: 0, sessions: 0 }
   const bounded = <T>(all: readonly T[]): readonly T[] => {
     if (all.length > wireLimits.siteUnitsMax) throw new Error(`${all.length} in one request`)
@@ -28,6 +37,7 @@ function agentIn({ shares, units = [], endMs = calendarMs + 365 * 24 * hourMs, b
       site: 'curitiba',
       cluster: '1-9f3c',
       returns: 0,
+      refused,
       units: units.map((unit) => ({ ...unit, issuedMs: 1 })),
     }),
     'license.list': () => ({
@@ -38,6 +48,10 @@ function agentIn({ shares, units = [], endMs = calendarMs + 365 * 24 * hourMs, b
         queued: 0,
       })),
     }),
+    // A cluster of the release before.
+    'site.check': () => {
+      throw new RefusedError('site.check', 'unknownOperation', {})
+    },
     'license.validity': () => ({ calendarMs, endMs }),
     'site.lend': ({ tokens }: { tokens: string[] }) => done.lent.push(...bounded(tokens)),
     'site.giveBack': (asked: { units: object[] }) => {
@@ -49,7 +63,7 @@ function agentIn({ shares, units = [], endMs = calendarMs + 365 * 24 * hourMs, b
       const counted = (product: number) =>
         units.filter((unit) => unit.product === product && unit.leftMs > 0).map(({ unit }) => unit)
       const all = Object.entries(shares).map(([product, min]) => {
-        return { product: Number(product), min, max: min, units: counted(Number(product)) }
+        return { product: Number(product), min, max: max ?? min, units: counted(Number(product)) }
       })
       return { shares: all, numbers: [] }
     },
@@ -135,4 +149,11 @@ await t.test('a unit that the center loses soon is lent until then', async (t) =
   const { agent, done } = agentIn({ shares: { 4000: 2 }, borrow })
   t.match(await agent.look(), { lent: 2 })
   t.same(done.until, [calendarMs + leaseMs, max])
+})
+
+await t.test('one look fetches a unit for each refused user, up to the maximum', async (t) => {
+  const morning = (units: number) =>
+    agentIn({ shares: { 4000: 0 }, max: 12, refused: [{ product: 4000, units }] })
+  t.match(await morning(7).agent.look(), { lent: 8 })
+  t.match(await morning(500).agent.look(), { lent: 12 })
 })

@@ -1,4 +1,5 @@
 import { join } from 'node:path'
+import { stepsOf } from '@tranca/drills/transcript'
 import t from 'tap'
 import {
   debianLines,
@@ -8,7 +9,6 @@ import {
   readPages,
   recipesOf,
 } from './install/pages.ts'
-import { stepsOf } from './package/transcript.ts'
 
 const home = join(import.meta.dirname, '../../../..')
 

@@ -1,5 +1,5 @@
+import { missingLine, stepsOf } from '@tranca/drills/transcript'
 import t from 'tap'
-import { missingLine, stepsOf } from './package/transcript.ts'
 
 t.test('the commands of a page, with their machines and output', (t) => {
   const page = [

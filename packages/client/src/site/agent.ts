@@ -89,7 +89,7 @@ export class SiteAgent {
     const own = await this.#own()
     const center = await this.#options.center()
     try {
-      const { shares, numbers } = await this.#report(center, own)
+      const { shares, numbers, sequences = [] } = await this.#report(center, own)
       const lease = await this.#leaseAt(center)
       const plans = shares.map((share) => this.#planFor(share, own, lease))
       const due = plans.flatMap((plan) => plan.due)
@@ -99,7 +99,7 @@ export class SiteAgent {
       const returned = await this.#giveBack(center, [...plans.flatMap(({ surplus }) => surplus), ...lost])
       const taken = await takeNumbers(this.#options, numbers)
       const products = plans.map(({ wanted }) => wanted).filter(({ units }) => units > 0)
-      await this.#compare(center, numbers, { leaseMs: Math.floor(lease.durationMs), products })
+      await this.#compare(center, numbers, { leaseMs: Math.floor(lease.durationMs), products, sequences })
       const { units, short, mistake } = fetched
       if (mistake !== undefined) throw mistake
       return { lent: units.length, returned, short, numbers: taken }
@@ -117,13 +117,13 @@ export class SiteAgent {
   async #compare(
     center: Session,
     numbers: Reported['numbers'],
-    lease: Pick<Terms, 'leaseMs' | 'products'>,
+    terms: Pick<Terms, 'leaseMs' | 'products' | 'sequences'>,
   ): Promise<void> {
     const stored = await this.#storedTerms()
     if (stored === undefined) return
     const ranges = stored.rangesWith(numbers)
-    await stored.change({ ...lease, ranges })
-    if (ranges.length === 0) return
+    await stored.change({ ...terms, ranges })
+    if (ranges.length + terms.sequences.length === 0) return
     const { conflicts = [] } = await this.#report(center, await this.#own(), {
       ranges,
       counters: stored.counters,

@@ -53,7 +53,15 @@ export class StoredTerms {
   /** It writes only if something has changed, so an idle site stays idle. */
   async change(changes: Partial<Terms>): Promise<void> {
     const before = this.#terms
-    const terms = { leaseMs: 0, products: [], ranges: [], conflicts: [], ...before, ...changes }
+    const terms = {
+      leaseMs: 0,
+      products: [],
+      ranges: [],
+      sequences: [],
+      conflicts: [],
+      ...before,
+      ...changes,
+    }
     if (JSON.stringify(terms) === JSON.stringify(before)) return
     const local = await this.#local()
     try {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { cpSync, readFileSync, writeFileSync } from 'node:fs'
+import { stepsOf } from '@tranca/drills/transcript'
 import { runStep } from '../package/follow.ts'
-import { stepsOf } from '../package/transcript.ts'
 import { Administrator } from '../production/administrator.ts'
 import { OUTSIDE } from '../production/outside.ts'
 import { longestSilenceMs } from '../production/records.ts'

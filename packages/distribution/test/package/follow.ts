@@ -1,5 +1,5 @@
+import { missingLine, type Step } from '@tranca/drills/transcript'
 import type { Machines } from './machines.ts'
-import { missingLine, type Step } from './transcript.ts'
 
 /** A step may come before the cluster has noticed the one before. */
 const PATIENCE_MS = 30_000

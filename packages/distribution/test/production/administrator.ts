@@ -1,7 +1,7 @@
 import { cpSync, existsSync, rmSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
+import { commandsOf, type Step, stepsOf } from '@tranca/drills/transcript'
 import { runStep } from '../package/follow.ts'
-import { commandsOf, type Step, stepsOf } from '../package/transcript.ts'
 import { members, membersWithTpm, type Site } from './site.ts'
 import { trustAuthorities } from './trail.ts'
 

@@ -1,8 +1,8 @@
 /** A cluster of the last release, installed as its own pages said, and its upgrade. */
 import { cpSync } from 'node:fs'
 import { basename, join } from 'node:path'
+import { commandsOf } from '@tranca/drills/transcript'
 import { runStep } from '../package/follow.ts'
-import { commandsOf } from '../package/transcript.ts'
 import { Administrator } from './administrator.ts'
 import type { EarlierRelease } from './packages.ts'
 import { members, type Site } from './site.ts'

@@ -12,7 +12,7 @@ import { defaultGroupOf, groupsOf } from './consumer.ts'
 import { deny } from './explain.ts'
 import { lend } from './lend.ts'
 import type { Licenses } from './licenses.ts'
-import { leasedLoanEndMs, loanEndMs } from './loan-end.ts'
+import { isLostToCenter, leasedLoanEndMs, loanEndMs } from './loan-end.ts'
 import { Asked, type AskedFields, type Pool, type Seat } from './pool.ts'
 import { subjectOf } from './rules.ts'
 
@@ -52,7 +52,8 @@ export const licenseBorrow: SessionCommand<'license.borrow', Asked> = {
     if (rule !== undefined) {
       return refuse('borrowExceeded', { product, borrowed: pool.borrowed, max: rule.amount, rule })
     }
-    return licenses.decide(asked, undefined) ? asked : deny(licenses, asked, [product])
+    const isLost = licenses.core.level >= SITE_CHECK_LEVEL && isLostToCenter(licenses, pool, user)
+    return !isLost && licenses.decide(asked, undefined) ? asked : deny(licenses, asked, [product])
   },
 
   take({ licenses, core }, session, { owner, user, untilWallMs: wantedMs }, asked) {

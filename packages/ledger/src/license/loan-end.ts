@@ -27,6 +27,12 @@ export function leasedLoanEndMs(licenses: Licenses, pool: Pool, user: string): n
   return full?.fromMs ?? Number.POSITIVE_INFINITY
 }
 
+/** At a site, users keep their units after a lease has ended. They cannot borrow one that the site has lost. */
+export function isLostToCenter(licenses: Licenses, pool: Pool, user: string): boolean {
+  if (!licenses.delegated.exists || pool.used <= pool.inForce) return false
+  return loanEndsOf(licenses, pool, user).length >= pool.inForce
+}
+
 /** At a site: how many borrowers would be without a unit if no lease were renewed, and these units went back now. */
 export function uncoveredLoans(
   licenses: Licenses,

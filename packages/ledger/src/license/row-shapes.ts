@@ -88,6 +88,7 @@ export const delegatedShape = rowOf({
       leaseMs: ms,
       products: list(record({ product: count, units: count })),
       ranges: list(record({ ...counter, ...span })),
+      sequences: list(record({ namespace: text, name: text })),
       conflicts: list(record(conflict)),
     }),
   ),

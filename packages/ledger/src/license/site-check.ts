@@ -20,7 +20,7 @@ export const siteCheck: Read<'site.check'> = ({ core, licenses, sequences }, { o
     value: {
       leases: leaseTroubles(licenses, wallMs).slice(0, listMax),
       conflicts: conflicts.slice(0, listMax),
-      ...(own === true && terms !== undefined && { terms, counters: issuedAtSite(sequences, terms.ranges) }),
+      ...(own === true && terms !== undefined && { terms, counters: issuedAtSite(sequences, terms) }),
     },
   }
 }

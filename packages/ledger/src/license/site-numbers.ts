@@ -1,6 +1,6 @@
 import type { RequestOf, ResultOf } from '@tranca/protocol'
-import { SITE_CONFLICTS_MAX, SITE_COUNTERS_MAX, SITE_SPANS_MAX } from '../limits.ts'
-import { nameKey, withoutBlankEnds } from '../names.ts'
+import { SITE_CONFLICTS_MAX, SITE_COUNTERS_MAX, SITE_RANGES_MAX, SITE_SPANS_MAX } from '../limits.ts'
+import { nameKey, nameOf, namespaceOf, withoutBlankEnds } from '../names.ts'
 import type { AuthorizedRange } from '../sequence/authorized.ts'
 import { isAt } from '../sequence/hand-over.ts'
 import type { Counter } from '../sequence/sequence.ts'
@@ -21,16 +21,30 @@ import type { Site, Sites } from './sites.ts'
 // that with each other place. Nothing is refused: a counter that only one place uses needs no range.
 
 type Issued = NonNullable<RequestOf<'site.report'>['issued']>
+type Terms = RequestOf<'site.terms'>
 type Reported = Issued['counters'][number]
 type Conflict = ResultOf<'site.check'>['conflicts'][number]
 type Stored = Site['conflicts'][number]
 type CounterName = Pick<Reported, 'namespace' | 'name' | 'company' | 'branch'>
 
+/** The sequences of which a site has or had a range, also as an earlier cluster. */
+export function dividedWith({ authorized }: Sequences, site: Site): Terms['sequences'] {
+  const found = [...authorized.values()].filter(({ ranges }) =>
+    ranges.some((range) => isAt(range, site.name)),
+  )
+  return [...new Set(found.map(({ key }) => key.split('\0', 2).join('\0')))]
+    .slice(0, SITE_RANGES_MAX)
+    .map((key) => {
+      return { namespace: namespaceOf(key), name: nameOf(key) }
+    })
+}
+
 /** At a site. If there are too many counters, those that have moved last are reported. */
-export function issuedAtSite(sequences: Sequences, ranges: Issued['ranges']): Reported[] {
+export function issuedAtSite(sequences: Sequences, terms: Pick<Terms, 'ranges' | 'sequences'>): Reported[] {
+  const { ranges } = terms
   const found = new Map<string, { counter: Counter; name: CounterName }>()
   for (const { namespace, name } of new Map(
-    ranges.map((one) => [nameKey(one.namespace, one.name), one]),
+    [...terms.sequences, ...ranges].map((one) => [nameKey(one.namespace, one.name), one]),
   ).values()) {
     // Of a counter with periods, the last period comes last.
     for (const counter of sequences.counters.from(`${nameKey(namespace, name)}\0`)) {
@@ -73,7 +87,8 @@ export function compareNumbers(
     if (kind === 'unknownRange' && !found.some((one) => idOf(one) === id)) all.delete(id)
   for (const one of found) {
     const known = all.get(idOf(one))
-    if (known === undefined || one.count > known.count || one.to > known.to) all.set(idOf(one), one)
+    if (known === undefined || one.count > known.count || BigInt(one.to) > BigInt(known.to))
+      all.set(idOf(one), one)
   }
   const rank = ({ kind, isDismissed }: Stored) => (isDismissed ? 2 : Number(kind !== 'twice'))
   site.conflicts = [...all.values()].sort((a, b) => rank(a) - rank(b)).slice(0, SITE_CONFLICTS_MAX)

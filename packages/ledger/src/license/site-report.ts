@@ -6,7 +6,7 @@ import { handOver } from '../sequence/hand-over.ts'
 import { endBorrow } from './lend.ts'
 import type { Licenses } from './licenses.ts'
 import { knownSite } from './site-desk.ts'
-import { compareNumbers, openConflicts } from './site-numbers.ts'
+import { compareNumbers, dividedWith, openConflicts } from './site-numbers.ts'
 import type { Site } from './sites.ts'
 
 // site.report, at the center. A unit that a site gives back is free at once: the ledger of the site has given it up before,
@@ -46,7 +46,8 @@ export const siteReport: SessionCommand<'site.report', Known> = {
     const value = { shares: sharesOf(licenses, site), numbers: handOver(sequences, site.name, cluster) }
     if (core.level < SITE_CHECK_LEVEL) return { ok: true, value }
     site.leaseMs = leaseMs
-    if (issued === undefined) return { ok: true, value }
+    if (issued === undefined)
+      return { ok: true, value: { ...value, sequences: dividedWith(sequences, site) } }
     compareNumbers(sequences, licenses.sites, site, issued)
     return { ok: true, value: { ...value, conflicts: openConflicts(sequences, site) } }
   },

@@ -5,8 +5,8 @@ import { DONE, READY } from '../result.ts'
 
 export const siteTerms: SessionCommand<'site.terms'> = {
   look: () => READY,
-  take({ licenses: { delegated }, core }, _session, { leaseMs, products, ranges, conflicts }) {
-    delegated.terms = { leaseMs, products, ranges, conflicts }
+  take({ licenses: { delegated }, core }, _session, { leaseMs, products, ranges, sequences, conflicts }) {
+    delegated.terms = { leaseMs, products, ranges, sequences, conflicts }
     core.rows.mark(delegated)
     return DONE
   },

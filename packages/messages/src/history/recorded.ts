@@ -13,5 +13,7 @@ export function isRecorded({
   kind,
   role,
 }: Readonly<Record<'name' | 'kind' | 'role', string>>): boolean {
+  // A site's program notes the result of its contact with the center. That changes no right and no unit.
+  if (name === 'site.terms') return false
   return kind !== 'read' && (role === 'admin' || role === 'keyUser' || ofClients.has(name))
 }

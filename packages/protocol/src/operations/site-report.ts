@@ -13,6 +13,7 @@ import {
   siteMin,
   siteName,
   siteRanges,
+  siteSequences,
   siteUnit,
 } from './site-shapes.ts'
 
@@ -87,6 +88,10 @@ export const siteReport = operation({
     conflicts: optional(
       list(siteConflict, { max: limits.siteConflictsMax }),
       'The answer to `issued`. Absent below feature level 7.',
+    ),
+    sequences: optional(
+      siteSequences,
+      'Without `issued`: the sequences of which this site or an earlier cluster of it has a range.',
     ),
   },
   example: {

@@ -52,6 +52,8 @@ export const siteRanges = told(
   'The ranges that the site has got from the center.',
 )
 
+export const siteSequences = list(struct({ namespace, name }), { max: limits.siteRangesMax })
+
 export const siteCounters = told(
   list(
     struct({
@@ -83,5 +85,6 @@ export const siteTermsFields = {
     'How many units the site keeps renewing. Products that are not there: none.',
   ),
   ranges: siteRanges,
+  sequences: told(siteSequences, 'The sequences that the center shares with the site.'),
   conflicts: told(list(siteConflict, { max: limits.siteConflictsMax }), 'As the center has reported them.'),
 }

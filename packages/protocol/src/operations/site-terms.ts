@@ -11,6 +11,12 @@ export const siteTerms = operation({
   doc: 'At a site: stores the result of the last contact with the center, so that `site.check` can tell when a renewal is missing.',
   fields: siteTermsFields,
   result: {},
-  example: { leaseMs: 86_400_000, products: [{ product: 4_000, units: 5 }], ranges: [], conflicts: [] },
+  example: {
+    leaseMs: 86_400_000,
+    products: [{ product: 4_000, units: 5 }],
+    ranges: [],
+    sequences: [],
+    conflicts: [],
+  },
   exampleResult: {},
 })

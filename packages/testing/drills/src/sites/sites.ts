@@ -1,156 +1,172 @@
-import { execFile } from 'node:child_process'
-import { writeFileSync } from 'node:fs'
-import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
+import { setTimeout as delay } from 'node:timers/promises'
 import { connect, RefusedError, type Session } from '@tranca/client'
-import {
-  addDays,
-  dayOf,
-  formatKeyFile,
-  generateKeyPair,
-  type KeyPair,
-  type LicenseKey,
-  publicKeyOfPem,
-  signKey,
-} from '@tranca/license-key'
+import { SiteAgent } from '@tranca/client/site'
+import { until } from '@tranca/tool/until'
 import { DrillError } from '../errors.ts'
 import { command } from '../network/command.ts'
 import { HostNetwork } from '../network/hosts.ts'
-import { plain, Rig } from '../rig.ts'
-import { type Check, type DrillContext, defineDrill } from '../runner.ts'
+import { type Check, defineDrill } from '../runner.ts'
+import { PLACES, type PlaceName, Places, PRODUCT, UNITS } from './places.ts'
 
-const UNITS = 10
-const PRODUCT = 4_000
-const PLACES = ['center', 'site'] as const
-type Place = (typeof PLACES)[number]
-const program = fileURLToPath(new URL('../../bin/tranca.js', import.meta.resolve('tranca')))
+const MORNING_USERS = 12
+const MORNING_MS_MAX = 5_000
+const RETRY_MS = 2_000
+/** The site gives a unit up five minutes before its end, so it has this one for 10 seconds. */
+const SHORT_LEASE_MS = 310_000
+const PATIENCE_MS = 60_000
+
+type Say = (line: string) => void
 
 export const sites = defineDrill({
   name: 'sites',
-  summary: 'the wire between two clusters that share a contract is cut',
-  about: `Two clusters at hosts of their own share the ten units of one contract. The drill cuts the wire between them while
-    users at both places take all units that they can get, takes the units of the site back meanwhile, and heals the wire.
-    It checks at each step that no unit counts twice, and at the end that all are free again.`,
+  summary: 'a center and a site are set up by their guide, and the wire between them is cut',
+  about: `Two clusters with TLS at hosts of their own share one contract and one series of numbers, by the commands of
+    docs/sites.md. Twelve users of the site sign in together. Then the drill cuts the wire while users at both places take all
+    units that they can get, takes the units of the site back meanwhile, and heals the wire. Last, a lease is not renewed.`,
   needs: ['network'],
   options: {},
   async run(_, context) {
+    const { defer, say } = context
     const network = await HostNetwork.make(command, PLACES)
-    context.defer(() => network.remove())
-    return cutAndHeal(network, await openWorld(network, context), context.say)
+    defer(() => network.remove())
+    const places = await Places.open(network, context)
+    // The page gives the commands for the site with sudo.
+    for (const line of places.commandsOf('Set up a site'))
+      await places.type(line.startsWith('sudo') ? 'site' : 'center', line)
+    return [
+      await divideNumbers(places),
+      await morning(places, say),
+      ...(await cutAndHeal(network, places, say)),
+      await missRenewal(places, say),
+    ]
   },
 })
 
-interface World {
-  /** One command at the host of the site; the exit code does not count. */
-  readonly atSite: (...args: string[]) => Promise<string>
-  readonly users: Readonly<Record<Place, Session>>
-}
-
-async function openWorld(network: HostNetwork, { directory, signal, defer }: DrillContext): Promise<World> {
-  const [vendor, lender] = [generateKeyPair(), generateKeyPair()]
-  writeFileSync(join(directory, 'borrow.pem'), lender.privateKeyPem, { mode: 0o600 })
-  const open = async (place: Place) => {
-    const cluster = await Rig.open(join(directory, place), signal, {
-      ...plain,
-      members: 1,
-      hosts: [{ address: network.addressOf(place), command: network.commandFor(place) }],
-      key: { publicKeyPem: vendor.publicKeyPem, keyFile: keyFor(place, vendor, lender) },
-      borrowKey: join(directory, 'borrow.pem'),
-    })
-    defer(() => cluster.close())
-    const users = await connect({ addresses: cluster.addresses, namespace: 'production', client: place })
-    defer(() => users.close({ deadlineMs: 1_000 }))
-    return { users, addresses: cluster.addresses.join() }
+async function divideNumbers(places: Places): Promise<Check> {
+  const [authorize = '', ranges = ''] = places.commandsOf('Numbers of documents')
+  await places.type('center', authorize)
+  const hasRange = async () => (await places.run('site', ranges)).text.includes('in use')
+  await until('the site has the range', hasRange, { timeoutMs: PATIENCE_MS })
+  const values: string[] = []
+  for (const place of PLACES) {
+    const number = await places.at[place].erp
+      .owner('u')
+      .sequence('nf', { company: '01', branch: '0101' })
+      .reserve()
+    await number.confirm()
+    values.push(number.value)
   }
-  const [center, site] = [await open('center'), await open('site')]
-  await center.users.request({ op: 'site.add', site: 'branch' })
-  await center.users.request({ op: 'site.delegate', site: 'branch', product: PRODUCT, min: 4, max: 8 })
-  const config = join(directory, 'site.json')
-  const atSite = (...args: string[]) => {
-    const shared = ['--config', config, '--addresses', site.addresses, '--timeout', '3s']
-    return runAt(network.commandFor('site'), ['site', ...args, ...shared])
+  const isRight = values.join() === '000000001,500000001'
+  return {
+    promise: 'each place issues its own numbers',
+    violations: isRight ? [] : [`they issued ${values.join(' and ')}`],
   }
-  await atSite('join', '--center', center.addresses)
-  return { atSite, users: { center: center.users, site: site.users } }
 }
 
-function keyFor(place: Place, vendor: KeyPair, lender: KeyPair): string {
-  const today = dayOf(Date.now(), 0)
-  const delegation = { site: 'branch', publicKey: publicKeyOfPem(lender.publicKeyPem) }
-  const quantity = place === 'center' ? UNITS : 0
-  const body: LicenseKey = {
-    format: 1,
-    kind: 'license',
-    serial: 1,
-    customer: { id: 'drill', name: 'Drill' },
-    installationId: place,
-    issuedAt: new Date().toISOString(),
-    validFrom: today,
-    validUntil: addDays(today, 30),
-    utcOffsetMinutes: 0,
-    products: [{ id: PRODUCT, name: 'Full', nature: 'concurrent', quantity, consumerKey: ['user'] }],
-    features: [],
-    ...(place === 'site' && { delegation }),
+async function morning({ at: { site } }: Places, say: Say): Promise<Check> {
+  const users = Array.from({ length: MORNING_USERS }, (_, at) => `early-${at}`)
+  const beganMs = performance.now()
+  const waits = await Promise.all(
+    users.map(async (user) => {
+      while (!(await takes(site.erp, user)) && performance.now() - beganMs < PATIENCE_MS)
+        await delay(RETRY_MS)
+      return Math.round(performance.now() - beganMs)
+    }),
+  )
+  say(`the users got in after ${waits.join(', ')} ms`)
+  for (const user of users) await site.erp.owner(user).release()
+  return {
+    promise: `${MORNING_USERS} users get in within ${MORNING_MS_MAX / 1_000} s`,
+    violations: waits.filter((ms) => ms > MORNING_MS_MAX).map((ms) => `one waited ${ms} ms`),
   }
-  return formatKeyFile(signKey(body, vendor.privateKeyPem))
 }
 
-function runAt(host: readonly string[], args: readonly string[]): Promise<string> {
-  const [file, ...before] = [...host, process.execPath, program, ...args] as [string, ...string[]]
-  return new Promise((resolve) => {
-    execFile(file, before, (_error, stdout, stderr) => resolve(`${stdout}${stderr}`.trim()))
-  })
-}
-
-async function cutAndHeal(
-  network: HostNetwork,
-  { atSite, users }: World,
-  say: (line: string) => void,
-): Promise<Check[]> {
+async function cutAndHeal(network: HostNetwork, places: Places, say: Say): Promise<Check[]> {
   const violations: string[] = []
-  const held: Record<Place, number> = { center: 0, site: 0 }
+  const held: Record<PlaceName, number> = { center: 0, site: 0 }
+  const { center, site } = places.at
+  const look = async () => (await places.run('site', 'tranca site run --once --timeout 3s')).text
   const check = async (step: string) => {
-    const [center, site] = [await poolOf(users.center), await poolOf(users.site)]
+    const [{ available }, { total }] = [await poolOf(center.erp), await poolOf(site.erp)]
     // What the center can still give, what its users have, and what the site can give or has given.
-    const sum = center.available + held.center + Math.max(site.total, held.site)
+    const sum = available + held.center + Math.max(total, held.site)
     if (sum > UNITS) violations.push(`${step}: ${sum} units, expected at most ${UNITS}`)
-    say(
-      `${step}: center ${held.center} in use, ${center.available} free; site ${held.site} of ${site.total}; sum ${sum}`,
-    )
+    say(`${step}: center ${held.center} in use, ${available} free; site ${held.site} of ${total}; sum ${sum}`)
   }
-  const takeAll = async (place: Place) => {
-    for (;;) {
-      const user = `${place}-${held[place]}`
-      if (!(await takes(users[place], user))) return
-      held[place] += 1
-    }
+  const takeAll = async (place: PlaceName) => {
+    while (await takes(places.at[place].erp, `${place}-${held[place]}`)) held[place] += 1
   }
+  const leave = async (place: PlaceName) => {
+    for (; held[place] > 0; held[place] -= 1)
+      await places.at[place].erp.owner(`${place}-${held[place] - 1}`).release()
+  }
+  // From here on the drill decides when the site asks.
+  await places.stopService()
   await check('joined')
   await network.cut('center', 'site')
   await network.cut('site', 'center')
   await Promise.all(PLACES.map(takeAll))
   if (held.site === 0 || held.center === 0) throw new DrillError('CANNOT', 'a place did not go on alone')
   await check('cut, and both go on')
-  await users.center.request({ op: 'site.delegate', site: 'branch', product: PRODUCT, min: 0, max: 0 })
-  say(`the site asks, and hears: ${await atSite('run', '--once')}`)
+  await places.type('center', 'tranca site recall curitiba')
+  say(`the site asks, and hears: ${await look()}`)
   await takeAll('center')
   await check('taken back, still cut')
   await network.heal()
-  await atSite('run', '--once')
+  await look()
   await takeAll('center')
   await check('healed, users stay')
-  for (let user = 0; user < held.site; user += 1) await users.site.owner(`site-${user}`).release()
-  held.site = 0
-  await atSite('run', '--once')
+  await leave('site')
+  await look()
   await takeAll('center')
   await check('healed, users of the site have left')
+  const back = held.center
+  await leave('center')
+  const alarms = [...(await siteFindings(places, 'center')), ...(await siteFindings(places, 'site'))]
   return [
     { promise: 'no unit counts twice', violations },
     {
       promise: 'the center has all units again',
-      violations: held.center === UNITS ? [] : [`it has ${held.center} of ${UNITS}`],
+      violations: back === UNITS ? [] : [`it has ${back} of ${UNITS}`],
     },
+    { promise: 'a recalled site raises no alarm', violations: alarms },
   ]
+}
+
+/** `site join` takes no lease below an hour, so the drill itself fetches the units. */
+async function missRenewal(places: Places, say: Say): Promise<Check> {
+  const open = (place: PlaceName, namespace = 'site') => {
+    const { addresses, members } = places.at[place].cluster
+    return connect({ ...members.network, addresses, namespace, client: 'drill' })
+  }
+  await places.type('center', `tranca site delegate curitiba --product ${PRODUCT} --max 1`)
+  await new SiteAgent({
+    site: places.at.site.cluster.admin,
+    local: () => open('site'),
+    inNamespace: (namespace) => open('site', namespace),
+    center: () => open('center'),
+    leaseMs: SHORT_LEASE_MS,
+    nowMs: () => performance.now(),
+  }).look()
+  const late = await siteFindings(places, 'site')
+  await until('the lease ends', async () => (await poolOf(places.at.site.erp)).total === 0, {
+    timeoutMs: PATIENCE_MS,
+  })
+  const ended = await siteFindings(places, 'site')
+  const { text } = await places.run('site', 'tranca doctor')
+  say(text.split('\n\n', 2).join('\n'))
+  const seen = [...late, ...ended, text.includes('Licenses are STOPPED')].join()
+  return {
+    promise: 'doctor warns of a missed renewal, and then says that licenses are stopped',
+    violations: seen === 'siteLeaseLate,siteLeaseEnded,true' ? [] : [`it said ${seen}`],
+  }
+}
+
+async function siteFindings(places: Places, place: PlaceName): Promise<string[]> {
+  const { findings } = JSON.parse((await places.run(place, 'tranca doctor -o json')).text) as {
+    findings: { code: string }[]
+  }
+  return findings.map(({ code }) => code).filter((code) => code.startsWith('site'))
 }
 
 async function takes(session: Session, user: string): Promise<boolean> {
