@@ -37,7 +37,7 @@ await t.test('only an ended lease at the site is an outage', async (t) => {
 
 await t.test('only a number that two places have issued is bad', async (t) => {
   const of = (...kinds: string[]) => ({ conflicts: kinds.map((kind) => ({ ...conflict, kind })) })
-  t.strictSame(found(of('outside', 'twice')), ['bad siteNumbersTwice'])
+  t.strictSame(found(of('twice')), ['bad siteNumbersTwice'])
   t.strictSame(found(of('outside', 'again', 'unknownRange', 'notFetched')), [
     'warn siteNumbersOutside',
     'warn siteNumbersAgain',

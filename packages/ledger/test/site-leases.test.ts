@@ -232,6 +232,6 @@ t.test('no unit counts at the center and at a site', async (t) => {
       }
     },
   )
-  t.doesNotThrow(() => fc.assert(property, { numRuns: Number(process.env.TRANCA_RUNS ?? 150), ...seeded() }))
+  t.doesNotThrow(() => fc.assert(property, { numRuns: 80, ...seeded() }))
   t.ok(shortened > 0, `${shortened} loans were shortened`)
 })

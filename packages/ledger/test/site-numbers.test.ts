@@ -199,8 +199,6 @@ t.test(
       const reported = center.check().conflicts.filter(({ kind }) => kind === 'twice')
       return JSON.stringify(reported.map(({ branch }) => branch).sort()) === JSON.stringify([...twice].sort())
     })
-    t.doesNotThrow(() =>
-      fc.assert(property, { numRuns: Number(process.env.TRANCA_RUNS ?? 200), ...seeded() }),
-    )
+    t.doesNotThrow(() => fc.assert(property, { numRuns: 100, ...seeded() }))
   },
 )

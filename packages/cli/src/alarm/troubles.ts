@@ -44,7 +44,6 @@ const WORSE: Readonly<Record<string, FindingCode | FindingCode[] | typeof MEMORY
   productFull: 'productQueued',
   reconciledLongAgo: 'documentsDiffer',
   siteLeaseLate: ['siteLeaseEnded', 'siteLeaseEndedThere'],
-  siteNumbersOutside: 'siteNumbersTwice',
   votesNone: ['votesSingle', 'votesInvited', 'disksHang'],
 }
 

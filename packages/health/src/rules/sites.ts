@@ -39,10 +39,9 @@ export function checkSiteNumbers({ sites }: Facts): Finding[] {
       values: { name, site, other, namespace, sequence, company, branch, counter, first, last, ...given },
     }
   })
-  const twice = new Set(all.filter(({ kind }) => kind === 'twice').map(({ values }) => values.name))
   const found = all.flatMap(({ kind, values }) => {
     if (kind === 'twice') return [bad('siteNumbersTwice', { ...values, other: values.other || 'theCenter' })]
-    if (kind === 'outside') return twice.has(values.name) ? [] : [warn('siteNumbersOutside', values)]
+    if (kind === 'outside') return [warn('siteNumbersOutside', values)]
     if (kind === 'again') return [warn('siteNumbersAgain', values)]
     if (kind === 'unknownRange') return [warn('siteRangeUnknown', values)]
     return kind === 'notFetched' ? [warn('siteRangeNotFetched', values)] : []

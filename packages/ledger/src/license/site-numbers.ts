@@ -118,10 +118,11 @@ function conflictsOf(
   const isDivided = rangesAt(sequences, counter).some((range) => range.site !== undefined)
   const conflict = (kind: string, runs: Runs, other = '') =>
     conflictOf(kind, site, counter, runs, width, other)
+  const twice = isReached ? common(issued, issuedBy(own)) : []
   return [
-    ...(isReached ? conflict('twice', common(issued, issuedBy(own))) : []),
+    ...conflict('twice', twice),
     ...others.flatMap((other) => conflict('twice', common(issued, knownOf(other)), other.name)),
-    ...(isDivided ? conflict('outside', without(issued, runsOf(given))) : []),
+    ...(isDivided ? conflict('outside', without(without(issued, twice), runsOf(given))) : []),
     ...conflict('again', without(knownOf(site), runsOf([{ from: '0', to: counter.last }]))),
   ]
 }

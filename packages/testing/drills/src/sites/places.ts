@@ -26,6 +26,7 @@ export const PLACES = ['center', 'site'] as const
 export type PlaceName = (typeof PLACES)[number]
 
 const program = fileURLToPath(new URL('../../bin/tranca.js', import.meta.resolve('tranca')))
+const PAGE = fileURLToPath(new URL('../../../../../../docs/sites.md', import.meta.url))
 const COMMAND_MS_MAX = 60_000
 
 /** One cluster with TLS at a host of its own, its administrator's folder, and the session of its ERP. */
@@ -49,13 +50,13 @@ export class Places {
     context.defer(() => this.stopService())
   }
 
-  /** The center has the contract. The site has a key without units, and in its folder the key that the page orders. */
+  /** The center has the contract. A rig needs a key, so the site starts with an earlier issue of the key in its folder. */
   static async open(network: HostNetwork, context: DrillContext): Promise<Places> {
     const { directory, signal, defer } = context
     const [vendor, lender] = [generateKeyPair(), generateKeyPair()]
     const borrowKey = join(directory, 'borrow.pem')
     writeFileSync(borrowKey, lender.privateKeyPem, { mode: 0o600 })
-    const [, json = ''] = /```json(.*?)```/s.exec(readFileSync(pageOf(context), 'utf8')) ?? []
+    const [, json = ''] = /```json(.*?)```/s.exec(readFileSync(PAGE, 'utf8')) ?? []
     const order = JSON.parse(json) as Pick<LicenseKey, 'customer' | 'installationId'> & {
       delegation: { site: string }
     }
@@ -95,15 +96,15 @@ export class Places {
       return { cluster, folder, erp }
     }
     const center = await open('center', keyOf(UNITS, { installationId: 'center' }))
-    const site = await open('site', keyOf(0, {}))
     const delegation = { ...order.delegation, publicKey: publicKeyOfPem(lender.publicKeyPem) }
+    const site = await open('site', keyOf(0, { delegation }))
     writeFileSync(join(site.folder, `${delegation.site}.key.json`), keyOf(0, { serial: 2, delegation }))
     return new Places({ center, site }, network, context)
   }
 
   /** The commands under a heading of the page. */
   commandsOf(heading: string): string[] {
-    return commandsOf(pageOf(this.#context), heading).map(({ command }) => command)
+    return commandsOf(PAGE, heading).map(({ command }) => command)
   }
 
   /**
@@ -171,8 +172,4 @@ export class Places {
       ended: once(child, 'close').then(([code]) => ({ code: code as number | null, text: text.trim() })),
     }
   }
-}
-
-function pageOf({ home }: DrillContext): string {
-  return join(home, 'docs/sites.md')
 }
