@@ -109,6 +109,7 @@ export class Places {
 
   /**
    * Types a command of the page. Only what belongs to the machine is replaced: paths, the center's address, `sudo` and systemd.
+   * `key install` gets its answer.
    *
    * @returns what it printed
    * @throws DrillError `COMMAND_FAILED`
@@ -119,6 +120,7 @@ export class Places {
     const { center, site } = this.at
     const line = command
       .replace(/^sudo /, '')
+      .replace(/^tranca key install .*/, '$& --yes')
       .replace('/etc/tranca/certs', 'cluster/certs')
       .replace('10.0.0.1:5555', center.cluster.addresses.join())
     const { code, text } = await this.run(name, line)
