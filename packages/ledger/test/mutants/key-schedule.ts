@@ -16,8 +16,8 @@ export const mutants: readonly Mutant[] = [
     id: 'loan-outlasts-its-unit',
     bug: 'loans go on after their units have ended',
     file: `${src}/license/loan-end.ts`,
-    find: 'others.size >= units',
-    replace: 'others.size > units',
+    find: 'startMs) >= units',
+    replace: 'startMs) > units',
     catchers: ['table:portal/years'],
   },
   {
