@@ -3,6 +3,7 @@ import fc from 'fast-check'
 import t from 'tap'
 import { GAPLESS, granted, outcome, seeded } from './kit.ts'
 import { centerWith, HOUR_MS, type Place, SitePlace } from './site-kit.ts'
+import { tenant } from './tenant-kit.ts'
 
 const BRANCH = '0101'
 const scopeOf = (branch: string) => ({ company: '01', branch })
@@ -200,5 +201,44 @@ t.test(
       return JSON.stringify(reported.map(({ branch }) => branch).sort()) === JSON.stringify([...twice].sort())
     })
     t.doesNotThrow(() => fc.assert(property, { numRuns: 100, ...seeded() }))
+  },
+)
+
+t.test(
+  'a member that has restarted answers with the ranges of several namespaces in the same order',
+  async (t) => {
+    const { center, site } = places()
+    const ranges = [
+      {
+        prefix: '',
+        from: '500001',
+        to: '600000',
+        validFrom: '0000-01-01',
+        validUntil: '9999-12-31',
+        attachment: '',
+        site: site.name,
+      },
+    ]
+    for (const namespace of ['shop', 'retail', 'outlet']) {
+      const send = tenant(center, namespace)
+      granted(
+        send({
+          op: 'sequence.authorize',
+          owner: 'a',
+          name: 'nf',
+          scope: scopeOf(BRANCH),
+          spec: GAPLESS,
+          ranges,
+          reason: 'new',
+        }),
+      )
+    }
+    const namespaces = () => {
+      const { numbers, sequences = [] } = site.report()
+      return [numbers, sequences].map((all) => all.map(({ namespace }) => namespace).join())
+    }
+    t.strictSame(namespaces(), ['outlet,retail,shop', 'outlet,retail,shop'])
+    center.failOver()
+    t.strictSame(namespaces(), ['outlet,retail,shop', 'outlet,retail,shop'])
   },
 )

@@ -1,5 +1,5 @@
 import sortedBtree from 'sorted-btree'
-import { byCodeUnits, nameKey, namespaceOf } from '../names.ts'
+import { nameKey, namespaceOf } from '../names.ts'
 import { CHARACTER_BYTES, type Kind } from './namespace.ts'
 import type { Namespaces } from './namespaces.ts'
 
@@ -68,12 +68,12 @@ export class NamespaceTable<V> {
     return (this.#namespaces.byName.get(namespace)?.parts[this.#number] as Part<V> | undefined) ?? NO_ROWS
   }
 
-  /** Those that have a row here, in no meaningful order. */
+  /** Those that have a row here, by name. The order in which they came differs among members. */
   namespaces(): string[] {
-    return [...this.#namespaces.byName.keys()].filter((name) => this.in(name).size > 0)
+    return [...this.#namespaces.byName.keys()].filter((name) => this.in(name).size > 0).sort()
   }
 
-  /** In no meaningful order. */
+  /** Namespace after namespace. Only a {@link SortedTable} has the same order on every member. */
   *values(): Generator<V> {
     if (this.size === 0) return
     for (const name of this.namespaces()) yield* this.in(name).values()
@@ -118,9 +118,7 @@ export class SortedTable<V> extends NamespaceTable<V> {
   takeOfAll(after: string, max: number): V[] {
     const first = after === '' ? '' : namespaceOf(after)
     const rows: V[] = []
-    for (const name of this.namespaces()
-      .filter((one) => one >= first)
-      .sort(byCodeUnits)) {
+    for (const name of this.namespaces().filter((one) => one >= first)) {
       if (rows.length === max) break
       rows.push(...this.take(nameKey(name, ''), name === first ? after : '', max - rows.length))
     }

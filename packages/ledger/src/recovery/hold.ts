@@ -52,7 +52,7 @@ export const holdStep: Step<'hold'> = (state, work) => {
   const { sequences, core } = state
   let left = core.limits.stepMax
   let { after, marked } = work
-  for (const namespace of sequences.counters.namespaces().sort(byCodeUnits)) {
+  for (const namespace of sequences.counters.namespaces()) {
     if (namespace < work.namespace) continue
     for (const counter of sequences.counters.take(nameKey(namespace, ''), after, left)) {
       endReservations(state, counter)
