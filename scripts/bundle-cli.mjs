@@ -10,7 +10,7 @@ import { home, isMain } from './prepare.mjs'
 const compiled = join(home, 'packages', 'cli', 'dist')
 const out = join(compiled, 'bundle')
 /** These load native programs from their own folders. */
-const external = ['level', 'node-hid', 'koffi', 'msgpackr-extract', '@node-rs/argon2']
+const external = ['level', 'node-hid', 'koffi', 'msgpackr-extract']
 /** It starts the worker `thread.js` from its own folder, and so gets the bundled one. */
 const startsWorker = join(compiled, 'src', 'gateway', 'gateway-thread.js')
 
