@@ -14,22 +14,29 @@ interface Manifest {
  *   native programs that npm has installed.
  */
 export function copyModules(home: string, target: string, machine?: string, workspace = 'tranca'): void {
-  const listed = npm(['ls', '--omit=dev', '--all', '--parseable', '--workspace', workspace], home)
-  const folders = listed.split('\n').filter((line) => line.startsWith(join(home, sep)))
+  const folders = moduleFolders(home, machine, workspace)
   // A package of this repository may have modules that no other uses: they lie under its real folder.
   const links = new Map(folders.map((folder) => [realpathSync(folder), folder]))
   for (const folder of folders) {
-    // koffi calls the TPM of Windows, and nothing else loads it.
-    if (/[/\\](koffi|@koromix)([/\\]|$)/.test(relative(home, folder)) && machine?.startsWith('linux'))
-      continue
-    // Native programs in packages of their own, which npm installs for the system that it runs on.
-    if (/-linux-(x64|arm64)/.test(folder) && machine?.startsWith('linux') === false) continue
     const owner = [...links].find(([real]) => folder.startsWith(join(real, sep)) && !real.endsWith(home))
     const place = owner === undefined || owner[1] === folder ? folder : folder.replace(owner[0], owner[1])
     const to = join(target, relative(home, place))
     if (realpathSync(folder) === folder) copyForeign(folder, to, machine)
     else copyOwn(realpathSync(folder), to)
   }
+}
+
+/** The folders of the modules that {@link copyModules} copies. */
+export function moduleFolders(home: string, machine: string | undefined, workspace: string): string[] {
+  const listed = npm(['ls', '--omit=dev', '--all', '--parseable', '--workspace', workspace], home)
+  return listed.split('\n').filter((folder) => {
+    if (!folder.startsWith(join(home, sep))) return false
+    if (machine === undefined) return true
+    // koffi calls the TPM of Windows, and nothing else loads it.
+    if (machine.startsWith('linux')) return !/[/\\](koffi|@koromix)([/\\]|$)/.test(relative(home, folder))
+    // Native programs in packages of their own, which npm installs for the system that it runs on.
+    return !/-linux-(x64|arm64)/.test(folder)
+  })
 }
 
 function copyOwn(from: string, to: string): void {

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { output } from './command.ts'
+import { moduleFolders } from './modules.ts'
 import { billOfMaterials, type Runtime } from './sbom.ts'
 import { versionOf } from './version.ts'
 
@@ -35,6 +36,7 @@ export function findRelease(home: string, product: Product): Release {
   const node = output(process.execPath, [join(home, 'scripts/node-program.mjs'), NODE], home).trim()
   const runtime = JSON.parse(readFileSync(join(node, 'runtime.json'), 'utf8')) as Runtime
   const epoch = epochOf(home)
+  const modules = moduleFolders(home, `linux-${process.arch}`, product.workspace)
   return {
     ...product,
     home,
@@ -42,7 +44,7 @@ export function findRelease(home: string, product: Product): Release {
     arch: process.arch as Release['arch'],
     node,
     epoch,
-    sbom: billOfMaterials({ ...product, home, version, runtime, epoch }),
+    sbom: billOfMaterials({ ...product, home, version, runtime, epoch, modules }),
   }
 }
 

@@ -1,10 +1,14 @@
 import { createHash } from 'node:crypto'
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { output } from './command.ts'
+import type { Manifest } from './workspaces.ts'
 
 interface Bom {
   serialNumber: string
   metadata: { timestamp: string; component: Record<string, unknown> }
   components: Record<string, unknown>[]
+  dependencies: { ref: string; dependsOn: string[] }[]
 }
 
 /** The runtime, which npm does not know of, and the shared libraries that come with it. */
@@ -21,12 +25,19 @@ export interface BomOptions {
   readonly version: string
   readonly runtime: Runtime
   readonly epoch: number
+  /** The folder of each module that the package has. */
+  readonly modules: readonly string[]
 }
 
 /** What the packages consist of (CycloneDX), by npm, with the runtime. The same source gives the same text. */
-export function billOfMaterials({ epoch, home, name, runtime, version, workspace }: BomOptions): string {
-  const args = ['sbom', '--omit=dev', '--workspace', workspace, '--sbom-format', 'cyclonedx']
+export function billOfMaterials(options: BomOptions): string {
+  const { epoch, home, modules, name, runtime, version, workspace } = options
+  // The lock file has the native modules of all systems. `--omit=dev` would also omit what both product and tests use.
+  const args = ['sbom', '--package-lock-only', '--workspace', workspace, '--sbom-format', 'cyclonedx']
   const bom = JSON.parse(output('npm', args, home)) as Bom
+  keepOnly(bom, modules.map(referenceOf))
+  // npm names a workspace after its folder: `node` would look like Node.js to a scanner.
+  for (const component of bom.components) component.name = String(component['bom-ref']).replace(/@[^@]+$/, '')
   bom.metadata.timestamp = new Date(epoch * 1000).toISOString()
   // npm names it after the folder in which it was built.
   bom.metadata.component.name = name
@@ -61,4 +72,21 @@ export function billOfMaterials({ epoch, home, name, runtime, version, workspace
   ]
   bom.serialNumber = `urn:uuid:${uuid.join('-')}`
   return `${JSON.stringify(bom, null, 1)}\n`
+}
+
+function referenceOf(folder: string): string {
+  const { name, version } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as Manifest
+  return `${name}@${version}`
+}
+
+/** @throws Error if npm does not know one of the modules */
+function keepOnly(bom: Bom, modules: readonly string[]): void {
+  const known = new Set(bom.components.map((component) => component['bom-ref']))
+  const unknown = modules.filter((module) => !known.has(module))
+  if (unknown.length > 0) throw new Error(`${unknown.join(', ')}: expected in the bill of materials`)
+  const kept = new Set<unknown>([...modules, bom.metadata.component['bom-ref']])
+  bom.components = bom.components.filter((component) => kept.has(component['bom-ref']))
+  bom.dependencies = bom.dependencies
+    .filter(({ ref }) => kept.has(ref))
+    .map(({ dependsOn, ref }) => ({ ref, dependsOn: dependsOn.filter((each) => kept.has(each)) }))
 }

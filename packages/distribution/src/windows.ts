@@ -1,9 +1,10 @@
 import { createHash } from 'node:crypto'
-import { copyFileSync, cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { copyFileSync, cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { output } from './command.ts'
-import { copyModules } from './modules.ts'
+import { copyModules, moduleFolders } from './modules.ts'
 import type { Release } from './release.ts'
+import { billOfMaterials, type Runtime } from './sbom.ts'
 import { buildServiceHost } from './windows-host.ts'
 import { zip } from './zip.ts'
 
@@ -13,11 +14,7 @@ const files = join(import.meta.dirname, '../../files/windows')
 export const KOFFI_NATIVE = '@koromix/koffi-win32-x64'
 
 /** Native programs that npm has in a package for each system, and installs only on it. */
-const natives = [
-  '@node-rs/argon2-win32-x64-msvc',
-  '@msgpackr-extract/msgpackr-extract-win32-x64',
-  KOFFI_NATIVE,
-]
+const natives = ['@msgpackr-extract/msgpackr-extract-win32-x64', KOFFI_NATIVE]
 
 /** Undefined if it can be made here; else what is missing. */
 export function whyNoWindows(): string | undefined {
@@ -36,7 +33,7 @@ export function whyNoWindows(): string | undefined {
 export function makeWindowsPackage(
   work: string,
   target: string,
-  { epoch, home, sbom, version }: Release,
+  { epoch, home, version }: Pick<Release, 'epoch' | 'home' | 'version'>,
 ): string {
   const name = `tranca-${version}-windows-x64`
   const folder = join(work, name)
@@ -52,9 +49,30 @@ export function makeWindowsPackage(
   cpSync(join(home, 'docs'), join(folder, 'docs'), { recursive: true })
   for (const file of ['README.md', 'README.pt-BR.md', 'CHANGELOG.md', 'SECURITY.md', 'LICENSE'])
     copyFileSync(join(home, file), join(folder, file))
+  mustNeedOnlyWindows(folder)
+  const runtime = JSON.parse(readFileSync(join(node, 'runtime.json'), 'utf8')) as Runtime
+  const product = { name: 'tranca', workspace: 'tranca', version }
+  const added = natives.map((native) => join(folder, 'node_modules', native))
+  const modules = [...moduleFolders(home, 'win32-x64', 'tranca'), ...added]
+  const sbom = billOfMaterials({ ...product, home, epoch, runtime, modules })
   writeFileSync(join(folder, 'sbom.cdx.json'), sbom)
   writeFileSync(join(target, `${name}.zip`), zip(work, name, epoch))
   return `${name}.zip`
+}
+
+/** The libraries of the Visual C++ Redistributable, which a new Windows Server does not have. */
+const REDISTRIBUTABLE = /DLL Name: ((?:vcruntime|msvcp|msvcr|concrt|vcomp)\d\S*)/i
+
+/** @throws Error if a program in the folder imports one of them */
+function mustNeedOnlyWindows(folder: string): void {
+  for (const file of readdirSync(folder, { recursive: true, encoding: 'utf8' })) {
+    if (!/\.(exe|dll|node)$/i.test(file)) continue
+    // This also fails for a program of another system.
+    const headers = output('x86_64-w64-mingw32-objdump', ['-p', '-b', 'pei-x86-64', join(folder, file)])
+    const [, library] = REDISTRIBUTABLE.exec(headers) ?? []
+    if (library !== undefined)
+      throw new Error(`${file} imports ${library}: expected only libraries of Windows`)
+  }
 }
 
 /** From the registry, with the version and the sum of package-lock.json. */
