@@ -1,5 +1,6 @@
-import { chmodSync, chownSync, mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { chmodSync, chownSync, mkdirSync, renameSync, rmSync } from 'node:fs'
 import { dirname, join } from 'node:path'
+import { writeNewFile } from '@tranca/tool/internal/secret-file'
 import type { CertifiedKey } from './authority.ts'
 
 /** Where `tranca cert` keeps what belongs to one cluster. The authority's key lies apart, to be taken away. */
@@ -74,7 +75,7 @@ function writeAll(
       const fresh = freshOf(file)
       // In a container, the process that a power cut ended had the same number.
       rmSync(fresh, { force: true })
-      writeFileSync(fresh, text, { mode, flag: 'wx', flush: true })
+      writeNewFile(fresh, text, mode)
       // Whatever the process's mask is.
       chmodSync(fresh, mode)
       if (owner !== undefined) chownSync(fresh, owner.uid, owner.gid)

@@ -1,6 +1,7 @@
-import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readFileSync, renameSync, rmSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { isAlive, startOf } from '@tranca/tool'
+import { MODE_SECRET, writeNewFile } from '@tranca/tool/internal/secret-file'
 import { CliError } from './errors.ts'
 import { stateDirectory } from './state-file.ts'
 
@@ -35,7 +36,8 @@ export function writeDevConnection(
   mkdirSync(dirname(file), { recursive: true, mode: 0o700 })
   const write = (content: DevConnection): void => {
     const fresh = `${file}.${process.pid}.new`
-    writeFileSync(fresh, `${JSON.stringify(content, null, 2)}\n`, { mode: 0o600 })
+    rmSync(fresh, { force: true })
+    writeNewFile(fresh, `${JSON.stringify(content, null, 2)}\n`, MODE_SECRET)
     renameSync(fresh, file)
   }
   write({ version: 1, ...connection, pid: process.pid, begun: startOf(process.pid) })

@@ -1,8 +1,9 @@
-import { chmodSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { chmodSync, mkdirSync, readFileSync, renameSync, rmSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { takeProcessLock } from '@tranca/tool'
+import { MODE_SECRET, writeNewFile } from '@tranca/tool/internal/secret-file'
 import { CliError } from './errors.ts'
 
 /**
@@ -136,8 +137,9 @@ export function readSessions(file: string): readonly DetachedSession[] {
 function writeSessions(file: string, sessions: readonly DetachedSession[]): void {
   const state: StateFile = { version: 1, sessions }
   const fresh = `${file}.${process.pid}.new`
-  writeFileSync(fresh, `${JSON.stringify(state, null, 2)}\n`, { mode: 0o600 })
-  chmodSync(fresh, 0o600)
+  rmSync(fresh, { force: true })
+  writeNewFile(fresh, `${JSON.stringify(state, null, 2)}\n`, MODE_SECRET)
+  chmodSync(fresh, MODE_SECRET)
   renameSync(fresh, file)
 }
 

@@ -1,6 +1,7 @@
 import * as fs from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
+import { MODE_SECRET, protectNewFile } from '@tranca/tool/internal/secret-file'
 import type { Disk, DiskFile } from './disk.ts'
 import { type NameRules, ownNames } from './durable-names.ts'
 import { errorCode, StorageError } from './errors.ts'
@@ -27,11 +28,10 @@ export function systemDisk(root = '.', names: NameRules = ownNames): Disk {
       const flags = O_RDWR | (create ? O_CREAT : 0) | (durable ? (O_DSYNC ?? 0) : 0)
       // On systems without O_DSYNC, a sync after each write has the same effect.
       const syncEach = durable && O_DSYNC === undefined
-      return new NodeFile(
-        path,
-        await guarded(path, () => openFile(at(path), flags, isPrivate ? 0o600 : 0o640)),
-        syncEach,
-      )
+      const mode = isPrivate ? MODE_SECRET : 0o640
+      const file = await guarded(path, () => openFile(at(path), flags, mode))
+      await protectNewFile(at(path), mode)
+      return new NodeFile(path, file, syncEach)
     },
     read: (path, part) => guarded(path, () => readPart(at(path), part)),
     list: (path) => guarded(path, async () => (await fs.promises.readdir(at(path))).sort()),

@@ -2,6 +2,7 @@ import { unlinkSync, writeFileSync } from 'node:fs'
 import { RefusedError, type Session, wireLimits } from '@tranca/client'
 import { collect } from '@tranca/client/internal'
 import { verifyBorrowToken } from '@tranca/license-key'
+import { MODE_SECRET, writeNewFile } from '@tranca/tool/internal/secret-file'
 import type { SentenceData } from '@tranca/tool/sentences'
 import type { Command } from 'commander'
 import { type Kit, leaf } from '../command-kit.ts'
@@ -186,7 +187,7 @@ async function tokenAgain(context: Context, options: { out?: string }, borrow: s
 /** An existing file may be another user's token. */
 function writeToken(file: string, token: string): void {
   try {
-    writeFileSync(file, token, { mode: 0o600, flag: 'wx' })
+    writeNewFile(file, token, MODE_SECRET)
   } catch (error) {
     throw failed(`--out: ${file}`, error)
   }

@@ -1,5 +1,6 @@
-import { mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
+import { MODE_SECRET, writeNewFile } from '@tranca/tool/internal/secret-file'
 import { forgetEndedKeys } from '../installations/installed.ts'
 import type { Service } from '../service.ts'
 
@@ -47,7 +48,7 @@ export async function backUp(
   const file = join(folder, `store-${time}Z.dump`)
   const draft = join(folder, 'store.draft')
   rmSync(draft, { force: true })
-  writeFileSync(draft, '', { mode: 0o600 })
+  writeNewFile(draft, '', MODE_SECRET)
   await store.dump(draft)
   renameSync(draft, file)
   const old = readdirSync(folder)

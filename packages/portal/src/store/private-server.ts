@@ -11,13 +11,13 @@ import {
   readFileSync,
   renameSync,
   rmSync,
-  writeFileSync,
 } from 'node:fs'
 import { connect } from 'node:net'
 import { dirname, join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { FieldError } from '@tranca/license-key/shape'
 import { takeProcessLock } from '@tranca/tool'
+import { MODE_SECRET, writeNewFile } from '@tranca/tool/internal/secret-file'
 import type { Logger } from 'pino'
 import {
   attachedArguments,
@@ -66,7 +66,7 @@ export async function dumpStore(folder: string, file: string, logger: Logger): P
   if (existsSync(file)) throw new FieldError('file', file, 'a new file')
   const draft = `${file}.draft`
   rmSync(draft, { force: true })
-  writeFileSync(draft, '', { mode: 0o600 })
+  writeNewFile(draft, '', MODE_SECRET)
   let server: PrivateServer | undefined
   try {
     server = await startPrivateServer(folder, { isGuest: true, logger })

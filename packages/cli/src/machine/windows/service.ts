@@ -1,4 +1,5 @@
 import { execFile } from 'node:child_process'
+import { WINDOWS_ADMINISTRATORS } from '@tranca/tool/internal/secret-file'
 import { usage } from '../../errors.ts'
 
 /** A program of Windows and its arguments. */
@@ -21,12 +22,16 @@ export interface ServicePlan {
   readonly ports: readonly number[]
 }
 
-/** By number, because their names differ between languages of Windows: the system and the administrators. */
-const ALWAYS = ['*S-1-5-18', '*S-1-5-32-544'] as const
-
 /** Lets nobody but administrators read what is in a folder, or comes into it. */
 export function closedFolder(folder: string): WindowsCommand {
-  return ['icacls', folder, '/inheritance:r', '/grant:r', ...ALWAYS.map((each) => `${each}:(OI)(CI)F`), '/q']
+  return [
+    'icacls',
+    folder,
+    '/inheritance:r',
+    '/grant:r',
+    ...WINDOWS_ADMINISTRATORS.map((each) => `${each}:(OI)(CI)F`),
+    '/q',
+  ]
 }
 
 /** Whether an answer of `sc qc` is about a service that runs a member with this configuration. */
@@ -43,7 +48,7 @@ export function installation(plan: ServicePlan, isThere = false): WindowsCommand
   const account = `NT SERVICE\\${name}`
   const line = [host, logFile, ...command].map(quoted).join(' ')
   const access = (path: string, rights: string, own: string): WindowsCommand => {
-    const always = ALWAYS.map((each) => `${each}:${rights}F`)
+    const always = WINDOWS_ADMINISTRATORS.map((each) => `${each}:${rights}F`)
     return ['icacls', path, '/inheritance:r', '/grant:r', ...always, `${account}:${rights}${own}`, '/q']
   }
   const made = isThere ? [] : ['obj=', account, 'DisplayName=', `Tranca (${name})`]
