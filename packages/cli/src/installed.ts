@@ -5,10 +5,20 @@ import { readText } from '@tranca/tool/saved-file'
 export const INSTALLED =
   process.platform === 'win32'
     ? placesIn(`${process.env.ProgramData ?? 'C:\\ProgramData'}\\Tranca`)
-    : { config: '/etc/tranca', data: '/var/lib/tranca', user: 'tranca' }
+    : {
+        config: '/etc/tranca',
+        data: '/var/lib/tranca',
+        user: 'tranca',
+        alarmState: '/var/lib/tranca-alarm/state.json',
+      }
 
 function placesIn(folder: string) {
-  return { config: folder, data: `${folder}\\data`, user: 'tranca' }
+  return {
+    config: folder,
+    data: `${folder}\\data`,
+    user: 'tranca',
+    alarmState: `${folder}\\alarm-state.json`,
+  }
 }
 
 /** How to reach the cluster of this machine: written by `tranca init`, read by all commands that are told nothing else. */

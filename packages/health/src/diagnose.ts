@@ -1,5 +1,6 @@
 import type { Facts } from './facts.ts'
 import type { Finding, FindingCode } from './finding.ts'
+import { withPlatform } from './platform.ts'
 import { checkAlarms } from './rules/alarms.ts'
 import { checkBlocked } from './rules/blocked.ts'
 import { checkMemory, checkNearLimits, MEMORY_CODES } from './rules/capacity.ts'
@@ -106,7 +107,9 @@ const checks: readonly (readonly [Topic, (facts: Facts) => Finding[]])[] = [
 ]
 
 export function diagnose(facts: Facts): TopicFinding[] {
-  return checks.flatMap(([topic, check]) => check(facts).map((finding) => ({ ...finding, topic })))
+  return checks.flatMap(([topic, check]) =>
+    check(facts).map((finding) => withPlatform(facts, { ...finding, topic })),
+  )
 }
 
 const OF_ONE_CLIENT: ReadonlySet<FindingCode> = new Set([
@@ -135,4 +138,5 @@ export function obstaclesOf(facts: Facts, id: number): Finding[] {
     .flatMap((check) => check(facts))
     .filter(({ severity }) => severity === 'bad' && own !== undefined)
     .filter(({ values: { from, name, to } }) => [from, name, to].includes(own))
+    .map((finding) => withPlatform(facts, finding))
 }

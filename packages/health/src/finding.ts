@@ -18,6 +18,8 @@ export interface Finding {
   readonly problem?: SentenceData
   /** This is a cause for which ERPs are not served now, in whole or in part. */
   readonly outage?: true
+  /** The system on which its advice is followed, as Node names it. Absent: Linux. */
+  readonly platform?: string
 }
 
 export function ok(code: FindingCode, values: Values = {}): Finding {

@@ -1,7 +1,11 @@
 import { userInfo } from 'node:os'
-import { type Sentence, shellWord } from '@tranca/tool/sentences'
+import { forSystem } from '@tranca/tool/internal/system-advice'
+import { fill, type Sentence } from '@tranca/tool/sentences'
 import { errorCode, StorageRefusal } from './errors.ts'
 import { say } from './texts.ts'
+
+const GIVE_ALL =
+  "Give everything in it to the user that runs the node ('chown -R {user} {directory:arg}'), or run the node as the owner; the data is not damaged, and there is nothing to repair"
 
 /**
  * Finds an error in the chain of causes that says that this user has no permission, and returns a refusal. Nothing is
@@ -34,9 +38,7 @@ export function permissionRefusal(
     return new StorageRefusal('NOT_PERMITTED', say('notPermitted', { user }), {
       file,
       cause: error,
-      advice:
-        remedy ??
-        `Give everything in it to the user that runs the node ('chown -R ${user} ${shellWord(directory)}'), or run the node as the owner; the data is not damaged, and there is nothing to repair`,
+      advice: remedy ?? fill(forSystem(GIVE_ALL), { user, directory }),
     })
   }
   return undefined

@@ -9,6 +9,7 @@
 
 import type { Language } from './saved/texts.ts'
 import { optionsOf, shellWord } from './suggested-command.ts'
+import { forSystem } from './system-advice.ts'
 
 export { shellWord }
 
@@ -125,7 +126,7 @@ export function catalog<const En extends Record<string, string>, const PtBr>(
     const render: Render = (language, translate) => {
       const said = (value: string | number) => translate(String(value))
       const inner = (sentence: Sentence) => sentence.in(language, translate)
-      return fill(all[language][code]!, values, { said, clauses: said }, inner)
+      return fill(forSystem(all[language][code]!), values, { said, clauses: said }, inner)
     }
     return new Sentence(code, values, render, prefix)
   }

@@ -5,8 +5,6 @@ import { Exit } from '../errors.ts'
 import { exitCodes } from '../exit-codes.ts'
 import { INSTALLED } from '../installed.ts'
 
-const STATE_FILE = '/var/lib/tranca-alarm/state.json'
-
 interface Options {
   readonly config?: string
   readonly node?: string
@@ -24,7 +22,7 @@ export function addAlarm(kit: Kit, program: Command): void {
       options: [
         ['-c, --config <file>', 'option.alarmConfig', `${INSTALLED.config}/alarm.yml`],
         ['--node <file>', 'option.alarmNode', `${INSTALLED.config}/node.yml`],
-        ['--state <file>', 'option.alarmState', STATE_FILE],
+        ['--state <file>', 'option.alarmState', INSTALLED.alarmState],
         ['--test', 'option.alarmTest'],
       ],
       shared: 'nodes',
@@ -44,7 +42,7 @@ async function raise(context: Context, options: Options): Promise<void> {
   const { reportBadSettings, runAlarms, testAlarms } = await import('../alarm/job.ts')
   const { loadConfig } = await import('@tranca/node/internal/config')
   const { config = `${INSTALLED.config}/alarm.yml`, node = `${INSTALLED.config}/node.yml` } = options
-  const stateFile = options.state ?? STATE_FILE
+  const stateFile = options.state ?? INSTALLED.alarmState
   let settings: ReturnType<typeof readSettings>
   try {
     settings = readSettings(config)

@@ -64,7 +64,10 @@ async function probe(context: Context, { feature, user }: Options, url: string |
         { ...options, tls },
       )
   const said = ({ address, failure }: ProbeResult) =>
-    findingText({ severity: 'bad', code: 'probeFailed', values: { ...failure, address } }, texts)
+    findingText(
+      { severity: 'bad', code: 'probeFailed', values: { ...failure, address }, platform: process.platform },
+      texts,
+    )
   const { address, failure, license, member, passed, tookMs } = result
   const verdict = verdictOfProbe(result)
   const isKeyAtRisk = license === 'contingency' || license === 'emergency'

@@ -1,6 +1,5 @@
-import { existsSync, mkdirSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
-import { setTimeout as delay } from 'node:timers/promises'
 import { memberFiles } from '@tranca/certificates'
 import { readAddress } from '@tranca/client'
 import type { Command } from 'commander'
@@ -10,21 +9,15 @@ import { complaint } from '../errors.ts'
 import { INSTALLED } from '../installed.ts'
 import { readKeptAuthority } from '../machine/authority-folder.ts'
 import { publishNotice } from '../machine/renewal/notice.ts'
+import { SERVICE_NAME, stateOf, stopService } from '../machine/windows/control.ts'
 import {
   firewallRule,
   installation,
   runsWith,
   runWindows,
   type ServicePlan,
-  type ServiceState,
-  stateIn,
 } from '../machine/windows/service.ts'
 import { alarmTask, renewalTask, taskRemovals } from '../machine/windows/tasks.ts'
-
-const NAME = 'tranca'
-const POLL_MS = 200
-/** The service waits thirty seconds for a member that stops. */
-const STOP_MS = 45_000
 
 interface Options {
   readonly name?: string
@@ -33,7 +26,7 @@ interface Options {
 /** A member as a service of Windows. Elsewhere systemd runs it: the packages bring a unit. */
 export function addService(kit: Kit, program: Command): void {
   const service = group(kit, program, 'service', 'help.service')
-  const name = ['--name <name>', 'option.serviceName', NAME] as const
+  const name = ['--name <name>', 'option.serviceName', SERVICE_NAME] as const
   leaf(
     kit,
     service,
@@ -119,29 +112,19 @@ async function install(
 
 async function remove(context: Context, options: Options): Promise<void> {
   const name = nameOf(options)
-  if ((await stateOf(name)) !== 'stopped') {
-    await runWindows(['sc', 'stop', name])
-    for (let waitedMs = 0; (await stateOf(name)) !== 'stopped'; waitedMs += POLL_MS) {
-      if (waitedMs > STOP_MS) throw complaint('doesNotStop', { name })
-      await delay(POLL_MS)
-    }
-  }
+  await stopService(name)
   await runWindows(['sc', 'delete', name])
   // A member whose authority is offline, or that has no alarms, has no such task.
   for (const removal of taskRemovals(name)) await runWindows(removal).catch(() => '')
   context.out.say('say.serviceRemoved', { name })
 }
 
-function nameOf({ name = NAME }: Options): string {
+function nameOf({ name = SERVICE_NAME }: Options): string {
   if (process.platform !== 'win32') {
     throw complaint('windowsOnly')
   }
   if (/^[A-Za-z][\w-]{0,79}$/.test(name)) return name
   throw complaint('notServiceName', { name: JSON.stringify(name) })
-}
-
-async function stateOf(name: string): Promise<ServiceState> {
-  return stateIn(await runWindows(['sc', 'query', name]))
 }
 
 async function planOf(name: string, config: string, logs: string | undefined): Promise<ServicePlan> {
@@ -170,12 +153,17 @@ async function planOf(name: string, config: string, logs: string | undefined): P
       license?.validation?.proxyLoginFile,
       settings.http.directory?.bindPasswordFile,
       ...tpms.map((tpm) => tpm.ownerPasswordFile),
+      // A secret has its own access list, and does not get the rights of its folder.
+      ...devices
+        .filter(existsSync)
+        .flatMap((folder) => readdirSync(folder).map((file) => join(folder, file))),
     ].filter(isThere),
     files: [
       config,
       ...pairs.flatMap(({ ca, cert }) => [ca, cert]),
       tls?.browsers?.cert,
       license?.vendorPublicKey,
+      license?.validation?.proxyCa,
       settings.http.directory?.ca,
       ...tpms.map((tpm) => tpm.cloneFile),
     ].filter(isThere),

@@ -16,6 +16,7 @@ import { giveTo, idsOf, makeMachineFolder } from './files.ts'
 import { listenFailure } from './network.ts'
 import type { Machine } from './plan.ts'
 import { waitForVote } from './vote.ts'
+import { windowsLogOf } from './windows/control.ts'
 
 const BIN = fileURLToPath(new URL('../../../bin/tranca.js', import.meta.url))
 const DROP_INS = '/etc/systemd/system/tranca.service.d'
@@ -26,6 +27,11 @@ const START_MS = 120_000
 /** The units of the package read only the installed folder. Any other folder never touches the system's services. */
 export function hasSystemd(folder: string): boolean {
   return folder === INSTALLED.config && existsSync('/run/systemd/system')
+}
+
+/** As with systemd, only the member of the installed folder is a service. */
+export function hasWindowsService(folder: string): boolean {
+  return process.platform === 'win32' && folder === INSTALLED.config
 }
 
 /** Under systemd, the unit and its user must exist, and the unit must see the member's folders. */
@@ -71,8 +77,8 @@ export async function startMember(context: Context, folder: string): Promise<voi
       ...(existsSync(join(folder, ALARM_FILE)) ? ['tranca-alarm.timer'] : []),
     ]
     await runProgram(['systemctl', 'enable', '--now', 'tranca.service', ...timers])
-  } else if (process.platform === 'win32' && folder === INSTALLED.config) {
-    log = join(folder, 'logs', 'tranca.log')
+  } else if (hasWindowsService(folder)) {
+    log = windowsLogOf(folder)
     context.io.stderr.write(await runProgram([process.execPath, BIN, 'service', 'install', '--config', file]))
   } else {
     log = join(folder, 'node.log')

@@ -1,7 +1,26 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Context } from '../context.ts'
-import { connectedTo, hasSystemd, runProgram, succeeds } from './service.ts'
+import { connectedTo, hasSystemd, hasWindowsService, runProgram, succeeds } from './service.ts'
+import { SERVICE_NAME, stateOf, stopService } from './windows/control.ts'
+
+interface Service {
+  isRunning(): Promise<boolean>
+  stop(): Promise<unknown>
+  start(): Promise<boolean>
+}
+
+const systemd: Service = {
+  isRunning: () => succeeds(['systemctl', 'is-active', '--quiet', 'tranca.service']),
+  stop: () => runProgram(['systemctl', 'stop', 'tranca.service']),
+  start: () => succeeds(['systemctl', 'start', 'tranca.service']),
+}
+
+const windows: Service = {
+  isRunning: async () => (await stateOf(SERVICE_NAME).catch(() => 'unknown')) === 'running',
+  stop: () => stopService(SERVICE_NAME),
+  start: () => succeeds(['sc', 'start', SERVICE_NAME]),
+}
 
 /**
  * Stops the service of this machine for the work, if it runs and no member that answers knows a leader. It then serves
@@ -12,21 +31,27 @@ export async function withStrandedMemberStopped(
   folder: string,
   work: () => Promise<void>,
 ): Promise<void> {
-  if (!(await isStranded(context, folder))) return work()
+  const service = serviceOf(folder)
+  if (service === undefined || !(await service.isRunning()) || !(await isStranded(context, folder)))
+    return work()
   context.out.warn('say.restoreStopsMember')
-  await runProgram(['systemctl', 'stop', 'tranca.service'])
+  await service.stop()
   try {
     await work()
   } catch (error) {
-    if (await succeeds(['systemctl', 'start', 'tranca.service'])) context.out.warn('say.restoreStartedAgain')
+    if (await service.start()) context.out.warn('say.restoreStartedAgain')
     throw error
   }
 }
 
+function serviceOf(folder: string): Service | undefined {
+  if (hasSystemd(folder)) return systemd
+  return hasWindowsService(folder) ? windows : undefined
+}
+
 async function isStranded(context: Context, folder: string): Promise<boolean> {
   const file = join(folder, 'node.yml')
-  if (!hasSystemd(folder) || !existsSync(file)) return false
-  if (!(await succeeds(['systemctl', 'is-active', '--quiet', 'tranca.service']))) return false
+  if (!existsSync(file)) return false
   const { loadConfig } = await import('@tranca/node')
   const reports = await connectedTo(context, folder, loadConfig(file)).withAdmin((admin) =>
     admin.statusOfAll(),

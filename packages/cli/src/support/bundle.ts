@@ -1,13 +1,15 @@
 import { type ExecFileException, execFile } from 'node:child_process'
-import { mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { cpus, release, tmpdir, totalmem } from 'node:os'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { promisify } from 'node:util'
 import type { Admin } from '@tranca/client'
 import { collectFacts, diagnose } from '@tranca/health'
+import { MODE_SECRET, writeNewFile } from '@tranca/tool/internal/secret-file'
 import { readText } from '@tranca/tool/saved-file'
 import { CliError, usage } from '../errors.ts'
 import { findingText } from '../findings.ts'
+import { windowsLogOf } from '../machine/windows/control.ts'
 import type { Texts } from '../texts/index.ts'
 import { version } from '../version.ts'
 import { conceal } from './conceal.ts'
@@ -57,9 +59,13 @@ export async function partsOfMachine(config: string): Promise<Parts> {
   return {
     'machine.json': JSON.stringify(machine, null, 1),
     'node.yml': await orWhy(() => readText(config, { comments: true })),
-    'log.txt': await orWhy(
-      async () => (await run('journalctl', journal, { maxBuffer: LOG_BYTES_MAX })).stdout,
-    ),
+    'log.txt': await orWhy(async () => {
+      if (process.platform !== 'win32')
+        return (await run('journalctl', journal, { maxBuffer: LOG_BYTES_MAX })).stdout
+      // The service begins a new file at 20 MB.
+      const lines = readFileSync(windowsLogOf(dirname(config)), 'utf8').split('\n')
+      return lines.slice(-LOG_LINES).join('\n')
+    }),
   }
 }
 
@@ -75,7 +81,7 @@ export async function writeBundle(file: string, parts: Parts): Promise<void> {
     mkdirSync(folder)
     for (const [name, text] of Object.entries(parts)) writeFileSync(join(folder, name), `${conceal(text)}\n`)
     rmSync(fresh, { force: true })
-    writeFileSync(fresh, '', { flag: 'wx', mode: 0o600 })
+    writeNewFile(fresh, '', MODE_SECRET)
     await run('tar', ['-czf', fresh, '-C', work, 'tranca-support']).catch((error) => explainTar(error, file))
     renameSync(fresh, file)
   } finally {

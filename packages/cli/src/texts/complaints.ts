@@ -301,4 +301,5 @@ const ptBr = {
   noPeriod: "linha {line}: falta o período, e outras linhas de '{name}' têm um",
 } as const
 
+export const complaintTexts = { en, 'pt-BR': ptBr }
 export const { say, texts } = catalog(en, ptBr)

@@ -1,3 +1,4 @@
+import { forSystem } from '@tranca/tool/internal/system-advice'
 import { fill, type SentenceData } from '@tranca/tool/sentences'
 import type { Finding, FindingCode } from '../finding.ts'
 import { type AdvicePart, splitAdvice } from './commands.ts'
@@ -36,7 +37,7 @@ export interface Style {
   said(sentence: string, problem?: SentenceData): string
 }
 
-type Shown = Pick<Finding, 'code' | 'values' | 'problem'>
+type Shown = Pick<Finding, 'code' | 'values' | 'problem' | 'platform'>
 
 export interface Description {
   /** What is so: one sentence, without its period. */
@@ -65,9 +66,9 @@ export function adviceOf(finding: Shown, style: Style): AdvicePart[] {
   return splitAdvice(rest.join('. ')).map((part) => ({ ...part, text: write(part.text, finding, style) }))
 }
 
-function write(text: string, { values, problem }: Shown, style: Style): string {
+function write(text: string, { values, problem, platform = 'linux' }: Shown, style: Style): string {
   const known = words[style.language]
-  return fill(text, values, {
+  return fill(forSystem(text, platform), values, {
     moment: (value) => style.moment(Number(value)),
     date: (value) => style.date(Number(value)),
     duration: (value) => style.duration(Number(value)),
@@ -75,7 +76,7 @@ function write(text: string, { values, problem }: Shown, style: Style): string {
     day: (value) => style.day(String(value)),
     said: (value, name) =>
       Object.hasOwn(known, value)
-        ? known[value]!
+        ? forSystem(known[value]!, platform)
         : style.said(String(value), name === 'reason' ? problem : undefined),
   })
 }

@@ -1,4 +1,5 @@
 import type { Language } from '@tranca/tool/internal'
+import { forSystem } from '@tranca/tool/internal/system-advice'
 import {
   type AnyCatalog,
   fill,
@@ -51,7 +52,7 @@ export class Wording<Key extends string = SharedKey> {
 
   /** The text with its fields filled in; a field that is not given stays visible as `?`. */
   get(key: Key | SharedKey, values: TextValues = {}): string {
-    return fill(this.#texts[key]!, { ...this.place, ...values })
+    return fill(forSystem(this.#texts[key]!), { ...this.place, ...values })
   }
 
   /** As {@link get}, for a key that may be unknown: `undefined` then. */

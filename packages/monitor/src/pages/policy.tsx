@@ -1,4 +1,5 @@
 import type { ResultOf } from '@tranca/client'
+import { forSystem } from '@tranca/tool/internal/system-advice'
 import { Dialog, Notice, Panel, Problem, SelectField, TextField, toast, useAnswer } from '@tranca/web'
 import { useEffect, useRef, useState } from 'preact/hooks'
 import { useMonitor } from './context.ts'
@@ -91,9 +92,16 @@ function Alarms() {
       <div class="panel-body stack tight">
         <p>{words.alarmsHint}</p>
         <ul class="dots">
-          {words.alarmSteps.map(([what, command]) => (
+          {words.alarmSteps.map(([what, command = '']) => (
             <li key={command}>
               {what} <span class="code">{command}</span>
+              {/* The steps are for each member, and a cluster may have members on both systems. */}
+              {forSystem(command, 'win32') !== command && (
+                <>
+                  {' (Windows: '}
+                  <span class="code">{forSystem(command, 'win32')}</span>)
+                </>
+              )}
             </li>
           ))}
         </ul>

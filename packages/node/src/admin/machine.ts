@@ -72,6 +72,7 @@ export class Machine implements Part {
     return {
       wallMs: environment.clock.wallMs(),
       runtime: process.version,
+      platform: process.platform,
       user: userName(),
       configured: config.members.map(({ id, name, peer, client }) => ({ id, name, peer, client })),
       settings: commonSettings(current),

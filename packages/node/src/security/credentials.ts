@@ -3,7 +3,9 @@ import { statSync } from 'node:fs'
 import { createSecureContext, type SecureContext, type SecureContextOptions } from 'node:tls'
 import { certificatesIn, fingerprintOf, issuerOf } from '@tranca/certificates'
 import { userName } from '@tranca/storage'
+import { forSystem } from '@tranca/tool/internal/system-advice'
 import { readPem } from '@tranca/tool/saved-file'
+import { fill } from '@tranca/tool/sentences'
 import type { Logger } from 'pino'
 import {
   type CertificateRefusal,
@@ -250,9 +252,10 @@ function readCertificates(file: string): string {
 /** Files that root has copied are the usual case. */
 function whyUnread(error: unknown, file: string): string {
   const { cause, message } = error as Error
-  if ((cause as NodeJS.ErrnoException | undefined)?.code !== 'EACCES') return message
-  const user = userName()
-  return `${file}: user ${user} runs the node, but may not read the file: 'chown ${user} ${file}'`
+  // Windows says EPERM.
+  if (!['EACCES', 'EPERM'].includes((cause as NodeJS.ErrnoException | undefined)?.code ?? '')) return message
+  const text = "{file}: user {user} runs the node, but may not read the file: 'chown {user} {file}'"
+  return fill(forSystem(text), { file, user: userName() })
 }
 
 function read(field: string, name: string, file: string, reader: (file: string) => string): string {

@@ -194,6 +194,7 @@ const examination = map({
     'At the leader: the stops of `status`, with up to ten names of each kind that the caller may see.',
   ),
   capacity: optional(capacity, 'The memory that the data takes. It may be a few seconds old.'),
+  platform: optional(word, 'Its operating system, as Node.js names it: `linux`, `win32`.'),
 })
 
 /** What only the node itself can find out about its machine and its configuration. */
