@@ -123,7 +123,7 @@ for group in $(expand "$@"); do
     package) needed+=(lintian:lintian promtool:prometheus) ;;
     windows)
       needed+=(/usr/lib/wine/wine64:wine64 /usr/share/doc/wine/copyright:wine
-        x86_64-w64-mingw32-gcc:gcc-mingw-w64-x86-64-win32 swtpm:swtpm)
+        x86_64-w64-mingw32-gcc:gcc-mingw-w64-x86-64-win32 swtpm:swtpm unzip:unzip)
       ;;
     etcd)
       needed+=(etcd:etcd-server go:golang-go

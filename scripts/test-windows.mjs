@@ -1,9 +1,11 @@
 // npm run test:windows: tests on Windows, without Windows: Node's own program for it runs under Debian's Wine. First test
-// files, then a cluster of one member on Linux and two on Windows, whose leaders are killed while clients work.
+// files, then a cluster of one member on Linux and two on Windows, whose leaders are killed while clients work. Last,
+// the archive for Windows is built, and three machines follow the guides with it.
 //
 //   npm run test:windows                    all test files that make sense there
 //   npm run test:windows -- --short         some of them, and two kills
 //   npm run test:windows -- storage crash   files whose path has one of the words
+//   npm run test:windows -- --archive       only the archive
 import { spawn, spawnSync } from 'node:child_process'
 import { closeSync, linkSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs'
 import { availableParallelism, tmpdir } from 'node:os'
@@ -64,10 +66,11 @@ const failingFiles = [
   'user',
 ].map((name) => `cli/dist/test/${name}`)
 
-const words = process.argv.slice(2).filter((word) => word !== '--short')
+const words = process.argv.slice(2).filter((word) => word !== '--short' && word !== '--archive')
 const isShort = process.argv.includes('--short')
 await prepare()
 prepareWine()
+if (process.argv.includes('--archive')) process.exit(await tryArchive())
 const node = join(folder, 'node.exe')
 await prepareFolder()
 const files = chosenFiles()
@@ -86,8 +89,14 @@ if (words.length === 0) {
   const code = await foreground(process.execPath, args, { env: { ...env, TRANCA_WINDOWS: folder } })
   isGood = code === 0 && isGood
 }
+if (words.length === 0 && !isShort) isGood = (await tryArchive()) === 0 && isGood
 say(isGood ? 'test:windows: passed' : 'test:windows: FAILED')
 process.exitCode = isGood ? 0 : 1
+
+/** Returns the exit code. */
+function tryArchive() {
+  return foreground(process.execPath, [join(home, 'packages/distribution/dist/test/windows/main.js')])
+}
 
 function prepareWine() {
   const script = join(home, 'scripts/system-packages.sh')
