@@ -29,7 +29,8 @@ t.test('the device is added, and a file that the node cannot read stays as it is
   const before = openSync(config, 'r')
   t.match(await enroll(), { code: 0 })
   // A disk that is full, or a power cut, must not leave half of a file: it is a new one, under the old name.
-  t.equal(readFileSync(before, 'utf8'), head)
+  // On Windows it is overwritten, so that it keeps its access list.
+  if (process.platform !== 'win32') t.equal(readFileSync(before, 'utf8'), head)
   closeSync(before)
   const after = readFileSync(config, 'utf8')
   t.match(after, /^# of the company$/m)

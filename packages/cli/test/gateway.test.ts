@@ -1,7 +1,10 @@
 // Needs: cluster
+
 import { createHash, X509Certificate } from 'node:crypto'
+import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
 import { type RequestOptions, request } from 'node:https'
+import { createServer } from 'node:net'
 import { join } from 'node:path'
 import { choosePorts } from '@tranca/dev-cluster'
 import { freePorts } from '@tranca/tool/free-ports'
@@ -51,20 +54,22 @@ await t.test('a node with listen.http serves HTTPS, and knows its callers as the
   t.match(new X509Certificate(member.cert).subjectAltName, /127\.0\.0\.1/)
 })
 
-t.test('a gateway that cannot load says why in the log, and its member serves', async (t) => {
+t.test('a gateway that cannot start says why in the log, and its member serves', async (t) => {
   const [peer, client, http] = (await freePorts(3)).map((port) => `127.0.0.1:${port}`)
   const members = [{ id: 1, name: 'n1', peer, client }]
   const config = { cluster: 'erp', id: 1, data: 'data', listen: { http }, members }
   const state = t.testdir({ 'node.yml': JSON.stringify(config) })
-  // The library that hashes passwords looks for its native module there.
-  const env = { NAPI_RS_NATIVE_LIBRARY_PATH: join(state, 'absent.node') }
-  const member = start(['node', 'start', '-c', join(state, 'node.yml')], { state, env })
+  const other = createServer((socket) => socket.destroy())
+  await once(other.listen(Number(http!.split(':')[1]), '127.0.0.1'), 'listening')
+  t.teardown(() => other.close())
+  const member = start(['node', 'start', '-c', join(state, 'node.yml')], { state })
   try {
     await until('the member serves', () => member.stdout().includes('"msg":"serves"'))
     await until('the failure is logged', () => member.stdout().includes('the gateway cannot start'))
-    t.match(member.stdout(), /absent\.node.*the gateway cannot start/)
+    t.match(member.stdout(), /EADDRINUSE.*the gateway cannot start/)
   } finally {
     member.kill('SIGTERM')
   }
-  t.match(await member.ended, { code: 0 })
+  // On Windows, a signal kills a process at once.
+  t.match(await member.ended, process.platform === 'win32' ? { signal: 'SIGTERM' } : { code: 0 })
 })

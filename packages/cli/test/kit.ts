@@ -125,6 +125,8 @@ function environmentOf({ addresses, state, env }: Surroundings): Record<string, 
     PATH: process.env.PATH ?? '',
     HOME: state,
     USER: 'tester',
+    // Under Wine, each process needs scripts/wine-keep-alive.mjs.
+    ...(process.platform === 'win32' && { NODE_OPTIONS: process.env.NODE_OPTIONS ?? '' }),
     XDG_STATE_HOME: state,
     ...(addresses === undefined ? {} : { TRANCA_ADDRESSES: addresses.join(',') }),
     TRANCA_TIMEOUT: '30s',

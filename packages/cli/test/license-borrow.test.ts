@@ -21,7 +21,7 @@ await t.test('the key pair of the installation is made once, the private one for
   const made = await trancaJson<{ privateKeyFile: string }>(['key', 'borrow-keypair', '--out', keys], {
     state,
   })
-  t.equal(statSync(made.privateKeyFile).mode & 0o777, 0o600)
+  if (process.platform !== 'win32') t.equal(statSync(made.privateKeyFile).mode & 0o777, 0o600)
   const again = await tranca(['key', 'borrow-keypair', '--out', keys], { state })
   t.equal(again.code, exitCodes.usage)
   t.match(again.stderr, /borrow-public\.pem exists/)
@@ -44,7 +44,7 @@ await t.test('a unit is borrowed with a token, listed, checked offline, and retu
   const done = await borrow('ana', '--out', token)
   t.equal(done.code, 0, done.stderr)
   t.match(done.stderr, /^B\d+-[0-9a-f]{12}: 'ana' has a unit of product 4000 until/)
-  t.equal(statSync(token).mode & 0o777, 0o600)
+  if (process.platform !== 'win32') t.equal(statSync(token).mode & 0o777, 0o600)
   const first = await trancaJson<{ borrow: string }[]>(['license', 'borrowed'], here)
   const again = await tranca(['license', 'token', first[0]!.borrow], here)
   t.equal(again.stdout, readFileSync(token, 'utf8'), 'a token that was lost is had again')

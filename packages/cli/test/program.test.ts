@@ -299,8 +299,8 @@ await t.test(
       return before
     }
     t.equal(await add(detached({ session: 1, untilMs: 1_000 }), 0), 0)
-    t.equal(statSync(file).mode & 0o777, 0o600)
-    t.equal(statSync(join(file, '..')).mode & 0o777, 0o700)
+    if (process.platform !== 'win32') t.equal(statSync(file).mode & 0o777, 0o600)
+    if (process.platform !== 'win32') t.equal(statSync(join(file, '..')).mode & 0o777, 0o700)
     t.equal(await add(detached({ session: 2, untilMs: 200_000_000 }), 2_000), 1)
     await t.rejects(
       changeSessions(file, 0, () => {

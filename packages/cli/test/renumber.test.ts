@@ -106,7 +106,7 @@ t.test('a whole network gets new addresses: shown first, and written with --yes'
   )
   t.equal(config.virtualAddress?.address, '10.1.0.10/24')
   t.match(readFileSync(join(dir, 'connection.json'), 'utf8'), /10\.1\.0\.3:5555/)
-  t.equal(statSync(file).mode & 0o777, 0o644)
+  if (process.platform !== 'win32') t.equal(statSync(file).mode & 0o777, 0o644)
   t.match(await tranca('cluster', 'renumber', rule, '-c', file), { code: 1, err: /these rules fit none/ })
 })
 

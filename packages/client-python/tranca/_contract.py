@@ -2941,6 +2941,7 @@ OPERATIONS = {
                             ("nearLimits", ListOf(Keyed("namespace", "limit", "count", "max"))),
                         ),
                     ),
+                    "platform",
                 ),
             ),
         ),

@@ -82,7 +82,12 @@ export class WindowsMachine {
     const outputs = files.map((file) => openSync(file, 'w'))
     const child = spawn(program, args, {
       cwd: this.path('Install'),
-      env: { PATH: process.env.PATH, WINEPREFIX: join(this.#folder, 'system'), WINEDEBUG: '-all', WINEDLLOVERRIDES: 'icacls.exe,sc.exe,schtasks.exe=n,b' },
+      env: {
+        PATH: process.env.PATH,
+        WINEPREFIX: join(this.#folder, 'system'),
+        WINEDEBUG: '-all',
+        WINEDLLOVERRIDES: 'icacls.exe,sc.exe,schtasks.exe=n,b',
+      },
       stdio: ['ignore', ...outputs],
       timeout: COMMAND_MS,
       killSignal: 'SIGKILL',

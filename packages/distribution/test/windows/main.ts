@@ -137,12 +137,32 @@ async function followGuides(): Promise<void> {
     assert.match(await n1.tranca('backup', 'show', 'erp.tranca'), /nf/)
   })
   await step('secrets get their access list while they are empty, and the service gets its key', async () => {
-    await n1.tranca('cert', 'client', 'C:\\ProgramData\\Tranca\\certs', 'erp-2', '--role', 'client', '--out', 'erp-2')
+    await n1.tranca(
+      'cert',
+      'client',
+      'C:\\ProgramData\\Tranca\\certs',
+      'erp-2',
+      '--role',
+      'client',
+      '--out',
+      'erp-2',
+    )
     const calls = readFileSync(n1.path('access.txt'), 'utf8')
     const closed = [...calls.matchAll(/^0 (\S+?)(?:\.\d+\.new|\.part)? \/inheritance:r .* \*S-1-3-4:F/gm)]
     const names = new Set(closed.map(([, file]) => win32.basename(file!)))
-    const secrets = ['erp.recovery', 'erp.tranca', 'erp-1.key', 'erp-2.key', 'node.key', 'admin.key', 'authority.json']
-    assert.deepEqual(secrets.filter((name) => !names.has(name)), [])
+    const secrets = [
+      'erp.recovery',
+      'erp.tranca',
+      'erp-1.key',
+      'erp-2.key',
+      'node.key',
+      'admin.key',
+      'authority.json',
+    ]
+    assert.deepEqual(
+      secrets.filter((name) => !names.has(name)),
+      [],
+    )
     assert.equal(names.has('ca.crt'), false)
     assert.match(calls.split('\n').findLast((call) => call.includes('node.key'))!, /NT SERVICE\\tranca:R/)
   })
