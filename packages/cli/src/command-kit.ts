@@ -1,4 +1,3 @@
-import { forSystem } from '@tranca/tool/internal/system-advice'
 import { helpTail } from '@tranca/tool/program'
 import { type Command, Option } from 'commander'
 import { type CommonOptions, Context } from './context.ts'
@@ -64,12 +63,11 @@ export function leaf<Options extends object, Args extends readonly unknown[]>(
     command.addOption(new Option(flags, withDefault(texts.get(key), shown)))
   }
   addShared(kit, command, spec.shared)
-  const examples = spec.examples.map((example) => forSystem(example))
-  examplesOf.set(command, examples)
+  examplesOf.set(command, spec.examples)
   command.exitOverride((error) => {
-    throw withExample(error, texts, examples[0]!)
+    throw withExample(error, texts, spec.examples[0])
   })
-  command.addHelpText('after', () => pageEnd(kit, examples, spec.exits))
+  command.addHelpText('after', () => pageEnd(kit, spec.examples, spec.exits))
   command.action(async (...all: unknown[]) => {
     const options = command.opts<Options & CommonOptions>()
     for (const option of command.options)
@@ -123,7 +121,7 @@ function withDefault(text: string, shown: string | undefined): string {
 }
 
 /** Examples by command, for the help of the groups above it. */
-export const examplesOf = new WeakMap<Command, readonly string[]>()
+export const examplesOf = new WeakMap<Command, LeafSpec['examples']>()
 
 /** The help of a group shows examples of its commands, and all exit codes. */
 export function groupTail(kit: Kit, command: Command): string {

@@ -1,5 +1,5 @@
 // Files that only their owner may read. Windows ignores the mode of a file, so there it gets an access list instead.
-import { execFile, spawnSync } from 'node:child_process'
+import { execFile, execFileSync } from 'node:child_process'
 import { closeSync, openSync, writeFileSync } from 'node:fs'
 import { win32 } from 'node:path'
 
@@ -19,10 +19,7 @@ const options = { timeout: 30_000, windowsHide: true } as const
 export function writeNewFile(file: string, text: string, mode: number): void {
   const descriptor = openSync(file, 'wx', mode)
   try {
-    if (needsAccessList(mode)) {
-      const { error, status } = spawnSync(...accessCommand(file), { ...options, stdio: 'ignore' })
-      if (status !== 0) warnOpen(file, error?.message ?? `exit code ${status}`)
-    }
+    if (needsAccessList(mode)) setAccessList(file)
     writeFileSync(descriptor, text, { flush: true })
   } finally {
     closeSync(descriptor)
@@ -36,6 +33,14 @@ export async function protectNewFile(file: string, mode: number): Promise<void> 
     execFile(...accessCommand(file), options, resolve),
   )
   if (error !== null) warnOpen(file, error.message)
+}
+
+function setAccessList(file: string): void {
+  try {
+    execFileSync(...accessCommand(file), { ...options, stdio: 'ignore' })
+  } catch (error) {
+    warnOpen(file, (error as Error).message)
+  }
 }
 
 function needsAccessList(mode: number): boolean {
