@@ -1,3 +1,4 @@
+import { forSystem } from '@tranca/tool/internal/system-advice'
 import { helpTail } from '@tranca/tool/program'
 import { type Command, Option } from 'commander'
 import { type CommonOptions, Context } from './context.ts'
@@ -65,7 +66,7 @@ export function leaf<Options extends object, Args extends readonly unknown[]>(
   addShared(kit, command, spec.shared)
   examplesOf.set(command, spec.examples)
   command.exitOverride((error) => {
-    throw withExample(error, texts, spec.examples[0])
+    throw withExample(error, texts, forSystem(spec.examples[0]))
   })
   command.addHelpText('after', () => pageEnd(kit, spec.examples, spec.exits))
   command.action(async (...all: unknown[]) => {
@@ -146,5 +147,6 @@ function pageEnd({ texts }: Kit, examples: readonly string[], exits: LeafSpec['e
     const text = texts.get(`exit.${name}` as TextKey)
     return name === 'child' ? `     ${text}` : `${String(exitCodes[name]).padStart(3)}  ${text}`
   })
-  return helpTail([texts.get('heading.examples'), examples], [texts.get('heading.exitCodes'), codes])
+  const shown = examples.map((example) => forSystem(example))
+  return helpTail([texts.get('heading.examples'), shown], [texts.get('heading.exitCodes'), codes])
 }

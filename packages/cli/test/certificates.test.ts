@@ -1,7 +1,7 @@
 // Needs: cluster, time
 import { X509Certificate } from 'node:crypto'
 import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { parseConfig } from '@tranca/node'
 import t from 'tap'
@@ -80,7 +80,8 @@ await t.test('init makes all that a cluster needs, and prints the lines to paste
     `${JSON.stringify(base).slice(0, -1)}, ${JSON.stringify(parse(pasted.split('# n2')[0]!)).slice(1)}`,
     '/etc/tranca/node.yml',
   )
-  const beside = { ca: '/etc/tranca/ca.crt', cert: '/etc/tranca/n1.crt', key: '/etc/tranca/n1.key' }
+  const at = (name: string) => resolve('/etc/tranca', name)
+  const beside = { ca: at('ca.crt'), cert: at('n1.crt'), key: at('n1.key') }
   t.match(config.tls, beside, 'where they lie on the member, not on this machine')
 })
 
