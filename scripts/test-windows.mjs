@@ -36,35 +36,28 @@ const notThere = {
   'node/dist/test/descriptors': 'limits of a process, as Linux tells them',
   'node/dist/test/log-destination': '/proc, /dev/full and mkfifo',
 }
-/** These files fail under Wine. Most need Linux's shell, paths or file modes, or the library that hashes passwords. */
-const failingFiles = [
-  'activation',
-  'alarm',
-  'alarm-sharing',
-  'certificates',
-  'configs',
-  'dev-tls',
-  'doc-commands',
-  'docs',
-  'enroll',
-  'failover',
-  'gateway',
-  'hardlock',
-  'init',
-  'license-borrow',
-  'license-dev',
-  'license-routine',
-  'members',
-  'options',
-  'probe',
-  'program',
-  'renumber',
-  'restore',
-  'revoke',
-  'suggested-commands',
-  'support-bundle',
-  'user',
-].map((name) => `cli/dist/test/${name}`)
+/** Test files of the command line that are left out, by the reason. */
+const failingFiles = {
+  'its sendmail is a script for sh': ['alarm', 'alarm-sharing'],
+  'it runs commands in the shell of Linux': ['docs', 'license-routine', 'suggested-commands'],
+  'it expects a clean stop at a signal, which kills a process on Windows': ['configs', 'members'],
+  'it expects the paths, file modes and advice of Linux': ['doc-commands', 'init'],
+  'it needs tar, which Wine lacks, and a script for sh': ['support-bundle'],
+  'some of its examples fail under Wine and the permission model of Node': ['options'],
+  'its checks of the session file and the process lock fail under Wine': ['program'],
+  'not yet seen to pass under Wine': [
+    'certificates',
+    'dev-tls',
+    'enroll',
+    'gateway',
+    'hardlock',
+    'license-dev',
+    'probe',
+    'renumber',
+    'restore',
+    'revoke',
+  ],
+}
 
 const words = process.argv.slice(2).filter((word) => word !== '--short' && word !== '--archive')
 const isShort = process.argv.includes('--short')
@@ -137,7 +130,8 @@ function chosenFiles() {
 
 /** Says why a test file is left out. The text is empty if the file can run. */
 function whyLeftOut(file, needs) {
-  if (failingFiles.includes(file)) return 'known to fail under Wine'
+  for (const [reason, names] of Object.entries(failingFiles))
+    if (names.some((name) => file === `cli/dist/test/${name}`)) return reason
   return notThere[file] ?? needs.filter((need) => !needsMet.includes(need)).join(', ')
 }
 
