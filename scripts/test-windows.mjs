@@ -44,7 +44,7 @@ const failingFiles = {
   'it expects the paths, file modes and advice of Linux': ['doc-commands', 'init'],
   'it needs tar, which Wine lacks, and a script for sh': ['support-bundle'],
   'some of its examples fail under Wine and the permission model of Node': ['options'],
-  'its checks of the session file and the process lock fail under Wine': ['program'],
+  'it expects the paths of Linux, and a process with the number 1': ['program'],
   'not yet seen to pass under Wine': [
     'certificates',
     'dev-tls',
