@@ -45,12 +45,12 @@ const failingFiles = {
   'it needs tar, which Wine lacks, and a script for sh': ['support-bundle'],
   'some of its examples fail under Wine and the permission model of Node': ['options'],
   'it expects the paths of Linux, and a process with the number 1': ['program'],
+  'only on Linux does a member keep other processes from its hardlock': ['hardlock'],
   'not yet seen to pass under Wine': [
     'certificates',
     'dev-tls',
     'enroll',
     'gateway',
-    'hardlock',
     'license-dev',
     'probe',
     'renumber',
