@@ -1,17 +1,19 @@
 import { createHash } from 'node:crypto'
-import { readFile } from 'node:fs/promises'
+import { readdir, readFile } from 'node:fs/promises'
 import { createServer, type Server } from 'node:net'
 import { HardlockError } from './errors.ts'
 
 /** Of an abstract socket, behind its first byte. */
 const NAME_SIZE = 107
+const PIPES = '\\\\.\\pipe\\'
+const hasNames = process.platform === 'linux' || process.platform === 'win32'
 
 /**
  * Two programs on one device disturb each other, and the system does not separate them. So a process that
  * opens a device also holds a name in the kernel: an abstract Unix socket. The kernel gives this name only
  * once, and takes it back when the process ends. Nobody can reach it over a network, and nobody needs to
  * connect to it. A second name contains the serial, so that other programs can list the device without a
- * question to it. Only Linux has such names; on other systems nothing is held.
+ * question to it. Windows gets a named pipe instead, which drops every connection. On other systems nothing is held.
  */
 export interface Hold {
   /** Says which device it is that is held. */
@@ -25,7 +27,7 @@ export interface Hold {
  * @throws {HardlockError} IN_USE
  */
 export async function holdDevice(place: string): Promise<Hold> {
-  if (process.platform !== 'linux') return { tell: async () => undefined, release: async () => undefined }
+  if (!hasNames) return { tell: async () => undefined, release: async () => undefined }
   const name = nameOf(place)
   const servers = [
     await take(name).catch((cause: unknown) => {
@@ -55,9 +57,12 @@ export async function holdDevice(place: string): Promise<Hold> {
  * not published the serial yet.
  */
 export async function heldSerial(place: string): Promise<string | undefined> {
-  if (process.platform !== 'linux') return undefined
-  const sockets = await readFile('/proc/net/unix', 'utf8')
-  return new RegExp(`@${nameOf(place)}=([^=\\s]+)`).exec(sockets)?.[1]
+  if (!hasNames) return undefined
+  const names =
+    process.platform === 'linux'
+      ? await readFile('/proc/net/unix', 'utf8')
+      : (await readdir(PIPES).catch(() => [])).join('\n')
+  return new RegExp(`${nameOf(place)}=([^=\\s]+)`).exec(names)?.[1]
 }
 
 function nameOf(place: string): string {
@@ -69,6 +74,7 @@ function take(name: string): Promise<Server> {
   return new Promise((resolve, reject) => {
     server.once('error', reject)
     // Whole, because versions of Node differ in how they fill a shorter one.
-    server.listen(`\0${name.padEnd(NAME_SIZE, '=')}`, () => resolve(server.unref()))
+    const path = process.platform === 'linux' ? `\0${name.padEnd(NAME_SIZE, '=')}` : PIPES + name
+    server.listen(path, () => resolve(server.unref()))
   })
 }
