@@ -37,7 +37,7 @@ export function writeDevConnection(
   const write = (content: DevConnection): void => {
     const fresh = `${file}.${process.pid}.new`
     rmSync(fresh, { force: true })
-    writeNewFile(fresh, `${JSON.stringify(content, null, 2)}\n`, MODE_SECRET)
+    writeNewFile(fresh, `${JSON.stringify(content, null, 2)}\n`, MODE_SECRET, { flush: false })
     renameSync(fresh, file)
   }
   write({ version: 1, ...connection, pid: process.pid, begun: startOf(process.pid) })

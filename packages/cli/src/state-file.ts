@@ -138,7 +138,7 @@ function writeSessions(file: string, sessions: readonly DetachedSession[]): void
   const state: StateFile = { version: 1, sessions }
   const fresh = `${file}.${process.pid}.new`
   rmSync(fresh, { force: true })
-  writeNewFile(fresh, `${JSON.stringify(state, null, 2)}\n`, MODE_SECRET)
+  writeNewFile(fresh, `${JSON.stringify(state, null, 2)}\n`, MODE_SECRET, { flush: false })
   chmodSync(fresh, MODE_SECRET)
   renameSync(fresh, file)
 }

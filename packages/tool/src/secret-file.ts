@@ -16,11 +16,11 @@ const options = { timeout: 30_000, windowsHide: true } as const
  *
  * @param text empty if another program fills the file
  */
-export function writeNewFile(file: string, text: string, mode: number): void {
+export function writeNewFile(file: string, text: string, mode: number, { flush = true } = {}): void {
   const descriptor = openSync(file, 'wx', mode)
   try {
     if (needsAccessList(mode)) setAccessList(file)
-    writeFileSync(descriptor, text, { flush: true })
+    writeFileSync(descriptor, text, { flush })
   } finally {
     closeSync(descriptor)
   }

@@ -187,7 +187,7 @@ async function tokenAgain(context: Context, options: { out?: string }, borrow: s
 /** An existing file may be another user's token. */
 function writeToken(file: string, token: string): void {
   try {
-    writeNewFile(file, token, MODE_SECRET)
+    writeNewFile(file, token, MODE_SECRET, { flush: false })
   } catch (error) {
     throw failed(`--out: ${file}`, error)
   }
