@@ -1,8 +1,7 @@
-import { type Admin, RefusedError, TrancaError } from '@tranca/client'
+import { type Admin, RefusedError, type ResultOf, TrancaError } from '@tranca/client'
 import { pagesOf } from '@tranca/client/internal'
 import type { Numbering } from '@tranca/health'
 import { isReconciledLongAgo } from '@tranca/health/internal'
-import type { ResultOf } from '@tranca/protocol'
 import { type GapsDue, gapsDue, joinGapsDue } from './gap-filing.ts'
 import { type Counter, counterRow, gapBatches, namespacesOf, type Reconciliation } from './names.ts'
 
