@@ -23,6 +23,9 @@ import {
 } from './operations.ts'
 import { isLoopback, type Transport, type Wire } from './transport.ts'
 
+/** The first two bytes of a TLS alert. */
+const [TLS_ALERT, TLS_MAJOR] = [21, 3]
+
 /** The leader's location, as a node reported it. */
 export interface LeaderHint {
   readonly node: number
@@ -295,7 +298,10 @@ export class Link {
         else this.#onEvent({ event: 'mark', mark })
       }
     } catch (error) {
-      if (error instanceof ProtocolError) this.#fail(`not of this protocol: ${error.message}`, error)
+      // Some systems let a node with TLS answer with an alert before it closes.
+      const needsTls = chunk[0] === TLS_ALERT && chunk[1] === TLS_MAJOR ? this.#whyClosed() : undefined
+      if (needsTls !== undefined) this.#fail(needsTls.message, needsTls)
+      else if (error instanceof ProtocolError) this.#fail(`not of this protocol: ${error.message}`, error)
       else this.#failOurselves(error)
     }
   }

@@ -85,6 +85,14 @@ t.test('a plain connection that is closed at hello says what may be the matter',
   t.match(errors[0]?.message, /may expect TLS/)
 })
 
+t.test('so does one that gets an alert of TLS', async (t) => {
+  const { transport, opened } = readable(true)
+  const { errors } = linkTo('127.0.0.1:5555', transport)
+  opened[0]!.onOpen()
+  opened[0]!.onData(Buffer.from([21, 3, 3, 0, 2, 2, 70]))
+  t.match(errors[0]?.message, /may expect TLS/)
+})
+
 t.test('certificates that cannot be used are refused at once, and not quoted', async (t) => {
   const noise = 'x'.repeat(30) + readFileSync(new URL('../../package.json', import.meta.url), 'utf8')
   for (const options of [{ ca: noise, cert: noise, key: noise }, { cert: noise }, { key: noise }]) {
