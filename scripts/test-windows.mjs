@@ -41,22 +41,12 @@ const failingFiles = {
   'its sendmail is a script for sh': ['alarm', 'alarm-sharing'],
   'it runs commands in the shell of Linux': ['docs', 'license-routine', 'suggested-commands'],
   'it expects a clean stop at a signal, which kills a process on Windows': ['configs', 'members'],
-  'it expects the paths, file modes and advice of Linux': ['doc-commands', 'init'],
+  'it expects the paths, file modes and advice of Linux': ['doc-commands', 'init', 'renumber'],
+  'it reloads a member by a signal, which Windows lacks': ['revoke'],
   'it needs tar, which Wine lacks, and a script for sh': ['support-bundle'],
   'some of its examples fail under Wine and the permission model of Node': ['options'],
   'it expects the paths of Linux, and a process with the number 1': ['program'],
-  'only on Linux does a member keep other processes from its hardlock': ['hardlock'],
-  'not yet seen to pass under Wine': [
-    'certificates',
-    'dev-tls',
-    'enroll',
-    'gateway',
-    'license-dev',
-    'probe',
-    'renumber',
-    'restore',
-    'revoke',
-  ],
+  'Wine lets two processes make the first pipe of one name': ['hardlock'],
 }
 
 const words = process.argv.slice(2).filter((word) => word !== '--short' && word !== '--archive')

@@ -114,7 +114,11 @@ await t.test('all members are lost; the cluster begins anew from its backup', as
     const wrong = cluster.configOf(1)
     for (const file of [cut, wrong]) {
       const refused = await rescue.restore([backup, file], '--index', index)
-      t.match(refused, { code: exitCodes.damaged, stderr: new RegExp(file) }, 'it says which one')
+      t.strictSame(
+        [refused.code, refused.stderr.includes(file)],
+        [exitCodes.damaged, true],
+        'it says which one',
+      )
     }
     const nowhere = await rescue.restore([rescue.file('nothing')], '--index', index)
     t.match(nowhere, { code: exitCodes.usage, stderr: /nothing/ })
