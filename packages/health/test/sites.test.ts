@@ -38,6 +38,9 @@ await t.test('only an ended lease at the site is an outage', async (t) => {
 await t.test('only a number that two places have issued is bad', async (t) => {
   const of = (...kinds: string[]) => ({ conflicts: kinds.map((kind) => ({ ...conflict, kind })) })
   t.strictSame(found(of('twice')), ['bad siteNumbersTwice'])
+  t.strictSame(found(of('next')), ['bad siteNumbersNext'])
+  const withRange = of('twice', 'outside').conflicts.map((one) => ({ ...one, hasRange: true }))
+  t.strictSame(found({ conflicts: withRange }), ['bad siteNumbersWereTwice', 'warn siteNumbersWereOutside'])
   t.strictSame(found(of('outside', 'again', 'unknownRange', 'notFetched')), [
     'warn siteNumbersOutside',
     'warn siteNumbersAgain',
@@ -45,6 +48,14 @@ await t.test('only a number that two places have issued is bad', async (t) => {
     'warn siteRangeNotFetched',
   ])
   t.strictSame(found(of('twice'), withoutNames), [])
+})
+
+await t.test('the verdict does not hide that two places issue the same numbers', async (t) => {
+  const facts = cluster({ status: { 1: { service: { hasKey: true, stops: [], siteDuplicates: 1 } } } })
+  t.match(
+    verdictLine(verdictOf(facts), { language: 'en', moment: String }),
+    /Numbers work: but two places issue the same/,
+  )
 })
 
 await t.test('the verdict names a missed renewal, and an ended lease stops licenses', async (t) => {

@@ -110,7 +110,7 @@ export const WIDTH_MAX: Wire['widthMax'] = 20
 /** Authorized ranges of one counter, and ranges that a site is told of at once. */
 export const RANGES_MAX: Wire['rangesMax'] = 100
 export const SITE_RANGES_MAX: Wire['siteRangesMax'] = 200
-/** Counters that a site reports, the runs of numbers of each, and the conflicts that are kept for a site. */
+/** Counters that a site reports, the runs of numbers of each, and the conflicts that a site is told of. */
 export const SITE_COUNTERS_MAX: Wire['siteCountersMax'] = 200
 export const SITE_SPANS_MAX: Wire['siteSpansMax'] = 16
 export const SITE_CONFLICTS_MAX: Wire['siteConflictsMax'] = 50

@@ -76,7 +76,55 @@ t.test('the site draws before it has its range', async (t) => {
   dismiss(center)
   t.strictSame(said(), [], 'what the counter has passed over was not issued')
   draw(center)
-  t.strictSame(said(), ['twice 0101 000001..000001'])
+  t.strictSame(said(), ['next 0101 000001..000002', 'twice 0101 000001..000001'])
+})
+
+t.test('the site is ahead: no dismissal lets the center issue its numbers in silence', async (t) => {
+  const { center, site, said } = places()
+  give(site, '')
+  draw(center)
+  for (const _ of [1, 2, 3]) draw(site)
+  t.strictSame(said(), ['next 0101 000002..000003', 'twice 0101 000001..000001'])
+  give(site)
+  t.strictSame(
+    center.check().conflicts.map(({ hasRange }) => hasRange),
+    [true, true],
+  )
+  dismiss(center)
+  t.strictSame(said(), ['next 0101 000002..000003'])
+  const set = {
+    op: 'sequence.set',
+    owner: 'a',
+    name: 'nf',
+    value: '000003',
+    reason: 'issued at a site',
+  } as const
+  granted(center.admin.do({ ...set, scope: scopeOf(BRANCH) }))
+  t.strictSame([said(), draw(center), draw(site), said()], [[], '000004', '500001', []])
+})
+
+t.test('a second site was forgotten', async (t) => {
+  const { center, site } = places()
+  const other = new SitePlace(center, {}, 'recife')
+  give(site)
+  draw(center)
+  draw(other)
+  other.compare()
+  t.strictSame(other.conflicts(), ['twice 0101 000001..000001'])
+})
+
+t.test('the conflicts of many branches stay dismissed, and a new one comes first', async (t) => {
+  const { center, site } = places()
+  give(site)
+  const drawAtBoth = (branch: string) => [center, site].map((place) => draw(place, branch))
+  for (let branch = 0; branch < 60; branch += 1) drawAtBoth(`b${branch}`)
+  site.compare()
+  drawAtBoth('z')
+  site.compare()
+  t.strictSame([center.conflicts().length, site.conflicts()[0]], [61, 'twice z 000001..000001'])
+  dismiss(center)
+  site.compare()
+  t.strictSame([center.conflicts(), site.conflicts()], [[], []])
 })
 
 t.test('correct programs raise nothing', async (t) => {
@@ -121,7 +169,11 @@ t.test(
     site.wait(24 * HOUR_MS)
     draw(center)
     draw(site, BRANCH, { spec })
-    t.strictSame(said(), ['twice 0101 000001..000001', 'again 0101 000002..000002'])
+    t.strictSame(said(), [
+      'next 0101 000000001..000000002',
+      'twice 0101 000001..000001',
+      'again 0101 000002..000002',
+    ])
     const yearly = places()
     draw(yearly.center, BRANCH, { spec: { ...GAPLESS, reset: 'year' } })
     t.not(give(yearly.site), 'ok')

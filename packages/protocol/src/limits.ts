@@ -116,7 +116,7 @@ export const limits = {
   sitesMax: 200,
   siteProductsMax: 200,
   siteRangesMax: 200,
-  /** Counters that a site reports at once, the runs of numbers of each, and the conflicts that a center keeps for it. */
+  /** Counters that a site reports at once, the runs of numbers of each, and the conflicts that its center tells it. */
   siteCountersMax: 200,
   siteSpansMax: 16,
   siteConflictsMax: 50,

@@ -43,6 +43,8 @@ const WORSE: Readonly<Record<string, FindingCode | FindingCode[] | typeof MEMORY
   oneHardlock: 'noHardlock',
   productFull: 'productQueued',
   reconciledLongAgo: 'documentsDiffer',
+  siteNumbersTwice: ['siteNumbersWereTwice'],
+  siteNumbersOutside: ['siteNumbersWereOutside', 'siteNumbersNext'],
   siteLeaseLate: ['siteLeaseEnded', 'siteLeaseEndedThere'],
   votesNone: ['votesSingle', 'votesInvited', 'disksHang'],
 }

@@ -172,6 +172,10 @@ async function authorize(
     site === undefined || options.clear === true ? [] : (await context.ask({ op: 'site.list' })).sites
   if (site !== undefined && options.clear !== true)
     await warnOfOtherCounter(context, counter, { from, to, site, reason })
+  if (sites.length > 0 && !sites.some((one) => isAt(one, site))) {
+    const names = sites.map((one) => one.site).join(', ')
+    out.warn('say.noSuchSite', { ...counter.scope, namespace, name, site: site!, sites: names })
+  }
   out.data({ name, ranges, count }, () => {
     if (ranges.length === 0) return out.say('say.rangesCleared', { name })
     if (options.clear === true) return out.say('say.rangesStay', { name, count: ranges.length })

@@ -113,7 +113,12 @@ async function run(context: Context, options: CenterOptions & { readonly once?: 
   const settings = settingsFrom(options) ?? readSettings(options.config)
   if (options.once) {
     const looked = await withAgent(context, settings, (agent) => agent.look())
-    return out.data(looked, () => tell(context, looked))
+    return out.data(looked, () => {
+      tell(context, looked)
+      const { lent, returned, short, numbers } = looked
+      if (lent + returned + short.length + numbers.taken.length + numbers.refused.length === 0)
+        out.say('say.siteNothingNew')
+    })
   }
   const stop = new AbortController()
   const signals = io.onSignal(['SIGINT', 'SIGTERM', 'SIGHUP'], () => stop.abort())
@@ -158,7 +163,12 @@ function withAgent<T>(
         site,
         local: () => context.connect({ ttlMs: SESSION_TTL_MS }),
         inNamespace: (namespace) => context.connect({ namespace, ttlMs: SESSION_TTL_MS }),
-        center: () => center.connect({ ttlMs: SESSION_TTL_MS }),
+        center: () =>
+          center.connect({ ttlMs: SESSION_TTL_MS }).catch((error: unknown) => {
+            // The error itself reads like one of the site's own cluster.
+            context.out.warn('say.centerSilent', { center: settings.center })
+            throw error
+          }),
         leaseMs,
         nowMs: () => performance.now(),
       }),

@@ -1047,6 +1047,10 @@ export const en = {
   'say.siteShort': 'The center has no more free units of {products}.',
   'say.siteNumbers': 'This cluster issues numbers of the center now: {range}.',
   'say.siteNumbersRefused': 'Numbers that the center gave to this site do not fit. {message}',
+  'say.siteNothingNew': 'The center has answered, and the lease is up to date.',
+  'say.centerSilent': 'The center at {center} could not be asked:',
+  'say.noSuchSite':
+    'Warning: {site} is not a site of this center, which has {sites}. If the name is mistyped, take the range back:\n  tranca sequence authorize {name:arg} --clear --site {site:arg}{company:options}{branch:options}{namespace:options} --reason mistyped',
   'say.siteTrouble': 'No units from the center now; the site continues with the units that it has. {message}',
   'say.siteStopped': 'Stopped. The site keeps its units until their time is over.',
   'say.dryRun': 'Nothing was changed (--dry-run).',

@@ -1064,6 +1064,10 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'say.siteShort': 'O centro não tem mais unidades livres de {products}.',
   'say.siteNumbers': 'Agora este cluster emite números do centro: {range}.',
   'say.siteNumbersRefused': 'Números que o centro deu a esta filial não servem aqui. {message}',
+  'say.siteNothingNew': 'O centro respondeu, e a cessão está em dia.',
+  'say.centerSilent': 'Não foi possível consultar o centro em {center}:',
+  'say.noSuchSite':
+    'Atenção: {site} não é uma filial deste centro, que tem {sites}. Se o nome está errado, retire a faixa:\n  tranca sequence authorize {name:arg} --clear --site {site:arg}{company:options}{branch:options}{namespace:options} --reason engano',
   'say.siteTrouble': 'Nenhuma unidade do centro agora; a filial continua com as unidades que tem. {message}',
   'say.siteStopped': 'Parado. A filial fica com as unidades até o tempo delas acabar.',
   'say.dryRun': 'Nada foi alterado (--dry-run).',

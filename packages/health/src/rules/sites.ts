@@ -36,12 +36,16 @@ export function checkSiteNumbers({ sites }: Facts): Finding[] {
     const given = { rangeFrom: range?.from ?? 'FIRST', rangeTo: range?.to ?? 'LAST' }
     return {
       kind,
+      hasRange: conflict.hasRange,
       values: { name, site, other, namespace, sequence, company, branch, counter, first, last, ...given },
     }
   })
-  const found = all.flatMap(({ kind, values }) => {
-    if (kind === 'twice') return [bad('siteNumbersTwice', { ...values, other: values.other || 'theCenter' })]
-    if (kind === 'outside') return [warn('siteNumbersOutside', values)]
+  const found = all.flatMap(({ kind, hasRange, values }) => {
+    // Each finding ends with the one command that comes next.
+    const both = { ...values, other: values.other || 'theCenter' }
+    if (kind === 'twice') return [bad(hasRange ? 'siteNumbersWereTwice' : 'siteNumbersTwice', both)]
+    if (kind === 'next') return [bad('siteNumbersNext', values)]
+    if (kind === 'outside') return [warn(hasRange ? 'siteNumbersWereOutside' : 'siteNumbersOutside', values)]
     if (kind === 'again') return [warn('siteNumbersAgain', values)]
     if (kind === 'unknownRange') return [warn('siteRangeUnknown', values)]
     return kind === 'notFetched' ? [warn('siteRangeNotFetched', values)] : []

@@ -222,11 +222,11 @@ export const en = {
   usersRefused:
     '{name} ({product}): {count:number} {count:user is|users are} refused in {installation:said}, because {cause:said}. For details, run: tranca license explain {wanted:arg}{request:options}',
   siteLeaseLate:
-    'The site {site} has not renewed its lease of {title} ({product}), which ends on {endMs:moment}. Then its users get no units. At the site, run: systemctl status tranca-site ; to see the cause: tranca site run --once',
+    'The site {site} has not renewed its lease of {title} ({product}), which ends on {endMs:moment}. Then its users get no units. At the site, check that the service tranca-site runs. To see what keeps it from renewing, run there: tranca site run --once',
   siteLeaseEnded:
-    'The lease of {title} ({product}) has ended: this site has no units from its center. Run: systemctl status tranca-site ; to see the cause: tranca site run --once',
+    'The lease of {title} ({product}) has ended: this site has no units from its center. Check that the service tranca-site runs. To see what keeps it from renewing, run: tranca site run --once',
   siteLeaseEndedThere:
-    'The lease of the site {site} for {title} ({product}) has ended, so its users get no units from here. At the site, run: systemctl status tranca-site ; if it needs no units any more, run here: tranca site recall {site:arg} --product {product:arg}',
+    'The lease of the site {site} for {title} ({product}) has ended, so its users get no units from here. At the site, check that the service tranca-site runs. If the site needs no units any more, run here: tranca site recall {site:arg} --product {product:arg}',
   siteLoansOutlast:
     '{count:number} {count:loan|loans} of {title} ({product}) {count:lasts|last} longer than the lease of this site. Without a renewal, the center gives the same units to others. Do not recall the site before they end: tranca license borrowed --product {product:arg}',
   siteNamedTooMany:
@@ -234,15 +234,21 @@ export const en = {
   siteMoreLeases:
     '{count:number} more {count:lease needs|leases need} attention. At the center, run: tranca site list',
   siteNumbersTwice:
-    "The site {site} and {other:said} have both issued numbers of {counter} from {first} to {last}. Correct the documents in the ERP. At the center, give the site a range if it has none for this counter: tranca sequence authorize {sequence:arg} {rangeFrom:arg} {rangeTo:arg} --site {site:arg}{company:options}{branch:options}{namespace:options} --reason 'shared series' ; then end this alarm there: tranca sequence configure {sequence:arg} --dismiss-warnings{namespace:options}",
+    "The site {site} and {other:said} have both issued numbers of {counter} from {first} to {last}. Correct the documents in the ERP. The site has no range of this counter, so give it one. At the center, run: tranca sequence authorize {sequence:arg} {rangeFrom:arg} {rangeTo:arg} --site {site:arg}{company:options}{branch:options}{namespace:options} --reason 'shared series'",
   siteNumbersOutside:
-    "The site {site} has issued numbers of {counter} from {first} to {last}, outside its ranges. The center may issue them too. At the center, give the site a range if it has none: tranca sequence authorize {sequence:arg} {rangeFrom:arg} {rangeTo:arg} --site {site:arg}{company:options}{branch:options}{namespace:options} --reason 'shared series' ; if the center's counter is just below these numbers: tranca sequence set {sequence:arg} {last:arg}{scope:options} --reason 'issued at a site' ; then end this warning there: tranca sequence configure {sequence:arg} --dismiss-warnings{namespace:options}",
+    "The site {site} has issued numbers of {counter} from {first} to {last} without a range, so the center may issue them too. Give it a range. At the center, run: tranca sequence authorize {sequence:arg} {rangeFrom:arg} {rangeTo:arg} --site {site:arg}{company:options}{branch:options}{namespace:options} --reason 'shared series'",
+  siteNumbersWereTwice:
+    'The site {site} and {other:said} have both issued numbers of {counter} from {first} to {last}. The site has a range now. When you have corrected the documents in the ERP, run at the center: tranca sequence configure {sequence:arg} --dismiss-warnings{namespace:options}',
+  siteNumbersNext:
+    "The site {site} has issued numbers of {counter} up to {last}, and the center is about to issue them again. At the center, run now: tranca sequence set {sequence:arg} {last:arg}{scope:options} --reason 'issued at a site'",
+  siteNumbersWereOutside:
+    'The site {site} has issued numbers of {counter} from {first} to {last}, outside its ranges. If the center has not passed them, move its counter beyond them with tranca sequence set. Then run at the center: tranca sequence configure {sequence:arg} --dismiss-warnings{namespace:options}',
   siteNumbersAgain:
-    "The counter {counter} of the site {site} went back, so it may issue {first} to {last} again. At the site, run: tranca sequence set {sequence:arg} {last:arg}{scope:options} --reason 'issued before' ; then end this warning at the center: tranca sequence configure {sequence:arg} --dismiss-warnings{namespace:options}",
+    "The counter {counter} of the site {site} went back, so it may issue {first} to {last} again. This warning stays until you give tranca sequence configure the option --dismiss-warnings at the center. First run at the site: tranca sequence set {sequence:arg} {last:arg}{scope:options} --reason 'issued before'",
   siteRangeUnknown:
     "The site {site} has the range {first} to {last} of {counter}, but the center does not know it, perhaps since a restore. At the center, run: tranca sequence authorize {sequence:arg} {first:arg} {last:arg} --site {site:arg}{company:options}{branch:options}{namespace:options} --reason 'given before'",
   siteRangeNotFetched:
-    'The site {site} has not fetched the range {first} to {last} of {counter}, so it may issue the numbers of the center. At the site, run: systemctl status tranca-site ; to fetch it now: tranca site run --once',
+    'The site {site} has not fetched the range {first} to {last} of {counter}, so it may issue the numbers of the center. At the site, check that the service tranca-site runs. To fetch the range now, run there: tranca site run --once',
   siteMoreNumbers:
     'The numbers of sites have {count:number} more {count:conflict|conflicts}. They are shown when those above are solved.',
   moreBlocked:

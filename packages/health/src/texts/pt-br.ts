@@ -226,11 +226,11 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
   usersRefused:
     '{name} ({product}): {count:number} {count:usuário recusado|usuários recusados} em {installation:said}, porque {cause:said}. Para ver os detalhes, execute: tranca license explain {wanted:arg}{request:options}',
   siteLeaseLate:
-    'A filial {site} não renovou a cessão de {title} ({product}), que termina em {endMs:moment}. Depois disso, os usuários de lá ficam sem unidades. Na filial, execute: systemctl status tranca-site ; para ver a causa: tranca site run --once',
+    'A filial {site} não renovou a cessão de {title} ({product}), que termina em {endMs:moment}. Depois disso, os usuários de lá ficam sem unidades. Na filial, confira se o serviço tranca-site está rodando. Para ver o que impede a renovação, execute lá: tranca site run --once',
   siteLeaseEnded:
-    'A cessão de {title} ({product}) terminou: esta filial está sem unidades do centro. Execute: systemctl status tranca-site ; para ver a causa: tranca site run --once',
+    'A cessão de {title} ({product}) terminou: esta filial está sem unidades do centro. Confira se o serviço tranca-site está rodando. Para ver o que impede a renovação, execute: tranca site run --once',
   siteLeaseEndedThere:
-    'A cessão de {title} ({product}) à filial {site} terminou, e os usuários de lá não recebem unidades daqui. Na filial, execute: systemctl status tranca-site ; se ela não precisa mais de unidades, execute aqui: tranca site recall {site:arg} --product {product:arg}',
+    'A cessão de {title} ({product}) à filial {site} terminou, e os usuários de lá não recebem unidades daqui. Na filial, confira se o serviço tranca-site está rodando. Se ela não precisa mais de unidades, execute aqui: tranca site recall {site:arg} --product {product:arg}',
   siteLoansOutlast:
     '{count:number} {count:empréstimo|empréstimos} de {title} ({product}) {count:dura|duram} mais que a cessão desta filial. Sem renovação, o centro dá as mesmas unidades a outros. Não recolha as unidades da filial antes que terminem: tranca license borrowed --product {product:arg}',
   siteNamedTooMany:
@@ -238,15 +238,21 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
   siteMoreLeases:
     'Mais {count:number} {count:cessão precisa|cessões precisam} de atenção. No centro, execute: tranca site list',
   siteNumbersTwice:
-    "A filial {site} e {other:said} emitiram os mesmos números de {counter}, de {first} a {last}. Corrija os documentos no ERP. No centro, dê uma faixa à filial se ela não tem nenhuma deste contador: tranca sequence authorize {sequence:arg} {rangeFrom:arg} {rangeTo:arg} --site {site:arg}{company:options}{branch:options}{namespace:options} --reason 'série compartilhada' ; depois encerre este alarme lá: tranca sequence configure {sequence:arg} --dismiss-warnings{namespace:options}",
+    "A filial {site} e {other:said} emitiram os mesmos números de {counter}, de {first} a {last}. Corrija os documentos no ERP. A filial não tem faixa deste contador; dê uma a ela. No centro, execute: tranca sequence authorize {sequence:arg} {rangeFrom:arg} {rangeTo:arg} --site {site:arg}{company:options}{branch:options}{namespace:options} --reason 'série compartilhada'",
   siteNumbersOutside:
-    "A filial {site} emitiu números de {counter}, de {first} a {last}, fora das suas faixas. O centro também pode emiti-los. No centro, dê uma faixa à filial se ela não tem nenhuma: tranca sequence authorize {sequence:arg} {rangeFrom:arg} {rangeTo:arg} --site {site:arg}{company:options}{branch:options}{namespace:options} --reason 'série compartilhada' ; se o contador do centro está logo abaixo desses números: tranca sequence set {sequence:arg} {last:arg}{scope:options} --reason 'emitidos em uma filial' ; depois encerre este alerta lá: tranca sequence configure {sequence:arg} --dismiss-warnings{namespace:options}",
+    "A filial {site} emitiu números de {counter}, de {first} a {last}, sem ter uma faixa, e o centro também pode emiti-los. Dê uma faixa a ela. No centro, execute: tranca sequence authorize {sequence:arg} {rangeFrom:arg} {rangeTo:arg} --site {site:arg}{company:options}{branch:options}{namespace:options} --reason 'série compartilhada'",
+  siteNumbersWereTwice:
+    'A filial {site} e {other:said} emitiram os mesmos números de {counter}, de {first} a {last}. Agora a filial tem uma faixa. Depois de corrigir os documentos no ERP, execute no centro: tranca sequence configure {sequence:arg} --dismiss-warnings{namespace:options}',
+  siteNumbersNext:
+    "A filial {site} emitiu números de {counter} até {last}, e o centro está prestes a emiti-los de novo. No centro, execute agora: tranca sequence set {sequence:arg} {last:arg}{scope:options} --reason 'emitidos em uma filial'",
+  siteNumbersWereOutside:
+    'A filial {site} emitiu números de {counter}, de {first} a {last}, fora das suas faixas. Se o centro ainda não passou deles, avance o contador com tranca sequence set. Depois execute no centro: tranca sequence configure {sequence:arg} --dismiss-warnings{namespace:options}',
   siteNumbersAgain:
-    "O contador {counter} da filial {site} voltou atrás e pode emitir de novo os números de {first} a {last}. Na filial, execute: tranca sequence set {sequence:arg} {last:arg}{scope:options} --reason 'já emitidos' ; depois encerre este alerta no centro: tranca sequence configure {sequence:arg} --dismiss-warnings{namespace:options}",
+    "O contador {counter} da filial {site} voltou atrás e pode emitir de novo os números de {first} a {last}. Este alerta fica até você dar a opção --dismiss-warnings ao tranca sequence configure no centro. Antes, execute na filial: tranca sequence set {sequence:arg} {last:arg}{scope:options} --reason 'já emitidos'",
   siteRangeUnknown:
     "A filial {site} tem a faixa de {first} a {last} de {counter}, mas o centro não a conhece, talvez desde uma restauração. No centro, execute: tranca sequence authorize {sequence:arg} {first:arg} {last:arg} --site {site:arg}{company:options}{branch:options}{namespace:options} --reason 'faixa dada antes'",
   siteRangeNotFetched:
-    'A filial {site} não buscou a faixa de {first} a {last} de {counter} e pode emitir os números do centro. Na filial, execute: systemctl status tranca-site ; para buscá-la agora: tranca site run --once',
+    'A filial {site} não buscou a faixa de {first} a {last} de {counter} e pode emitir os números do centro. Na filial, confira se o serviço tranca-site está rodando. Para buscar a faixa agora, execute lá: tranca site run --once',
   siteMoreNumbers:
     'Os números das filiais têm mais {count:number} {count:conflito|conflitos}. Eles aparecem quando os anteriores forem resolvidos.',
   moreBlocked:

@@ -50,8 +50,15 @@ export function verdictOf(facts: Facts | undefined): Verdict {
     ...(isUnexamined ? [{ code: 'accessInDoubt' }] : []),
   ]
   const verdict = judge(evidence, service?.hasKey ?? license?.state !== 'unlicensed')
-  if (verdict.licenses.state !== 'works' || !service?.lateLeases) return verdict
-  return { ...verdict, licenses: { state: 'works', reasons: [{ code: 'leaseLate' }] } }
+  return {
+    ...verdict,
+    ...(service?.siteDuplicates && { numbers: withCaveat(verdict.numbers, 'siteDuplicates') }),
+    ...(service?.lateLeases && { licenses: withCaveat(verdict.licenses, 'leaseLate') }),
+  }
+}
+
+function withCaveat(verdict: ServiceVerdict, code: string): ServiceVerdict {
+  return verdict.state === 'works' ? { state: 'works', reasons: [{ code }] } : verdict
 }
 
 /** The verdict for the machine and the credentials of one probe. */

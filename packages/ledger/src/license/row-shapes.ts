@@ -89,7 +89,7 @@ export const delegatedShape = rowOf({
       products: list(record({ product: count, units: count })),
       ranges: list(record({ ...counter, ...span })),
       sequences: list(record({ namespace: text, name: text })),
-      conflicts: list(record(conflict)),
+      conflicts: list(record({ ...conflict, hasRange: optional(flag) })),
     }),
   ),
 })

@@ -1,5 +1,5 @@
 import type { RequestOf, ResultOf } from '@tranca/protocol'
-import { SITE_CONFLICTS_MAX, SITE_COUNTERS_MAX, SITE_RANGES_MAX, SITE_SPANS_MAX } from '../limits.ts'
+import { SITE_COUNTERS_MAX, SITE_RANGES_MAX, SITE_SPANS_MAX } from '../limits.ts'
 import { nameKey, nameOf, namespaceOf, withoutBlankEnds } from '../names.ts'
 import type { AuthorizedRange } from '../sequence/authorized.ts'
 import { isAt } from '../sequence/hand-over.ts'
@@ -17,7 +17,7 @@ import {
 } from '../sequence/spans.ts'
 import type { Site, Sites } from './sites.ts'
 
-// Once a site has a range of a sequence, it reports what all its counters of that sequence have issued, and the center compares
+// Once any site has a range of a sequence, each site reports what its counters of that sequence have issued, and the center compares
 // that with each other place. Nothing is refused: a counter that only one place uses needs no range.
 
 type Issued = NonNullable<RequestOf<'site.report'>['issued']>
@@ -27,11 +27,12 @@ type Conflict = ResultOf<'site.check'>['conflicts'][number]
 type Stored = Site['conflicts'][number]
 type CounterName = Pick<Reported, 'namespace' | 'name' | 'company' | 'branch'>
 
-/** The sequences of which a site has or had a range, also as an earlier cluster. */
-export function dividedWith({ authorized }: Sequences, site: Site): Terms['sequences'] {
-  const found = [...authorized.values()].filter(({ ranges }) =>
-    ranges.some((range) => isAt(range, site.name)),
-  )
+/** A dismissed conflict that is forgotten comes back, so there is room for several of each counter. */
+const KEPT_MAX = 5 * SITE_COUNTERS_MAX
+
+/** The sequences of which any site has or had a range. */
+export function dividedSequences({ authorized }: Sequences): Terms['sequences'] {
+  const found = [...authorized.values()].filter(({ ranges }) => ranges.some(({ site }) => site !== undefined))
   return [...new Set(found.map(({ key }) => key.split('\0', 2).join('\0')))]
     .slice(0, SITE_RANGES_MAX)
     .map((key) => {
@@ -85,13 +86,13 @@ export function compareNumbers(
   // The center has learned such a range again.
   for (const [id, { kind }] of all)
     if (kind === 'unknownRange' && !found.some((one) => idOf(one) === id)) all.delete(id)
-  for (const one of found) {
+  const grown = found.filter((one) => {
     const known = all.get(idOf(one))
-    if (known === undefined || one.count > known.count || BigInt(one.to) > BigInt(known.to))
-      all.set(idOf(one), one)
-  }
+    return known === undefined || one.count > known.count || BigInt(one.to) > BigInt(known.to)
+  })
+  for (const one of grown) all.delete(idOf(one))
   const rank = ({ kind, isDismissed }: Stored) => (isDismissed ? 2 : Number(kind !== 'twice'))
-  site.conflicts = [...all.values()].sort((a, b) => rank(a) - rank(b)).slice(0, SITE_CONFLICTS_MAX)
+  site.conflicts = [...grown, ...all.values()].sort((a, b) => rank(a) - rank(b)).slice(0, KEPT_MAX)
   // What a counter had issued is remembered while it is held or gone.
   const reported = new Set(counters.map(keyOf))
   site.counters = [...counters, ...site.counters.filter((one) => !reported.has(keyOf(one)))].slice(
@@ -122,7 +123,9 @@ function conflictsOf(
   return [
     ...conflict('twice', twice),
     ...others.flatMap((other) => conflict('twice', common(issued, knownOf(other)), other.name)),
-    ...(isDivided ? conflict('outside', without(without(issued, twice), runsOf(given))) : []),
+    ...(isDivided || twice.length > 0
+      ? conflict('outside', without(without(issued, twice), runsOf(given)))
+      : []),
     ...conflict('again', without(knownOf(site), runsOf([{ from: '0', to: counter.last }]))),
   ]
 }
@@ -145,14 +148,28 @@ function conflictOf(
   ]
 }
 
-/** The conflicts that nobody has dismissed. */
+/** The conflicts that nobody has dismissed. Before them come the numbers of the site that the center would issue next. */
 export function openConflicts(sequences: Sequences, site: Site): Conflict[] {
-  return site.conflicts
-    .filter(({ isDismissed }) => !isDismissed)
-    .map(({ count: _count, isDismissed: _isDismissed, ...conflict }) => {
-      const range = rangeToGive(sequences, site, conflict)
-      return { ...conflict, ...(range && { range }) }
-    })
+  const next = site.conflicts.filter((one) => isNext(sequences, one))
+  const open = site.conflicts.filter((one) => !one.isDismissed && !next.includes(one))
+  return [...next.map((one) => ({ ...one, kind: 'next' })), ...open].map(
+    ({ count: _count, isDismissed: _isDismissed, ...conflict }) => {
+      const hasRange = rangesOfSite(sequences, site, conflict).some((range) => isUsableBy(site, range))
+      const range = hasRange ? undefined : rangeToGive(sequences, site, conflict)
+      return { ...conflict, ...(hasRange && { hasRange }), ...(range && { range }) }
+    },
+  )
+}
+
+/** No dismissal helps against this. It ends when the center's counter has passed the numbers. */
+function isNext(sequences: Sequences, conflict: Stored): boolean {
+  const last = conflict.kind === 'outside' ? ownCounter(sequences, conflict)?.last : undefined
+  if (last === undefined || !isDecimal(last)) return false
+  return BigInt(conflict.from) <= BigInt(last) + 1n && BigInt(last) < BigInt(conflict.to)
+}
+
+function isUsableBy(site: Site, range: AuthorizedRange): boolean {
+  return isAt(range, site.name) && (range.cluster ?? site.cluster) === site.cluster
 }
 
 /** Until a site has fetched a range, it issues the same numbers as the center. */
@@ -175,17 +192,14 @@ export function unfetchedRanges({ authorized }: Sequences, site: Site): Conflict
   })
 }
 
-/** The site's range of this counter, or else one of another counter of the sequence that is unused in this one. */
+/** The site's range of another counter of the sequence, if it is unused in this one. */
 function rangeToGive(sequences: Sequences, site: Site, counter: CounterName): Span | undefined {
-  const isOwn = (range: AuthorizedRange) =>
-    isAt(range, site.name) && (range.cluster ?? site.cluster) === site.cluster
-  const ranges = rangesAt(sequences, counter)
+  const taken = runsOf(rangesAt(sequences, counter))
   const last = ownCounter(sequences, counter)?.last ?? ''
-  const range =
-    ranges.findLast(isOwn) ??
-    [...sequences.authorized.from(`${nameKey(counter.namespace, counter.name)}\0`)]
-      .flatMap((each) => each.ranges)
-      .find((one) => isOwn(one) && one.from > last && common(runsOf([one]), runsOf(ranges)).length === 0)
+  const range = sequences.authorized
+    .take(`${nameKey(counter.namespace, counter.name)}\0`)
+    .flatMap(({ ranges }) => ranges)
+    .find((one) => isUsableBy(site, one) && one.from > last && common(runsOf([one]), taken).length === 0)
   return range && { from: range.from, to: range.to }
 }
 

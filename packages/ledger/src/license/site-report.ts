@@ -1,12 +1,13 @@
 import type { RequestOf } from '@tranca/protocol'
 import { SITE_CHECK_LEVEL } from '../levels.ts'
+import { SITE_CONFLICTS_MAX } from '../limits.ts'
 import type { SessionCommand } from '../operation.ts'
 import { type Found, type Refusal, refuse } from '../result.ts'
 import { handOver } from '../sequence/hand-over.ts'
 import { endBorrow } from './lend.ts'
 import type { Licenses } from './licenses.ts'
 import { knownSite } from './site-desk.ts'
-import { compareNumbers, dividedWith, openConflicts } from './site-numbers.ts'
+import { compareNumbers, dividedSequences, openConflicts } from './site-numbers.ts'
 import type { Site } from './sites.ts'
 
 // site.report, at the center. A unit that a site gives back is free at once: the ledger of the site has given it up before,
@@ -46,10 +47,12 @@ export const siteReport: SessionCommand<'site.report', Known> = {
     const value = { shares: sharesOf(licenses, site), numbers: handOver(sequences, site.name, cluster) }
     if (core.level < SITE_CHECK_LEVEL) return { ok: true, value }
     site.leaseMs = leaseMs
-    if (issued === undefined)
-      return { ok: true, value: { ...value, sequences: dividedWith(sequences, site) } }
+    if (issued === undefined) return { ok: true, value: { ...value, sequences: dividedSequences(sequences) } }
     compareNumbers(sequences, licenses.sites, site, issued)
-    return { ok: true, value: { ...value, conflicts: openConflicts(sequences, site) } }
+    return {
+      ok: true,
+      value: { ...value, conflicts: openConflicts(sequences, site).slice(0, SITE_CONFLICTS_MAX) },
+    }
   },
 }
 

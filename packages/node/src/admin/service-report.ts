@@ -50,9 +50,14 @@ export class ServiceReport implements Part {
   health(): object {
     const stops = this.#stops()?.map(withoutNames)
     if (stops === undefined) return {}
-    const { lateLeases } = this.#sites
+    const { lateLeases, siteDuplicates } = this.#sites
     return {
-      service: { hasKey: this.#context.ledger().hasKey, stops, ...(lateLeases > 0 && { lateLeases }) },
+      service: {
+        hasKey: this.#context.ledger().hasKey,
+        stops,
+        ...(lateLeases > 0 && { lateLeases }),
+        ...(siteDuplicates > 0 && { siteDuplicates }),
+      },
     }
   }
 

@@ -23,6 +23,10 @@ export class SiteReport {
     )
   }
 
+  get siteDuplicates(): number {
+    return this.#check().conflicts.filter(({ kind }) => kind === 'twice' || kind === 'next').length
+  }
+
   get lateLeases(): number {
     return this.#check().leases.filter(({ kind }) => kind === 'late' || kind === 'ended').length
   }

@@ -20,6 +20,10 @@ export const serviceReport = optional(
   map({
     hasKey: told(boolean, 'A license key is installed.'),
     stops: many(map(stopFields)),
+    siteDuplicates: optional(
+      count,
+      'Counters whose numbers two places have issued, or are about to: see `site.check`.',
+    ),
     lateLeases: optional(count, 'Leases of sites that were not renewed in time: see `site.check`.'),
   }),
   'At a leader that serves: what it refuses until somebody acts. Absent up to release 0.3.0.',

@@ -1,6 +1,6 @@
 import { limits } from '../limits.ts'
 import { list, struct } from '../schema/containers.ts'
-import { count, integer, name, text, word } from '../schema/scalars.ts'
+import { boolean, count, integer, name, text, word } from '../schema/scalars.ts'
 import { optional, told } from '../schema/schema.ts'
 import { product } from './license-shapes.ts'
 import { namespace, value } from './shapes.ts'
@@ -63,18 +63,19 @@ export const siteCounters = told(
     }),
     { max: limits.siteCountersMax },
   ),
-  "The site's counters of the sequences of which it has a range.",
+  "The site's counters of the divided sequences.",
 )
 
 export const siteConflict = struct({
   kind: told(
     word,
-    '`twice`: two places have issued these numbers. `outside`: the site has issued them, and they are in none of its ranges. `again`: it has issued them, and its counter went back. `unknownRange`: the center does not know this range of the site. `notFetched`: the site has not fetched this range.',
+    '`twice`: two places have issued these numbers. `outside`: the site has issued them, and they are in none of its ranges. `next`: the same, and the center would issue them next. `again`: it has issued them, and its counter went back. `unknownRange`: the center does not know this range of the site. `notFetched`: the site has not fetched this range.',
   ),
   site: word,
   other: told(word, 'With `twice`: the other site; empty: the center.'),
   ...counter,
   ...span,
+  hasRange: optional(boolean, 'The site has a range of this counter.'),
   range: optional(struct(span), 'A range that the center can give the site for this counter.'),
 })
 
