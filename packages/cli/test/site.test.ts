@@ -174,12 +174,25 @@ await t.test('units for a site', async (t) => {
     const [atSite] = await found(site.here)
     t.match(atSite?.text, 'curitiba and the center have both issued numbers of bill/01/0101 from 001 to 001')
     t.equal((await found(center.here))[0]?.text, atSite!.text)
-    for (const [, command] of atSite!.text.matchAll(/: tranca (.*?)(?: ; |$)/g)) {
-      const args = command!.match(/'[^']*'|\S+/g)!.map((word) => word.replaceAll("'", ''))
-      t.equal((await tranca(args, center.here)).code, exitCodes.ok, command!)
+    t.equal(await draw(session), '002', 'the site gets ahead of the center')
+    const commands: string[] = []
+    for (
+      let [first] = await found(site.here);
+      first && commands.length < 5;
+      [first] = await found(site.here)
+    ) {
+      const words = first.text.slice(first.text.lastIndexOf(': tranca ')).match(/'[^']*'|\S+/g)!
+      const args = words.slice(2).map((word) => word.replaceAll("'", ''))
+      t.equal((await tranca(args, center.here)).code, exitCodes.ok, args.join(' '))
+      commands.push(args[1]!)
     }
-    t.strictSame(await found(site.here), [])
-    t.strictSame([await draw(session), await draw(erp)], ['500', '002'])
+    t.strictSame(commands, ['set', 'authorize', 'configure'])
+    t.strictSame([await draw(session), await draw(erp)], ['500', '003'])
+    const mistyped = ['sequence', 'authorize', 'bill', '700', '800', '--site', 'curitba', '--reason', 'new']
+    t.match(
+      (await tranca(mistyped, center.here)).stderr,
+      'curitba is not a site of this center, which has curitiba',
+    )
     t.strictSame(await found(center.here), [])
   })
 
