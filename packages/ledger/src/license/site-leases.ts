@@ -32,16 +32,14 @@ export function leaseTroubles(licenses: Licenses, wallMs: number): Lease[] {
         ...(own === undefined
           ? []
           : atSite(licenses, pool, wallMs).map((one) => ({ ...one, ...about, site: own, isOwn: true }))),
-        ...licenses.sites
-          .list()
-          .flatMap((site) =>
-            atCenter(licenses, site, pool, wallMs).map((one) => ({
-              ...one,
-              ...about,
-              site: site.name,
-              isOwn: false,
-            })),
-          ),
+        ...licenses.sites.list().flatMap((site) =>
+          atCenter(licenses, site, pool, wallMs).map((one) => ({
+            ...one,
+            ...about,
+            site: site.name,
+            isOwn: false,
+          })),
+        ),
       ]
     })
 }
