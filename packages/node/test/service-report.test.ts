@@ -14,10 +14,16 @@ const stop = { ...unnamed, counters, clients: ['erp'] }
 t.test('the metric comes from the leader, or from a member that has had none for a while', async (t) => {
   const metrics = new Metrics({ process: false })
   const node = { nowMs: 0, isServing: false, status: 'open' }
+  let sites: object = { leases: [], conflicts: [] }
   const report = new ServiceReport({
     metrics,
     environment: { clock: { nowMs: () => node.nowMs, wallMs: () => 0 } },
-    ledger: () => ({ counts: () => ({ held: 3 }), hasKey: true, stops: () => [stop] }),
+    ledger: () => ({
+      counts: () => ({ held: 3 }),
+      hasKey: true,
+      stops: () => [stop],
+      query: () => ({ ok: true, value: sites }),
+    }),
     replica: () => node,
     storage: node,
   } as never)
@@ -31,6 +37,11 @@ t.test('the metric comes from the leader, or from a member that has had none for
   t.equal(await values({}), undefined, 'a follower')
   t.equal(await values({ isServing: true }), '1,0,0')
   t.strictSame(report.health(), { service: { hasKey: true, stops: [unnamed] } }, '/readyz is open to all')
+  const kinds = (...all: string[]) => all.map((kind) => ({ kind }))
+  sites = { leases: kinds('late', 'loans'), conflicts: kinds('twice', 'next', 'outside') }
+  node.nowMs += 60_000
+  t.strictSame((await metrics.page('erp')).match(/(?<=^tranca_site_\S+ )\d/gm), ['1', '3'])
+  t.match(report.health().service, { lateLeases: 1, siteDuplicates: 2 })
   t.equal(await values({ status: 'full' }), '2,2,2')
 })
 
