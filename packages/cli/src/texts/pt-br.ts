@@ -790,7 +790,7 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
     "Os números {from} a {to} de '{name}' são de {site}. Este cluster não os emite. {site} os busca em até um minuto. O ERP de lá deve esperar até que este comando, na filial, os mostre: tranca sequence ranges {name:arg}{company:options}{branch:options}{namespace:options}",
   'say.rangeCovers': 'A faixa vale só para pedidos com a empresa {company} e a filial {branch}.',
   'say.rangeOfUnusedCounter':
-    "Atenção: nenhum programa daqui pediu números de '{name}' com essa empresa e essa filial. Eles usam a empresa '{company}' e a filial '{branch}', que esta faixa não cobre. Se {site} também as usa, execute:\n  tranca sequence authorize {name:arg} {from:arg} {to:arg} --site {site:arg}{company:options}{branch:options}{namespace:options} --reason {reason:arg}",
+    "Atenção: nenhum programa daqui pediu números de '{name}' com essa empresa e essa filial. Eles usam a empresa '{company}' e a filial '{branch}', que esta faixa não cobre. Se o outro local também as usa, execute:\n  tranca sequence authorize {name:arg} {from:arg} {to:arg} --site {site:arg}{company:options}{branch:options}{namespace:options} --reason {reason:arg}",
   'say.rangesStay':
     "Removidas. '{name}' ainda tem faixas: {count}. Para remover as de outra filial: --clear --site NOME.",
   'say.rangesCleared': "'{name}' não tem mais faixas autorizadas: qualquer número pode ser emitido.",
