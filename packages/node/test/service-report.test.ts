@@ -41,7 +41,7 @@ t.test('the metric comes from the leader, or from a member that has had none for
   sites = { leases: kinds('late', 'loans'), conflicts: kinds('twice', 'next', 'outside') }
   node.nowMs += 60_000
   t.strictSame((await metrics.page('erp')).match(/(?<=^tranca_site_\S+ )\d/gm), ['1', '3'])
-  t.match(report.health().service, { lateLeases: 1, siteDuplicates: 2 })
+  t.match(report.health(), { service: { lateLeases: 1, siteDuplicates: 2 } })
   t.equal(await values({ status: 'full' }), '2,2,2')
 })
 
