@@ -240,9 +240,9 @@ export const en = {
   siteNumbersWereTwice:
     'The site {site} and {other:said} have both issued numbers of {counter} from {first} to {last}. The site has a range now. When you have corrected the documents in the ERP, run at the center: tranca sequence configure {sequence:arg} --dismiss-warnings{namespace:options}',
   siteNumbersNext:
-    "The site {site} has issued numbers of {counter} up to {last}, and the center is about to issue them again. At the center, run now: tranca sequence set {sequence:arg} {last:arg}{scope:options} --reason 'issued at a site'",
+    "The site {site} has issued numbers of {counter} up to {last}, and the center is about to issue them again. This command records them as a gap. Mark that gap as used, and do not declare it. At the center, run now: tranca sequence set {sequence:arg} {last:arg}{scope:options} --reason 'issued at a site'",
   siteNumbersWereOutside:
-    'The site {site} has issued numbers of {counter} from {first} to {last}, outside its ranges. If the center has not passed them, move its counter beyond them with tranca sequence set. Then run at the center: tranca sequence configure {sequence:arg} --dismiss-warnings{namespace:options}',
+    'The site {site} has issued numbers of {counter} from {first} to {last}, outside its ranges. If the center has not passed them, move its counter beyond them with tranca sequence set. Mark the new gap as used, and do not declare it. Then run at the center: tranca sequence configure {sequence:arg} --dismiss-warnings{namespace:options}',
   siteNumbersAgain:
     "The counter {counter} of the site {site} went back, so it may issue {first} to {last} again. This warning stays until you give tranca sequence configure the option --dismiss-warnings at the center. First run at the site: tranca sequence set {sequence:arg} {last:arg}{scope:options} --reason 'issued before'",
   siteRangeUnknown:

@@ -244,9 +244,9 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
   siteNumbersWereTwice:
     'A filial {site} e {other:said} emitiram os mesmos números de {counter}, de {first} a {last}. Agora a filial tem uma faixa. Depois de corrigir os documentos no ERP, execute no centro: tranca sequence configure {sequence:arg} --dismiss-warnings{namespace:options}',
   siteNumbersNext:
-    "A filial {site} emitiu números de {counter} até {last}, e o centro está prestes a emiti-los de novo. No centro, execute agora: tranca sequence set {sequence:arg} {last:arg}{scope:options} --reason 'emitidos em uma filial'",
+    "A filial {site} emitiu números de {counter} até {last}, e o centro está prestes a emiti-los de novo. Este comando os registra como lacuna. Marque essa lacuna como usada, e não a inutilize. No centro, execute agora: tranca sequence set {sequence:arg} {last:arg}{scope:options} --reason 'emitidos em uma filial'",
   siteNumbersWereOutside:
-    'A filial {site} emitiu números de {counter}, de {first} a {last}, fora das suas faixas. Se o centro ainda não passou deles, avance o contador com tranca sequence set. Depois execute no centro: tranca sequence configure {sequence:arg} --dismiss-warnings{namespace:options}',
+    'A filial {site} emitiu números de {counter}, de {first} a {last}, fora das suas faixas. Se o centro ainda não passou deles, avance o contador com tranca sequence set. Marque a nova lacuna como usada, e não a inutilize. Depois execute no centro: tranca sequence configure {sequence:arg} --dismiss-warnings{namespace:options}',
   siteNumbersAgain:
     "O contador {counter} da filial {site} voltou atrás e pode emitir de novo os números de {first} a {last}. Este alerta fica até você dar a opção --dismiss-warnings ao tranca sequence configure no centro. Antes, execute na filial: tranca sequence set {sequence:arg} {last:arg}{scope:options} --reason 'já emitidos'",
   siteRangeUnknown:
