@@ -1,4 +1,5 @@
 import { runProgram } from '@tranca/tool/program'
+import { unescapeArguments } from '@tranca/tool/sentences'
 import { complaint } from './errors.ts'
 import { exitCodes } from './exit-codes.ts'
 import { explain } from './explain.ts'
@@ -11,7 +12,7 @@ import { chooseLanguage, Texts } from './texts/index.ts'
 export function run(args: readonly string[], io: Io): Promise<number> {
   const texts = new Texts(chooseLanguage(args, io.env))
   const dashes = args.indexOf('--')
-  const own = dashes < 0 ? args : args.slice(0, dashes)
+  const own = unescapeArguments(dashes < 0 ? args : args.slice(0, dashes))
   const afterDashes = dashes < 0 ? [] : args.slice(dashes + 1)
   const work = async () => {
     refuseUnreadable(args)

@@ -2,11 +2,12 @@
 // through a real shell and the real parser, with values that a shell would split or run.
 import { execFileSync } from 'node:child_process'
 import { catalogs } from '@tranca/health/texts'
-import { fill, shellWord, shellWordFor } from '@tranca/tool/sentences'
+import { fill, shellWord, shellWordFor, unescapeArguments } from '@tranca/tool/sentences'
 import type { Command } from 'commander'
 import t from 'tap'
 import { wrapped } from '../src/numbering/wrapped.ts'
 import { createProgram } from '../src/program.ts'
+import { run } from '../src/run.ts'
 import { catalogues, languages } from '../src/texts/index.ts'
 import { memoryIo } from './kit.ts'
 
@@ -105,9 +106,24 @@ t.test('a path of Windows is quoted for its shells', async (t) => {
 })
 
 t.test('on Windows, a word is the same for cmd.exe and PowerShell, and runs nothing', async (t) => {
-  const words = ['nf', 'nota fiscal', "d'água", 'D:\\Cópias\\', 'a" & calc', '$(calc)%PATH%']
+  const words = ['nf', 'nota fiscal', "d'água", 'D:\\Cópias\\', 'P&D']
   t.strictSame(
     words.map((word) => shellWordFor('win32', word)),
-    ['nf', '"nota fiscal"', `"d'água"`, '"D:\\Cópias\\\\"', '"a? ? calc"', '"?(calc)?PATH?"'],
+    ['nf', '"nota fiscal"', `"d'água"`, '"D:\\Cópias\\\\"', '"P{U+0026}D" --escaped'],
   )
+})
+
+t.test('a name that was escaped for Windows arrives as it was', async (t) => {
+  for (const name of ['P&D', 'a" & calc', '$(calc)%PATH%', '“R$”!', 'a\tb|<c>^`', '{U+0026}&']) {
+    const [, ...words] = /^"([\w (){}+]+)" (--escaped)$/.exec(shellWordFor('win32', name))!
+    t.strictSame(unescapeArguments(['--company', ...words, '-y']), ['--company', name, '-y'])
+  }
+  const io = memoryIo()
+  await run(['node', 'repair', '--config', 'P{U+0026}D.yml', '--escaped'], io)
+  t.match(io.err(), /P&D\.yml/)
+})
+
+t.test('words that only look escaped stay as they are', async (t) => {
+  const words = ['--escaped', '--company', 'P{U+0026}D', '--reason', '--escaped']
+  t.strictSame(unescapeArguments(words), words)
 })

@@ -8,10 +8,10 @@
  */
 
 import type { Language } from './saved/texts.ts'
-import { optionsOf, shellWord, shellWordFor } from './suggested-command.ts'
+import { optionsOf, shellWord, shellWordFor, unescapeArguments } from './suggested-command.ts'
 import { forSystem } from './system-advice.ts'
 
-export { shellWord, shellWordFor }
+export { shellWord, shellWordFor, unescapeArguments }
 
 type Value = string | number | Sentence | readonly (string | Sentence)[]
 type Values = Readonly<Record<string, Value | undefined>>

@@ -8,20 +8,42 @@ const FLAGS = { company: '--company', branch: '--branch', period: '--period', na
 const REQUEST = ['user', 'group', 'company', 'host', 'units', 'installation']
 
 /** Even in double quotes, cmd.exe or PowerShell acts on these. PowerShell drops the quotes when it calls tranca.cmd. */
-const ACTIVE_ON_WINDOWS = /["“”„$`%!&|<>^\p{Cc}]/gu
+const ACTIVE_ON_WINDOWS = /["“”„$`%!&|<>^\p{Cc}]/u
+const TO_ESCAPE = new RegExp(`${ACTIVE_ON_WINDOWS.source}|\\{`, 'gu')
+const ESCAPE = /\{U\+([\dA-F]{4})\}/g
+/** Follows a word with escapes. Without it, a word always means itself. */
+const ESCAPED = '--escaped'
 
 /** A word that the shells of this system pass on as it is. */
 export function shellWord(word: string): string {
   return shellWordFor(ownPlatform(), word)
 }
 
-/** cmd.exe knows only double quotes. A character that no quoting protects on Windows becomes `?`. */
+/** The same for the shells of any system. */
 export function shellWordFor(platform: string | undefined, word: string): string {
   if (/^[\w.:/-][\w.:/=,@-]*$/.test(word)) return word
-  if (platform === 'win32') return `"${word.replace(ACTIVE_ON_WINDOWS, '?').replace(/\\+$/, '$&$&')}"`
+  if (platform === 'win32') return windowsWord(word)
   // A Linux machine may give advice for a member on Windows.
   if (/^[A-Za-z]:(?:\\[\p{L}\d_ .()-]+)+$/u.test(word)) return `"${word}"`
   return `'${word.replaceAll("'", "'\\''")}'`
+}
+
+/** cmd.exe knows only double quotes. No quoting protects `P&D` in both shells, so it becomes `"P{U+0026}D" --escaped`. */
+function windowsWord(word: string): string {
+  const quoted = (text: string) => `"${text.replace(/\\+$/, '$&$&')}"`
+  if (!ACTIVE_ON_WINDOWS.test(word)) return quoted(word)
+  const codeOf = (character: string) => character.charCodeAt(0).toString(16).toUpperCase().padStart(4, '0')
+  return `${quoted(word.replace(TO_ESCAPE, (character) => `{U+${codeOf(character)}}`))} ${ESCAPED}`
+}
+
+/** The arguments of a pasted command, with the words that {@link shellWord} has escaped as they were before. */
+export function unescapeArguments(args: readonly string[]): string[] {
+  const isEscaped = (at: number) => args[at + 1] === ESCAPED && (args[at] ?? '').search(ESCAPE) >= 0
+  return args.flatMap((word, at) => {
+    if (isEscaped(at - 1)) return []
+    if (!isEscaped(at)) return word
+    return word.replace(ESCAPE, (_, code: string) => String.fromCharCode(Number.parseInt(code, 16)))
+  })
 }
 
 /**

@@ -135,10 +135,10 @@ async function followGuides(): Promise<void> {
     assert.equal(await nextNumber(leader), 3)
   })
   await step('a suggested command works in cmd.exe as it is printed', async () => {
-    const reserve = 'tranca sequence reserve "nota fiscal" --kind gapless --width 9'
+    const reserve = 'tranca sequence reserve "nota fiscal" --company "P&D" --kind gapless --width 9'
     writeFileSync(n1.path('Install/reserve.cmd'), `${PREFIX}${reserve} 2>&1\r\n`)
     const said = await n1.run('cmd.exe', '/c', 'reserve.cmd')
-    const [confirm] = /tranca sequence confirm "nota fiscal" \d+/.exec(said) ?? assert.fail(said)
+    const [confirm] = /tranca sequence confirm "nota fiscal" \d+ --company \S+ --escaped/.exec(said) ?? assert.fail(said)
     writeFileSync(n1.path('Install/confirm.cmd'), `${PREFIX}${confirm}\r\n`)
     await n1.run('cmd.exe', '/c', 'confirm.cmd')
   })
@@ -148,6 +148,24 @@ async function followGuides(): Promise<void> {
     await assert.rejects(n1.tranca('lock', 'run', 'nightly', '--', ...job), /write cmd \/c call before it/)
     await n1.tranca('lock', 'run', 'nightly', '--', 'cmd', '/c', 'call', ...job)
     assert.equal(readFileSync(n1.path('Install/job.txt'), 'utf8').trim(), 'a b nightly')
+  })
+  await step('an alarm runs a batch file, as the error message advises', async () => {
+    writeFileSync(n1.path('Install/notify.bat'), '@echo sent> C:\\Install\\alarm.txt\r\n')
+    const test = (command: string) => {
+      writeFileSync(n1.path('Install/alarm.yml'), `targets:\r\n  - ${command}\r\n`)
+      return n1.tranca('alarm', '--test', '--config', 'alarm.yml')
+    }
+    const refusal = await test('command: [C:\\Install\\notify.bat]').catch(String)
+    const [advice] = /command: \[cmd, .*?\]/.exec(refusal) ?? assert.fail(refusal)
+    await test(advice)
+    assert.equal(readFileSync(n1.path('Install/alarm.txt'), 'utf8').trim(), 'sent')
+  })
+  await step('service install starts a service after sc stop, and names the port for joining', async () => {
+    await n3.run('sc.exe', 'stop', 'tranca')
+    const line = 'tranca service install --config C:\\ProgramData\\Tranca\\node.yml'
+    writeFileSync(n3.path('Install/service.cmd'), `${PREFIX}${line} 2>&1\r\n`)
+    assert.match(await n3.run('cmd.exe', '/c', 'service.cmd'), /localport=[\d,]*5855/)
+    await until('it follows', () => n3.tranca('health', '--local').then(Boolean, () => false))
   })
   await step('backup', async () => {
     await n1.tranca('backup', '--out', 'erp.tranca')
