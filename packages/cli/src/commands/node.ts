@@ -2,10 +2,11 @@ import { containerFiles } from '@tranca/tool/container'
 import { TUNE_AFTER_MS, tuneGarbageCollector } from '@tranca/tool/internal/garbage-collector'
 import type { Command } from 'commander'
 import { group, type Kit, leaf } from '../command-kit.ts'
+import { confirm } from '../confirm.ts'
 import { Exit } from '../errors.ts'
 import { exitCodes } from '../exit-codes.ts'
 import { GatewayThread } from '../gateway/gateway-thread.ts'
-import { INSTALLED } from '../installed.ts'
+import { INSTALLED, installedConfigFile } from '../installed.ts'
 import { keepingOwner } from '../machine/keep-owner.ts'
 import { becomeUser, nodeProcess } from '../node-process.ts'
 import { tellReady } from '../service-manager.ts'
@@ -126,7 +127,10 @@ export function addNode(kit: Kit, program: Command): void {
     {
       name: 'repair',
       help: 'help.node.repair',
-      options: [['-c, --config <file>', 'option.config', INSTALLED.node]],
+      options: [
+        ['-c, --config <file>', 'option.config', INSTALLED.node],
+        ['-y, --yes', 'option.yes'],
+      ],
       shared: 'output',
       examples: [
         'tranca node repair',
@@ -136,10 +140,15 @@ export function addNode(kit: Kit, program: Command): void {
       ],
       exits: ['ok', 'usage', 'damaged'],
     },
-    async (context, options: { config?: string }) => {
+    async (context, options: { config?: string; yes?: boolean }) => {
       const { loadConfig, repairNode } = await import('@tranca/node')
       const { revokedIn } = await import('@tranca/node/internal')
-      const config = loadConfig(options.config ?? INSTALLED.node)
+      const config = loadConfig(options.config ?? installedConfigFile(context.io.env))
+      // The bare command fits every machine, also the wrong one. Scripts name their file, and must not be asked.
+      if (options.config === undefined) {
+        const name = config.members.find(({ id }) => id === config.id)?.name ?? String(config.id)
+        await confirm(context, context.texts.get('say.askRepair', { name, data: config.data }), options.yes)
+      }
       const report = await keepingOwner(config.data, () => repairNode(config))
       const revoked = report.setAside === undefined ? [] : await revokedIn(report.setAside)
       if (revoked.length > 0) context.out.warn('say.repairRevoked', { names: revoked.join(', ') })

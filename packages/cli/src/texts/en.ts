@@ -723,6 +723,8 @@ export const en = {
   'say.serviceInstalled': 'The service {name} was started, and starts with Windows. Its log: {file}',
   'say.serviceFirewall': 'Other machines reach it only if the firewall lets them: {command}',
   'say.serviceRemoved': 'The service {name} was removed. Its configuration, data and logs are still there.',
+  'say.askRepair':
+    'This machine is {name}. After a repair, it needs the other members to get its data back. Set {data} aside?',
   'say.repaired':
     'Now start this node while the others have a leader: systemctl start tranca. It gets all data from them, and votes again once it has caught up.',
   'say.userNeedsTls':

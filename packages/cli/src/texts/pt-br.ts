@@ -737,6 +737,8 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'say.serviceInstalled': 'O serviço {name} foi iniciado e inicia junto com o Windows. O log dele: {file}',
   'say.serviceFirewall': 'Outras máquinas só chegam a ele se o firewall deixar: {command}',
   'say.serviceRemoved': 'O serviço {name} foi removido. A configuração, os dados e os logs continuam lá.',
+  'say.askRepair':
+    'Esta máquina é {name}. Depois do reparo, ela depende dos outros membros para recuperar os dados. Guardar {data} à parte?',
   'say.repaired':
     'Agora inicie este nó, enquanto os outros têm um líder: systemctl start tranca. Ele recebe deles todos os dados e volta a votar quando se atualiza.',
   'say.userNeedsTls':
