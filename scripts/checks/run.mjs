@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { runCommand } from './command.mjs'
 import { schedule } from './schedule.mjs'
 import { summaryOf } from './summary.mjs'
-import { hashOf, hashTree, keepVerdict, readVerdict } from './verdicts.mjs'
+import { hashOf, hashTree, keepVerdict, readVerdict, verdictFile } from './verdicts.mjs'
 
 /** @import { Result } from './summary.mjs' */
 /** @import { Check } from './table.mjs' */
@@ -66,7 +66,7 @@ function whyNotRun({ releaseOnly, folder }, { form, root, signal }, results) {
  * @returns {Promise<Result>}
  */
 async function runUnlessPassed(check, run, tree) {
-  const file = join(folderOf(run), `${check.name}.json`)
+  const file = verdictFile(run.root, check)
   const hash = hashOf(check, tree)
   const kept = readVerdict(file)
   if (kept?.hash === hash && kept.verdict === 'passed')

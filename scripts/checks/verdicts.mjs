@@ -2,13 +2,15 @@
 // The verdicts of a release's checks, each with the hash of what it has tested.
 import { execFileSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
-import { lstatSync, readFileSync, readlinkSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { lstatSync, mkdirSync, readFileSync, readlinkSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
 
 /** @import { Check } from './table.mjs' */
 /** @typedef {{ verdict: string, hash: string, seconds: number }} KeptVerdict */
 /** @typedef {Record<NonNullable<Check['reads']>, string>} TreeHashes */
 
+/** Verdicts are committed, so that another checkout goes on with them. They are no part of what is tested. */
+const FOLDER = '.ci/verdicts/'
 const PAGE = /\.md$|^docs\/pictures\//
 
 /**
@@ -24,12 +26,13 @@ export function hashTree(root) {
   for (const name of git('ls-files', '-z', '--cached', '--others', '--exclude-standard').split('\0').sort()) {
     const path = join(root, name)
     const stats = lstatSync(path, { throwIfNoEntry: false })
-    if (stats === undefined || stats.isDirectory()) continue
+    if (stats === undefined || stats.isDirectory() || name.startsWith(FOLDER)) continue
     const content = stats.isSymbolicLink() ? readlinkSync(path) : readFileSync(path)
     for (const hash of PAGE.test(name) ? [pages] : [pages, code])
       hash.update(`${name}\0${stats.mode & 0o100}\0${content.length}\0`).update(content)
   }
-  const commit = pages.copy().update(git('rev-parse', 'HEAD^{tree}'))
+  const committed = git('ls-tree', '-rz', 'HEAD').split('\0')
+  const commit = pages.copy().update(committed.filter((entry) => !entry.includes(`\t${FOLDER}`)).join('\0'))
   return { code: code.digest('hex'), pages: pages.digest('hex'), commit: commit.digest('hex') }
 }
 
@@ -41,6 +44,15 @@ export function hashTree(root) {
 export function hashOf(check, tree) {
   const tested = [check, tree[check.reads ?? 'pages'], process.version, process.env.TRANCA_SEED]
   return createHash('sha256').update(JSON.stringify(tested)).digest('hex')
+}
+
+/**
+ * @param {string} root
+ * @param {Check} check
+ * @returns {string}
+ */
+export function verdictFile(root, { name }) {
+  return join(root, FOLDER, `${name}.json`)
 }
 
 /**
@@ -61,5 +73,6 @@ export function readVerdict(file) {
  * @param {KeptVerdict} verdict
  */
 export function keepVerdict(file, verdict) {
+  mkdirSync(dirname(file), { recursive: true })
   writeFileSync(file, `${JSON.stringify({ ...verdict, endedAt: new Date() }, undefined, 2)}\n`)
 }

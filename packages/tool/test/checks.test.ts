@@ -132,7 +132,7 @@ await t.test('a release goes on where it was interrupted, and repeats what has f
   const after = await run('full', checks)
   t.strictSame([after.code, after.ran], [0, ['fails', 'hangs', 'last']])
   t.match(after.output, /\n4 passed, 0 failed\n$/)
-  write('.tranca/checks/full/last.json', '{"verd')
+  write('.ci/verdicts/last.json', '{"verd')
   t.strictSame((await run('full', checks)).ran, ['last'], 'a damaged verdict does not count')
 })
 
@@ -148,6 +148,8 @@ await t.test('a change repeats the checks that read it', async (t) => {
     ['a new file', () => write('new.ts', ''), all],
     ['a removed file', () => rmSync(join(root, 'code.ts')), all],
     ['a commit of the tested files', commit, ['commit']],
+    ['a commit of the verdicts', commit, []],
+    ['only what git has', () => rmSync(join(root, '.tranca'), { recursive: true }), []],
   ] as const) {
     await change()
     t.strictSame((await run('full', checks)).ran, expected, what)
