@@ -36,7 +36,7 @@ export interface InstalledConnection {
 type Env = Readonly<Record<string, string | undefined>>
 
 function connectionFile(env: Env): string {
-  return env.TRANCA_CONNECTION || `${INSTALLED.config}/connection.json`
+  return env.TRANCA_CONNECTION || join(INSTALLED.config, 'connection.json')
 }
 
 /** The configuration of the member that the installed connection belongs to. */

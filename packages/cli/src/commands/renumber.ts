@@ -21,7 +21,7 @@ import { isHost, type NewHost, newHostBy, parseRule, parseRules } from '../machi
 // Members follow their configurations: whoever starts with another address is met there, and the cluster records it. So
 // these commands change the files of one machine, and need no leader.
 
-const CONFIG = `${INSTALLED.config}/node.yml`
+const CONFIG = INSTALLED.node
 
 interface MoveOptions {
   readonly to: string

@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs'
 import { hostname } from 'node:os'
 import { basename, dirname, resolve } from 'node:path'
 import { memberFiles } from '@tranca/certificates'
@@ -18,7 +19,7 @@ import { withStrandedMemberStopped } from '../machine/stranded-member.ts'
 import { installMachine } from '../machine/writer.ts'
 import { sourceData, tellNumbers, tellSources } from './restore-report.ts'
 
-const CONFIG = `${INSTALLED.config}/node.yml`
+const CONFIG = INSTALLED.node
 
 export interface RestoreOptions extends RecoveryOptions {
   readonly from?: readonly string[]
@@ -29,9 +30,12 @@ export interface RestoreOptions extends RecoveryOptions {
   readonly ignore?: string
 }
 
-export function restore(context: Context, options: RestoreOptions): Promise<void> {
+export async function restore(context: Context, options: RestoreOptions): Promise<void> {
   const work = () => planAndRestore(context, options)
   if (!options.start || options.from === undefined) return work()
+  // Reading a mistyped path fails, and for that the member need not stop.
+  const missing = options.from.find((path) => !existsSync(path))
+  if (missing !== undefined) await (await import('@tranca/node')).readSource(resolve(missing))
   return withStrandedMemberStopped(context, dirname(resolve(options.config ?? CONFIG)), work)
 }
 

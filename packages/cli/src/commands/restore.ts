@@ -13,7 +13,7 @@ export function addRestore(kit: Kit, program: Command): void {
       help: 'help.restore',
       options: [
         ['--from <paths...>', 'option.restoreFrom'],
-        ['-c, --config <file>', 'option.config', `${INSTALLED.config}/node.yml`],
+        ['-c, --config <file>', 'option.config', INSTALLED.node],
         ['--start', 'option.restoreStart'],
         ['--index <number>', 'option.restoreIndex'],
         ['--as-new-cluster <name>', 'option.asNewCluster'],

@@ -15,7 +15,7 @@ export function addSupportBundle(kit: Kit, program: Command): void {
       help: 'help.supportBundle',
       options: [
         ['--out <file>', 'option.out'],
-        ['-c, --config <file>', 'option.config', `${INSTALLED.config}/node.yml`],
+        ['-c, --config <file>', 'option.config', INSTALLED.node],
       ],
       shared: 'nodes',
       examples: [
@@ -36,7 +36,7 @@ export function addSupportBundle(kit: Kit, program: Command): void {
         .catch((error: unknown): Parts => ({ 'doctor.txt': String(error) }))
       const parts = {
         ...ofCluster,
-        ...(await partsOfMachine(options.config ?? `${INSTALLED.config}/node.yml`)),
+        ...(await partsOfMachine(options.config ?? INSTALLED.node)),
       }
       await writeBundle(file, parts)
       const names = Object.keys(parts)

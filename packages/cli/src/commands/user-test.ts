@@ -10,7 +10,7 @@ import { exitCodes } from '../exit-codes.ts'
 import { findingText } from '../findings.ts'
 import { INSTALLED } from '../installed.ts'
 
-const INSTALLED_FILE = `${INSTALLED.config}/node.yml`
+const INSTALLED_FILE = INSTALLED.node
 
 /** `user test`: asks the directory of a configuration, without a running member and without anybody's password. */
 export function addUserTest(kit: Kit, user: Command): void {

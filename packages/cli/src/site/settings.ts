@@ -1,4 +1,4 @@
-import { resolve } from 'node:path'
+import { join, resolve } from 'node:path'
 import { writeWhole } from '@tranca/certificates'
 import { isRefusedAs, readText } from '@tranca/tool/saved-file'
 import { Context } from '../context.ts'
@@ -18,7 +18,7 @@ export interface SiteSettings {
   readonly lease: string
 }
 
-export const SITE_FILE = `${INSTALLED.config}/site.json`
+export const SITE_FILE = join(INSTALLED.config, 'site.json')
 export const DEFAULT_LEASE = '24h'
 const HOUR_MS = 3_600_000
 const LEASE_HOURS_MAX = 168

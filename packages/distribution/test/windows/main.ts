@@ -138,7 +138,8 @@ async function followGuides(): Promise<void> {
     const reserve = 'tranca sequence reserve "nota fiscal" --company "P&D" --kind gapless --width 9'
     writeFileSync(n1.path('Install/reserve.cmd'), `${PREFIX}${reserve} 2>&1\r\n`)
     const said = await n1.run('cmd.exe', '/c', 'reserve.cmd')
-    const [confirm] = /tranca sequence confirm "nota fiscal" \d+ --company \S+ --escaped/.exec(said) ?? assert.fail(said)
+    const [confirm] =
+      /tranca sequence confirm "nota fiscal" \d+ --company \S+ --escaped/.exec(said) ?? assert.fail(said)
     writeFileSync(n1.path('Install/confirm.cmd'), `${PREFIX}${confirm}\r\n`)
     await n1.run('cmd.exe', '/c', 'confirm.cmd')
   })
@@ -209,6 +210,8 @@ async function followGuides(): Promise<void> {
         () => true,
       ),
     )
+    const refusal = await n3.tranca('restore', '--from', 'mistyped', '--start').catch(String)
+    assert.match(refusal, /exit code \d+\n.*mistyped/, 'the path is reported first, and no member is stopped')
     await restore(n3, '--from', 'C:\\ProgramData\\Tranca\\data')
     assert.equal(await lastNumber(n3), 3)
   })
