@@ -145,10 +145,9 @@ export function addNode(kit: Kit, program: Command): void {
       const { revokedIn } = await import('@tranca/node/internal')
       const config = loadConfig(options.config ?? installedConfigFile(context.io.env))
       // The bare command fits every machine, also the wrong one. Scripts name their file, and must not be asked.
-      if (options.config === undefined) {
-        const name = config.members.find(({ id }) => id === config.id)?.name ?? String(config.id)
-        await confirm(context, context.texts.get('say.askRepair', { name, data: config.data }), options.yes)
-      }
+      const isConfirmed = options.yes || options.config !== undefined
+      const name = config.members.find(({ id }) => id === config.id)?.name ?? String(config.id)
+      await confirm(context, context.texts.get('say.askRepair', { name, data: config.data }), isConfirmed)
       const report = await keepingOwner(config.data, () => repairNode(config))
       const revoked = report.setAside === undefined ? [] : await revokedIn(report.setAside)
       if (revoked.length > 0) context.out.warn('say.repairRevoked', { names: revoked.join(', ') })
