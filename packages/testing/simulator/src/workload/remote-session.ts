@@ -160,7 +160,7 @@ export class RemoteSession implements Caller {
     if (this.status === 'ended') return
     this.status = 'ended'
     for (const admin of this.#gateways) admin.close().catch(() => undefined)
-    this.#lost.abort()
+    this.#lost.abort(new SessionLostError('expired', 'the session has ended'))
   }
 }
 
