@@ -1,5 +1,6 @@
 // Only for the other packages of this project.
 export { mayTakeOver, outlookOf } from '@tranca/node/internal/survival'
+export { hasFindings } from './counter-findings.ts'
 export { cutLines, isLeaderBehindCut, reportOn } from './cut-lines.ts'
 export { isServing, obstaclesOf } from './diagnose.ts'
 export { problemCatalogs } from './problems/catalogs.ts'

@@ -45,3 +45,11 @@ await t.test('a list that is too long asks for a namespace, and is not read agai
   for (const _ of [1, 2]) await t.rejects(reading.get(admin, 'large'), { message: 'tooManyRowsIn' })
   t.strictSame(asked, ['large', 'shop', 'large'])
 })
+
+await t.test('the healthy counters of a leader without filters hide no trouble', async (t) => {
+  const scope = { company: '', branch: '', period: '' }
+  const healthy = { name: 'fine', scope, spec: { prefix: '' }, gaps: 0, left: 90, capacity: 99 }
+  const sequences = [...rows(10_001, healthy), { ...healthy, name: 'used up', left: 0 }]
+  const { counters, unread } = await numberingOf(adminOf({ erp: () => ({ sequences }) }).admin, NOW_MS)
+  t.strictSame([counters.length, counters[0]?.name, unread], [1, 'used up', undefined])
+})

@@ -24,7 +24,7 @@ export function checkStoppedNumbers({
   return findings
 }
 
-export function checkCounters({ numbering }: Facts): Finding[] {
+export function checkCounters({ numbering }: Pick<Facts, 'numbering'>): Finding[] {
   const found = (numbering?.counters ?? []).flatMap(({ name: sequence, scope, left, capacity }) => {
     if (left === undefined || !capacity) return []
     const share = 1 - left / capacity
@@ -43,7 +43,7 @@ export function checkGaps({ numbering, nowMs }: Facts): Finding[] {
   return [(due.nextMs - nowMs < GAPS_SOON_MS ? warn : info)('gapsDue', values)]
 }
 
-export function checkStranded({ numbering }: Facts): Finding[] {
+export function checkStranded({ numbering }: Pick<Facts, 'numbering'>): Finding[] {
   const found = (numbering?.counters ?? []).flatMap(
     ({ name: sequence, namespace, scope, stranded: count }) => {
       const name = nameOf(sequence, scope.company, scope.branch, scope.period)
@@ -55,7 +55,7 @@ export function checkStranded({ numbering }: Facts): Finding[] {
   return worst(found, 'moreStranded')
 }
 
-export function checkFailingNumbers({ numbering }: Facts): Finding[] {
+export function checkFailingNumbers({ numbering }: Pick<Facts, 'numbering'>): Finding[] {
   const found = (numbering?.counters ?? []).flatMap(
     ({ name: sequence, namespace, scope, next, setAside, isFailing, passedOver }) => {
       const name = nameOf(sequence, scope.company, scope.branch, scope.period)

@@ -10,7 +10,7 @@ const codes: Readonly<Record<string, FindingCode>> = {
 }
 
 /** Counters that work, but perhaps not with the numbers that their programs expect. */
-export function checkUnexpectedNumbers({ numbering }: Facts): Finding[] {
+export function checkUnexpectedNumbers({ numbering }: Pick<Facts, 'numbering'>): Finding[] {
   const found = (numbering?.counters ?? []).flatMap(
     ({ name: sequence, namespace, scope, lateStart, ignoredSettings = [] }) => {
       const name = nameOf(sequence, scope.company, scope.branch, scope.period)

@@ -1,7 +1,7 @@
 import { type Admin, RefusedError, type ResultOf, TrancaError } from '@tranca/client'
 import { pagesOf } from '@tranca/client/internal'
 import type { Numbering } from '@tranca/health'
-import { isReconciledLongAgo } from '@tranca/health/internal'
+import { hasFindings, isReconciledLongAgo } from '@tranca/health/internal'
 import { type GapsDue, gapsDue, joinGapsDue } from './gap-filing.ts'
 import { type Counter, counterRow, gapBatches, namespacesOf, type Reconciliation } from './names.ts'
 
@@ -134,8 +134,10 @@ class Survey {
     const kept = this.counters.rows.length
     let isWhole = true
     for await (const page of counters) {
+      // An older leader ignores the filter, and its healthy counters must not use up the room.
+      const wanted = page.sequences.filter((one) => hasFindings(one) || (one.mustFile && one.gaps > 0))
       isWhole =
-        page.sequences.every((counter) => this.counters.add(counterRow(namespace, counter))) &&
+        wanted.every((counter) => this.counters.add(counterRow(namespace, counter))) &&
         !(page.next !== undefined && this.#isLate)
       if (!isWhole) break
     }

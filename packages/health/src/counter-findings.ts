@@ -1,0 +1,11 @@
+import type { Numbering } from './facts.ts'
+import { checkCounters, checkFailingNumbers, checkStranded } from './rules/numbers.ts'
+import { checkUnexpectedNumbers } from './rules/periods.ts'
+
+/** All rules that look at single counters. */
+const rules = [checkCounters, checkStranded, checkFailingNumbers, checkUnexpectedNumbers]
+
+export function hasFindings(counter: Numbering['counters'][number]): boolean {
+  const facts = { numbering: { counters: [counter] } }
+  return rules.some((rule) => rule(facts).length > 0)
+}
