@@ -12,7 +12,8 @@ t.test('without --config, a repair names the member and asks first', async (t) =
   const repair = async (args: string[], answer?: string) => {
     const io = memoryIo({ TRANCA_CONNECTION: join(folder, 'connection.json') })
     const code = await run(['node', 'repair', ...args], answer ? { ...io, ask: async () => answer } : io)
-    return { code, said: io.err(), directories: readdirSync(join(folder, 'state')).length }
+    const files = readdirSync(folder, { recursive: true, encoding: 'utf8' })
+    return { code, said: io.err(), directories: files.filter((name) => name.endsWith('superblock')).length }
   }
   t.match(await repair(['--config', file]), { code: 0, directories: 1 }, 'a script is not asked')
   t.match(await repair([]), { code: 2, said: /This machine is n2\..*--yes/s, directories: 1 })

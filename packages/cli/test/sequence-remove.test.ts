@@ -5,6 +5,7 @@ import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs
 import { join } from 'node:path'
 import { withSession } from '@tranca/client'
 import { whenIdle } from '@tranca/client/internal'
+import { shellWord } from '@tranca/tool/sentences'
 import t from 'tap'
 import { exitCodes } from '../src/exit-codes.ts'
 import { startTestCluster, tranca, trancaJson } from './kit.ts'
@@ -71,7 +72,10 @@ await t.test('an interrupted removal is finished, and its names stay refused', a
   t.match(await askJson(...remove), { counters: ITEMS, isRemoved: true, records: file('items.2') })
   t.equal(readFileSync(file('items.2'), 'utf8').trimEnd().split('\n').length, 2 * ITEMS + 2)
   t.match(await ask(...remove), { code: 0, stderr: /removed already/ })
-  t.match((await ask('sequence', 'get', 'item-7')).stderr, "tranca sequence remove 'item-*' --reuse -n shop")
+  t.match(
+    (await ask('sequence', 'get', 'item-7')).stderr,
+    `tranca sequence remove ${shellWord('item-*')} --reuse -n shop`,
+  )
 })
 
 await t.test(
@@ -96,7 +100,7 @@ await t.test(
     t.match(await askJson(...remove, '--records', file('tills'), '--yes'), { counters: 1, isRemoved: true })
     t.match(
       (await ask('sequence', 'get', 'till', '--company', 'order-1')).stderr,
-      "tranca sequence remove till --reuse --company 'order-*' --branch '*' -n shop",
+      `tranca sequence remove till --reuse --company ${shellWord('order-*')} --branch ${shellWord('*')} -n shop`,
     )
     t.match(await askJson(...remove, '--branch', '*', '--reuse', '--yes'), { isReused: true })
   },

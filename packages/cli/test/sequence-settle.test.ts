@@ -75,7 +75,9 @@ await t.test('the bare command finds the namespace, and prints the query and the
   t.match((await ask(...SETTLE, list())).stderr, 'Repeat the command with -n shop')
 })
 
-await t.test('neither --yes nor a nightly repair vouches for a list', async (t) => {
+const needsPosix = { skip: process.platform === 'win32' && 'Windows has no sh, and a signal kills there' }
+
+await t.test('neither --yes nor a nightly repair vouches for a list', needsPosix, async (t) => {
   const args = [
     list(),
     process.execPath,
@@ -145,7 +147,7 @@ await t.test(
   },
 )
 
-await t.test('Ctrl-C says that the command can be repeated', async (t) => {
+await t.test('Ctrl-C says that the command can be repeated', needsPosix, async (t) => {
   const child = spawn(
     process.execPath,
     [BIN, ...SETTLE, '-', '--yes', '-n', 'shop', ...cluster.adminOptions],

@@ -181,8 +181,8 @@ await t.test('units for a site', async (t) => {
       first && commands.length < 5;
       [first] = await found(site.here)
     ) {
-      const words = first.text.slice(first.text.lastIndexOf(': tranca ')).match(/'[^']*'|\S+/g)!
-      const args = words.slice(2).map((word) => word.replaceAll("'", ''))
+      const words = first.text.slice(first.text.lastIndexOf(': tranca ')).match(/'[^']*'|"[^"]*"|\S+/g)!
+      const args = words.slice(2).map((word) => word.replace(/['"]/g, ''))
       t.equal((await tranca(args, center.here)).code, exitCodes.ok, args.join(' '))
       commands.push(args[1]!)
     }

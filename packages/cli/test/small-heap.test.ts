@@ -9,7 +9,7 @@ const spec = { kind: 'fast', digits: 'decimal', width: 6, start: '000001' } as c
 
 t.setTimeout(240_000)
 // The member inherits it.
-process.env.NODE_OPTIONS = '--max-old-space-size=128'
+process.env.NODE_OPTIONS = `${process.env.NODE_OPTIONS ?? ''} --max-old-space-size=128`
 const state = t.testdir()
 const cluster = await startTestCluster(`${state}/cluster`, 1)
 const { addresses } = cluster
@@ -48,7 +48,10 @@ await t.test('a program that makes a sequence for each order is named, then refu
   await until('doctor warns', async () => (await findingsOfMemory()).length > 0)
   t.match(await findingsOfMemory(), {
     length: 1,
-    0: { severity: 'warn', text: /n1, 128 MiB.*sequence remove 'item-of-order-\*' --records FILE -n shop/ },
+    0: {
+      severity: 'warn',
+      text: /n1, 128 MiB.*sequence remove (['"])item-of-order-\*\1 --records FILE -n shop/,
+    },
   })
   t.match(
     await metric('tranca_data_largest_bytes'),
