@@ -1,3 +1,4 @@
+// Needs: time
 import { readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'

@@ -23,7 +23,8 @@ t.test('what a user may not do is not called damage, and the remedy is no repair
     { code: 'NOT_PERMITTED', place: { file: '/data/superblock' } },
   ])
   for (const refusal of found) {
-    t.match(refusal!.message, /user .+ may not read or write .*chown -R .+ \/data/)
+    t.match(refusal!.message, /user .+ may not read or write /)
+    t.match(refusal!.message, process.platform === 'win32' ? /tranca service install/ : /chown -R .+ \/data/)
     t.notMatch(refusal!.message, /set the directory aside/)
   }
 })
@@ -39,7 +40,7 @@ t.test('whoever may not read a directory, or has no room for a copy of it, finds
     }
     await t.rejects(verifyDirectory(disk, directory, diskStores(disk)), {
       code: 'NOT_PERMITTED',
-      message: /Run this command as root/,
+      message: process.platform === 'win32' ? /as administrator/ : /Run this command as root/,
     })
   }
   disk.before = undefined
