@@ -19,7 +19,7 @@ export function shellWord(word: string): string {
   return shellWordFor(ownPlatform(), word)
 }
 
-/** The same for the shells of any system. */
+/** Quotes a word for the shells of the given system. */
 export function shellWordFor(platform: string | undefined, word: string): string {
   if (/^[\w.:/-][\w.:/=,@-]*$/.test(word)) return word
   if (platform === 'win32') return windowsWord(word)
@@ -36,7 +36,7 @@ function windowsWord(word: string): string {
   return `${quoted(word.replace(TO_ESCAPE, (character) => `{U+${codeOf(character)}}`))} ${ESCAPED}`
 }
 
-/** The arguments of a pasted command, with the words that {@link shellWord} has escaped as they were before. */
+/** Restores the arguments that {@link shellWord} has escaped. */
 export function unescapeArguments(args: readonly string[]): string[] {
   const isEscaped = (at: number) => args[at + 1] === ESCAPED && (args[at] ?? '').search(ESCAPE) >= 0
   return args.flatMap((word, at) => {

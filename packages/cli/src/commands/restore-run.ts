@@ -33,7 +33,7 @@ export interface RestoreOptions extends RecoveryOptions {
 export async function restore(context: Context, options: RestoreOptions): Promise<void> {
   const work = () => planAndRestore(context, options)
   if (!options.start || options.from === undefined) return work()
-  // Reading a mistyped path fails, and for that the member need not stop.
+  // readSource reports a mistyped path here, before the member is stopped.
   const missing = options.from.find((path) => !existsSync(path))
   if (missing !== undefined) await (await import('@tranca/node')).readSource(resolve(missing))
   return withStrandedMemberStopped(context, dirname(resolve(options.config ?? CONFIG)), work)
