@@ -3,9 +3,9 @@ import { checkCounters, checkFailingNumbers, checkStranded } from './rules/numbe
 import { checkUnexpectedNumbers } from './rules/periods.ts'
 
 /** All rules that look at single counters. */
-const rules = [checkCounters, checkStranded, checkFailingNumbers, checkUnexpectedNumbers]
+export const counterRules = [checkCounters, checkFailingNumbers, checkStranded, checkUnexpectedNumbers]
 
 export function hasFindings(counter: Numbering['counters'][number]): boolean {
   const facts = { numbering: { counters: [counter] } }
-  return rules.some((rule) => rule(facts).length > 0)
+  return counterRules.some((rule) => rule(facts).length > 0)
 }

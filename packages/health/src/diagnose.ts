@@ -1,3 +1,4 @@
+import { counterRules } from './counter-findings.ts'
 import type { Facts } from './facts.ts'
 import type { Finding, FindingCode } from './finding.ts'
 import { withPlatform } from './platform.ts'
@@ -17,16 +18,12 @@ import { checkLines } from './rules/lines.ts'
 import { checkPlaces } from './rules/losses.ts'
 import * as machines from './rules/machines.ts'
 import {
-  checkCounters,
-  checkFailingNumbers,
   checkGaps,
   checkNeverReconciled,
   checkReconciliations,
   checkStoppedNumbers,
-  checkStranded,
 } from './rules/numbers.ts'
 import { checkPast } from './rules/past.ts'
-import { checkUnexpectedNumbers } from './rules/periods.ts'
 import { checkProducts } from './rules/products.ts'
 import { checkHttp, checkVirtualAddress } from './rules/reach.ts'
 import { checkBackupDisks, checkRecoveryFile, checkSetBackWithoutCounters } from './rules/recovery.ts'
@@ -80,11 +77,8 @@ const checks: readonly (readonly [Topic, (facts: Facts) => Finding[]])[] = [
   ['numbers', checkSetBackWithoutCounters],
   ['numbers', checkDatabases],
   ['numbers', checkSiteNumbers],
-  ['numbers', checkCounters],
+  ...counterRules.map((rule) => ['numbers', rule] as const),
   ['numbers', checkGaps],
-  ['numbers', checkFailingNumbers],
-  ['numbers', checkStranded],
-  ['numbers', checkUnexpectedNumbers],
   ['numbers', checkReconciliations],
   ['numbers', checkNeverReconciled],
   ['cluster', cluster.checkDrains],

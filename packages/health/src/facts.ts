@@ -58,7 +58,7 @@ interface InNamespace {
 }
 
 export interface Numbering {
-  /** A rule that reads these must be listed in counter-findings.ts, or its counters are left out. */
+  /** Counters for which none of `counterRules` has a finding may be left out. */
   readonly counters: readonly (ResultOf<'sequence.list'>['sequences'][number] & InNamespace)[]
   /** The last comparisons with the documents, without those in `agreed`. Absent: they could not be read. */
   readonly reconciliations?:
