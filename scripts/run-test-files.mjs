@@ -7,6 +7,7 @@ import { spawn } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
 import { SourceMap } from 'node:module'
 import { dirname, join, relative } from 'node:path'
+import { withFixtures } from './fixtures.mjs'
 import { home } from './prepare.mjs'
 
 const failuresShown = 20
@@ -25,7 +26,9 @@ export async function runFiles(files, { node, env, jobs, bails, allowsSkips }) {
   const work = async () => {
     while (waiting.length > 0 && !(bails && results.some(({ failed }) => failed > 0))) {
       const file = waiting.shift()
-      const { code, output, seconds } = await runFile(file.program, node, env)
+      const { code, output, seconds } = await withFixtures(file.program, (more) =>
+        runFile(file.program, node, { ...env, ...more }),
+      )
       const result = { file, output, seconds, ...judge(file, { code, output, allowsSkips }) }
       results.push(result)
       print(`${result.failed > 0 ? 'not ok' : 'ok'} ${file.name} ${seconds.toFixed(1)} s`)

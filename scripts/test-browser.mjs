@@ -2,6 +2,7 @@
 // go to each of them. With --docs, it tests nothing, and writes the screenshots of docs/pictures anew.
 import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
+import { withFixtures } from './fixtures.mjs'
 import { foreground, home } from './prepare.mjs'
 
 // Without a word, tap gives a program half a minute, and a browser may need that for its start.
@@ -14,6 +15,8 @@ const programs = rooms.flatMap((room) =>
   names.map((name) => join(home, 'packages', room, 'dist', 'test', 'browser', name)),
 )
 for (const program of programs.filter((file) => existsSync(file))) {
-  const code = await foreground(process.execPath, [program, ...args], { env })
+  const code = await withFixtures(program, (more) =>
+    foreground(process.execPath, [program, ...args], { env: { ...env, ...more } }),
+  )
   process.exitCode = Math.max(process.exitCode ?? 0, code)
 }

@@ -39,8 +39,6 @@ export async function startPlace(
       log: { level: 'silent' },
       ...config,
     })
-  // tap runs the teardowns before it removes the folder only if one was registered before the folder was made.
-  t.teardown(() => undefined)
   // The test may have put its own files there.
   const home = existsSync(t.testdirName) ? t.testdirName : t.testdir()
   const open = () => openNode(parseConfig(text(), `${home}/n1.yml`))

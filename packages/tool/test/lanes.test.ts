@@ -92,6 +92,19 @@ await t.test(
   },
 )
 
+await t.test('the folder of a test outlasts its teardowns, and is gone after the run', async (t) => {
+  const root = repository(t, {
+    writes: `import { writeFileSync } from 'node:fs'
+      await t.test('a member', async (t) => {
+        const folder = t.testdir()
+        t.teardown(() => writeFileSync(folder + '/checkpoint', ''))
+        t.pass()
+      })`,
+  })
+  t.match(runner(root).stdout, /^1 passed, 0 failed$/m)
+  t.strictSame(readdirSync(join(root, '.tap/fixtures')), [])
+})
+
 await t.test('an unknown need is refused', async (t) => {
   const { status, stderr } = runner(repository(t, { one: '// Needs: cluster, pyton' }))
   t.equal(status, 2)

@@ -1,5 +1,6 @@
 import { spawn } from 'node:child_process'
 import { existsSync } from 'node:fs'
+import { mkdtemp, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { packageFolders } from './folders.ts'
 import type { Catcher } from './mutant.ts'
@@ -25,9 +26,11 @@ export async function runCatcher(root: string, catcher: Catcher, options: RunOpt
   if (catcher === 'conformance' && !existsSync(join(root, '..', 'shared', 'raft-conformance')))
     return { kind: 'missing', what: '../shared/raft-conformance', seconds: 0 }
   const args = argumentsOf(root, catcher, options)
+  const fixtures = await mkdtemp(join(root, '.tap-'))
   const started = performance.now()
-  const end = await execute(root, args, options.limitMs)
+  const end = await execute(root, args, options.limitMs, fixtures)
   const seconds = (performance.now() - started) / 1000
+  await rm(fixtures, { recursive: true, force: true, maxRetries: 5 })
   if (end.kind !== 'ended') return { kind: 'hung', seconds }
   if (end.code === 0) return { kind: 'green', seconds }
   // Where the copy lies is of no interest, and another place each time.
@@ -60,7 +63,7 @@ type End =
 /** Enough to find the first failure in; a mutant may talk without end. */
 const OUTPUT_MAX = 4_000_000
 
-function execute(root: string, args: readonly string[], limitMs: number): Promise<End> {
+function execute(root: string, args: readonly string[], limitMs: number, fixtures: string): Promise<End> {
   return new Promise((resolve, reject) => {
     const { NODE_TEST_CONTEXT: _, NODE_OPTIONS: __, ...env } = process.env
     // A group of its own, so that what it started can be stopped with it.
@@ -71,6 +74,9 @@ function execute(root: string, args: readonly string[], limitMs: number): Promis
         TRANCA_SEED: '1',
         TAP_TIMEOUT: `${Math.ceil(limitMs / 1_000)}`,
         ...env,
+        // scripts/fixtures.mjs says why tap must not remove its folders.
+        TAP_SAVE_FIXTURE: '1',
+        TAP_CWD: fixtures,
         NO_COLOR: '1',
         CI: 'true',
       },
