@@ -33,7 +33,7 @@ export const releases: readonly Release[] = [
     tables: 'BCDEGIJKLMPQRSTUVWabcdefghijklmnopqrstuvwxyz',
   },
   {
-    commit: 'c8134844',
+    commit: '0ab384d9',
     version: '0.4.0',
     level: 7,
     format: 2,
