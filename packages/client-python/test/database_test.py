@@ -718,6 +718,30 @@ class Server(Cases):
             self.numbers.draw(self.db, self.nf)
         self.assertEqual((self.state("000001"), self.evidence("000001")), ("free", "writeRefused"))
 
+    def test_after_waits_for_the_number_of_a_dead_holder_while_the_database_restarts(self) -> None:
+        self.numbers.draw(self.db, self.nf, after="")
+        self.db.rollback()
+        settler, failures = self.numbers._settler, [ConnectionError("the database is starting up")] * 3
+        decide = settler.table.decide
+
+        def decide_after_restart(*arguments, **options):
+            if failures:
+                raise failures.pop()
+            return decide(*arguments, **options)
+
+        # With this limit, each step of the settler counts as slow.
+        with mock.patch.object(settler.table, "decide", decide_after_restart), mock.patch.object(_settler, "STEP_S", 0):
+            self.assertEqual(self.post(after=""), "000001")
+
+    def test_after_warns_and_passes_a_number_whose_transaction_goes_on(self) -> None:
+        with closing(self.connect()) as other:
+            slow = self.numbers.draw(other, self.nf)
+            with mock.patch.object(_settler, "SETTLE_S", 0.05), self.assertLogs("tranca") as logs:
+                self.assertEqual(self.post(after=""), "000002")
+            self.assertIn("number 000001 of 'nf' is still open", "".join(logs.output))
+            other.commit()
+        self.assertIs(slow.settle(), True)
+
     def test_django_reports_a_number_that_violates_a_key(self) -> None:
         alias = self.open_django()
         with self.assertRaises(django.db.IntegrityError), transaction.atomic(alias):

@@ -155,6 +155,8 @@ class _Job:
         self.attempts = 0
         # The first attempt has failed, or the cluster has answered.
         self.tried = Future()
+        # The last attempt has failed, or the cluster has answered.
+        self.ended = Future()
 
 
 # Numbers whose rows are missing, each with its caller's job. A failover may have lost the rows, so they wait for a check.
@@ -190,7 +192,7 @@ class Settler:
 
     # -- for callers -----------------------------------------------------------------------------------------
 
-    def settle_soon(self, number: DrawnNumber, pause_s: float = 0.0) -> Future | None:
+    def settle_soon(self, number: DrawnNumber, pause_s: float = 0.0) -> _Job | None:
         """A number that does not fit into the queue is found again by a later round."""
         number._drawn_in = None
         if number.committed is not None or number._is_lost or len(self._unfinished) >= QUEUE_MAX:
@@ -199,15 +201,22 @@ class Settler:
         self._unfinished.add(job)
         self._handed.append(job)
         self._wake()
-        return job.tried
+        return job
 
     def wait_for(self, numbers: list[DrawnNumber]) -> None:
         until = time.monotonic() + SETTLE_S
-        for tried in [self.settle_soon(number) for number in numbers]:
-            while tried is not None and not cannot_wait() and not tried.wait(STEP_S / 20):
+        for job in [self.settle_soon(number) for number in numbers]:
+            while job is not None and not cannot_wait() and not job.tried.wait(STEP_S / 20):
                 now, since = time.monotonic(), self._step_since
                 if now >= until or (since is not None and now - since >= STEP_S):
                     return
+
+    def wait_for_all_attempts(self, numbers: list[DrawnNumber]) -> None:
+        """As `wait_for`, but it outlasts a slow or failed connection, as after a restart of the database."""
+        until = time.monotonic() + SETTLE_S
+        for job in [self.settle_soon(number) for number in numbers]:
+            if job is not None and not cannot_wait():
+                job.ended.wait(until - time.monotonic())
 
     def finish(self, until: float) -> Steps[None]:
         """Before the client closes: the numbers that were handed over get a moment."""
@@ -440,6 +449,7 @@ class Settler:
         answer = self.report(number, outcome)
         if job is not None:
             answer.listen(job.tried.settle)
+            answer.listen(job.ended.settle)
             job.tried.listen(lambda: self._unfinished.discard(job))
 
     def _postpone(self, job: _Job, error: Exception, left: list[_Job]) -> None:
@@ -461,6 +471,7 @@ class Settler:
                 warn(job.number, error)
         else:
             self._unfinished.discard(job)
+            job.ended.settle()
             warn(job.number, error)
 
     def _prune(self, reserved_ms: int) -> Iterator[None]:

@@ -15,11 +15,13 @@ from ._dbapi import Connection, autocommit, driver_of, has_begun, is_autocommit,
 from ._driver_errors import is_write_refused
 from ._identity import must_be_idle, state_of
 from ._mistakes import NotInTransaction, TransactionEnded, describe, nested_transaction, transaction_lost
+from ._server import is_file
 from ._settler import DrawnNumber, Settler
 from ._source import Source
 from ._steps import Future
 from ._table import BLOCK_MAX, Row, Table
 from ._table_check import TableCheck
+from ._threads import log
 from ._transaction import Attempt
 from .errors import Refused, TrancaError
 from .sequence import Sequence
@@ -326,7 +328,15 @@ class Numbers:
     def _settle_after(self, sequence: Sequence, after: str) -> None:
         """The caller has the application's lock, so the holders of larger numbers have lost theirs. Their numbers come first."""
         found = self._settler.open_numbers(prefix=sequence.name, reserved=True)
-        self._settler.wait_for([number for entry, number in found if sequence.includes(entry) and number.value > after])
+        numbers = [number for entry, number in found if sequence.includes(entry) and number.value > after]
+        if is_file(self._table.dialect):
+            # The caller's lock covers the whole file, so further attempts would fail as the first one.
+            self._settler.wait_for(numbers)
+        else:
+            self._settler.wait_for_all_attempts(numbers)
+        passed = next((number for number in numbers if number.committed is None), None)
+        if passed is not None:
+            log.warning("number %s of %r is still open, and becomes a gap if it comes back too late", passed.text, sequence.name)
 
     def _give_back(self, numbers: list[DrawnNumber]) -> None:
         """No table can decide about these numbers, and none has to: they have no rows, and the application never got them."""
