@@ -33,7 +33,7 @@ export const releases: readonly Release[] = [
     tables: 'BCDEGIJKLMPQRSTUVWabcdefghijklmnopqrstuvwxyz',
   },
   {
-    commit: '0ab384d9',
+    commit: 'dcf384c8',
     version: '0.4.0',
     level: 7,
     format: 2,
