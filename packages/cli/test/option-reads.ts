@@ -79,7 +79,8 @@ const io = {
   ...memoryIo({ ...(process.env as Record<string, string>), TRANCA_NAMESPACE: NAMESPACE }, Date.now),
   // Ends the commands that run until they are stopped.
   onSignal(_signals: unknown, listener: (signal: NodeJS.Signals) => void) {
-    const timer = setTimeout(listener, last?.name() === 'run' ? 60_000 : 50, 'SIGINT')
+    const endsByItself = ['run', 'reconcile'].includes(last?.name() ?? '')
+    const timer = setTimeout(listener, endsByItself ? 60_000 : 50, 'SIGINT')
     return () => clearTimeout(timer)
   },
 }
