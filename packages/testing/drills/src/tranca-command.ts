@@ -1,8 +1,11 @@
 import { join } from 'node:path'
-import { pathToFileURL } from 'node:url'
+import { fileURLToPath, pathToFileURL } from 'node:url'
 import type { DevTls } from '@tranca/dev-cluster'
 import * as commandLine from 'tranca'
 import { DrillError } from './errors.ts'
+
+/** The script of the command `tranca`. */
+export const program: string = fileURLToPath(new URL('../../bin/tranca.js', import.meta.resolve('tranca')))
 
 interface Cluster {
   readonly addresses: readonly string[]

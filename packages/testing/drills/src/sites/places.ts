@@ -17,6 +17,7 @@ import { DrillError } from '../errors.ts'
 import type { HostNetwork } from '../network/hosts.ts'
 import { Rig } from '../rig.ts'
 import type { DrillContext } from '../runner.ts'
+import { program } from '../tranca-command.ts'
 import { commandsOf } from '../transcript.ts'
 
 export const UNITS = 20
@@ -25,7 +26,6 @@ export const PRODUCT = 10
 export const PLACES = ['center', 'site'] as const
 export type PlaceName = (typeof PLACES)[number]
 
-const program = fileURLToPath(new URL('../../bin/tranca.js', import.meta.resolve('tranca')))
 const PAGE = fileURLToPath(new URL('../../../../../../docs/sites.md', import.meta.url))
 const COMMAND_MS_MAX = 60_000
 

@@ -1,10 +1,14 @@
+import { execFile } from 'node:child_process'
 import { join } from 'node:path'
+import { promisify } from 'node:util'
 import { until } from '@tranca/tool/until'
 import { MemberClocks } from '../../clocks/member-clocks.ts'
 import { DrillError } from '../../errors.ts'
 import type { Rig, RigOptions } from '../../rig.ts'
+import { program } from '../../tranca-command.ts'
 
 const MEMBERS = ['n1', 'n2', 'n3']
+const COMMAND_MS = 120_000
 
 /** The wall time of the members. A day passes for them in a moment. */
 export class Calendar {
@@ -26,6 +30,12 @@ export class Calendar {
       command: clocks.commandFor(name),
     }))
     return { hosts, proxies: false }
+  }
+
+  /** Runs a command of `tranca` with the clock of a member's machine. */
+  async runOn(member: string, args: readonly string[], signal: AbortSignal): Promise<void> {
+    const [file, ...rest] = [...(this.#clocks?.commandFor(member) ?? []), process.execPath, program, ...args]
+    await promisify(execFile)(file!, rest, { env: { PATH: process.env.PATH }, signal, timeout: COMMAND_MS })
   }
 
   nowMs(): number {

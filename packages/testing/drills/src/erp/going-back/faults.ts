@@ -101,7 +101,7 @@ export const faults = {
     about: 'all members are lost, and the cluster is restored from a backup',
     loses: 'nothing',
     async play(scene) {
-      const { rig, directory, signal } = scene
+      const { rig, calendar, directory, signal } = scene
       const { members: cluster } = rig
       const [first, ...others] = cluster.members
       const file = join(directory, 'erp.tranca')
@@ -110,7 +110,8 @@ export const faults = {
       await work(scene)
       await Promise.all(cluster.members.map(({ name }) => cluster.kill(name)))
       const { index } = JSON.parse(await rig.tranca('backup', 'show', file, '-o', 'json'))
-      await rig.tranca('restore', '--from', file, '--config', first!.config, '--index', String(index))
+      const restore = ['restore', '--from', file, '--config', first!.config, '--index', String(index)]
+      await calendar.runOn(first!.name, restore, signal)
       await cluster.restart(first!.name)
       for (const member of others) await repair(rig, member)
       await whenAllVote(rig, signal)
