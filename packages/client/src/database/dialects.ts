@@ -14,7 +14,10 @@ export interface Dialect {
   readonly createTable: string
   /** Gives 1 or more if the table would not roll back with its transaction, or not survive a crash. */
   readonly isUnsafe: string
-  /** The rows `#database`, `#server`, `#catalog` and `#schema`: counter, serial_no and reservation. */
+  /**
+   * The rows `#database`, `#server`, `#catalog` and `#schema`: counter, serial_no and reservation. The id is never a dirty read: the
+   * row of a process that loses the race for it is in the table for a moment.
+   */
   readonly readIdentity: string
   readonly insertId: string
   /** One statement each for the rows `#server`, `#catalog` and `#schema`. */
@@ -97,6 +100,7 @@ const NUMBERS = 'counter = {counter} AND serial_no IN ({values})'
 const ROW = `${NUMBER} AND reservation = :reservation`
 const HAS_ROW = `SELECT COUNT(*) AS found FROM tranca_numbers WHERE ${ROW} AND aborted = 0`
 const OLD = 'aborted = 0 AND reservation > 0 AND reserved_ms < :reservedMs'
+const PLACE_ROWS = "'#server', '#catalog', '#schema'"
 const ID_ROW = " FROM tranca_numbers WHERE counter = '#database'"
 
 /** What differs in the statements that all engines share. */
@@ -119,6 +123,8 @@ interface Engine {
 const limited = (select: string): string => `${select} LIMIT 1000`
 const fetched = (select: string): string => `${select} FETCH FIRST 1000 ROWS ONLY`
 
+const withWait = (lock: string): string => lock.replace(/,? NOWAIT/, '')
+
 const serverOf = (isReadOnly: string, address: string, catalog: string): string =>
   `SELECT ${isReadOnly} AS is_read_only, ${address} AS server_address, ${catalog} AS server_catalog`
 
@@ -131,10 +137,15 @@ function dialect(engine: Engine, own: Pick<Dialect, 'name' | 'detect' | 'use'> &
   const old = `FROM tranca_numbers${hint} WHERE counter = :counter AND ${OLD}`
   const batch = first(`SELECT serial_no ${old} AND serial_no < :value ORDER BY serial_no`)
   const span = `SELECT COUNT(*) FROM tranca_numbers${hint} WHERE counter = :counter AND serial_no BETWEEN :value AND :last AND aborted = 0`
+  const identity = `SELECT counter, serial_no, ${read('reservation')} FROM tranca_numbers${withWait(hint)} WHERE`
+  // The lock lasts until the end of the transaction, so it covers one row by its unique key, and no range.
+  const lockedId = `${identity} counter = '#database' AND serial_no = '#' AND aborted = 0${withWait(locking)}`
   return {
     createTable: `CREATE TABLE tranca_numbers (${COLUMNS})`,
     isUnsafe: '',
-    readIdentity: `SELECT counter, serial_no, ${read('reservation')} FROM tranca_numbers WHERE counter IN ('#database', '#server', '#catalog', '#schema')`,
+    readIdentity: locking
+      ? `${identity} counter IN (${PLACE_ROWS}) UNION ALL (${lockedId})`
+      : `${identity} counter IN ('#database', ${PLACE_ROWS})`,
     insertId: `${INSERT} VALUES ('#database', '#', :database, 0, 0)`,
     insertPlace: parts.map(([part, value]) => `${INSERT} SELECT '#${part}', ${value}, 0, 0, 0${from}`),
     place: `SELECT ${place}, ${transaction} AS place_transaction${from}`,

@@ -464,3 +464,36 @@ await t.test('a table that does not roll back is refused', async (t) => {
   await mariadb.query('ALTER TABLE tranca_numbers ENGINE = MyISAM', erp.database)
   await t.rejects(erp.open(), { code: 'database', message: /is not transactional/ })
 })
+
+for (const [end, first, second] of [
+  ['COMMIT', 2, 1],
+  ['ROLLBACK', 1, 2],
+] as const) {
+  await t.test(
+    `two processes race for the id of a new table, and a third one waits for the ${end}`,
+    async (t) => {
+      const erp = await openErp(t, mariadb)
+      await mariadb.query("DELETE FROM tranca_numbers WHERE counter = '#database'", erp.database)
+      const insertId = (id: number) => `INSERT INTO tranca_numbers VALUES ('#database', '#', ${id}, 0, 0)`
+      const waits = async () => {
+        const sql = "SHOW GLOBAL STATUS LIKE 'Innodb_row_lock_current_waits'"
+        return Number((await mariadb.query<{ Value: string }>(sql))[0]!.Value)
+      }
+      const connection = await erp.take()
+      erp.ends.push(() => connection.release())
+      await connection.query('BEGIN')
+      await connection.query(insertId(first))
+      // Its row is in the table while it waits for the unique key.
+      const racing = Promise.allSettled([mariadb.query(insertId(second), erp.database)])
+      await until('the second process waits', async () => (await waits()) === 1)
+      let isOpen = false
+      const opening = erp.open().finally(() => {
+        isOpen = true
+      })
+      await until('the third process has looked', async () => isOpen || (await waits()) === 2)
+      await connection.query(end)
+      await racing
+      t.equal((await opening).database, 2)
+    },
+  )
+}
