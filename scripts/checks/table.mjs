@@ -12,6 +12,7 @@
  * @property {string[]} [needs] groups of scripts/system-packages.sh, and `conda:` programs of scripts/conda-packages.mjs
  * @property {string} [folder] it runs only if this folder is there
  * @property {'code' | 'pages' | 'commit'} [reads] the code; the code and the pages (default); these and the last commit
+ * @property {boolean} [isDrill] it reads no `*.test.ts`, so its verdict outlasts the repair of a test
  * @property {boolean} [ownNode] it uses the machine's Node, as a user's checkout does, and not that of the packages
  * @property {string[]} [leavesOut] the test files that only its full form runs
  * @property {string[]} [plays] drills that its command starts by itself
@@ -72,11 +73,11 @@ export function packagesFor(chosen) {
 }
 
 /** @type {Partial<Check>} */
-const realMembers = { alone: true, needs: ['drills'], reads: 'code' }
+const realMembers = { alone: true, needs: ['drills'], reads: 'code', isDrill: true }
 /** @type {Partial<Check>} */
 const realDatabases = { ...realMembers, needs: ['drills', 'erp-table', 'conda:frameworks'] }
 /** @type {Partial<Check>} */
-const installedPackage = { alone: true, needs: ['drills', 'production'] }
+const installedPackage = { alone: true, needs: ['drills', 'production'], isDrill: true }
 
 const mainFaults =
   'kill-leader pause-leader pull-cable old-copies restore-from-backup one-survivor failed-sync chaos'
@@ -344,7 +345,7 @@ const ofReleases = [
     needs: ['drills', 'hardware'],
   },
   { name: 'losses', full: drill('losses'), ...realMembers },
-  { name: 'sites', full: drill('sites'), ...realMembers },
+  { name: 'sites', full: drill('sites'), ...realMembers, reads: 'pages' },
   { name: 'calm', full: drill('calm --minutes 30'), ...realMembers },
   { name: 'production-year', full: drill('production'), ...installedPackage },
   { name: 'alarms', full: drill('production alarms --hurry --rounds 22'), ...installedPackage },

@@ -14,6 +14,7 @@ interface Check {
   readonly releaseOnly?: boolean
   readonly seconds?: number
   readonly alone?: boolean
+  readonly isDrill?: boolean
   readonly plays?: readonly string[]
 }
 
@@ -52,6 +53,11 @@ t.test('every drill and every act is in a row of scripts/checks/table.mjs', asyn
   t.strictSame(without('sites'), ['sites'])
   t.strictSame(without('upgrade-drill'), ['upgrade'])
   t.ok(without('production-year').includes('production lose-all'))
+})
+
+t.test('only a drill keeps its verdict when a test file changes', async (t) => {
+  for (const check of checks)
+    t.equal(check.isDrill === true, fullOf(check).startsWith('npm run -s drill -- '), check.name)
 })
 
 t.test('every lane has a row in CI, and a release leaves out no file', async (t) => {

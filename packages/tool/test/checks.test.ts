@@ -156,6 +156,19 @@ await t.test('a change repeats the checks that read it', async (t) => {
   }
 })
 
+await t.test('a change of a test file repeats all checks but the drills', async (t) => {
+  const { run, write } = repository(t)
+  const checks = ['code', 'pages'].flatMap((reads) => [
+    { name: reads, short: 'true', reads },
+    { name: `${reads}-drill`, short: 'true', reads, isDrill: true },
+  ])
+  await run('full', checks)
+  write('code.test.ts', '1')
+  t.strictSame((await run('full', checks)).ran, ['code', 'pages'])
+  write('test-kit.ts', '1')
+  t.strictSame((await run('full', checks)).ran, ['code', 'code-drill', 'pages', 'pages-drill'])
+})
+
 await t.test('a check has no verdict if its files change while it runs', async (t) => {
   const { run, write } = repository(t)
   const checks = [
