@@ -33,7 +33,7 @@ export const releases: readonly Release[] = [
     tables: 'BCDEGIJKLMPQRSTUVWabcdefghijklmnopqrstuvwxyz',
   },
   {
-    commit: 'dcf384c8',
+    commit: '37b0edcb',
     version: '0.4.0',
     level: 7,
     format: 2,
