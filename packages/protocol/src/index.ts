@@ -88,7 +88,7 @@ export {
 } from './frames/request.ts'
 export { type HistoryContents, type HistoryKind, historyContents } from './history-kinds.ts'
 export { limits } from './limits.ts'
-export type { Message, Operation, OperationKind } from './operation.ts'
+export type { Message, Operation, OperationKind, Scope } from './operation.ts'
 export type { FormerName } from './operations/former-names.ts'
 export {
   type OperationName,

@@ -6,3 +6,10 @@ export { encodeMark, markIn } from './frames/mark.ts'
 export { isNearEnd } from './near-end.ts'
 export { hasShortYear, namesPeriod, periodPartsIn, prefixOf, splitPeriodPrefix } from './number-prefix.ts'
 export { endsBefore, fitsPattern } from './removal.ts'
+export {
+  fitsRight,
+  type Ownership,
+  ownershipIn,
+  ownershipOfEvent,
+  WHOLE_CLUSTER,
+} from './schema/ownership.ts'

@@ -10,6 +10,13 @@ import type { Reader } from './wire/reader.ts'
  */
 export type OperationKind = 'command' | 'read' | 'admin' | 'local'
 
+/**
+ * Whose data an operation or a route reaches. It decides what a credential may ask if `access.rights` limits it to namespaces.
+ * `public`: what all share, so every credential may ask. `namespace`: it needs the right to each namespace that the request
+ * reaches. `cluster`: it needs the right to all namespaces.
+ */
+export type Scope = 'public' | 'namespace' | 'cluster'
+
 /** A request with its answer, by the fields of both: the common part of everything in this file. */
 export interface Message<
   Name extends string = string,
@@ -46,6 +53,7 @@ export interface Operation<
    * back and names users, `admin` changes the cluster, the contract, or what belongs to others.
    */
   readonly role: Role
+  readonly scope: Scope
   /** Whether it may wait in a queue, so that its answer comes later. */
   readonly waits: Waits
 }
@@ -78,11 +86,13 @@ export function operation<
   description: Description<Name, F, R> & {
     readonly kind: Kind
     readonly role: Role
+    /** Default `cluster`. */
+    readonly scope?: Scope
     readonly waits?: Waits
   },
 ): Operation<Name, Kind, Waits, WithOp<Name, Output<F>>, Input<F>, Output<R>, Input<R>> {
-  const { kind, role, waits = false as Waits } = description
-  return { ...duty(description), kind, role, waits }
+  const { kind, role, scope = 'cluster', waits = false as Waits } = description
+  return { ...duty(description), kind, role, scope, waits }
 }
 
 /** Describes a command that the leader proposes by itself. No client may send it, so it has no role. */

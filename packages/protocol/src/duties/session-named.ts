@@ -1,17 +1,24 @@
 import { duty } from '../operation.ts'
-import { sessionId } from '../operations/shapes.ts'
+import { many, sessionId } from '../operations/shapes.ts'
 import { word } from '../schema/scalars.ts'
-import { told } from '../schema/schema.ts'
+import { optional, since, told } from '../schema/schema.ts'
 
 /** Who speaks for a session, before it does something that is kept with a name. */
 export const sessionNamed = duty({
   code: 235,
   name: 'session.named',
   level: 3,
-  doc: 'Tells who speaks for a session, before its first command of an administrator or a key user, and before it reports a metric.',
+  doc: 'Tells who speaks for a session, before its first command of an administrator or a key user, and before it reports a metric or for a site.',
   fields: {
     session: sessionId,
     by: told(word, 'The certificate or token, the client, and its address.'),
+    namespaces: since(
+      8,
+      optional(
+        many(word),
+        'The patterns to which its credential is limited. Absent: it may use all namespaces.',
+      ),
+    ),
   },
   result: {},
   example: { session: 17, by: 'ana, tranca@ws-13, 10.0.0.9:51324' },

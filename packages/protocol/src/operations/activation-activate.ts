@@ -9,6 +9,7 @@ export const activationActivate = operation({
   name: 'activation.activate',
   kind: 'admin',
   role: 'admin',
+  scope: 'cluster',
   level: 3,
   doc: 'Binds an installation id to this cluster: the leader asks the service of the vendor, and installs the key that it answers. The same request again is safe.',
   fields: {

@@ -10,6 +10,7 @@ export const activationGet = operation({
   name: 'activation.get',
   kind: 'read',
   role: 'monitor',
+  scope: 'public',
   level: 3,
   doc: 'The identity of this cluster at the service of the vendor, without its private key.',
   fields: {},

@@ -9,6 +9,7 @@ export const activationRefresh = operation({
   name: 'activation.refresh',
   kind: 'admin',
   role: 'admin',
+  scope: 'cluster',
   level: 3,
   doc: 'Asks the service of the vendor for a new key now, as the leader does once a day, and installs it.',
   fields: {

@@ -9,6 +9,7 @@ export const backupRead = operation({
   name: 'backup.read',
   kind: 'local',
   role: 'admin',
+  scope: 'cluster',
   doc: 'The next piece of a backup of this node. All pieces in their order are the backup file.',
   fields: {
     backup: byDefault(told(text({ max: 64, plain: true }), 'Empty: a new backup begins.'), ''),

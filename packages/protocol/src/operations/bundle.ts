@@ -66,6 +66,7 @@ export const bundle = operation({
   name: 'bundle',
   kind: 'command',
   role: 'client',
+  scope: 'namespace',
   doc: 'Takes licenses, locks, permits and numbers in one step and with one fencing token: all of them or none. A refusal is the refusal of one part, and `part` gives the place of that part.',
   fields: {
     owner,

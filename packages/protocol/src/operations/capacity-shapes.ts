@@ -1,15 +1,29 @@
 import { map } from '../schema/containers.ts'
+import { type Ownership, ofSequence, owned, PUBLIC } from '../schema/ownership.ts'
 import { boolean, count, word } from '../schema/scalars.ts'
 import { optional, told } from '../schema/schema.ts'
 import { many } from './shapes.ts'
 
+interface Consumer {
+  readonly namespace?: string
+  readonly kind: string
+}
+
+function ofConsumer(_: unknown, { namespace = '' }: Consumer): Ownership {
+  return { namespace }
+}
+
+function ofPattern(pattern: string, { namespace = '', kind }: Consumer): Ownership {
+  return { namespace, kind: kind === 'counters' ? 'sequence' : kind.slice(0, -1), name: pattern.slice(0, -1) }
+}
+
 const consumer = map({
-  namespace: optional(word, 'Absent: the caller may not see it.'),
+  namespace: optional(owned(word, ofConsumer), 'Absent: the caller may not see it.'),
   kind: told(word, 'As in `memoryExceeded`.'),
   bytes: count,
   isRefused: told(boolean, 'More of it is refused.'),
-  count: optional(count, 'Of a kind with names: how many there are.'),
-  pattern: optional(word, 'How most of these names begin, followed by `*`.'),
+  count: optional(owned(count, ofConsumer), 'Of a kind with names: how many there are.'),
+  pattern: optional(owned(word, ofPattern), 'How most of these names begin, followed by `*`.'),
 })
 
 const nearLimit = map({
@@ -26,11 +40,11 @@ export const capacity = map({
   heapBytes: optional(count, 'The smallest heap.'),
   members: told(many(word), 'The members that have this heap, as far as this node has heard.'),
   largest: told(
-    many(consumer),
+    many(owned(consumer, () => PUBLIC)),
     'What takes most memory, the likely cause first. Empty while more than half of the budget is free.',
   ),
   removals: optional(
-    many(map({ namespace: word, name: word })),
+    many(owned(map({ namespace: word, name: word }), ofSequence)),
     'Removals that have begun and are not finished, if the caller may see them.',
   ),
   nearLimits: told(

@@ -10,6 +10,7 @@ export const codeList = operation({
   name: 'code.list',
   kind: 'read',
   role: 'monitor',
+  scope: 'namespace',
   doc: 'Code reservations, in the order of the codes. A code has no token, so the token of its holder is 0.',
   fields: { namespace: namespaceAsked, prefix, after, limit },
   result: { codes: many(struct({ code: name, holder })), next: optional(cursor), total },

@@ -8,6 +8,7 @@ export const codeReleaseAll = operation({
   name: 'code.releaseAll',
   kind: 'command',
   role: 'client',
+  scope: 'namespace',
   doc: 'Gives all record codes of the owner back.',
   fields: { owner },
   result: { released: count },

@@ -9,6 +9,7 @@ export const codeRelease = operation({
   name: 'code.release',
   kind: 'command',
   role: 'client',
+  scope: 'namespace',
   doc: 'Gives a record code back. If the owner does not have the code, the answer is false. This is not an error.',
   fields: { owner, code: told(name, 'The record code.') },
   result: { released: boolean },

@@ -9,6 +9,7 @@ export const codeReserve = operation({
   name: 'code.reserve',
   kind: 'command',
   role: 'client',
+  scope: 'namespace',
   doc: 'Reserves a record code for the owner. To reserve it again is not an error.',
   fields: { owner, code: told(name, 'The record code.') },
   result: { reserved: always },

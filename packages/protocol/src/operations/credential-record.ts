@@ -9,6 +9,7 @@ export const credentialRecord = operation({
   name: 'credential.record',
   kind: 'command',
   role: 'admin',
+  scope: 'cluster',
   level: 5,
   doc: 'Records a new certificate or token, so that it is accepted even if its name was revoked before.',
   fields: {

@@ -10,6 +10,7 @@ export const credentialRevoke = operation({
   name: 'credential.revoke',
   kind: 'command',
   role: 'admin',
+  scope: 'cluster',
   level: 5,
   doc: 'Revokes all certificates and tokens of a name, known or not, and ends their sessions. From then on the name is accepted only with what `credential.record` has recorded since.',
   fields: {

@@ -9,6 +9,7 @@ export const hardlockStrike = operation({
   name: 'hardlock.strike',
   kind: 'admin',
   role: 'admin',
+  scope: 'cluster',
   level: 3,
   doc: 'Strikes a lost or stolen hardlock: from now on no member can prove itself with it, whatever license key is installed. The leader refuses if no member could prove a hardlock afterwards (`noneCouldLead`).',
   fields: {

@@ -32,6 +32,7 @@ export const health = operation({
   name: 'health',
   kind: 'local',
   role: 'monitor',
+  scope: 'public',
   doc: 'Says whether this node can do its work now.',
   fields: {},
   result: { health: report },

@@ -90,6 +90,7 @@ export const hello = operation({
   name: 'hello',
   kind: 'local',
   role: 'monitor',
+  scope: 'public',
   doc: 'The first frame of a connection. If the versions have nothing in common, the node refuses with `unsupportedVersion` and closes.',
   fields: { hi },
   result: { welcome },

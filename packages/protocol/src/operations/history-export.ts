@@ -8,6 +8,7 @@ export const historyExport = operation({
   name: 'history.export',
   kind: 'command',
   role: 'admin',
+  scope: 'cluster',
   level: 5,
   doc: 'From now on the leader sends each line of the history to this target. A new target first gets all lines that are kept.',
   fields: {

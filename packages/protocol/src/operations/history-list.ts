@@ -1,5 +1,6 @@
 import { operation } from '../operation.ts'
 import { struct } from '../schema/containers.ts'
+import { type Ownership, owned, ownershipOfEvent, PUBLIC, WHOLE_CLUSTER } from '../schema/ownership.ts'
 import { count, word } from '../schema/scalars.ts'
 import { optional, told } from '../schema/schema.ts'
 import { delivery } from './history-shapes.ts'
@@ -13,11 +14,23 @@ const line = struct({
   by: told(word, 'The certificate or token that asked for it, the client, and its address; empty: nobody.'),
   value: word,
   reason: word,
-  namespace: optional(word, 'Of the lock, semaphore or sequence.'),
+  namespace: optional(word, 'Of the lock, semaphore, sequence or grant.'),
   count: optional(count, 'The line stands for so many equal events. Absent: one.'),
   sinceMs: optional(count, 'When the first of them happened, if that was earlier than `atMs`.'),
   incarnation: optional(word, 'Each restore changes it. With `id` it names the line for ever.'),
 })
+
+/** Lines about the members and the contract. They name no client and no user. */
+const PUBLIC_KINDS =
+  /^((leader|member|hardlock|policy)\..*|cluster\.restored|license\.(key|keyInForce|activated|extraUnits|vendorKey|released|rules|requested))$/
+/** Lines that name clients, users or sites, but no lock, code, semaphore or sequence. */
+const CLUSTER_KINDS = /^(cluster|license|site)\./
+
+function ownershipOfLine(view: ReturnType<typeof line.read>): Ownership {
+  if (view.namespace !== undefined) return ownershipOfEvent(view)
+  if (PUBLIC_KINDS.test(view.kind)) return PUBLIC
+  return CLUSTER_KINDS.test(view.kind) ? WHOLE_CLUSTER : { hasAnyName: true }
+}
 
 /** What was done with the cluster, the latest first. */
 export const historyList = operation({
@@ -25,10 +38,11 @@ export const historyList = operation({
   name: 'history.list',
   kind: 'read',
   role: 'monitor',
+  scope: 'namespace',
   doc: 'What happened to the cluster and what administrators did, the latest first. The last thousand lines are kept, and those that wait for their target. A client that `access.rights` limits gets only the lines that it may read, so a page may be empty and still have a `next`.',
   fields: { after: optional(count, "The last page's `next`."), limit },
   result: {
-    lines: many(line),
+    lines: many(owned(line, ownershipOfLine)),
     next: optional(count),
     delivery: optional(delivery, 'Absent: there is no target.'),
   },

@@ -8,6 +8,7 @@ export const keyHistory = operation({
   name: 'key.history',
   kind: 'read',
   role: 'monitor',
+  scope: 'public',
   doc: 'All license keys that were installed so far, the oldest first.',
   fields: {},
   result: { keys: many(keyView) },

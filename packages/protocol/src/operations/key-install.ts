@@ -13,6 +13,7 @@ export const keyInstall = operation({
   name: 'key.install',
   kind: 'admin',
   role: 'admin',
+  scope: 'cluster',
   doc: 'Verifies a key file and installs it. The leader verifies it with the key of the vendor, which its configuration names. The answer says what has changed or would change.',
   fields: {
     file: told(text({ min: 1, max: limits.keyFileSizeMax }), 'The whole text of the key file.'),

@@ -11,6 +11,7 @@ export const keyShow = operation({
   name: 'key.show',
   kind: 'read',
   role: 'monitor',
+  scope: 'public',
   doc: 'The installed license key.',
   fields: {},
   result: {

@@ -8,6 +8,7 @@ export const leaderTransfer = operation({
   name: 'leader.transfer',
   kind: 'admin',
   role: 'admin',
+  scope: 'cluster',
   doc: 'Hands leadership to the given member, or to the member with the newest log. The answer comes when the new member leads.',
   fields: { to: optional(memberId, 'Absent: the leader chooses.') },
   result: { leader: memberId },

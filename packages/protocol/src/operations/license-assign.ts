@@ -9,6 +9,7 @@ export const licenseAssign = operation({
   name: 'license.assign',
   kind: 'command',
   role: 'keyUser',
+  scope: 'namespace',
   doc: 'Gives a user a unit of a named product before the first check-out.',
   fields: { product, user: userNamed },
   result: { assigned: told(count, 'Number of users with a unit.'), total: count },

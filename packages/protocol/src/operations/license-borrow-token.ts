@@ -9,6 +9,7 @@ export const licenseBorrowToken = operation({
   name: 'license.borrowToken',
   kind: 'admin',
   role: 'client',
+  scope: 'namespace',
   doc: 'The token of a borrowed unit. The leader signs it with the key of the installation, which its configuration names. Every leader gives the same token. It is the only operation of this kind that a session may use.',
   fields: { borrow: told(name, 'The ticket, as `license.borrow` answered it.') },
   result: {

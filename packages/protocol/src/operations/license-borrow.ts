@@ -10,6 +10,7 @@ export const licenseBorrow = operation({
   name: 'license.borrow',
   kind: 'command',
   role: 'client',
+  scope: 'namespace',
   doc: 'Keeps a unit for a user who goes offline. The unit stays with the user when the session ends, and a sign-in of the user shares it.',
   fields: {
     owner,

@@ -11,6 +11,7 @@ export const licenseBorrowed = operation({
   name: 'license.borrowed',
   kind: 'read',
   role: 'monitor',
+  scope: 'namespace',
   doc: 'Units that are borrowed for offline use, the oldest first.',
   fields: {
     borrow: optional(

@@ -16,6 +16,7 @@ export const licenseCheckin = operation({
   name: 'license.checkin',
   kind: 'command',
   role: 'client',
+  scope: 'namespace',
   doc: 'Gives a grant back.',
   fields: { owner, grant },
   result: { status },

@@ -38,6 +38,7 @@ export const licenseCheckout = operation({
   name: 'license.checkout',
   kind: 'command',
   role: 'client',
+  scope: 'namespace',
   waits: true,
   doc: 'Takes a unit for a feature or a product, or shares the unit that the consumer already has. A refusal names the cause, the products that were tried, the rule, the holders, the place in the queue and the time.',
   fields: {

@@ -33,6 +33,7 @@ export const licenseDenials = operation({
   name: 'license.denials',
   kind: 'read',
   role: 'monitor',
+  scope: 'namespace',
   doc: 'Refused check-outs and their causes, the latest first.',
   fields: {
     after: optional(count, "The last page's `next`."),

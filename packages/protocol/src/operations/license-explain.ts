@@ -43,6 +43,7 @@ export const licenseExplain = operation({
   name: 'license.explain',
   kind: 'read',
   role: 'monitor',
+  scope: 'namespace',
   doc: 'The answer that a check-out would get now, and the reason. The detail of a refused check-out has the same fields.',
   fields: {
     feature,

@@ -11,7 +11,8 @@ export const licenseForceRelease = operation({
   name: 'license.forceRelease',
   kind: 'command',
   role: 'keyUser',
-  doc: 'Ends a grant and all other grants that share its unit. For some time the same consumer is refused with `coolDown`.',
+  scope: 'namespace',
+  doc: 'Ends a grant and all other grants that share its unit. For some time the same consumer is refused with `coolDown`. For a credential that is limited to namespaces, both apply only there.',
   fields: {
     grant,
     coolDownMs: byDefault(

@@ -11,6 +11,7 @@ export const licenseGrants = operation({
   name: 'license.grants',
   kind: 'read',
   role: 'monitor',
+  scope: 'namespace',
   doc: 'The holders of units, in the order of the grants.',
   fields: {
     product: optional(product, 'Absent: all products.'),

@@ -10,6 +10,7 @@ export const licenseLeaseGive = operation({
   name: 'license.leaseGive',
   kind: 'command',
   role: 'client',
+  scope: 'namespace',
   doc: 'Takes a unit of a lease back from its holder.',
   fields: { owner, grant, holder: told(name, 'Holder that has the unit now.') },
   result: {

@@ -10,6 +10,7 @@ export const licenseLeaseTake = operation({
   name: 'license.leaseTake',
   kind: 'command',
   role: 'client',
+  scope: 'namespace',
   doc: 'Hands one unit of a lease to a holder. A holder that already has one gets no second unit.',
   fields: { owner, grant, holder: told(name, 'Holder that gets the unit from the lease; any text.') },
   result: {

@@ -11,6 +11,7 @@ export const licenseLease = operation({
   name: 'license.lease',
   kind: 'command',
   role: 'client',
+  scope: 'namespace',
   doc: 'Leases all free units of a product, at most `max`. The owner then gives them out itself.',
   fields: { owner, product, max: byDefault(integer(0, limits.unitsMax), 0, '0 = all free units.'), host },
   result: { grant, units: told(count, 'Number of units in the lease.'), token },

@@ -21,6 +21,7 @@ export const licenseList = operation({
   name: 'license.list',
   kind: 'read',
   role: 'monitor',
+  scope: 'public',
   doc: 'Products with their valid, used and free units, the peaks over all products, and the validity of the key.',
   fields: {
     namespace: optional(text({ max: limits.nameSizeMax, plain: true }), 'It has no meaning here.'),

@@ -10,6 +10,7 @@ export const licenseMessage = operation({
   name: 'license.message',
   kind: 'command',
   role: 'keyUser',
+  scope: 'namespace',
   level: 3,
   doc: 'Sends a message to the user of a grant. Their application gets it as an event of the same name, and shows it.',
   fields: {

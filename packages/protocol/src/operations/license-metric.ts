@@ -9,6 +9,7 @@ export const licenseMetric = operation({
   name: 'license.metric',
   kind: 'command',
   role: 'client',
+  scope: 'namespace',
   doc: 'Reports how many items the metric of an `onDemand` product has, in the installation type of the session. Each company reports its own value, and the sum counts. A value that raises the sum above the limit is refused.',
   fields: {
     product,

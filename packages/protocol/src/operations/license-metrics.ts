@@ -18,6 +18,7 @@ export const licenseMetrics = operation({
   name: 'license.metrics',
   kind: 'read',
   role: 'monitor',
+  scope: 'namespace',
   doc: 'The values that companies have reported for the metric of an `onDemand` product, in the order of their names. Their sum counts.',
   fields: { product, installation },
   result: { metrics: many(metric) },

@@ -11,6 +11,7 @@ export const licenseNamed = operation({
   name: 'license.named',
   kind: 'read',
   role: 'monitor',
+  scope: 'namespace',
   level: 3,
   doc: 'Users who have a unit of a `named` product, and units that wait after a user was unassigned.',
   fields: {

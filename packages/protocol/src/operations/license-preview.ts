@@ -11,6 +11,7 @@ export const licensePreview = operation({
   name: 'license.preview',
   kind: 'admin',
   role: 'monitor',
+  scope: 'cluster',
   doc: 'Says who would lose a unit or be refused after a change, why, and from when. Give either `rules` or `share`; a dry run of `key.install` answers the same for a key. Nothing is changed. The leader makes one preview at a time, and refuses with `busy` while four are open.',
   fields: {
     rules: optional(rules, 'Rules that would replace the current ones.'),

@@ -9,6 +9,7 @@ export const licenseRecall = operation({
   name: 'license.recall',
   kind: 'command',
   role: 'admin',
+  scope: 'cluster',
   level: 3,
   doc: 'Gives back for a user what is borrowed, by the id that `license.borrowed` shows.',
   fields: { borrow: told(name, 'Id of the borrowed unit, without the ticket.') },

@@ -8,6 +8,7 @@ export const licenseRenew = operation({
   name: 'license.renew',
   kind: 'command',
   role: 'client',
+  scope: 'namespace',
   doc: 'Says that a grant is in use. Its idle time begins again.',
   fields: { owner, grant },
   result: {},

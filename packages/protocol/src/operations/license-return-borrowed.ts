@@ -9,6 +9,7 @@ export const licenseReturnBorrowed = operation({
   name: 'license.returnBorrowed',
   kind: 'command',
   role: 'client',
+  scope: 'namespace',
   doc: 'Gives a borrowed unit back before its time is over. If somebody has got its token, the unit still counts until the end, because nobody can cancel a token. The same user can borrow again without a further unit.',
   fields: { borrow: told(name, 'The ticket, as `license.borrow` answered it.') },
   result: { product: count, user: word, countsUntilMs },

@@ -8,6 +8,7 @@ export const licenseRulesGet = operation({
   name: 'license.rulesGet',
   kind: 'read',
   role: 'monitor',
+  scope: 'cluster',
   doc: 'The rules in force, and their version.',
   fields: {},
   result: { version: count, rules, usageDays },

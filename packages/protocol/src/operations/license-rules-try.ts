@@ -10,6 +10,7 @@ export const licenseRulesTry = operation({
   name: 'license.rulesTry',
   kind: 'read',
   role: 'monitor',
+  scope: 'cluster',
   doc: 'Says which grants would end at once if these rules replaced the current ones. Nothing is changed.',
   fields: { rules },
   result: {

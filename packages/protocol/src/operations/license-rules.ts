@@ -10,6 +10,7 @@ export const licenseRules = operation({
   name: 'license.rules',
   kind: 'command',
   role: 'admin',
+  scope: 'cluster',
   doc: 'Replaces all rules in one step. The new rules also apply to existing grants.',
   fields: {
     rules,

@@ -1,5 +1,6 @@
 import { limits } from '../limits.ts'
 import { list, map, struct } from '../schema/containers.ts'
+import { clusterOnly, ofRule, owned } from '../schema/ownership.ts'
 import { boolean, count, integer, oneOf, text, word } from '../schema/scalars.ts'
 import { byDefault, optional, told } from '../schema/schema.ts'
 import { installation, many, namespace, sessionId, token, wallMs } from './shapes.ts'
@@ -77,33 +78,39 @@ const nature = oneOf('concurrent', 'onDemand', 'processing', 'enabling', 'named'
 export const userNamed = told(text({ min: 1, max: limits.nameSizeMax, plain: true }), 'User of the ERP.')
 export const metricValue = integer(0, limits.metricMax)
 
-export const rule = struct({
-  kind: oneOf('reserve', 'max', 'include', 'exclude', 'idle', 'linger', 'overdraft', 'borrowMax'),
-  product: told(integer(0, limits.productMax), '0 = the rule applies to each product separately.'),
-  subject: told(
-    struct({
-      type: oneOf('user', 'group', 'host', 'company', 'network', 'all'),
-      value: told(who, 'Empty for `all`. For `network` an IPv4 range such as 10.1.0.0/16.'),
-    }),
-    'Consumers to which the rule applies.',
-  ),
-  amount: optional(integer(0, limits.metricMax), 'For `reserve`, `max`, `overdraft` and `borrowMax`.'),
-  ms: optional(integer(0, limits.idleMaxMs), 'For `idle` and `linger`.'),
-})
+export const rule = owned(
+  struct({
+    kind: oneOf('reserve', 'max', 'include', 'exclude', 'idle', 'linger', 'overdraft', 'borrowMax'),
+    product: told(integer(0, limits.productMax), '0 = the rule applies to each product separately.'),
+    subject: told(
+      struct({
+        type: oneOf('user', 'group', 'host', 'company', 'network', 'all'),
+        value: told(who, 'Empty for `all`. For `network` an IPv4 range such as 10.1.0.0/16.'),
+      }),
+      'Consumers to which the rule applies.',
+    ),
+    amount: optional(integer(0, limits.metricMax), 'For `reserve`, `max`, `overdraft` and `borrowMax`.'),
+    ms: optional(integer(0, limits.idleMaxMs), 'For `idle` and `linger`.'),
+  }),
+  ofRule,
+)
 /** Members of this version report it; an older member keeps 30 days. */
 export const usageDays = byDefault(count, 30, 'Days for which usage and denials are kept.')
 export const rules = list(rule, { max: limits.rulesMax })
 
-export const licenseHolder = struct({
-  session: sessionId,
-  client: word,
-  owner: word,
-  user: word,
-  group: word,
-  host: word,
-  sinceMs: wallMs,
-  product: count,
-})
+export const licenseHolder = owned(
+  struct({
+    session: sessionId,
+    client: word,
+    owner: word,
+    user: word,
+    group: word,
+    host: word,
+    sinceMs: wallMs,
+    product: count,
+  }),
+  ({ session }) => ({ session }),
+)
 
 export const licenseTried = struct({
   product: count,
@@ -274,7 +281,7 @@ export const denialView = struct({
   ticket: optional(word, 'With it people see why they were refused, without signing in.'),
   waitedMs: optional(count, 'How long the request had waited for a unit.'),
   rule: optional(rule, 'The rule that decided.'),
-  holders: optional(many(word), 'Some of those who had the units at that time.'),
+  holders: optional(clusterOnly(many(word)), 'Some of those who had the units at that time.'),
   module: optional(
     count,
     'Module that the application named. This field and the next two need feature level 4.',
@@ -283,6 +290,7 @@ export const denialView = struct({
   priority: optional(priority, 'Absent: 0.'),
   isRequest,
   hostAddress,
+  namespace: optional(word, 'Of the session. Absent below feature level 8.'),
 })
 
 export const countsUntilMs = optional(
@@ -311,7 +319,7 @@ export const namedView = struct({
   grants: told(count, 'Grants that use the unit now.'),
   sinceMs: wallMs,
   freeInMs: optional(count, 'Time until somebody else may get the unit.'),
-  by: optional(word, 'Who assigned the unit, or the client of the first check-out.'),
+  by: optional(clusterOnly(word), 'Who assigned the unit, or the client of the first check-out.'),
 })
 
 export const keyView = struct({

@@ -35,6 +35,7 @@ export const licenseUsage = operation({
   name: 'license.usage',
   kind: 'read',
   role: 'monitor',
+  scope: 'public',
   doc: 'Usage by product, user, company, hour, company and product, or feature. It covers whole hours only.',
   fields: {
     fromMs: told(

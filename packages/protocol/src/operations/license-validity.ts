@@ -7,6 +7,7 @@ export const licenseValidity = operation({
   name: 'license.validity',
   kind: 'read',
   role: 'monitor',
+  scope: 'public',
   doc: 'Says whether the installed key is valid, and until when.',
   fields: {},
   result: validityFields,

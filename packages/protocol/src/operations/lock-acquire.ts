@@ -43,6 +43,7 @@ export const lockAcquire = operation({
   name: 'lock.acquire',
   kind: 'command',
   role: 'client',
+  scope: 'namespace',
   waits: true,
   doc: 'Takes all locks or none. It holds none of them while it waits. Each name has a queue: first come, first served. A lock of one company or branch has the name `NAME@COMPANY/BRANCH`, for example `MATA410@01/0101`; clients in all languages use this form.',
   fields: { owner, locks: lockRequests, waitMs: wait, priority, ofTask, within, scoped },

@@ -9,6 +9,7 @@ export const lockDowngrade = operation({
   name: 'lock.downgrade',
   kind: 'command',
   role: 'client',
+  scope: 'namespace',
   level: 2,
   doc: 'Turns exclusive locks into shared ones without releasing them, so nobody else can get exclusive access in between. The tokens stay the same. Locks that are already shared do not change. From feature level 8, a request with `token` or `mode` turns one grant, and a name stays exclusive while the owner has another exclusive grant of it.',
   fields: { owner, names: lockNames, token: grantToken, mode: grantMode },

@@ -18,6 +18,7 @@ export const lockGet = operation({
   name: 'lock.get',
   kind: 'read',
   role: 'monitor',
+  scope: 'namespace',
   doc: 'The holders of a lock, and the requests that wait for it. If nobody uses the name, both lists are empty.',
   fields: { namespace: namespaceAsked, name, ...holdersAsked },
   result: {

@@ -12,6 +12,7 @@ export const lockList = operation({
   name: 'lock.list',
   kind: 'read',
   role: 'monitor',
+  scope: 'namespace',
   doc: 'Locks that somebody holds or waits for, and locks in their lock-delay, in the order of their names.',
   fields: {
     namespace: namespaceAsked,

@@ -16,6 +16,7 @@ export const lockRelease = operation({
   name: 'lock.release',
   kind: 'command',
   role: 'client',
+  scope: 'namespace',
   doc: 'Gives each lock back once. The node checks all names first, so it releases all of them or none.',
   fields: { owner, names: lockNames, token: grantToken, mode: grantMode },
   result: { counts },

@@ -9,6 +9,7 @@ export const memberAdd = operation({
   name: 'member.add',
   kind: 'admin',
   role: 'admin',
+  scope: 'cluster',
   doc: 'Adds a member as a learner. It replicates the log, but has no vote until it is promoted.',
   fields: { id: memberId, name, peer: address, client: address },
   result: {},

@@ -7,6 +7,7 @@ export const memberDrain = operation({
   name: 'member.drain',
   kind: 'admin',
   role: 'admin',
+  scope: 'cluster',
   doc: 'Takes a member out of service. It gives up leadership, and leads again only if no other member can lead.',
   fields: { id: memberId, forMs: drainForMs },
   result: {},

@@ -32,6 +32,7 @@ export const memberList = operation({
   name: 'member.list',
   kind: 'read',
   role: 'monitor',
+  scope: 'public',
   doc: 'The members of the cluster with their addresses, as the ledger has them.',
   fields: {},
   result: { members: many(struct(memberFields)) },

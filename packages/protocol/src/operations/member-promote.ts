@@ -7,6 +7,7 @@ export const memberPromote = operation({
   name: 'member.promote',
   kind: 'admin',
   role: 'admin',
+  scope: 'cluster',
   doc: 'Turns a learner into a voter. The learner must have caught up.',
   fields: { id: memberId },
   result: {},

@@ -7,6 +7,7 @@ export const memberRemove = operation({
   name: 'member.remove',
   kind: 'admin',
   role: 'admin',
+  scope: 'cluster',
   doc: 'Removes a member permanently.',
   fields: { id: memberId },
   result: {},

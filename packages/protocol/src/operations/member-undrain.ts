@@ -7,6 +7,7 @@ export const memberUndrain = operation({
   name: 'member.undrain',
   kind: 'admin',
   role: 'admin',
+  scope: 'cluster',
   doc: 'Puts a drained member back into service.',
   fields: { id: memberId },
   result: {},

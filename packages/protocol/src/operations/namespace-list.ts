@@ -8,6 +8,7 @@ export const namespaceList = operation({
   name: 'namespace.list',
   kind: 'read',
   role: 'monitor',
+  scope: 'namespace',
   doc: 'Namespaces in which a session, a sequence or a semaphore exists, in the order of their names.',
   fields: { after, limit },
   result: { namespaces: many(namespace), next: optional(cursor) },

@@ -29,6 +29,7 @@ export const nodeAlarms = operation({
   name: 'node.alarms',
   kind: 'local',
   role: 'admin',
+  scope: 'cluster',
   doc: 'Leaves the report of one `tranca alarm` at this node, and returns the last report of each member.',
   fields: {
     report: optional(map({ ...alarmJobFields, memory }), 'Absent: only read.'),

@@ -1,5 +1,6 @@
 import { operation } from '../operation.ts'
 import { map } from '../schema/containers.ts'
+import { clusterOnly, owned } from '../schema/ownership.ts'
 import { boolean, text, word } from '../schema/scalars.ts'
 import { byDefault, optional, told } from '../schema/schema.ts'
 import { many, wallMs } from './shapes.ts'
@@ -15,7 +16,7 @@ const client = map({
 
 const certificates = map({
   clients: byDefault(
-    many(client),
+    many(owned(client, ({ name }) => ({ credential: name }))),
     [],
     'For each client of the last two days: the certificates of its open connections, and the last one that it used. The earliest end comes first.',
   ),
@@ -26,7 +27,7 @@ const certificates = map({
   ),
   issuer: byDefault(word, '', "Fingerprint of the authority that signed the node's own certificate."),
   renewal: optional(
-    text({ max: 65_536 }),
+    clusterOnly(text({ max: 65_536 })),
     'What `tranca cert renew --due` on this machine says to the other members. Absent: the member does not renew its own certificate.',
   ),
 })
@@ -37,6 +38,7 @@ export const nodeCertificates = operation({
   name: 'node.certificates',
   kind: 'local',
   role: 'monitor',
+  scope: 'public',
   doc: 'The authorities that this node accepts, and the certificates of its clients.',
   fields: {},
   result: { certificates },

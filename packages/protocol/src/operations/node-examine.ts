@@ -1,6 +1,7 @@
 import { operation } from '../operation.ts'
 import { map } from '../schema/containers.ts'
 import { dictionary } from '../schema/free.ts'
+import { clusterOnly, owned } from '../schema/ownership.ts'
 import { boolean, count, word } from '../schema/scalars.ts'
 import { byDefault, optional, told } from '../schema/schema.ts'
 import { sentence } from '../schema/sentence.ts'
@@ -61,6 +62,17 @@ const refusedClient = map({
   forMs: told(count, 'Time from the first refusal to the last.'),
   ageMs: told(count, 'Time since the last refusal.'),
   isLasting: told(boolean, 'It is more than a single mistake at a command line, or a stranger.'),
+})
+
+const metricReport = map({ namespace: word, value: count, atMs: wallMs })
+
+const metricConflict = map({
+  product: count,
+  name: word,
+  installation: word,
+  company: word,
+  counted: told(metricReport, 'The latest report, which counts.'),
+  other: metricReport,
 })
 
 const examination = map({
@@ -175,7 +187,7 @@ const examination = map({
     'Absent: no load balancer is configured.',
   ),
   refusedClients: optional(
-    many(refusedClient),
+    many(owned(refusedClient, ({ name }) => ({ credential: name }))),
     'Clients that it refused lately, and that have not got in since.',
   ),
   lostSessions: optional(
@@ -183,7 +195,7 @@ const examination = map({
       count,
       silent: told(count, 'Those whose connection fell silent, or that never reached this leader.'),
       of: told(count, 'Sessions that there were before.'),
-      names: told(many(word), 'Some of their clients.'),
+      names: told(clusterOnly(many(word)), 'Some of their clients.'),
       ageMs: told(count, 'Time since the last one expired.'),
       machines: optional(count, 'How many machines the silent ones came from.'),
     }),
@@ -197,6 +209,10 @@ const examination = map({
   capacity: optional(capacity, 'The memory that the data takes. It may be a few seconds old.'),
   platform: optional(word, 'Its operating system, as Node.js names it: `linux`, `win32`.'),
   stuckLocks,
+  metricConflicts: optional(
+    clusterOnly(many(metricConflict)),
+    'At the leader: up to ten companies for which two namespaces have lately reported different values of a metric.',
+  ),
 })
 
 /** What only the node itself can find out about its machine and its configuration. */
@@ -205,6 +221,7 @@ export const nodeExamine = operation({
   name: 'node.examine',
   kind: 'local',
   role: 'monitor',
+  scope: 'public',
   doc: 'What this node finds out about its machine and its configuration, for `tranca doctor`.',
   fields: {},
   result: { examination },

@@ -8,6 +8,7 @@ export const nodePassword = operation({
   name: 'node.password',
   kind: 'local',
   role: 'admin',
+  scope: 'cluster',
   doc: "Like `user.password`, but from this node's own copy of the ledger, which may be out of date. It needs no leader.",
   fields: { name: userName },
   result: { role: userRole, password: told(passwordHash, 'Empty: this copy has no such person.') },

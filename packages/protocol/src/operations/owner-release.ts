@@ -8,6 +8,7 @@ export const ownerRelease = operation({
   name: 'owner.release',
   kind: 'command',
   role: 'client',
+  scope: 'namespace',
   doc: 'Releases everything that the owner holds. Requests of the owner that wait are refused with `canceled`.',
   fields: { owner },
   result: { released: count },

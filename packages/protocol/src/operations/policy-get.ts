@@ -8,6 +8,7 @@ export const policyGet = operation({
   name: 'policy.get',
   kind: 'read',
   role: 'monitor',
+  scope: 'public',
   doc: 'The information that users see when they are refused a license.',
   fields: {},
   result: { ...policyFields, version: count },

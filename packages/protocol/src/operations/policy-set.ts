@@ -9,6 +9,7 @@ export const policySet = operation({
   name: 'policy.set',
   kind: 'command',
   role: 'admin',
+  scope: 'cluster',
   level: 3,
   doc: 'Replaces the information that users see when they are refused a license.',
   fields: { ...policyFields, version: told(count, 'One more than the version that is replaced.') },

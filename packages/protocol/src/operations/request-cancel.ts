@@ -8,6 +8,7 @@ export const requestCancel = operation({
   name: 'request.cancel',
   kind: 'command',
   role: 'client',
+  scope: 'public',
   doc: 'Ends the wait of a request of this session. That request is refused with `canceled`.',
   fields: { request: told(count, 'Id of the waiting request.') },
   result: { canceled: boolean },

@@ -11,6 +11,7 @@ export const requestGet = operation({
   name: 'request.get',
   kind: 'read',
   role: 'monitor',
+  scope: 'namespace',
   level: 3,
   doc: 'The state of a command that was sent with `session.call`, by its key. It changes nothing.',
   fields: {

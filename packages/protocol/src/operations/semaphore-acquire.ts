@@ -9,6 +9,7 @@ export const semaphoreAcquire = operation({
   name: 'semaphore.acquire',
   kind: 'command',
   role: 'client',
+  scope: 'namespace',
   waits: true,
   doc: 'Takes all permits or none. If there is no such semaphore, `total` creates it.',
   fields: {

@@ -7,6 +7,7 @@ export const semaphoreDelete = operation({
   name: 'semaphore.delete',
   kind: 'command',
   role: 'admin',
+  scope: 'namespace',
   doc: 'Deletes a semaphore as soon as nobody uses it.',
   fields: { name },
   result: { deleted: boolean },

@@ -17,6 +17,7 @@ export const semaphoreGet = operation({
   name: 'semaphore.get',
   kind: 'read',
   role: 'monitor',
+  scope: 'namespace',
   doc: 'One semaphore. The `count` of a holder is the number of permits that it holds.',
   fields: { namespace: namespaceAsked, name, ...holdersAsked },
   result: {

@@ -12,6 +12,7 @@ export const semaphoreList = operation({
   name: 'semaphore.list',
   kind: 'read',
   role: 'monitor',
+  scope: 'namespace',
   doc: 'Semaphores, in the order of their names.',
   fields: { namespace: namespaceAsked, prefix, after, limit },
   result: { semaphores: many(summary), next: optional(cursor), total },

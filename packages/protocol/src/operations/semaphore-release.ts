@@ -9,6 +9,7 @@ export const semaphoreRelease = operation({
   name: 'semaphore.release',
   kind: 'command',
   role: 'client',
+  scope: 'namespace',
   doc: 'Gives permits back.',
   fields: { owner, name, permits: byDefault(permits, 1) },
   result: { held: count },

@@ -8,6 +8,7 @@ export const semaphoreSet = operation({
   name: 'semaphore.set',
   kind: 'command',
   role: 'client',
+  scope: 'namespace',
   doc: 'Creates a permanent semaphore, or changes its total. If the total is smaller than the number of permits in use, nobody gets new permits until the number fits again.',
   fields: { name, total: permits },
   result: { total: count, used: count },

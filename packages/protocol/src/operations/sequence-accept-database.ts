@@ -11,6 +11,7 @@ export const sequenceAcceptDatabase = operation({
   name: 'sequence.acceptDatabase',
   kind: 'command',
   role: 'admin',
+  scope: 'namespace',
   level: 6,
   doc: 'Accepts a database as it is: it may share counters with others, and the confirmed numbers that its table lacks are on documents. Numbers in doubt stay in doubt.',
   fields: {

@@ -9,6 +9,7 @@ export const sequenceAccept = operation({
   name: 'sequence.accept',
   kind: 'command',
   role: 'admin',
+  scope: 'cluster',
   doc: 'After a restore, lets held counters continue from their restored value. Use it only if no number was lost.',
   fields: {
     owner,

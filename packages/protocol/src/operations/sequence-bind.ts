@@ -10,6 +10,7 @@ export const sequenceBind = operation({
   name: 'sequence.bind',
   kind: 'command',
   role: 'client',
+  scope: 'namespace',
   level: 4,
   doc: 'Binds a gapless sequence to a database: from now on each `sequence.reserve` must name it. Its table then knows every new number, so programs can go on from it while no member answers. Not for chained sequences, or those with authorized ranges.',
   fields: { name, database: optional(databaseId, 'Absent: the binding ends.') },

@@ -28,6 +28,7 @@ export const sequenceCheckTable = operation({
   name: 'sequence.checkTable',
   kind: 'command',
   role: 'client',
+  scope: 'namespace',
   level: 6,
   doc: 'Checks whether a table `tranca_numbers` still has all that its database has confirmed. While the answer has a `task`, the client does it and sends the request again, with that task and its counts. A check has at most 100 tasks.',
   fields: {

@@ -8,6 +8,7 @@ export const sequenceConfigure = operation({
   name: 'sequence.configure',
   kind: 'command',
   role: 'admin',
+  scope: 'namespace',
   level: 3,
   doc: 'Changes a setting of a sequence that only an administrator may change.',
   fields: {

@@ -9,6 +9,7 @@ export const sequenceConfirm = operation({
   name: 'sequence.confirm',
   kind: 'command',
   role: 'client',
+  scope: 'namespace',
   doc: 'Confirms a reserved number, or a number in doubt. The number is then used permanently. A late confirmation is refused. With the id, a repeated confirmation gets the same answer.',
   fields: { owner, name, scope: settledScope, value, id: reservationId },
   result: { value },

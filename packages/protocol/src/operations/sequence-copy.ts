@@ -9,6 +9,7 @@ export const sequenceCopy = operation({
   name: 'sequence.copy',
   kind: 'command',
   role: 'admin',
+  scope: 'cluster',
   level: 6,
   doc: 'Gives the namespace of the session the sequences of another one, for tests. Its counters begin after the last number of both, and lose their open numbers and gap records. It is refused if the namespace has sequences and is no such copy.',
   fields: {

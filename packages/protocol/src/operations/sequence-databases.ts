@@ -88,6 +88,7 @@ export const sequenceDatabases = operation({
   name: 'sequence.databases',
   kind: 'read',
   role: 'monitor',
+  scope: 'namespace',
   level: 6,
   doc: 'The databases whose tables `tranca_numbers` record numbers of a namespace, and what their checks have found. In the order of their ids.',
   fields: {

@@ -9,6 +9,7 @@ export const sequenceDeclareLost = operation({
   name: 'sequence.declareLost',
   kind: 'command',
   role: 'admin',
+  scope: 'namespace',
   level: 6,
   doc: 'Records numbers whose documents are lost as a declared gap, although they are confirmed. It also takes free numbers, and doubts that are held because their database went back. Numbers with a gap record stay as they are. The reason has 15 to 255 characters.',
   fields: {

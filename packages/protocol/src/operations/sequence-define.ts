@@ -9,6 +9,7 @@ export const sequenceDefine = operation({
   name: 'sequence.define',
   kind: 'command',
   role: 'client',
+  scope: 'namespace',
   doc: 'Defines a sequence. To send the same definition again is not an error. The prefix, the life of reservations and the warning can change later.',
   fields: { name, spec: sequenceSpec },
   result: {

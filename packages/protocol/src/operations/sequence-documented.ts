@@ -11,6 +11,7 @@ export const sequenceDocumented = operation({
   name: 'sequence.documented',
   kind: 'command',
   role: 'client',
+  scope: 'namespace',
   level: 7,
   doc: 'Reports that a comparison has found these numbers on documents. Those that a table `tranca_numbers` lacks no longer count as missing.',
   fields: {

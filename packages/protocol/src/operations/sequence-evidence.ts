@@ -26,6 +26,7 @@ export const sequenceEvidence = operation({
   name: 'sequence.evidence',
   kind: 'read',
   role: 'monitor',
+  scope: 'namespace',
   level: 7,
   doc: 'What the tables `tranca_numbers` and the programs know of the time that a restore has lost. With `name` and `scope`, the only list with entries is `tables`.',
   fields: { namespace: namespaceAsked, name: optional(name), scope: optional(scope) },

@@ -11,6 +11,7 @@ export const sequenceExpect = operation({
   name: 'sequence.expect',
   kind: 'command',
   role: 'admin',
+  scope: 'namespace',
   level: 7,
   doc: 'After a restore, records the last numbers of a sequence that the cluster does not have. The first draw brings the definition. If it asks for one of these counters and all numbers fit, the counters continue after them. Otherwise the sequence stays held.',
   fields: {

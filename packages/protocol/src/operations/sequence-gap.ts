@@ -8,6 +8,7 @@ export const sequenceGap = operation({
   name: 'sequence.gap',
   kind: 'command',
   role: 'client',
+  scope: 'namespace',
   doc: 'Removes free numbers, or one number in doubt, permanently and records them as a declared gap. The reason has 15 to 255 characters.',
   fields: { owner, name, scope: settledScope, from: value, to: value, reason },
   result: { count },

@@ -61,6 +61,7 @@ export const sequenceGaps = operation({
   name: 'sequence.gaps',
   kind: 'read',
   role: 'monitor',
+  scope: 'namespace',
   doc: 'The gap records of a sequence. Each record has a range of numbers that will never be issued, its author and the reason.',
   fields: {
     namespace: namespaceAsked,

@@ -27,6 +27,7 @@ export const sequenceGet = operation({
   name: 'sequence.get',
   kind: 'read',
   role: 'monitor',
+  scope: 'namespace',
   doc: 'One counter of a sequence and its reservations.',
   fields: { namespace: namespaceAsked, name, scope },
   result: {

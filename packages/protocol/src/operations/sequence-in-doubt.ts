@@ -1,5 +1,6 @@
 import { operation } from '../operation.ts'
 import { struct } from '../schema/containers.ts'
+import { ofSequence, owned } from '../schema/ownership.ts'
 import { boolean, count, name, word } from '../schema/scalars.ts'
 import { optional, told } from '../schema/schema.ts'
 import { databaseId, numberRow } from './database-shapes.ts'
@@ -40,6 +41,7 @@ export const sequenceInDoubt = operation({
   name: 'sequence.inDoubt',
   kind: 'read',
   role: 'monitor',
+  scope: 'namespace',
   doc: 'Numbers in doubt: their documents were sent or their holders were lost, and nobody has reported the result yet. In the order of their ids.',
   fields: {
     namespace: namespaceAsked,
@@ -53,7 +55,7 @@ export const sequenceInDoubt = operation({
     ),
   },
   result: {
-    numbers: many(doubt),
+    numbers: many(owned(doubt, ofSequence)),
     next: optional(count),
     settledBeforeMs: optional(
       wallMs,

@@ -8,6 +8,7 @@ export const sequenceLink = operation({
   name: 'sequence.link',
   kind: 'command',
   role: 'client',
+  scope: 'namespace',
   level: 3,
   doc: 'Confirms a number of a chained sequence, as `sequence.confirm` does, and keeps the hash of its document. The next `sequence.reserve` answers it as `previous`.',
   fields: { owner, name, scope: settledScope, value, id: reservationId, hash },

@@ -58,6 +58,7 @@ export const sequenceList = operation({
   name: 'sequence.list',
   kind: 'read',
   role: 'monitor',
+  scope: 'namespace',
   doc: 'Counters of sequences, in the order of their names.',
   fields: {
     namespace: namespaceAsked,

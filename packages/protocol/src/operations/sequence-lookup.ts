@@ -19,6 +19,7 @@ export const sequenceLookup = operation({
   name: 'sequence.lookup',
   kind: 'read',
   role: 'monitor',
+  scope: 'namespace',
   doc: 'The state of one number, and who has changed it, and when. The cluster remembers only the last settled numbers.',
   fields: { namespace: namespaceAsked, name, scope, value },
   result: {

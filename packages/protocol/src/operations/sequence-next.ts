@@ -22,6 +22,7 @@ export const sequenceNext = operation({
   name: 'sequence.next',
   kind: 'command',
   role: 'client',
+  scope: 'namespace',
   doc: 'Issues the next value, or the next block of values.',
   fields: { owner, name, scope, count: take, spec, seedIfAbsent: seed },
   result: { first: value, last: value, count, prefix: word, period: word },

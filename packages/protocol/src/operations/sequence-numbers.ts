@@ -22,6 +22,7 @@ export const sequenceNumbers = operation({
   name: 'sequence.numbers',
   kind: 'read',
   role: 'monitor',
+  scope: 'namespace',
   level: 5,
   doc: 'The numbers of a counter that are open, or were confirmed recently, in ascending order. Each other number from `first` to `last` was confirmed earlier, or is in a gap record. Read `sequence.gaps` after the last page.',
   fields: {

@@ -22,6 +22,7 @@ export const sequenceRanges = operation({
   name: 'sequence.ranges',
   kind: 'read',
   role: 'monitor',
+  scope: 'namespace',
   level: 3,
   doc: 'The authorized ranges of a counter: what is left of each, and when the current one will run out.',
   fields: { namespace: namespaceAsked, name, scope },

@@ -18,6 +18,7 @@ export const sequenceReconciliations = operation({
   name: 'sequence.reconciliations',
   kind: 'read',
   role: 'monitor',
+  scope: 'namespace',
   level: 5,
   doc: 'The last result of `sequence.reconciled` for each sequence, company and branch, in the order of their names.',
   fields: { namespace: namespaceAsked, prefix, after, limit },

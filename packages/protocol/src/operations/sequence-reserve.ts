@@ -16,6 +16,7 @@ export const sequenceReserve = operation({
   name: 'sequence.reserve',
   kind: 'command',
   role: 'client',
+  scope: 'namespace',
   doc: 'Reserves the smallest number that was given back. If there is none, it reserves the next number.',
   fields: {
     owner,

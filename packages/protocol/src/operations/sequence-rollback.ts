@@ -10,6 +10,7 @@ export const sequenceRollback = operation({
   name: 'sequence.rollback',
   kind: 'command',
   role: 'client',
+  scope: 'namespace',
   doc: 'Gives a reserved number back. The sequence issues it again before the counter moves. A number in doubt needs evidence that its document is not valid. With the id, a repeated rollback gets the same answer.',
   fields: {
     owner,

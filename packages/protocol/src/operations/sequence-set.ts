@@ -9,6 +9,7 @@ export const sequenceSet = operation({
   name: 'sequence.set',
   kind: 'command',
   role: 'admin',
+  scope: 'namespace',
   doc: 'Does the same as `ensureAtLeast` for an administrator, but refuses a smaller value that is not free with `backwards`. A counter that a restore holds continues after the value.',
   fields: {
     owner,

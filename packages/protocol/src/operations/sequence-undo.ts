@@ -9,6 +9,7 @@ export const sequenceUndo = operation({
   name: 'sequence.undo',
   kind: 'command',
   role: 'admin',
+  scope: 'namespace',
   level: 3,
   doc: 'Takes the last jump (`ensureAtLeast` or `set`) of a counter back. This is possible as long as no number after the jump was issued. The history of the cluster keeps the jump and the reason.',
   fields: { owner, name, scope, reason },

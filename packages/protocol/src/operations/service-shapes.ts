@@ -1,4 +1,5 @@
 import { map } from '../schema/containers.ts'
+import { clusterOnly, ofSequence, owned } from '../schema/ownership.ts'
 import { boolean, count, word } from '../schema/scalars.ts'
 import { optional, told } from '../schema/schema.ts'
 import { many } from './shapes.ts'
@@ -31,7 +32,9 @@ export const serviceReport = optional(
 
 export const namedStop = map({
   ...stopFields,
-  counters: optional(many(map({ namespace: word, name: word, company: word, branch: word, period: word }))),
+  counters: optional(
+    many(owned(map({ namespace: word, name: word, company: word, branch: word, period: word }), ofSequence)),
+  ),
   products: optional(many(word)),
-  clients: optional(many(word), 'Programs that were refused.'),
+  clients: optional(clusterOnly(many(word)), 'Programs that were refused.'),
 })

@@ -11,6 +11,7 @@ export const sessionBegin = operation({
   name: 'session.begin',
   kind: 'command',
   role: 'client',
+  scope: 'namespace',
   level: 3,
   doc: 'Opens a session that belongs to no connection. `session.call` sends its commands, over any connection with the same credentials. A repeated request with the same key gives the same session.',
   fields: {

@@ -10,6 +10,7 @@ export const sessionCall = operation({
   name: 'session.call',
   kind: 'command',
   role: 'client',
+  scope: 'namespace',
   waits: true,
   level: 3,
   doc: 'Sends a command of a session that belongs to no connection. The answer is the answer of that command. It counts as a heartbeat of the session. The ledger keeps the answer by `request` for some minutes: the same request with the same key gets the first answer, and if it still waits, it keeps its place. Another command with that key is refused with `idReused`.',

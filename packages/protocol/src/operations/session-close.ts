@@ -6,6 +6,7 @@ export const sessionClose = operation({
   name: 'session.close',
   kind: 'command',
   role: 'client',
+  scope: 'public',
   doc: 'Ends the session and releases everything that it holds, without lock-delay. The answer comes when all of it is free.',
   fields: {},
   result: {},

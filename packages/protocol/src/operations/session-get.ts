@@ -18,6 +18,7 @@ export const sessionGet = operation({
   name: 'session.get',
   kind: 'read',
   role: 'monitor',
+  scope: 'namespace',
   doc: 'One session, and how much it holds. If there is no such session: `sessionUnknown`.',
   fields: {
     session: sessionId,

@@ -10,6 +10,7 @@ export const sessionList = operation({
   name: 'session.list',
   kind: 'read',
   role: 'monitor',
+  scope: 'namespace',
   doc: 'Sessions of all namespaces, in the order of their numbers.',
   fields: { after: optional(count, "The last page's `next`."), limit },
   result: { sessions: many(struct(sessionFields)), next: optional(count) },

@@ -31,6 +31,7 @@ export const sessionOpen = operation({
   name: 'session.open',
   kind: 'command',
   role: 'client',
+  scope: 'namespace',
   doc: 'Opens a session. A repeated request with the same key gives the same session in the same generation.',
   fields: openingFields,
   result: { session: sessionId, generation: count, ttlMs: count },

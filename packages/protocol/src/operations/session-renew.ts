@@ -7,6 +7,7 @@ export const sessionRenew = operation({
   name: 'session.renew',
   kind: 'command',
   role: 'client',
+  scope: 'namespace',
   level: 3,
   doc: 'Only shows that the session is alive, and does nothing else.',
   fields: {},

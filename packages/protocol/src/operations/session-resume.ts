@@ -11,6 +11,7 @@ export const sessionResume = operation({
   name: 'session.resume',
   kind: 'command',
   role: 'client',
+  scope: 'namespace',
   doc: 'Moves a session to this connection. The node forgets all answers that are not in `outstanding`.',
   fields: {
     session: sessionId,

@@ -9,6 +9,7 @@ export const siteAdd = operation({
   name: 'site.add',
   kind: 'command',
   role: 'admin',
+  scope: 'cluster',
   level: 3,
   doc: 'At the center: a cluster of the customer at another place may get units of this contract. The first cluster that reports with the name is the site.',
   fields: {

@@ -25,6 +25,7 @@ export const siteCheck = operation({
   name: 'site.check',
   kind: 'read',
   role: 'monitor',
+  scope: 'namespace',
   level: 7,
   doc: 'What is wrong with the leases and the divided sequences, at a center and at a site.',
   fields: { own: optional(boolean, 'At a site: also answer `terms` and `counters`.') },

@@ -11,6 +11,7 @@ export const siteList = operation({
   name: 'site.list',
   kind: 'read',
   role: 'monitor',
+  scope: 'namespace',
   level: 3,
   doc: 'At the center: the sites, what they may have, what they have, and what they use.',
   fields: {},

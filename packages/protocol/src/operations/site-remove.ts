@@ -7,6 +7,7 @@ export const siteRemove = operation({
   name: 'site.remove',
   kind: 'command',
   role: 'admin',
+  scope: 'cluster',
   level: 3,
   doc: 'At the center: a site gets no more units. What it has counts until its time is over.',
   fields: { site: siteName },

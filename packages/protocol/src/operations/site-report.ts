@@ -25,6 +25,7 @@ export const siteReport = operation({
   name: 'site.report',
   kind: 'command',
   role: 'client',
+  scope: 'namespace',
   level: 3,
   doc: 'A site reports to the center which units it uses and gives back. The answer says how many it may have.',
   fields: {

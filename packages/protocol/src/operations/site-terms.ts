@@ -7,6 +7,7 @@ export const siteTerms = operation({
   name: 'site.terms',
   kind: 'command',
   role: 'admin',
+  scope: 'cluster',
   level: 7,
   doc: 'At a site: stores the result of the last contact with the center, so that `site.check` can tell when a renewal is missing.',
   fields: siteTermsFields,

@@ -11,6 +11,7 @@ export const siteUnits = operation({
   name: 'site.units',
   kind: 'read',
   role: 'monitor',
+  scope: 'public',
   level: 3,
   doc: 'The units that the center has lent to this site, also those whose time is over.',
   fields: {},

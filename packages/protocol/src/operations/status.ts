@@ -1,5 +1,6 @@
 import { operation } from '../operation.ts'
 import { map } from '../schema/containers.ts'
+import { owned, PUBLIC, WHOLE_CLUSTER } from '../schema/ownership.ts'
 import { boolean, count, float, signed, word } from '../schema/scalars.ts'
 import { byDefault, optional, told } from '../schema/schema.ts'
 import { sentence } from '../schema/sentence.ts'
@@ -111,7 +112,9 @@ const report = map({
       atMs: told(count, 'When it was found.'),
       proof: told(word, '`less` or `ahead`, as in the history.'),
       witness: told(
-        word,
+        owned(word, (_, { proof }: { readonly proof: string }) =>
+          proof === 'less' ? PUBLIC : WHOLE_CLUSTER,
+        ),
         'The members that had less than before, or the client or member that had seen more.',
       ),
     }),
@@ -159,6 +162,13 @@ const report = map({
   service: serviceReport,
   leaderlessMs: optional(count, 'How long this node has known no leader.'),
   hasUnservedClients: optional(boolean, 'Clients may be refused or cut off: `node.examine` says more.'),
+  rights: optional(
+    map({
+      isLimited: told(boolean, 'It has a limit by namespace or by name.'),
+      namespaces: told(many(word), 'Names, or beginnings of names followed by `*`.'),
+    }),
+    'What `access.rights` of this member allows the caller. Absent up to release 0.4.0.',
+  ),
 })
 
 /** The status of a node: its facts about itself and the cluster. */
@@ -167,6 +177,7 @@ export const status = operation({
   name: 'status',
   kind: 'local',
   role: 'monitor',
+  scope: 'public',
   doc: 'What this node knows about itself and the cluster.',
   fields: {},
   result: { status: report },

@@ -1,4 +1,5 @@
 import { map } from '../schema/containers.ts'
+import { owned } from '../schema/ownership.ts'
 import { count, word } from '../schema/scalars.ts'
 import { optional, told } from '../schema/schema.ts'
 import { holder, many, waiter } from './shapes.ts'
@@ -32,7 +33,10 @@ const stuckLock = map({
 export const stuckLocks = optional(
   map({
     count: told(count, 'The locks of at most 100 holders in each namespace are counted.'),
-    locks: told(many(stuckLock), 'One for each of up to ten holders, the longest wait first.'),
+    locks: told(
+      many(owned(stuckLock, ({ namespace, name }) => ({ namespace, kind: 'lock', name }))),
+      'One for each of up to ten holders, the longest wait first.',
+    ),
   }),
   'At the leader: locks whose holder has kept others out for a long time, as far as the caller may see them. Absent up to release 0.4.0.',
 )

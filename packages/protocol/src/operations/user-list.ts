@@ -10,6 +10,7 @@ export const userList = operation({
   name: 'user.list',
   kind: 'read',
   role: 'monitor',
+  scope: 'cluster',
   doc: 'People who may sign in to the web pages, in the order of their names.',
   fields: {},
   result: {

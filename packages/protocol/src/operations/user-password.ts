@@ -8,6 +8,7 @@ export const userPassword = operation({
   name: 'user.password',
   kind: 'read',
   role: 'admin',
+  scope: 'cluster',
   doc: 'Role and hash of the password of a person, for the gateway that checks it. Unknown person: the hash is empty.',
   fields: { name: userName },
   result: { role: userRole, password: told(passwordHash, 'Argon2id, in the PHC format.') },

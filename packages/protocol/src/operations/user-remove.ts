@@ -8,6 +8,7 @@ export const userRemove = operation({
   name: 'user.remove',
   kind: 'command',
   role: 'admin',
+  scope: 'cluster',
   level: 3,
   doc: 'Removes a person from those who may sign in to the web pages.',
   fields: { name: userName },

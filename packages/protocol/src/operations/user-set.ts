@@ -9,6 +9,7 @@ export const userSet = operation({
   name: 'user.set',
   kind: 'command',
   role: 'admin',
+  scope: 'cluster',
   level: 3,
   doc: 'Adds a person who may sign in to the web pages with a password, or changes one. The cluster gets the hash of the password only.',
   fields: {

@@ -11,6 +11,7 @@ export const watchStart = operation({
   name: 'watch.start',
   kind: 'local',
   role: 'monitor',
+  scope: 'namespace',
   doc: 'Asks for events. If the node no longer has the first revision, it refuses with `compacted`. If the revision does not exist yet, it refuses with `futureRevision`; a node that is behind refuses with `notLeader`.',
   fields: {
     namespace: told(

@@ -7,6 +7,7 @@ export const watchStop = operation({
   name: 'watch.stop',
   kind: 'local',
   role: 'monitor',
+  scope: 'public',
   doc: 'Ends a watch of this connection.',
   fields: { watch: count },
   result: {},

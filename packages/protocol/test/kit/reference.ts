@@ -78,10 +78,11 @@ export function renderPage(page: string): string {
 function operationsText(): string {
   const all = operationList as readonly Operation[]
   const index = all.map(
-    (one) => `| ${one.code} | [\`${one.name}\`](#${anchor(one)}) | ${one.kind} | ${one.doc} |`,
+    (one) =>
+      `| ${one.code} | [\`${one.name}\`](#${anchor(one)}) | ${one.kind} | ${one.role} | ${one.scope} | ${one.doc} |`,
   )
   return [
-    '| code | operation | kind | what it does |\n|---|---|---|---|',
+    '| code | operation | kind | role | scope | what it does |\n|---|---|---|---|---|---|',
     `${index.join('\n')}\n`,
     ...all.map(operationText),
   ].join('\n')
