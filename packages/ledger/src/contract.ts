@@ -34,3 +34,9 @@ export type Holder = ResultOf<'lock.get'>['holders'][number]
 export type QueueEntry = ResultOf<'lock.get'>['queue'][number]
 /** One step of a bundle: an operation without owner, wait and priority. */
 export type BundlePart = RequestOf<'bundle'>['parts'][number]
+
+/**
+ * Whether the caller of a read may use a namespace; `''` stands for all of them. A list over all namespaces asks this before
+ * it cuts its page, so that the rows of others neither fill the page nor become its `next`.
+ */
+export type MayUse = (namespace: string) => boolean

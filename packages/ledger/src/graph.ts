@@ -1,3 +1,4 @@
+import { fitsRight } from '@tranca/protocol/internal'
 import { CHARACTER_BYTES, type Kind, type Namespace, rowBytes } from './capacity/namespace.ts'
 import type { Holder, Installation, LockMode, QueueEntry } from './contract.ts'
 import { HashTable } from './hash-table.ts'
@@ -64,6 +65,8 @@ export class Session implements Row {
   readonly leases = new Map<string, OwnerLease>()
   /** Last order number at the last `owner.keep`. */
   keptOrder = 0
+  /** The patterns of namespaces to which its credential is limited. The leader says them before a command that needs them. */
+  rights: readonly string[] | undefined = undefined
   readonly waiting = new Map<number, Waiter>()
   lockCount = 0
   codeCount = 0
@@ -100,6 +103,10 @@ export class Session implements Row {
     return `s/${this.id}`
   }
 
+  mayUse(namespace: string): boolean {
+    return this.rights?.some((pattern) => fitsRight(pattern, namespace)) ?? true
+  }
+
   /** For the history and for people. */
   get who(): string {
     return this.by === '' ? this.client : this.by
@@ -119,6 +126,7 @@ export class Session implements Row {
       generation: this.generation,
       lastId: this.lastId,
       ...(this.by !== '' && { by: this.by }),
+      ...(this.rights && { rights: this.rights }),
       ...(this.credential && { credential: this.credential }),
       ...(this.detached && { detached: true }),
       ...(this.livesUntilMs > 0 && { livesUntilMs: this.livesUntilMs }),

@@ -4,6 +4,7 @@ import type { CommandRequest, DutyRequest, ReadRequest, RequestOf, ResultOf } fr
 import type { ActivationRow } from './activation/activation.ts'
 import { type Capacity, capacityOf } from './capacity/report.ts'
 import { commands } from './commands.ts'
+import type { MayUse } from './contract.ts'
 import { Core, type Loss, type Sink } from './core.ts'
 import type { CredentialsView } from './credential/credentials.ts'
 import { type DatabaseView, troubledDatabases } from './database/reads.ts'
@@ -27,8 +28,10 @@ import { isWork, noteWork } from './license/activity.ts'
 import type { Deadline } from './license/deadline.ts'
 import { type HourlyUse, hourlyUse } from './license/hourly-use.ts'
 import type { KeyFile } from './license/key-record.ts'
+import { type MetricConflict, metricConflicts } from './license/metric-reports.ts'
 import { usageOf } from './license/reads.ts'
 import { takeOver } from './license/take-over.ts'
+import { namespacesOfLicense } from './license/tenants.ts'
 import type { UsagePart } from './license/usage-part.ts'
 import { defaultLimits, type Limits } from './limits.ts'
 import { contendedLocks, type LockContention, lockContention } from './lock/contention.ts'
@@ -362,16 +365,33 @@ export class Ledger {
     request: R,
     session?: { readonly namespace: string },
     wallMs = 0,
+    mayUse: MayUse = () => true,
   ): AnswerTo<R> {
     const read = reads[request.op] as (
       state: State,
       request: ReadRequest,
       namespace: string,
       wallMs: number,
+      mayUse: MayUse,
     ) => AnswerTo<R>
     const namespace = ('namespace' in request && request.namespace) || (session?.namespace ?? '')
     const busy = this.#core.jobs.queue.length > 0 ? checkIdle(this.#state, namespace, request) : undefined
-    return busy ?? read(this.#state, request, namespace, Math.max(wallMs, this.#core.wallMs))
+    return busy ?? read(this.#state, request, namespace, Math.max(wallMs, this.#core.wallMs), mayUse)
+  }
+
+  /** Undefined: there is no such session. */
+  namespaceOf(session: number): string | undefined {
+    return this.#state.sessions.table.get(session)?.namespace
+  }
+
+  /** The namespaces of the grant, loan, named unit or site that a request names. `''` stands for all namespaces. */
+  namespacesOfLicense(request: { readonly op: string }, session: number): readonly string[] {
+    return namespacesOfLicense(this.#state, request, session)
+  }
+
+  /** The companies for which another namespace has reported another value of a metric. */
+  metricConflicts(): MetricConflict[] {
+    return metricConflicts(this.#state.licenses)
   }
 
   /** Whom a key, rules or the share of a site would shut out. It changes nothing. */

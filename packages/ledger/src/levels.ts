@@ -138,6 +138,9 @@ export const SITE_CHECK_LEVEL = 7
 /** `{yy}` in a new prefix stands for the year. */
 export const SHORT_YEAR_LEVEL = 7
 
+/** Named units, loans, denials, metrics and sites know their namespaces, and a limited credential changes only its own. */
+export const TENANT_LEVEL = 8
+
 /** A check-out can be for a request to a service: it counts by itself, and never takes a named unit. */
 export const REQUEST_LEVEL = 8
 

@@ -138,3 +138,6 @@ export const METRIC_MAX: Wire['metricMax'] = 1_000_000_000_000
 /** Versions of the administrator's rules that are kept. */
 export const RULE_VERSIONS_MAX: Wire['ruleVersionsMax'] = 50
 export const PARTS_PER_BUNDLE_MAX: Wire['bundlePartsMax'] = 16
+
+/** Namespaces that a named unit remembers. In further ones, its user is listed only while signed in. */
+export const SEAT_NAMESPACES_MAX = 2_000

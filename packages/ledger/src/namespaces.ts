@@ -2,10 +2,16 @@ import { byCodeUnits, pageSize, withNext } from './names.ts'
 import type { Read } from './operation.ts'
 
 /** Locks and codes are held by sessions, so their namespaces are among those of the sessions. */
-export const namespaceList: Read<'namespace.list'> = (state, { after = '', limit }) => {
+export const namespaceList: Read<'namespace.list'> = (
+  state,
+  { after = '', limit },
+  _namespace,
+  _wallMs,
+  mayUse,
+) => {
   const { core, sequences, semaphores } = state
   const rest = [...core.namespaces.byName.values()]
-    .filter(({ name }) => name > after)
+    .filter(({ name }) => name > after && mayUse(name))
     .filter(
       ({ name, sessionCount }) =>
         sessionCount + sequences.table.in(name).size + semaphores.table.in(name).size > 0,

@@ -8,6 +8,7 @@ import type {
   ResultOf,
   WaitingName,
 } from '@tranca/protocol'
+import type { MayUse } from './contract.ts'
 import type { Session } from './graph.ts'
 import type { Found, Refusal, Result } from './result.ts'
 import type { State } from './state.ts'
@@ -70,6 +71,7 @@ export type Read<N extends ReadName> = (
   request: RequestOf<N>,
   namespace: string,
   wallMs: number,
+  mayUse: MayUse,
 ) => Answer<N>
 export type Reads = { readonly [N in ReadName]: Read<N> }
 

@@ -17,10 +17,11 @@ export const historySent: Duty<'history.sent'> = ({ history }, request) => {
 }
 
 /** The session may have ended meanwhile. */
-export const sessionNamed: Duty<'session.named'> = ({ core, sessions }, { session: id, by }) => {
+export const sessionNamed: Duty<'session.named'> = ({ core, sessions }, { session: id, by, namespaces }) => {
   const session = sessions.table.get(id)
-  if (session === undefined || session.by === by) return DONE
+  if (session === undefined || (session.by === by && session.rights === namespaces)) return DONE
   session.by = by
+  session.rights = namespaces
   core.rows.mark(session)
   return DONE
 }

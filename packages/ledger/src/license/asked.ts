@@ -2,6 +2,7 @@ import type { ConsumerPart } from '@tranca/license-key'
 import type { About } from '../contract.ts'
 import type { Session } from '../graph.ts'
 import type { Found } from '../result.ts'
+import { keyInNamespace } from './cool-down.ts'
 import type { Pool } from './pool.ts'
 import type { Subject } from './rules.ts'
 import type { Seat } from './seat.ts'
@@ -110,6 +111,14 @@ export class Asked implements Found {
       else key += subject[part]
     }
     return key
+  }
+
+  /** When its cool-down ends; undefined: it has none. */
+  coolDownEndIn(pool: Pool): number | undefined {
+    const key = this.coolKeyIn(pool)
+    const everywhereMs = pool.coolDowns.get(key)?.deadlineMs
+    const hereMs = pool.coolDowns.get(keyInNamespace(key, this.session.namespace))?.deadlineMs
+    return hereMs === undefined ? everywhereMs : Math.max(hereMs, everywhereMs ?? 0)
   }
 
   /** What a cool-down holds on to. */

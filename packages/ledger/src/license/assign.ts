@@ -24,8 +24,13 @@ export const licenseAssign: SessionCommand<'license.assign', NamedPool> = {
   take({ licenses, history }, session, request, { pool }) {
     const user = licenses.userOf(request.user)
     const seat = pool.seats.get(user)
-    if (!seat?.assigned)
-      history.record('license.assigned', session, { name: String(pool.product), value: user })
+    const { namespace, rights } = session
+    if (!seat?.assigned || (rights && !seat.namespaces?.includes(namespace)))
+      history.record('license.assigned', session, {
+        name: String(pool.product),
+        value: user,
+        ...(rights && { namespace }),
+      })
     if (seat === undefined) {
       const fresh = licenses.seats.newSeat(pool, user, subjectOf(user), 1)
       fresh.isUnused = licenses.isStrict
@@ -35,6 +40,8 @@ export const licenseAssign: SessionCommand<'license.assign', NamedPool> = {
       licenses.seats.hold(seat)
       licenses.seats.assign(seat, session.who)
     }
+    // An administrator's session may be in any namespace, so it does not say whose user this is.
+    if (rights) licenses.seats.addNamespace(pool.seats.get(user)!, namespace)
     return countsOf(pool)
   },
 }

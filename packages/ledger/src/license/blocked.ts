@@ -1,5 +1,5 @@
 import type { ResultOf } from '@tranca/protocol'
-import type { DenialView, LicenseTried } from '../contract.ts'
+import type { DenialView, LicenseTried, MayUse } from '../contract.ts'
 import type { Session } from '../graph.ts'
 import type { Asked } from './asked.ts'
 import { askedBy } from './consumer.ts'
@@ -17,7 +17,7 @@ const DECIDED_MAX = 500
 const GROUPS_MAX = 100
 
 /** The requests that wait, and the users who were refused a short time ago and would be refused again. */
-export function blockedNow(licenses: Licenses, nowMs: number): Blocked[] {
+export function blockedNow(licenses: Licenses, nowMs: number, mayUse: MayUse = () => true): Blocked[] {
   const groups = new Map<string, Group>()
   const groupOf = (asked: Asked, product: number, self?: LicenseCaller): Group => {
     const fresh = newGroup(licenses, asked, product, self)
@@ -30,7 +30,7 @@ export function blockedNow(licenses: Licenses, nowMs: number): Blocked[] {
     let seen = 0
     for (const { caller } of pool.queue.places()) {
       // A request is in the queue of each product of its list.
-      if (caller.asked.pools[0] !== pool) continue
+      if (caller.asked.pools[0] !== pool || !mayUse(caller.asked.session.namespace)) continue
       seen += 1
       if (group === undefined || seen <= DECIDED_MAX) group = groupOf(caller.asked, pool.product, caller)
       group.waiting += 1
@@ -38,7 +38,7 @@ export function blockedNow(licenses: Licenses, nowMs: number): Blocked[] {
     }
   }
   const people = new Map<Group, Set<string>>()
-  for (const denial of lastAttempts(licenses, nowMs - RECENT_MS)) {
+  for (const denial of lastAttempts(licenses, nowMs - RECENT_MS, mayUse)) {
     const asked = askedAgain(licenses, denial)
     if (asked === undefined || licenses.canGive(asked, undefined)) continue
     const group = groupOf(asked, denial.product)
@@ -92,9 +92,9 @@ function closedByRule(tried: readonly LicenseTried[], isWaiting: boolean): Licen
 }
 
 /** The latest refusal of each user for each thing that was asked for. */
-function lastAttempts({ denials }: Licenses, fromMs: number): Iterable<DenialView> {
+function lastAttempts({ denials }: Licenses, fromMs: number, mayUse: MayUse): Iterable<DenialView> {
   const attempts = new Map<string, DenialView>()
-  for (const denial of denials.list(undefined, denials.size).denials) {
+  for (const denial of denials.list(undefined, denials.size, mayUse).denials) {
     const { atMs, user, host, feature, product, module, installation } = denial
     if (atMs < fromMs || attempts.size === DECIDED_MAX) break
     const key = [user || host, module, feature || product, installation].join('\0')
@@ -106,6 +106,6 @@ function lastAttempts({ denials }: Licenses, fromMs: number): Iterable<DenialVie
 function askedAgain(licenses: Licenses, denial: DenialView): Asked | undefined {
   const { session: id, installation, feature, product, group, callerGroup = group, priority = 0 } = denial
   const request = { ...denial, product: feature === '' ? product : 0, group: callerGroup, priority }
-  const asked = askedBy(licenses, { id, installation } as Session, request)
+  const asked = askedBy(licenses, { id, installation, namespace: denial.namespace ?? '' } as Session, request)
   return asked.ok ? asked : undefined
 }

@@ -17,6 +17,7 @@ import { isLostToCenter, leasedLoanEndMs, loanEndMs } from './loan-end.ts'
 import type { Pool } from './pool.ts'
 import { subjectOf } from './rules.ts'
 import type { Seat } from './seat.ts'
+import { namespaceField } from './tenants.ts'
 
 // license.borrow: the unit goes with its user. It stays counted until it is returned or its time is over,
 // also if the session ends. The end is a moment of the calendar, and never after the end of what is in force.
@@ -72,7 +73,13 @@ export const licenseBorrow: SessionCommand<'license.borrow', Asked> = {
     const deadlineMs = core.timeMs + (untilWallMs - sinceMs)
     // Nobody can guess the rest of the session's key from these digits.
     const secret = licenses.isStrict ? session.key.slice(0, SECRET_LENGTH) : ''
-    const entry = new Borrow(seat, core.nextOrder(), { sinceMs, untilWallMs, deadlineMs, secret })
+    const entry = new Borrow(seat, core.nextOrder(), {
+      sinceMs,
+      untilWallMs,
+      deadlineMs,
+      secret,
+      ...namespaceField(core, session),
+    })
     lend(licenses, entry)
     // A site gives the unit to users of its own, so it is nobody's here when it comes back.
     const share = licenses.sites.share(user, pool.product)

@@ -11,6 +11,8 @@ export class Borrow implements Row {
   seat: Seat
   /** Nobody can guess it: who has the ticket has borrowed the unit. Empty for units lent below the level that knows it. */
   readonly secret: string
+  /** Of the session that borrowed it. Undefined below feature level 8. */
+  readonly namespace: string | undefined
   /** The calendar of the ledger at both ends: tokens are made from them, the same by whoever leads. */
   readonly sinceMs: number
   readonly untilWallMs: number
@@ -31,6 +33,7 @@ export class Borrow implements Row {
     this.seat = seat
     this.order = order
     this.secret = secret
+    this.namespace = fields.namespace
     this.sinceMs = sinceMs
     this.untilWallMs = untilWallMs
     this.deadlineMs = deadlineMs
@@ -57,6 +60,7 @@ export class Borrow implements Row {
       ...(secret !== '' && { secret }),
       ...(isOut && { out: true }),
       ...(isReturned && { returned: true }),
+      ...(this.namespace !== undefined && { namespace: this.namespace }),
     }
   }
 }

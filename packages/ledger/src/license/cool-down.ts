@@ -29,3 +29,8 @@ export class CoolDown implements Row {
     return { order: this.order, deadlineMs: this.deadlineMs }
   }
 }
+
+/** The key of a cool-down that holds in one namespace only. It has more parts than any consumer's key. */
+export function keyInNamespace(key: string, namespace: string): string {
+  return key + '\0'.repeat(16) + namespace
+}

@@ -1,4 +1,4 @@
-import type { DenialView } from '../contract.ts'
+import type { DenialView, MayUse } from '../contract.ts'
 import type { Core } from '../core.ts'
 import type { Session } from '../graph.ts'
 import type { Row, RowKey } from '../rows.ts'
@@ -82,10 +82,13 @@ export class DenialLog {
   }
 
   /** The latest first. */
-  list(after: number | undefined, limit: number) {
+  list(after: number | undefined, limit: number, mayUse: MayUse = () => true) {
     const denials: DenialView[] = []
     let id = after === undefined ? this.#last : Math.min(after - 1, this.#last)
-    for (; id >= this.#oldest && denials.length < limit; id -= 1) denials.push(this.#ring.get(id)!.view)
+    for (; id >= this.#oldest && denials.length < limit; id -= 1) {
+      const { view } = this.#ring.get(id)!
+      if (mayUse(view.namespace ?? '')) denials.push(view)
+    }
     return id >= this.#oldest ? { denials, next: id + 1 } : { denials }
   }
 

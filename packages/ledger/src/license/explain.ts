@@ -14,6 +14,7 @@ import { requestFieldsOf, type Subject } from './rules.ts'
 import type { Seat } from './seat.ts'
 import { noteShortage } from './site-demand.ts'
 import { hasLeaseEnded } from './site-leases.ts'
+import { namespaceField } from './tenants.ts'
 import type { Verdict } from './verdict.ts'
 
 // Why a check-out is refused: what was tried, who holds it, which rule decided, when it may come free.
@@ -180,6 +181,9 @@ export function deny(
     { subject, feature, poolId: poolId(product, installation), lacked },
     cause,
   )
+  // A loan takes host and company from the sign-in whose unit it would share.
+  const isOwn =
+    asked.seat === undefined || asked.seat.firstGrant?.owner.session.namespace === session.namespace
   const ticket = licenses.denials.add(session, {
     cause,
     feature,
@@ -196,6 +200,7 @@ export function deny(
     ...(licenses.isStrict && circumstancesOf(detail, self && licenses.core.wallMs - self.sinceMs)),
     ...(licenses.core.level >= SHORTAGE_LEVEL && restOfRequest(asked)),
     ...requestFieldsOf(subject),
+    ...(isOwn && namespaceField(licenses.core, session)),
   })
   noteShortage(licenses, pool, cause)
   const { publicUrl } = licenses.users.policy.value
@@ -298,8 +303,7 @@ function earliestFreeMs(
   looked: readonly Looked[],
 ): number | undefined {
   let earliest: number | undefined
-  if (cause === 'coolDown' && pool !== undefined)
-    earliest = pool.coolDowns.get(asked.coolKeyIn(pool))?.deadlineMs
+  if (cause === 'coolDown' && pool !== undefined) earliest = asked.coolDownEndIn(pool)
   for (const { pool } of looked) {
     const next = pool.dues.nextDeadlineMs()
     if (next !== undefined && (earliest === undefined || next < earliest)) earliest = next

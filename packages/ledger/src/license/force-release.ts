@@ -4,53 +4,71 @@ import type { SessionCommand } from '../operation.ts'
 import { type Found, invalid, refuse } from '../result.ts'
 import { Asked } from './asked.ts'
 import { isWhole } from './checkout.ts'
-import { CoolDown } from './cool-down.ts'
+import { CoolDown, keyInNamespace } from './cool-down.ts'
 import type { Grant } from './grant.ts'
 import type { Licenses } from './licenses.ts'
+import type { Pool } from './pool.ts'
+import { namespaceField } from './tenants.ts'
 
 // license.forceRelease: the administrator takes a unit away. All who share it lose it, else it would not
 // come free; and its consumer is kept out for a while, so that the program cannot silently take it back.
+// A credential that is limited to namespaces does both only there.
 
 interface Looked extends Found {
   readonly grant: Grant
 }
 
 export const licenseForceRelease: SessionCommand<'license.forceRelease', Looked> = {
-  look({ licenses }, _session, { grant: id, coolDownMs, reason }) {
+  look({ licenses }, session, { grant: id, coolDownMs, reason }) {
     if (!isWhole(coolDownMs, 0, COOL_DOWN_MS_MAX))
       return invalid('coolDownMs', coolDownMs, expect('range', { min: 0, max: COOL_DOWN_MS_MAX }))
     if (typeof reason !== 'string' || reason.length < 1 || reason.length > REASON_LENGTH_MAX) {
       return invalid('reason', reason, expect('length', { min: 1, max: REASON_LENGTH_MAX }))
     }
     const grant = licenses.grants.table.get(id)
-    return grant === undefined ? refuse('unknownGrant', { grant: id }) : { ok: true, grant }
+    return grant === undefined || !session.mayUse(grant.owner.session.namespace)
+      ? refuse('unknownGrant', { grant: id })
+      : { ok: true, grant }
   },
 
   take({ licenses, core, history }, session, { coolDownMs, reason }, { grant }) {
     const { pool, seat, subject } = grant
-    if (coolDownMs > 0) {
-      const key = seat?.key ?? coolKeyOf(licenses, grant)
-      const known = pool.coolDowns.get(key)
-      const deadlineMs = core.timeMs + coolDownMs
-      if (known === undefined || known.deadlineMs < deadlineMs) {
-        if (known !== undefined) {
-          core.timers.clear(known.deadline!)
-          core.rows.remove(known)
-        }
-        const coolDown = new CoolDown(pool, key, core.nextOrder(), deadlineMs)
-        licenses.armCoolDown(coolDown)
-        core.rows.mark(coolDown)
-      }
-    }
     const ending: Grant[] = []
     if (seat === undefined) ending.push(grant)
-    for (let each = seat?.firstGrant; each !== undefined; each = each.nextOfSeat) ending.push(each)
+    for (let each = seat?.firstGrant; each !== undefined; each = each.nextOfSeat)
+      if (session.mayUse(each.owner.session.namespace)) ending.push(each)
+    if (coolDownMs > 0) {
+      const key = seat?.key ?? coolKeyOf(licenses, grant)
+      const keys = session.rights
+        ? ending.map(({ owner }) => keyInNamespace(key, owner.session.namespace))
+        : [key]
+      for (const each of keys) keepOut(licenses, pool, each, core.timeMs + coolDownMs)
+    }
     for (const each of ending) licenses.grants.end(each, 'forced')
     const name = String(pool.product)
     const value = subject.user === '' ? grant.owner.name : subject.user
-    history.write('license.forced', { name, by: session.who, value, reason })
+    history.write('license.forced', {
+      name,
+      by: session.who,
+      value,
+      reason,
+      ...namespaceField(core, grant.owner.session),
+    })
     return { ok: true, value: { ended: ending.length } }
   },
+}
+
+function keepOut(licenses: Licenses, pool: Pool, key: string, deadlineMs: number): void {
+  const { core } = licenses
+  const known = pool.coolDowns.get(key)
+  if (known !== undefined) {
+    if (known.deadlineMs >= deadlineMs) return
+    core.timers.clear(known.deadline!)
+    core.rows.remove(known)
+  }
+  const coolDown = new CoolDown(pool, key, core.nextOrder(), deadlineMs)
+  licenses.armCoolDown(coolDown)
+  core.rows.mark(coolDown)
 }
 
 /** Of a grant whose seat has no consumer, or that only asked: the key under which its next request is looked up. */

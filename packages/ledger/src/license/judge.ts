@@ -20,7 +20,7 @@ export function judge(pool: Pool, asked: Asked): Verdict {
     bounds = rules.match(asked.subject)
     if (rules.exclusion(bounds) !== undefined) return 'excluded'
   }
-  if (pool.coolDowns.size > 0 && pool.coolDowns.has(asked.coolKeyIn(pool))) return 'coolDown'
+  if (pool.coolDowns.size > 0 && asked.coolDownEndIn(pool) !== undefined) return 'coolDown'
   if (pool.spec.nature === 'onDemand' && pool.metric > pool.metricMax) return 'metricExceeded'
   const units = asked.unitsOf(pool)
   let need = units

@@ -14,7 +14,7 @@ export function lackOf(asked: Asked, self: Owner, isStuck: (owner: Owner) => boo
   const found: Lack[] = []
   for (const pool of asked.pools) {
     if (isClosed(pool, asked)) continue
-    if (pool.coolDowns.has(asked.coolKeyIn(pool)) || !isShort(pool, asked, self, isStuck, found)) return []
+    if (asked.coolDownEndIn(pool) !== undefined || !isShort(pool, asked, self, isStuck, found)) return []
   }
   return found
 }

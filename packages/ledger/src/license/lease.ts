@@ -42,7 +42,7 @@ export const licenseLease: SessionCommand<'license.lease', Looked> = {
       !pool.listed ||
       !pool.distributed ||
       rules?.exclusion(rules.match(asked.subject)) !== undefined ||
-      (isLease && pool.coolDowns.has(asked.coolKeyIn(pool)))
+      (isLease && asked.coolDownEndIn(pool) !== undefined)
     const room = isBarred || pool.queue.isBehind(pool, 0, undefined) ? 0 : roomFor(pool, asked)
     const units = max === 0 ? room : Math.min(room, max)
     if (units <= 0) return deny(licenses, asked, [product])

@@ -1,6 +1,7 @@
 import type { SessionCommand } from '../operation.ts'
 import { type Found, refuse } from '../result.ts'
 import type { Grant } from './grant.ts'
+import { namespaceField } from './tenants.ts'
 
 // license.message: the ledger only passes it on. The application of the user watches events, and shows it.
 
@@ -9,9 +10,11 @@ interface Looked extends Found {
 }
 
 export const licenseMessage: SessionCommand<'license.message', Looked> = {
-  look({ licenses }, _session, { grant: id }) {
+  look({ licenses }, session, { grant: id }) {
     const grant = licenses.grants.table.get(id)
-    return grant === undefined ? refuse('unknownGrant', { grant: id }) : { ok: true, grant }
+    return grant === undefined || !session.mayUse(grant.owner.session.namespace)
+      ? refuse('unknownGrant', { grant: id })
+      : { ok: true, grant }
   },
 
   take({ core, history }, session, { kind, text }, { grant }) {
@@ -21,7 +24,14 @@ export const licenseMessage: SessionCommand<'license.message', Looked> = {
     const user = subject.user === '' ? owner.name : subject.user
     const event = kind === 'asked' ? 'license.asked' : 'license.message'
     core.emitReason(event, namespace, name, id, owner.name, user, text)
-    if (kind === 'message') history.write(event, { name, by: session.who, value: user, reason: text })
+    if (kind === 'message')
+      history.write(event, {
+        name,
+        by: session.who,
+        value: user,
+        reason: text,
+        ...namespaceField(core, owner.session),
+      })
     return { ok: true, value: {} }
   },
 }

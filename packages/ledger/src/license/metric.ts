@@ -1,10 +1,12 @@
 import { expect } from '@tranca/messages'
+import { TENANT_LEVEL } from '../levels.ts'
 import { METRIC_MAX, METRIC_SOURCES_MAX } from '../limits.ts'
 import { withoutBlankEnds } from '../names.ts'
 import type { SessionCommand } from '../operation.ts'
 import { type Found, invalid, type Refusal, refuse } from '../result.ts'
 import { isText, isWhole, TEXT_EXPECTED } from './checkout.ts'
 import type { Licenses } from './licenses.ts'
+import { withReport } from './metric-reports.ts'
 import type { Pool } from './pool.ts'
 
 // license.metric: any number of users, but no more items than the contract allows. Each company has its own value, and
@@ -47,13 +49,16 @@ export const licenseMetric: SessionCommand<'license.metric', Looked> = {
     return refuse('metricExceeded', { product, metric, value: pool.metric, wanted: sum, limit })
   },
 
-  take({ licenses, core }, session, _request, { pool, company, atMs, value, sum }) {
+  take({ licenses, core }, session, request, { pool, company, atMs, value, sum }) {
     const limit = pool.metricMax
     const known = pool.metrics.get(company)
-    if (licenses.isStrict && (known?.value !== value || known.atMs !== atMs)) {
+    const knowsTenants = core.level >= TENANT_LEVEL
+    if (knowsTenants || (licenses.isStrict && (known?.value !== value || known.atMs !== atMs))) {
+      const { who: by, namespace } = session
+      const report = { value: request.value, atMs: request.atMs ?? core.wallMs, by, namespace }
       // The first company that reports ends the value for all of them together.
       if (company !== '') pool.metrics.delete('')
-      pool.metrics.set(company, { value, atMs, by: session.who })
+      pool.metrics.set(company, knowsTenants ? withReport(known, report) : { value, atMs, by })
       core.rows.mark(pool)
     }
     if (sum !== pool.metric) {

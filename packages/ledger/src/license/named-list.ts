@@ -1,18 +1,18 @@
 import { expect } from '@tranca/messages'
 import type { ResultOf } from '@tranca/protocol'
-import type { Installation } from '../contract.ts'
+import type { Installation, MayUse } from '../contract.ts'
 import { pageSize } from '../names.ts'
 import type { Read } from '../operation.ts'
 import { invalid } from '../result.ts'
 import type { Licenses } from './licenses.ts'
 import { INSTALLATIONS, type Pool } from './pool.ts'
-import type { Seat } from './seat.ts'
+import { namespacesOfSeat, type Seat } from './seat.ts'
 
 // license.named: who has a unit of a named product, by product, in the order in which the users came.
 
 type View = ResultOf<'license.named'>['named'][number]
 
-export const licenseNamed: Read<'license.named'> = ({ licenses }, request) => {
+export const licenseNamed: Read<'license.named'> = ({ licenses }, request, _namespace, _wallMs, mayUse) => {
   const { product, installation, after } = request
   const max = pageSize(request.limit, licenses.core.limits.listMax)
   const user = request.user === undefined ? undefined : licenses.userOf(request.user)
@@ -29,8 +29,9 @@ export const licenseNamed: Read<'license.named'> = ({ licenses }, request) => {
     for (let seat = pool.firstSeat; seat !== undefined; seat = seat.next) {
       if (distance === 0 && seat.id <= last.seat) continue
       if (user !== undefined && seat.subject.user !== user) continue
+      if (!mayUse('') && !namespacesOfSeat(seat).some(mayUse)) continue
       if (named.length === max) return { ok: true, value: { named, next } }
-      named.push(view(licenses, pool, seat))
+      named.push(view(licenses, pool, seat, mayUse))
       next = `${pool.id}#${seat.id}`
     }
   }
@@ -53,14 +54,14 @@ function placeOf(text: string): Place | undefined {
   return type < 0 ? undefined : { product: Number(product), type, seat: Number(seat) }
 }
 
-function view({ core }: Licenses, pool: Pool, seat: Seat): View {
+function view({ core }: Licenses, pool: Pool, seat: Seat, mayUse: MayUse): View {
   const { deadline, assignedBy: by } = seat
   return {
     product: pool.product,
     name: pool.spec.name,
     installation: pool.installation,
     user: seat.subject.user,
-    assigned: seat.assigned,
+    assigned: seat.assigned && (seat.namespaces?.some(mayUse) ?? true),
     grants: seat.grantCount,
     sinceMs: seat.sinceMs,
     ...(deadline === undefined ? {} : { freeInMs: deadline.deadlineMs - core.timeMs }),

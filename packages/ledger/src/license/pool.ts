@@ -50,6 +50,9 @@ export interface Reported {
   readonly atMs: number
   /** For people. */
   readonly by: string
+  readonly namespace?: string | undefined
+  /** The latest report of another namespace, if its value differs. */
+  readonly other?: (Pick<Reported, 'value' | 'atMs' | 'by'> & { readonly namespace: string }) | undefined
 }
 
 /**
@@ -213,6 +216,9 @@ export class Pool implements Row, Line {
   }
 
   rowValue(): PoolRow {
+    const reporters = [...this.metrics].flatMap(([company, { namespace, other }]) =>
+      namespace === undefined ? [] : [{ company, namespace, ...(other && { other }) }],
+    )
     return {
       installation: this.installation,
       spec: this.spec,
@@ -225,6 +231,7 @@ export class Pool implements Row, Line {
           ([company, { value, atMs, by }]) => [company, value, atMs, by] as const,
         ),
       }),
+      ...(reporters.length > 0 && { reporters }),
     }
   }
 }

@@ -1,5 +1,7 @@
+import type { LicenseKey } from '@tranca/license-key'
 import { expect } from '@tranca/messages'
 import type { RequestOf, ResultOf } from '@tranca/protocol'
+import type { MayUse } from '../contract.ts'
 import type { Session } from '../graph.ts'
 import { UNITS_MAX } from '../limits.ts'
 import { byCodeUnits, pageSize } from '../names.ts'
@@ -67,16 +69,25 @@ function productView(licenses: Licenses, pool: Pool): ProductView {
   }
 }
 
-export const licenseMetrics: Read<'license.metrics'> = ({ licenses }, { product, installation }) => {
+export const licenseMetrics: Read<'license.metrics'> = (
+  { licenses },
+  { product, installation },
+  _namespace,
+  _wallMs,
+  mayUse,
+) => {
   const pool = licenses.catalog.pool(product, installation)
   if (pool === undefined) return refuse('unknownProduct', { product })
-  const metrics = [...pool.metrics].map(([company, { value, atMs, by }]) => {
-    return { company, value, atMs, ...(by !== '' && { by }) }
+  const metrics = [...pool.metrics].flatMap(([company, counted]) => {
+    const own = [counted, counted.other].find((one) => one !== undefined && mayUse(one.namespace ?? ''))
+    if (own === undefined) return []
+    const { value, atMs, by } = own
+    return [{ company, value, atMs, ...(by !== '' && { by }) }]
   })
   return { ok: true, value: { metrics: metrics.sort((a, b) => byCodeUnits(a.company, b.company)) } }
 }
 
-export const licenseGrants: Read<'license.grants'> = ({ licenses }, request) => {
+export const licenseGrants: Read<'license.grants'> = ({ licenses }, request, _namespace, _wallMs, mayUse) => {
   const { product, user, after, limit, latest } = request
   const { table } = licenses.grants
   const max = pageSize(limit, licenses.core.limits.listMax)
@@ -84,6 +95,7 @@ export const licenseGrants: Read<'license.grants'> = ({ licenses }, request) => 
   for (const grant of latest ? table.back(after) : table.from(after)) {
     if (product !== undefined && grant.pool.product !== product) continue
     if (user !== undefined && grant.subject.user !== licenses.userOf(user)) continue
+    if (!mayUse(grant.owner.session.namespace)) continue
     if (views.length === max) return { ok: true, value: { grants: views, next: views[max - 1]!.grant } }
     views.push(grantView(licenses, grant))
   }
@@ -180,20 +192,39 @@ export const licenseDenials: Read<'license.denials'> = (
   { after, limit, blocked },
   _namespace,
   wallMs,
+  mayUse,
 ) => {
-  const page = licenses.denials.list(after, pageSize(limit, core.limits.listMax))
-  return { ok: true, value: blocked ? { ...page, blocked: blockedNow(licenses, wallMs) } : page }
+  const page = licenses.denials.list(after, pageSize(limit, core.limits.listMax), mayUse)
+  return { ok: true, value: blocked ? { ...page, blocked: blockedNow(licenses, wallMs, mayUse) } : page }
 }
 
 export const licenseValidity: Read<'license.validity'> = ({ licenses }) => {
   return { ok: true, value: licenses.validity.view() }
 }
 
-export const keyShow: Read<'key.show'> = ({ licenses }) => {
+export const keyShow: Read<'key.show'> = ({ licenses }, _request, _namespace, _wallMs, mayUse) => {
   const { validity } = licenses
   const { file, view } = validity.current() ?? NO_KEY
   const { serial, installedMs } = view
-  return { ok: true, value: { ...file, serial, installedMs, validity: validity.view() } }
+  return {
+    ok: true,
+    value: {
+      ...file,
+      ...withOwnNamespaces(file.body, mayUse),
+      serial,
+      installedMs,
+      validity: validity.view(),
+    },
+  }
+}
+
+/** A key may name namespaces. Without those of others, its signature no longer fits. */
+function withOwnNamespaces(body: string, mayUse: MayUse): { body: string; signature: string } | undefined {
+  if (body === '' || mayUse('')) return undefined
+  const key: LicenseKey = JSON.parse(body)
+  const namespaces = key.namespaces?.filter(({ namespace }) => mayUse(namespace))
+  if (namespaces?.length === key.namespaces?.length) return undefined
+  return { body: JSON.stringify({ ...key, namespaces }), signature: '' }
 }
 
 const NO_KEY = { file: { body: '', signature: '', keyId: '' }, view: { serial: 0, installedMs: 0 } }
@@ -215,19 +246,28 @@ export const licenseRulesVersions: Read<'license.rulesVersions'> = ({ licenses }
   return { ok: true, value: { versions } }
 }
 
-export const licenseBorrowed: Read<'license.borrowed'> = ({ licenses }, request) => {
+export const licenseBorrowed: Read<'license.borrowed'> = (
+  { licenses },
+  request,
+  _namespace,
+  _wallMs,
+  mayUse,
+) => {
   const { borrow, product, user, after, limit } = request
   const { borrows } = licenses
   if (borrow !== undefined) {
     const entry = borrowedAs(licenses, borrow)
-    return entry === undefined
+    const isOwn =
+      entry?.namespace === undefined ? mayUse('') || entry?.ticket === borrow : mayUse(entry.namespace)
+    return entry === undefined || !isOwn
       ? refuse('unknownBorrow', { borrow })
       : { ok: true, value: { borrows: [borrowView(entry)] } }
   }
   const max = pageSize(limit, licenses.core.limits.listMax)
   const afterOrder = after === undefined ? 0 : Number(after.slice(1))
   const found = [...borrows.values()]
-    .filter(({ order, seat }) => {
+    .filter(({ order, seat, namespace = '' }) => {
+      if (!mayUse(namespace)) return false
       if (product !== undefined && seat.pool.product !== product) return false
       return order > afterOrder && (user === undefined || seat.subject.user === licenses.userOf(user))
     })

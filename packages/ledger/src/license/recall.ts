@@ -17,7 +17,11 @@ export const licenseRecall: SessionCommand<'license.recall', Looked> = {
 
   take({ licenses, history }, session, _request, { entry }) {
     const value = giveBack(licenses, entry)
-    history.record('license.recalled', session, { name: String(value.product), value: value.user })
+    history.record('license.recalled', session, {
+      name: String(value.product),
+      value: value.user,
+      ...(entry.namespace !== undefined && { namespace: entry.namespace }),
+    })
     return { ok: true, value }
   },
 }

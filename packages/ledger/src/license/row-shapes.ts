@@ -111,6 +111,7 @@ export const siteShape = rowOf({
   shares: list(tuple(count, count, count)),
   used: list(tuple(count, count)),
   leaseMs: optional(ms),
+  namespace: optional(text),
   counters: optional(list(record({ ...counter, last: text, spans: list(record(span)) }))),
   conflicts: optional(list(record({ ...conflict, count, isDismissed: flag }))),
 })
@@ -131,6 +132,13 @@ export type RulesRow = TypeOf<typeof rulesShape>
 /** Its id is the version. */
 export const ruleVersionShape = numbered(rowOf({ id: count, atMs: ms, by: text, rules, usageDays: count }))
 export type RuleVersionRow = TypeOf<typeof ruleVersionShape>
+
+/** The namespace that has reported the metric of a company. */
+const reporter = record({
+  company: text,
+  namespace: text,
+  other: optional(record({ namespace: text, value: count, atMs: ms, by: text })),
+})
 
 export const poolShape = rowOf({
   installation,
@@ -155,6 +163,7 @@ export const poolShape = rowOf({
   metric: count,
   peaks: record(peaks),
   metrics: optional(list(tuple(text, count, ms, optional(text)))),
+  reporters: optional(list(reporter)),
 })
 export type PoolRow = TypeOf<typeof poolShape>
 
@@ -174,6 +183,7 @@ export const seatShape = rowOf({
   key: optional(text),
   unused: optional(flag),
   assignedBy: optional(text),
+  namespaces: optional(list(text)),
   askedLingerMs: optional(ms),
   feature: optional(text),
 })
@@ -191,6 +201,7 @@ export const borrowShape = rowOf({
   secret: optional(text),
   out: optional(flag),
   returned: optional(flag),
+  namespace: optional(text),
 })
 export type BorrowRow = TypeOf<typeof borrowShape>
 
@@ -235,6 +246,7 @@ export const denialShape = numbered(
     module: optional(count),
     callerGroup: optional(text),
     priority: optional(whole),
+    namespace: optional(text),
   }),
 )
 

@@ -31,6 +31,8 @@ export class Seat implements Row {
   assigned = false
   /** Who assigned it, for people; '': nobody, or it was before all members knew this. */
   assignedBy = ''
+  /** Of a named unit: where its user has signed in, or was assigned by a credential that is limited to namespaces. */
+  namespaces: readonly string[] | undefined = undefined
   /** Assigned by an administrator, and the user has never worked with it. */
   isUnused = false
   borrows = 0
@@ -124,6 +126,7 @@ export class Seat implements Row {
       ...(this.key !== undefined && { key: this.key }),
       ...(this.isUnused && { unused: true }),
       ...(this.assignedBy !== '' && { assignedBy: this.assignedBy }),
+      ...(this.namespaces && { namespaces: this.namespaces }),
       ...(this.askedLingerMs !== undefined && { askedLingerMs: this.askedLingerMs }),
       ...(this.feature !== '' && { feature: this.feature }),
       ...requestFieldsOf(subject),
@@ -140,4 +143,12 @@ export type SeatFields = {
   readonly takenMs: number
   readonly sinceMs: number
   readonly accruedMs: number
+}
+
+/** The namespaces that have the user of a named unit, and those in which the user is signed in. */
+export function namespacesOfSeat(seat: Seat): readonly string[] {
+  const all = new Set(seat.namespaces)
+  for (let grant = seat.firstGrant; grant !== undefined; grant = grant.nextOfSeat)
+    all.add(grant.owner.session.namespace)
+  return [...all]
 }

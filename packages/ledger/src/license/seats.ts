@@ -1,12 +1,13 @@
 import type { Core } from '../core.ts'
-import { COUNTING_LEVEL } from '../levels.ts'
+import { COUNTING_LEVEL, TENANT_LEVEL } from '../levels.ts'
+import { SEAT_NAMESPACES_MAX } from '../limits.ts'
 import type { Asked } from './asked.ts'
 import { arm, Deadline, disarm } from './deadline.ts'
 import type { Grant } from './grant.ts'
 import { ownSeat } from './own-seat.ts'
 import type { Pool } from './pool.ts'
 import type { Subject } from './rules.ts'
-import { Seat } from './seat.ts'
+import { namespacesOfSeat, Seat } from './seat.ts'
 import type { Tally } from './tally.ts'
 import type { Verdict } from './verdict.ts'
 
@@ -16,6 +17,7 @@ export interface Kept {
   readonly units: number
   readonly deadlineMs: number
   readonly assignedBy: string
+  readonly namespaces?: Seat['namespaces']
   readonly sinceMs: number
   readonly askedLingerMs: number | undefined
 }
@@ -32,6 +34,22 @@ export class Seats {
 
   /** The consumer's units in a pool that said yes. */
   seatFor(asked: Asked, pool: Pool, verdict: Verdict): Seat {
+    const seat = this.#seatFor(asked, pool, verdict)
+    if (seat.assigned) this.addNamespace(seat, asked.session.namespace)
+    return seat
+  }
+
+  /** The user of an assigned unit is one of this namespace too. */
+  addNamespace(seat: Seat, namespace: string): void {
+    if (this.#core.level < TENANT_LEVEL) return
+    // A unit of an earlier level has no list yet, but its user may be signed in.
+    const known = seat.namespaces ?? namespacesOfSeat(seat)
+    if (seat.namespaces?.includes(namespace) || known.length >= SEAT_NAMESPACES_MAX) return
+    seat.namespaces = [...new Set([...known, namespace])]
+    this.#core.rows.mark(seat)
+  }
+
+  #seatFor(asked: Asked, pool: Pool, verdict: Verdict): Seat {
     const units = asked.unitsOf(pool)
     const key = asked.keyIn(pool)
     const own = ownSeat(pool, asked)
@@ -53,6 +71,7 @@ export class Seats {
       this.makeRoom(pool, units)
       resting.units = units
       resting.subject = asked.subject
+      resting.namespaces = undefined
       // The consumer who had the seat must not find it again, and share it with the request.
       if (asked.subject.isRequest && resting.key !== undefined) {
         pool.seats.delete(resting.key)
@@ -100,12 +119,12 @@ export class Seats {
     const key = asked.keyIn(pool)
     const seat = key === undefined ? undefined : pool.seats.get(key)
     if (seat?.state !== 'lingering' || seat.deadline === undefined) return undefined
-    const { units, deadline, assignedBy, sinceMs, askedLingerMs } = seat
-    return { seat, units, deadlineMs: deadline.deadlineMs, assignedBy, sinceMs, askedLingerMs }
+    const { units, deadline, assignedBy, namespaces, sinceMs, askedLingerMs } = seat
+    return { seat, units, deadlineMs: deadline.deadlineMs, assignedBy, namespaces, sinceMs, askedLingerMs }
   }
 
   /** The check-out is taken back: nobody got the seat, and its waiting time goes on. */
-  keepAgain({ seat, units, deadlineMs, assignedBy, sinceMs, askedLingerMs }: Kept): 'lingering' {
+  keepAgain({ seat, units, deadlineMs, assignedBy, namespaces, sinceMs, askedLingerMs }: Kept): 'lingering' {
     const { pool } = seat
     if (seat.assigned) {
       seat.assigned = false
@@ -113,6 +132,7 @@ export class Seats {
       this.#core.emitValue('license.unassigned', '', pool.label, 0, '', seat.subject.user)
     }
     seat.assignedBy = assignedBy
+    seat.namespaces = namespaces
     seat.sinceMs = sinceMs
     if (seat.units !== units) this.#tally.resize(seat, units)
     pool.ceiling = Math.max(pool.ceiling, pool.used)
@@ -155,6 +175,7 @@ export class Seats {
     const { pool, subject } = seat
     if (seat.assigned) return
     seat.assigned = true
+    seat.namespaces = undefined
     pool.assigned += 1
     this.#core.rows.mark(seat)
     if (this.#core.level >= COUNTING_LEVEL) {

@@ -1,10 +1,13 @@
 import type { Read } from '../operation.ts'
 import { leaseTroubles, PATIENCE_MS } from './site-leases.ts'
 import { issuedAtSite, openConflicts, unfetchedRanges } from './site-numbers.ts'
+import { sitesOf } from './tenants.ts'
 
 // site.check, at a center and at a site.
 
-export const siteCheck: Read<'site.check'> = ({ core, licenses, sequences }, { own }, _namespace, wallMs) => {
+export const siteCheck: Read<'site.check'> = (state, { own }, _namespace, wallMs, mayUse) => {
+  const { core, licenses, sequences } = state
+  const sites = sitesOf(state, mayUse)
   const { terms } = licenses.delegated
   const isSite = licenses.validity.key?.delegation !== undefined
   const conflicts = [
@@ -18,7 +21,7 @@ export const siteCheck: Read<'site.check'> = ({ core, licenses, sequences }, { o
   return {
     ok: true,
     value: {
-      leases: leaseTroubles(licenses, wallMs).slice(0, listMax),
+      leases: leaseTroubles(licenses, wallMs, sites).slice(0, listMax),
       conflicts: conflicts.slice(0, listMax),
       ...(own === true && terms !== undefined && { terms, counters: issuedAtSite(sequences, terms) }),
     },

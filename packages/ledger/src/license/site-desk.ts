@@ -7,6 +7,7 @@ import { type Found, invalid, READY, type Refusal, refuse } from '../result.ts'
 import type { Licenses } from './licenses.ts'
 import type { Pool } from './pool.ts'
 import { Site, type Sites } from './sites.ts'
+import { sitesOf } from './tenants.ts'
 
 // At the center: an administrator says which sites there are, and how many units each of them may have. The sites fetch
 // them (site-report.ts).
@@ -26,6 +27,10 @@ export const siteAdd: SessionCommand<'site.add'> = {
     const known = sites.find(name)
     const site = known ?? new Site(name)
     sites.set(site)
+    if (site.namespace !== undefined) {
+      site.namespace = undefined
+      core.rows.mark(site)
+    }
     const isReplaced = replace && site.cluster !== ''
     if (isReplaced) {
       site.cluster = ''
@@ -92,9 +97,9 @@ export function knownSite(sites: Sites, name: string): Known | Refusal {
   return site === undefined ? refuse('unknownSite', { site: name }) : { ok: true, site }
 }
 
-export const siteList: Read<'site.list'> = ({ licenses }) => {
-  const { sites } = licenses
-  const list = sites.list().map((site) => ({
+export const siteList: Read<'site.list'> = (state, _request, _namespace, _wallMs, mayUse) => {
+  const { licenses } = state
+  const list = sitesOf(state, mayUse).map((site) => ({
     site: site.name,
     joined: site.cluster !== '',
     contactMs: site.contactMs,

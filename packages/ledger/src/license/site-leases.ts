@@ -22,7 +22,7 @@ export function hasLeaseEnded({ delegated, validity }: Licenses, pool: Pool | un
 }
 
 /** @param wallMs the time now: that of the ledger stands still between two entries */
-export function leaseTroubles(licenses: Licenses, wallMs: number): Lease[] {
+export function leaseTroubles(licenses: Licenses, wallMs: number, sites = licenses.sites.list()): Lease[] {
   const own = licenses.validity.key?.delegation?.site
   return licenses.catalog.poolList
     .filter(({ installation, listed }) => installation === 'production' && listed)
@@ -32,7 +32,7 @@ export function leaseTroubles(licenses: Licenses, wallMs: number): Lease[] {
         ...(own === undefined
           ? []
           : atSite(licenses, pool, wallMs).map((one) => ({ ...one, ...about, site: own, isOwn: true }))),
-        ...licenses.sites.list().flatMap((site) =>
+        ...sites.flatMap((site) =>
           atCenter(licenses, site, pool, wallMs).map((one) => ({
             ...one,
             ...about,

@@ -37,6 +37,7 @@ export const siteReport: SessionCommand<'site.report', Known> = {
     if (site.cluster === '')
       history.write('site.joined', { name: site.name, by: session.who, value: cluster })
     site.cluster = cluster
+    site.namespace = session.rights && session.namespace
     site.returns = returns
     site.contactMs = core.wallMs
     site.used.clear()

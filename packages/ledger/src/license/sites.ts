@@ -22,6 +22,8 @@ export class Site implements Row<'S', SiteRow> {
   readonly used = new Map<number, number>()
   /** For how long it asks for units. Undefined: its release does not say that. */
   leaseMs: number | undefined
+  /** Where it reports, if its credential is limited to namespaces. */
+  namespace: string | undefined
   /** What it has issued of the sequences that it shares with the center. */
   counters: NonNullable<SiteRow['counters']> = []
   conflicts: NonNullable<SiteRow['conflicts']> = []
@@ -47,6 +49,7 @@ export class Site implements Row<'S', SiteRow> {
       shares: [...this.shares].map(([product, { min, max }]) => [product, min, max] as const),
       used: [...this.used],
       ...(leaseMs !== undefined && { leaseMs }),
+      ...(this.namespace !== undefined && { namespace: this.namespace }),
       ...(counters.length > 0 && { counters }),
       ...(conflicts.length > 0 && { conflicts }),
     }

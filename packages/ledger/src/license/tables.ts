@@ -100,6 +100,7 @@ export const siteTable: Table<'S', SiteRow> = {
       } = value
       const site = new Site(name)
       Object.assign(site, { cluster, returns, contactMs, leaseMs, counters, conflicts, stored: true })
+      site.namespace = value.namespace
       for (const [product, min, max] of shares) site.shares.set(product, { min, max })
       for (const [product, units] of used) site.used.set(product, units)
       sites.set(site)
@@ -142,6 +143,8 @@ export const poolTable: Table<'p', PoolRow> = {
       for (const [company, value, atMs, by = ''] of row.metrics ?? []) {
         pool.metrics.set(company, { value, atMs, by })
       }
+      for (const { company, ...reporter } of row.reporters ?? [])
+        pool.metrics.set(company, { ...pool.metrics.get(company)!, ...reporter })
       pool.peaks.restore(row.peaks)
       pool.stored = true
     }
@@ -188,6 +191,7 @@ export const seatTable: Table<'t', SeatRow> = {
       seat.isLease = row.lease
       seat.isUnused = row.unused === true
       seat.assignedBy = row.assignedBy ?? ''
+      seat.namespaces = row.namespaces
       seat.feature = row.feature ?? ''
       seat.askedLingerMs = row.askedLingerMs
       seat.restOrder = row.restOrder

@@ -13,12 +13,18 @@ export const sessionGet: Read<'session.get'> = (state, { session: id, held }) =>
   return { ok: true, value: held === undefined ? view : { ...view, lost: notHeld(state, session, held) } }
 }
 
-export const sessionList: Read<'session.list'> = ({ sessions, core }, { after, limit }) => {
+export const sessionList: Read<'session.list'> = (
+  { sessions, core },
+  { after, limit },
+  _namespace,
+  _wallMs,
+  mayUse,
+) => {
   const max = pageSize(limit, core.limits.listMax)
   const views: ResultOf<'session.get'>[] = []
   // The table is in the order of the numbers.
   for (const session of sessions.table.values()) {
-    if (after !== undefined && session.id <= after) continue
+    if ((after !== undefined && session.id <= after) || !mayUse(session.namespace)) continue
     if (views.length === max) return { ok: true, value: { sessions: views, next: views[max - 1]!.session } }
     views.push(viewOf(session))
   }

@@ -3,6 +3,7 @@ import {
   count,
   flag,
   isRecord,
+  list,
   ms,
   numbered,
   oneOf,
@@ -32,6 +33,7 @@ const sessionShape = numbered(
     generation: count,
     lastId: count,
     by: optional(text),
+    rights: optional(list(text)),
     credential: optional(record({ name: text, serial: text, keyId: text })),
     detached: optional(flag),
     livesUntilMs: optional(ms),
@@ -52,6 +54,7 @@ export const sessionTable: Table<'s', SessionRow> = {
       session.generation = value.generation
       session.lastId = value.lastId
       session.by = value.by ?? ''
+      session.rights = value.rights
       session.credential = value.credential
       session.livesUntilMs = value.livesUntilMs ?? 0
       session.keptOrder = value.keptOrder ?? 0
