@@ -1,11 +1,13 @@
 import { createHash } from 'node:crypto'
 import { resolve } from 'node:path'
 import { type Behalf, decodeRequest, encodeRequest, operationList, roles, Writer } from '@tranca/protocol'
+import { ownershipOfEvent } from '@tranca/protocol/internal'
 import t from 'tap'
 import { type Identity, identityOf } from '../src/environment/identity.ts'
 import { parseConfig } from '../src/index.ts'
 import { Access } from '../src/security/access.ts'
-import { namespaceOf, Rights } from '../src/security/rights.ts'
+import { forbiddenIn } from '../src/security/forbidden.ts'
+import { Restriction, Rights } from '../src/security/rights.ts'
 import { missingRole } from '../src/security/roles.ts'
 import { bindSessionKey } from '../src/security/session-key.ts'
 
@@ -15,6 +17,8 @@ const base = {
   data: 'data',
   members: [{ id: 1, name: 'n1', peer: '127.0.0.1:5655', client: '127.0.0.1:5555' }],
 }
+type Operation = Parameters<typeof forbiddenIn>[0]
+const caller = { session: 1, namespace: 'own' }
 const tls = { ca: 'ca.crt', cert: 'n1.crt', key: 'n1.key' }
 
 function placed(files: Readonly<Record<string, string>>) {
@@ -103,85 +107,43 @@ t.test('rights by namespace: which request of which role reaches what', async (t
       ['erp', 'production', true],
       ['erp', 'homologation', false],
     ] as const) {
-      t.equal(access.mayUse({ role, name }, namespace), isAdmin || expected, `${role} ${name} ${namespace}`)
-      t.ok(open.mayUse({ role, name }, namespace), 'without entries nobody is limited')
+      t.equal(
+        access.rights.restrictionOf({ role, name })?.mayUse(namespace) ?? true,
+        isAdmin || expected,
+        `${role} ${name} ${namespace}`,
+      )
+      t.equal(open.rights.restrictionOf({ role, name }), undefined, 'without entries nobody is limited')
     }
   }
 
-  // What belongs to no namespace: the cluster, its licenses, and people's own doings.
-  const free = new Set<string>()
-  for (const { example, name: op, kind } of operationList) {
-    const operation = { ...(example as object), op } as Parameters<typeof namespaceOf>[0]['operation']
-    const reached = namespaceOf({ kind, operation }, 'own', (session) => `of ${session}`)
-    if (reached === undefined) free.add(op)
-    const asked = (example as { namespace?: string }).namespace
-    if (asked && op !== 'license.list') t.equal(reached, asked, op)
-    // A copy reads another namespace than the one of its session.
-    if (op === 'sequence.copy') t.equal(reached, '', op)
-    else if (kind === 'command' && !asked && !/^(session|request)\./.test(op)) t.equal(reached, 'own', op)
+  const nothing = new Restriction({ namespaces: [] })
+  const ledger = { namespaceOf: (session: number) => `of ${session}`, namespacesOfLicense: () => [] }
+  const lists: string[] = []
+  for (const { example, name: op, kind, scope } of operationList) {
+    const forbidden = forbiddenIn({ ...(example as object), op } as Operation, nothing, caller, ledger)
+    const { namespace, session } = example as { namespace?: string; session?: number }
+    if (scope === 'public') t.equal(forbidden, undefined, op)
+    else if (scope === 'cluster') t.strictSame(forbidden, { namespace: '' }, op)
+    else if (namespace) t.strictSame(forbidden, { namespace }, op)
+    else if (session) t.strictSame(forbidden, { namespace: `of ${session}`, isHidden: true }, op)
+    else if (kind === 'command') t.strictSame(forbidden, { namespace: 'own' }, op)
+    else if (forbidden === undefined) lists.push(op)
   }
-  // A new operation that reaches names of a namespace does not belong here.
-  t.strictSame([...free].sort(), [
-    'activation.activate',
-    'activation.emergency',
-    'activation.get',
-    'activation.refresh',
-    'activation.release',
-    'activation.request',
-    'backup.read',
-    'credential.list',
-    'hardlock.strike',
-    'health',
-    'hello',
+  // These name no namespace, so the ledger or the rule for answers must keep them to the caller's own.
+  t.strictSame(lists.sort(), [
     'history.list',
-    'history.note',
-    'key.history',
-    'key.install',
-    'key.show',
-    'leader.plan',
-    'leader.transfer',
     'license.borrowToken',
     'license.borrowed',
     'license.denials',
     'license.explain',
     'license.grants',
-    'license.list',
     'license.metrics',
     'license.named',
-    'license.preview',
-    'license.rulesGet',
-    'license.rulesTry',
-    'license.rulesVersions',
-    'license.usage',
-    'license.validity',
-    'mark.show',
-    'member.add',
-    'member.declare',
-    'member.drain',
-    'member.list',
-    'member.promote',
-    'member.remove',
-    'member.undrain',
-    'node.alarms',
-    'node.certificates',
-    'node.examine',
-    'node.password',
-    'policy.get',
-    'request.cancel',
-    'request.get',
-    'session.close',
-    'site.lend',
+    'namespace.list',
+    'session.list',
+    'site.check',
     'site.list',
-    'site.units',
-    'status',
-    'user.password',
-    'watch.stop',
   ])
-  const call = { op: 'session.call', session: 7 } as Parameters<typeof namespaceOf>[0]['operation']
-  t.equal(
-    namespaceOf({ kind: 'command', operation: call }, '', (session) => `of ${session}`),
-    'of 7',
-  )
 
   t.match(complaint({ access: { rights: [{ client: 'a*b', namespaces: ['x'] }] } }), /rights.*client/)
   t.match(complaint({ access: { rights: [{ client: 'a', namespaces: [] }] } }), /rights.*namespaces/)
@@ -194,17 +156,20 @@ t.test('rights by name: every name in a request counts, also inside of another o
     { client: 'numbers', namespaces: ['*'], names: { sequence: ['SF2.*'] } },
     { client: '*', namespaces: ['*'] },
   ])
-  type Operation = Parameters<typeof namespaceOf>[0]['operation']
+  const forbiddenName = (who: Behalf, operation: Operation) => {
+    const restriction = rights.restrictionOf(who)
+    return (restriction && (forbiddenIn(operation, restriction, caller, undefined) as { name: string }))?.name
+  }
   const sales = { name: 'sales', role: 'client' } as const
   // Nothing in the examples is allowed: whatever reaches a name is refused, by every role but the administrator.
   const free: string[] = []
   for (const { example, name: op } of operationList) {
     const operation = { prefix: '', ...(example as object), op } as unknown as Operation
     for (const role of roles) {
-      const isFree = rights.forbiddenName({ name: 'sales', role }, operation) === undefined
+      const isFree = forbiddenName({ name: 'sales', role }, operation) === undefined
       if (role === 'admin') t.ok(isFree, op)
       else if (isFree && role === 'client') free.push(op)
-      t.equal(rights.forbiddenName({ name: 'other', role }, operation), undefined, op)
+      t.equal(forbiddenName({ name: 'other', role }, operation), undefined, op)
     }
   }
   const named = free.filter((op) => /^(lock|code|semaphore|sequence|bundle)\b/.test(op))
@@ -221,9 +186,9 @@ t.test('rights by name: every name in a request counts, also inside of another o
     [{ op: 'bundle', parts: [{ op: 'license.checkout' }, { op: 'sequence.next', name: 'SA1' }] }, 'SA1'],
   ]
   for (const [operation, expected] of cases)
-    t.equal(rights.forbiddenName(sales, operation as Operation), expected, JSON.stringify(operation))
+    t.equal(forbiddenName(sales, operation as Operation), expected, JSON.stringify(operation))
   const numbers = { name: 'numbers', role: 'client' } as const
-  t.equal(rights.forbiddenName(numbers, { op: 'lock.acquire', locks: [{ name: 'x' }] } as never), undefined)
+  t.equal(forbiddenName(numbers, { op: 'lock.acquire', locks: [{ name: 'x' }] } as never), undefined)
 
   for (const [kind, name, value, expected] of [
     ['lock.granted', 'SC5000001', '', true],
@@ -232,7 +197,11 @@ t.test('rights by name: every name in a request counts, also inside of another o
     ['holding.taken', 'jobs', 'semaphore', true],
     ['license.granted', 'SC6', '', true],
   ] as const) {
-    t.equal(rights.mayHear(sales, { kind, name, value }), expected, `${kind} ${name}`)
+    t.equal(
+      rights.restrictionOf(sales)!.maySee(ownershipOfEvent({ kind, name, value })),
+      expected,
+      `${kind} ${name}`,
+    )
   }
   const misspelled = { client: 'a', namespaces: ['*'], names: { locks: ['x'] } }
   t.match(complaint({ access: { rights: [misspelled as never] } }), /rights.*names/)

@@ -1,13 +1,9 @@
 import t from 'tap'
 import { rested } from '../src/admin/rested.ts'
-import { examinationFor } from '../src/clients/examination.ts'
-import type { Access, Principal } from '../src/security/access.ts'
+import { examinationFor } from './examination-kit.ts'
 
 t.test('an examination names no other tenant', async (t) => {
-  const access = {
-    mayUse: (_: Principal, namespace: string) => namespace === 'shop',
-    mayHear: (_: Principal, { name }: { name: string }) => !name.startsWith('secret'),
-  } as unknown as Access
+  const rights = [{ client: 'shop', namespaces: ['shop'], names: { lock: ['ours*'] } }]
   const consumer = { kind: 'locks', bytes: 1, isRefused: true }
   const own = { ...consumer, namespace: 'shop', count: 2 }
   const other = { namespace: 'other' }
@@ -22,8 +18,7 @@ t.test('an examination names no other tenant', async (t) => {
     neverReconciled: other,
     newCountersHeld: other,
   }
-  const seen = examinationFor({} as Principal, { ok: true, value: { examination } } as never, access)
-  t.strictSame(JSON.parse(JSON.stringify(seen)).value.examination, {
+  t.strictSame(examinationFor('shop', examination, rights), {
     capacity: { largest: [consumer, own, largest[2]], nearLimits: [] },
     databases: [{ namespace: 'shop' }],
   })

@@ -1,8 +1,7 @@
 import t from 'tap'
 import { ServiceReport } from '../src/admin/service-report.ts'
-import { examinationFor } from '../src/clients/examination.ts'
 import { Metrics } from '../src/parts/metrics.ts'
-import { Rights } from '../src/security/rights.ts'
+import { examinationFor } from './examination-kit.ts'
 
 const counters = ['north nf', 'north po', 'south nf'].map((text) => {
   const [namespace, name] = text.split(' ')
@@ -46,10 +45,9 @@ t.test('the metric comes from the leader, or from a member that has had none for
 })
 
 t.test('a client with limited rights hears only of its own counters', async (t) => {
-  const rights = new Rights([{ client: 'north', namespaces: ['north'], names: { sequence: ['nf'] } }])
-  const answerWith = (one: object) => ({ ok: true, value: { examination: { stops: [one] } } })
-  const seenBy = (name: string) =>
-    examinationFor({ name, role: 'client' } as never, answerWith(stop) as never, rights as never)
-  t.strictSame(seenBy('north'), answerWith({ ...unnamed, counters: [counters[0]], clients: undefined }))
+  const rights = [{ client: 'north', namespaces: ['north'], names: { sequence: ['nf'] } }]
+  const answerWith = (one: object) => ({ stops: [one] })
+  const seenBy = (name: string) => examinationFor(name, answerWith(stop), rights)
+  t.strictSame(seenBy('north'), answerWith({ ...unnamed, counters: [counters[0]] }))
   t.strictSame(seenBy('other'), answerWith(stop))
 })

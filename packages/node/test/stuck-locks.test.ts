@@ -3,10 +3,9 @@ import { Ledger } from '@tranca/ledger'
 import { featureLevel, type ResultOf } from '@tranca/protocol'
 import t from 'tap'
 import { StuckLocks } from '../src/admin/stuck-locks.ts'
-import { examinationFor } from '../src/clients/examination.ts'
 import { limits } from '../src/limits.ts'
 import { Metrics } from '../src/parts/metrics.ts'
-import { Rights } from '../src/security/rights.ts'
+import { examinationFor } from './examination-kit.ts'
 
 type Examination = ResultOf<'node.examine'>['examination']
 
@@ -244,14 +243,7 @@ t.test('a holder of many stuck locks takes one place, and hides no other holder'
   block('import', 400)
   const items = block('order', 65)
   block('report', 1)
-  const answer = { ok: true, value: { examination: member.part.examine() } }
-  const seen = examinationFor(
-    { name: 'any', role: 'client' } as never,
-    answer as never,
-    new Rights([]) as never,
-  )
-  const { count, locks } = (seen as unknown as { value: { examination: Examination } }).value.examination
-    .stuckLocks!
+  const { count, locks } = examinationFor('any', member.part.examine()).stuckLocks!
   t.equal(count, 466)
   t.strictSame(
     locks.map(({ name, more }) => [name, more]),
@@ -273,12 +265,9 @@ t.test('a limited client sees its own stuck locks, and neither names nor a count
   for (let at = 0; at < 12; at += 1) block('south', `own${at}`)
   block('north', 'secret')
   block('north', 'own')
-  const rights = new Rights([{ client: 'north', namespaces: ['north'], names: { lock: ['own*'] } }])
+  const rights = [{ client: 'north', namespaces: ['north'], names: { lock: ['own*'] } }]
   const seenBy = (name: string) => {
-    const answer = { ok: true, value: { examination: member.part.examine() } }
-    const seen = examinationFor({ name, role: 'client' } as never, answer as never, rights as never)
-    const { count, locks } = (seen as unknown as { value: { examination: Examination } }).value.examination
-      .stuckLocks!
+    const { count, locks } = examinationFor(name, member.part.examine(), rights).stuckLocks!
     return [count, locks.length, `${locks[0]!.namespace}/${locks[0]!.name}`]
   }
   t.strictSame(seenBy('north'), [1, 1, 'north/own'])

@@ -1,4 +1,4 @@
-import { type Admin, type Cause, connect, TrancaError } from '@tranca/client'
+import { type Admin, type Cause, connect, type Session, TrancaError } from '@tranca/client'
 import { type Looked, SiteAgent } from '@tranca/client/site'
 import type { Command } from 'commander'
 import { type Kit, type LeafSpec, leaf } from '../command-kit.ts'
@@ -164,7 +164,7 @@ function withAgent<T>(
         local: () => context.connect({ ttlMs: SESSION_TTL_MS }),
         inNamespace: (namespace) => context.connect({ namespace, ttlMs: SESSION_TTL_MS }),
         center: () =>
-          center.connect({ ttlMs: SESSION_TTL_MS }).catch((error: unknown) => {
+          connectToCenter(center).catch((error: unknown) => {
             // The error itself reads like one of the site's own cluster.
             context.out.warn('say.centerSilent', { center: settings.center })
             throw error
@@ -175,6 +175,18 @@ function withAgent<T>(
       site,
     ),
   )
+}
+
+/** Sites share the namespace `site`. The site of a tenant has no right to it, and uses the first namespace of its own. */
+async function connectToCenter(center: Context): Promise<Session> {
+  try {
+    return await center.connect({ ttlMs: SESSION_TTL_MS })
+  } catch (error) {
+    if (!(error instanceof TrancaError && error.code === 'denied' && 'namespace' in error.detail)) throw error
+    const own = (await center.ask({ op: 'status' })).status.rights?.namespaces[0]
+    if (own === undefined) throw error
+    return await center.connect({ ttlMs: SESSION_TTL_MS, namespace: own.replace(/\*$/, 'site') })
+  }
 }
 
 async function work(context: Context, agent: SiteAgent, site: Admin, until: AbortSignal): Promise<void> {

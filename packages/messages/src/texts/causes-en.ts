@@ -266,7 +266,10 @@ export const causesEn = {
     "You are not allowed to use the namespace '{namespace}'. The rights are in access.rights of the members' configuration.",
   'cause.denied.name':
     "You are not allowed to use '{name}'. The rights are in access.rights of the members' configuration.",
-  'cause.denied.all': 'You are not allowed to see all namespaces at once: name one that you may use.',
+  'cause.denied.all':
+    'This needs the right to all namespaces, and access.rights limits you to some. Name one of yours if the request takes a namespace, or ask an administrator.',
+  'cause.denied.hidden':
+    "This belongs to a namespace that you are not allowed to use. An administrator finds its name with tranca history. The rights are in access.rights of the members' configuration.",
   'cause.denied.revoked': 'This certificate or token is revoked. Ask your administrator for a new one.',
   'cause.unknownClient':
     "Nothing was revoked: the cluster knows no client '{name}'. Compare the name with tranca cert list. If it is right, and the client has not connected lately, add --force.",

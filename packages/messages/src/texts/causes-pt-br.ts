@@ -264,7 +264,9 @@ export const causesPtBr: Readonly<Record<keyof typeof causesEn, string>> = {
   'cause.denied.name':
     "Você não tem direito a '{name}'. Os direitos estão em access.rights na configuração dos membros.",
   'cause.denied.all':
-    'Você não tem direito a ver todos os namespaces juntos: informe um que você possa usar.',
+    'Isto exige o direito a todos os namespaces, e access.rights limita você a alguns. Informe um dos seus, se o pedido aceitar um namespace, ou peça a um administrador.',
+  'cause.denied.hidden':
+    'Isto pertence a um namespace que você não tem direito de usar. Um administrador encontra o nome dele com tranca history. Os direitos estão em access.rights, na configuração dos membros.',
   'cause.denied.revoked': 'Este certificado ou token foi revogado. Peça um novo ao administrador.',
   'cause.unknownClient':
     "Nada foi revogado: o cluster não conhece o cliente '{name}'. Confira o nome em tranca cert list. Se estiver certo e o cliente não se conecta há algum tempo, acrescente --force.",

@@ -78,6 +78,7 @@ export function variantOf(code: string, detail: Readonly<Record<string, unknown>
   if (code === 'notRevocable') return detail.why === 'own' ? code : `${code}.${detail.why}`
   if (code === 'unknownClient' && 'serial' in detail) return 'unknownClient.serial'
   if (code === 'credentialsExceeded' && 'name' in detail) return 'credentialsExceeded.name'
+  if (code === 'denied' && detail.isHidden === true) return 'denied.hidden'
   if (code === 'denied' && 'namespace' in detail)
     return detail.namespace === '' ? 'denied.all' : 'denied.namespace'
   // No rule of the administrator: the contract's limit for one machine.

@@ -35,12 +35,12 @@ export class AdminPort implements Part {
     const { admin } = listenAddresses(this.#context.config)
     if (admin === undefined) return
     const pages = adminPages({
-      health: () => this.#report.health(),
+      health: (restriction) => this.#report.health(restriction),
       askedWhoLeads: () => {
         this.#askedMs = this.#context.environment.clock.nowMs()
       },
       status: () => this.#report.status(),
-      metrics: () => this.#context.metrics.page(this.#context.config.cluster),
+      metrics: (restriction) => this.#context.metrics.page(this.#context.config.cluster, restriction),
     })
     const allowTls12 = this.#context.config.balancer !== undefined
     this.#server = await patiently(admin, () =>

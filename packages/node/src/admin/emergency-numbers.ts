@@ -1,7 +1,8 @@
 import type { Ledger } from '@tranca/ledger'
-import type { Sentence } from '@tranca/tool/sentences'
+import { Sentence } from '@tranca/tool/sentences'
 import type { NodeContext } from '../parts/context.ts'
 import type { Part } from '../parts/part.ts'
+import type { Restriction } from '../security/rights.ts'
 import { say } from '../texts/reports.ts'
 
 type EmergencyAlarm = ReturnType<Ledger['emergencyAlarms']>[number]
@@ -21,28 +22,38 @@ export class EmergencyNumbers implements Part {
     })
   }
 
-  warnings(): Sentence[] {
+  warnings(restriction?: Restriction): Sentence[] {
     const alarms = this.#context.ledger().emergencyAlarms()
     if (alarms.length === 0) return []
     const { unsettled, issuedTwice } = this.#context.ledger().counts()
-    const stopped = alarms.find(({ twice }) => twice === undefined)
-    const doubled = alarms.find(({ twice }) => twice !== undefined)
+    const own = alarms.filter(
+      ({ namespace, name }) => restriction?.maySee({ namespace, kind: 'sequence', name }) ?? true,
+    )
+    const stopped = own.find(({ twice }) => twice === undefined)
+    const doubled = own.find(({ twice }) => twice !== undefined)
     return [
-      stopped &&
-        say('unsettled', {
-          count: unsettled,
-          counter: counterOf(stopped),
-          value: JSON.stringify(stopped.value),
-        }),
-      doubled &&
-        say('issuedTwice', {
-          count: issuedTwice,
-          value: doubled.value,
-          counter: counterOf(doubled),
-          gap: doubled.twice?.gap,
-        }),
+      stopped
+        ? say('unsettled', {
+            count: unsettled,
+            counter: counterOf(stopped),
+            value: JSON.stringify(stopped.value),
+          })
+        : countOnly('unsettled', unsettled),
+      doubled
+        ? say('issuedTwice', {
+            count: issuedTwice,
+            value: doubled.value,
+            counter: counterOf(doubled),
+            gap: doubled.twice?.gap,
+          })
+        : countOnly('issuedTwice', issuedTwice),
     ].filter((warning) => warning !== undefined)
   }
+}
+
+/** The same code for a caller who may see none of the counters. */
+function countOnly(code: 'unsettled' | 'issuedTwice', count: number): Sentence | undefined {
+  return count === 0 ? undefined : new Sentence(code, { count }, say(`${code}Count`, { count }).in)
 }
 
 function counterOf({ namespace, name, company, branch }: EmergencyAlarm): Sentence {

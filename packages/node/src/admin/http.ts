@@ -7,8 +7,9 @@ import { withTls12 } from '@tranca/protocol/tls'
 import { trackConnections } from '@tranca/tool/internal/connections'
 import { identityOf } from '../environment/identity.ts'
 import { limits } from '../limits.ts'
-import type { Access } from '../security/access.ts'
+import type { Access, Principal } from '../security/access.ts'
 import type { Credentials } from '../security/credentials.ts'
+import { ANONYMOUS, type Restriction } from '../security/rights.ts'
 import { Seats } from './seats.ts'
 
 export interface AdminPage {
@@ -25,7 +26,7 @@ export interface AdminPage {
 export interface AdminPages {
   readonly [path: string]: {
     readonly isOpen: boolean
-    readonly make: () => AdminPage | Promise<AdminPage>
+    readonly make: (restriction?: Restriction) => AdminPage | Promise<AdminPage>
   }
 }
 
@@ -67,17 +68,20 @@ export async function startAdminServer(
       return send(response, { status: 404, type: 'text/plain', body })
     }
     const { socket } = request
-    if (!page.isOpen && socket instanceof TLSSocket && socket.getProtocol() !== 'TLSv1.3') {
+    const isOldTls = socket instanceof TLSSocket && socket.getProtocol() !== 'TLSv1.3'
+    if (!page.isOpen && isOldTls) {
       const body = `the page '${path}' was asked with ${socket.getProtocol()}, expected TLSv1.3\n`
       return send(response, { status: 403, type: 'text/plain', body })
     }
-    if (!page.isOpen && !isKnown(request, security)) {
+    const isAnonymous = page.isOpen && (isOldTls || !security.access.isRequired)
+    const principal = isAnonymous ? undefined : principalOf(request, security)
+    if (!page.isOpen && principal === undefined) {
       response.setHeader('www-authenticate', 'Bearer')
       const body = 'expected a client certificate, or a token: Authorization: Bearer TOKEN\n'
       return send(response, { status: 401, type: 'text/plain', body })
     }
     Promise.resolve()
-      .then(page.make)
+      .then(() => page.make(principal ? security.access.rights.restrictionOf(principal) : ANONYMOUS))
       .then(
         (made) => send(response, made),
         (error: unknown) => send(response, { status: 500, type: 'text/plain', body: `${String(error)}\n` }),
@@ -131,7 +135,10 @@ function serverFor(credentials: Credentials | undefined, allowTls12: boolean, li
   return server
 }
 
-function isKnown(request: IncomingMessage, { access, adminCredentials }: AdminSecurity): boolean {
+function principalOf(
+  request: IncomingMessage,
+  { access, adminCredentials }: AdminSecurity,
+): Principal | undefined {
   const [, token] = /^Bearer +(\S+)$/i.exec(request.headers.authorization ?? '') ?? []
   const { socket } = request
   const certificate =
@@ -140,7 +147,8 @@ function isKnown(request: IncomingMessage, { access, adminCredentials }: AdminSe
     identity: identityOf(certificate),
     certificate: adminCredentials?.describe(certificate),
   }
-  return typeof access.judge({ identity: undefined, ...shown, token }) !== 'string'
+  const judged = access.judge({ identity: undefined, ...shown, token })
+  return typeof judged === 'string' ? undefined : judged
 }
 
 function send(response: ServerResponse, page: AdminPage): void {

@@ -8,6 +8,7 @@ import { descriptorFacts, diskFacts, foreignFiles, isSameDevice } from '../envir
 import { containerJobs, disabledUnits, idleTimers } from '../environment/systemd-units.ts'
 import type { NodeContext } from '../parts/context.ts'
 import type { Part } from '../parts/part.ts'
+import type { Restriction } from '../security/rights.ts'
 import type { Security } from '../security/security.ts'
 import { say } from '../texts/reports.ts'
 
@@ -37,8 +38,10 @@ export class Machine implements Part {
     this.#mistake = mistakeOf(error)
   }
 
-  warnings(): Sentence[] {
-    return this.#mistake === undefined ? [] : [say('reloadRefused', { mistake: this.#mistake })]
+  warnings(restriction?: Restriction): Sentence[] {
+    if (this.#mistake === undefined) return []
+    // The mistake may quote the name of a client or a namespace.
+    return [say('reloadRefused', { mistake: restriction ? say('mistakeHidden') : this.#mistake })]
   }
 
   async examine(): Promise<object> {

@@ -7,6 +7,7 @@ import type { NodeContext } from '../parts/context.ts'
 import type { Parts } from '../parts/part.ts'
 import type { PeerHub } from '../peers/peer-hub.ts'
 import type { SnapshotSender } from '../peers/snapshot-transfer.ts'
+import type { Restriction } from '../security/rights.ts'
 import { VERSION } from '../version.ts'
 
 export interface Health {
@@ -112,7 +113,7 @@ export class NodeReport {
   }
 
   /** By meaning, not by an open port. */
-  health(): Health {
+  health(restriction?: Restriction): Health {
     const { replica, storage } = this.#context
     const parts = this.#parts()
     const reasons = problemsOf(
@@ -121,7 +122,7 @@ export class NodeReport {
     )
     const warnings = problemsOf(
       'warn',
-      parts.with('warnings').flatMap((part) => part.warnings()),
+      parts.with('warnings').flatMap((part) => part.warnings(restriction)),
     )
     return {
       ok: reasons.length === 0,

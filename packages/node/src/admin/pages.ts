@@ -1,3 +1,6 @@
+import { operations } from '@tranca/protocol'
+import type { Restriction } from '../security/rights.ts'
+import { visible } from '../security/visible.ts'
 import type { AdminPage, AdminPages } from './http.ts'
 
 function json(value: object, status = 200): AdminPage {
@@ -7,32 +10,36 @@ function json(value: object, status = 200): AdminPage {
 /**
  * The pages of the admin port. `/livez`: the process answers. `/readyz`: the node can do its work. `/leader`:
  * 200 only on the leader, for load balancers. `/status` and `/metrics` have more details, and need
- * credentials.
+ * credentials. Each page has only the names that its caller may see.
  */
 export function adminPages(sources: {
-  health: () => { readonly ok: boolean; readonly leader: boolean }
+  health: (restriction?: Restriction) => { readonly ok: boolean; readonly leader: boolean }
   askedWhoLeads?: () => void
   status: () => object
-  metrics: () => Promise<string>
+  metrics: (restriction?: Restriction) => Promise<string>
 }): AdminPages {
-  const open = (make: () => AdminPage) => ({ isOpen: true, make })
-  const guarded = (make: () => AdminPage | Promise<AdminPage>) => ({ isOpen: false, make })
+  const open = (make: AdminPages[string]['make']) => ({ isOpen: true, make })
+  const guarded = (make: AdminPages[string]['make']) => ({ isOpen: false, make })
   return {
     '/livez': open(() => json({ ok: true })),
-    '/readyz': open(() => {
-      const health = sources.health()
+    '/readyz': open((restriction) => {
+      const health = sources.health(restriction)
       return json(health, health.ok ? 200 : 503)
     }),
-    '/leader': open(() => {
+    '/leader': open((restriction) => {
       sources.askedWhoLeads?.()
-      const health = sources.health()
+      const health = sources.health(restriction)
       return json(health, health.leader ? 200 : 503)
     }),
-    '/status': guarded(() => json(sources.status())),
-    '/metrics': guarded(async () => ({
+    '/status': guarded((restriction) => {
+      const answer = { status: sources.status() }
+      const { fields } = operations.status.result
+      return json((restriction ? visible(answer, fields, (one) => restriction.maySee(one)) : answer).status)
+    }),
+    '/metrics': guarded(async (restriction) => ({
       status: 200,
       type: 'text/plain; version=0.0.4',
-      body: await sources.metrics(),
+      body: await sources.metrics(restriction),
     })),
   }
 }

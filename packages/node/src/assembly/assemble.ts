@@ -10,6 +10,7 @@ import { StuckLocks } from '../admin/stuck-locks.ts'
 import { LeaderProbes } from '../duties/leader-probes.ts'
 import { HistorySender } from '../history/history-sender.ts'
 import { TargetProbe } from '../history/target-probe.ts'
+import { MetricConflicts } from '../licenses/metric-conflicts.ts'
 import { Drain } from '../members/drain.ts'
 import { FirstDeclarations } from '../members/first-declarations.ts'
 import { PlannedHandOvers } from '../members/planned-hand-overs.ts'
@@ -87,6 +88,7 @@ function partsOf(context: NodeContext, security: Security, built: Built): Parts 
     backups,
     new NumbersInDoubt(context),
     new EmergencyNumbers(context),
+    new MetricConflicts(context),
     new GapsToDeclare(context),
     new ServiceReport(context),
     new StuckLocks(context, () => clocks.dateMs(context.replica()!.confState.voters)),

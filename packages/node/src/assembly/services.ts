@@ -129,7 +129,7 @@ export function buildServices(
   const clients: Clients = new Clients(context, security, hub, {
     identity: () => report.identity(),
     status: () => report.status(),
-    health: () => report.health(),
+    health: (restriction) => report.health(restriction),
     examine: async () => ({ ok: true, value: { examination: await report.examine() } }),
     alarms: (request) => alarms.exchange(request),
     backup: (request) => backups.read(request),

@@ -1,7 +1,6 @@
 import type { LedgerEvent, Result } from '@tranca/ledger'
 import {
   type AdminRequest,
-  type DecodedRequest,
   encodeRefused,
   type LocalRequest,
   type OperationName,
@@ -17,8 +16,8 @@ import type { LeaderHint } from '../parts/address-book.ts'
 import type { ClientStream } from '../relay/relayed-stream.ts'
 import type { Relays } from '../relay/relays.ts'
 import type { ClientProposal, Replica } from '../replica/replica.ts'
-import type { Access, Principal } from '../security/access.ts'
-import type { Forbidden } from '../security/rights.ts'
+import type { Access } from '../security/access.ts'
+import type { Forbidden, Ownerships } from '../security/forbidden.ts'
 import { Answers } from './answers.ts'
 import type { ClientServices } from './client-services.ts'
 import { Connection, type ConnectionHost } from './connection.ts'
@@ -46,7 +45,7 @@ export class ClientHub implements ConnectionHost {
   readonly #services: ClientServices
   readonly #clock: Clock
   readonly #transport: Transport
-  readonly #access: Access
+  readonly access: Access
   readonly #relays: Relays
   readonly #reception: Reception
   readonly #rarely: RareLog
@@ -89,7 +88,7 @@ export class ClientHub implements ConnectionHost {
       connection.close()
     })
     this.#transport = options.transport
-    this.#access = options.access
+    this.access = options.access
     this.#relays = options.relays
     this.#rarely = new RareLog(options.logger, options.clock)
     this.#reception = new Reception({ ...options, rarely: this.#rarely })
@@ -99,7 +98,7 @@ export class ClientHub implements ConnectionHost {
       rarely: this.#rarely,
       connections: this.#connections,
       bySession: new Map(),
-      namespaceOf: (session) => this.namespaceOf(session),
+      namespaceOf: (session) => this.ownerships()?.namespaceOf(session),
       defect: (error, where) => this.defect(error, where),
     }
     this.#news = new LeaderNews(hub)
@@ -252,17 +251,8 @@ export class ClientHub implements ConnectionHost {
     this.#news.forget(connection)
   }
 
-  namespaceOf(session: number): string | undefined {
-    const view = this.#replica()?.ledger.query({ op: 'session.get', session })
-    return view?.ok ? view.value.namespace : undefined
-  }
-
-  mayUse(principal: Principal, namespace: string): boolean {
-    return this.#access.mayUse(principal, namespace)
-  }
-
-  forbiddenName(principal: Principal, operation: DecodedRequest['operation']): string | undefined {
-    return this.#access.forbiddenName(principal, operation)
+  ownerships(): Ownerships | undefined {
+    return this.#replica()?.ledger
   }
 
   forbade({ who }: Connection, op: OperationName, forbidden: Forbidden): void {

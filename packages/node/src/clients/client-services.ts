@@ -6,6 +6,7 @@ import type { LeaderHint } from '../parts/address-book.ts'
 import type { SetBack } from '../recovery/set-back.ts'
 import type { Principal } from '../security/access.ts'
 import type { RefusedClients } from '../security/refused-clients.ts'
+import type { Restriction } from '../security/rights.ts'
 
 /** The functions that the hub needs from its node. */
 export interface ClientServices {
@@ -25,7 +26,7 @@ export interface ClientServices {
   /** Where the members serve clients. */
   memberAddresses(): readonly string[]
   status(): object
-  health(): object
+  health(restriction?: Restriction): object
   /** What this node finds out about its machine. */
   examine(): Promise<Result>
   /** The fields of `node.certificates` that are about the node itself. */

@@ -12,6 +12,7 @@ import {
   FrameReader,
   type LocalRequest,
   type OperationName,
+  operations,
   ProtocolError,
   type ReadRequest,
   type RequestOf,
@@ -27,10 +28,12 @@ import type { Relay } from '../relay/relay.ts'
 import type { ClientStream } from '../relay/relayed-stream.ts'
 import { openCall } from '../replica/opened-call.ts'
 import type { ClientProposal } from '../replica/replica.ts'
-import type { Principal } from '../security/access.ts'
-import { type Forbidden, namespaceOf } from '../security/rights.ts'
+import type { Access, Principal } from '../security/access.ts'
+import { type Forbidden, forbiddenIn, type Ownerships } from '../security/forbidden.ts'
+import { ALL, type Restriction } from '../security/rights.ts'
 import { missingRole } from '../security/roles.ts'
 import { bindSessionKey, boundKey, withoutKey } from '../security/session-key.ts'
+import { visible } from '../security/visible.ts'
 import { type Vouched, viaOf } from '../security/vouched.ts'
 import type { Share, Turns, Worker } from './turns.ts'
 import type { Unfinished } from './unfinished.ts'
@@ -41,6 +44,7 @@ import type { Started } from './watch-hub.ts'
  * about a request, and the connection writes the answer.
  */
 export interface ConnectionHost {
+  readonly access: Pick<Access, 'rights'>
   readonly turns: Turns<Connection>
   readonly unfinished: Unfinished<Connection>
   /** Who hears what became of this connection's commands. */
@@ -51,14 +55,10 @@ export interface ConnectionHost {
   read(connection: Connection, id: number, request: ReadRequest): void
   admin(connection: Connection, id: number, request: AdminRequest): void
   local(connection: Connection, id: number, request: LocalRequest): void
-  /** @param namespace `''`: all of them */
-  mayUse(principal: Principal, namespace: string): boolean
-  /** A name in the request that the client may not use. */
-  forbiddenName(principal: Principal, operation: DecodedRequest['operation']): string | undefined
   /** A request was refused for the client's role or rights. */
   forbade(connection: Connection, op: OperationName, forbidden: Forbidden): void
-  /** Undefined for a session that is not known here. */
-  namespaceOf(session: number): string | undefined
+  /** Undefined as long as the node takes no part. */
+  ownerships(): Ownerships | undefined
   /** Bytes have arrived: the session behind them lives. */
   heard(connection: Connection): void
   /** There is something to send at the end of this turn. */
@@ -106,6 +106,8 @@ export class Connection implements Worker {
   #software = ''
   /** The ledger knows who speaks for the session. */
   #isNamed = false
+  /** The namespaces of its credential, as the ledger knows them. */
+  #namedRights: readonly string[] | undefined
   #hasAsked = false
   #adminPending = 0
   /** There is another leader, and the client has not been told yet. */
@@ -160,6 +162,11 @@ export class Connection implements Worker {
   /** Who speaks here; known since hello was answered. */
   get principal(): Principal | undefined {
     return this.#principal
+  }
+
+  /** Undefined: it may use and see everything. */
+  get restriction(): Restriction | undefined {
+    return this.#principal && this.#host.access.rights.restrictionOf(this.#principal)
   }
 
   /** For people: by its credentials, by its own word, and from where. */
@@ -232,9 +239,10 @@ export class Connection implements Worker {
     this.#isNamed = false
   }
 
-  /** Once for each session: the ledger has not heard yet who speaks here. */
-  mustBeNamed(): boolean {
-    const isFirst = !this.#isNamed
+  /** Once for each session: the ledger has not heard yet who speaks here. Again when the rights change. */
+  mustBeNamed(rights: readonly string[] | undefined): boolean {
+    const isFirst = !this.#isNamed || rights !== this.#namedRights
+    this.#namedRights = rights
     this.#isNamed = true
     return isFirst
   }
@@ -307,9 +315,20 @@ export class Connection implements Worker {
     return operation
   }
 
-  answer(name: OperationName, id: number, value: object): void {
+  /** What this client may see of the result of an operation, or else of the detail of a refusal. */
+  visible<T extends object>(value: T, name?: OperationName): T {
+    const { restriction } = this
+    if (restriction === undefined) return value
+    const namespaceOf = (session: number) => this.#host.ownerships()?.namespaceOf(session)
+    return visible(value, name && operations[name].result.fields, (ownership) =>
+      restriction.maySee(ownership, namespaceOf),
+    )
+  }
+
+  answer(name: OperationName, id: number, whole: object): void {
     if (this.#isClosed) return
     try {
+      const value = this.visible(whole, name)
       // The ledger's values and the schemas describe the same shapes; the names tie them together.
       if (this.isOfFirstRelease) encodeFirstReleaseOk(this.#writer, name, id, value)
       else encodeOk(this.#writer, name, id, value as never)
@@ -324,7 +343,7 @@ export class Connection implements Worker {
     if (this.#isClosed) return
     if (id === this.#binding?.id && this.#session === 0) this.#binding = undefined
     try {
-      encodeRefused(this.#writer, id, cause, detail)
+      encodeRefused(this.#writer, id, cause, this.visible(detail))
     } catch (error) {
       // The cause says what became of the request, also without its detail.
       this.#host.defect(error, `detail of ${cause}`)
@@ -508,28 +527,37 @@ export class Connection implements Worker {
       const detail = { field: 'acks', value: unseen, ...expecting(expect('earlierIds')) }
       return this.refuse(id, 'malformed', detail)
     }
-    const role = this.#principal?.role
-    const needs = role && missingRole(role, operation.op)
-    const forbidden = needs === undefined ? this.#forbiddenIn(request) : { needs }
+    const forbidden = this.#forbiddenIn(operation)
     if (forbidden === undefined) return this.#dispatch(request, body)
     this.holdAcks(acks)
-    this.forbid(id, operation.op, forbidden)
+    this.#forbid(id, operation.op, forbidden)
   }
 
   /** Refuses a request for the client's role or rights, and tells the audit trail. */
-  forbid(id: number, op: OperationName, forbidden: Forbidden): void {
+  #forbid(id: number, op: OperationName, forbidden: Forbidden): void {
     const { role } = this.#principal!
-    this.refuse(id, 'denied', { role, needs: role, ...forbidden })
+    this.refuse(id, 'denied', {
+      role,
+      needs: role,
+      ...forbidden,
+      ...('isHidden' in forbidden && { namespace: ALL }),
+    })
     this.#host.forbade(this, op, forbidden)
   }
 
-  /** The namespace or the name that the request reaches, if this client may not use it. */
-  #forbiddenIn(request: DecodedRequest): Forbidden | undefined {
-    if (this.#principal === undefined) return undefined
-    const namespace = namespaceOf(request, this.#namespace, (session) => this.#host.namespaceOf(session))
-    if (namespace !== undefined && !this.#host.mayUse(this.#principal, namespace)) return { namespace }
-    const name = this.#host.forbiddenName(this.#principal, request.operation)
-    return name === undefined ? undefined : { name }
+  /** @param session of a `session.call`, for the command in it */
+  #forbiddenIn(operation: DecodedRequest['operation'], session?: number): Forbidden | undefined {
+    const needs = this.#principal && missingRole(this.#principal.role, operation.op)
+    if (needs !== undefined) return { needs }
+    const { restriction } = this
+    if (restriction === undefined) return undefined
+    const ledger = this.#host.ownerships()
+    if (session === undefined) return forbiddenIn(operation, restriction, this, ledger)
+    const namespace = ledger?.namespaceOf(session)
+    // A call for an unknown session is refused before it is proposed.
+    return namespace === undefined
+      ? undefined
+      : forbiddenIn(operation, restriction, { session, namespace }, ledger)
   }
 
   /** Every request is answered, be it with a refusal: from now on its id may be acknowledged. */
@@ -608,10 +636,8 @@ export class Connection implements Worker {
     if (!('call' in opened)) return this.refuse(id, 'invalid', opened)
     const { name, role } = this.#principal!
     // The role and the rights count for what is in it, too.
-    const needs = missingRole(role, opened.operation.op)
-    if (needs !== undefined) return this.forbid(id, opened.operation.op, { needs })
-    const forbidden = this.#host.forbiddenName(this.#principal!, opened.operation)
-    if (forbidden !== undefined) return this.forbid(id, opened.operation.op, { name: forbidden })
+    const forbidden = this.#forbiddenIn(opened.operation, request.session)
+    if (forbidden !== undefined) return this.#forbid(id, opened.operation.op, forbidden)
     this.#host.call(this, boundKey(request.key, { name, role }), {
       kind: 'client',
       session: request.session,

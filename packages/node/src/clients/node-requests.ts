@@ -1,14 +1,21 @@
 import type { Result } from '@tranca/ledger'
-import type { AdminRequest, LocalRequest, OperationName, ReadRequest, RequestOf } from '@tranca/protocol'
+import type {
+  AdminRequest,
+  LocalRequest,
+  OperationName,
+  ReadRequest,
+  RequestOf,
+  ResultOf,
+} from '@tranca/protocol'
 import { limits } from '../limits.ts'
 import type { Answers } from './answers.ts'
 import type { Connection } from './connection.ts'
 import { deedOf } from './deed.ts'
-import { examinationFor } from './examination.ts'
 import type { HubState } from './hub-state.ts'
 import { readWaitMs } from './job-wait.ts'
 import { readFor } from './reads.ts'
 import type { ShownMarks } from './shown-marks.ts'
+import { withStuckHolders } from './stuck-holders.ts'
 import type { WatchRequests } from './watch-requests.ts'
 import { withWhereabouts } from './where-from.ts'
 
@@ -41,7 +48,7 @@ export class NodeRequests {
       connection.readEnded()
       if (connection.isClosed) return
       if (!current) return this.#hub.reception.notLeader(connection, id)
-      let result: ReturnType<typeof readFor>
+      let result: Result
       try {
         result = readFor(connection, request, {
           ledger: replica.ledger,
@@ -52,7 +59,6 @@ export class NodeRequests {
         this.#hub.defect(error, `read ${request.op}`)
         return connection.refuse(id, 'internal')
       }
-      if ('forbidden' in result) return connection.forbid(id, request.op, result.forbidden)
       if (!result.ok && result.cause === 'namespaceBusy') {
         const nowMs = this.#hub.clock.nowMs()
         const sinceMs = busySinceMs ?? nowMs
@@ -101,20 +107,15 @@ export class NodeRequests {
     switch (request.op) {
       case 'hello':
         return this.#hub.reception.hello(connection, id, request)
-      case 'status':
-        return connection.answer('status', id, { status: this.#statusNow() })
+      case 'status': {
+        const { restriction } = connection
+        const rights = { isLimited: restriction !== undefined, namespaces: restriction?.namespaces ?? ['*'] }
+        return connection.answer('status', id, { status: { ...this.#statusNow(), rights } })
+      }
       case 'health':
-        return connection.answer('health', id, { health: this.#hub.services.health() })
+        return connection.answer('health', id, { health: this.#hub.services.health(connection.restriction) })
       case 'node.examine':
-        this.#later(
-          connection,
-          id,
-          request.op,
-          this.#hub.services
-            .examine()
-            .then((result) => examinationFor(connection.principal!, result, this.#hub.access)),
-        )
-        return
+        return this.#later(connection, id, request.op, this.#examine(connection))
       case 'node.certificates': {
         const clients = this.#hub.reception.certificates.list()
         const certificates = { ...this.#hub.services.ownCertificates(), clients }
@@ -159,6 +160,15 @@ export class NodeRequests {
         done()
       },
     )
+  }
+
+  async #examine(connection: Connection): Promise<Result> {
+    const result = await this.#hub.services.examine()
+    if (!result.ok) return result
+    return {
+      ok: true,
+      value: withStuckHolders(connection.visible(result.value as ResultOf<'node.examine'>, 'node.examine')),
+    }
   }
 
   async #readBackup({ who }: Connection, request: RequestOf<'backup.read'>): Promise<Result> {

@@ -11,6 +11,7 @@ import {
 import { refusalOfTarget } from '../environment/history-target.ts'
 import { limits } from '../limits.ts'
 import type { ClientProposal } from '../replica/replica.ts'
+import { ALL } from '../security/rights.ts'
 import type { Answers } from './answers.ts'
 import { CallWaits } from './call-waits.ts'
 import type { Connection } from './connection.ts'
@@ -88,16 +89,23 @@ export class SessionCommands {
       connection.holdAcks(proposal.acks)
       return connection.refuse(proposal.id, refusal.cause, refusal.detail)
     }
-    // The history and the lists tell who did it.
-    const isCall = proposal.call !== undefined
-    if (leavesName.has(operation.op) && (isCall || connection.mustBeNamed())) {
-      replica.proposeDuty({ op: 'session.named', session: proposal.session, by: connection.who })
-    }
+    if (leavesName.has(operation.op)) this.#name(connection, proposal)
     replica.propose(proposal)
     if (opens) this.#credentials.note(connection, 0, operation.key)
     else if (operation.op === 'session.resume')
       this.#credentials.note(connection, operation.session, operation.key)
     if (replica.isFull) this.#onFull()
+  }
+
+  /** The history and the lists tell who did it, and the ledger changes only what its credential may. */
+  #name(connection: Connection, { session, call }: ClientProposal): void {
+    const replica = this.#hub.replica()!
+    const { restriction, who: by } = connection
+    const named = { op: 'session.named', session, by } as const
+    const limited =
+      restriction?.mayUse(ALL) === false ? { ...named, namespaces: restriction.namespaces } : undefined
+    const known = limited && levelOf(limited) <= replica.ledger.level ? limited : undefined
+    if (call !== undefined || connection.mustBeNamed(known?.namespaces)) replica.proposeDuty(known ?? named)
   }
 
   call(connection: Connection, key: Uint8Array, proposal: ClientProposal): void {
@@ -231,6 +239,7 @@ const leavesName: ReadonlySet<OperationName> = new Set([
     .filter(isRecorded)
     .map(({ name }) => name),
   'license.metric',
+  'site.report',
 ])
 
 const INSTALLATION_EXPECTED =

@@ -1,6 +1,7 @@
 import type { LedgerEvent } from '@tranca/ledger'
 import { expect, expecting } from '@tranca/messages'
 import { eventContents, type RequestOf } from '@tranca/protocol'
+import { ownershipOfEvent } from '@tranca/protocol/internal'
 import { limits } from '../limits.ts'
 import type { Connection } from './connection.ts'
 import type { HubState } from './hub-state.ts'
@@ -39,9 +40,10 @@ export class WatchRequests {
     if (watch === undefined) return connection.refuse(id, 'busy', { max: limits.watchesPerConnectionMax })
     const revision = afterRevision ?? this.#watches.latest
     const deliver = (event: LedgerEvent) => {
+      const { restriction } = connection
       // The right was taken away since: the client comes back, and hears why it gets nothing.
-      if (!this.#hub.access.mayUse(connection.principal!, event.namespace)) return connection.close()
-      if (!this.#hub.access.mayHear(connection.principal!, event)) return true
+      if (restriction?.mayUse(event.namespace) === false) return connection.close()
+      if (restriction?.maySee(ownershipOfEvent(event)) === false) return true
       quiet.knownRevision = event.revision
       connection.event({ event: 'watch', watch, change: event })
       return connection.hasRoom()

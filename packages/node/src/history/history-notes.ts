@@ -25,8 +25,8 @@ import type { Part } from '../parts/part.ts'
 import { FrameKind } from '../peers/frames.ts'
 import type { PeerHub } from '../peers/peer-hub.ts'
 import { dutyBytes } from '../replica/duty-bytes.ts'
+import type { Forbidden } from '../security/forbidden.ts'
 import { type Arrival, GATEWAY } from '../security/refused-clients.ts'
-import type { Forbidden } from '../security/rights.ts'
 import { RefusalThrottle } from './refusal-throttle.ts'
 
 /** The connection that brings a note. */

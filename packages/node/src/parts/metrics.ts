@@ -1,4 +1,5 @@
 import { Counter, Gauge, Registry } from 'prom-client'
+import type { Restriction } from '../security/rights.ts'
 import { VERSION } from '../version.ts'
 import { measureProcess } from './process-metrics.ts'
 
@@ -21,10 +22,25 @@ export class Metrics {
   }
 
   /** The text for Prometheus. Each value has the label `cluster`, because one Prometheus may watch several. */
-  page(cluster: string): Promise<string> {
-    const named = Registry.merge([this.registry])
+  async page(cluster: string, restriction?: Restriction): Promise<string> {
+    const named = restriction ? await this.#visibleTo(restriction) : Registry.merge([this.registry])
     named.setDefaultLabels({ cluster })
     return named.metrics()
+  }
+
+  /** A value with the label `namespace` belongs to that namespace, and its other labels may have any name there. */
+  async #visibleTo({ mayUse, hasNames }: Restriction): Promise<Registry> {
+    const registry = new Registry()
+    for (const metric of await this.registry.getMetricsAsJSON()) {
+      const values = metric.values.filter(
+        ({ labels: { namespace } }) => namespace === undefined || (mayUse(String(namespace)) && !hasNames),
+      )
+      registry.registerMetric({
+        name: metric.name,
+        get: async () => ({ ...metric, values }),
+      } as unknown as Gauge)
+    }
+    return registry
   }
 
   /** What its owner counts as it happens. */

@@ -4,6 +4,7 @@ import type { DutyRequest } from '@tranca/protocol'
 import type { Sentence } from '@tranca/tool/sentences'
 import type { Config } from '../config/schema.ts'
 import type { Leadership, Replica } from '../replica/replica.ts'
+import type { Restriction } from '../security/rights.ts'
 
 /** Opens a listener; an address that is not there yet is waited for, where the caller has patience. */
 export type Patiently = <T>(address: string, open: () => Promise<T>) => Promise<T>
@@ -110,7 +111,7 @@ export interface Part {
   /** Why the node cannot do its work, in sentences of `texts/reports.ts`: health is not ok while there is one. */
   complaints?(): readonly Sentence[]
   /** What needs somebody, though the node does its work. */
-  warnings?(): readonly Sentence[]
+  warnings?(restriction?: Restriction): readonly Sentence[]
   /** Its fields of `status`, and of `health`. */
   status?(): object
   health?(): object

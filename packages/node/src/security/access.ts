@@ -1,13 +1,13 @@
 import { createHash, timingSafeEqual } from 'node:crypto'
 import type { CredentialsView } from '@tranca/ledger'
-import type { Behalf, Change, DecodedRequest, RequestOf, Role } from '@tranca/protocol'
+import type { Behalf, RequestOf, Role } from '@tranca/protocol'
 import type { Config } from '../config/schema.ts'
 import { type Identity, plainSerial, type ShownCertificate } from '../environment/identity.ts'
 import { PROBE_NAME } from '../environment/probe-endpoint.ts'
 import { NodeError } from '../errors.ts'
 import { type Credential, isToken, tokenCredential } from './credential.ts'
 import type { RefusalReason } from './refused-clients.ts'
-import { type HistoryLine, Rights } from './rights.ts'
+import { Rights } from './rights.ts'
 
 type Installation = RequestOf<'session.open'>['installation']
 
@@ -42,6 +42,7 @@ const anybody: Principal = { role: 'admin', name: '' }
 export class Access {
   /** Credentials are asked for. */
   isRequired = false
+  rights = new Rights([])
   /** The cluster's list, as far as this member has applied it. */
   list: () => CredentialsView | undefined = () => undefined
   /** The ids of the keys of the authorities that it accepts for clients, by their fingerprints. */
@@ -50,7 +51,6 @@ export class Access {
   #tokens: readonly { readonly principal: Principal; readonly digest: Buffer }[] = []
   #revoked: ReadonlySet<string> = new Set()
   #installations: ReadonlyMap<string, Installation> = new Map()
-  #rights = new Rights([])
 
   constructor(config: Pick<Config, 'cluster' | 'tls' | 'access'>) {
     this.#cluster = config.cluster
@@ -60,31 +60,13 @@ export class Access {
   reload(config: Pick<Config, 'tls' | 'access'>): void {
     const { tokens, installations, revoked, rights } = config.access
     this.#installations = new Map(Object.entries(installations))
-    this.#rights = new Rights(rights)
+    this.rights = new Rights(rights)
     this.isRequired = config.tls !== undefined || tokens.length > 0
     this.#revoked = new Set(revoked.map(plainSerial))
     this.#tokens = tokens.map(({ name, role, sha256 }) => ({
       principal: { name, role, credential: tokenCredential(sha256) },
       digest: Buffer.from(sha256, 'hex'),
     }))
-  }
-
-  /** @param namespace `''`: all of them */
-  mayUse(principal: Principal, namespace: string): boolean {
-    return this.#rights.mayUse(principal, namespace)
-  }
-
-  /** @returns a name in the request that the client may not use */
-  forbiddenName(principal: Principal, operation: DecodedRequest['operation']): string | undefined {
-    return this.#rights.forbiddenName(principal, operation)
-  }
-
-  mayHear(principal: Principal, event: Pick<Change, 'kind' | 'name' | 'value'>): boolean {
-    return this.#rights.mayHear(principal, event)
-  }
-
-  readableLines(principal: Principal, lines: readonly HistoryLine[]): readonly HistoryLine[] {
-    return this.#rights.readableLines(principal, lines)
   }
 
   /** The tokens of the configuration. */

@@ -9,6 +9,9 @@ const en = {
     'counters that are not settled since an emergency: {count}, such as {counter}, which has no number {value}: find the largest number in the ERP (tranca sequence set)',
   issuedTwice:
     'numbers issued twice in an emergency: {count}, such as {value:word} of {counter}: correct the documents, then file gap record {gap} (tranca sequence file --state used)',
+  unsettledCount: 'counters that are not settled since an emergency: {count:word} (tranca doctor names them)',
+  issuedTwiceCount: 'numbers issued twice in an emergency: {count:word} (tranca health names one of them)',
+  mistakeHidden: 'only administrators see the mistake',
   counter: '{name:word} in {namespace:word}',
   transactionLost:
     'numbers whose transactions ended early: {count}. A program went on after an error, so a document may have them or not: settle them, and have the program corrected (tranca sequence reconcile --settle)',
@@ -119,6 +122,9 @@ const ptBr = {
     'contadores não conciliados desde uma emergência: {count}, como {counter:said}, que não tem o número {value}: procure o maior número no ERP (tranca sequence set)',
   issuedTwice:
     'números emitidos duas vezes em uma emergência: {count}, como {value} de {counter:said}: corrija os documentos e depois marque o registro de lacuna {gap} (tranca sequence file --state used)',
+  unsettledCount: 'contadores não conciliados desde uma emergência: {count} (tranca doctor mostra quais)',
+  issuedTwiceCount: 'números emitidos duas vezes em uma emergência: {count} (tranca health mostra um deles)',
+  mistakeHidden: 'só administradores veem o erro',
   counter: '{name} em {namespace}',
   transactionLost:
     'números cujas transações terminaram antes da hora: {count}. Um programa continuou depois de um erro, e um documento pode ter ficado com eles ou não: acerte-os e peça a correção do programa (tranca sequence reconcile --settle)',
