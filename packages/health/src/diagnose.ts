@@ -19,6 +19,7 @@ import { checkLines } from './rules/lines.ts'
 import { checkStuckLocks } from './rules/locks.ts'
 import { checkPlaces } from './rules/losses.ts'
 import * as machines from './rules/machines.ts'
+import { checkMetrics } from './rules/metrics.ts'
 import {
   checkGaps,
   checkNeverReconciled,
@@ -72,6 +73,7 @@ const checks: readonly (readonly [Topic, (facts: Facts) => Finding[]])[] = [
   ['products', checkProducts],
   ['products', checkBlocked],
   ['products', checkGateUnits],
+  ['products', checkMetrics],
   ['locks', checkStuckLocks],
   ['numbers', checkStoppedNumbers],
   ['numbers', checkRefusedCounters],

@@ -255,6 +255,8 @@ export const en = {
     'People wait or are refused in {count:number} more {count:case|cases}. To list the refusals, run: tranca license denials',
   moreProducts:
     '{count:number} more {count:product is|products are} full or nearly full. The list of licenses has them all.',
+  metricDiffers:
+    "Two namespaces report different values of {productName} ({product}) for the company '{company}': {countedIn} reports {counted:number}, and {otherIn} reports {other:number}. Only the latest report counts. If these are two companies, let their programs report different company codes. Customers with contracts of their own need a cluster each.",
   gateHasUnit:
     'A named unit of {productName} ({product}) belongs to {user}, a user that an older gate invented. When all gates are upgraded, free it: tranca license unassign {product:arg} {user:arg} --installation {installation:arg}',
   moreGateUnits:

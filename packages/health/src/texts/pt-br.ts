@@ -259,6 +259,8 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
     'Há pessoas esperando ou recusadas em mais {count:number} {count:caso|casos}. Para listar as recusas, execute: tranca license denials',
   moreProducts:
     'Mais {count:number} {count:produto cheio ou quase cheio|produtos cheios ou quase cheios}. A lista de licenças mostra todos.',
+  metricDiffers:
+    "Dois namespaces informam valores diferentes de {productName} ({product}) para a empresa '{company}': {countedIn} informa {counted:number}, e {otherIn} informa {other:number}. Só vale o valor mais recente. Se são duas empresas, faça os programas informarem códigos de empresa diferentes. Clientes com contratos próprios precisam de um cluster cada um.",
   gateHasUnit:
     'Uma unidade nomeada de {productName} ({product}) está com {user}, um usuário que um gate antigo inventou. Depois de atualizar todos os gates, libere-a: tranca license unassign {product:arg} {user:arg} --installation {installation:arg}',
   moreGateUnits:
