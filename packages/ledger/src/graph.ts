@@ -453,6 +453,8 @@ export abstract class Waiter implements Row, Timed {
   deadlineMs: number
   /** See `wait/overdue.ts`. */
   isOverdue = false
+  /** It waits only for holders: see `wait/passers.ts`. */
+  isPassing = false
   /** Wall clock, epoch ms. */
   readonly sinceMs: number
   /** Tokens of the locks that its task holds meanwhile. */
@@ -554,6 +556,7 @@ export abstract class Waiter implements Row, Timed {
       ...(this.request !== '' && { request: this.request }),
       ...(this.within.length > 0 && { within: this.within }),
       ...(this.isOverdue && { overdue: true }),
+      ...(this.isPassing && { passing: true }),
       claims: this.rowClaims(),
     }
   }

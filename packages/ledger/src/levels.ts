@@ -48,7 +48,7 @@ export const SCOPED_LEVEL = 8
 /** Each grant of a lock keeps its token and its mode, whatever else its owner takes or downgrades. */
 export const OVERLAP_LEVEL = 8
 
-/** A request for a free name passes a queue that waits for its own task: see `lock/passing.ts`. */
+/** A request passes a queue that waits for its own task: see `lock/passing.ts` and `wait/passers.ts`. */
 export const PASSING_LEVEL = 8
 
 /** A request may name a lock several times, and more than 64 locks. */

@@ -471,9 +471,9 @@ export class Model {
   }
 
   #isFree(waiter: Waiting, want: Want): boolean {
-    const isFirst = !this.waiting.some(
-      (w) => w.taken < waiter.taken && w.wants.some((x) => x.name === want.name),
-    )
+    const isFirst =
+      this.#passing.has(waiter) ||
+      !this.waiting.some((w) => w.taken < waiter.taken && w.wants.some((x) => x.name === want.name))
     if (want.name.startsWith('m')) {
       const { total } = this.semaphores.find((s) => s.name === want.name)!
       return isFirst && this.used(want.name) + want.permits <= total
@@ -490,6 +490,9 @@ export class Model {
 
   /** Who waits and may have come to stand in a circle in this step. */
   #suspects: { session: ModelSession; owner: string }[] = []
+
+  /** Those that wait only for holders. */
+  readonly #passing = new WeakSet<Waiting>()
 
   #settle(): void {
     do {
@@ -534,6 +537,17 @@ export class Model {
     for (;;) {
       const cycle = this.#anyCycle(who, starts())
       if (cycle === undefined) return
+      const isHeldUp = cycle.map(({ waiter, want }, at) =>
+        this.#blockers(waiter, want).some(ownedBy(cycle[(at + 1) % cycle.length]!.waiter)),
+      )
+      const passer = cycle.find(
+        ({ want }, at) => want.name.startsWith('l') && !isHeldUp[at] && isHeldUp.at(at - 1),
+      )
+      if (passer !== undefined) {
+        this.#pass(passer.waiter)
+        this.#grantAll()
+        continue
+      }
       const victim = [...cycle].sort(
         (a, b) => a.waiter.priority - b.waiter.priority || b.waiter.taken - a.waiter.taken,
       )[0]!.waiter
@@ -544,6 +558,14 @@ export class Model {
       }))
       this.#answer(victim, refuse('deadlock', { cycle: members }))
       this.#grantAll()
+    }
+  }
+
+  #pass(waiter: Waiting): void {
+    this.#passing.add(waiter)
+    for (const own of this.waiting.filter(ownedBy(waiter))) {
+      const isRival = own.wants.some((x) => waiter.wants.some(({ name }) => name === x.name))
+      if (isRival && own.taken < waiter.taken) this.#pass(own)
     }
   }
 
@@ -582,13 +604,13 @@ export class Model {
           this.locks.some(
             (h) => h.name === want.name && h.session === waiter.session && h.owner === waiter.owner,
           )
-        if (isMine) continue
+        if (isMine || this.#passing.has(waiter)) continue
         // Those further ahead are met through one who waits for its turn here as well.
         const ahead = this.waiting
           .filter((w) => w.taken < waiter.taken && w.wants.some((x) => x.name === want.name))
           .reverse()
         const isInTurn = (w: Waiting): boolean =>
-          !this.locks.some((h) => h.name === want.name && ownedBy(w)(h))
+          !this.#passing.has(w) && !this.locks.some((h) => h.name === want.name && ownedBy(w)(h))
         const last = ahead.findIndex(isInTurn)
         for (const w of last < 0 ? ahead : ahead.slice(0, last + 1)) {
           if (starts.length === 1 && w === starts[0]) return here

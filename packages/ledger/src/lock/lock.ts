@@ -148,13 +148,14 @@ export class LockClaim extends Claim {
   isFree(): boolean {
     const lock = this.resource
     const hold = lock.holdOf(this.waiter.owner)
-    if (hold === undefined) return lock.firstClaim === this && lock.admits(this.exclusive)
+    if (hold === undefined)
+      return (lock.firstClaim === this || this.waiter.isPassing) && lock.admits(this.exclusive)
     if (hold.exclusive || !this.exclusive) return true
     return lock.holdCount === 1 && lock.delay === undefined
   }
 
   queues(): boolean {
-    return this.resource.holdOf(this.waiter.owner) === undefined
+    return !this.waiter.isPassing && this.resource.holdOf(this.waiter.owner) === undefined
   }
 
   isBlockedBy(hold: LockHold): boolean {

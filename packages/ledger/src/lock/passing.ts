@@ -4,8 +4,8 @@ import { PASSING_LEVEL } from '../levels.ts'
 import type { Lock } from './lock.ts'
 
 /**
- * Finds the queues that a request may pass. If a request in the queue waits for a lock that this one's task keeps, a place behind
- * it would close a cycle, although both may take their locks in the same order.
+ * Finds the queues that a request may pass without waiting, as a bundle or an upgrade must. If a request in the queue waits for a
+ * lock that this one's task keeps, a place behind it would close a cycle. `wait/passers.ts` is for requests that wait.
  */
 export class Passing {
   readonly #owner: Owner

@@ -126,12 +126,20 @@ function isAhead({ claims }: Waiter): boolean {
 
 /** From its last claim, at which it closes, back to the first. */
 function circle(last: Claim): Cycle {
-  const waiters: Waiter[] = []
+  const claims: Claim[] = []
   const members: CycleMember[] = []
   for (let claim: Claim | undefined = last; claim !== undefined; claim = claim.waiter.cameFrom) {
     const { owner } = claim.waiter
-    waiters.push(claim.waiter)
+    claims.push(claim)
     members.push({ session: owner.session.id, owner: owner.name, name: nameOf(claim.resource.key) })
   }
-  return cycleOf(waiters.reverse(), members.reverse())
+  claims.reverse()
+  const waiters = claims.map(({ waiter }) => waiter)
+  const isBehind = claims.map((claim, at) => !isHeldUpBy(claim, waiters[(at + 1) % waiters.length]!))
+  return cycleOf(waiters, members.reverse(), isBehind)
+}
+
+function isHeldUpBy(claim: Claim, keeper: Waiter): boolean {
+  const hold = claim.resource.holdOf(keeper.owner)
+  return hold !== undefined && claim.isBlockedBy(hold) && hold.isKeptBy(keeper)
 }

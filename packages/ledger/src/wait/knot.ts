@@ -141,12 +141,14 @@ function nextOf({ owner, ahead, hold }: Obstacle): Waiter[] {
 function circle(last: Step, cameFrom: ReadonlyMap<Waiter, Step | undefined>): Cycle {
   const waiters: Waiter[] = []
   const members: CycleMember[] = []
+  const isBehind: boolean[] = []
   for (let step: Step | undefined = last; step !== undefined; step = cameFrom.get(step.waiter)) {
     const { owner } = step.waiter
     const { name, product } = step.obstacle
     waiters.push(step.waiter)
+    isBehind.push(step.obstacle.ahead !== undefined)
     const member = { session: owner.session.id, owner: owner.name, name }
     members.push(product === undefined ? member : { ...member, product })
   }
-  return cycleOf(waiters.reverse(), members.reverse())
+  return cycleOf(waiters.reverse(), members.reverse(), isBehind.reverse())
 }

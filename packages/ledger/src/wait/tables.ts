@@ -22,6 +22,7 @@ const shape = rowOf({
   request: optional(text),
   within: optional(list(count)),
   overdue: optional(flag),
+  passing: optional(flag),
   claims: oneClaim,
   ofTask: optional(flag),
   scoped: optional(flag),
@@ -42,6 +43,7 @@ export const waiterTable: Table<'w', WaiterRow> = {
       const waiter = restoreWaiter(state, value)
       waiter.stored = true
       waiter.isOverdue = value.overdue === true
+      waiter.isPassing = value.passing === true
       atEnd(() => state.waiters.enqueue(waiter))
     }
   },

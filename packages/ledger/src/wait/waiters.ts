@@ -2,12 +2,14 @@ import { strict as assert } from 'node:assert'
 import type { Core } from '../core.ts'
 import type { Line, Owner, Resource, Session, Waiter } from '../graph.ts'
 import type { Hardlocks } from '../hardlock/hardlocks.ts'
+import { PASSING_LEVEL } from '../levels.ts'
 import { type Refusal, type Result, refuse } from '../result.ts'
 import { Answer } from '../session/answer.ts'
 import { keepAnswer } from '../session/kept-answers.ts'
 import { resultToStore } from '../stored-result.ts'
 import { Candidates } from './candidates.ts'
 import { DeadlockSearch } from './deadlock.ts'
+import { Passers, withOwnAhead } from './passers.ts'
 
 /** A caller that finds the namespace busy repeats the request under the same key, so this answer is not kept. */
 export function isRepeatable(result: Result): boolean {
@@ -27,6 +29,7 @@ export class Waiters {
   /** Lines in which someone may go on now. */
   readonly #lines: Line[] = []
   readonly #candidates = new Candidates()
+  readonly #passers = new Passers()
   /** Owners that wait, and in this step came to hold or queue otherwise: that closes a circle late. */
   readonly #suspects: Owner[] = []
   readonly #search: DeadlockSearch
@@ -54,6 +57,7 @@ export class Waiters {
     waiter.owner.session.waiting.set(waiter.id, waiter)
     if (waiter.request !== '') waiter.owner.session.requests.set(waiter.request, waiter.id)
     for (const claim of waiter.claims) claim.resource.addClaim(claim)
+    if (waiter.isPassing) this.#passers.add(waiter)
     waiter.join()
     if (Number.isFinite(waiter.deadlineMs)) this.#core.timers.set(waiter)
   }
@@ -168,10 +172,12 @@ export class Waiters {
     }
   }
 
-  /** The head of the queue; and the sole holder's own waiters, whose place does not matter. */
+  /** The head of the queue; and the sole holder's own waiters and those that pass, whose place does not matter. */
   #nominate(resource: Resource): void {
     if (resource.firstClaim !== undefined) this.#candidates.push(resource.firstClaim.waiter)
     if (resource.holdCount === 1) this.#nominateAllOf(resource.firstHold!.owner)
+    const passers = this.#passers.at(resource)
+    if (passers !== undefined) for (const waiter of passers) this.#candidates.push(waiter)
   }
 
   #nominateAllOf(owner: Owner): void {
@@ -185,7 +191,7 @@ export class Waiters {
     // A session takes its waiters along when it ends; this is the second look (O3).
     assert(owner.session.alive, `request ${waiter.id} of the ended session ${owner.session.id} still waits`)
     const owners = owner.session.owners
-    const isFirstHold = waiter.claims.some((claim) => claim.queues())
+    const isFirstHold = waiter.isPassing || waiter.claims.some((claim) => claim.queues())
     this.#dequeue(waiter)
     // The owner may have vanished with its last wait; it holds again in this very step.
     owners.set(owner.name, owner)
@@ -203,6 +209,7 @@ export class Waiters {
     waiter.owner.session.waiting.delete(waiter.id)
     waiter.owner.removeWaiter(waiter)
     waiter.leave()
+    if (waiter.isPassing) this.#passers.remove(waiter)
     for (const claim of waiter.claims) {
       const { resource } = claim
       const wasFirst = resource.firstClaim === claim
@@ -224,15 +231,26 @@ export class Waiters {
   }
 
   /**
-   * As long as the owner waits in a circle, through its new waiter or through any: one victim is refused,
-   * the others go on.
+   * As long as the owner waits in a circle, through its new waiter or through any: a request passes its queues,
+   * or else one victim is refused, and the others go on.
    */
   #breakCycles(owner: Owner, waiter: Waiter | undefined): void {
     while (waiter?.gone !== true) {
       const cycle = this.#search.find(owner, waiter)
       if (cycle === undefined) return
-      this.refuse(cycle.victim, cycle.victim.deadlock(cycle.members))
+      if (cycle.passer !== undefined && this.#core.level >= PASSING_LEVEL) this.#letPass(cycle.passer)
+      else this.refuse(cycle.victim, cycle.victim.deadlock(cycle.members))
       this.#grantAll()
+    }
+  }
+
+  #letPass(passer: Waiter): void {
+    for (const waiter of withOwnAhead(passer)) {
+      if (waiter.isPassing) continue
+      waiter.isPassing = true
+      this.#passers.add(waiter)
+      this.#core.rows.mark(waiter)
+      this.#candidates.push(waiter)
     }
   }
 }
