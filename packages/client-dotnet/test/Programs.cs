@@ -173,7 +173,7 @@ internal sealed class Programs
             case "permits":
                 return owner.PermitsAsync(name, (int)request["count"], (int)request["total"], wait, cancellation);
             default:
-                var fields = new { product = request["product"], user = request["user"], @group = request["group"], waitMs = request["waitMs"] };
+                var fields = new { product = request["product"], user = request["user"], @group = request["group"], units = request["units"], waitMs = request["waitMs"] };
                 return owner.LicenseAsync(fields, cancellation);
         }
     }

@@ -135,13 +135,13 @@ class Program {
   }
 
   async #take(asked: Request): Promise<{ readonly answer: Promise<object> }> {
-    const { owner, task, waitMs, names, mode, name, count, total, product, user, group, spec } = asked
+    const { owner, task, waitMs, names, mode, name, count, total, product, user, group, units, spec } = asked
     const [session, key] = [this.#sessionOf(asked.client), randomUUID()]
     const routes: Record<string, [string, string, object?]> = {
       lock: ['POST', '/locks', { names, mode, waitMs }],
       code: ['PUT', `/codes/${name}`],
       permits: ['POST', `/semaphores/${name}/acquire`, { permits: count, total, waitMs }],
-      license: ['POST', '/licenses/checkout', { product, user, group, waitMs }],
+      license: ['POST', '/licenses/checkout', { product, user, group, units, waitMs }],
       number: ['POST', `/sequences/${name}/reserve`, { spec }],
     }
     const [method, path, body] = routes[String(asked.kind)]!

@@ -54,7 +54,7 @@ class Program:
         if kind == "permits":
             return owner.permits(request["name"], request["count"], request["total"], wait_ms)
         if kind == "license":
-            return owner.license(request["product"], request["user"], request["group"], wait_ms=wait_ms)
+            return owner.license(request["product"], request["user"], request["group"], wait_ms=wait_ms, units=request["units"])
         return owner.hold_code(request["name"]) if kind == "code" else owner.reserve(request["name"], spec=request["spec"])
 
     def keep(self, request: Request, handle: Any) -> None:

@@ -157,7 +157,8 @@ public final class Programs {
       case "permits":
         return owner.permits(name, ((Long) request.get("count")).intValue(), ((Long) request.get("total")).intValue(), wait);
       case "license":
-        Map<String, Object> fields = Map.of("user", request.get("user"), "group", request.get("group"), "waitMs", waitMs);
+        Map<String, Object> fields =
+            Map.of("user", request.get("user"), "group", request.get("group"), "units", request.get("units"), "waitMs", waitMs);
         return owner.license((Long) request.get("product"), fields);
       default:
         return owner.reserve(sequenceOf(request));

@@ -85,6 +85,10 @@ export function permitsOf(calls: readonly Call[]): number {
   return calls.reduce((sum, { want }) => sum + (want.kind === 'permits' ? want.count : 0), 0)
 }
 
-export function usersOf(calls: readonly Call[]): Set<string> {
-  return new Set(calls.flatMap(({ want }) => (want.kind === 'license' ? [want.user] : [])))
+export function unitsOf(calls: readonly Call[]): number {
+  const byUser = new Map<string, number>()
+  for (const { want } of calls) {
+    if (want.kind === 'license') byUser.set(want.user, Math.max(want.units, byUser.get(want.user) ?? 0))
+  }
+  return [...byUser.values()].reduce((sum, units) => sum + units, 0)
 }

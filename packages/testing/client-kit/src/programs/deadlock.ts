@@ -4,16 +4,22 @@ import type { Call } from './call.ts'
 
 const overdueMs = 10_000
 
-/** Whether the waits of these calls can have formed a cycle through `refused`. A cycle passes at least one holder. */
+/**
+ * Whether the waits of these calls can have formed a cycle through `refused`. A cycle passes at least one holder, and no place in the
+ * queue of a lock.
+ */
 export function mayBeInCycle(refused: Call, calls: readonly Call[], nowMs: number): boolean {
   const present = calls.filter(({ over }) => over >= refused.began)
   const waiting = present.filter(
     (call) => call.waitMs !== 0 && (call.answered >= refused.began || call.isCanceled),
   )
-  const behind = (call: Call) => waiting.filter((other) => other !== call && other.common(call).length > 0)
+  const behind = (call: Call) =>
+    call.want.kind === 'lock'
+      ? []
+      : waiting.filter((other) => other !== call && other.common(call).length > 0)
   const heldUp = (call: Call) =>
     present
-      .filter((holder) => holder !== call && holder.common(call).length > 0 && mayHaveHeld(holder))
+      .filter((holder) => holder !== call && mayBlock(holder, call) && mayHaveHeld(holder))
       .flatMap((holder) => waiting.filter((wait) => isStuck(holder, wait, nowMs)))
   const beforeHolder = closure([refused], behind)
   return closure([...beforeHolder].flatMap(heldUp), (call) => [...behind(call), ...heldUp(call)]).has(refused)
@@ -26,6 +32,14 @@ export function isDetectable(waiting: readonly Call[], held: readonly Call[]): b
   const isHidden = (call: Call) =>
     call.want.kind === 'license' || (call.want.kind === 'permits' && waitsForOwnTask(call))
   return ![...waiting, ...held].some((call) => call.isOfTask) && !waiting.some(isHidden)
+}
+
+function mayBlock(holder: Call, call: Call): boolean {
+  if (holder.common(call).length === 0) return false
+  if (call.want.kind !== 'lock') return true
+  return holder.owner === call.owner
+    ? holder.isOfTask || call.isOfTask
+    : holder.asksExclusive || call.asksExclusive
 }
 
 /** The answer to a call that still asks may be on its way. */

@@ -1,5 +1,13 @@
 import fc from 'fast-check'
-import { type Action, owners, type Program, permitsTotal, tasksPerOwner, type Want } from './program.ts'
+import {
+  type Action,
+  owners,
+  type Program,
+  permitsTotal,
+  tasksPerOwner,
+  unitsTotal,
+  type Want,
+} from './program.ts'
 
 // A program keeps to one theme, because steps of all kinds together seldom meet each other. Values shrink to the first choice.
 
@@ -48,7 +56,10 @@ const permits = fc.record(
   { kind: oneOf('permits'), count: oneOf(1, 1, 2, 2, permitsTotal, permitsTotal + 1) },
   plain,
 )
-const license = fc.record({ kind: oneOf('license'), user: oneOf('bia', 'caio', 'davi') }, plain)
+const license = fc.record(
+  { kind: oneOf('license'), user: oneOf('bia', 'caio', 'davi'), units: oneOf(1, 1, 1, unitsTotal) },
+  plain,
+)
 const number = oneOf<Want>({ kind: 'number' })
 
 interface Theme {

@@ -1,4 +1,4 @@
-import { type Call, permitsOf, usersOf } from './call.ts'
+import { type Call, permitsOf, unitsOf } from './call.ts'
 import { isDetectable, mayBeInCycle } from './deadlock.ts'
 import { permitsTotal, unitsTotal } from './program.ts'
 import { fact, type View } from './view.ts'
@@ -55,7 +55,7 @@ export class Model {
     Object.assign(call, { state: 'granted', answered: this.round, token, value })
     if (!call.isCertain) return undefined
     if (permitsOf([...certain, call]) > permitsTotal) return 'more permits are held than the semaphore has'
-    if (usersOf([...certain, call]).size > unitsTotal) return 'more people have a license than the key allows'
+    if (unitsOf([...certain, call]) > unitsTotal) return 'more units are held than the key allows'
     if (this.#confirmed.has(value)) return `the number ${value} was confirmed before`
     const rival = certain.find((other) => excludes(other, call))
     if (rival !== undefined) return `${call.name} was granted while ${rival.name} is held`
@@ -204,7 +204,7 @@ export class Model {
       case 'permits':
         return permitsOf([...rivals, call]) > permitsTotal
       case 'license':
-        return !usersOf(before).has(want.user) && usersOf([...rivals, call]).size > unitsTotal
+        return needsUnits(call, before) && unitsOf([...rivals, call]) > unitsTotal
       case 'number':
         return false
     }
@@ -242,19 +242,22 @@ export class Model {
       const { want } = call
       if (want.kind === 'permits')
         return want.count <= permitsTotal && permitsOf([...held, call]) > permitsTotal
-      if (want.kind === 'license')
-        return usersOf([...held, call]).size > unitsTotal && !usersOf(held).has(want.user)
+      if (want.kind === 'license') return unitsOf([...held, call]) > unitsTotal && needsUnits(call, held)
       const bars = (other: Call) =>
         other.owner === call.owner ? sharesTasks(other, call) : call.asksExclusive || other.isExclusive
       return held.some((other) => bars(other) && other.common(call).length > 0)
     }
     const standsBehind = (call: Call, other: Call) =>
-      call.want.kind !== 'license' &&
+      (call.want.kind !== 'license' || needsUnits(call, held)) &&
       other.common(call).some((name) => needs(call, name) || sharesTasks(other, call))
     const waiting = new Set(mayWait.filter(waitsForHolder))
     for (const other of waiting) for (const call of mayWait) if (standsBehind(call, other)) waiting.add(call)
     return waiting
   }
+}
+
+function needsUnits(call: Call, held: readonly Call[]): boolean {
+  return unitsOf([...held, call]) > unitsOf(held)
 }
 
 /** Two calls of one owner that wait for each other inside the client. */
@@ -282,7 +285,7 @@ function judgeModes({ exclusive }: View, held: readonly Call[]): string | undefi
 
 /** The cluster has what the handles say, and nothing else. */
 function judgeFacts({ facts }: View, held: readonly Call[]): string | undefined {
-  const said = new Set([fact.units(usersOf(held).size), ...held.flatMap((call) => factsOf(call, held))])
+  const said = new Set([fact.units(unitsOf(held)), ...held.flatMap((call) => factsOf(call, held))])
   const extra = [...facts].find((one) => !said.has(one))
   const missing = [...said].find((one) => !facts.has(one))
   if (extra === undefined) return missing && `the handles have ${missing}, and the cluster has not`

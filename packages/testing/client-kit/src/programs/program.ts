@@ -9,7 +9,7 @@ export const owners = Object.keys(clientOf) as OwnerName[]
 export const tasksPerOwner = 3
 /** Of the one semaphore. */
 export const permitsTotal = 3
-/** Of the one product, which counts a unit for each user. */
+/** Of the one product, which counts the largest request of each user. */
 export const unitsTotal = 2
 
 export interface LockWant {
@@ -26,7 +26,7 @@ export type Want =
   | LockWant
   | { readonly kind: 'code'; readonly name: string }
   | { readonly kind: 'permits'; readonly count: number }
-  | { readonly kind: 'license'; readonly user: string }
+  | { readonly kind: 'license'; readonly user: string; readonly units: number }
   | { readonly kind: 'number' }
 
 export interface Take {
@@ -88,7 +88,7 @@ function describeWant(want: Want): string {
     case 'permits':
       return `${want.count} of ${permitsTotal} permits`
     case 'license':
-      return `license for ${want.user}`
+      return `${want.units} of ${unitsTotal} units for ${want.user}`
     case 'number':
       return 'number'
   }

@@ -35,6 +35,7 @@ interface Request {
   readonly product: number
   readonly user: string
   readonly group: string
+  readonly units: number
   readonly spec: SequenceSpec
   readonly confirm: boolean
   readonly throws: boolean
@@ -150,11 +151,11 @@ export class ProgramDriver {
     }
   }
 
-  #callOf({ client, owner, handle, waitMs, mode, reentrant, user, group }: Request) {
+  #callOf({ client, owner, handle, waitMs, mode, reentrant, user, group, units }: Request) {
     const wait = { waitMs, signal: this.#cancelers.get(handle)!.signal }
     const [ofLock, ofLicense] = [
       { ...wait, mode, reentrant },
-      { ...wait, user, group },
+      { ...wait, user, group, units },
     ]
     return { owner: this.#clients.get(client)!.owner(owner), wait, ofLock, ofLicense }
   }
@@ -186,9 +187,21 @@ export class ProgramDriver {
   }
 }
 
-function partOf({ kind, names, mode, name, count, total, product, user, group, spec }: Request): BundlePart {
+function partOf({
+  kind,
+  names,
+  mode,
+  name,
+  count,
+  total,
+  product,
+  user,
+  group,
+  units,
+  spec,
+}: Request): BundlePart {
   if (kind === 'lock') return { op: 'lock.acquire', locks: names.map((one) => ({ name: one, mode })) }
-  if (kind === 'license') return { op: 'license.checkout', product, user, group }
+  if (kind === 'license') return { op: 'license.checkout', product, user, group, units }
   if (kind === 'permits') return { op: 'semaphore.acquire', name, permits: count, total }
   return { op: 'sequence.reserve', name, scope: { company: '', branch: '' }, spec }
 }
