@@ -64,7 +64,8 @@ class Holdings:
         holding.token = result.get("token")
         for key, is_first in _granted(operation, fields, result):
             if is_first:
-                self.lose([key], "unknown")
+                # After a resume, the answer of a later grant of a lock can come first. Only an older token proves a loss.
+                self._lose(key, [one for one in self.of(key) if key.kind != "lock" or one.token < result["token"]], "unknown")
             holding.keys[key] = None
             self._by_owner.setdefault(key.owner, {}).setdefault(key, []).append(holding)
         self._all.add(holding)

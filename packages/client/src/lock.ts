@@ -42,6 +42,7 @@ export class Lock extends Held {
       keys,
       isAlone,
       isPlain,
+      lockToken: grant.token,
       isFirst: (at) => counts[at] === 1,
     })
     super(holding)

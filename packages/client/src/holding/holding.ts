@@ -9,6 +9,7 @@ export interface Granted {
   readonly keys: readonly (string | number)[]
   /** Only of a license. */
   readonly token?: number
+  readonly lockToken?: number
   /** For each key: the owner had nothing of it before this grant. */
   readonly isFirst?: (at: number) => boolean
   /** A lock that re-entrant calls of its owner do not enter. */

@@ -74,7 +74,7 @@ export class Holdings {
     const holding = new Holding(granted, this)
     const sent = this.#answered
     for (let at = 0; at < keys.length; at++) {
-      if (isFirst?.(at)) this.#loseKey(owner, kind, keys[at]!, 'unknown')
+      if (isFirst?.(at)) this.#loseOlder(granted, keys[at]!)
     }
     if (this.#end !== undefined) {
       holding.lose(this.#end.error)
@@ -244,6 +244,15 @@ export class Holdings {
   #loseKey(owner: string, kind: HeldKind, key: string | number, reason: string): void {
     const some = this.#of(owner, kind, key)
     if (some !== undefined) for (const holding of [...some]) this.#lose(holding, key, reason)
+  }
+
+  /** After a resume, the answer of a later grant of a lock can come before that of the first. Only an older token proves a loss. */
+  #loseOlder({ owner, kind, lockToken = Number.POSITIVE_INFINITY }: Granted, key: string | number): void {
+    const some = this.#of(owner, kind, key)
+    if (some === undefined) return
+    for (const holding of [...some]) {
+      if ((holding.granted.lockToken ?? 0) < lockToken) this.#lose(holding, key, 'unknown')
+    }
   }
 
   /** The other names of a lock stay in the table: the cluster has them until the lock is released. */

@@ -130,6 +130,26 @@ export const losses: readonly Scenario<AnyStage>[] = [
     },
   },
   {
+    name: 'first-grant-last',
+    expects: 'two grants of one lock stay held if the answer of the first one arrives last',
+    isParallel: true,
+    async run(stage) {
+      await stage.open({ ttlMs: longTtlMs })
+      const [granted, passed] = [latch(), latch()]
+      stage.holdAll(() => {
+        stage.holdAll(undefined)
+        granted.open()
+        return passed.opened
+      }, 'locks')
+      const first = hold(stage, 'lock')
+      await Promise.race([granted.opened, first])
+      const second = await hold(stage, 'lock')
+      passed.open()
+      for (const held of [await first, second]) await held.expectHeld()
+      return 'both are held'
+    },
+  },
+  {
     name: 'slept',
     expects: 'after the machine has slept, nothing is guaranteed until the cluster has answered again',
     isTimed: true,

@@ -107,7 +107,10 @@ final class Holdings {
       owners.computeIfAbsent(holding.owner, any -> new HashMap<>())
           .computeIfAbsent(List.of(holding.kind, name), any -> new LinkedHashSet<>())
           .add(holding);
-      for (Holding older : stale) lose(older, name, "unknown");
+      // After a resume, the answer of a later grant of a lock can come first. Only an older token proves a loss.
+      for (Holding other : stale) {
+        if (!holding.kind.equals("lock") || other.token < holding.token) lose(other, name, "unknown");
+      }
       if (holding.isAlone) turns.setHeldAlone(holding.owner, name, true);
       else if (holding.kind.equals("lock") && turns.isHeldAlone(holding.owner, name)) holding.isIntruder = true;
     }
