@@ -1,8 +1,10 @@
 // Needs: cluster
+
 import { createHash } from 'node:crypto'
 import { connect, openAdmin, type Session } from '@tranca/client'
 import { formatKeyFile, generateKeyPair, signKey } from '@tranca/license-key'
 import { exampleLicense } from '@tranca/license-key/example'
+import { causeText, Wording } from '@tranca/messages'
 import t from 'tap'
 import { gapless, TestCluster } from './cluster-kit.ts'
 
@@ -88,6 +90,10 @@ t.test('a refusal names only the holders of the own namespaces', async (t) => {
       detail.holders.map(({ user }: { user: string }) => user),
     )
   t.strictSame([await holders(bakery), await holders(garage)], [[], ['mechanic']])
+  t.match(
+    await signIn(bakery, 'late', SINGLE).catch((error) => causeText(error, new Wording('en'))),
+    /Held by other users/,
+  )
   const { denials } = await bakery.request({ op: 'license.denials', limit: 1 })
   t.strictSame(
     denials.map(({ namespace, holders }) => [namespace, holders]),

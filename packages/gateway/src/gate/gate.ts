@@ -5,6 +5,7 @@ import { badField, certificateFiles, createHttpServer, Exchange, type Explain, H
 import { type Log, loggerOf } from '@tranca/http/log'
 import { expect } from '@tranca/messages'
 import { parseAddress } from '@tranca/protocol'
+import { ownershipIn } from '@tranca/protocol/internal'
 import { trackConnections } from '@tranca/tool/internal/connections'
 import { explainError } from '../explain.ts'
 import { limits } from '../limits.ts'
@@ -207,7 +208,22 @@ function asRefusal(error: unknown): unknown {
     code: string
     detail?: Readonly<Record<string, unknown>>
   }
-  return new HttpError(503, code, code === 'notAssigned' ? ONLY_NAMED : message, detail)
+  return new HttpError(
+    503,
+    code,
+    code === 'notAssigned' ? ONLY_NAMED : message,
+    detail && withoutUsers(detail),
+  )
+}
+
+/** The gate's callers show no credentials, so they learn neither who has the units nor for whom a rule keeps them. */
+function withoutUsers({
+  holders,
+  rule,
+  ...rest
+}: Readonly<Record<string, unknown>>): Record<string, unknown> {
+  const isRuleOwn = rule !== undefined && ownershipIn(undefined, rule, rest).namespace === undefined
+  return { ...rest, ...(holders !== undefined && { holders: [] }), ...(isRuleOwn && { rule }) }
 }
 
 function lossOf({ lossReason: reason }: Grant): HttpError {

@@ -13,6 +13,8 @@ export const causesEn = {
   'word.network': 'network',
   'word.all': 'all',
   'say.holder': "'{owner}' of {client} (session {session}, since {since}, token {token})",
+  'say.otherUsers': 'other users',
+  'say.ruleHidden': 'an administrator can name the rule',
   'say.nobody': 'nobody',
   'say.atLeastMore': '{shown} and at least {more} more',
   'say.licenseHolder': "'{user}' ({owner} of {client}, session {session}, since {since})",

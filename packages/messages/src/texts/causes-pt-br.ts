@@ -14,6 +14,8 @@ export const causesPtBr: Readonly<Record<keyof typeof causesEn, string>> = {
   'word.network': 'rede',
   'word.all': 'todos',
   'say.holder': "'{owner}' de {client} (sessão {session}, desde {since}, token {token})",
+  'say.otherUsers': 'outros usuários',
+  'say.ruleHidden': 'um administrador pode informar a regra',
   'say.nobody': 'ninguém',
   'say.atLeastMore': '{shown} e pelo menos mais {more}',
   'say.licenseHolder': "'{user}' ({owner} de {client}, sessão {session}, desde {since})",

@@ -16,12 +16,13 @@ export function licenseFields(detail: Fields, texts: Wording): TextValues {
   const metric = typeof limit === 'number' ? `${product} ${wanted}/${limit}` : '-'
   // Whoever has a grant that is not the asker's is named in the detail itself.
   const holders = typeof detail.owner === 'string' ? [detail] : listOf(detail.holders)
+  const areHidden = holders.length === 0 && tried.some(({ used }) => Number(used) > 0)
   const names = tried.map((one) => textOf(one.name) || textOf(one.product))
   return {
     name: textOf(feature) || names[0] || textOf(product) || textOf(grant) || '?',
     products: tried.length === 0 ? metric : productsText(tried),
-    rule: ruleText(detail.rule, texts),
-    holders: licenseHoldersText(holders, texts),
+    rule: detail.rule === undefined ? texts.get('say.ruleHidden') : ruleText(detail.rule, texts),
+    holders: areHidden ? texts.get('say.otherUsers') : licenseHoldersText(holders, texts),
     queued: typeof detail.queued === 'number' ? detail.queued : 0,
     earliest:
       typeof detail.earliestFreeMs === 'number'
