@@ -27,7 +27,7 @@ import {
   stayAlive,
   writeSession,
 } from './session.ts'
-import { inWords, writtenIn } from './written.ts'
+import { inWords, requires, writtenIn } from './written.ts'
 
 type Values = Readonly<Record<string, unknown>>
 /** Names and types were checked by the schema; which operation it is decides the route. */
@@ -65,7 +65,9 @@ export async function runCommand(
   const isAdmins = operations[route.op].role === 'admin'
   const request = requestKeyOf(exchange, isAdmins)
   const body = await exchange.json()
-  const { leaseMs, stateless, namespace } = besideIn(body)
+  const { leaseMs, stateless, namespace } = besideIn(
+    requires(route, 'leaseMs') ? { ...body, leaseMs: 0 } : body,
+  )
   const asked = commandOf(exchange, parameters, route, body)
   const given = sessionOf(exchange)
   if (given !== undefined && namespace !== undefined) {

@@ -22,7 +22,7 @@ export function writtenIn(route: CommandRoute, body: Values): Record<string, unk
   const written: Record<string, unknown> = {}
   for (const name of Object.keys(body)) {
     const value = body[name]
-    if (value === null || beside.has(name)) continue
+    if (value === null || (beside.has(name) && !requires(route, name))) continue
     const schema = Object.hasOwn(own, name) ? own[name]! : undefined
     if (schema === undefined) {
       const known = namesIn(route)
@@ -36,6 +36,10 @@ export function writtenIn(route: CommandRoute, body: Values): Record<string, unk
   }
   return written
 }
+
+/** A field that the operation itself requires is its own, as `leaseMs` of `site.terms`. */
+export const requires = ({ op }: CommandRoute, field: string): boolean =>
+  operations[op].request.fields.some(({ name, presence }) => name === field && presence === 'required')
 
 /** By path and operation: made with the first request. */
 const allNames = new Map<string, ReadonlySet<string>>()
