@@ -13,6 +13,7 @@ import {
   sendPage,
 } from '@tranca/http'
 import { type Log, loggerOf } from '@tranca/http/log'
+import type { Scope } from '@tranca/protocol'
 import type { Logger } from 'pino'
 import { AuditTrail } from './callers/audit-trail.ts'
 import type { Caller, Cluster } from './callers/caller.ts'
@@ -22,7 +23,7 @@ import { SignIns } from './callers/sign-ins.ts'
 import { Emergency, type EmergencyOptions } from './emergency/emergency.ts'
 import { explainError } from './explain.ts'
 import { addOpenApi } from './openapi/routes.ts'
-import { Router } from './routes/router.ts'
+import { type Endpoint, Router } from './routes/router.ts'
 import { addRoutes, counted } from './routes/routes.ts'
 import { addSignInRoutes } from './routes/sign-in.ts'
 
@@ -57,6 +58,8 @@ export interface ExtraRoute {
   readonly path: string
   /** Anybody may ask, without credentials; `caller` is then the gateway itself, with all its rights. */
   readonly isOpen?: boolean
+  /** A caller that is limited to namespaces is denied `cluster`. Default: `cluster`, and `public` with `isOpen`. */
+  readonly scope?: Scope
   readonly answer: (exchange: Exchange, caller: Caller) => Promise<void>
 }
 
@@ -99,8 +102,8 @@ export class Gateway {
     addRoutes(this.#router, { callers: this.#callers, signIns, emergency: this.#emergency })
     addSignInRoutes(this.#router, { callers: this.#callers, signIns, trail: this.#trail })
     addOpenApi(this.#router)
-    for (const { method, path, isOpen, answer } of routes) {
-      this.#router.add(method, path, async (exchange) => {
+    for (const { method, path, isOpen, scope = isOpen ? 'public' : 'cluster', answer } of routes) {
+      this.#router.add(method, path, scope, async (exchange) => {
         const caller = await (isOpen ? this.#callers.own() : this.#callers.of(exchange))
         await counted(caller, () => answer(exchange, caller))
       })
@@ -112,6 +115,11 @@ export class Gateway {
     const host = this.#options.listen.replace(/:\d+$/, '')
     const shown = host === '0.0.0.0' || host === '[::]' ? 'localhost' : host
     return `http${this.#isTls ? 's' : ''}://${shown}:${this.#listening?.port ?? 0}`
+  }
+
+  /** All routes that it answers, without the static files. */
+  get endpoints(): readonly Endpoint[] {
+    return this.#router.endpoints
   }
 
   async start(): Promise<void> {
@@ -136,8 +144,10 @@ export class Gateway {
       this.#safety.check(request.headers)
       const site = sites.find(({ path }) => `${exchange.path}/`.startsWith(path))
       if (site !== undefined) return await sendPage(exchange, site)
-      const { handler, parameters } = this.#router.find(exchange.method, exchange.path)
-      await handler(exchange, parameters)
+      const { target, parameters } = this.#router.find(exchange.method, exchange.path)
+      // The nodes refuse a forwarded operation themselves, and write that into the audit trail.
+      if (target.scope === 'cluster' && target.op === undefined) await this.#denyTenant(exchange)
+      await target.handler(exchange, parameters)
       if (exchange.method !== 'GET' && exchange.header('tranca-page') !== undefined) onPageChange?.()
     } catch (error) {
       if (!(error instanceof Error && 'code' in error)) {
@@ -148,6 +158,14 @@ export class Gateway {
       this.#recordRefusal(exchange, error)
       if (!exchange.isGone) exchange.fail(error)
     }
+  }
+
+  /** @throws HttpError 403 for a caller that is limited to namespaces */
+  async #denyTenant(exchange: Exchange): Promise<void> {
+    const caller = await this.#callers.of(exchange)
+    if ((await caller.rights()).namespaces === undefined) return
+    const { role } = await caller.principal()
+    throw new HttpError(403, 'denied', 'this needs the right to all namespaces', { role, namespace: '' })
   }
 
   /** A request that showed a token or a certificate in vain. */

@@ -11,6 +11,7 @@
 export type { Exchange, Explain, Language, ServerCredentials, Site } from '@tranca/http'
 export type { Caller, Cluster } from './callers/caller.ts'
 export type { People, Person } from './callers/people.ts'
+export type { Rights } from './callers/rights.ts'
 export type { SignedIn } from './callers/sign-ins.ts'
 export type { EmergencyOptions } from './emergency/emergency.ts'
 export { type GateConfig, loadGateConfig } from './gate/config.ts'

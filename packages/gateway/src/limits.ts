@@ -16,6 +16,11 @@ export const limits = {
   changeIdleMs: 1_000,
   /** After this time the nodes are asked again who a caller is: tokens and certificates can be withdrawn. */
   callerAgeMs: 60_000,
+  /** After this time the nodes are asked again for a caller's rights by namespace, which a reload can change. */
+  rightsAgeMs: 1_000,
+  /** The leader has this long to name the rights before all members are asked, and then they have this long. */
+  rightsLeaderMs: 250,
+  rightsWaitMs: 1_000,
   /** A caller that the nodes do not know is not asked about again for this time. */
   strangerMs: 2_000,
   /** Requests of one caller that wait for an answer at the same time; more are refused with `busy`. */

@@ -19,6 +19,7 @@ import { addressOf } from './audit-trail.ts'
 import { currentTransport } from './current-transport.ts'
 import { Marks } from './marks.ts'
 import { Releases } from './releases.ts'
+import { defaultNamespace, type Rights, RightsReader, unlimited } from './rights.ts'
 
 /** How the gateway itself reaches the nodes. */
 export interface Cluster {
@@ -51,6 +52,7 @@ export class Caller {
   #askedMs = Number.NEGATIVE_INFINITY
   #asking: Promise<Principal> | undefined
 
+  readonly #rights: RightsReader
   readonly #options: ConnectOptions
   /** For a connection that names the caller's address: the nodes believe that only with the gateway's certificate. */
   readonly #vouching: ConnectOptions
@@ -100,22 +102,24 @@ export class Caller {
     })
     this.marks = new Marks(this.admin)
     this.releases = new Releases(this.admin)
+    this.#rights = new RightsReader(this.admin, nodes)
   }
 
   /**
    * Runs with a session that has the rights of this caller and ends with the work: for what changes the cluster.
    *
-   * @param namespace of the names that the work uses
+   * @param namespace of the names that the work uses; default: one that this caller may use
    * @param exchange the history names the address of this request
    */
   async withSession<T>(
     work: (session: Session) => Promise<T>,
-    namespace = 'monitor',
+    namespace?: string,
     exchange?: Exchange,
   ): Promise<T> {
     const deadlineMs = limits.answerMs
     const options = exchange ? { ...this.#vouching, from: addressOf(exchange) } : this.#options
-    return withSession({ ...options, namespace, ttlMs: deadlineMs, deadlineMs }, work)
+    const place = namespace ?? defaultNamespace(await this.rights())
+    return withSession({ ...options, namespace: place, ttlMs: deadlineMs, deadlineMs }, work)
   }
 
   /**
@@ -164,6 +168,16 @@ export class Caller {
       this.#asking = undefined
     })
     return this.#asking
+  }
+
+  /** Administrators are never limited. */
+  async rights(): Promise<Rights> {
+    return this.#principal?.role === 'admin' ? unlimited : this.#rights.get()
+  }
+
+  /** The name of its credential, as the nodes said last. */
+  get name(): string | undefined {
+    return this.#principal?.name
   }
 
   /** The nodes have said recently who it is. */

@@ -86,7 +86,7 @@ export class LocalGrants {
       }
     }
     if (op !== 'license.checkin' && op !== 'license.renew') return command
-    const given = this.#given.get(Number(command.grant))
+    const given = this.#ownGrant(asked)
     const taken = given && (await take(given))
     // It stays known by its number for a while: the answer may be lost, and then the program asks again.
     if (given !== undefined && op === 'license.checkin') given.returnedMs = performance.now()
@@ -151,8 +151,8 @@ export class LocalGrants {
 
   /** A grant for everybody who asks, whatever the contract says. The same request gets the same one. */
   #checkOut(asked: Asked): Values {
-    const { command, request } = asked
-    const key = textOf(request)
+    const { command } = asked
+    const key = keyOf(asked)
     const known = this.#given.get(this.#grants.get(key) ?? 0)
     if (known !== undefined) return known.answer
     this.#mustHaveRoom(this.#given)
@@ -171,7 +171,7 @@ export class LocalGrants {
 
   async #checkIn(asked: Asked): Promise<Values> {
     const grant = Number(asked.command.grant)
-    const given = this.#given.get(grant)
+    const given = this.#ownGrant(asked)
     const taken = await given?.taken
     if (taken !== undefined) this.#returnLater({ ...asked, command: { ...asked.command, grant: taken } })
     else if (grant < FIRST_GRANT) this.#returnLater(asked)
@@ -207,6 +207,12 @@ export class LocalGrants {
     return { released: ended.length }
   }
 
+  /** The numbers of grants are easy to guess, so a grant is known only to the credential that got it. */
+  #ownGrant({ caller, command }: Asked): Given | undefined {
+    const given = this.#given.get(Number(command.grant))
+    return given?.caller.name === caller.name ? given : undefined
+  }
+
   /** Looks at all grants. */
   #givenTo({ session }: Asked): [number, Given][] {
     const text = writeSession(session!)
@@ -228,12 +234,12 @@ export class LocalGrants {
     const given = this.#given.get(grant)
     if (given === undefined) return
     this.#given.delete(grant)
-    this.#grants.delete(textOf(given.request))
+    this.#grants.delete(keyOf(given))
     if (given.taken === undefined) given.caller.owed--
   }
 
   #returnLater(asked: Asked): void {
-    const key = textOf(asked.request)
+    const key = keyOf(asked)
     if (this.#returned.has(key)) return
     this.#mustHaveRoom(this.#returned)
     this.#returned.set(key, asked)
@@ -248,6 +254,8 @@ export class LocalGrants {
     })
   }
 }
+
+const keyOf = ({ request, caller }: Asked): string => `${textOf(request)} ${caller.name}`
 
 /**
  * The cluster grants the license again, once.

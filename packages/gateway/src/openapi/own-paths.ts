@@ -47,6 +47,11 @@ const opened = (name: string) => {
 const person = object({
   name: text('Empty: the cluster asks nobody for credentials.'),
   role: text('What the caller may do.'),
+  namespaces: {
+    type: 'array',
+    items: { type: 'string' },
+    description: 'Only if the caller is limited to namespaces: their names, or prefixes that end with `*`.',
+  },
   page: text('For pages: what changes something needs this text in `Tranca-Page`.'),
   method: text('How the person has signed in: `password`, `directory` or `token`.'),
   passwordHelp: text('Where a person of the directory changes the password.'),

@@ -17,7 +17,7 @@ export function addOpenApi(router: Router): void {
   for (const [path, type, make] of texts) {
     // Made when somebody asks for the first time.
     let made: { readonly text: string; readonly etag: string } | undefined
-    router.add('GET', path, ({ method, request, response }) => {
+    router.add('GET', path, 'public', ({ method, request, response }) => {
       made ??= withTag(make())
       const { text, etag } = made
       const headers = { 'content-type': type, 'cache-control': 'no-cache', etag }

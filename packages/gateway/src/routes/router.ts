@@ -1,29 +1,46 @@
 import { type Exchange, HttpError } from '@tranca/http'
 import { expect, expecting } from '@tranca/messages'
+import { type OperationName, operations, type Scope } from '@tranca/protocol'
 
 export type Parameters = ReadonlyMap<string, string>
 /** Answers a request; a thrown error becomes a problem document. */
 export type Handler = (exchange: Exchange, parameters: Parameters) => Promise<void> | void
 
+/** One entry of the table of routes. */
+export interface Endpoint {
+  readonly method: string
+  readonly path: string
+  readonly scope: Scope
+  /** The operation that it only forwards, and whose scope it has. */
+  readonly op?: OperationName
+}
+
+type Target = Endpoint & { readonly handler: Handler }
+
 interface Route {
   readonly parts: readonly string[]
-  readonly handlers: Map<string, Handler>
+  readonly handlers: Map<string, Target>
 }
 
 /** Finds the handler of a path such as `/v1/locks/{name}`. Names in a path are URL-encoded, slashes included. */
 export class Router {
+  readonly endpoints: Endpoint[] = []
   /** Paths without parameters, which are most. */
   readonly #fixed = new Map<string, Route>()
   /** By the number of parts and the first ones, up to the first parameter: few are looked at for one request. */
   readonly #open = new Map<string, Route[]>()
 
-  add(method: string, path: string, handler: Handler): void {
+  add(method: string, path: string, scope: Scope | { readonly op: OperationName }, handler: Handler): void {
+    const declared =
+      typeof scope === 'string' ? { scope } : { scope: operations[scope.op].scope, op: scope.op }
+    const endpoint = { method, path, ...declared }
     const parts = path.split('/')
     const near = this.#open.get(nearnessOf(parts)) ?? []
     const known = this.#fixed.get(path) ?? near.find((route) => route.parts.join('/') === path)
     const route = known ?? { parts, handlers: new Map() }
     if (route.handlers.has(method)) throw new Error(`${method} ${path} has two handlers`)
-    route.handlers.set(method, handler)
+    route.handlers.set(method, { ...endpoint, handler })
+    this.endpoints.push(endpoint)
     if (known === undefined) {
       if (path.includes('{')) this.#open.set(nearnessOf(parts), [...near, route])
       else this.#fixed.set(path, route)
@@ -31,7 +48,7 @@ export class Router {
   }
 
   /** @throws HttpError 404, 405 */
-  find(method: string, path: string): { readonly handler: Handler; readonly parameters: Parameters } {
+  find(method: string, path: string): { readonly target: Target; readonly parameters: Parameters } {
     const fixed = this.#fixed.get(path)
     const found = fixed ? { route: fixed, parameters: none } : this.#match(path)
     if (found === undefined) {
@@ -39,8 +56,8 @@ export class Router {
       throw new HttpError(404, 'notFound', `there is nothing at '${path}'`, detail)
     }
     const { handlers } = found.route
-    const handler = handlers.get(method) ?? (method === 'HEAD' ? handlers.get('GET') : undefined)
-    if (handler !== undefined) return { handler, parameters: found.parameters }
+    const target = handlers.get(method) ?? (method === 'HEAD' ? handlers.get('GET') : undefined)
+    if (target !== undefined) return { target, parameters: found.parameters }
     const possible = [...handlers.keys(), ...(handlers.has('GET') ? ['HEAD'] : [])].join(', ')
     const detail = { field: '(method)', value: method, expected: possible }
     throw new HttpError(405, 'notAllowed', `${method} is not possible at '${path}'`, detail)

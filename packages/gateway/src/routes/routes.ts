@@ -27,20 +27,20 @@ interface Parts {
 /** Everything below `/v1`. */
 export function addRoutes(router: Router, { callers, signIns, emergency }: Parts): void {
   for (const route of operationRoutes) {
-    router.add(route.method, route.path, async (exchange, parameters) => {
+    router.add(route.method, route.path, route, async (exchange, parameters) => {
       const caller = await callers.of(exchange)
       await counted(caller, () => askOperation(exchange, parameters, caller, route))
     })
   }
   for (const route of [...commandRoutes, ...namedCommands]) {
     const place = { route, emergency }
-    router.add(route.method, route.path, async (exchange, parameters) => {
+    router.add(route.method, route.path, route, async (exchange, parameters) => {
       const caller = await callers.of(exchange)
       await counted(caller, () => runCommand(exchange, parameters, caller, place))
     })
   }
   addSessionRoutes(router, callers, emergency)
-  router.add('POST', '/v1/holdings/check', async (exchange) => {
+  router.add('POST', '/v1/holdings/check', 'namespace', async (exchange) => {
     const caller = await callers.of(exchange)
     await counted(caller, () => checkHoldings(exchange, caller, emergency))
   })
@@ -51,8 +51,10 @@ export function addRoutes(router: Router, { callers, signIns, emergency }: Parts
     if (session !== undefined) await renew(exchange, caller, session)
     return caller
   }
-  router.add('GET', '/v1/events', async (exchange) => sendEvents(exchange, await asker(exchange)))
-  router.add('GET', '/v1/nodes', async (exchange) => {
+  router.add('GET', '/v1/events', 'namespace', async (exchange) =>
+    sendEvents(exchange, await asker(exchange)),
+  )
+  router.add('GET', '/v1/nodes', 'namespace', async (exchange) => {
     const caller = await asker(exchange)
     const reports = await counted(caller, () => caller.admin.statusOfAll({ signal: exchange.signal }))
     const nodes = reports.map((report) =>
@@ -60,9 +62,11 @@ export function addRoutes(router: Router, { callers, signIns, emergency }: Parts
     )
     exchange.send(200, { nodes })
   })
-  router.add('GET', '/v1/me', async (exchange) => {
-    const { name, role } = await (await asker(exchange)).principal()
-    exchange.send(200, { name, role, ...signIns.about(exchange) })
+  router.add('GET', '/v1/me', 'public', async (exchange) => {
+    const caller = await asker(exchange)
+    const { name, role } = await caller.principal()
+    const { namespaces } = await caller.rights()
+    exchange.send(200, { name, role, namespaces, ...signIns.about(exchange) })
   })
 }
 

@@ -22,7 +22,7 @@ import { inWords } from './written.ts'
 
 /** Sessions, their signs of life, their owners, and requests that wait for long. */
 export function addSessionRoutes(router: Router, callers: Callers, emergency: Emergency | undefined): void {
-  router.add('POST', '/v1/sessions', async (exchange) => {
+  router.add('POST', '/v1/sessions', 'namespace', async (exchange) => {
     const caller = await callers.of(exchange)
     const given = withoutNulls(await exchange.json())
     const { namespace, client, type = 'production', ttlMs = 60_000, key, ...more } = given
@@ -37,14 +37,14 @@ export function addSessionRoutes(router: Router, callers: Callers, emergency: Em
     else told(exchange, caller, session)
     exchange.send(200, { session: writeSession(session), ttlMs: session.ttlMs })
   })
-  router.add('PUT', '/v1/sessions/{session}/alive', async (exchange, parameters) => {
+  router.add('PUT', '/v1/sessions/{session}/alive', 'namespace', async (exchange, parameters) => {
     const session = readSession(parameters.get('session')!, 'session')
     const caller = await callers.of(exchange)
     if (emergency?.isActive) withoutCluster(exchange)
     else await renew(exchange, caller, session)
     exchange.send(204, undefined)
   })
-  router.add('DELETE', '/v1/sessions/{session}', async (exchange, parameters) => {
+  router.add('DELETE', '/v1/sessions/{session}', 'namespace', async (exchange, parameters) => {
     const session = readSession(parameters.get('session')!, 'session')
     const caller = await callers.of(exchange)
     const command = { op: 'session.close' } as const
@@ -58,7 +58,7 @@ export function addSessionRoutes(router: Router, callers: Callers, emergency: Em
     }
     exchange.send(204, undefined)
   })
-  router.add('PUT', '/v1/owners', async (exchange) => {
+  router.add('PUT', '/v1/owners', 'namespace', async (exchange) => {
     const caller = await callers.of(exchange)
     const session = mustHaveSession(exchange)
     const { alive } = await exchange.json()
@@ -74,12 +74,12 @@ export function addSessionRoutes(router: Router, callers: Callers, emergency: Em
     told(exchange, caller, session)
     exchange.send(200, answer)
   })
-  router.add('GET', '/v1/requests/{request}', async (exchange, parameters) => {
+  router.add('GET', '/v1/requests/{request}', 'namespace', async (exchange, parameters) => {
     const session = mustHaveSession(exchange)
     const request = readUuid(parameters.get('request')!, 'request')
     await awaitRequest(exchange, await callers.of(exchange), session, request)
   })
-  router.add('DELETE', '/v1/requests/{request}', async (exchange, parameters) => {
+  router.add('DELETE', '/v1/requests/{request}', 'namespace', async (exchange, parameters) => {
     const session = mustHaveSession(exchange)
     const request = readUuid(parameters.get('request')!, 'request')
     const { admin } = await callers.of(exchange)

@@ -14,7 +14,7 @@ interface Parts {
 
 /** How people come and go, and change their password. */
 export function addSignInRoutes(router: Router, { callers, signIns, trail }: Parts): void {
-  router.add('POST', '/v1/sign-in', async (exchange) => {
+  router.add('POST', '/v1/sign-in', 'public', async (exchange) => {
     const shown = await signIns.read(exchange)
     const caller = await callers.prove(proofOf(shown)).catch((error: unknown) => {
       const isBadToken = shown.kind === 'token' && error instanceof HttpError && error.status === 401
@@ -24,16 +24,17 @@ export function addSignInRoutes(router: Router, { callers, signIns, trail }: Par
       throw error
     })
     const { name, role } = await caller.principal()
+    const { namespaces } = await caller.rights()
     const about = signIns.begin(exchange, shown, { name, role })
     trail.record(exchange, { kind: 'signIn.accepted', who: name, name, value: role, reason: about.method })
-    exchange.send(200, { name, role, ...about })
+    exchange.send(200, { name, role, namespaces, ...about })
   })
-  router.add('POST', '/v1/sign-out', (exchange) => {
+  router.add('POST', '/v1/sign-out', 'public', (exchange) => {
     const name = signIns.end(exchange)
     if (name !== undefined) trail.record(exchange, { kind: 'signIn.ended', who: name, name })
     exchange.send(204, undefined)
   })
-  router.add('POST', '/v1/me/password', async (exchange) => {
+  router.add('POST', '/v1/me/password', 'public', async (exchange) => {
     await callers.of(exchange)
     await signIns.changePassword(exchange, (proof) => callers.prove(proof))
     exchange.send(204, undefined)
@@ -46,11 +47,11 @@ export function addSignInRoutes(router: Router, { callers, signIns, trail }: Par
       throw new HttpError(403, 'denied', 'only for administrators', { role, needs: 'admin' })
     return name
   }
-  router.add('GET', '/v1/sign-ins', async (exchange) => {
+  router.add('GET', '/v1/sign-ins', 'cluster', async (exchange) => {
     await administrator(exchange)
     exchange.send(200, { people: signIns.list() })
   })
-  router.add('POST', '/v1/sign-ins/end', async (exchange) => {
+  router.add('POST', '/v1/sign-ins/end', 'cluster', async (exchange) => {
     const who = await administrator(exchange)
     const { name } = await exchange.json()
     if (typeof name !== 'string') throw badField('name', name, expect('name'))

@@ -1,0 +1,24 @@
+import t from 'tap'
+import { LocalGrants } from '../src/emergency/local-grants.ts'
+import type { Asked } from '../src/emergency/replay.ts'
+
+t.test('in an emergency, no credential gets or returns the grant of another one', async (t) => {
+  const written: string[] = []
+  const journal = { write: ({ what }: { what: string }) => written.push(what) }
+  const grants = new LocalGrants({ journal, max: 10, wallMs: () => 0 } as never)
+  const ask = (name: string, command: Asked['command']) =>
+    grants.answer({
+      caller: { name, owed: 0 } as never,
+      session: undefined,
+      request: new Uint8Array(16),
+      command,
+    })
+  const checkOut = async (name: string) => (await ask(name, { op: 'license.checkout', product: 1 }))?.grant
+  const grant = await checkOut('mill')
+  t.equal(await checkOut('mill'), grant)
+  t.not(await checkOut('shop'), grant, 'the same key of a request')
+  await ask('shop', { op: 'license.checkin', grant })
+  t.strictSame(written, ['license', 'license'])
+  await ask('mill', { op: 'license.checkin', grant })
+  t.equal(written.at(-1), 'returned')
+})
