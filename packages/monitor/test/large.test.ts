@@ -3,6 +3,7 @@ import t from 'tap'
 import { Watch } from '../src/server/now.ts'
 import { Readings } from '../src/server/readings.ts'
 import { monitorOptions } from '../src/server/routes.ts'
+import { callerWith } from './callers.ts'
 
 const products = Array.from({ length: 2_000 }, (_, at) => ({
   product: 1_000 + at,
@@ -88,7 +89,7 @@ await t.test('with 10,000 connections and 2,000 products, every answer stays sma
       language: 'en',
       send: (_status: number, value: unknown) => (answer = value),
     }
-    await route.answer(visit as never, { admin } as never)
+    await route.answer(visit as never, callerWith(admin))
     const size = JSON.stringify(answer).length
     t.ok(size < 64_000, `${path}: ${size} bytes`)
     return answer as { rows: readonly object[]; total: number }

@@ -16,6 +16,7 @@ import type { Holding } from '../src/server/names.ts'
 import type { Readings } from '../src/server/readings.ts'
 import { monitorOptions } from '../src/server/routes.ts'
 import { Tickets } from '../src/server/tickets.ts'
+import { callerWith } from './callers.ts'
 
 t.test('an exported list has the words and the numbers of its language', async (t) => {
   const row = {
@@ -102,7 +103,10 @@ t.test('an unknown time zone is refused before anything is sent', async (t) => {
   const { routes } = monitorOptions()
   const route = routes.find(({ path }) => path === '/v1/monitor/sites')!
   const visit = { query: new URLSearchParams('format=csv&zone=Mars/Olympus'), language: 'en' }
-  await t.rejects(route.answer(visit as never, {} as never), { code: 'invalid', detail: { field: 'zone' } })
+  await t.rejects(route.answer(visit as never, callerWith({})), {
+    code: 'invalid',
+    detail: { field: 'zone' },
+  })
 })
 
 t.test('a page finds its rows again, whatever their names are', async (t) => {
@@ -125,7 +129,7 @@ t.test('a site shows the units that it has, and when the first one ends', async 
   const route = monitorOptions().routes.find(({ path }) => path === '/v1/monitor/site')!
   const sent: unknown[] = []
   const admin = { request: async ({ op }: { op: string }) => answers[op] }
-  await route.answer({ send: (_: number, value: unknown) => sent.push(value) } as never, { admin } as never)
+  await route.answer({ send: (_: number, value: unknown) => sent.push(value) } as never, callerWith(admin))
   const products = [{ product: 10, name: 'Full', lent: 2, issuedMs: 9_000, untilMs: 105_000 }]
   t.strictSame(sent, [{ site: 'recife', products }])
 })
@@ -157,10 +161,7 @@ t.test('idle units at a site are offered with the address of the portal', async 
     query: new URLSearchParams('products=10'),
     send: (_: number, value: unknown) => sent.push(value),
   }
-  await route.answer(
-    visit as never,
-    { admin: { request: async ({ op }: { op: string }) => answers[op] } } as never,
-  )
+  await route.answer(visit as never, callerWith({ request: async ({ op }: { op: string }) => answers[op] }))
   const idle = { site: 'recife', product: 10, name: 'Full', max: 9, used: 2, idle: 4 }
   t.strictSame(sent, [{ holders: [], sites: [idle], shares: [], portal: 'https://vendor.example/portal/' }])
 })
@@ -173,13 +174,15 @@ t.test('who was refused asks somebody who can help', async (t) => {
     product: 11,
     feature: '',
     owner: 't1',
+    namespace: 'shop',
     installation: 'production',
   }
   const grant = (id: number, owner: string, more: object = {}) => {
     const usual = { product: 11, installation: 'production', status: 'inUse', user: '', sinceMs: id }
-    return { ...usual, grant: id, owner, ...more }
+    return { ...usual, namespace: 'shop', grant: id, owner, ...more }
   }
   const grants = [
+    grant(0, 't0', { namespace: 'mill' }),
     grant(1, 't1'),
     grant(2, 't2', { status: 'query' }),
     grant(3, 't3', { installation: 'homologation' }),
@@ -226,7 +229,7 @@ t.test('old rows say their age, and an export has new ones or fails', async (t) 
   let isServing = false
   const route = listRoutes(() => {
     if (isServing) atMs = Date.now()
-  })({ name: 'holdings', listing: holdings, read: async () => ({ value: [], atMs }) })
+  })({ name: 'holdings', scope: 'namespace', listing: holdings, read: async () => ({ value: [], atMs }) })
   const ask = async (query: string) => {
     let answer: { ageMs?: number } | string = {}
     const keep = (value: string) => (answer = value)

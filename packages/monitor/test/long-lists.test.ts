@@ -7,6 +7,7 @@ import { Watch } from '../src/server/now.ts'
 import { readNumbering } from '../src/server/numbering.ts'
 import { Readings } from '../src/server/readings.ts'
 import { monitorOptions } from '../src/server/routes.ts'
+import { callerWith } from './callers.ts'
 import { fillLists, last } from './long-lists.ts'
 
 // The whole size: TRANCA_ROWS=100000 npm test -- monitor/test/long-lists
@@ -45,7 +46,7 @@ function monitorOf(admin: Admin) {
         end: (csv: string) => Object.assign(answer, { lines: csv.trimEnd().split('\r\n') }),
       },
     }
-    await routes.find((route) => route.path === url.pathname)!.answer(visit as never, { admin } as never)
+    await routes.find((route) => route.path === url.pathname)!.answer(visit as never, callerWith(admin))
     return { ...answer, names: answer.rows.map(({ name }) => name) }
   }
 }

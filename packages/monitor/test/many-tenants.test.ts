@@ -39,7 +39,7 @@ await t.test('doctor keeps few rows, and no tenant hides the troubles of another
 await t.test('a list that is too long asks for a namespace, and is not read again and again', async (t) => {
   const doubts = (count: number) => () => ({ numbers: rows(count, {}) })
   const { admin, asked } = adminOf({ large: doubts(20), shop: doubts(3) })
-  const reading = new NamedReading(allDoubts, { right: async () => {}, rowsMax: 10 })
+  const reading = new NamedReading(allDoubts, { rowsMax: 10 })
   for (const _ of [1, 2]) await t.rejects(reading.get(admin), { message: 'tooManyRows' })
   t.equal((await reading.get(admin, 'shop')).value.length, 3)
   for (const _ of [1, 2]) await t.rejects(reading.get(admin, 'large'), { message: 'tooManyRowsIn' })

@@ -33,7 +33,7 @@ t.test('while no member answers, the pages still name them', async (t) => {
     shortages: nothing,
     blocked: nothing,
     key: nothing,
-    numbering: { ...nothing, isOpenTo: async () => true },
+    numbering: { ...nothing, isDeniedTo: () => false },
   }
   const watch = new Watch(readings as unknown as Readings)
   const look = () => watch.look(undefined as never)
@@ -92,7 +92,7 @@ t.test('a late answer is a slow cluster, unless a member says that nobody leads'
     shortages: nothing,
     blocked: nothing,
     key: nothing,
-    numbering: { ...nothing, isOpenTo: async () => true },
+    numbering: { ...nothing, isDeniedTo: () => false },
   } as unknown as Readings)
   const look = async (...now: object[]) => {
     reports = now

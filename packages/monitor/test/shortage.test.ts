@@ -20,6 +20,7 @@ import { Readings } from '../src/server/readings.ts'
 import type { Remedies } from '../src/server/remedies.ts'
 import { monitorOptions } from '../src/server/routes.ts'
 import type { Ticket } from '../src/server/tickets.ts'
+import { callerWith } from './callers.ts'
 
 t.setTimeout(300_000)
 const { publicKeyPem, privateKeyPem } = generateKeyPair()
@@ -69,7 +70,7 @@ async function get<T>(path: string): Promise<T> {
   const send = (_status: number, value: unknown) => (answer = value)
   await route.answer(
     { query: url.searchParams, language: 'en', remote: 'here', send } as never,
-    { admin } as never,
+    callerWith(admin),
   )
   return answer as T
 }

@@ -4,6 +4,7 @@ import type { Attention, Card } from '../server/attention.ts'
 import type { Texts } from '../texts/index.ts'
 import { to, useMonitor } from './context.ts'
 import { styleOf } from './finding-style.ts'
+import { mayOpen } from './page-scopes.ts'
 
 const levels = ['bad', 'warn', 'info'] as const
 const services = ['numbers', 'locks', 'licenses'] as const
@@ -48,7 +49,7 @@ export function AttentionList({ cards, hasShortage }: { cards: readonly Card[]; 
 }
 
 function CauseCard({ card }: { card: Card }) {
-  const { texts, format, now } = useMonitor()
+  const { texts, format, now, me } = useMonitor()
   const { overview } = texts
   const { finding, details } = card
   const { code, topic } = finding
@@ -63,7 +64,8 @@ function CauseCard({ card }: { card: Card }) {
     .map((service) => overview.services[service])
   const [page, query] = pageOf(finding)
   const hasCommand = adviceOf(finding, styleOf(format)).some(({ runsOn }) => runsOn)
-  const hasButton = location.pathname !== to(page) && (topic !== 'cluster' || !hasCommand)
+  const hasButton =
+    mayOpen(me, page) && location.pathname !== to(page) && (topic !== 'cluster' || !hasCommand)
   const isMemberAway = now?.members.some(({ isAlive }) => !isAlive)
   return (
     <li class={level}>

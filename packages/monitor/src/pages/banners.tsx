@@ -7,6 +7,7 @@ export function Banners() {
   return (
     <>
       <WithoutLeader />
+      {me.namespaces && <p class="small quiet">{texts.ofTenant(me.namespaces.join(', '))}</p>}
       {me.isProvisional && (
         <Notice title={texts.noLeader.onlyLook}>
           <p>{texts.noLeader.onlyLookHint}</p>

@@ -10,6 +10,8 @@ export const base = '/monitor/'
 export interface Me {
   readonly name: string
   readonly role: string
+  /** Only if the person is limited to namespaces. */
+  readonly namespaces?: readonly string[]
   /** Absent: by a certificate, or the cluster asks nobody. */
   readonly method?: 'password' | 'directory' | 'token'
   readonly passwordHelp?: string

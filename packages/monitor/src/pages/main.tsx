@@ -21,6 +21,7 @@ import { type Texts, textsOf } from '../texts/index.ts'
 import { base, type Me, MonitorContext, server } from './context.ts'
 import { Frame } from './frame.tsx'
 import { leaveOldAddress } from './old-addresses.ts'
+import { mayOpen } from './page-scopes.ts'
 import { pages } from './pages.ts'
 import { SignIn } from './sign-in.tsx'
 
@@ -167,7 +168,7 @@ function Inside({
   const own = useRef<string>(undefined)
   own.current ??= now?.pages
   const isOutdated = now !== undefined && now.pages !== own.current
-  const page = pages.find(({ name }) => name === (path || 'overview'))
+  const page = pages.find(({ name }) => name === (path || 'overview') && mayOpen(me, name))
   const title = page === undefined ? texts.soon : texts.pages[page.name]
   useEffect(() => {
     document.title = texts.title(title)

@@ -1,5 +1,6 @@
 import { Icon } from '@tranca/web'
 import { to, useMonitor } from './context.ts'
+import { mayOpen } from './page-scopes.ts'
 import { type MonitorPage, pages } from './pages.ts'
 
 /** The topic of the findings that an entry counts. */
@@ -12,8 +13,9 @@ const topics: Partial<Record<MonitorPage['group'], string>> = {
 }
 
 export function Menu({ page }: { page: MonitorPage | undefined }) {
-  const { texts, now } = useMonitor()
-  const entries = pages.filter(({ group }, at) => pages[at - 1]?.group !== group)
+  const { texts, now, me } = useMonitor()
+  const open = pages.filter(({ name }) => mayOpen(me, name))
+  const entries = open.filter(({ group }, at) => open[at - 1]?.group !== group)
   return (
     <nav class="nav" id="nav" aria-label={texts.menu}>
       <a class="close" href="#page" aria-label={texts.close}>
@@ -45,8 +47,8 @@ export function Menu({ page }: { page: MonitorPage | undefined }) {
 
 /** The pages that share an entry of the menu. */
 export function Tabs({ page }: { page: MonitorPage }) {
-  const { texts, format, now } = useMonitor()
-  const tabs = pages.filter(({ group }) => group === page.group)
+  const { texts, format, now, me } = useMonitor()
+  const tabs = pages.filter(({ name, group }) => group === page.group && mayOpen(me, name))
   const refused = now?.figures?.refused ?? 0
   if (tabs.length === 1) return null
   return (

@@ -8,13 +8,14 @@ import { to, useMonitor } from './context.ts'
 import { ExplainDialog } from './explain.tsx'
 import { styleOf } from './finding-style.ts'
 import { PageHead } from './page-head.tsx'
+import { isTenant, mayOpen } from './page-scopes.ts'
 import { Places } from './places.tsx'
 import { ShortageList } from './shortages.tsx'
 import { UseCurve } from './use-curve.tsx'
 import { Verdict } from './verdict.tsx'
 
 export function OverviewPage() {
-  const { texts, format, now } = useMonitor()
+  const { texts, format, now, me } = useMonitor()
   const [isAsking, setAsking] = useState(false)
   return (
     <>
@@ -27,9 +28,11 @@ export function OverviewPage() {
         <button class="button quiet" type="button" onClick={() => setAsking(true)}>
           {texts.overview.why}
         </button>
-        <a class="button" href={to('history', { report: 1 })}>
-          {texts.history.report}
-        </a>
+        {mayOpen(me, 'history') && (
+          <a class="button" href={to('history', { report: 1 })}>
+            {texts.history.report}
+          </a>
+        )}
       </PageHead>
       {isAsking && <ExplainDialog asked={{}} onClose={() => setAsking(false)} />}
       <div class="stack">
@@ -44,8 +47,8 @@ export function OverviewPage() {
           </div>
           <div class="stack">
             <Places foot={now?.backup && `${describe(now.backup, styleOf(format)).title}.`} />
-            <UseCurve />
-            <Refusals figures={now?.figures} />
+            {!isTenant(me) && <UseCurve />}
+            {!isTenant(me) && <Refusals figures={now?.figures} />}
           </div>
         </div>
         <KeyFigures figures={now?.figures} />
@@ -74,7 +77,7 @@ function withoutRepeats({ cards, shortages }: Now): Now['cards'] {
 }
 
 function KeyFigures({ figures }: { figures: Figures | undefined }) {
-  const { texts, format, now } = useMonitor()
+  const { texts, format, now, me } = useMonitor()
   const { overview, causes } = texts
   const number = (value: number | undefined) =>
     value !== undefined ? format.number(value) : now === undefined ? <span class="bone short" /> : '–'
@@ -97,17 +100,19 @@ function KeyFigures({ figures }: { figures: Figures | undefined }) {
         of={fullest && overview.of(format.number(fullest.total))}
         note={fullest?.name}
       />
-      <Figure
-        label={overview.refused}
-        href={to('refusals')}
-        value={number(figures?.refused)}
-        note={
-          figures?.refused !== undefined &&
-          (most === undefined
-            ? overview.noneRefused
-            : overview.refusedMost(format.number(most[1]), causes[most[0]] ?? most[0]))
-        }
-      />
+      {!isTenant(me) && (
+        <Figure
+          label={overview.refused}
+          href={to('refusals')}
+          value={number(figures?.refused)}
+          note={
+            figures?.refused !== undefined &&
+            (most === undefined
+              ? overview.noneRefused
+              : overview.refusedMost(format.number(most[1]), causes[most[0]] ?? most[0]))
+          }
+        />
+      )}
       <Figure
         label={overview.connections}
         href={to('connections')}

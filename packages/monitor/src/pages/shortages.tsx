@@ -4,6 +4,7 @@ import type { Shortage, Shortages, WantedUnits } from '../server/shortages.ts'
 import type { Texts } from '../texts/index.ts'
 import { to, useMonitor } from './context.ts'
 import { ExplainDialog } from './explain.tsx'
+import { isTenant, mayOpen } from './page-scopes.ts'
 import { AskDialog, askLabel, FreeDialog, MoveDialog } from './remedies.tsx'
 
 type Action = 'free' | 'move' | 'explain'
@@ -88,7 +89,7 @@ function Wanted({
 }
 
 function Row({ shortage, onAction }: { shortage: Shortage; onAction: (action: Action) => void }) {
-  const { texts, format } = useMonitor()
+  const { texts, format, me } = useMonitor()
   const words = texts.shortage
   const { cause, people, names, free, used, total, products, installation, modules } = shortage
   const what =
@@ -124,8 +125,8 @@ function Row({ shortage, onAction }: { shortage: Shortage; onAction: (action: Ac
       </div>
       <div class="actions">
         {isExhausted && button('free', words.freeUnit, 'main')}
-        {products.length > 0 && cause !== 'notInContract' && button('move', words.move)}
-        {page !== undefined && (
+        {!isTenant(me) && products.length > 0 && cause !== 'notInContract' && button('move', words.move)}
+        {page !== undefined && mayOpen(me, page) && (
           <a class="button small" href={to(page)}>
             {texts.pages[page]}
           </a>

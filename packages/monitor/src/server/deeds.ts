@@ -36,6 +36,7 @@ export const deedRoutes: readonly ExtraRoute[] = [
   {
     method: 'POST',
     path: '/v1/monitor/command',
+    scope: 'namespace',
     answer: async (visit, caller) => {
       const { namespace, seen, ...request } = await visit.json()
       const { op } = request
@@ -65,6 +66,7 @@ export const deedRoutes: readonly ExtraRoute[] = [
     // It changes nothing, but its rules do not fit into an address.
     method: 'POST',
     path: '/v1/monitor/rules/try',
+    scope: 'cluster',
     answer: async (visit, { admin }) => {
       const { rules } = (await visit.json()) as unknown as RequestOf<'license.rulesTry'>
       visit.send(200, await admin.request({ op: 'license.rulesTry', rules }))
@@ -73,6 +75,7 @@ export const deedRoutes: readonly ExtraRoute[] = [
   {
     method: 'POST',
     path: '/v1/monitor/named/import',
+    scope: 'namespace',
     answer: async (visit, caller) => {
       const { product, users } = await visit.json()
       const isList = Array.isArray(users) && users.length <= importMax
@@ -91,6 +94,7 @@ export const deedRoutes: readonly ExtraRoute[] = [
   {
     method: 'POST',
     path: '/v1/monitor/people',
+    scope: 'cluster',
     answer: async (visit, caller) => {
       const { name, role, password = '', seen } = await visit.json()
       const known = personRoles.find((one) => one === role)

@@ -118,7 +118,12 @@ export class HistoryReader {
     const known = this.#hours.get(atMs)
     if (known !== undefined) return known
     const ask = (by: 'product' | 'hour' | 'user') => allUsage(admin, atMs, atMs + hourMs, by)
-    const [products, [total], users] = await Promise.all([ask('product'), ask('hour'), ask('user')])
+    // A tenant gets only the hours of the peaks from here, and may not read the use by user.
+    const [products, [total], users] = await Promise.all([
+      ask('product'),
+      ask('hour'),
+      this.#readings.isTenant ? [] : ask('user'),
+    ])
     const hour: Hour = {
       products: new Map(products.map(({ key, peak, unitMs }) => [Number(key), { peak, unitMs }])),
       units: total?.peak ?? 0,

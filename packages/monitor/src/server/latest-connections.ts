@@ -15,6 +15,8 @@ export async function latestConnections(
 ): Promise<Aged<Page<Connection>> | undefined> {
   const { sort, find, filters, page, size, keep } = asked
   if (sort !== connections.sort || find !== '' || filters.size > 0) return undefined
+  // The sums of the products count the connections of all namespaces.
+  if (readings.isTenant) return undefined
   const [latest, licenses, key] = await Promise.all([
     readings.latestGrants.get(admin),
     readings.licenses.get(admin),

@@ -29,6 +29,7 @@ export interface Wish<Choice extends string> {
 
 export interface List<Row, Choice extends string> {
   readonly name: string
+  readonly scope: NonNullable<ExtraRoute['scope']>
   readonly listing: Listing<Row>
   readonly read: (admin: Admin, wish: Wish<Choice>) => Promise<Aged<readonly Row[]>>
   /** A page that needs much less than the whole list. Undefined: this one does not. */
@@ -50,10 +51,11 @@ export function listRoutes(renew: () => void) {
 
 /** `GET /v1/monitor/NAME`: one page of a list as JSON; all of it with `format=csv`. */
 function listRoute<Row, Choice extends string>(list: List<Row, Choice>, renew: () => void): ExtraRoute {
-  const { name, listing, read } = list
+  const { name, scope, listing, read } = list
   return {
     method: 'GET',
     path: `/v1/monitor/${name}`,
+    scope,
     answer: async (visit, { admin }) => {
       const query = new URLSearchParams(visit.query)
       const take = (own: string) => {

@@ -1,18 +1,30 @@
 import { getHeapStatistics } from 'node:v8'
 import type { Admin } from '@tranca/client'
+import { HttpError } from '@tranca/http'
 import { PageProblem, say } from './numbers/problems.ts'
-import { type Aged, Reading, Right } from './reading.ts'
+import { type Aged, Reading, rowsOf } from './reading.ts'
 
 /** The monitor may share its heap with a member. A row takes about 1 kB, and several lists are held, some of them twice. */
-const ROWS_MAX = Math.min(250_000, 1_000 * Math.floor(getHeapStatistics().heap_size_limit / 16_384_000))
+export const ROWS_MAX = Math.min(
+  250_000,
+  1_000 * Math.floor(getHeapStatistics().heap_size_limit / 16_384_000),
+)
 /** A list that was too long is not tried again for this time. */
 const TOO_LONG_MS = 300_000
 /** Single namespaces whose rows are kept. */
 const NAMESPACES_MAX = 4
 
+/** Lists of full length that may be read at the same time. The page of locks reads two. */
+const IN_FLIGHT_LISTS = 2
+
+export interface InFlight {
+  rows: number
+}
+
 interface Options {
   readonly freshMs?: number
-  readonly right: (admin: Admin) => Promise<unknown>
+  /** Counts the rows that are being read, together with those of other lists. */
+  readonly inFlight?: InFlight | undefined
   readonly rowsMax?: number
 }
 
@@ -22,7 +34,6 @@ class TooManyRows extends Error {}
 export class NamedReading<T> {
   readonly #read: (admin: Admin) => Promise<T>
   readonly #options: Options
-  readonly #right: Right
   readonly #all: Bounded<T>
   /** The one that was not asked for the longest time comes first. */
   readonly #single = new Map<string, Bounded<T>>()
@@ -30,7 +41,6 @@ export class NamedReading<T> {
   constructor(read: (admin: Admin) => Promise<T>, options: Options) {
     this.#read = read
     this.#options = options
-    this.#right = new Right(options.right)
     this.#all = new Bounded(read, options)
   }
 
@@ -38,12 +48,15 @@ export class NamedReading<T> {
     for (const one of [this.#all, ...this.#single.values()]) one.changed()
   }
 
+  get rows(): number {
+    return rowsOf([this.#all, ...this.#single.values()])
+  }
+
   /**
    * @param namespace the filter of the page, which the caller must still apply
    * @throws PageProblem if there are too many rows, and what {@link Reading.get} throws
    */
   async get(admin: Admin, namespace = ''): Promise<Aged<T>> {
-    await this.#right.check(admin)
     const found = (await this.#all.get(admin)) ?? (namespace && (await this.#of(namespace).get(admin)))
     if (found) return found
     const { rowsMax: max = ROWS_MAX } = this.#options
@@ -67,9 +80,9 @@ class Bounded<T> {
   readonly #reading: Reading<T | TooManyRows>
   #tooLongUntilMs = 0
 
-  constructor(read: (admin: Admin) => Promise<T>, { freshMs, rowsMax = ROWS_MAX }: Options) {
+  constructor(read: (admin: Admin) => Promise<T>, { freshMs, rowsMax = ROWS_MAX, inFlight }: Options) {
     const readSome = (admin: Admin) =>
-      read(counting(admin, rowsMax)).catch((error: unknown) => {
+      readCounted(admin, read, rowsMax, inFlight).catch((error: unknown) => {
         if (!(error instanceof TooManyRows)) throw error
         this.#tooLongUntilMs = performance.now() + TOO_LONG_MS
         return error
@@ -79,6 +92,10 @@ class Bounded<T> {
 
   changed(): void {
     this.#reading.changed()
+  }
+
+  get rows(): number {
+    return this.#reading.rows
   }
 
   /** Undefined: there are too many rows. */
@@ -94,14 +111,34 @@ type Ask = (request: { readonly op: string }, options?: object) => Promise<objec
 /** The readers of lists use nothing of an `Admin` but `request`. */
 const withRequest = (request: Ask) => ({ request }) as unknown as Admin
 
-function counting(admin: Admin, rowsMax: number): Admin {
+async function readCounted<T>(
+  admin: Admin,
+  read: (admin: Admin) => Promise<T>,
+  rowsMax: number,
+  inFlight: InFlight = { rows: 0 },
+): Promise<T> {
+  const max = IN_FLIGHT_LISTS * rowsMax
   let rows = 0
-  return withRequest(async (request, options) => {
+  let hasEnded = false
+  const counting = withRequest(async (request, options) => {
     const answer: object = await admin.request(request as never, options)
-    for (const value of Object.values(answer)) if (Array.isArray(value)) rows += value.length
+    // Another request of this list has failed.
+    if (hasEnded) throw new TooManyRows()
+    for (const { length } of Object.values(answer).filter(Array.isArray)) {
+      rows += length
+      inFlight.rows += length
+    }
     if (rows > rowsMax) throw new TooManyRows()
+    if (inFlight.rows > max)
+      throw new HttpError(503, 'busy', 'too many rows are being read', { field: 'rows', max })
     return answer
   })
+  try {
+    return await read(counting)
+  } finally {
+    hasEnded = true
+    inFlight.rows -= rows
+  }
 }
 
 function onlyOf(admin: Admin, namespace: string): Admin {

@@ -85,17 +85,6 @@ interface Named {
   readonly namespace: string
 }
 
-/** Without a namespace and a beginning, a list needs the right to all names. These answer with nothing. */
-export const mayListSequences = (admin: Admin) =>
-  admin.request({ op: 'sequence.list', namespace: '', limit: 1 })
-export const mayListLocks = (admin: Admin) => admin.request({ op: 'lock.list', namespace: '', limit: 1 })
-export const mayListHoldings = (admin: Admin) =>
-  Promise.all([
-    mayListLocks(admin),
-    admin.request({ op: 'code.list', namespace: '', limit: 1 }),
-    admin.request({ op: 'semaphore.list', namespace: '', limit: 1 }),
-  ])
-
 export const namespacesOf = async (admin: Admin) =>
   (await collect(admin, { op: 'namespace.list' }, 'namespaces')).rows
 

@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import type { Admin, NodeReport, NodeStatus } from '@tranca/client'
-import { type Finding, factsOf, sessionsMayLive, type Verdict, verdictOf, withoutNames } from '@tranca/health'
+import { type Finding, factsOf, sessionsMayLive, type Verdict, verdictOf } from '@tranca/health'
 import {
   checkBackups,
   isLeaderBehindCut,
@@ -148,32 +148,30 @@ export class Watch {
 
   async look(admin: Admin): Promise<Now> {
     const readings = this.#readings
-    const seesNames = readings.numbering.isOpenTo(admin)
     const nodes = await readings.nodes.get(admin)
     const isLed = nodes.value.some((report) => report.ok && report.status.role === 'leader')
     const ifLed = <T>(reading: Reading<T>) => {
       const read = reading.get(admin).catch(() => undefined)
       return isLed ? read : Promise.race([read, pause(UNLED_WAIT_MS, reading.last, { ref: false })])
     }
-    const ifSeen = async <T>(reading: Reading<T>) => ((await seesNames) ? ifLed(reading) : undefined)
     const [machines, licenses, today, refused, shortages, blocked, gateUnits, key, numbering] =
       await Promise.all([
-        seesNames.then((seesAll) => (seesAll ? readings.machines.get(admin) : readings.machinesOf(admin))),
+        readings.machines.get(admin),
         ifLed(readings.licenses),
         ifLed(readings.today),
-        ifLed(readings.refusedToday),
+        readings.isTenant ? undefined : ifLed(readings.refusedToday),
         ifLed(readings.shortages),
         ifLed(readings.blocked),
         ifLed(this.#gateUnits),
         ifLed(readings.key),
-        ifSeen(readings.numbering),
+        ifLed(readings.numbering),
       ])
     const reports = nodes.value.flatMap((report) => (report.ok ? [report.status] : []))
     const best = reports.toSorted(
       (a, b) => b.term - a.term || Number(b.role === 'leader') - Number(a.role === 'leader'),
     )[0]
     const leading = reports.find(({ role, term }) => role === 'leader' && term === best?.term)
-    const counters = numbering && (best?.counters ?? (await ifSeen(readings.counterCount))?.value)
+    const counters = numbering && (best?.counters ?? (await ifLed(readings.counterCount))?.value)
     const atMs = Date.now()
     const facts = factsOf(nodes.value, machines.value)
     const isSlow =
@@ -210,11 +208,13 @@ export class Watch {
     const counted = known(licenses)?.products
     const unread = [
       ...(known(licenses) === undefined ? (['license'] as const) : []),
-      ...((await seesNames) && known(numbering) === undefined ? (['numbers'] as const) : []),
+      ...(!readings.numbering.isDeniedTo(admin) && known(numbering) === undefined
+        ? (['numbers'] as const)
+        : []),
     ]
     // They are read at different times, and "nobody was refused" must not stand beside refused people.
     const isBehind = refused?.value.refused === 0 && (known(shortages)?.people ?? 0) > 0
-    const all = facts && {
+    const shown = facts && {
       ...facts,
       license: licenses?.value.validity,
       products,
@@ -225,7 +225,6 @@ export class Watch {
       unread: this.#lost === undefined ? unread : [],
       nowMs: atMs,
     }
-    const shown = all && ((await seesNames) ? all : withoutNames(all))
     const attention =
       shown === undefined ? attentionToSilence(members, isSlow) : attentionTo(shown, this.#translate)
     const verdict = verdictOf(shown)

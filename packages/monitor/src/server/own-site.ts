@@ -20,6 +20,7 @@ export function ownSiteRoute(readings: Readings): ExtraRoute {
   return {
     method: 'GET',
     path: '/v1/monitor/site',
+    scope: 'public',
     answer: async (visit, { admin }) => {
       const [{ site, units }, licenses] = await Promise.all([
         admin.request({ op: 'site.units' }),

@@ -16,6 +16,7 @@ export interface PreviewAnswer {
 export const previewRoute: ExtraRoute = {
   method: 'POST',
   path: '/v1/monitor/preview',
+  scope: 'cluster',
   answer: async (visit, { admin }) => {
     const { file, rules, share } = (await visit.json()) as PreviewRequest
     const texts = wordings[visit.language]

@@ -18,62 +18,16 @@ const overdueMs = 10_000
 /** For so long after a change, people wait for an answer that shows it. */
 const changeMs = 10_000
 
-/** The word of the nodes about what somebody may see counts for this time. */
-const rightMs = 60_000
+/** A caller that was denied a reading does not ask for it again for this time: the audit trail records each refusal. */
+const deniedMs = 60_000
 
-/**
- * Who may see what was read for others. The nodes decide it: the first one who looks after a while asks them anew, and does
- * not wait for that.
- */
-export class Right {
-  readonly #ask: (admin: Admin) => Promise<unknown>
-  readonly #answers = new WeakMap<Admin, { readonly atMs: number; readonly answer: Promise<unknown> }>()
-
-  constructor(ask: (admin: Admin) => Promise<unknown>) {
-    this.#ask = ask
-  }
-
-  /** @throws what the nodes say to whoever may not see it */
-  check(admin: Admin): Promise<unknown> {
-    const known = this.#answers.get(admin)
-    const atMs = performance.now()
-    if (known !== undefined && atMs - known.atMs < rightMs) return known.answer
-    const answer = this.#ask(admin).catch((error: { readonly code?: unknown }) => {
-      if (error.code === 'denied') throw error
-      // Nobody answers: what was said last counts.
-      if (known !== undefined) return known.answer
-      this.#answers.delete(admin)
-      throw error
-    })
-    answer.catch(() => undefined)
-    this.#answers.set(admin, { atMs, answer })
-    return known?.answer ?? answer
-  }
-
-  /** Whether the nodes say soon that this caller has it. Without a leader they do not. */
-  async isGranted(admin: Admin): Promise<boolean> {
-    const said = this.check(admin).then(
-      () => true,
-      () => false,
-    )
-    let timer: NodeJS.Timeout | undefined
-    const late = new Promise<boolean>((resolve) => {
-      timer = setTimeout(resolve, patienceMs, false)
-    })
-    return Promise.race([said, late]).finally(() => clearTimeout(timer))
-  }
-}
-
-/**
- * One thing that pages show, read from the cluster at most once a second for everybody who looks. Any caller may read what
- * needs the role `monitor` only. What has names in namespaces needs `right`.
- */
+/** One thing that pages show, read from the cluster at most once a second for all callers that share its cache. */
 export class Reading<T> {
   readonly #read: (admin: Admin) => Promise<T>
   readonly #freshMs: number
   readonly #restFactor: number
   readonly #nowMs: () => number
-  readonly #right: Right | undefined
+  readonly #denials = new WeakMap<Admin, { readonly error: unknown; readonly untilMs: number }>()
   #last: Aged<T> | undefined
   #running: Promise<Aged<T>> | undefined
   #restUntilMs = 0
@@ -85,8 +39,7 @@ export class Reading<T> {
   #changedMs = Number.NEGATIVE_INFINITY
 
   /**
-   * @param options `nowMs`: a clock that only grows; `restFactor`: times the work, until it is read again; `right`: asks for
-   * little, and is refused for whoever may not read all of it
+   * @param options `nowMs`: a clock that only grows; `restFactor`: times the work, until it is read again
    */
   constructor(
     read: (admin: Admin) => Promise<T>,
@@ -94,17 +47,15 @@ export class Reading<T> {
       readonly freshMs?: number
       readonly restFactor?: number
       readonly nowMs?: () => number
-      readonly right?: (admin: Admin) => Promise<unknown>
     } = {},
   ) {
     this.#read = read
     this.#freshMs = options.freshMs ?? freshMs
     this.#restFactor = options.restFactor ?? restFactor
     this.#nowMs = options.nowMs ?? (() => performance.now())
-    this.#right = options.right && new Right(options.right)
   }
 
-  /** What was read last. It checks no right. */
+  /** What was read last. */
   get last(): Aged<T> | undefined {
     return this.#last
   }
@@ -116,14 +67,21 @@ export class Reading<T> {
     this.#running = undefined
   }
 
-  /** Whether this caller may read it, if the nodes say so soon: without a leader they do not. */
-  async isOpenTo(admin: Admin): Promise<boolean> {
-    return this.#right?.isGranted(admin) ?? true
+  /** How many rows it holds, in a list or in the lists of an object. */
+  get rows(): number {
+    const value = this.#last?.value ?? []
+    const lists = Array.isArray(value) ? [value] : Object.values(value).filter(Array.isArray)
+    return lists.reduce((sum, { length }) => sum + length, 0)
+  }
+
+  isDeniedTo(admin: Admin): boolean {
+    const denial = this.#denials.get(admin)
+    return denial !== undefined && this.#nowMs() < denial.untilMs
   }
 
   /** @throws what the client throws, if nothing was ever read, or if this caller may not read it */
   async get(admin: Admin): Promise<Aged<T>> {
-    if (this.#right !== undefined) await this.#right.check(admin)
+    if (this.isDeniedTo(admin)) throw this.#denials.get(admin)!.error
     const last = this.#last
     const isWhole = this.#shown === this.#changes
     if (last !== undefined && isWhole && this.#nowMs() < this.#restUntilMs) return last
@@ -131,7 +89,10 @@ export class Reading<T> {
     if (last === undefined) return this.#running
     const old = (): Aged<T> =>
       this.#nowMs() > this.#restUntilMs + overdueMs ? { ...last, isOutdated: true } : last
-    const running = this.#running.catch(old)
+    const running = this.#running.catch((error: unknown) => {
+      if (this.isDeniedTo(admin)) throw error
+      return old()
+    })
     const waitMs = isWhole ? 0 : this.#changedMs + changeMs - this.#nowMs()
     let timer: NodeJS.Timeout | undefined
     const enough = new Promise<Aged<T>>((resolve) => {
@@ -144,6 +105,10 @@ export class Reading<T> {
     const changes = this.#changes
     try {
       return await this.#readNow(admin, changes)
+    } catch (error) {
+      if ((error as { readonly code?: unknown }).code === 'denied')
+        this.#denials.set(admin, { error, untilMs: this.#nowMs() + deniedMs })
+      throw error
     } finally {
       if (changes === this.#changes) this.#running = undefined
     }
@@ -165,6 +130,9 @@ export class Reading<T> {
   }
 }
 
+export const rowsOf = (readings: Iterable<{ readonly rows: number }>): number =>
+  [...readings].reduce((sum, { rows }) => sum + rows, 0)
+
 const membersMax = 64
 
 /** Readings of the same kind with different parameters. */
@@ -180,6 +148,10 @@ export class ReadingFamily<T> {
 
   changed(): void {
     for (const reading of this.#members.values()) reading.changed()
+  }
+
+  get rows(): number {
+    return rowsOf(this.#members.values())
   }
 
   get(admin: Admin, key: string): Promise<Aged<T>> {

@@ -1,11 +1,12 @@
 import type { Admin, NodeReport, RequestOf, ResultOf } from '@tranca/client'
 import { collect, pagesOf } from '@tranca/client/internal'
+import type { Rights } from '@tranca/gateway'
 import { examineMembers, type KeyOutline, type MemberFacts, outlineOf } from '@tranca/health'
 import type { LicenseKey } from '@tranca/license-key'
 import { graceMs, LateMembers } from './late-members.ts'
 import { type Metric, metricRows } from './lists/named.ts'
 import { siteRows } from './lists/sites.ts'
-import { NamedReading } from './named-reading.ts'
+import { type InFlight, NamedReading } from './named-reading.ts'
 import {
   allCounters,
   allDoubts,
@@ -13,15 +14,12 @@ import {
   allHoldings,
   allReconciliations,
   countCounters,
-  mayListHoldings,
-  mayListLocks,
-  mayListSequences,
   queuedLocks,
   withReconciliations,
 } from './names.ts'
 import { numberingOf } from './numbering.ts'
 import { readNumbers } from './numbers/state.ts'
-import { Reading, ReadingFamily, Right } from './reading.ts'
+import { Reading, ReadingFamily, rowsOf } from './reading.ts'
 import { rowId } from './row-id.ts'
 import { recentMs, shortagesOf } from './shortages.ts'
 import type { Denial, KeyNames, Product } from './views.ts'
@@ -36,8 +34,13 @@ export type Usage = ResultOf<'license.usage'>['rows'][number]
 const recentPageSize = 200
 const dayMs = 24 * 3_600_000
 
-/** Everything that pages show, each read once for all who look. */
+/** Each look at the members opens connections, and a limited caller shares its looks with nobody. */
+const limitedSlowdown = 3
+
+/** Everything that pages show, each read once for all who share this cache. */
 export class Readings {
+  /** Its callers are limited to namespaces, so it reads nothing that is of the whole cluster. */
+  readonly isTenant: boolean
   readonly licenses = new Reading((admin) => admin.request({ op: 'license.list' }))
   readonly grants = new Reading((admin) => allGrants(admin))
   /** The last ones. Undefined: a leader of an older version begins with the first ones. */
@@ -68,43 +71,22 @@ export class Readings {
   )
   readonly #late = new LateMembers()
   /** It costs the members next to nothing, and nothing else says that one is gone. */
-  readonly nodes = new Reading(
-    async (admin): Promise<readonly NodeReport[]> =>
-      this.#late.fill(await admin.statusOfAll({ deadlineMs: graceMs }), performance.now()),
-    { restFactor: 0 },
-  )
-  /** What the members find out about their machines. It names stuck locks, so only callers who may see all locks share it. */
-  readonly machines = {
-    get: async (admin: Admin) =>
-      (await this.#allLocks.isGranted(admin)) ? this.#sharedMachines.get(admin) : this.machinesOf(admin),
-  }
-  readonly #allLocks = new Right(mayListLocks)
-  readonly #sharedMachines = this.#newMachines()
-  #machinesByCaller = new WeakMap<Admin, Reading<MemberFacts>>()
+  readonly nodes: Reading<readonly NodeReport[]>
+  /** What the members find out about their machines. */
+  readonly machines: Reading<MemberFacts>
   readonly key = new Reading(readKey, { freshMs: 10_000 })
   readonly policy = new Reading((admin) => admin.request({ op: 'policy.get' }), { freshMs: 5_000 })
-  readonly holdings = new NamedReading(allHoldings, { right: mayListHoldings })
+  readonly holdings
   /** A long list of locks is read rarely. Its queues are read each second. */
-  readonly queues = new NamedReading(queuedLocks, { right: mayListHoldings })
-  readonly counters = new NamedReading(
-    async (admin) => withReconciliations(await allCounters(admin), await allReconciliations(admin)),
-    { freshMs: 3_000, right: mayListSequences },
-  )
-  readonly gaps = new NamedReading(async (admin) => allGaps(admin, await allCounters(admin, 'gaps')), {
-    freshMs: 5_000,
-    right: mayListSequences,
-  })
+  readonly queues
+  readonly counters
+  readonly gaps
+  readonly numbers
+  readonly doubts
   /** What the overview looks at all the time. The cluster finds the few counters that matter. */
-  readonly numbering = new Reading((admin) => numberingOf(admin, Date.now()), {
-    freshMs: 5_000,
-    right: mayListSequences,
-  })
-  readonly counterCount = new Reading(countCounters, { freshMs: 5_000, right: mayListSequences })
-  readonly numbers = new NamedReading(readNumbers, { freshMs: 2_000, right: mayListSequences })
-  readonly doubts = new NamedReading(allDoubts, { right: mayListSequences })
-  /** Only for the lines that every caller may read, such as changes of the leader. */
+  readonly numbering = new Reading((admin) => numberingOf(admin, Date.now()), { freshMs: 5_000 })
+  readonly counterCount = new Reading(countCounters, { freshMs: 5_000 })
   readonly history = new Reading(allHistory)
-  #historyByCaller = new WeakMap<Admin, Reading<Awaited<ReturnType<typeof allHistory>>>>()
   readonly named = new Reading(allNamed)
   readonly sites = new Reading(async (admin) =>
     (await admin.request({ op: 'site.list' })).sites.flatMap(siteRows),
@@ -161,34 +143,42 @@ export class Readings {
     { freshMs: 5_000 },
   )
 
+  /** @param inFlight of all limited callers together */
+  constructor({ isLimited, namespaces }: Rights = { isLimited: false }, inFlight?: InFlight) {
+    this.isTenant = namespaces !== undefined
+    const slowdown = isLimited ? limitedSlowdown : 1
+    this.nodes = new Reading(
+      async (admin) => this.#late.fill(await admin.statusOfAll({ deadlineMs: graceMs }), performance.now()),
+      { freshMs: slowdown * 1_000, restFactor: 0 },
+    )
+    this.machines = new Reading(
+      async (admin) => examineMembers(admin, (await this.nodes.get(admin)).value, { deadlineMs: graceMs }),
+      { freshMs: slowdown * 5_000, restFactor: 0 },
+    )
+    const list = <T>(freshMs: number, read: (admin: Admin) => Promise<T>) =>
+      new NamedReading(read, { freshMs, inFlight })
+    this.holdings = list(1_000, allHoldings)
+    this.queues = list(1_000, queuedLocks)
+    this.counters = list(3_000, async (admin) =>
+      withReconciliations(await allCounters(admin), await allReconciliations(admin)),
+    )
+    this.gaps = list(5_000, async (admin) => allGaps(admin, await allCounters(admin, 'gaps')))
+    this.numbers = list(2_000, (admin) => readNumbers(admin, this.isTenant))
+    this.doubts = list(1_000, allDoubts)
+  }
+
   /** Somebody who looks has changed something: each of them shows it from now on. */
   changed(): void {
-    this.#historyByCaller = new WeakMap()
-    this.#machinesByCaller = new WeakMap()
-    this.#sharedMachines.changed()
-    for (const one of Object.values(this)) {
-      if (one instanceof Reading || one instanceof NamedReading || one instanceof ReadingFamily) one.changed()
-    }
+    for (const one of this.#all()) one.changed()
   }
 
-  /** The nodes give each caller the lines that its rights allow, so callers do not share them. */
-  historyOf(admin: Admin) {
-    const reading = this.#historyByCaller.get(admin) ?? new Reading(allHistory)
-    this.#historyByCaller.set(admin, reading)
-    return reading.get(admin)
+  get rows(): number {
+    return rowsOf(this.#all())
   }
 
-  /** For a caller who may not see all names. The nodes give it only its own namespaces, so it shares no examination. */
-  machinesOf(admin: Admin) {
-    const reading = this.#machinesByCaller.get(admin) ?? this.#newMachines()
-    this.#machinesByCaller.set(admin, reading)
-    return reading.get(admin)
-  }
-
-  #newMachines(): Reading<MemberFacts> {
-    return new Reading(
-      async (admin) => examineMembers(admin, (await this.nodes.get(admin)).value, { deadlineMs: graceMs }),
-      { freshMs: 5_000, restFactor: 0 },
+  #all() {
+    return Object.values(this).filter(
+      (one) => one instanceof Reading || one instanceof NamedReading || one instanceof ReadingFamily,
     )
   }
 

@@ -27,6 +27,7 @@ export function remediesRoute(readings: Readings, vendorUrl: string | undefined)
   return {
     method: 'GET',
     path: '/v1/monitor/remedies',
+    scope: 'namespace',
     answer: async (visit, { admin }) => {
       const asked = visit.query.get('products') ?? ''
       if (!productsPattern.test(asked))

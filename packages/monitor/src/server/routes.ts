@@ -3,6 +3,7 @@ import { expect, historyText } from '@tranca/messages'
 import { ticketEn } from '../texts/ticket-en.ts'
 import { ticketPtBr } from '../texts/ticket-pt-br.ts'
 import type { Translate } from './attention.ts'
+import { Caches } from './caches.ts'
 import { deedRoutes } from './deeds.ts'
 import { HistoryReader, hoursMax } from './history.ts'
 import { latestConnections } from './latest-connections.ts'
@@ -22,13 +23,14 @@ import { companies, companyUses, usage, usageRows } from './lists/usage.ts'
 import { usageDays, usageDaysOf } from './lists/usage-days.ts'
 import { type Told, Watch } from './now.ts'
 import { numbersRoutes } from './numbers/routes.ts'
+import { settlementRoutes } from './numbers/settlement-routes.ts'
 import { ownSiteRoute } from './own-site.ts'
 import { pagesId } from './pages-id.ts'
 import { Reading } from './reading.ts'
 import { Readings, type UsageBy } from './readings.ts'
 import { Recent } from './recent.ts'
 import { remediesRoute } from './remedies.ts'
-import { RuleHistory, type RuleOrigins } from './rule-origins.ts'
+import { RuleHistory } from './rule-origins.ts'
 import { Tickets } from './tickets.ts'
 import { withWaiters } from './waiters.ts'
 import { wordings } from './wordings.ts'
@@ -56,59 +58,27 @@ export interface MonitorOptions {
 export function monitorOptions(
   options: MonitorOptions = {},
 ): Required<Pick<GatewayOptions, 'routes' | 'onPageChange'>> {
-  const readings = new Readings()
+  const inFlight = { rows: 0 }
+  const caches = new Caches((rights) =>
+    cacheOf(new Readings(rights, rights.isLimited ? inFlight : undefined), options),
+  )
+  return { routes: monitorRoutes(caches), onPageChange: () => caches.changed() }
+}
+
+/** All that the monitor keeps of the cluster's answers for callers with the same rights, and the routes that show it. */
+function cacheOf(readings: Readings, options: MonitorOptions) {
   const ruleHistory = new RuleHistory()
   const origins = new Reading(async (admin) =>
     ruleHistory.read(admin, (await readings.denials.get(admin)).value),
   )
-  const onPageChange = () => {
-    readings.changed()
-    origins.changed()
-  }
-  return { routes: monitorRoutes(readings, origins, options), onPageChange }
-}
-
-/** Sums, and lists that are sorted, filtered and cut into pages. */
-function monitorRoutes(
-  readings: Readings,
-  origins: Reading<RuleOrigins>,
-  options: MonitorOptions,
-): readonly ExtraRoute[] {
   const watch = new Watch(readings, options.translate)
-  const tickets = new Tickets(readings)
   const history = new HistoryReader(readings)
   const recent = new Recent()
-  const pages = pagesId()
-  return [
-    {
-      method: 'GET',
-      path: '/',
-      isOpen: true,
-      answer: async ({ response }) => {
-        response.writeHead(302, { location: '/monitor/' }).end()
-      },
-    },
-    {
-      method: 'GET',
-      path: '/v1/monitor/now',
-      answer: async ({ response, signal }, { admin }) => {
-        response.writeHead(200, { 'content-type': 'text/event-stream', 'cache-control': 'no-store' })
-        // The browser opens it again at once, and is asked who it is: people who were removed see nothing more.
-        response.write('retry: 100\n\n')
-        const endMs = performance.now() + streamMs
-        while (!signal.aborted && performance.now() < endMs) {
-          const now = await watch.look(admin)
-          recent.note(now)
-          if (!signal.aborted)
-            response.write(`event: now\ndata: ${JSON.stringify({ ...now, pages } satisfies Told)}\n\n`)
-          await pause(beatMs, signal)
-        }
-        response.end()
-      },
-    },
+  const routes: readonly ExtraRoute[] = [
     {
       method: 'GET',
       path: '/v1/monitor/history',
+      scope: 'cluster',
       answer: async (visit, { admin }) => {
         const { query } = visit
         const asked = query.get('hours') ?? '24'
@@ -122,16 +92,67 @@ function monitorRoutes(
     {
       method: 'GET',
       path: '/v1/monitor/recent',
+      scope: 'public',
       answer: async (visit, { admin }) => visit.send(200, await recent.read(admin, readings)),
     },
     {
       method: 'GET',
       path: '/v1/monitor/rules/origins',
+      scope: 'cluster',
       answer: async (visit, { admin }) => visit.send(200, (await origins.get(admin)).value),
+    },
+    remediesRoute(readings, options.vendorUrl),
+    ownSiteRoute(readings),
+    ...numbersRoutes(readings),
+    ...lists(readings, history, options),
+  ]
+  const changed = () => {
+    readings.changed()
+    origins.changed()
+  }
+  return { readings, watch, recent, routes, changed, rows: () => readings.rows }
+}
+
+/** Sums, and lists that are sorted, filtered and cut into pages. */
+function monitorRoutes(caches: Caches<ReturnType<typeof cacheOf>>): readonly ExtraRoute[] {
+  const tickets = new Tickets(caches.shared.readings)
+  const pages = pagesId()
+  return [
+    {
+      method: 'GET',
+      path: '/',
+      scope: 'public',
+      isOpen: true,
+      answer: async ({ response }) => {
+        response.writeHead(302, { location: '/monitor/' }).end()
+      },
+    },
+    {
+      method: 'GET',
+      path: '/v1/monitor/now',
+      scope: 'namespace',
+      answer: async ({ response, signal }, caller) => {
+        response.writeHead(200, { 'content-type': 'text/event-stream', 'cache-control': 'no-store' })
+        // The browser opens it again at once, and is asked who it is: people who were removed see nothing more.
+        response.write('retry: 100\n\n')
+        const endMs = performance.now() + streamMs
+        while (!signal.aborted && performance.now() < endMs) {
+          const now = await caches.use(caller, async ({ watch, recent }) => {
+            const seen = await watch.look(caller.admin)
+            recent.note(seen)
+            return seen
+          })
+          if (!signal.aborted)
+            response.write(`event: now\ndata: ${JSON.stringify({ ...now, pages } satisfies Told)}\n\n`)
+          await pause(beatMs, signal)
+        }
+        response.end()
+      },
     },
     {
       method: 'GET',
       path: '/v1/monitor/ticket',
+      scope: 'public',
       isOpen: true,
       answer: async (visit, { admin }) => {
         const ticket = visit.query.get('ticket') ?? ''
@@ -141,6 +162,7 @@ function monitorRoutes(
     {
       method: 'POST',
       path: '/v1/monitor/ticket/ask',
+      scope: 'public',
       isOpen: true,
       answer: async (visit, caller) => {
         const { ticket, language } = await visit.json(askSizeMax)
@@ -149,11 +171,14 @@ function monitorRoutes(
         visit.send(200, { isAsked })
       },
     },
-    remediesRoute(readings, options.vendorUrl),
-    ownSiteRoute(readings),
     ...deedRoutes,
-    ...numbersRoutes(readings),
-    ...lists(readings, history, options),
+    ...settlementRoutes(),
+    ...caches.shared.routes.map(
+      (route, at): ExtraRoute => ({
+        ...route,
+        answer: (visit, caller) => caches.use(caller, ({ routes }) => routes[at]!.answer(visit, caller)),
+      }),
+    ),
   ]
 }
 
@@ -170,6 +195,7 @@ function lists(
   return [
     listRoute({
       name: 'connections',
+      scope: 'namespace',
       listing: connections,
       quick: (admin, asked) => latestConnections(readings, admin, asked),
       read: async (admin) => {
@@ -179,6 +205,7 @@ function lists(
     }),
     listRoute({
       name: 'products',
+      scope: 'namespace',
       listing: products,
       read: async (admin) => {
         const [licenses, today, peaks, homologation] = await Promise.all([
@@ -195,6 +222,7 @@ function lists(
     }),
     listRoute({
       name: 'hours',
+      scope: 'cluster',
       listing: hours,
       read: async (admin) => ({
         value: hoursOf(await history.read(admin, hoursMax, [])),
@@ -203,6 +231,7 @@ function lists(
     }),
     listRoute({
       name: 'refusals',
+      scope: 'namespace',
       listing: refusals,
       read: async (admin, { language }) => {
         const [denials, key, licenses] = await Promise.all([
@@ -218,6 +247,7 @@ function lists(
     }),
     listRoute({
       name: 'usage',
+      scope: 'namespace',
       listing: usage,
       choices: { days: periods, by: ['company', 'user', 'product', 'feature', 'hour'], part: parts },
       read: async (admin, { choices: { days, by, part } }) => {
@@ -230,6 +260,7 @@ function lists(
     }),
     listRoute({
       name: 'companies',
+      scope: 'cluster',
       listing: companies,
       choices: { days: periods, part: parts },
       read: async (admin, { choices: { days, part } }) => {
@@ -242,6 +273,7 @@ function lists(
     }),
     listRoute({
       name: 'usage-days',
+      scope: 'public',
       listing: usageDays,
       choices: { days: periods },
       read: async (admin, { choices: { days } }) => {
@@ -249,12 +281,33 @@ function lists(
         return { value: usageDaysOf(value.hours, { ...value.validity, sendsUsage }), atMs }
       },
     }),
-    listRoute({ name: 'named', listing: named, read: (admin) => readings.named.get(admin) }),
-    listRoute({ name: 'sessions', listing: sessions, read: (admin) => readings.sessions.get(admin) }),
-    listRoute({ name: 'sites', listing: sites, read: (admin) => readings.sites.get(admin) }),
-    listRoute({ name: 'metrics', listing: metrics, read: (admin) => readings.metrics.get(admin) }),
+    listRoute({
+      name: 'named',
+      scope: 'namespace',
+      listing: named,
+      read: (admin) => readings.named.get(admin),
+    }),
+    listRoute({
+      name: 'sessions',
+      scope: 'namespace',
+      listing: sessions,
+      read: (admin) => readings.sessions.get(admin),
+    }),
+    listRoute({
+      name: 'sites',
+      scope: 'namespace',
+      listing: sites,
+      read: (admin) => readings.sites.get(admin),
+    }),
+    listRoute({
+      name: 'metrics',
+      scope: 'namespace',
+      listing: metrics,
+      read: (admin) => readings.metrics.get(admin),
+    }),
     listRoute({
       name: 'database',
+      scope: 'namespace',
       listing: database,
       read: async (admin) => {
         const [grants, licenses] = await Promise.all([
@@ -275,6 +328,7 @@ function lists(
     }),
     listRoute({
       name: 'holdings',
+      scope: 'namespace',
       listing: holdings,
       detail: withWaiters,
       read: async (admin, { namespace }) => {
@@ -288,24 +342,28 @@ function lists(
     }),
     listRoute({
       name: 'sequences',
+      scope: 'namespace',
       listing: counters,
       read: (admin, { namespace }) => readings.counters.get(admin, namespace),
     }),
     listRoute({
       name: 'gaps',
+      scope: 'namespace',
       listing: gaps,
       read: (admin, { namespace }) => readings.gaps.get(admin, namespace),
     }),
     listRoute({
       name: 'doubts',
+      scope: 'namespace',
       listing: doubts,
       read: (admin, { namespace }) => readings.doubts.get(admin, namespace),
     }),
     listRoute({
       name: 'audit',
+      scope: 'namespace',
       listing: deeds,
       read: async (admin, { language }) => {
-        const { value, atMs } = await readings.historyOf(admin)
+        const { value, atMs } = await readings.history.get(admin)
         return { value: value.map((line) => ({ ...line, what: tellHistory(line, language) })), atMs }
       },
     }),

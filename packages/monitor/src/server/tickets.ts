@@ -61,15 +61,20 @@ export class Tickets {
   async open(admin: Admin, ticket: string, from: string): Promise<Ticket> {
     const readings = this.#readings
     const denial = await this.#find(admin, ticket, from)
-    const [now, policy, key, licenses] = await Promise.all([
+    const [now, policy, key, licenses, sessions, namespace] = await Promise.all([
       answerNow(admin, denial),
       readings.policy.get(admin),
       readings.key.get(admin),
       readings.licenses.get(admin),
+      readings.sessions.get(admin),
+      this.#namespaceOf(admin, denial),
     ])
     const { used, total } = supplyOf(now, naturesOf(licenses.value.products))
     const shown = policy.value.holders
-    const holders = now.holders.toSorted((a, b) => a.sinceMs - b.sinceMs)
+    const near = new Set(sessions.value.flatMap((one) => (one.namespace === namespace ? one.session : [])))
+    const holders = now.holders
+      .filter(({ session }) => near.has(session))
+      .toSorted((a, b) => a.sinceMs - b.sinceMs)
     const named = shown === 'names' ? holders.slice(0, holdersShown) : []
     return {
       ticket: denial.ticket!,
@@ -107,9 +112,11 @@ export class Tickets {
     const { tried } = await answerNow(caller.admin, denial)
     const products = new Set(tried.map(({ product }) => product))
     const { value } = await this.#readings.grants.get(caller.admin)
+    const namespace = await this.#namespaceOf(caller.admin, denial)
     const [holder] = value
       .filter(
         (one) =>
+          one.namespace === namespace &&
           products.has(one.product) &&
           one.installation === denial.installation &&
           // Nobody else can use what has taken no unit.
@@ -131,6 +138,14 @@ export class Tickets {
       throw error
     }
     return true
+  }
+
+  /** A ticket names and reaches only holders of this namespace. Below feature level 8, only a living session knows it. */
+  async #namespaceOf(admin: Admin, { namespace, session }: Denial): Promise<string | undefined> {
+    return (
+      namespace ??
+      (await this.#readings.sessions.get(admin)).value.find((one) => one.session === session)?.namespace
+    )
   }
 
   #wasAsked(key: string | number): boolean {

@@ -925,6 +925,7 @@ export const en: Texts = {
     foot: "The cluster keeps only a hash of the password. People of the company's directory need no entry here.",
     onlyAdmin: 'Only administrators change people.',
   },
+  ofTenant: (namespaces: string) => `You see only the names of ${namespaces}. Alarms and totals are those of the whole cluster, so they may concern others.`,
   soon: 'There is no such page',
   soonHint: 'Choose another one in the menu.',
   notAllowed: 'Your role does not allow this.',

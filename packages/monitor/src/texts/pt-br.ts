@@ -958,6 +958,7 @@ export const ptBr = {
     foot: 'O cluster guarda só um hash da senha. Quem entra pelo diretório da empresa não precisa estar aqui.',
     onlyAdmin: 'Só administradores mudam as pessoas.',
   },
+  ofTenant: (namespaces: string) => `Você vê só os nomes de ${namespaces}. Os alarmes e os totais são do cluster inteiro, e podem dizer respeito a outros.`,
   soon: 'Esta página não existe',
   soonHint: 'Escolha outra no menu.',
   notAllowed: 'O seu papel não permite isto.',

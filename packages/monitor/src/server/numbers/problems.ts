@@ -4,6 +4,7 @@ import { catalog, type Sentence } from '@tranca/tool/sentences'
 export const { say } = catalog(
   {
     inUse: '{name} is putting numbers right at this member. Try again in two minutes.',
+    inUseByOther: 'Somebody else is putting numbers right at this member. Try again in two minutes.',
     working: 'The last request is still being worked on. Try again in a moment.',
     planGone: 'This plan has ended, or another one has replaced it. Begin again.',
     tooLarge:
@@ -20,6 +21,7 @@ export const { say } = catalog(
   },
   {
     inUse: '{name} está acertando números neste membro. Tente de novo em dois minutos.',
+    inUseByOther: 'Outra pessoa está acertando números neste membro. Tente de novo em dois minutos.',
     working: 'O último pedido ainda está em andamento. Tente de novo em um instante.',
     planGone: 'Este plano expirou, ou foi substituído por outro. Comece de novo.',
     tooLarge:
@@ -55,11 +57,13 @@ export type Caller = Parameters<ExtraRoute['answer']>[1]
 export function numbersRoute(
   method: ExtraRoute['method'],
   name: string,
+  scope: NonNullable<ExtraRoute['scope']>,
   answer: (visit: Visit, caller: Caller) => Promise<unknown>,
 ): ExtraRoute {
   return withPageProblems({
     method,
     path: `/v1/monitor/numbers/${name}`,
+    scope,
     answer: async (visit, caller) => visit.send(200, await answer(visit, caller)),
   })
 }

@@ -9,7 +9,6 @@ import { textIn } from './fields.ts'
 import { lookUp } from './lookup.ts'
 import { openListing } from './open-rows.ts'
 import { numbersRoute } from './problems.ts'
-import { settlementRoutes } from './settlement-routes.ts'
 
 /** The routes of the page Numbers. */
 export function numbersRoutes(readings: Readings): readonly ExtraRoute[] {
@@ -18,12 +17,14 @@ export function numbersRoutes(readings: Readings): readonly ExtraRoute[] {
   return [
     listRoute({
       name: 'numbers/open',
+      scope: 'namespace',
       listing: openListing,
       read: (admin, { namespace }) =>
         numbers.get(admin, namespace).then(({ value, atMs }) => ({ value: value.open, atMs })),
     }),
     listRoute({
       name: 'numbers/counters',
+      scope: 'namespace',
       listing: counters,
       read: (admin, { namespace }) =>
         numbers.get(admin, namespace).then(({ value, atMs }) => ({ value: value.counters, atMs })),
@@ -31,10 +32,11 @@ export function numbersRoutes(readings: Readings): readonly ExtraRoute[] {
     numbersRoute(
       'GET',
       'namespaces',
+      'namespace',
       async ({ query }, { admin }) =>
         (await numbers.get(admin, textIn('namespace', query.get('namespace') ?? ''))).value.namespaces,
     ),
-    numbersRoute('GET', 'lookup', async ({ query }, { admin }) => {
+    numbersRoute('GET', 'lookup', 'namespace', async ({ query }, { admin }) => {
       const text = (field: string) => textIn(field, query.get(field) ?? '').trim()
       const filters = new URLSearchParams({
         namespace: text('namespace'),
@@ -46,7 +48,7 @@ export function numbersRoutes(readings: Readings): readonly ExtraRoute[] {
       const chosen = select<CounterRow>(value.counters, counters, readAsked(filters, counters))
       return lookUp(admin, chosen, value.gaps, text('number'))
     }),
-    numbersRoute('POST', 'declarations', async (visit, caller) => {
+    numbersRoute('POST', 'declarations', 'namespace', async (visit, caller) => {
       const body = await visit.json()
       const owner = (await caller.principal()).name || 'monitor'
       return caller.withSession(
@@ -55,6 +57,5 @@ export function numbersRoutes(readings: Readings): readonly ExtraRoute[] {
         visit,
       )
     }),
-    ...settlementRoutes(),
   ]
 }

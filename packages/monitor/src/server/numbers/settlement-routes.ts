@@ -18,16 +18,17 @@ export function settlementRoutes(): readonly ExtraRoute[] {
     return current
   }
   return [
-    numbersRoute('POST', 'start', async (visit, caller) => {
+    numbersRoute('POST', 'start', 'namespace', async (visit, caller) => {
       const person = await personOf(caller, 'keyUser')
       const start = startIn(await visit.json())
+      const { isLimited } = await caller.rights()
       if (current?.hasEnded === false && current.person !== person && current.idleMs < RESERVED_MS)
-        throw new PageProblem(409, say('inUse', { name: current.person }))
+        throw new PageProblem(409, isLimited ? say('inUseByOther') : say('inUse', { name: current.person }))
       current?.end()
       current = new SettlementProcess(person, start)
       return { id: current.id }
     }),
-    numbersRoute('POST', 'upload', async (visit, caller) => {
+    numbersRoute('POST', 'upload', 'namespace', async (visit, caller) => {
       const person = await personOf(caller, 'keyUser')
       const { id, file, offset, base64 } = await visit.json()
       const bytes = Buffer.from(String(base64), 'base64')
@@ -36,7 +37,7 @@ export function settlementRoutes(): readonly ExtraRoute[] {
       const chunk = { file: wholeIn('file', file), offset: wholeIn('offset', offset), bytes }
       return find(id, person).call('upload', chunk, caller.admin)
     }),
-    numbersRoute('POST', 'plan', async (visit, caller) => {
+    numbersRoute('POST', 'plan', 'namespace', async (visit, caller) => {
       const person = await personOf(caller, 'keyUser')
       const { id, answers: given } = await visit.json()
       const answers = Object.fromEntries(
@@ -44,7 +45,7 @@ export function settlementRoutes(): readonly ExtraRoute[] {
       )
       return find(id, person).call('plan', { answers, language: visit.language }, caller.admin)
     }),
-    numbersRoute('POST', 'apply', async (visit, caller) => {
+    numbersRoute('POST', 'apply', 'namespace', async (visit, caller) => {
       const owner = await personOf(caller, 'admin')
       const { id, version, reason } = await visit.json()
       const input = {
@@ -62,7 +63,7 @@ export function settlementRoutes(): readonly ExtraRoute[] {
       settlement.end()
       return applied
     }),
-    numbersRoute('POST', 'discard', async (visit, caller) => {
+    numbersRoute('POST', 'discard', 'namespace', async (visit, caller) => {
       const person = await personOf(caller, 'keyUser')
       find((await visit.json()).id, person).end()
     }),

@@ -15,6 +15,7 @@ import {
   allGaps,
   allReconciliations,
   type Gap,
+  namespacesOf,
   withReconciliations,
 } from '../names.ts'
 import { type Lost, withBalances } from './balance.ts'
@@ -31,13 +32,13 @@ export interface NumbersState {
 }
 
 /** All that the page Numbers shows. It is read together, so that its parts agree. */
-export async function readNumbers(admin: Admin): Promise<NumbersState> {
+export async function readNumbers(admin: Admin, isTenant: boolean): Promise<NumbersState> {
   const request = admin.request.bind(admin) as Requester['request']
   const plans: SettlementPlan[] = []
   const namespaces: NamespaceSummary[] = []
   const lost: Lost[][] = []
   const all: SettlementFacts[] = []
-  for (const namespace of await listNamespaces(admin, 'default'))
+  for (const namespace of await (isTenant ? namespacesOf(admin) : listNamespaces(admin, 'default')))
     all.push(await gatherFacts({ namespace, request }))
   for (const facts of namespacesInUse(all)) {
     const { namespace } = facts
