@@ -1,4 +1,5 @@
 // Only for the other packages of this project.
+export { adminPages } from './admin/pages.ts'
 export { waitForRoom } from './admin/wait-for-room.ts'
 export { recoverySettings } from './config/common-settings.ts'
 export { identityOf, plainSerial } from './environment/identity.ts'

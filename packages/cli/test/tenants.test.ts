@@ -1,0 +1,180 @@
+// Needs: cluster
+// Two tenants on one cluster. Each name of B has a marker, and nothing that A or a stranger can get may have it.
+import { collectFacts, diagnose } from '@tranca/health'
+import { catalogs } from '@tranca/health/texts'
+import { readNumbering } from '@tranca/monitor/numbering'
+import { until } from '@tranca/tool/until'
+import t from 'tap'
+import { notPlanted } from './tenants/findings.ts'
+import { A, B, products, roles, startProvider } from './tenants/provider.ts'
+import { namesOf, plant } from './tenants/scene.ts'
+import { markedParts, markersIn, Search } from './tenants/search.ts'
+
+t.setTimeout(300_000)
+const provider = await startProvider(t.testdir())
+t.teardown(() => provider.close())
+const { admin, http } = provider
+const { a, b, sendAsB } = await plant(provider)
+const [keyUser, callers] = [`${A}-keyUser`, roles.map((role) => `${A}-${role}`)]
+const monitor = (who: string, path: string, body?: object) =>
+  http(who, { path: `/v1/monitor/${path}`, body, method: body ? 'POST' : 'GET' })
+const lists = [
+  'sessions',
+  'holdings',
+  'sequences',
+  'gaps',
+  'doubts',
+  'connections',
+  'refusals',
+  'named',
+  'metrics',
+  'database',
+  'audit',
+  'numbers/open',
+  'numbers/counters',
+]
+
+await t.test('B is in each state that doctor knows of a tenant', async (t) => {
+  await until('the end of the silent sessions', async () =>
+    (await admin.request({ op: 'session.list', limit: 1_000 })).sessions.every(
+      ({ client }) => client !== `${B}-till`,
+    ),
+  )
+  const facts = await collectFacts(admin, await admin.statusOfAll(), Date.now())
+  const found = new Set<string>(
+    diagnose({ ...facts!, numbering: await readNumbering(admin, Date.now()) }).map(({ code }) => code),
+  )
+  const codes = Object.keys(catalogs.en)
+  t.strictSame(
+    codes.filter((code) => !found.has(code) && !notPlanted.includes(code)),
+    [],
+    'plant them, or give the reason',
+  )
+  t.strictSame(
+    notPlanted.filter((code) => !codes.includes(code)),
+    [],
+  )
+})
+
+await t.test('an administrator sees B, and fills every cache', async (t) => {
+  const search = new Search(provider)
+  await search.wire('root', { ...namesOf(A), ...b }, false)
+  await search.http('root', { ...namesOf(A), ...b }, false)
+  const pages = [...lists, 'now', 'sites', 'usage', 'ticket'].map((name) => `GET /v1/monitor/${name}`)
+  const telling = [
+    'session.get',
+    'node.examine',
+    'node.certificates',
+    'license.explain',
+    'license.borrowed',
+    'user.list',
+    '/metrics',
+    ...pages,
+  ]
+  t.strictSame(
+    telling.filter((what) => !(what in search.leaks)),
+    [],
+  )
+})
+
+await t.test('A sees its own things, and works with them', async (t) => {
+  for (const path of [
+    ...lists.flatMap((name) => [name, `${name}?format=csv`]),
+    'numbers/namespaces',
+    'numbers/lookup?number=1',
+    'now',
+    `remedies?products=${products.concurrent}`,
+  ]) {
+    const { status, text } = await monitor(`${A}-monitor`, path)
+    t.strictSame([status, text.includes(A)], [200, true], path)
+  }
+  for (const path of ['products', 'sites']) t.equal((await monitor(keyUser, path)).status, 200, path)
+  const { lines } = await admin.request({ op: 'history.list', limit: 1_000 })
+  t.strictSame(
+    lines.filter((line) => line.kind.endsWith('.refused') && JSON.stringify(line).includes(A)),
+    [],
+    'its pages ask for nothing that is denied',
+  )
+  const user = { product: products.named, user: `${A}-new` }
+  for (const who of [keyUser, `${B}-keyUser`])
+    for (const op of ['license.assign', 'license.unassign'])
+      t.equal((await monitor(who, 'command', { op, ...user })).status, 200, `${op} by ${who}`)
+  const { id } = (await monitor(keyUser, 'numbers/start', { namespace: A })).value
+  t.equal((await monitor(keyUser, 'numbers/plan', { id })).status, 200)
+  await monitor(keyUser, 'numbers/discard', { id })
+})
+
+await t.test('A and strangers get nothing of B, and change nothing of it', async (t) => {
+  const { id: settlement } = (await monitor(`${B}-keyUser`, 'numbers/start', { namespace: B })).value
+  const search = new Search(provider)
+  const watchers = await Promise.all([keyUser, `${B}-keyUser`].map((who) => provider.connect(who)))
+  for (const namespace of [A, B, ''])
+    for (const wire of watchers) await wire.ask('watch.start', { namespace })
+  await sendAsB('license.checkout', { product: products.concurrent, user: `${B}-watched` })
+  await sendAsB('code.reserve', { code: `${B}-watched` })
+  const before = await provider.rows()
+  const changed = async (rows: typeof before) => {
+    const now = new Set(markedParts(await provider.rows()))
+    return markedParts(rows).filter((part) => !now.has(part))
+  }
+  const unitsOfB = async () => [
+    (await sendAsB('license.named')).named,
+    (await sendAsB('license.borrowed', { user: undefined })).borrowed,
+  ]
+  const units = await unitsOfB()
+  // Whoever has a ticket may see it, so A has only its own.
+  const ofB = { ...b, ticket: a.ticket, settlement }
+  const own = { ...namesOf(A), ...a, grant: a.sharedGrant }
+  const [withIds, withNames] = [
+    { ...namesOf(A), ...ofB },
+    { ...namesOf(B), ...ofB },
+  ]
+  const sweep = (given: object, changes: boolean) =>
+    Promise.all([
+      ...callers.map((who) => search.wire(who, given, changes)),
+      ...[...callers, undefined].map((who) => search.http(who, given, changes)),
+    ])
+  for (const given of [own, withIds, withNames, { ...withNames, namespace: '' }]) await sweep(given, false)
+  const release = { op: 'license.forceRelease', grant: a.sharedGrant, coolDownMs: 60_000, reason: own.reason }
+  t.equal((await monitor(keyUser, 'command', release)).status, 200)
+  for (const given of [withIds, own]) await sweep(given, true)
+  // The refusals are in the history now.
+  for (const who of callers)
+    search.search('history', (await http(who, { path: '/v1/ops/history.list?limit=1000' })).text, withNames)
+  search.search('events', watchers[0]!.events.join('\n'))
+  t.strictSame(await changed(before), [], 'the rows of B')
+  await sweep(withNames, true)
+  search.search('hello', (await provider.dial().hello('stranger')).text)
+  t.strictSame(search.leaks, {})
+  // Only a person with a password can change it.
+  t.strictSame(
+    search.onlyMalformed.filter((one) => !one.includes('"(sign-in)"')),
+    [],
+  )
+  t.ok(
+    watchers[0]!.events.join().includes(A) && watchers[1]!.events.join().includes(`${B}-watched`),
+    'each has heard its own events',
+  )
+  t.notMatch(watchers[1]!.events.join(), /license\.(message|asked)/, 'nobody has written to a user of B')
+  // Users and companies of one name count together: in the pools, the units and the hours of use.
+  const apart = before.filter(({ key }) => !/^[pth]\//.test(key))
+  t.strictSame(await changed(apart), [], 'the rows of B, after A has used the same names')
+  t.strictSame(await unitsOfB(), units)
+  for (const user of ['admin', `${B}-user`])
+    await t.resolves(
+      sendAsB('license.checkout', { product: products.concurrent, owner: `${B}-again`, user }),
+      `${user} is not cooled down`,
+    )
+})
+
+await t.test('a reload takes a caller out of the shared cache', async (t) => {
+  const seen = async (who: string) => markersIn((await monitor(who, 'sessions?format=csv')).text)
+  t.ok((await seen('support')).includes(B))
+  provider.addRight({ client: 'support', namespaces: [A] })
+  await until(
+    'the new rights',
+    async () => (await http('support', { path: '/v1/me' })).value.namespaces !== undefined,
+  )
+  t.ok((await seen('root')).includes(B))
+  t.strictSame(await seen('support'), [])
+})
