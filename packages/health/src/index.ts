@@ -1,5 +1,6 @@
 export { byCause, type Cause } from './causes.ts'
 export { collectFacts, collectVerdict, examineMembers, type MemberFacts } from './collect.ts'
+export { withoutNames } from './deprecated.ts'
 export { diagnose, type Topic, type TopicFinding } from './diagnose.ts'
 export { type Facts, factsOf, type Numbering } from './facts.ts'
 export type { Finding, FindingCode, Severity } from './finding.ts'

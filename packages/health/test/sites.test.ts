@@ -1,5 +1,5 @@
 import t from 'tap'
-import { diagnose, type Facts, verdictOf } from '../src/index.ts'
+import { diagnose, type Facts, verdictOf, withoutNames } from '../src/index.ts'
 import { verdictLine } from '../src/texts/index.ts'
 import { cluster } from './kit.ts'
 
@@ -15,8 +15,8 @@ const conflict = {
   to: '2',
 }
 
-function found(sites: Partial<Facts['sites']>): string[] {
-  return diagnose({ ...cluster(), sites: { leases: [], conflicts: [], ...sites } })
+function found(sites: Partial<Facts['sites']>, shown = (facts: Facts) => facts): string[] {
+  return diagnose(shown({ ...cluster(), sites: { leases: [], conflicts: [], ...sites } }))
     .filter(({ code }) => code.startsWith('site'))
     .map(({ severity, code, outage }) => `${outage ? 'outage' : severity} ${code}`)
 }
@@ -47,6 +47,7 @@ await t.test('only a number that two places have issued is bad', async (t) => {
     'warn siteRangeUnknown',
     'warn siteRangeNotFetched',
   ])
+  t.strictSame(found(of('twice'), withoutNames), [])
 })
 
 await t.test('the verdict does not hide that two places issue the same numbers', async (t) => {

@@ -1,5 +1,5 @@
 import t from 'tap'
-import { byCause, diagnose, type Facts, sessionsMayLive, verdictOf } from '../src/index.ts'
+import { byCause, diagnose, type Facts, sessionsMayLive, verdictOf, withoutNames } from '../src/index.ts'
 import { verdictOfProbe } from '../src/internal.ts'
 import { silenceProblem } from '../src/silence.ts'
 import { type Language, verdictLine } from '../src/texts/index.ts'
@@ -71,7 +71,7 @@ t.test('a restore is one cause, comes first, and names who is refused', async (t
     'Numbers are STOPPED since -7s: 4 of 4 counters are held (nf/01, +3; refused: erp1); the restored data lacks 1 counter (shop:cte/01). Locks and licenses work.',
   )
   t.equal(
-    said({ ...facts, patients: facts.patients.map((one) => ({ ...one, examination: undefined })) }, 'pt-BR'),
+    said(withoutNames(facts), 'pt-BR'),
     'Números NÃO FUNCIONAM desde -7s: 4 de 4 contadores estão retidos; falta 1 contador nos dados restaurados. Travas e licenças funcionam.',
   )
   t.strictSame(causes(facts), ['sequencesHeld counterMissing countersHeld', 'drained'])
