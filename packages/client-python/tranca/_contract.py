@@ -2961,10 +2961,21 @@ OPERATIONS = {
                             "members",
                             (
                                 "largest",
-                                ListOf(Keyed("namespace", "kind", "bytes", "isRefused", "count", "pattern")),
+                                ListOf(
+                                    Keyed(
+                                        "namespace",
+                                        "kind",
+                                        "bytes",
+                                        "isRefused",
+                                        "count",
+                                        "pattern",
+                                        "isGrowing",
+                                    ),
+                                ),
                             ),
                             ("removals", ListOf(Keyed("namespace", "name"))),
                             ("nearLimits", ListOf(Keyed("namespace", "limit", "count", "max"))),
+                            ("ownHeap", Keyed("liveBytes", "maxBytes")),
                         ),
                     ),
                     "platform",

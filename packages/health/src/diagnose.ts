@@ -4,7 +4,7 @@ import type { Finding, FindingCode } from './finding.ts'
 import { withPlatform } from './platform.ts'
 import { checkAlarms } from './rules/alarms.ts'
 import { checkBlocked } from './rules/blocked.ts'
-import { checkMemory, checkNearLimits, MEMORY_CODES } from './rules/capacity.ts'
+import { checkHeaps, checkMemory, checkNearLimits, MEMORY_CODES } from './rules/capacity.ts'
 import { checkAuthority, checkCertificates, checkClientCertificates } from './rules/certificates.ts'
 import { checkLostSessions, checkRefusedClients, hasProductionSessions } from './rules/clients.ts'
 import * as cluster from './rules/cluster.ts'
@@ -79,6 +79,7 @@ const checks: readonly (readonly [Topic, (facts: Facts) => Finding[]])[] = [
   ['numbers', checkRefusedCounters],
   ['cluster', checkLimits],
   ['cluster', checkMemory],
+  ['cluster', checkHeaps],
   ['cluster', checkNearLimits],
   ['numbers', checkSetBackWithoutCounters],
   ['numbers', checkDatabases],

@@ -47,6 +47,17 @@ t.test('one finding says how full the memory is, and who takes it', async (t) =>
   ])
 })
 
+t.test('the finding says whether its namespace grows or is only large', async (t) => {
+  t.match(lines(largest({})), ['the largest part is 23000 sequences'])
+  t.match(lines(largest({ isGrowing: true })), ['the part that grows is 23000 sequences'])
+})
+
+t.test('a heap that fills up is a warning, also with little data', async (t) => {
+  const heapOf = (mib: number) => factsWith({ ownHeap: { liveBytes: mib * 2 ** 20, maxBytes: 2 ** 27 } })
+  t.strictSame(codes(heapOf(80)), [])
+  t.match(lines(heapOf(96))[0], 'n1 uses 75 % of its heap of 128 MiB')
+})
+
 t.test('a removal that is not finished is a warning', async (t) => {
   const facts = factsWith({ removals: [{ namespace: 'shop', name: 'item-*' }] })
   t.match(lines(facts), [/removal of item-\* in namespace shop is not finished/])

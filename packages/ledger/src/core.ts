@@ -108,7 +108,7 @@ export class Core implements Row {
   readonly sink: Sink
   readonly rows = new Rows()
   readonly timers = new Timers()
-  readonly namespaces = new Namespaces()
+  readonly namespaces: Namespaces = new Namespaces(this)
   readonly jobs = new Jobs(this.rows)
   timeMs = 0
   wallMs = 0
@@ -272,6 +272,7 @@ export class Core implements Row {
       ...(this.lineage && { lineage: this.lineage }),
       ...(this.setBack && { setBack: this.setBack }),
       ...(this.namespaces.budget && { budget: this.namespaces.budget }),
+      ...(this.namespaces.limits.length > 0 && { memoryLimits: this.namespaces.limits }),
     }
   }
 }

@@ -4,7 +4,7 @@ import {
   activationBegun,
   activationReleased,
 } from './activation/duties.ts'
-import { memoryMeasured } from './capacity/duties.ts'
+import { answersExpire, memoryLimited, memoryMeasured } from './capacity/duties.ts'
 import { credentialSeen } from './credential/duties.ts'
 import { isLedByFormat1, leaveFormat1 } from './format1.ts'
 import {
@@ -80,6 +80,8 @@ export const duties: Duties = {
   'leader.start': leaderStart,
   'session.expire': sessionExpire,
   'memory.measured': memoryMeasured,
+  'memory.limited': memoryLimited,
+  'answers.expire': answersExpire,
   'session.named': sessionNamed,
   'credential.seen': credentialSeen,
   'history.written': historyWritten,

@@ -52,9 +52,7 @@ export class Session implements Row {
   /** It has ended, and a job gives back what it still holds. */
   isEnding = false
   readonly owners = new HashTable<Owner>()
-  readonly answers = new IdMap<Answer>((sign) =>
-    this.account?.charge('requests', sign * BLOCK_SIZE * rowBytes.answer),
-  )
+  readonly answers = new IdMap<Answer>((sign) => this.#chargeAnswers(sign * BLOCK_SIZE * rowBytes.answer))
   /** The answers that nobody acknowledges, in the order of their times: see `kept-answers.ts`. */
   firstKept: Answer | undefined = undefined
   lastKept: Answer | undefined = undefined
@@ -97,6 +95,18 @@ export class Session implements Row {
       this.owners.set(name, owner)
     }
     return owner
+  }
+
+  /** Counts the memory of an answer that comes or goes. */
+  countAnswer({ bytes, extraBytes }: Answer, sign: 1 | -1): void {
+    this.account?.report(sign * bytes)
+    if (extraBytes > 0) this.#chargeAnswers(sign * extraBytes)
+  }
+
+  /** The frozen estimate. Reports have the size of each answer in its place. */
+  #chargeAnswers(bytes: number): void {
+    this.account?.charge('requests', bytes)
+    this.account?.report(-bytes)
   }
 
   rowKey(): RowKey<'s'> {

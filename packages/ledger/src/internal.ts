@@ -1,6 +1,9 @@
 // Only for the other packages of this project.
 
-export type { Capacity } from './capacity/report.ts'
+export { type Kind, kinds } from './capacity/namespace.ts'
+export type { MemoryLimit } from './capacity/namespaces.ts'
+export type { Capacity, Observed } from './capacity/report.ts'
+export type { Sizes } from './capacity/sizes.ts'
 export { SCHEDULE_LEVEL } from './levels.ts'
 export { type Limit, limitTable } from './limits.ts'
 export type { LockContention } from './lock/contention.ts'

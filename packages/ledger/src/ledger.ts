@@ -2,7 +2,9 @@ import type { Succession } from '@tranca/license-key/internal'
 import { expect } from '@tranca/messages'
 import type { CommandRequest, DutyRequest, ReadRequest, RequestOf, ResultOf } from '@tranca/protocol'
 import type { ActivationRow } from './activation/activation.ts'
-import { type Capacity, capacityOf } from './capacity/report.ts'
+import type { MemoryLimit } from './capacity/namespaces.ts'
+import { type Capacity, capacityOf, type Observed } from './capacity/report.ts'
+import { type Sizes, sizesOf } from './capacity/sizes.ts'
 import { commands } from './commands.ts'
 import type { MayUse } from './contract.ts'
 import { Core, type Loss, type Sink } from './core.ts'
@@ -56,6 +58,7 @@ import type { Reservation } from './sequence/sequence.ts'
 import { takeOldAnswers } from './session/kept-answers.ts'
 import { renewLease } from './session/leases.ts'
 import { hexOf } from './session/open.ts'
+import { checkOutstanding } from './session/outstanding.ts'
 import type { OwnerLease } from './session/owner-lease.ts'
 import { releaseOwner } from './session/release-owner.ts'
 import { type Counts, State } from './state.ts'
@@ -252,7 +255,7 @@ export class Ledger {
     if (!Number.isSafeInteger(id)) return invalid('id', id, expect('wholeNumber'))
     const outstanding = session.answers.size + session.waiting.size
     if (outstanding >= Math.min(BLOCK_SIZE, this.#core.limits.answersPerSessionMax)) {
-      const full = this.#checkOutstanding(session, command)
+      const full = checkOutstanding(this.#core, session, command)
       if (full !== undefined) return full
     }
     session.lastId = id
@@ -273,7 +276,14 @@ export class Ledger {
     if (session === undefined) return refuse('sessionUnknown', { session: command.session })
     if (!session.detached) return refuse('badKey')
     const { body, operation } = command
-    if ('owner' in operation) {
+    // A new owner's lease takes memory too, and without it the owner must get nothing.
+    const lacksLease =
+      leaseMs > 0 &&
+      'owner' in operation &&
+      core.namespaces.isLimited(session.namespace, 'requests') &&
+      !session.leases.has(operation.owner) &&
+      session.owners.get(operation.owner) === undefined
+    if ('owner' in operation && !lacksLease) {
       const waitMs = 'waitMs' in operation ? operation.waitMs : 0
       renewLease(core, session, operation.owner, { leaseMs, waitMs })
     }
@@ -285,7 +295,11 @@ export class Ledger {
       return asked.body === body ? answer?.result : refuse('idReused', { request })
     }
     for (const answer of takeOldAnswers(session, core.timeMs)) sessions.forget(session, answer.id)
-    const full = request === '' ? undefined : this.#checkOutstanding(session, command)
+    const full = lacksLease
+      ? core.namespaces.check(session.namespace, 'requests')
+      : request === ''
+        ? undefined
+        : checkOutstanding(core, session, command)
     if (full !== undefined) return full
     session.lastId += 1
     const id = session.lastId
@@ -302,17 +316,6 @@ export class Ledger {
       waiters.remember(session, id, body, result, request)
     }
     return result
-  }
-
-  /** Whether the session may have one more answer or wait. The refusal is not stored. */
-  #checkOutstanding(session: Session, { operation }: ClientCommand): Refusal | undefined {
-    const { limits, namespaces } = this.#core
-    const outstanding = session.answers.size + session.waiting.size
-    const max = limits.answersPerSessionMax
-    if (outstanding >= max) return refuse('tooManyOutstanding', { max })
-    // Whoever gives something back ends waits, so only many answers refuse that.
-    const counted = 'waitMs' in operation ? outstanding : session.answers.size
-    return counted < BLOCK_SIZE ? undefined : namespaces.check(session.namespace, 'requests')
   }
 
   /** The last command with a {@link Call} was known already. */
@@ -405,8 +408,22 @@ export class Ledger {
   }
 
   /** How much of the members' memory is used, and by whom. */
-  capacity(): Capacity {
-    return capacityOf(this.#state)
+  capacity(observed?: Observed): Capacity {
+    return capacityOf(this.#state, observed)
+  }
+
+  /** An estimate of the memory that all rows take. */
+  get dataBytes(): number {
+    return this.#core.namespaces.dataBytes
+  }
+
+  /** The same for each kind: of all namespaces together, and of each one that has at least `minBytes`. */
+  sizes(minBytes: number): Sizes {
+    return sizesOf(this.#core.namespaces, minBytes)
+  }
+
+  get memoryLimits(): readonly MemoryLimit[] {
+    return this.#core.namespaces.limits
   }
 
   /** The smallest heap among the members, as the ledger knows it. */

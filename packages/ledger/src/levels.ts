@@ -149,3 +149,9 @@ export const PERIOD_PREFIX_LEVEL = 6
 
 /** Tables that an entry walks are sorted, so a member that was restored from its rows decides as the others do. */
 export const ORDER_LEVEL = 8
+
+/** The leader decides which growth is refused. Before, the ledger did: see `frozen/memory-rule.ts`. */
+export const HEAP_LEVEL = 8
+
+/** The range of a site that was removed does not keep its counter from being removed. */
+export const REMOVED_SITE_LEVEL = 8

@@ -90,6 +90,9 @@ const coreShape = rowOf({
   ),
   setBack: optional(record({ second: count, members: list(record({ id: count, start: count })) })),
   budget: optional(record({ heapBytes: count, bytes: count })),
+  memoryLimits: optional(
+    list(record({ kind: text, bytes: count, roomBytes: count, namespace: optional(text) })),
+  ),
 })
 type CoreRow = TypeOf<typeof coreShape>
 
@@ -115,6 +118,7 @@ const coreTable: Table<'x', CoreRow> = {
       core.lineage = row.lineage
       core.setBack = row.setBack
       core.namespaces.budget = row.budget
+      core.namespaces.limits = row.memoryLimits ?? []
       core.stored = true
     }
   },

@@ -1,4 +1,5 @@
 // Needs: time
+// The frozen memory rule of feature level 7, and the limits that count things.
 import t from 'tap'
 import type { Result } from '../src/index.ts'
 import { GAPLESS, granted, outcome, World } from './kit.ts'
@@ -30,7 +31,7 @@ function shareOf(world: World): number {
 
 for (const [kind, grow] of Object.entries(runaways)) {
   t.test(`${kind} that run away are refused, and all other work goes on`, async (t) => {
-    const world = measure(new World(), HEAP)
+    const world = measure(new World({}, 7), HEAP)
     const [wild, sameNamespace, shop] = ['wild', 'wild', 'shop'].map((name) => tenant(world, name))
     post(sameNamespace!, 'nf', 'monday')
     let warnedAt: number | undefined
@@ -64,7 +65,7 @@ for (const [kind, grow] of Object.entries(runaways)) {
 }
 
 t.test('a namespace that runs away in every way leaves room for the others', async (t) => {
-  const world = measure(new World(), 4 * HEAP)
+  const world = measure(new World({}, 7), 4 * HEAP)
   const shop = tenant(world, 'shop')
   for (const grow of Object.values(runaways)) {
     const wild = tenant(world, 'wild')
@@ -75,7 +76,7 @@ t.test('a namespace that runs away in every way leaves room for the others', asy
 })
 
 t.test('namespaces that run away leave room for those that exist', async (t) => {
-  const world = measure(new World(), HEAP)
+  const world = measure(new World({}, 7), HEAP)
   const shop = tenant(world, 'shop')
   post(shop, 'nf')
   const { refusal } = untilRefused((at) => {
@@ -90,7 +91,7 @@ t.test('namespaces that run away leave room for those that exist', async (t) => 
 })
 
 t.test('when equal tenants have filled the budget, their existing counters go on', async (t) => {
-  const world = measure(new World(), 4 * HEAP)
+  const world = measure(new World({}, 7), 4 * HEAP)
   const tenants = Array.from({ length: 100 }, (_, at) => tenant(world, `tenant-${at}`))
   untilRefused((at) => post(tenants[at % 100]!, 'nf', String(at)))
   t.ok(shareOf(world) > 0.98, `${shareOf(world)} of the budget`)
@@ -101,7 +102,7 @@ t.test('a state above the budget opens whole, and a larger heap ends the refusal
   const world = new World({}, 6)
   const [wild, shop] = [tenant(world, 'wild'), tenant(world, 'shop')]
   for (let at = 0; at < 1_000; at += 1) runaways.sequences(wild, at)
-  world.raise().failOver()
+  world.raise(7).failOver()
   measure(world, HEAP)
   t.equal(world.ledger.counts().sequences, 1_000)
   t.strictSame(
@@ -116,7 +117,7 @@ t.test('a state above the budget opens whole, and a larger heap ends the refusal
 })
 
 t.test('a bundle at the limit takes all or nothing', async (t) => {
-  const world = measure(new World(), HEAP)
+  const world = measure(new World({}, 7), HEAP)
   const send = tenant(world, 'wild')
   const { count } = untilRefused((at) => {
     const parts = Array.from({ length: 16 }, (_, part) => ({
@@ -130,7 +131,7 @@ t.test('a bundle at the limit takes all or nothing', async (t) => {
 
 t.test('the report names how most of the names begin', async (t) => {
   const patternOf = (nameAt: (at: number) => string, branchAt?: (at: number) => string) => {
-    const world = measure(new World(), HEAP)
+    const world = measure(new World({}, 7), HEAP)
     const send = tenant(world, 'shop')
     for (const name of ['a', 'nf', 'order', 'z']) post(send, name)
     untilRefused((at) => post(send, nameAt(at), branchAt?.(at)))
@@ -223,7 +224,7 @@ t.test('from level 7, other records push out neither a difference nor the digest
 })
 
 t.test('numbers that memory leaves unchecked are reported, and a neighbor is still checked', async (t) => {
-  const world = measure(new World(), HEAP)
+  const world = measure(new World({}, 7), HEAP)
   const [retail, shop] = [tenant(world, 'retail'), tenant(world, 'shop')]
   const viewOf = (namespace: string) =>
     (granted(world.query({ op: 'sequence.databases', namespace, limit: 9 })).databases as object[])[0]

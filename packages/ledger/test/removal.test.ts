@@ -2,6 +2,7 @@
 import { type CommandRequest, counterKey, type ResultOf } from '@tranca/protocol'
 import t from 'tap'
 import type { Limits, Result } from '../src/index.ts'
+import { kinds } from '../src/internal.ts'
 import { type Client, FAST, GAPLESS, granted, outcome, refused, SCOPE, World } from './kit.ts'
 
 const YEARLY = { ...GAPLESS, reset: 'year' } as const
@@ -253,7 +254,10 @@ const obstacles: Record<string, (story: Story) => unknown> = {
   hole: (story) => [story.hole(), story.do(mustFile)],
   unfiled: (story) => [story.hole(), story.do(mustFile), story.gap()],
   range: (story) => story.do(authorize(range)),
-  site: (story) => story.do(authorize({ ...range, site: 'recife' })),
+  site: (story) => [
+    story.do({ op: 'site.add', site: 'Recife', replace: false }),
+    story.do(authorize({ ...range, site: 'recife' })),
+  ],
 }
 
 await t.test('the plan and each batch refuse what is in use, or still to be answered for', async (t) => {
@@ -267,6 +271,21 @@ await t.test('the plan and each batch refuse what is in use, or still to be answ
     t.same(story.keys('qcgRCE'), rows)
   }
 })
+
+await t.test(
+  'a tenant can be removed once its site is, and the numbers of the site do not come again',
+  async (t) => {
+    const story = new Story()
+    const tenant = { name: '*', isTenant: true }
+    granted(story.do({ op: 'site.add', site: 'recife', replace: false }))
+    granted(story.do(authorize({ ...range, site: 'recife', validUntil: '9999-12-31' })))
+    t.match(refused(story.page(tenant)), { obstacle: 'site' })
+    granted(story.do({ op: 'site.remove', site: 'recife' }))
+    story.remove(tenant)
+    t.same(story.keys('qcR'), [])
+    t.equal(outcome(story.next('nf')), 'sequenceRemoved')
+  },
+)
 
 await t.test('closed numbers can be settled, and the records must then be read again', async (t) => {
   const story = new Story()
@@ -337,16 +356,19 @@ await t.test('a tenant gives its memory back, also when it may not grow', async 
   const story = new Story({ stepMax: 5 })
   const { world } = story
   world.open('other', { namespace: 'erp2' }).reserve('u', 'nf', { spec: GAPLESS })
+  story.do({ op: 'code.releaseAll', owner: 'u' })
   const before = world.ledger.capacity().usedBytes
   story.post(undefined, { database: 7 })
   granted(story.do({ op: 'sequence.bind', name: 'nf', database: 7 }))
   granted(story.do({ op: 'sequence.reconciled', name: 'nf', results: [{ ...result, differences: 0 }] }))
   granted(story.do({ ...authorize({ ...range, validUntil: '2026-01-31' }), name: 'folio' }))
   for (let at = 0; at < 7; at += 1) granted(story.do({ op: 'semaphore.set', name: `s${at}`, total: 2 }))
-  world.ledger.applyDuty({ op: 'memory.measured', heapBytes: 600_000 })
-  let last = 'ok'
-  for (let at = 0; at < 200 && last === 'ok'; at += 1) last = outcome(story.next(`item-${at}`))
-  t.equal(last, 'memoryExceeded')
+  for (let at = 0; at < 30; at += 1) granted(story.next(`item-${at}`))
+  const limits = kinds
+    .filter((kind) => kind !== 'sessions')
+    .map((kind) => ({ namespace: 'erp', kind, bytes: 0, roomBytes: 0 }))
+  world.ledger.applyDuty({ op: 'memory.limited', limits })
+  t.equal(outcome(story.next('item-30')), 'memoryExceeded')
   const tenant = { name: '*', isTenant: true }
   const erp = world.open('erp')
   t.match(refused(story.page(tenant)), { obstacle: 'session', session: erp.session, client: 'erp' })
@@ -355,6 +377,8 @@ await t.test('a tenant gives its memory back, also when it may not grow', async 
   t.match(story.pages(tenant)[0], { semaphores: 7, databases: 1 })
   story.remove(tenant)
   t.same(story.keys('qcgmRCEBWM'), ['c/erp2 nf 01 0101 ', 'q/erp2 nf'])
+  // This acknowledges the last answer of the removal.
+  story.do({ op: 'code.releaseAll', owner: 'u' })
   t.ok(world.ledger.capacity().usedBytes - before < 1_000, 'only its closure and its digest stay')
 })
 

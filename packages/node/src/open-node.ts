@@ -1,5 +1,6 @@
 import { type Logger, pino } from 'pino'
 import type { Config } from './config/schema.ts'
+import { ownCollector } from './environment/collector.ts'
 import { type Environment, machine, randomHex } from './environment/environment.ts'
 import { heapBytesOf } from './environment/heap-size.ts'
 import { LogDestination } from './environment/log-destination.ts'
@@ -29,7 +30,7 @@ export interface NodeOptions {
  */
 export async function openNode(config: Config, options: NodeOptions = {}): Promise<Node> {
   // A node with its own clock is simulated: what it does must not depend on the heap of this process.
-  const heap = options.environment?.clock ? {} : { heapBytes: heapBytesOf() }
+  const heap = options.environment?.clock ? {} : { heapBytes: heapBytesOf(), collector: ownCollector() }
   const environment = { ...machine, ...heap, ...options.environment }
   const self = config.members.find((member) => member.id === config.id)
   const name = self?.name ?? `n${config.id}`

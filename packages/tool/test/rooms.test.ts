@@ -26,6 +26,7 @@ const nodeFolders = [
   'licenses',
   'activation',
   'members',
+  'memory',
   'address',
   'hardlock',
   'recovery',

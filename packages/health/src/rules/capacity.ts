@@ -19,6 +19,9 @@ export const MEMORY_CODES: readonly FindingCode[] = [
   'memoryExceeded',
 ]
 
+const MIB = 2 ** 20
+const HEAP_WARNING_PERCENT = 70
+
 const WITH_PATTERN: ReadonlyMap<string, FindingCode> = new Map([
   ['sequences', 'memoryOfSequences'],
   ['counters', 'memoryOfCounters'],
@@ -47,13 +50,25 @@ export function checkMemory(facts: Facts): Finding[] {
   const { namespace, kind, count, pattern } = cause
   const values = {
     percent: Math.floor((100 * usedBytes) / budgetBytes),
-    heapMib: Math.round(heapBytes / 2 ** 20),
+    heapMib: Math.round(heapBytes / MIB),
     members: members.join(', ') || '?',
     state: isRefused ? 'growthRefused' : 'nothingRefused',
+    role: cause.isGrowing ? 'growingPart' : 'largestPart',
     ...(namespace !== undefined && { namespace, consumer: kind, what: `kind.${kind}` }),
     ...(pattern !== undefined && { count, pattern }),
   }
   return [(isStopped ? outage : isRefused ? bad : warn)(codeOf(cause), values)]
+}
+
+/** The measured heap also has all that is not data. */
+export function checkHeaps(facts: Facts): Finding[] {
+  return examined(facts).flatMap(({ name, capacity }) => {
+    if (capacity?.ownHeap === undefined) return []
+    const { liveBytes, maxBytes } = capacity.ownHeap
+    const percent = Math.floor((100 * liveBytes) / maxBytes)
+    const sizes = { heapMib: Math.round(maxBytes / MIB), dataMib: Math.round(capacity.usedBytes / MIB) }
+    return percent >= HEAP_WARNING_PERCENT ? [warn('heapTight', { name, percent, ...sizes })] : []
+  })
 }
 
 function codeOf({ namespace, kind, pattern = '*' }: Consumer): FindingCode {

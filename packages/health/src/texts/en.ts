@@ -339,27 +339,29 @@ export const en = {
   namesExceeded:
     'The limit of locks, codes, semaphores or counters is reached in a namespace, so new ones are refused there. Find the program that makes so many: tranca session list',
   memoryOfSequences:
-    'The data takes {percent:number} % of the memory that the smallest heap allows ({members}, {heapMib:number} MiB), and {state:said}: the largest part is {count:number} sequences in namespace {namespace}, most of them named {pattern}. Correct the program that makes them. If they are a mistake, see what this would remove: tranca sequence remove {pattern:arg} --records FILE{namespace:options} ; if they are needed, give all members a larger heap: see docs/limits.md.',
+    'The data takes {percent:number} % of the memory that the fullest heap allows ({members}, {heapMib:number} MiB), and {state:said}: {role:said} {count:number} sequences in namespace {namespace}, most of them named {pattern}. Correct the program that makes them. If they are a mistake, see what this would remove: tranca sequence remove {pattern:arg} --records FILE{namespace:options} ; if they are needed, give all members a larger heap: see docs/limits.md.',
   memoryOfCounters:
-    'The data takes {percent:number} % of the memory that the smallest heap allows ({members}, {heapMib:number} MiB), and {state:said}: the largest part is {count:number} counters in namespace {namespace}, most of them named {pattern}. If a program puts an id into the company or branch, correct it, and see what this would remove: tranca sequence remove NAME --company PATTERN --branch PATTERN{namespace:options} ; for old periods of a sequence, see what this would remove: tranca sequence remove NAME --before PERIOD --records FILE{namespace:options} ; if they are needed, give all members a larger heap: see docs/limits.md.',
+    'The data takes {percent:number} % of the memory that the fullest heap allows ({members}, {heapMib:number} MiB), and {state:said}: {role:said} {count:number} counters in namespace {namespace}, most of them named {pattern}. If a program puts an id into the company or branch, correct it, and see what this would remove: tranca sequence remove NAME --company PATTERN --branch PATTERN{namespace:options} ; for old periods of a sequence, see what this would remove: tranca sequence remove NAME --before PERIOD --records FILE{namespace:options} ; if they are needed, give all members a larger heap: see docs/limits.md.',
   memoryOfLocks:
-    'The data takes {percent:number} % of the memory that the smallest heap allows ({members}, {heapMib:number} MiB), and {state:said}: the largest part is {count:number} locks in namespace {namespace}, most of them named {pattern}. Correct the program that does not release them. Find it: tranca lock list{namespace:options} ; restart it, or end its session: tranca session end ID --reason TEXT ; if they are needed, give all members a larger heap: see docs/limits.md.',
+    'The data takes {percent:number} % of the memory that the fullest heap allows ({members}, {heapMib:number} MiB), and {state:said}: {role:said} {count:number} locks in namespace {namespace}, most of them named {pattern}. Correct the program that does not release them. Find it: tranca lock list{namespace:options} ; restart it, or end its session: tranca session end ID --reason TEXT ; if they are needed, give all members a larger heap: see docs/limits.md.',
   memoryOfCodes:
-    'The data takes {percent:number} % of the memory that the smallest heap allows ({members}, {heapMib:number} MiB), and {state:said}: the largest part is {count:number} codes in namespace {namespace}, most of them named {pattern}. Correct the program that does not release them. Find it: tranca lock list --codes{namespace:options} ; restart it, or end its session: tranca session end ID --reason TEXT ; if they are needed, give all members a larger heap: see docs/limits.md.',
+    'The data takes {percent:number} % of the memory that the fullest heap allows ({members}, {heapMib:number} MiB), and {state:said}: {role:said} {count:number} codes in namespace {namespace}, most of them named {pattern}. Correct the program that does not release them. Find it: tranca lock list --codes{namespace:options} ; restart it, or end its session: tranca session end ID --reason TEXT ; if they are needed, give all members a larger heap: see docs/limits.md.',
   memoryOfSemaphores:
-    'The data takes {percent:number} % of the memory that the smallest heap allows ({members}, {heapMib:number} MiB), and {state:said}: the largest part is {count:number} semaphores in namespace {namespace}, most of them named {pattern}. Correct the program that makes them. See them: tranca semaphore list{namespace:options} ; if they are needed, give all members a larger heap: see docs/limits.md.',
+    'The data takes {percent:number} % of the memory that the fullest heap allows ({members}, {heapMib:number} MiB), and {state:said}: {role:said} {count:number} semaphores in namespace {namespace}, most of them named {pattern}. Correct the program that makes them. See them: tranca semaphore list{namespace:options} ; if they are needed, give all members a larger heap: see docs/limits.md.',
   memoryOfSessions:
-    'The data takes {percent:number} % of the memory that the smallest heap allows ({members}, {heapMib:number} MiB), and {state:said}: the largest part is {what:said} in namespace {namespace}. Correct the program that keeps so many. Find it: tranca session list ; restart it, or end its session: tranca session end ID --reason TEXT ; if they are needed, give all members a larger heap: see docs/limits.md.',
+    'The data takes {percent:number} % of the memory that the fullest heap allows ({members}, {heapMib:number} MiB), and {state:said}: {role:said} {what:said} in namespace {namespace}. Correct the program that keeps so many. Find it: tranca session list ; restart it, or end its session: tranca session end ID --reason TEXT ; if they are needed, give all members a larger heap: see docs/limits.md.',
   memoryOfNumbers:
-    'The data takes {percent:number} % of the memory that the smallest heap allows ({members}, {heapMib:number} MiB), and {state:said}: the largest part is {what:said} in namespace {namespace}. If a program still keeps them open, correct it: tranca session list ; settle those in doubt: tranca sequence reconcile --settle{namespace:options} ; if they are needed, give all members a larger heap: see docs/limits.md.',
+    'The data takes {percent:number} % of the memory that the fullest heap allows ({members}, {heapMib:number} MiB), and {state:said}: {role:said} {what:said} in namespace {namespace}. If a program still keeps them open, correct it: tranca session list ; settle those in doubt: tranca sequence reconcile --settle{namespace:options} ; if they are needed, give all members a larger heap: see docs/limits.md.',
   removalUnfinished:
     'The removal of {pattern} in namespace {namespace} is not finished, and these counters give no numbers. Unless it is still running, repeat the command that began it.',
   memoryOfRecords:
-    'The data takes {percent:number} % of the memory that the smallest heap allows ({members}, {heapMib:number} MiB), and {state:said}: the largest part is {what:said} in namespace {namespace}. If a program makes them by mistake, correct it. If they are needed, give all members a larger heap: see docs/limits.md.',
+    'The data takes {percent:number} % of the memory that the fullest heap allows ({members}, {heapMib:number} MiB), and {state:said}: {role:said} {what:said} in namespace {namespace}. If a program makes them by mistake, correct it. If they are needed, give all members a larger heap: see docs/limits.md.',
   memoryUnnamed:
-    'The data takes {percent:number} % of the memory that the smallest heap allows ({members}, {heapMib:number} MiB), and {state:said}. To see what takes it, an administrator runs: tranca doctor',
+    'The data takes {percent:number} % of the memory that the fullest heap allows ({members}, {heapMib:number} MiB), and {state:said}. To see what takes it, an administrator runs: tranca doctor',
   memoryExceeded:
     'The members have no memory for more names or numbers in some namespace. Correct the program that makes so many, or give all members a larger heap: see docs/limits.md.',
+  heapTight:
+    '{name} uses {percent:number} % of its heap of {heapMib:number} MiB, and crashes if the heap fills up. The data takes about {dataMib:number} MiB of it. Give the member a larger heap, or run its monitor as a separate process: see docs/limits.md.',
   sessionsNearLimit:
     'Namespace {namespace} has {count:number} sessions, and may have {max:number}. Find the program that does not close its sessions: tranca session list',
   numbersNearLimit:
@@ -581,10 +583,12 @@ export const wordsEn = {
   noCredentials: 'neither a certificate nor a token was shown',
   notLicensed: 'the license key does not have this feature',
   sessionsExceeded: 'the cluster has as many sessions as it can hold',
+  largestPart: 'the largest part is',
+  growingPart: 'the part that grows is',
   nothingRefused: 'nothing is refused at the moment',
   growthRefused: 'some growth is refused',
   'kind.sessions': 'sessions',
-  'kind.requests': 'waiting requests and their answers',
+  'kind.requests': 'stored answers and waiting requests',
   'kind.licenses': 'granted licenses',
   'kind.locks': 'locks',
   'kind.codes': 'codes',

@@ -343,27 +343,29 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
   namesExceeded:
     'O limite de travas, códigos, semáforos ou contadores foi atingido em um namespace, e novos são recusados nele. Procure o programa que cria tantos: tranca session list',
   memoryOfSequences:
-    'Os dados ocupam {percent:number} % da memória que o menor heap permite ({members}, {heapMib:number} MiB), e {state:said}: a maior parte são {count:number} sequências no namespace {namespace}, a maioria com o nome {pattern}. Corrija o programa que as cria. Se foram um engano, veja o que isto removeria: tranca sequence remove {pattern:arg} --records ARQUIVO{namespace:options} ; se são necessárias, aumente o heap de todos os membros: veja docs/pt-BR/limites.md.',
+    'Os dados ocupam {percent:number} % da memória que o heap mais cheio permite ({members}, {heapMib:number} MiB), e {state:said}: {role:said} {count:number} sequências no namespace {namespace}, a maioria com o nome {pattern}. Corrija o programa que as cria. Se foram um engano, veja o que isto removeria: tranca sequence remove {pattern:arg} --records ARQUIVO{namespace:options} ; se são necessárias, aumente o heap de todos os membros: veja docs/pt-BR/limites.md.',
   memoryOfCounters:
-    'Os dados ocupam {percent:number} % da memória que o menor heap permite ({members}, {heapMib:number} MiB), e {state:said}: a maior parte são {count:number} contadores no namespace {namespace}, a maioria com o nome {pattern}. Se um programa põe um id na empresa ou na filial, corrija-o e veja o que isto removeria: tranca sequence remove NOME --company PADRAO --branch PADRAO{namespace:options} ; para os períodos antigos de uma sequência, veja o que isto removeria: tranca sequence remove NOME --before PERIODO --records ARQUIVO{namespace:options} ; se são necessários, aumente o heap de todos os membros: veja docs/pt-BR/limites.md.',
+    'Os dados ocupam {percent:number} % da memória que o heap mais cheio permite ({members}, {heapMib:number} MiB), e {state:said}: {role:said} {count:number} contadores no namespace {namespace}, a maioria com o nome {pattern}. Se um programa põe um id na empresa ou na filial, corrija-o e veja o que isto removeria: tranca sequence remove NOME --company PADRAO --branch PADRAO{namespace:options} ; para os períodos antigos de uma sequência, veja o que isto removeria: tranca sequence remove NOME --before PERIODO --records ARQUIVO{namespace:options} ; se são necessários, aumente o heap de todos os membros: veja docs/pt-BR/limites.md.',
   memoryOfLocks:
-    'Os dados ocupam {percent:number} % da memória que o menor heap permite ({members}, {heapMib:number} MiB), e {state:said}: a maior parte são {count:number} travas no namespace {namespace}, a maioria com o nome {pattern}. Corrija o programa que não as libera. Procure-o: tranca lock list{namespace:options} ; reinicie-o, ou encerre a sessão dele: tranca session end ID --reason TEXTO ; se são necessárias, aumente o heap de todos os membros: veja docs/pt-BR/limites.md.',
+    'Os dados ocupam {percent:number} % da memória que o heap mais cheio permite ({members}, {heapMib:number} MiB), e {state:said}: {role:said} {count:number} travas no namespace {namespace}, a maioria com o nome {pattern}. Corrija o programa que não as libera. Procure-o: tranca lock list{namespace:options} ; reinicie-o, ou encerre a sessão dele: tranca session end ID --reason TEXTO ; se são necessárias, aumente o heap de todos os membros: veja docs/pt-BR/limites.md.',
   memoryOfCodes:
-    'Os dados ocupam {percent:number} % da memória que o menor heap permite ({members}, {heapMib:number} MiB), e {state:said}: a maior parte são {count:number} códigos no namespace {namespace}, a maioria com o nome {pattern}. Corrija o programa que não os libera. Procure-o: tranca lock list --codes{namespace:options} ; reinicie-o, ou encerre a sessão dele: tranca session end ID --reason TEXTO ; se são necessários, aumente o heap de todos os membros: veja docs/pt-BR/limites.md.',
+    'Os dados ocupam {percent:number} % da memória que o heap mais cheio permite ({members}, {heapMib:number} MiB), e {state:said}: {role:said} {count:number} códigos no namespace {namespace}, a maioria com o nome {pattern}. Corrija o programa que não os libera. Procure-o: tranca lock list --codes{namespace:options} ; reinicie-o, ou encerre a sessão dele: tranca session end ID --reason TEXTO ; se são necessários, aumente o heap de todos os membros: veja docs/pt-BR/limites.md.',
   memoryOfSemaphores:
-    'Os dados ocupam {percent:number} % da memória que o menor heap permite ({members}, {heapMib:number} MiB), e {state:said}: a maior parte são {count:number} semáforos no namespace {namespace}, a maioria com o nome {pattern}. Corrija o programa que os cria. Veja-os: tranca semaphore list{namespace:options} ; se são necessários, aumente o heap de todos os membros: veja docs/pt-BR/limites.md.',
+    'Os dados ocupam {percent:number} % da memória que o heap mais cheio permite ({members}, {heapMib:number} MiB), e {state:said}: {role:said} {count:number} semáforos no namespace {namespace}, a maioria com o nome {pattern}. Corrija o programa que os cria. Veja-os: tranca semaphore list{namespace:options} ; se são necessários, aumente o heap de todos os membros: veja docs/pt-BR/limites.md.',
   memoryOfSessions:
-    'Os dados ocupam {percent:number} % da memória que o menor heap permite ({members}, {heapMib:number} MiB), e {state:said}: a maior parte são {what:said} no namespace {namespace}. Corrija o programa que retém tanto. Procure-o: tranca session list ; reinicie-o, ou encerre a sessão dele: tranca session end ID --reason TEXTO ; se tudo isso é necessário, aumente o heap de todos os membros: veja docs/pt-BR/limites.md.',
+    'Os dados ocupam {percent:number} % da memória que o heap mais cheio permite ({members}, {heapMib:number} MiB), e {state:said}: {role:said} {what:said} no namespace {namespace}. Corrija o programa que retém tanto. Procure-o: tranca session list ; reinicie-o, ou encerre a sessão dele: tranca session end ID --reason TEXTO ; se tudo isso é necessário, aumente o heap de todos os membros: veja docs/pt-BR/limites.md.',
   memoryOfNumbers:
-    'Os dados ocupam {percent:number} % da memória que o menor heap permite ({members}, {heapMib:number} MiB), e {state:said}: a maior parte são {what:said} no namespace {namespace}. Se um programa ainda os mantém abertos, corrija-o: tranca session list ; acerte os que estão em dúvida: tranca sequence reconcile --settle{namespace:options} ; se são necessários, aumente o heap de todos os membros: veja docs/pt-BR/limites.md.',
+    'Os dados ocupam {percent:number} % da memória que o heap mais cheio permite ({members}, {heapMib:number} MiB), e {state:said}: {role:said} {what:said} no namespace {namespace}. Se um programa ainda os mantém abertos, corrija-o: tranca session list ; acerte os que estão em dúvida: tranca sequence reconcile --settle{namespace:options} ; se são necessários, aumente o heap de todos os membros: veja docs/pt-BR/limites.md.',
   removalUnfinished:
     'A remoção de {pattern} no namespace {namespace} não terminou, e esses contadores não emitem números. Se ela não está mais em andamento, repita o comando que a iniciou.',
   memoryOfRecords:
-    'Os dados ocupam {percent:number} % da memória que o menor heap permite ({members}, {heapMib:number} MiB), e {state:said}: a maior parte são {what:said} no namespace {namespace}. Se um programa cria isso por engano, corrija-o. Se tudo isso é necessário, aumente o heap de todos os membros: veja docs/pt-BR/limites.md.',
+    'Os dados ocupam {percent:number} % da memória que o heap mais cheio permite ({members}, {heapMib:number} MiB), e {state:said}: {role:said} {what:said} no namespace {namespace}. Se um programa cria isso por engano, corrija-o. Se tudo isso é necessário, aumente o heap de todos os membros: veja docs/pt-BR/limites.md.',
   memoryUnnamed:
-    'Os dados ocupam {percent:number} % da memória que o menor heap permite ({members}, {heapMib:number} MiB), e {state:said}. Para ver o que a ocupa, um administrador executa: tranca doctor',
+    'Os dados ocupam {percent:number} % da memória que o heap mais cheio permite ({members}, {heapMib:number} MiB), e {state:said}. Para ver o que a ocupa, um administrador executa: tranca doctor',
   memoryExceeded:
     'Os membros não têm memória para mais nomes ou números em algum namespace. Corrija o programa que cria tantos, ou aumente o heap de todos os membros: veja docs/pt-BR/limites.md.',
+  heapTight:
+    '{name} usa {percent:number} % do seu heap de {heapMib:number} MiB, e cai se o heap encher. Os dados ocupam cerca de {dataMib:number} MiB. Aumente o heap do membro, ou execute o monitor em um processo separado: veja docs/pt-BR/limites.md.',
   sessionsNearLimit:
     'O namespace {namespace} tem {count:number} sessões, e pode ter {max:number}. Procure o programa que não fecha as sessões: tranca session list',
   numbersNearLimit:
@@ -588,10 +590,12 @@ export const wordsPtBr: Readonly<Record<keyof typeof wordsEn, string>> = {
   noCredentials: 'nenhum certificado ou token foi apresentado',
   notLicensed: 'a chave de licença não tem essa funcionalidade',
   sessionsExceeded: 'o cluster atingiu o limite de sessões',
+  largestPart: 'a maior parte são',
+  growingPart: 'o que cresce são',
   nothingRefused: 'nada é recusado no momento',
   growthRefused: 'parte do crescimento é recusada',
   'kind.sessions': 'sessões',
-  'kind.requests': 'pedidos em espera e suas respostas',
+  'kind.requests': 'respostas guardadas e pedidos em espera',
   'kind.licenses': 'licenças concedidas',
   'kind.locks': 'travas',
   'kind.codes': 'códigos',

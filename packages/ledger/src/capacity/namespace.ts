@@ -14,6 +14,8 @@ export const kinds = [
   'checks',
 ] as const
 export type Kind = (typeof kinds)[number]
+/** The next period of a counter in use is work, so a limit of `counters` does not refuse it. */
+export type Growth = Kind | 'periods'
 
 /**
  * Estimates of the heap that one row takes, without its names. They decide results, so they are frozen with their feature level.
@@ -58,6 +60,7 @@ export const CHARACTER_BYTES = 2
 /** What the index needs of all namespaces together. */
 export interface Totals {
   usedBytes: number
+  reportedBytes: number
   readonly byName: Map<string, Namespace>
 }
 
@@ -68,6 +71,8 @@ export class Namespace {
   readonly parts: unknown[] = []
   readonly bytes = Object.fromEntries(kinds.map((kind) => [kind, 0])) as Record<Kind, number>
   totalBytes = 0
+  /** What answers and leases take beyond their charge. It decides no result, so any release may count it in another way. */
+  reportedBytes = 0
   sessionCount = 0
   /** Reservations that a database records. */
   boundCount = 0
@@ -77,6 +82,16 @@ export class Namespace {
     this.name = name
     this.#totals = totals
     totals.usedBytes += rowBytes.namespace
+  }
+
+  report(bytes: number): void {
+    this.reportedBytes += bytes
+    this.#totals.reportedBytes += bytes
+  }
+
+  /** For the leader and for people. */
+  sizeOf(kind: Kind): number {
+    return this.bytes[kind] + (kind === 'requests' ? this.reportedBytes : 0)
   }
 
   /** @param bytes below zero when a row goes; it must then be as large as when the row came */

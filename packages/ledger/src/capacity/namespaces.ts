@@ -1,41 +1,39 @@
+import type { RequestOf } from '@tranca/protocol'
+import { budgetBytesOf, isWithinShare } from '../frozen/memory-rule.ts'
+import { HEAP_LEVEL } from '../levels.ts'
 import { type Refusal, refuse } from '../result.ts'
-import { type Kind, Namespace, type Totals } from './namespace.ts'
+import { type Growth, Namespace, type Totals } from './namespace.ts'
 
-/** What the members can hold. Row `x` stores it. */
+/** What the smallest heap can hold. From feature level 8, it bounds only a copy and the license usage. Row `x` stores it. */
 export type Budget = { readonly heapBytes: number; readonly bytes: number }
 
-/** What a member needs without any rows: its code, buffers and caches. */
-const BASE_BYTES = 32 * 2 ** 20
-/** A member that gets a snapshot holds its old ledger, the rows and the new ledger at once. */
-const HEAP_SHARE = 0.4
-/** A budget begins at least this far above what the ledger holds already, so that small namespaces go on. */
-const HEADROOM = 1.1
-/** A namespace may hold this many times what is still free. So the first one that runs away stops at 80 % of the budget. */
-const FREE_TIMES = 4
-/** New namespaces leave this share to those that exist. */
-const RESERVE_SHARE = 0.05
-/** These end with their sessions. Existing counters and administration need them. */
-const workKinds: ReadonlySet<Kind> = new Set([
-  'sessions',
-  'requests',
-  'licenses',
-  'locks',
-  'codes',
-  'numbers',
-])
-/** For those kinds, at least this share of the budget counts as free. */
-const WORK_FREE_SHARE = 0.01
-/** That exception ends when the ledger holds this many times its budget. */
-const WORK_BUDGET = 1.25
+/** A leader's decision that a namespace gets no more of a kind. Row `x` stores it. */
+export type MemoryLimit = RequestOf<'memory.limited'>['limits'][number]
 
-/** All namespaces, and the rule by which they share the members' memory. */
+/** All namespaces, and what they get no more of. */
 export class Namespaces implements Totals {
   readonly byName = new Map<string, Namespace>()
   usedBytes = 0
+  reportedBytes = 0
   /** Undefined until a leader has measured the heaps, which it does from feature level 7. */
   budget: Budget | undefined
   #tables = 0
   #isAdmitted = false
+  limits: readonly MemoryLimit[] = []
+  readonly #core: { readonly level: number }
+
+  constructor(core: { readonly level: number }) {
+    this.#core = core
+  }
+
+  get isJudgedByLeader(): boolean {
+    return this.#core.level >= HEAP_LEVEL
+  }
+
+  /** The estimate for the leader and for people. */
+  get dataBytes(): number {
+    return this.usedBytes + (this.isJudgedByLeader ? this.reportedBytes : 0)
+  }
 
   /** Finds or adds a namespace. The caller must then charge a row to it, because only its last row removes it. */
   open(name: string): Namespace {
@@ -54,30 +52,30 @@ export class Namespaces implements Totals {
 
   measure(heapBytes: number): void {
     if (heapBytes === this.budget?.heapBytes) return
-    const bytes = Math.max(
-      Math.max(heapBytes - BASE_BYTES, heapBytes / 4) * HEAP_SHARE,
-      this.usedBytes * HEADROOM,
-    )
-    this.budget = { heapBytes, bytes: Math.floor(bytes) }
+    this.budget = { heapBytes, bytes: budgetBytesOf(heapBytes, this.usedBytes) }
   }
 
   /**
-   * Refuses more of one kind in a namespace. The larger the namespace is, and the more it has of that kind, the more memory it
-   * must leave free. So the large are refused before the small, and a kind that runs away before the other kinds of its namespace.
+   * Refuses more of one kind in a namespace.
+   *
+   * @param moreBytes of a copy. No leader can stop it halfway, so it must fit as a whole.
    */
-  check(name: string, kind: Kind, moreBytes = 0): Refusal | undefined {
-    if (this.budget === undefined || this.#isAdmitted) return undefined
-    const { bytes } = this.budget
-    const usedBytes = this.usedBytes + moreBytes
-    if (usedBytes <= FREE_TIMES * (bytes - usedBytes)) return undefined
-    const leastFree = workKinds.has(kind) && usedBytes < WORK_BUDGET * bytes ? WORK_FREE_SHARE * bytes : 0
-    const mostBytes = FREE_TIMES * Math.max(bytes - usedBytes, leastFree)
-    const namespace = this.byName.get(name)
-    const ofKind = (namespace?.bytes[kind] ?? 0) + moreBytes
-    const ofAll = (namespace?.totalBytes ?? 0) + moreBytes
-    const isAllowed =
-      ofKind * ofAll < mostBytes * mostBytes && (workKinds.has(kind) || !this.#isOneTooMany(namespace, bytes))
+  check(name: string, growth: Growth, moreBytes = 0): Refusal | undefined {
+    if (this.#isAdmitted) return undefined
+    const kind = growth === 'periods' ? 'counters' : growth
+    const bytes = this.budget?.bytes ?? Number.POSITIVE_INFINITY
+    const isAllowed = this.isJudgedByLeader
+      ? !this.isLimited(name, growth) && (moreBytes === 0 || this.usedBytes + moreBytes <= bytes)
+      : isWithinShare(this, bytes, name, kind, moreBytes)
     return isAllowed ? undefined : refuse('memoryExceeded', { namespace: name, kind })
+  }
+
+  isLimited(name: string, growth: Growth): boolean {
+    for (const { namespace = name, kind } of this.limits) {
+      if (namespace !== name) continue
+      if (kind === growth || (kind === 'namespaces' && this.#isFirstName(name, growth))) return true
+    }
+    return false
   }
 
   /** Runs a step whose parts were all checked before, and which must not end halfway. */
@@ -90,11 +88,9 @@ export class Namespaces implements Totals {
     }
   }
 
-  /** Refuses a new namespace when many small ones have nearly filled the budget, as with one for each order. */
-  #isOneTooMany(namespace: Namespace | undefined, bytes: number): boolean {
-    const isNew = namespace === undefined || namespace.totalBytes === namespace.bytes.sessions
-    if (!isNew || this.usedBytes < (1 - RESERVE_SHARE) * bytes) return false
-    for (const { totalBytes } of this.byName.values()) if (2 * totalBytes > bytes) return false
-    return true
+  /** Sequences and semaphores keep a namespace after its sessions have ended. */
+  #isFirstName(name: string, growth: Growth): boolean {
+    const { sequences = 0, semaphores = 0 } = this.byName.get(name)?.bytes ?? {}
+    return (growth === 'sequences' || growth === 'semaphores') && sequences + semaphores === 0
   }
 }

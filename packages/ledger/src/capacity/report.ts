@@ -4,6 +4,7 @@ import { labelOf } from '../removal/closures.ts'
 import type { State } from '../state.ts'
 import { type Kind, kinds, type Namespace } from './namespace.ts'
 import type { Part } from './namespace-table.ts'
+import type { Budget } from './namespaces.ts'
 
 /** One kind in one namespace. */
 export interface Consumer {
@@ -15,6 +16,15 @@ export interface Consumer {
   /** Of a kind with names: how many there are, and how most of them begin, followed by `*`. */
   readonly count?: number
   readonly pattern?: string
+  /** It is listed for its growth. */
+  readonly isGrowing?: boolean
+}
+
+/** What a member has measured, and the ledger cannot know. */
+export interface Observed {
+  readonly budget: Budget
+  /** The likely cause comes first. */
+  readonly growing: readonly Pick<Consumer, 'namespace' | 'kind'>[]
 }
 
 /** A limit that counts things, and to which a namespace has come near. */
@@ -31,7 +41,7 @@ export interface Capacity {
   /** These two are absent until the heaps are measured. */
   readonly budgetBytes?: number
   readonly heapBytes?: number
-  /** What takes most memory, the largest first. Empty while more than half of the budget is free. */
+  /** What grows, and then what takes most memory. Empty while more than half of the budget is free. */
   readonly largest: readonly Consumer[]
   readonly nearLimits: readonly NearLimit[]
   /** Those that have begun and are not finished. Absent: there is none. */
@@ -45,9 +55,10 @@ const LISTED_MAX = 5
 const LISTED_SHARE = 0.1
 const SAMPLE_SIZE = 200
 
-export function capacityOf(state: State): Capacity {
-  const { usedBytes, budget, byName } = state.core.namespaces
-  const isTight = budget !== undefined && usedBytes >= WARNING_SHARE * budget.bytes
+export function capacityOf(state: State, observed?: Observed): Capacity {
+  const { dataBytes: usedBytes, byName, limits } = state.core.namespaces
+  const { budget } = observed ?? state.core.namespaces
+  const isTight = limits.length > 0 || (budget !== undefined && usedBytes >= WARNING_SHARE * budget.bytes)
   const removals = [...state.sequences.closures.unfinished]
     .slice(0, LISTED_MAX)
     .map(({ key }) => ({ namespace: namespaceOf(key), name: labelOf(key) }))
@@ -55,23 +66,38 @@ export function capacityOf(state: State): Capacity {
     usedBytes,
     ...(removals.length > 0 && { removals }),
     ...(budget && { budgetBytes: budget.bytes, heapBytes: budget.heapBytes }),
-    largest: isTight ? largestOf(state) : [],
+    largest: isTight ? largestOf(state, observed?.growing ?? []) : [],
     nearLimits: [...byName.values()].flatMap((one) => nearLimitsOf(state, one)).slice(0, LISTED_MAX),
   }
 }
 
-function largestOf(state: State): Consumer[] {
+function largestOf(state: State, growing: Observed['growing']): Consumer[] {
   const { namespaces } = state.core
-  const all = [...namespaces.byName.values()]
-    .sort((a, b) => b.totalBytes - a.totalBytes || byCodeUnits(a.name, b.name))
+  const consumerOf = (namespace: string, kind: Kind): Consumer => ({
+    namespace,
+    kind,
+    bytes: namespaces.byName.get(namespace)?.sizeOf(kind) ?? 0,
+    isRefused: namespaces.check(namespace, kind) !== undefined,
+  })
+  const largest = [...namespaces.byName.values()]
+    .sort(
+      (a, b) =>
+        b.totalBytes + b.reportedBytes - a.totalBytes - a.reportedBytes || byCodeUnits(a.name, b.name),
+    )
     .slice(0, LISTED_MAX)
-    .flatMap(({ name, bytes }) => kinds.map((kind) => ({ namespace: name, kind, bytes: bytes[kind] })))
+    .flatMap(({ name }) => kinds.map((kind) => consumerOf(name, kind)))
     .sort((a, b) => b.bytes - a.bytes)
-    .map((one) => ({ ...one, isRefused: namespaces.check(one.namespace, one.kind) !== undefined }))
-  return all
     .filter(
       ({ bytes, isRefused }, at) =>
-        at === 0 || (isRefused && bytes > 0) || bytes >= LISTED_SHARE * namespaces.usedBytes,
+        at === 0 || (isRefused && bytes > 0) || bytes >= LISTED_SHARE * namespaces.dataBytes,
+    )
+  return [
+    ...growing.map(({ namespace, kind }) => ({ ...consumerOf(namespace, kind), isGrowing: true })),
+    ...largest,
+  ]
+    .filter(
+      (one, at, all) =>
+        at === all.findIndex(({ namespace, kind }) => namespace === one.namespace && kind === one.kind),
     )
     .slice(0, LISTED_MAX)
     .map((one) => {

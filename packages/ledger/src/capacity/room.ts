@@ -1,7 +1,7 @@
 import type { Core } from '../core.ts'
 import { CAPACITY_LEVEL } from '../levels.ts'
 import { type Refusal, refuse } from '../result.ts'
-import type { Kind } from './namespace.ts'
+import type { Growth } from './namespace.ts'
 import type { NamespaceTable } from './namespace-table.ts'
 
 /** Whether a namespace may have more names in a table: by their number, and by the members' memory. */
@@ -9,7 +9,7 @@ export function checkNames(
   core: Core,
   table: Pick<NamespaceTable<unknown>, 'size' | 'in'>,
   namespace: string,
-  kind: Kind,
+  kind: Growth,
   more = 1,
 ): Refusal | undefined {
   const { namesMax: max } = core.limits

@@ -1,4 +1,5 @@
 import { endsBefore } from '@tranca/protocol/internal'
+import { REMOVED_SITE_LEVEL } from '../levels.ts'
 import { nameKey, withoutBlankEnds } from '../names.ts'
 import { type Detail, type Refusal, refuse } from '../result.ts'
 import type { Authorization } from '../sequence/authorized.ts'
@@ -122,7 +123,7 @@ function checkResult(one: Reconciliation | undefined, { before }: Selection): Re
 }
 
 function checkRanges(
-  { sequences }: State,
+  { core, licenses, sequences }: State,
   authorization: Authorization | undefined,
   wallMs: number,
 ): Refusal | undefined {
@@ -133,6 +134,8 @@ function checkRanges(
   const today = periodOf(wallMs, offset, 'day')
   for (const { from, to, site, validUntil } of ranges) {
     if (validUntil < today) continue
+    if (site !== undefined && core.level >= REMOVED_SITE_LEVEL && licenses.sites.find(site) === undefined)
+      continue
     return site === undefined
       ? obstacleAt(key, 'range', { from, to })
       : obstacleAt(key, 'site', { from, to, site })

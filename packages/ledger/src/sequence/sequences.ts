@@ -231,8 +231,17 @@ export class Sequences {
     const namespace = namespaceOf(place.sequenceKey)
     return (
       (place.sequence === undefined ? core.namespaces.check(namespace, 'sequences') : undefined) ??
-      checkNames(core, counters, namespace, 'counters')
+      checkNames(core, counters, namespace, this.#hasOtherPeriod(place) ? 'periods' : 'counters')
     )
+  }
+
+  #hasOtherPeriod({ sequence, scopeKey }: Place): boolean {
+    if (sequence === undefined || sequence.spec.reset === 'never') return false
+    const branch = scopeKey.slice(0, scopeKey.lastIndexOf('\0'))
+    if (this.counters.lastBelow(`${sequence.key}\0${branch}`) !== undefined) return true
+    for (const [plain, keys] of sequence.padded)
+      if (plain.startsWith(`${branch}\0`) && keys.some((key) => sequence.counters.has(key))) return true
+    return false
   }
 
   /** Whether one more number may go into doubt. Below level 7, the whole cluster shares the limit. */

@@ -4,6 +4,9 @@ import type { Result } from '../result.ts'
 import type { Row, RowKey } from '../rows.ts'
 import { withWords } from '../stored-result.ts'
 
+/** The object itself, and its places in the tables of its session. */
+const ANSWER_BYTES = 200
+
 /** The stored answer of a request that the client has not acknowledged. Row `a/<session>/<id>`. */
 export class Answer implements Row {
   readonly session: number
@@ -17,6 +20,8 @@ export class Answer implements Row {
   readonly atMs: number
   /** The memory of the numbers or locks that it lists, beyond that of an ordinary answer. */
   readonly extraBytes: number
+  /** All the memory that it takes after a restart, when it shares no text with other rows. */
+  readonly bytes: number
   /** In the list of the session's kept answers. */
   nextKept: Answer | undefined = undefined
   dirtyAt = -1
@@ -31,6 +36,7 @@ export class Answer implements Row {
     this.request = request
     this.atMs = atMs
     this.extraBytes = result.ok ? extraBytesOf(result.value) : 0
+    this.bytes = ANSWER_BYTES + sizeOf(request) + sizeOf(result)
   }
 
   /** As the client gets it. */
@@ -46,6 +52,17 @@ export class Answer implements Row {
     const { body, storedResult: result, request, atMs } = this
     return request === '' ? { body, result } : { body, result, request, atMs }
   }
+}
+
+function sizeOf(value: unknown): number {
+  if (value === undefined) return 0
+  if (typeof value === 'string') return 24 + value.length
+  if (typeof value !== 'object' || value === null) return 8
+  let bytes = 48
+  if (ArrayBuffer.isView(value)) return bytes + value.byteLength
+  if (Array.isArray(value)) for (const item of value) bytes += sizeOf(item ?? null)
+  else for (const key in value) bytes += sizeOf((value as Record<string, unknown>)[key])
+  return bytes
 }
 
 function extraBytesOf({ more, counts, results }: Readonly<Record<string, unknown>>): number {

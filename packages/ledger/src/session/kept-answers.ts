@@ -20,7 +20,7 @@ export function keepAnswer(session: Session, answer: Answer): void {
 
 /** Takes out those whose time is over, for `Sessions.forget`. */
 export function takeOldAnswers(session: Session, timeMs: number): readonly Answer[] {
-  const beforeMs = timeMs - (session.keptCount > KEPT_MANY ? KEPT_MIN_MS : KEPT_MS)
+  const beforeMs = timeMs - keptMsOf(session)
   const old: Answer[] = []
   let oldest = session.firstKept
   for (; oldest !== undefined && oldest.atMs < beforeMs; oldest = oldest.nextKept) {
@@ -31,4 +31,12 @@ export function takeOldAnswers(session: Session, timeMs: number): readonly Answe
   if (oldest === undefined) session.lastKept = undefined
   session.keptCount -= old.length
   return old
+}
+
+export function hasOldAnswers(session: Session, timeMs: number): boolean {
+  return session.firstKept !== undefined && session.firstKept.atMs < timeMs - keptMsOf(session)
+}
+
+function keptMsOf({ keptCount }: Session): number {
+  return keptCount > KEPT_MANY ? KEPT_MIN_MS : KEPT_MS
 }

@@ -5,6 +5,7 @@ import { OwnerLease } from './owner-lease.ts'
 
 /** A caller without a connection that waits without an end sends its request again within this time. */
 const REPEATED_MS = 30_000
+const LEASE_BYTES = 250
 
 /**
  * The owner lives: its lease begins anew, if it has one.
@@ -32,8 +33,7 @@ export function renewLease(
   const deadlineMs = silentMs + leaseMs
   if (known === undefined) {
     const lease = new OwnerLease(session.id, owner, { leaseMs, deadlineMs, order: core.nextOrder() })
-    session.leases.set(owner, lease)
-    core.timers.set(lease)
+    addLease(core, session, lease)
     core.rows.mark(lease)
     return
   }
@@ -44,8 +44,14 @@ export function renewLease(
   core.rows.mark(known)
 }
 
+export function addLease(core: Core, session: Session, lease: OwnerLease): void {
+  session.leases.set(lease.owner, lease)
+  session.account?.report(LEASE_BYTES + lease.owner.length)
+  core.timers.set(lease)
+}
+
 export function endLease(core: Core, session: Session, lease: OwnerLease): void {
-  session.leases.delete(lease.owner)
+  if (session.leases.delete(lease.owner)) session.account?.report(-LEASE_BYTES - lease.owner.length)
   core.timers.clear(lease)
   core.rows.remove(lease)
 }

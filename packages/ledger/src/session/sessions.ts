@@ -57,7 +57,7 @@ export class Sessions {
   forget(session: Session, id: number): void {
     const answer = session.answers.delete(id)
     if (answer === undefined) return
-    if (answer.extraBytes > 0) session.account?.charge('requests', -answer.extraBytes)
+    session.countAnswer(answer, -1)
     this.core.rows.remove(answer)
   }
 

@@ -17,6 +17,7 @@ import {
 import { byKey, type Table } from '../table.ts'
 import { Answer, type AnswerFields } from './answer.ts'
 import { keepAnswer } from './kept-answers.ts'
+import { addLease } from './leases.ts'
 import { OwnerLease } from './owner-lease.ts'
 
 const sessionShape = numbered(
@@ -97,7 +98,7 @@ export const answerTable: Table<'a', AnswerFields> = {
       const answer = new Answer(session.id, Number(key.slice(at + 1)), value)
       answer.stored = true
       session.answers.add(answer)
-      if (answer.extraBytes > 0) session.account?.charge('requests', answer.extraBytes)
+      session.countAnswer(answer, 1)
       if (answer.request !== '') keepAnswer(session, answer)
     }
   },
@@ -118,8 +119,7 @@ export const leaseTable: Table<'L', LeaseRow> = {
       const session = sessions.get(Number(key.slice(0, at)))
       const lease = new OwnerLease(session.id, key.slice(at + 1), value)
       lease.stored = true
-      session.leases.set(lease.owner, lease)
-      core.timers.set(lease)
+      addLease(core, session, lease)
     }
   },
 }

@@ -131,7 +131,7 @@ export class Waiters {
     const stored = resultToStore(result, this.#core.level)
     const answer = new Answer(session.id, id, { body, result: stored, request, atMs: this.#core.timeMs })
     session.answers.add(answer)
-    if (answer.extraBytes > 0) session.account?.charge('requests', answer.extraBytes)
+    session.countAnswer(answer, 1)
     if (request !== '') keepAnswer(session, answer)
     this.#core.rows.mark(answer)
   }

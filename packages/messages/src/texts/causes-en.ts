@@ -135,7 +135,7 @@ export const causesEn = {
   'cause.removalRefused.range':
     '{counter} cannot be removed: the authorized range {from} to {to} is still valid. Wait for its last day, or run: tranca sequence authorize {name:arg} --clear{namespace:options}{company:options}{branch:options} --reason TEXT',
   'cause.removalRefused.site':
-    "{counter} cannot be removed: site '{site}' has the numbers {from} to {to}. Wait until the last day of that range is over: tranca sequence ranges {name:arg}{namespace:options}{company:options}{branch:options}",
+    "{counter} cannot be removed: site '{site}' has the numbers {from} to {to}. Wait for the last day of that range. If the site is closed, remove it first: tranca site remove {site:arg}",
   'cause.removalRefused.periodOpen':
     '{counter} cannot be removed: period {period} has not ended in the time zone of the sequence. Name an earlier period with --before.',
   'cause.removalRefused.changed':

@@ -136,7 +136,7 @@ export const causesPtBr: Readonly<Record<keyof typeof causesEn, string>> = {
   'cause.removalRefused.range':
     'Não é possível remover {counter}: a faixa autorizada de {from} a {to} ainda é válida. Espere o último dia dela ou execute: tranca sequence authorize {name:arg} --clear{namespace:options}{company:options}{branch:options} --reason TEXTO',
   'cause.removalRefused.site':
-    "Não é possível remover {counter}: o site '{site}' tem os números de {from} a {to}. Espere passar o último dia dessa faixa: tranca sequence ranges {name:arg}{namespace:options}{company:options}{branch:options}",
+    "Não é possível remover {counter}: o site '{site}' tem os números de {from} a {to}. Espere passar o último dia dessa faixa. Se o site foi fechado, remova-o antes: tranca site remove {site:arg}",
   'cause.removalRefused.periodOpen':
     'Não é possível remover {counter}: o período {period} ainda não terminou no fuso horário da sequência. Informe um período anterior em --before.',
   'cause.removalRefused.changed':

@@ -3,11 +3,14 @@ import type { DutyRequest } from '@tranca/protocol'
 import type { Sentence } from '@tranca/tool/sentences'
 import { limits } from '../limits.ts'
 import type { Heaps } from '../members/heaps.ts'
+import type { Heap } from '../memory/heap.ts'
+import type { MemoryGuard } from '../memory/memory-guard.ts'
 import type { NodeContext } from '../parts/context.ts'
 import type { Part } from '../parts/part.ts'
 import { say } from '../texts/reports.ts'
 
 type Consumer = Capacity['largest'][number]
+type Report = Capacity & { readonly members: readonly string[] }
 
 /** In characters. The parts of a counter's name together may be longer than a word of the protocol. */
 const PATTERN_LENGTH_MAX = 120
@@ -21,24 +24,33 @@ const LOG_LINES = [
 export class LedgerMemory implements Part {
   readonly #context: NodeContext
   readonly #heaps: Pick<Heaps, 'membersWith'>
-  #last: { readonly atMs: number; readonly capacity: Capacity } | undefined
+  readonly #guard: MemoryGuard
+  readonly #ownHeap: Heap | undefined
+  #last: { readonly atMs: number; readonly capacity: Report } | undefined
   /** The worst of `LOG_LINES` that was written, and when it was last true. */
   #logged = { stage: 0, seenMs: 0 }
 
-  constructor(context: NodeContext, heaps: Pick<Heaps, 'membersWith'>) {
+  constructor(
+    context: NodeContext,
+    heaps: Pick<Heaps, 'membersWith'>,
+    guard: MemoryGuard,
+    ownHeap: Heap | undefined,
+  ) {
     this.#context = context
     this.#heaps = heaps
+    this.#guard = guard
+    this.#ownHeap = ownHeap
     const { metrics } = context
     metrics.gauge('tranca_data_used_bytes', 'Estimate of the memory that the data takes', () => {
       return this.#capacity().usedBytes
     })
-    metrics.gaugeBy('tranca_data_allowed_bytes', 'What the smallest heap allows the data to take', [], () => {
+    metrics.gaugeBy('tranca_data_allowed_bytes', 'What the fullest heap allows the data to take', [], () => {
       const { budgetBytes } = this.#capacity()
       return budgetBytes === undefined ? [] : [[{}, budgetBytes]]
     })
     metrics.gaugeBy(
       'tranca_data_largest_bytes',
-      'What takes most memory. Only while the data takes more than half of what is allowed',
+      'What grows, or else takes most memory. Only while the data takes more than half of what is allowed',
       ['namespace', 'kind', 'pattern'],
       () =>
         this.#capacity()
@@ -54,7 +66,7 @@ export class LedgerMemory implements Part {
   }
 
   applied({ op }: DutyRequest): void {
-    if (op === 'memory.measured') this.#last = undefined
+    if (op === 'memory.measured' || op === 'memory.limited') this.#last = undefined
   }
 
   installed(): void {
@@ -71,26 +83,30 @@ export class LedgerMemory implements Part {
   examine(): object {
     // A look is cheap while memory is not tight, and a flood can fill it within the age of the last one.
     const capacity = this.#capacity(this.#last?.capacity.largest.length ? limits.capacityAgeMs : 0)
-    return { capacity: { ...capacity, members: this.#smallest(capacity) } }
+    const own = this.#ownHeap
+    const ownHeap = own && { liveBytes: own.lastingBytes + capacity.usedBytes, maxBytes: own.heapBytes }
+    return { capacity: { ...capacity, ...(ownHeap && { ownHeap }) } }
   }
 
-  #capacity(ageMaxMs: number = limits.capacityAgeMs): Capacity {
+  #capacity(ageMaxMs: number = limits.capacityAgeMs): Report {
     const { environment, ledger } = this.#context
     const atMs = environment.clock.nowMs()
     if (this.#last !== undefined && atMs - this.#last.atMs < ageMaxMs) return this.#last.capacity
-    const found = ledger().capacity()
-    const capacity = { ...found, largest: causeFirst(found.largest).map(withShortPattern) }
+    const observed = this.#guard.observed()
+    const found = ledger().capacity(observed)
+    const members = observed?.member === undefined ? this.#smallest(found) : [observed.member]
+    const capacity = { ...found, members, largest: causeFirst(found.largest).map(withShortPattern) }
     this.#last = { atMs, capacity }
     this.#log(capacity, atMs)
     return capacity
   }
 
-  #log(capacity: Capacity, nowMs: number): void {
-    const { usedBytes, budgetBytes, heapBytes, largest } = capacity
+  #log(capacity: Report, nowMs: number): void {
+    const { usedBytes, budgetBytes, heapBytes, members, largest } = capacity
     const stage = largest.some(({ isRefused }) => isRefused) ? 2 : Math.min(largest.length, 1)
     if (stage < this.#logged.stage && nowMs - this.#logged.seenMs < limits.capacityCalmMs) return
     if (stage > this.#logged.stage) {
-      const facts = { usedBytes, budgetBytes, heapBytes, members: this.#smallest(capacity), ...largest[0] }
+      const facts = { usedBytes, budgetBytes, heapBytes, members, ...largest[0] }
       this.#context.logger.warn(facts, LOG_LINES[stage])
     }
     this.#logged = { stage, seenMs: nowMs }

@@ -15,6 +15,8 @@ import { Drain } from '../members/drain.ts'
 import { FirstDeclarations } from '../members/first-declarations.ts'
 import { PlannedHandOvers } from '../members/planned-hand-overs.ts'
 import { Preference } from '../members/preference.ts'
+import { HeapReports } from '../memory/heap-reports.ts'
+import { MemoryGuard } from '../memory/memory-guard.ts'
 import type { NodeContext } from '../parts/context.ts'
 import { Parts } from '../parts/part.ts'
 import { watchedBy } from '../parts/probe.ts'
@@ -64,6 +66,8 @@ function partsOf(context: NodeContext, security: Security, built: Built): Parts 
   const { hub, membership, comparison, snapshots, waiting, replicaReport, storing, failover } = built
   const { history, sessions, clocks, licenses, backups, address, admin, activation, hardlocks } = built
   const { alarms, lostSessions, refusedClients, clients, adminPort } = built
+  const heapReports = new HeapReports(context, (id, body) => hub.send(id, FrameKind.heap, [[body]]))
+  const memoryGuard = new MemoryGuard(context, heapReports)
   return new Parts([
     watchedBy(context.probe),
     // Before all that goes by cluster time: it notices when this process stood still.
@@ -92,7 +96,9 @@ function partsOf(context: NodeContext, security: Security, built: Built): Parts 
     new GapsToDeclare(context),
     new ServiceReport(context),
     new StuckLocks(context, () => clocks.dateMs(context.replica()!.confState.voters)),
-    new LedgerMemory(context, membership.heaps),
+    heapReports,
+    memoryGuard,
+    new LedgerMemory(context, membership.heaps, memoryGuard, heapReports.own),
     alarms,
     new Peers(context, hub),
     replicaReport,

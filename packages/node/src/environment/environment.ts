@@ -3,6 +3,7 @@ import { featureLevel } from '@tranca/protocol'
 import { type Disk, openNodeStorage, systemDisk } from '@tranca/storage'
 import { openAddressMachine } from './address-machine.ts'
 import { type Clock, systemClock } from './clock.ts'
+import type { Collector } from './collector.ts'
 import { convertEntry } from './convert-entry.ts'
 import { deliver } from './deliver-history.ts'
 import type { Fetch } from './fetch.ts'
@@ -36,6 +37,8 @@ export interface Environment {
   readonly featureLevel: number
   /** The size to which the old generation of the heap may grow. Absent: this member sets no bound for the ledger. */
   readonly heapBytes?: number
+  /** Absent: the heap is taken to hold only the data. */
+  readonly collector?: Collector
   /** @deprecated Use the option `probe` of `openNode`. */
   readonly probe?: object
 }

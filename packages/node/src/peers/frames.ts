@@ -30,6 +30,7 @@ export const FrameKind = {
   notes: 22,
   diskHangs: 23,
   leaderHeard: 24,
+  heap: 25,
   logTail: 30,
 } as const
 

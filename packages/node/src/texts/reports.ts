@@ -24,9 +24,9 @@ const en = {
   gapsOverdue:
     'gaps that should have been declared to the tax authority: {overdue} (tranca sequence gaps NAME --export inutnfe)',
   memoryTight:
-    'the data takes {percent:word} % of the memory that the smallest heap allows: find what grows (tranca doctor)',
+    'the data takes {percent:word} % of the memory that the fullest heap allows: find what grows (tranca doctor)',
   memoryFull:
-    'the data takes {percent:word} % of the memory that the smallest heap allows, and some growth is refused: find what has grown (tranca doctor)',
+    'the data takes {percent:word} % of the memory that the fullest heap allows, and some growth is refused: find what has grown (tranca doctor)',
   noLeader: 'no leader is known',
   notServing: 'this node leads, but has not committed an entry of its term yet',
   reloadRefused:
@@ -137,9 +137,9 @@ const ptBr = {
   gapsOverdue:
     'lacunas que já deveriam ter sido inutilizadas na SEFAZ: {overdue} (tranca sequence gaps NAME --export inutnfe)',
   memoryTight:
-    'os dados ocupam {percent} % da memória que o menor heap permite: descubra o que cresce (tranca doctor)',
+    'os dados ocupam {percent} % da memória que o heap mais cheio permite: descubra o que cresce (tranca doctor)',
   memoryFull:
-    'os dados ocupam {percent} % da memória que o menor heap permite, e parte do crescimento é recusada: descubra o que cresceu (tranca doctor)',
+    'os dados ocupam {percent} % da memória que o heap mais cheio permite, e parte do crescimento é recusada: descubra o que cresceu (tranca doctor)',
   noLeader: 'nenhum líder é conhecido',
   notServing: 'este nó lidera, mas ainda não confirmou nenhuma entrada do seu mandato',
   reloadRefused:

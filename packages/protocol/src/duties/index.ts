@@ -3,6 +3,7 @@ import { activationAnswered } from './activation-answered.ts'
 import { activationAsked } from './activation-asked.ts'
 import { activationBegun } from './activation-begun.ts'
 import { activationReleased } from './activation-released.ts'
+import { answersExpire } from './answers-expire.ts'
 import { clusterCopyUsed } from './cluster-copy-used.ts'
 import { clusterCutOff } from './cluster-cut-off.ts'
 import { clusterSetBack } from './cluster-set-back.ts'
@@ -33,6 +34,7 @@ import { memberPromoted } from './member-promoted.ts'
 import { memberRemoved } from './member-removed.ts'
 import { memberSeen } from './member-seen.ts'
 import { memberSet } from './member-set.ts'
+import { memoryLimited } from './memory-limited.ts'
 import { memoryMeasured } from './memory-measured.ts'
 import { sequencesHeld } from './sequences-held.ts'
 import { sessionExpire } from './session-expire.ts'
@@ -81,6 +83,8 @@ const dutyList = [
   clusterCopyUsed,
   clusterCutOff,
   memoryMeasured,
+  memoryLimited,
+  answersExpire,
   clusterSetBack,
   levelRaised,
 ] as const

@@ -24,6 +24,7 @@ const consumer = map({
   isRefused: told(boolean, 'More of it is refused.'),
   count: optional(owned(count, ofConsumer), 'Of a kind with names: how many there are.'),
   pattern: optional(owned(word, ofPattern), 'How most of these names begin, followed by `*`.'),
+  isGrowing: optional(boolean, 'It is listed for its growth, and need not be the largest.'),
 })
 
 const nearLimit = map({
@@ -36,12 +37,12 @@ const nearLimit = map({
 /** How much of the members' memory the ledger takes, and for whom. */
 export const capacity = map({
   usedBytes: told(count, 'An estimate, which is the same on all members.'),
-  budgetBytes: optional(count, 'What the smallest heap allows; absent: the heaps are not measured yet.'),
-  heapBytes: optional(count, 'The smallest heap.'),
+  budgetBytes: optional(count, 'What the fullest heap allows; absent: the heaps are not measured yet.'),
+  heapBytes: optional(count, 'The size of that heap.'),
   members: told(many(word), 'The members that have this heap, as far as this node has heard.'),
   largest: told(
     many(owned(consumer, () => PUBLIC)),
-    'What takes most memory, the likely cause first. Empty while more than half of the budget is free.',
+    'What grows or takes most memory, the likely cause first. Empty while more than half of the budget is free.',
   ),
   removals: optional(
     many(owned(map({ namespace: word, name: word }), ofSequence)),
@@ -50,5 +51,9 @@ export const capacity = map({
   nearLimits: told(
     many(nearLimit),
     'Namespaces that have reached 80 % of a limit, if the caller may see them.',
+  ),
+  ownHeap: optional(
+    map({ liveBytes: count, maxBytes: count }),
+    'The heap of this node without its garbage. It includes a monitor in the same process.',
   ),
 })

@@ -1,0 +1,106 @@
+import type { Observed } from '@tranca/ledger/internal'
+import { type DutyRequest, duties } from '@tranca/protocol'
+import type { NodeContext } from '../parts/context.ts'
+import type { Part } from '../parts/part.ts'
+import { Growth } from './growth.ts'
+import { type Room, roomOf } from './heap.ts'
+import type { HeapReports } from './heap-reports.ts'
+import { isOver, newLimits, subjectOf } from './judge.ts'
+
+const LOOK_MS = 1_000
+/** In one entry. */
+const EXPIRED_MAX = 10_000
+
+/** Follows the growth of the data at every member. At the leader, it proposes the limits and their end. */
+export class MemoryGuard implements Part {
+  readonly #context: NodeContext
+  readonly #heaps: HeapReports
+  #growth: Growth | undefined
+  #lookedMs = Number.NEGATIVE_INFINITY
+  /** Data of this size is judged at once: a burst does not wait for the clock. */
+  #lookAtBytes = Number.POSITIVE_INFINITY
+  #isProposed = false
+
+  constructor(context: NodeContext, heaps: HeapReports) {
+    this.#context = context
+    this.#heaps = heaps
+  }
+
+  serving(): void {
+    this.#isProposed = false
+    this.#look()
+  }
+
+  tick(): void {
+    const { environment, ledger, replica } = this.#context
+    const nowMs = environment.clock.nowMs()
+    if (nowMs - this.#lookedMs < LOOK_MS) return
+    this.#lookedMs = nowMs
+    this.#look()
+    // A session that has fallen silent would keep its answers, and with them the limit.
+    if (replica()?.isServing && ledger().memoryLimits.some(({ kind }) => kind === 'requests'))
+      replica()?.proposeDuty({ op: 'answers.expire', max: EXPIRED_MAX })
+  }
+
+  turnEnded(): void {
+    if (this.#context.ledger().dataBytes >= this.#lookAtBytes) this.#look()
+  }
+
+  /** What a snapshot brings has not grown lately. */
+  installed(): void {
+    this.#growth = undefined
+  }
+
+  applied({ op }: DutyRequest): void {
+    if (op === 'memory.limited') this.#isProposed = false
+  }
+
+  /** For the report. Undefined while the ledger judges by itself. */
+  observed(): (Observed & { readonly member: string | undefined }) | undefined {
+    const fullest = this.#fullest()
+    if (fullest === undefined) return undefined
+    const { budgetBytes, stepBytes } = roomOf(fullest.heap)
+    const limited = this.#context
+      .ledger()
+      .memoryLimits.map(subjectOf)
+      .flatMap(({ namespace, kind }) => (namespace === undefined ? [] : [{ namespace, kind }]))
+    return {
+      budget: { heapBytes: fullest.heap.heapBytes, bytes: budgetBytes },
+      growing: [...limited, ...(this.#growth?.growing(stepBytes) ?? [])],
+      member: fullest.name,
+    }
+  }
+
+  #fullest(): ReturnType<HeapReports['fullest']> {
+    return this.#context.ledger().level < duties['memory.limited'].level ? undefined : this.#heaps.fullest()
+  }
+
+  #look(): void {
+    const fullest = this.#fullest()
+    if (fullest === undefined) return
+    const room = roomOf(fullest.heap)
+    // This leaves at most some hundred namespaces to remember.
+    const sizes = this.#context.ledger().sizes(room.stepBytes / 10)
+    this.#growth ??= new Growth(sizes)
+    this.#growth.note(sizes, room.stepBytes)
+    this.#lookAtBytes = sizes.dataBytes + room.stepBytes / 4
+    this.#judge(this.#growth, room)
+  }
+
+  #judge(growth: Growth, room: Room): void {
+    const { ledger, logger, replica } = this.#context
+    const running = replica()
+    if (this.#isProposed || !running?.isServing) return
+    const before = ledger().memoryLimits
+    const ended = this.#heaps.isComplete ? before.filter((limit) => isOver(limit, growth, room)) : []
+    const kept = before.filter((limit) => !ended.includes(limit))
+    const added = newLimits(growth, room, kept)
+    if (added.length + ended.length === 0) return
+    this.#isProposed = running.proposeFirst({ op: 'memory.limited', limits: [...added, ...kept] })
+    if (this.#isProposed)
+      logger.info(
+        { added, ended, usedBytes: growth.now.dataBytes, budgetBytes: room.budgetBytes },
+        'the limits of growth change',
+      )
+  }
+}
