@@ -26,7 +26,10 @@ export function restoreRows(
   /** What is being restored, for the complaint. */
   let at: RowEntry | undefined
   const entriesOf = function* (prefix: string): Generator<Stored<unknown>> {
-    for (const { key, value } of stored.get(prefix)!) {
+    // Each row becomes garbage once it is restored, so the heap never holds all rows and the whole ledger.
+    const entries = stored.get(prefix)!.reverse()
+    while (entries.length > 0) {
+      const { key, value } = entries.pop()!
       at = { key: `${prefix}/${key}`, value }
       yield { key, value }
     }

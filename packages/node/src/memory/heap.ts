@@ -22,7 +22,7 @@ export interface Room {
   readonly stepBytes: number
 }
 
-/** A member that gets a snapshot holds its old ledger, the rows and the new ledger at once. With 47%, that fills its heap. */
+/** A member that gets a snapshot holds its old ledger and the new one at once. */
 const BUDGET_SHARE = 0.4
 const RESERVE_SHARE = 0.42
 /** Above this share, V8 gives up if collections take most of the time. */

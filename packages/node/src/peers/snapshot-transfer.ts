@@ -268,7 +268,7 @@ export function receiveSnapshot(options: {
   /** Before anything is stored: what the snapshot would be to this node. @throws if it cannot be true */
   judge: (offer: SnapshotOffer) => 'new' | 'known' | 'refused'
   /** @throws on rows that are no ledger's */
-  restore: (rows: readonly Row[]) => Ledger
+  restore: (rows: Iterable<Row>) => Ledger
   /** True: it is Raft's from here on; false: it is dropped. */
   onReceived: (snapshot: ReceivedSnapshot) => boolean
   /** The disk failed: the node must stop, as for any other write. */
@@ -301,7 +301,7 @@ export function receiveSnapshot(options: {
       await incoming.write(body)
     } else if (kind === FrameKind.snapshotEnd && incoming) {
       // All of it is checked here: once Raft knows of it, there is no way back.
-      const ledger = options.restore(await incoming.verify())
+      const ledger = options.restore(drain(await incoming.verify()))
       await end(
         options.onReceived({ from, term, meta: incoming.meta, incoming, ledger }) ? 'taken' : 'refused',
       )
@@ -350,4 +350,10 @@ export function receiveSnapshot(options: {
         stream.close()
       })
   }
+}
+
+/** Empties the list while it is read. The old ledger and the new one leave no room in the heap for all rows. */
+function* drain<T>(rows: T[]): Generator<T> {
+  rows.reverse()
+  while (rows.length > 0) yield rows.pop()!
 }
