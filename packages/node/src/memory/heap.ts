@@ -25,6 +25,8 @@ export interface Room {
 /** A member that gets a snapshot holds its old ledger and the new one at once. */
 const BUDGET_SHARE = 0.4
 const RESERVE_SHARE = 0.42
+/** The collector needs room to work, also during a snapshot. */
+const MARGIN_BYTES = 16 * 2 ** 20
 /** Above this share, V8 gives up if collections take most of the time. */
 const SAFE_SHARE = 0.8
 /** The time for a snapshot grows with the data, and so does the cost of a collection. This is two minutes for 4 GiB. */
@@ -32,7 +34,7 @@ const LASTING_MS_PER_BYTE = 30 / 2 ** 20
 
 /** Overhead that does not last may use the place that is kept for a snapshot. */
 export function roomOf({ heapBytes, overheadBytes, lastingBytes }: Heap): Room {
-  const usableBytes = heapBytes - lastingBytes
+  const usableBytes = heapBytes - lastingBytes - Math.min(MARGIN_BYTES, heapBytes / 10)
   const safeBytes = SAFE_SHARE * heapBytes - overheadBytes
   const budgetBytes = Math.floor(Math.max(Math.min(BUDGET_SHARE * usableBytes, safeBytes), heapBytes / 100))
   return {
