@@ -32,7 +32,6 @@ export function namesOf(tenant: string) {
 }
 
 type Tenant = Awaited<ReturnType<typeof plantWork>>
-export type Scene = Awaited<ReturnType<typeof plant>>
 
 /** Both tenants do their daily work, and B gets into every trouble. */
 export async function plant(provider: Provider) {
