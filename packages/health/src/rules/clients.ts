@@ -59,7 +59,7 @@ export function checkLostSessions(facts: Facts): Finding[] {
   return examined(facts).flatMap(({ lostSessions, name }) => {
     if (lostSessions === undefined) return []
     const { ageMs, count, machines = 0, names, of, silent } = lostSessions
-    const values = { ageMs, clients: names.join(', '), name, of }
+    const values = { ageMs, clients: names.join(', ') || '?', name, of }
     const isOutage = !hasProductionSessions(facts) || (machines > 1 && silent >= NEARLY_ALL * of)
     if (silent >= CUT_OFF_SHARE * of)
       return [(isOutage ? outage : warn)('clientsCutOff', { ...values, count: silent })]

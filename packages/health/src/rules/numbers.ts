@@ -14,7 +14,7 @@ export function checkStoppedNumbers({
   const findings: Finding[] = []
   if (setBack !== undefined) {
     const { atMs, proof, witness } = setBack
-    findings.push(bad(proof === 'less' ? 'setBackLess' : 'setBackAhead', { atMs, witness }))
+    findings.push(bad(proof === 'less' ? 'setBackLess' : 'setBackAhead', { atMs, witness: witness || '?' }))
   }
   if (held > 0) findings.push(outage('sequencesHeld', { count: held }))
   if (issuedTwice > 0) findings.push(bad('issuedTwice', { count: issuedTwice }))
