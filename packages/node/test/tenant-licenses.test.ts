@@ -91,7 +91,7 @@ t.test('a refusal names only the holders of the own namespaces', async (t) => {
     )
   t.strictSame([await holders(bakery), await holders(garage)], [[], ['mechanic']])
   t.match(
-    await signIn(bakery, 'late', SINGLE).catch((error) => causeText(error, new Wording('en'))),
+    await signIn(bakery, 'late', SINGLE).catch((error) => causeText(error, new Wording('en'), 'http')),
     /Held by other users/,
   )
   const { denials } = await bakery.request({ op: 'license.denials', limit: 1 })
