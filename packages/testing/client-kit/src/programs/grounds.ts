@@ -52,6 +52,14 @@ export async function httpGround(target: string): Promise<Ground> {
         await (await fetch(`${target}/v1/sessions/${session}`, { method: 'DELETE' })).text()
     }
   }
+  let faults = 0
+  gateways.conduct = () => (faults > 0 ? { cutAt: 0 } : undefined)
+  const withoutAnswers = async (fault: () => Promise<void>) => {
+    faults++
+    await fault()
+    faults--
+    gateways.cutAll()
+  }
   return {
     addresses: gateways.urls,
     complaints: gateways.complaints,
@@ -62,16 +70,11 @@ export async function httpGround(target: string): Promise<Ground> {
       const value: unknown = await answer.json()
       return answer.ok ? value : undefined
     },
-    failover: () => {
-      gateways.conduct = () => ({ cutAt: 0 })
-      void after(silenceMs).then(() => {
-        gateways.conduct = () => undefined
-        gateways.cutAll()
-      })
-    },
+    failover: () => void withoutAnswers(() => after(silenceMs)),
     outage: async () => {
       gateways.cutAll()
-      await endSessions()
+      // A closed session answers its waits with `canceled`, which no client hears in a true outage.
+      await withoutAnswers(endSessions)
     },
     close: async () => {
       await gateways.close()
