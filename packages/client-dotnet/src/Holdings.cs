@@ -20,6 +20,8 @@ namespace Tranca
         internal string Owner;
         internal HashSet<string> Names;
         internal LockForm Form;
+        /// <summary>The tokens of the locks that its task holds; null: it does not wait.</summary>
+        internal long[] Within;
         internal readonly TaskCompletionSource<bool> Begun = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
     }
 
@@ -195,9 +197,9 @@ namespace Tranca
         }
 
         /// <summary>End it with <see cref="Leave"/>, once its grant is added.</summary>
-        internal Turn Queue(string owner, string[] names, LockForm form, bool isFirst)
+        internal Turn Queue(string owner, string[] names, LockForm form, long[] within, bool isFirst)
         {
-            var turn = new Turn { Owner = owner, Names = new HashSet<string>(names), Form = form };
+            var turn = new Turn { Owner = owner, Names = new HashSet<string>(names), Form = form, Within = within };
             lock (table)
             {
                 if (EndError != null) throw EndError;
@@ -215,9 +217,10 @@ namespace Tranca
             {
                 var isHeld = table.TryGetValue(Tuple.Create("lock", owner, name), out var same);
                 if (isHeld && same.Any(one => one.IsAlone)) return true;
+                if (!turns.TryGetValue(owner, out var queue)) return false;
+                Func<Turn, bool> bars = one => one.Form == LockForm.Alone && one.Names.Contains(name);
                 // It passes those that wait for a re-entrant holder: it may be that holder's own call.
-                return turns.TryGetValue(owner, out var queue) && queue.TakeWhile(one => one != turn)
-                    .Any(one => one.Form == LockForm.Alone && one.Names.Contains(name) && (!isHeld || one.Begun.Task.IsCompleted));
+                return (!isHeld && queue.TakeWhile(one => one != turn).Any(bars)) || queue.Any(one => bars(one) && one.Begun.Task.IsCompleted);
             }
         }
 
@@ -252,7 +255,7 @@ namespace Tranca
                 var before = turns.TryGetValue(turn.Owner, out var queue) ? queue.TakeWhile(one => one != turn).ToList() : new List<Turn>();
                 var name = turn.Names.FirstOrDefault(one => HasLock(turn.Owner, one) || before.Any(other => other.Names.Contains(one)))
                     ?? turn.Names.First();
-                var refusal = RefusedException.Local(code, "'" + name + "' is held by another task of '" + turn.Owner + "'.");
+                var refusal = RefusedException.Local(code, "'" + name + "' is held by this or another task of '" + turn.Owner + "'.");
                 refusal.Problem["name"] = name;
                 refusal.Problem["holders"] = new JArray();
                 refusal.Problem["queued"] = before.Count(other => other.Names.Contains(name));
@@ -277,6 +280,31 @@ namespace Tranca
                 if (!mustWait) turn.Begun.TrySetResult(true);
                 wanted.UnionWith(turn.Names);
             }
+            // Only a list can wait at the front of a name that is free.
+            if (queue.Any(turn => turn.Names.Count > 1)) Pass(queue);
+        }
+
+        /// <summary>A task whose lock keeps a call waiting passes the calls that wait here. Otherwise its place could cause a deadlock.</summary>
+        private void Pass(List<Turn> queue)
+        {
+            var sent = new HashSet<string>(queue.Where(turn => turn.Begun.Task.IsCompleted).SelectMany(turn => turn.Names));
+            var waiting = queue.Where(turn => !turn.Begun.Task.IsCompleted && turn.Within != null).ToList();
+            var awaited = new HashSet<Holding>(waiting.SelectMany(HoldersOf));
+            foreach (var turn in waiting)
+            {
+                if (HoldersOf(turn).Any() || sent.Overlaps(turn.Names)) continue;
+                // A grant is marked as alone only at the end of its turn.
+                var isOfOwner = awaited.Any(one => !one.IsAlone && !one.Entries.Keys.All(sent.Contains));
+                if (!isOfOwner && !awaited.Any(one => turn.Within.Any(token => token == one.Token))) continue;
+                sent.UnionWith(turn.Names);
+                turn.Begun.TrySetResult(true);
+            }
+        }
+
+        private IEnumerable<Holding> HoldersOf(Turn turn)
+        {
+            return turn.Names.Where(name => HasLock(turn.Owner, name)).SelectMany(name => table[Tuple.Create("lock", turn.Owner, name)])
+                .Where(one => one.IsAlone || turn.Form != LockForm.Reentrant);
         }
 
         private void EndTurns(string owner, Exception error)

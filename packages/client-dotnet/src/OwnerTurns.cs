@@ -37,7 +37,8 @@ namespace Tranca
                 if (!IsShared(held, names, null)) return held;
                 await held.ReleaseAsync().ConfigureAwait(false);
             }
-            var turn = holdings.Queue(Name, names, form, false);
+            var within = waitMs == 0 ? null : TaskLocks.TokensOf(this);
+            var turn = holdings.Queue(Name, names, form, within, false);
             // After a cancellation, until the grant that was on its way is back.
             var abandoned = Task.CompletedTask;
             try
@@ -55,7 +56,7 @@ namespace Tranca
                     // Another call was on its way.
                     await held.ReleaseAsync().ConfigureAwait(false);
                     var before = turn;
-                    turn = holdings.Queue(Name, names, form, form != LockForm.Reentrant);
+                    turn = holdings.Queue(Name, names, form, within, form != LockForm.Reentrant);
                     holdings.Leave(before);
                     if (turn.Begun.Task.IsCompleted && ++strangers == StrangersMax) throw holdings.Refusal("held", turn);
                 }

@@ -25,7 +25,7 @@ const gateway = await openGateway({ listen: '127.0.0.1:0', cluster: { nodes: clu
 t.teardown(() => gateway.close())
 
 function search(...command: string[]): Promise<string | undefined> {
-  const options = { gateway: gateway.url, seed: testSeed(), runs: programCount(24) }
+  const options = { gateway: gateway.url, seed: testSeed(), runs: programCount(40) }
   return runPrograms(command.map((word) => `'${word}'`).join(' '), options)
 }
 

@@ -31,5 +31,5 @@ await t.test('generated programs are right', async (t) => {
     ...sources,
   ])
   const command = `java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp '${path}' tranca.Programs`
-  t.equal(await runPrograms(command, { seed: testSeed(), runs: programCount(24) }), undefined)
+  t.equal(await runPrograms(command, { seed: testSeed(), runs: programCount(40) }), undefined)
 })

@@ -11,7 +11,7 @@ t.setTimeout(3_600_000)
 for (const form of ['threads', 'asyncio']) {
   await t.test(`generated programs are right with ${form}`, async (t) => {
     t.equal(
-      await runPrograms(`python3 -B '${driver}' ${form}`, { seed: testSeed(), runs: programCount(24) }),
+      await runPrograms(`python3 -B '${driver}' ${form}`, { seed: testSeed(), runs: programCount(40) }),
       undefined,
     )
   })

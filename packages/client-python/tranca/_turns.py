@@ -16,6 +16,7 @@ from ._pending import Pending
 from .errors import Refused
 
 REENTRANT, ALONE, CHAIN = "reentrant", "alone", "chain"
+OWN_LOCK = ": the same owner holds or awaits this lock, in this task or another, and one of the calls is not re-entrant"
 
 
 class Turns:
@@ -26,6 +27,7 @@ class Turns:
         self._queues: dict[Key, dict[Pending, None]] = {}
         self._deadlines: dict[Pending, float] = {}
         self._changed: dict[Key, None] = {}
+        self._lists: set[Pending] = set()
         self._next_deadline = math.inf
 
     def add(self, pending: Pending) -> None:
@@ -35,6 +37,8 @@ class Turns:
         self._deadlines.setdefault(pending, math.inf if wait_ms in (-1, None) else began + wait_ms / 1000)
         for key in lock_keys(pending.fields):
             self._queues.setdefault(key, {})[pending] = None
+        if len(pending.fields["locks"]) > 1:
+            self._lists.add(pending)
         pending.identity = pending.sent = pending.first_sent = None
         self._next_deadline = min(self._next_deadline, self._deadlines[pending])
         for key in lock_keys(pending.fields):
@@ -43,6 +47,7 @@ class Turns:
     def remove(self, pending: Pending) -> None:
         if self._deadlines.pop(pending, None) is None:
             return
+        self._lists.discard(pending)
         for key in dict.fromkeys(lock_keys(pending.fields)):
             del self._queues[key][pending]
             if not self._queues[key]:
@@ -66,12 +71,13 @@ class Turns:
     def advance(self) -> Iterator[Pending]:
         """Gives the requests whose turn has come, with the rest of their wait. Refuses those whose wait is over."""
         while self._changed:
+            owners = {key.owner for key in self._changed}
             for pending in self._take_changed():
                 if pending.identity is None and self.obstacle(pending) is None:
-                    rest = self._deadlines[pending] - time.monotonic()
-                    if pending.fields["waitMs"] != 0 and rest != math.inf:
-                        pending.write({**pending.fields, "waitMs": max(1.0, rest * 1000)})
-                    yield pending
+                    yield self._with_rest(pending)
+            # Only a list can wait at the front of a name that is free.
+            for owner in owners & {one.fields["owner"] for one in self._lists}:
+                yield from map(self._with_rest, self._passers(owner))
         now = time.monotonic()
         if now >= self._next_deadline:
             waiting = {one: deadline for one, deadline in self._deadlines.items() if one.identity is None}
@@ -84,6 +90,30 @@ class Turns:
                 else:
                     self.refuse(pending, "held" if pending.fields["waitMs"] == 0 else "timeout", key)
             self._next_deadline = min((deadline for one, deadline in waiting.items() if deadline > now), default=math.inf)
+
+    def _with_rest(self, pending: Pending) -> Pending:
+        rest = self._deadlines[pending] - time.monotonic()
+        if pending.fields["waitMs"] != 0 and rest != math.inf:
+            pending.write({**pending.fields, "waitMs": max(1.0, rest * 1000)})
+        return pending
+
+    def _passers(self, owner: str) -> Iterator[Pending]:
+        """A task whose lock keeps a call waiting passes the calls that wait here. Otherwise its place could cause a deadlock."""
+        own = [one for one in self._deadlines if one.fields["owner"] == owner]
+        sent = {key for one in own if one.identity is not None for key in lock_keys(one.fields)}
+        holders = {one: self._holders(one) for one in own if one.identity is None and one.fields["waitMs"] != 0}
+        awaited = {holding for some in holders.values() for holding in some}
+        for pending, some in holders.items():
+            if some or not sent.isdisjoint(lock_keys(pending.fields)):
+                continue
+            within = pending.fields.get("within")
+            if any(within is None or not holding.is_alone or holding.token in within for holding in awaited):
+                sent.update(lock_keys(pending.fields))
+                yield pending
+
+    def _holders(self, pending: Pending) -> list[Holding]:
+        held = (holding for key in lock_keys(pending.fields) for holding in self._holdings_of(key))
+        return [holding for holding in held if holding.is_alone or pending.form != REENTRANT]
 
     def _take_changed(self) -> dict[Pending, None]:
         """The requests at the front of the queues that have changed. Each is there once, however many names it has."""
@@ -98,7 +128,7 @@ class Turns:
     def refuse(self, pending: Pending, cause: str, key: Key) -> None:
         self.remove(pending)
         detail = {"name": key.name, "holders": [], "queued": len(self._queues.get(key, ()))}
-        pending.settle(error=Refused(pending.operation, cause, detail))
+        pending.settle(error=Refused(pending.operation, cause, detail, OWN_LOCK))
 
     def obstacle(self, pending: Pending) -> Key | None:
         return next((key for key in lock_keys(pending.fields) if self.must_wait(pending, key)), None)

@@ -20,11 +20,11 @@ def _restore(kind: type[TrancaError], args: tuple) -> TrancaError:
 class Refused(TrancaError):
     """An expected refusal of the cluster, such as `held` or `exhausted`; `detail` says more. Nothing was changed."""
 
-    def __init__(self, operation, cause, detail):
+    def __init__(self, operation, cause, detail, hint: str = ""):
         message = f"{operation} was refused: {cause} {detail}" if detail else f"{operation}: {cause}"
         if cause == "unknownSequence" and operation in ("sequence.reserve", "sequence.next"):
             message += ": check the name, or pass a spec to create it"
-        super().__init__(cause, message)
+        super().__init__(cause, message + hint)
         self.cause = cause
         self.detail = detail
 

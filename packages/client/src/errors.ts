@@ -12,8 +12,8 @@ const CYCLE_NAMES_MAX = 4
 export class RefusedError extends TrancaError {
   readonly operation: string
 
-  constructor(operation: string, cause: string, detail: Detail) {
-    super(cause, `${operation} was refused: ${cause}${describe(detail)}${cureOf(operation, cause, detail)}`, {
+  constructor(operation: string, cause: string, detail: Detail, hint = cureOf(operation, cause, detail)) {
+    super(cause, `${operation} was refused: ${cause}${describe(detail)}${hint}`, {
       detail,
     })
     this.operation = operation

@@ -13,6 +13,8 @@ type Request = RequestOf<'lock.acquire'>
  * given back. If it stays, the program took it with `request`, and nothing would tell of its release.
  */
 const unknownHolderMax = 3
+/** The client cannot tell which task holds a plain lock. Like the cluster, it suspects a call that has waited so long. */
+const overdueMs = 10_000
 
 /** A re-entrant call goes straight to the cluster, unless a task of its owner has or wants a name alone. */
 export function takeLock(
@@ -83,7 +85,7 @@ async function lockInTurn(
   const waitLeft = () => (waitMs > 0 ? Math.min(waitMs, leftOf(waitMs)) : waitMs)
   const optionsLeft = () => ({ signal, deadlineMs: deadlineMs && Math.min(deadlineMs, leftOf(deadlineMs)) })
   const names = request.locks.map(({ name }) => name)
-  const place = lockQueue.enter(request.owner, names, form)
+  const place = lockQueue.enter(request.owner, names, form, request.within ?? [])
   try {
     for (let unknownHolders = 0; ; ) {
       if (lockQueue.obstacle(place) !== undefined) {
@@ -116,14 +118,18 @@ async function waitForTurn(
   if (waitMs === 0) throw refusal('held', obstacle)
   const onTimeout = () => place.waiting?.reject(refusal('timeout', lockQueue.obstacle(place) ?? obstacle))
   const timer = waitMs < 0 ? undefined : clock.setTimer(onTimeout, waitMs)
+  const overdue = clock.setTimer(() => lockQueue.markOverdue(place), overdueMs)
   try {
     await caller.within(lockQueue.wait(place), 'lock.acquire', options)
   } finally {
     place.waiting = undefined
+    clock.clearTimer(overdue)
     if (timer !== undefined) clock.clearTimer(timer)
   }
 }
 
 function refusal(cause: 'held' | 'timeout', obstacle: { name: string; queued: number }): RefusedError {
-  return new RefusedError('lock.acquire', cause, { ...obstacle, holders: [] })
+  const hint =
+    ': the same owner holds or awaits this lock, in this task or another, and one of the calls is not re-entrant'
+  return new RefusedError('lock.acquire', cause, { ...obstacle, holders: [] }, hint)
 }

@@ -34,3 +34,36 @@ for (const [title, hold, holdMs, isNested, expected] of [
     t.strictSame((await scene.awaits('both', Promise.all(ends))).sort(), expected)
   })
 }
+
+for (const [title, hold] of [
+  ['withLock', withLock],
+  ['a plain lock', plainLock],
+] as const) {
+  await t.test(`a list of the same owner waits for ${title}`, async (t) => {
+    const scene = new Outage(1, t.testdir(), { size: 1 })
+    await scene.ready()
+    const host = scene.world.addHost('erp')
+    const tranca = new Connector(scene.optionsOf(host))
+    await scene.awaits('a session', tranca.session())
+    const owner = tranca.owner('maria')
+    const order: string[] = []
+    const take = async (who: string, afterMs: number, names: string[]) => {
+      await scene.pause(host, afterMs)
+      await owner.withLock(names, () => order.push(who), alone)
+    }
+    const holder = hold(owner, 'A', () => take('holder', 1_000, ['B']))
+    await scene.awaits(
+      'all',
+      Promise.all([holder, take('list', 500, ['A', 'B', 'C']), take('later', 3_000, ['C'])]),
+    )
+    t.strictSame(order, ['holder', 'list', 'later'], 'the holder passes the list')
+
+    order.length = 0
+    const slow = hold(owner, 'A', () => scene.pause(host, 3_000))
+    await scene.awaits('all', Promise.all([slow, take('list', 500, ['A', 'B']), take('later', 1_000, ['B'])]))
+    t.strictSame(order, ['list', 'later'], 'another task does not')
+
+    const itself = hold(owner, 'A', () => owner.lock(['A', 'B'], { waitMs: 500 })).catch(String)
+    t.match(await scene.awaits('the time-out', itself), /timeout.*the same owner holds/)
+  })
+}

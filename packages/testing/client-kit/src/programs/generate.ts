@@ -51,6 +51,16 @@ const anyLock = lock({ reentrant: [true, false] })
 const taskLock = oneOf('A', 'B').map(
   (one): Want => ({ kind: 'lock', names: [one], mode: 'exclusive', lines: 0, reentrant: false }),
 )
+const taskList = oneOf<Want>({
+  kind: 'lock',
+  names: ['A', 'B', 'C'],
+  mode: 'exclusive',
+  lines: 0,
+  reentrant: false,
+})
+const mixedLock = fc
+  .tuple(oneName, oneOf(false, false, false, true))
+  .map(([names, reentrant]): Want => ({ kind: 'lock', names, mode: 'exclusive', lines: 0, reentrant }))
 const code = fc.record({ kind: oneOf('code'), name: oneOf('A', 'B') }, plain)
 const permits = fc.record(
   { kind: oneOf('permits'), count: oneOf(1, 1, 2, 2, permitsTotal, permitsTotal + 1) },
@@ -68,6 +78,10 @@ interface Theme {
   /** Steps that only this theme has, beside 30 of the usual ones. */
   readonly more?: Weighted<Action>
   readonly waitsMs?: readonly number[]
+  /** Who takes. Default: any owner. */
+  readonly taker?: typeof owner
+  /** What the tasks of the taker ask for first, one each. Random steps seldom build a queue before all tasks are stuck. */
+  readonly opening?: readonly fc.Arbitrary<Want>[]
 }
 
 const downgrade = fc.record({ op: oneOf('downgrade'), pick }, plain)
@@ -86,6 +100,16 @@ const themes: readonly Theme[] = [
     ],
   },
   { weight: 3, want: taskLock, more: [[4, pause]], waitsMs: [-1] },
+  {
+    weight: 6,
+    want: weighted([
+      [4, mixedLock],
+      [1, taskList],
+    ]),
+    waitsMs: [-1],
+    taker: oneOf('maria'),
+    opening: [mixedLock, taskList],
+  },
   {
     weight: 1,
     want: lock({ reentrant: [true, true, false], lines: [0, 0, 65, 997] }),
@@ -106,24 +130,22 @@ const themes: readonly Theme[] = [
 ]
 
 function programsOf(theme: Theme, faults: Weighted<Action>): fc.Arbitrary<Program['steps']> {
-  const { want, more = [], waitsMs = [-1, -1, 0, 30, 600_000] } = theme
-  const task = fc.nat(tasksPerOwner - 1)
+  const { want, more = [], taker = owner, opening = [], waitsMs = [-1, -1, 0, 30, 600_000] } = theme
+  const take = (want: fc.Arbitrary<Want>, task: fc.Arbitrary<number>) =>
+    fc.record(
+      {
+        op: oneOf('take'),
+        owner: taker,
+        task,
+        want,
+        waitMs: oneOf(...waitsMs),
+        block: fc.boolean(),
+        bundle: fc.boolean(),
+      },
+      plain,
+    )
   const action = weighted<Action>([
-    [
-      17,
-      fc.record(
-        {
-          op: oneOf('take'),
-          owner,
-          task,
-          want,
-          waitMs: oneOf(...waitsMs),
-          block: fc.boolean(),
-          bundle: fc.boolean(),
-        },
-        plain,
-      ),
-    ],
+    [17, take(want, fc.nat(tasksPerOwner - 1))],
     [6, fc.record({ op: oneOf('release'), pick, confirm: fc.boolean() }, plain)],
     [4, fc.record({ op: oneOf('leave'), pick, throws: fc.boolean() }, plain)],
     [2, fc.record({ op: oneOf('cancel'), pick }, plain)],
@@ -132,7 +154,9 @@ function programsOf(theme: Theme, faults: Weighted<Action>): fc.Arbitrary<Progra
     ...faults,
   ])
   const raceMs = oneOf(undefined, undefined, undefined, undefined, 0, 0, 2, 15)
-  return fc.array(fc.record({ action, raceMs }, plain), { maxLength: stepsMax, size: 'max' })
+  const first = opening.map((one, at) => fc.record({ action: take(one, oneOf(at)), raceMs }, plain))
+  const rest = fc.array(fc.record({ action, raceMs }, plain), { maxLength: stepsMax, size: 'max' })
+  return fc.tuple(fc.tuple(...first), rest).map((parts) => parts.flat())
 }
 
 const failover = oneOf<Action>({ op: 'failover' })

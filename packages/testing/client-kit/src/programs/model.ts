@@ -96,6 +96,7 @@ export class Model {
       judgeModes(view, held) ??
       this.#judgeLeftovers(view) ??
       (idle && `${idle.name} waits without a reason`) ??
+      judgePlaces([...waiting], held) ??
       (isStuck && waiting.size > 0 && isDetectable([...waiting], held)
         ? 'a deadlock is not refused'
         : undefined)
@@ -263,6 +264,22 @@ function needsUnits(call: Call, held: readonly Call[]): boolean {
 /** Two calls of one owner that wait for each other inside the client. */
 function sharesTasks(one: Call, other: Call): boolean {
   return one.owner === other.owner && (one.isOfTask || other.isOfTask)
+}
+
+/** Among the tasks of one owner, a task whose lock keeps a call waiting does not wait behind that call. */
+function judgePlaces(waiting: readonly Call[], held: readonly Call[]): string | undefined {
+  const rivals = (call: Call, among: readonly Call[]) =>
+    among.filter((other) => other !== call && other.common(call).length > 0)
+  const holders = (call: Call) => rivals(call, held).filter((other) => sharesTasks(other, call))
+  const locks = waiting.filter(({ want }) => want.kind === 'lock')
+  const meetsOthers = (call: Call) =>
+    rivals(call, [...locks, ...held]).some(({ owner }) => owner !== call.owner)
+  const stuck = locks.find((call) => {
+    const own = locks.filter(({ owner }) => owner === call.owner)
+    const isAwaited = own.flatMap(holders).some(({ task }) => task === call.task)
+    return isAwaited && holders(call).length === 0 && !own.some(meetsOthers)
+  })
+  return stuck && `${stuck.name} waits only for a place in the queue, and another call waits for its task`
 }
 
 function excludes(one: Call, other: Call): boolean {

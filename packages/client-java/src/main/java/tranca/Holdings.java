@@ -25,7 +25,7 @@ final class Holdings {
   private static final Map<String, String> COUNTS =
       Map.of("lock", "locks", "code", "codes", "semaphore", "permits", "license", "grants", "reservation", "reservations");
 
-  final Turns turns = new Turns((owner, name) -> !find("lock", owner, name).isEmpty());
+  final Turns turns = new Turns((owner, name) -> find("lock", owner, name));
   /** By owner, and then by kind and name. */
   private final Map<String, Map<List<String>, Set<Holding>>> owners = new HashMap<>();
   private final TreeSet<Holding> expiring =

@@ -120,7 +120,7 @@ public final class Owner implements AutoCloseable {
   }
 
   private Lock lockInTurn(Session live, Turns.Form form, String mode, long waitMs, long startedNs, Wait patience, String... names) {
-    Turns.Turn turn = new Turns.Turn(name, List.of(names), form, waitMs != 0);
+    Turns.Turn turn = new Turns.Turn(name, List.of(names), form, waitMs != 0, ThreadLocks.tokensOf(live, name));
     Pending request = null;
     try {
       for (int unexplained = 0; unexplained <= UNEXPLAINED_MAX; unexplained = turn.obstacle == null ? unexplained + 1 : 0) {

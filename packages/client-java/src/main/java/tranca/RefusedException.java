@@ -10,7 +10,11 @@ public final class RefusedException extends TrancaException {
   private final Map<String, Object> detail;
 
   RefusedException(String operation, String cause, Map<String, Object> detail) {
-    super(cause, operation + " was refused: " + cause + (detail.isEmpty() ? "" : " " + detail) + cureOf(operation, cause));
+    this(operation, cause, detail, cureOf(operation, cause));
+  }
+
+  RefusedException(String operation, String cause, Map<String, Object> detail, String hint) {
+    super(cause, operation + " was refused: " + cause + (detail.isEmpty() ? "" : " " + detail) + hint);
     this.detail = detail;
   }
 

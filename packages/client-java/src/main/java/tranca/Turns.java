@@ -1,5 +1,6 @@
 package tranca;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -8,7 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BiPredicate;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 
 /**
@@ -17,6 +18,8 @@ import java.util.function.Predicate;
  */
 final class Turns {
   private static final int OF_OWNER_MAX = 10_000;
+  private static final String OWN_LOCK =
+      ": the same owner holds or awaits this lock, in this thread or another, and one of the calls is not re-entrant";
 
   /**
    * ALONE waits for all threads of its owner, and they all wait for it. REENTRANT waits only for ALONE. CHAIN waits like ALONE, but
@@ -30,31 +33,35 @@ final class Turns {
     final List<String> names;
     final Form form;
     final boolean mayWait;
+    /** The tokens of the locks that its thread holds. */
+    final List<Long> within;
     /** Completes when the request may be sent. */
     volatile CompletableFuture<Map<String, Object>> ready;
     /** What a refusal says; null: it has not had to wait. */
     volatile Map<String, Object> obstacle;
 
-    Turn(String owner, List<String> names, Form form, boolean mayWait) {
+    Turn(String owner, List<String> names, Form form, boolean mayWait, List<Long> within) {
       this.owner = owner;
       this.names = names;
       this.form = form;
       this.mayWait = mayWait;
+      this.within = within;
     }
 
     RefusedException refusal(String cause) {
-      return new RefusedException("lock.acquire", cause, obstacle != null ? obstacle : detail(names.get(0), 0));
+      String hint = obstacle != null && !cause.equals("canceled") ? OWN_LOCK : "";
+      return new RefusedException("lock.acquire", cause, obstacle != null ? obstacle : detail(names.get(0), 0), hint);
     }
   }
 
   private final Map<String, Set<Turn>> owners = new HashMap<>();
-  /** Whether an owner holds a name. */
-  private final BiPredicate<String, String> isHeld;
+  /** The grants that an owner has of a name. */
+  private final BiFunction<String, String, List<Holding>> grants;
   /** Each is an owner and a name. */
   private final Set<List<String>> heldAlone = ConcurrentHashMap.newKeySet();
 
-  Turns(BiPredicate<String, String> isHeld) {
-    this.isHeld = isHeld;
+  Turns(BiFunction<String, String, List<Holding>> grants) {
+    this.grants = grants;
   }
 
   /** Any thread may ask. */
@@ -90,8 +97,8 @@ final class Turns {
       if (turn.ready.isCompletedExceptionally()) continue;
       // A re-entrant call passes those that wait for a re-entrant holder: it may be that holder's own call.
       Predicate<String> isBusy = turn.form == Form.REENTRANT
-          ? name -> isHeld.test(owner, name) ? isHeldAlone(owner, name) : askedAlone.contains(name)
-          : name -> asked.contains(name) || isHeld.test(owner, name);
+          ? name -> isHeld(owner, name) ? isHeldAlone(owner, name) : askedAlone.contains(name)
+          : name -> asked.contains(name) || isHeld(owner, name);
       String busy = turn.ready.isDone() ? null : turn.names.stream().filter(isBusy).findFirst().orElse(null);
       if (busy == null) {
         turn.ready.complete(Map.of());
@@ -103,6 +110,35 @@ final class Turns {
       asked.addAll(turn.names);
       if (turn.form == Form.ALONE) askedAlone.addAll(turn.names);
     }
+    if (!waiting.isEmpty()) pass(owner);
+  }
+
+  /** A thread whose lock keeps a call waiting passes the calls that wait here. Otherwise its place could cause a deadlock. */
+  private void pass(String owner) {
+    Set<String> sent = new HashSet<>();
+    Set<Holding> awaited = new HashSet<>();
+    List<Turn> free = new ArrayList<>();
+    for (Turn turn : owners.get(owner)) {
+      if (turn.ready.isDone()) {
+        if (!turn.ready.isCompletedExceptionally()) sent.addAll(turn.names);
+        continue;
+      }
+      List<Holding> holders = new ArrayList<>();
+      for (String name : turn.names) holders.addAll(grants.apply(owner, name));
+      if (turn.form == Form.REENTRANT) holders.removeIf(one -> !one.isAlone);
+      if (holders.isEmpty()) free.add(turn);
+      awaited.addAll(holders);
+    }
+    for (Turn turn : free) {
+      if (turn.names.stream().anyMatch(sent::contains)) continue;
+      if (awaited.stream().allMatch(one -> one.isAlone && !turn.within.contains(one.token))) continue;
+      sent.addAll(turn.names);
+      turn.ready.complete(Map.of());
+    }
+  }
+
+  private boolean isHeld(String owner, String name) {
+    return !grants.apply(owner, name).isEmpty();
   }
 
   /** The owner has ended. */
