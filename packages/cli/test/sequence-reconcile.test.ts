@@ -12,7 +12,8 @@ import {
 } from '@tranca/client'
 import t from 'tap'
 import { exitCodes } from '../src/exit-codes.ts'
-import { startTestCluster, tranca, trancaJson } from './kit.ts'
+import { run as runCommand } from '../src/run.ts'
+import { memoryIo, startTestCluster, tranca, trancaJson } from './kit.ts'
 
 t.setTimeout(800_000)
 
@@ -452,4 +453,16 @@ await t.test('the name of a time zone is refused with the reason', async (t) => 
     here,
   )
   t.strictSame([code, /fixed offset/.test(stderr)], [exitCodes.usage, true])
+})
+
+await t.test('a folder of invoices is compared, and a person picks the series', async (t) => {
+  await counter('xml').use(2)
+  const invoice = (series: number, number: number) =>
+    `<NFe><infNFe><ide><mod>55</mod><serie>${series}</serie><nNF>${number}</nNF><tpAmb>1</tpAmb></ide><emit><CNPJ>11222333000181</CNPJ></emit></infNFe></NFe>`
+  const folder = t.testdir({ 'a.xml': invoice(1, 1), 'b.xml': invoice(1, 2), 'c.xml': invoice(2, 70) })
+  const args = ['sequence', 'reconcile', 'xml', folder]
+  t.match(await tranca(args, here), { code: exitCodes.usage, stderr: /Which CNPJ/ })
+  const io = memoryIo({ TRANCA_ADDRESSES: cluster.addresses.join() }, Date.now)
+  t.equal(await runCommand(args, { ...io, ask: async () => '1' }), 0)
+  t.match(io.err(), 'Read: CNPJ 11222333000181, model 55, series 1: 2 numbers, from 1 to 2.')
 })

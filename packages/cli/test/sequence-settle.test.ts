@@ -89,7 +89,8 @@ await t.test('the rows that a spreadsheet adds do not hide what is wrong with a 
   }
   t.strictSame(await refusalsOf(...rows, '||', '||'), [])
   t.strictSame(await refusalsOf(...rows.slice(2), '||', '||'), [`cut ${rows.length - 2}`])
-  t.strictSame(await refusalsOf(...rows, `Total||${rows.length}`), [
+  t.strictSame(await refusalsOf(...rows, `Total||${rows.length}`), [])
+  t.strictSame(await refusalsOf(...rows, 'Total||9999'), [
     `cut ${rows.length + 1}`,
     `totals ${rows.length + 2}`,
   ])

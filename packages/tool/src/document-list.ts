@@ -1,10 +1,9 @@
+import { choose, excerpt } from './documents/choice.ts'
+import type { FileReader, ReaderOptions } from './documents/file-reader.ts'
+import { sniff } from './documents/format.ts'
+import { refusal } from './documents/texts.ts'
 import { QueryOutput, type QueryRow } from './query-output.ts'
-import { catalog, SentenceError } from './sentences.ts'
-
-const { say } = catalog(
-  { empty: 'there is no document with a number to compare: did the query fail?' },
-  { empty: 'não há documento com número para comparar: a consulta falhou?' },
-)
+import type { Sentence } from './sentences.ts'
 
 const columns = {
   titles: {
@@ -24,24 +23,36 @@ const columns = {
 } as const
 
 const SEQUENCE = /^(?:sequence|sequencia)$/
+/** `Nota Fiscal`, `Nº NF`, `nNF`, `Núm. do Documento` and the like. */
+const REPORT_NUMBER =
+  /^(?:(?:numero|num|nro?|n\.?[º°o]?)[. _]*(?:d[aeo][ _])?)?(?:(?:nota|doc|docto|documento)\.?(?:[ _]?fiscal)?|n\.?f|(?:nfc?|ct)(?:-?e)?|invoice|document)\.?(?:[ _](?:numero|number|n[º°o]\.?|#))?$|^(?:num\.|n\.[º°])$/
+const ROWS_EACH = 10_000
 
 type Column = keyof typeof columns.titles | 'sequence'
 export type DocumentRow = QueryRow<Column> & { readonly number: string }
 
-/** A file, a pipe or an upload. */
+/** A file, a folder, a pipe or an upload. */
 export interface DocumentInput {
   readonly label: string
   readonly chunks: AsyncIterable<Uint8Array>
   /** A program writes it, so each line has its end. */
   readonly isPipe: boolean
+  /** Of a folder or a regular file. With it, an archive need not fit into memory. */
+  readonly path?: string | undefined
+  readonly isFolder?: boolean
 }
 
-/** The outputs of the queries for an application's documents, one for each database. */
+export interface DocumentListOptions extends ReaderOptions {
+  /** A column `sequence` names the sequence of each row, and has no other meaning. */
+  readonly hasSequences?: boolean
+}
+
+/** An application's documents: tables, one for each database, or the XML files of invoices. The content tells the format. */
 export class DocumentList {
   /** Of the one that is being read. */
   label = ''
   rows = 0
-  /** Those among `rows` that may come from the query or from a spreadsheet: all their cells are empty. */
+  /** Those among `rows` that may come from the query or from a spreadsheet: empty ones, and those of totals. */
   emptyRows = 0
   /** The last row that looks like one of totals. */
   totals: { readonly label: string; readonly line: number } | undefined
@@ -49,38 +60,97 @@ export class DocumentList {
   isComplete = true
   /** Titles of the columns that are not read. */
   readonly unused = new Set<string>()
+  /** Which invoices were read, and what was left out. */
+  readonly notes: Sentence[] = []
   readonly files: number
   readonly #inputs: readonly DocumentInput[]
-  readonly #hasSequences: boolean
+  readonly #options: DocumentListOptions
+  #reader: FileReader | undefined
 
-  /** @param options `hasSequences`: a column `sequence` names the sequence of each row, and has no other meaning */
-  constructor(inputs: readonly DocumentInput[], { hasSequences = false } = {}) {
+  constructor(inputs: readonly DocumentInput[], options: DocumentListOptions = {}) {
     this.files = inputs.length
     this.#inputs = inputs
-    this.#hasSequences = hasSequences
+    this.#options = options
   }
 
   /** @throws SentenceError, FileError */
   async *read(): AsyncGenerator<readonly DocumentRow[]> {
-    const titles = { ...columns.titles, sequence: SEQUENCE }
-    const wholeTitles = [...columns.wholeTitles, 'sequence']
-    for (const { label, chunks, isPipe } of this.#inputs) {
-      const output = new QueryOutput<Column>({
-        ...columns,
-        titles,
-        wholeTitles,
-        ...(!this.#hasSequences && { unsure: 'sequence' }),
-      })
-      this.label = label
-      yield* output.read(chunks, label, isPipe) as AsyncGenerator<readonly DocumentRow[]>
-      if (output.rows === 0 && !output.isComplete) throw new SentenceError(say('empty'))
-      for (const title of output.unused) this.unused.add(title)
-      // A query names the sequence in each of its rows, so there an empty row is none of them.
-      const added = output.has('sequence') && !output.isComplete ? output.emptyRows : 0
-      this.rows += output.rows - added
-      this.emptyRows += output.emptyRows - added
-      if (output.totalsLine !== undefined) this.totals = { label, line: output.totalsLine }
-      this.isComplete &&= output.isComplete
+    let tables = 0
+    for (const [at, input] of this.#inputs.entries()) {
+      this.label = input.label
+      if (input.isFolder) await (await this.#fileReader()).readFolder(input.path!)
+      else if (yield* this.#readFile(input)) tables += 1
+      this.label = input.label
+      if (tables > 0 && tables <= at) throw refusal('mixed')
     }
+    if (tables < this.files) yield* this.#invoiceRows()
+  }
+
+  /** Returns whether it is a table. The rows of invoices are known only after the last file. */
+  async *#readFile({
+    label,
+    chunks: source,
+    isPipe,
+    path,
+  }: DocumentInput): AsyncGenerator<readonly DocumentRow[], boolean> {
+    const { format, chunks, close } = await sniff(source)
+    try {
+      const table =
+        format === 'other' ? chunks : await (await this.#fileReader()).readFile(label, format, path ?? chunks)
+      if (table !== undefined) yield* this.#tableRows(table, label, isPipe)
+      return table !== undefined
+    } finally {
+      await close()
+    }
+  }
+
+  /** Its libraries are loaded only now. The field `browser` of package.json keeps them out of the pages. */
+  async #fileReader(): Promise<FileReader> {
+    const { FileReader } = await import('./documents/file-reader.ts')
+    this.#reader ??= new FileReader(this.#options, (label) => {
+      this.label = label
+    })
+    return this.#reader
+  }
+
+  async *#tableRows(
+    chunks: AsyncIterable<Uint8Array>,
+    label: string,
+    isPipe: boolean,
+  ): AsyncGenerator<readonly DocumentRow[]> {
+    const { hasSequences, column, ask } = this.#options
+    const output = new QueryOutput<Column>({
+      ...columns,
+      titles: { ...columns.titles, sequence: SEQUENCE },
+      wholeTitles: [...columns.wholeTitles, 'sequence'],
+      ...(!hasSequences && { unsure: 'sequence' }),
+      report: {
+        mainTitles: REPORT_NUMBER,
+        chosenTitle: column,
+        choose: (titles) => choose(ask, 'column', titles, excerpt),
+      },
+    })
+    yield* output.read(chunks, label, isPipe) as AsyncGenerator<readonly DocumentRow[]>
+    if (output.rows === 0 && !output.isComplete) throw refusal('empty')
+    for (const title of output.unused) this.unused.add(title)
+    // A query names the sequence in each of its rows, so there an empty row is none of them.
+    const added = output.has('sequence') && !output.isComplete ? output.emptyRows : 0
+    this.rows += output.rows - added
+    this.emptyRows += output.emptyRows - added
+    if (output.totalsLine !== undefined) this.totals = { label, line: output.totalsLine }
+    this.isComplete &&= output.isComplete
+  }
+
+  async *#invoiceRows(): AsyncGenerator<readonly DocumentRow[]> {
+    this.label = this.#inputs[0]!.label + (this.files > 1 ? ', ...' : '')
+    const { series, numbers, notes } = await this.#reader!.invoices.select(this.#options, this.#options.ask)
+    this.notes.push(...notes)
+    this.rows = numbers.length
+    // Nothing shows that a file is missing.
+    this.isComplete = false
+    for (let at = 0; at < numbers.length; at += ROWS_EACH)
+      yield numbers
+        .slice(at, at + ROWS_EACH)
+        .map((number) => ({ line: 0, number: String(number), series: String(series) }))
   }
 }

@@ -19,7 +19,8 @@ import {
   titlesIn,
 } from './read-table.ts'
 import { readLines } from './saved/lines.ts'
-import { catalog, SentenceError } from './sentences.ts'
+import { catalog, type Sentence, SentenceError } from './sentences.ts'
+import { TOTALS, TotalRows } from './total-rows.ts'
 
 const { say } = catalog(
   {
@@ -74,6 +75,24 @@ export interface QueryColumns<Column extends string> {
   readonly unsure?: NoInfer<Column>
   /** Whether the first line of such an output is a value, and no title. */
   isValue(text: string): boolean
+  /** The table may be a report for people, with any titles and with rows of totals. */
+  readonly report?: {
+    /** They name the main column only if no line has one of its other titles. */
+    readonly mainTitles: RegExp
+    /** The title of the main column, if a person has named it. */
+    readonly chosenTitle: string | undefined
+    choose(titles: readonly string[]): Promise<string>
+  }
+}
+
+/** None of these titles names the main column, or several do. */
+class UnclearTitles extends SentenceError {
+  readonly titles: readonly string[]
+
+  constructor(sentence: Sentence, titles: readonly string[]) {
+    super(sentence)
+    this.titles = titles.filter((title) => title !== '')
+  }
 }
 
 /** A column that the output does not have is absent. NULL is ''. */
@@ -87,7 +106,8 @@ const ECHO_RULE = '-'.repeat(14)
 const NO_ROWS = /^(?:Empty set|Query OK)\b/
 const BORDER = /^\+-[-+]*\+\s*$/
 const NULL = /^(?:NULL|\\N|\(null\))$/i
-const TOTALS = /^(?:grand |sub-? ?)?(?:totals?|totais|soma|sum)(?: geral)?:?$/i
+/** A number, an amount or a date. A line with one is no line of titles. */
+const FIGURE = /^[^\p{L}\d]*\d\P{L}*$/u
 const separators = [';', ',', '\t', '|'] as const
 /** Lines that one cell in quotes may have. */
 const QUOTED_LINES_MAX = 10_000
@@ -114,13 +134,15 @@ interface Layout<Column extends string> {
  */
 export class QueryOutput<Column extends string> {
   rows = 0
-  /** Those among `rows` whose cells are all empty. A spreadsheet writes an empty line like this. */
+  /** Those among `rows` that a spreadsheet may have added: all their cells are empty, or they have a report's totals. */
   emptyRows = 0
   /** The last row with a cell such as `Total`. It may be a row that a spreadsheet has added. */
   totalsLine: number | undefined
   /** Titles of the columns that are not read. */
   unused: readonly string[] = []
   readonly #columns: QueryColumns<Column>
+  readonly #totals = new TotalRows()
+  #chosenTitle: string | undefined
   #layout: Layout<Column> | undefined
   /** Rows since the titles or the last footer. */
   #uncounted = 0
@@ -137,6 +159,7 @@ export class QueryOutput<Column extends string> {
 
   constructor(columns: QueryColumns<Column>) {
     this.#columns = columns
+    this.#chosenTitle = columns.report?.chosenTitle
   }
 
   has(column: Column): boolean {
@@ -174,14 +197,14 @@ export class QueryOutput<Column extends string> {
         first += skipped
       }
       if (this.#layout === undefined && waiting.length <= TITLE_LINES_MAX) continue
-      const { rows, taken } = this.#take(waiting, first)
+      const { rows, taken } = await this.#take(waiting, first)
       yield rows
       waiting = waiting.slice(taken)
       first += taken
       if (waiting.length > QUOTED_LINES_MAX) throw new SentenceError(say('quote', { line: first }))
     }
     if (this.#layout === undefined && waiting.every((line) => line.trim() === '')) return
-    const { rows, taken } = this.#take(waiting, first)
+    const { rows, taken } = await this.#take(waiting, first)
     if (taken < waiting.length) throw new SentenceError(say('quote', { line: first + taken }))
     yield rows
     if (this.#layout!.end !== undefined && !this.#isEnded)
@@ -203,8 +226,8 @@ export class QueryOutput<Column extends string> {
   }
 
   /** @returns `taken`: the other lines begin with a quote that is not closed yet */
-  #take(lines: readonly string[], first: number): { rows: QueryRow<Column>[]; taken: number } {
-    const begin = this.#layout === undefined ? this.#findLayout(lines, first) : 0
+  async #take(lines: readonly string[], first: number): Promise<{ rows: QueryRow<Column>[]; taken: number }> {
+    const begin = this.#layout === undefined ? await this.#findOrChooseLayout(lines, first) : 0
     const { separator, split } = this.#layout!
     const rows: QueryRow<Column>[] = []
     const add = (at: number, cells?: string[]) => {
@@ -287,7 +310,8 @@ export class QueryOutput<Column extends string> {
 
   #addRow(rows: QueryRow<Column>[], cells: readonly string[], text: string, line: number): void {
     const { count, places } = this.#layout!
-    if (cells.length < count || cells.slice(count).some((cell) => cell.trim() !== '')) {
+    const isTotal = this.#isTotal(cells)
+    if (!isTotal && (cells.length < count || cells.slice(count).some((cell) => cell.trim() !== ''))) {
       if (cells.every((cell) => cell.trim() === '')) return
       throw new SentenceError(
         say('cells', { line, text: text.trim().slice(0, SHOWN_MAX), cells: cells.length, count }),
@@ -296,9 +320,10 @@ export class QueryOutput<Column extends string> {
     this.#isEnded = false
     this.#uncounted += 1
     this.rows += 1
-    if (cells.every((cell) => unquoted(cell) === '')) this.emptyRows += 1
+    if (isTotal || cells.every((cell) => unquoted(cell) === '')) this.emptyRows += 1
     else if (/tota|soma|sum/i.test(text) && cells.some((cell) => TOTALS.test(unquoted(cell))))
       this.totalsLine = line
+    if (isTotal) return
     const row: Record<string, string | number> = { line }
     for (const [column, at] of places) {
       const cell = asTyped(unquoted(cells[at]!))
@@ -307,11 +332,35 @@ export class QueryOutput<Column extends string> {
     rows.push(row as QueryRow<Column>)
   }
 
+  #isTotal(cells: readonly string[]): boolean {
+    const { places, separator } = this.#layout!
+    const { main, report } = this.#columns
+    // Only query tools write the other forms.
+    if (report === undefined || separator === undefined || separator === '|') return false
+    const number = cells[places.find(([column]) => column === main)![1]] ?? ''
+    return this.#totals.isTotal(unquoted(cells.find((cell) => cell.trim() !== '') ?? ''), unquoted(number))
+  }
+
+  async #findOrChooseLayout(lines: readonly string[], first: number): Promise<number> {
+    const { report } = this.#columns
+    try {
+      return this.#findLayout(lines, first)
+    } catch (error) {
+      if (report === undefined || !(error instanceof UnclearTitles)) throw error
+      this.#chosenTitle = await report.choose(error.titles)
+      return this.#findLayout(lines, first)
+    }
+  }
+
   /** Returns the position of the first line after the titles. */
   #findLayout(lines: readonly string[], first: number): number {
-    const { main, mainTitle } = this.#columns
-    /** The first line that has several titles, none of them for the main column. */
-    let unknown: { line: number; titles: string } | undefined
+    const { main, mainTitle, titles, otherMainTitles, report } = this.#columns
+    const chosen = this.#chosenTitle === undefined ? undefined : plainTitle(this.#chosenTitle)
+    const ofQueries = chosen === undefined ? [titles[main], otherMainTitles] : []
+    const ofReports =
+      chosen === undefined ? report?.mainTitles : { test: (title: string) => title === chosen }
+    /** For a report's titles: a line that names the main column, and then the one with the most cells. */
+    let likeliest: (TitleLine & { readonly rank: number }) | undefined
     for (const [at, header] of lines.slice(0, TITLE_LINES_MAX).entries()) {
       if (header.length > TITLE_LINE_LENGTH_MAX || header.trim() === '' || RULE.test(header)) continue
       if (MARKUP.test(header)) throw new SentenceError(say('markup', { line: first + at }))
@@ -319,6 +368,7 @@ export class QueryOutput<Column extends string> {
       // The titles of a box are inside it. Above its top are only a caption or the tool's messages.
       if (BORDER.test(lines[at + 1] ?? '') && !header.startsWith('|')) continue
       const isRuled = RULE.test(lines[at + 1] ?? '')
+      const areWords = !header.split(/[;,\t|]/).some((cell) => FIGURE.test(cell))
       const forms = formsOf(header, lines[at + 1] ?? '')
       for (const form of forms) {
         const found = form.separator === undefined ? form.split(header) : titlesIn(header, form.separator)
@@ -327,17 +377,16 @@ export class QueryOutput<Column extends string> {
         const places =
           named.length === 1 && isRuled && form === forms[0]
             ? [[main, texts.length - 1] as const]
-            : this.#placesOf(texts, form, first + at)
-        if (places.length === 0) {
-          if (named.length > 1 && (isRuled || named.every((title) => /^[\p{L}_]/u.test(title))))
-            unknown ??= { line: first + at, titles: named.join(', ').slice(0, MESSAGE_MAX) }
-          continue
-        }
-        this.unused = texts.filter(
-          (title, place) => title !== '' && !places.some(([, used]) => used === place),
-        )
-        this.#layout = { ...form, header: header.trim(), count: texts.length, places }
-        return at + 1
+            : this.#placesOf(texts, form, first + at, ofQueries)
+        if (places.length > 0) return this.#setLayout({ at, header, form, texts }, places)
+        const isNamed = named.some((title) => ofReports?.test(plainTitle(title)))
+        const areTitles = isNamed
+          ? areWords || chosen !== undefined
+          : named.length > 1 && (isRuled || areWords)
+        // A title that stands alone may be the report's caption.
+        const isPreferred = isNamed && (named.length > 1 || chosen !== undefined)
+        const rank = named.length + (isPreferred ? TITLE_LINE_LENGTH_MAX : 0)
+        if (areTitles && rank > (likeliest?.rank ?? 0)) likeliest = { at, header, form, texts, rank }
       }
     }
     const failed = lines.findIndex((line) => FAILURE.test(line))
@@ -345,27 +394,44 @@ export class QueryOutput<Column extends string> {
       throw new SentenceError(
         say('failed', { line: first + failed, text: lines[failed]!.slice(0, MESSAGE_MAX) }),
       )
-    if (unknown !== undefined) throw new SentenceError(say('title', { ...unknown, title: mainTitle }))
-    return this.#takeAsOneColumn(lines)
+    if (likeliest === undefined) return this.#takeAsOneColumn(lines)
+    const { at, form, texts } = likeliest
+    const places = this.#placesOf(texts, form, first + at, [ofReports])
+    if (places.length > 0) return this.#setLayout(likeliest, places)
+    const shown = texts.filter(Boolean).join(', ').slice(0, MESSAGE_MAX)
+    throw new UnclearTitles(say('title', { line: first + at, titles: shown, title: mainTitle }), texts)
+  }
+
+  #setLayout({ at, header, form, texts }: TitleLine, places: Layout<Column>['places']): number {
+    this.unused = texts.filter((title, place) => title !== '' && !places.some(([, used]) => used === place))
+    this.#layout = { ...form, header: header.trim(), count: texts.length, places }
+    return at + 1
   }
 
   /** Where each column is. Empty: these are not the titles, because the main column is missing. */
-  #placesOf(texts: readonly string[], { widths }: Form, line: number): (readonly [Column, number])[] {
-    const { titles, main, otherMainTitles, wholeTitles = [] } = this.#columns
+  #placesOf(
+    texts: readonly string[],
+    { widths }: Form,
+    line: number,
+    mainTitles: readonly TitleForm[],
+  ): (readonly [Column, number])[] {
+    const { titles, main, wholeTitles = [] } = this.#columns
     const plain = texts.map((text, place) => {
       const title = plainTitle(text)
       const isCut = text.length === widths?.[place] && /^[A-Z]{2,}$/.test(text)
       return (isCut && wholeTitles.find((whole) => whole.startsWith(title))) || title
     })
-    const matches = (form: RegExp | undefined) =>
-      plain.flatMap((title, place) => (form?.test(title) ? [place] : []))
-    const ofMain = [titles[main], otherMainTitles].map(matches).find((places) => places.length > 0)
+    const matches = (form: TitleForm) => plain.flatMap((title, place) => (form?.test(title) ? [place] : []))
+    const ofMain = mainTitles.map(matches).find((places) => places.length > 0)
     if (ofMain === undefined) return []
     return (Object.keys(titles) as Column[]).flatMap((column) => {
       const [place, second] = column === main ? ofMain : matches(titles[column])
       if (second === undefined) return place === undefined ? [] : [[column, place] as const]
       if (column === this.#columns.unsure) return []
-      throw new SentenceError(say('twice', { line, first: texts[place!]!, second: texts[second]! }))
+      const twice = say('twice', { line, first: texts[place!]!, second: texts[second]! })
+      throw column === main && plain[place!] !== plain[second]
+        ? new UnclearTitles(twice, texts)
+        : new SentenceError(twice)
     })
   }
 
@@ -389,6 +455,14 @@ export class QueryOutput<Column extends string> {
 }
 
 type Form = Pick<Layout<never>, 'separator' | 'split' | 'end' | 'widths'>
+type TitleForm = Pick<RegExp, 'test'> | undefined
+
+interface TitleLine {
+  readonly at: number
+  readonly header: string
+  readonly form: Form
+  readonly texts: readonly string[]
+}
 
 function csvForm(separator: (typeof separators)[number]): Form {
   return { separator, split: (line) => line.split(separator) }

@@ -2,10 +2,12 @@ import { ReconcileError } from '@tranca/client'
 import { DOCUMENT_SIZE, documentsMax } from '@tranca/client/internal'
 import { reconcileProblem } from '@tranca/messages'
 import { printable } from '@tranca/tool'
-import { DocumentList, type DocumentRow } from '@tranca/tool/internal'
+import { DocumentList, type DocumentListOptions, type DocumentRow } from '@tranca/tool/internal'
+import type { Sentence } from '@tranca/tool/sentences'
 import type { Context } from '../context.ts'
 import { usage } from '../errors.ts'
 import { type Input, openInput, unreadable } from './query-files.ts'
+import { wrapped } from './wrapped.ts'
 
 /** A query in a pipe begins with this process. The time of a file is that of the query's end. */
 const PIPE_GRACE_MS = 5_000
@@ -15,29 +17,47 @@ const FILE_TIME_SLACK_MS = 100
 /** The limit is announced when the rows reach this share of it. */
 const ANNOUNCED_SHARE = 0.1
 
-/** The outputs of the queries for an application's documents: files, or pipes. */
+/** An application's documents: files, folders or pipes. */
 export class DocumentFiles extends DocumentList {
   readonly #context: Context
   readonly #files: readonly Input[]
 
   /** @param files none: standard input */
-  constructor(context: Context, files: readonly string[], options: { readonly hasSequences?: boolean } = {}) {
-    const inputs = (files.length === 0 ? [undefined] : files).map((file) => openInput(context, file))
-    super(inputs, options)
+  constructor(context: Context, files: readonly string[], options: DocumentListOptions = {}) {
+    const inputs = (files.length === 0 ? [undefined] : files).map((file) => {
+      const input = openInput(context, file)
+      const isFolder = input.label === file && input.stats.isDirectory()
+      return {
+        ...input,
+        isFolder,
+        path: isFolder || (input.label === file && !input.isPipe) ? file : undefined,
+      }
+    })
+    super(inputs, {
+      ask: (question, choices) => pick(context, question, choices),
+      onProgress: (progress) => {
+        if (context.out.form !== 'json') print(context, progress)
+      },
+      ...options,
+    })
     this.#context = context
     this.#files = inputs
   }
 
   get graceMs(): number {
-    return this.#files.some(({ stats }) => stats.isFile()) ? FILE_GRACE_MS : PIPE_GRACE_MS
+    return this.#files.some(({ stats }) => stats.isFile() || stats.isDirectory())
+      ? FILE_GRACE_MS
+      : PIPE_GRACE_MS
   }
 
-  /** Of the oldest one. */
+  /** Of the oldest one. The time of an invoice's file does not say when the list was made. */
   ageMs(): number {
-    const ages = this.#files.map(({ stats }) =>
-      stats.isFile() ? this.#context.io.now() - stats.mtimeMs - FILE_TIME_SLACK_MS : process.uptime() * 1_000,
+    const ages = this.#files.map(({ label, stats }) =>
+      stats.isFile() && !/\.xml$/i.test(label)
+        ? this.#context.io.now() - stats.mtimeMs - FILE_TIME_SLACK_MS
+        : process.uptime() * 1_000,
     )
-    return Math.max(0, ...ages)
+    return ages.reduce((oldest, age) => Math.max(oldest, age), 0)
   }
 
   override async *read(): AsyncGenerator<readonly DocumentRow[]> {
@@ -54,6 +74,7 @@ export class DocumentFiles extends DocumentList {
     } catch (error) {
       throw unreadable(this.label, error)
     }
+    for (const note of this.notes) print(this.#context, note)
     if (this.unused.size > 0)
       out.warn('say.columnsUnused', { titles: printable([...this.unused].join(', ')) })
   }
@@ -64,4 +85,24 @@ export class DocumentFiles extends DocumentList {
     const text = printable(this.#context.texts.phrase(reconcileProblem(error)))
     throw usage('line' in error.values && error.values.line !== 0 ? `${this.label}: ${text}` : text)
   }
+}
+
+function print({ io, texts }: Context, sentence: Sentence): void {
+  io.stderr.write(wrapped(texts.phrase(sentence)))
+}
+
+/** Undefined: there is no terminal, or the person has typed no number. */
+async function pick(
+  context: Context,
+  question: Sentence,
+  choices: readonly (Sentence | string)[],
+): Promise<number | undefined> {
+  const { io, texts } = context
+  const ask = io.ask ?? io.askBesidePipe
+  if (ask === undefined) return undefined
+  print(context, question)
+  for (const [at, choice] of choices.entries())
+    io.stderr.write(wrapped(`${at + 1}) ${typeof choice === 'string' ? choice : texts.phrase(choice)}`))
+  const typed = (await ask(`[1-${choices.length}] `)).trim()
+  return /^\d+$/.test(typed) ? Number(typed) - 1 : undefined
 }

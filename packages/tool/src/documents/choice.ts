@@ -1,0 +1,32 @@
+import type { Sentence } from '../sentences.ts'
+import { printable } from '../table.ts'
+import { refusal, say } from './texts.ts'
+
+const OPTIONS_MAX = 50
+const TEXT_LENGTH_MAX = 60
+
+/** What a person has said beforehand about files that can be read in several ways. */
+export type DocumentChoices = {
+  readonly [Name in 'column' | 'sheet' | 'cnpj' | 'model' | 'series']?: string | undefined
+}
+
+/** Asks a person. It returns the position of the chosen option, or undefined without an answer. */
+export type Ask = (question: Sentence, options: readonly (Sentence | string)[]) => Promise<number | undefined>
+
+/** @throws SentenceError that names the options, if nobody chooses one */
+export async function choose<Option>(
+  ask: Ask | undefined,
+  code: 'column' | 'sheet' | 'series',
+  options: readonly Option[],
+  describe: (option: Option) => Sentence | string,
+): Promise<Option> {
+  const question = say(code)
+  const shown = options.slice(0, OPTIONS_MAX).map(describe)
+  const at = await ask?.(question, shown)
+  if (at !== undefined && at in shown) return options[at]!
+  if (options.length > shown.length) shown.push(say('more', { count: options.length - shown.length }))
+  throw refusal('unclear', { question, options: shown })
+}
+
+/** A text of a file, as a message may show it. */
+export const excerpt = (text: string): string => printable(text.slice(0, TEXT_LENGTH_MAX))

@@ -1,0 +1,37 @@
+import { MIB } from '../saved/text.ts'
+import { refusal, say } from './texts.ts'
+
+/** docs/sequences.md states them. */
+export const limits = {
+  /** In all folders and archives of one list. */
+  filesMax: 500_000,
+  documentsMax: 500_000,
+  seriesMax: 50_000,
+  unpackedSizeMax: 8_192 * MIB,
+  /** Of an archive that must be in memory: one from a pipe, or inside another. */
+  archiveSizeMax: 256 * MIB,
+  archiveDepthMax: 3,
+  folderDepthMax: 16,
+  xmlSizeMax: 16 * MIB,
+  xmlDepthMax: 64,
+  /** Packed and unpacked. */
+  workbookSizeMax: 64 * MIB,
+  workbookPartsMax: 1_000,
+  cellsMax: 5_000_000,
+} as const
+
+export function checkUnpacked(size: number, max: number): void {
+  if (size > max) throw refusal('tooLarge', { max: max / MIB })
+}
+
+export function checkCount(
+  things: 'files' | 'documents' | 'seriesCount' | 'cells',
+  count: number,
+  max: number,
+): void {
+  if (count > max) throw refusal('tooMany', { things: say(things), max })
+}
+
+export function checkDepth(depth: number, max: number): void {
+  if (depth > max) throw refusal('tooDeep', { max })
+}

@@ -1,0 +1,76 @@
+import { catalog, type Saying, SentenceError } from '../sentences.ts'
+
+const sentences = catalog(
+  {
+    empty: 'there is no document with a number to compare: did the query fail?',
+    mixed: 'a table and invoice files would count the same document twice: give only one of the two kinds',
+    noInvoices:
+      'no file is an NF-e, NFC-e or CT-e that counts (homologation: {homologation}, rejected: {rejected}, other files: {skipped}). Give a table as CSV or .xlsx, outside of any folder or zip',
+    damagedXml: 'the XML is damaged or cut off: get this file again, or remove it',
+    doctype: 'the XML has a DOCTYPE, which no invoice or workbook has: remove this file',
+    field: "the field {field} is '{value}', expected a value such as {example}",
+    damagedZip: 'the zip is damaged or cut off ({reason}): make it again',
+    lockedZip: 'the zip has a password or an unusual compression: unpack it first',
+    damagedWorkbook: 'the workbook cannot be read ({reason}): save it again as .xlsx or CSV',
+    tooLarge: 'this is more than {max} MiB when unpacked: give fewer periods',
+    tooMany: 'there are more than {max} {things}: give fewer periods',
+    files: 'files',
+    documents: 'documents',
+    seriesCount: 'series',
+    cells: 'cells',
+    tooDeep: 'this is nested more than {max} levels deep',
+    column: 'Which column has the numbers of the documents?',
+    sheet: 'Which sheet has the documents?',
+    series: 'Which CNPJ, model and series belong to this counter?',
+    unclear: '{question} Found: {options:clauses}.',
+    more: 'and {count} more',
+    oneSeries:
+      'CNPJ {issuer}, model {model}, series {series}: {count} {count:number|numbers}, from {first} to {last}',
+    taken: 'Read: {series}.',
+    leftOut:
+      'Documents left out: {others} of other issuers, models or series, {homologation} of homologation, {rejected} rejected.',
+    unanswered:
+      'Numbers that count as used although their files have no answer of the tax authority: {count}, such as {example}.',
+    skipped: 'Files that are no NF-e, NFC-e or CT-e: {count}, such as {example}.',
+    progress: '{count} files read ...',
+  },
+  {
+    empty: 'não há documento com número para comparar: a consulta falhou?',
+    mixed:
+      'uma tabela e arquivos de notas contariam o mesmo documento duas vezes: informe só um dos dois tipos',
+    noInvoices:
+      'nenhum arquivo é uma NF-e, NFC-e ou CT-e que conte (homologação: {homologation}, rejeitados: {rejected}, outros arquivos: {skipped}). Informe uma tabela como CSV ou .xlsx, fora de pasta ou zip',
+    damagedXml: 'o XML está danificado ou incompleto: obtenha este arquivo de novo, ou remova-o',
+    doctype: 'o XML tem um DOCTYPE, que nenhuma nota ou planilha tem: remova este arquivo',
+    field: "o campo {field} é '{value}', esperava-se um valor como {example}",
+    damagedZip: 'o zip está danificado ou incompleto ({reason}): gere-o de novo',
+    lockedZip: 'o zip tem senha ou uma compressão incomum: descompacte-o antes',
+    damagedWorkbook: 'não é possível ler a planilha ({reason}): salve-a de novo como .xlsx ou CSV',
+    tooLarge: 'o conteúdo descompactado passa de {max} MiB: informe menos períodos',
+    tooMany: 'há mais de {max} {things}: informe menos períodos',
+    files: 'arquivos',
+    documents: 'documentos',
+    seriesCount: 'séries',
+    cells: 'células',
+    tooDeep: 'há mais de {max} níveis, um dentro do outro',
+    column: 'Qual coluna tem os números dos documentos?',
+    sheet: 'Qual aba tem os documentos?',
+    series: 'Qual CNPJ, modelo e série pertencem a este contador?',
+    unclear: '{question} Opções: {options:clauses}.',
+    more: 'e mais {count}',
+    oneSeries:
+      'CNPJ {issuer}, modelo {model}, série {series}: {count} {count:número|números}, de {first} a {last}',
+    taken: 'Lido: {series}.',
+    leftOut:
+      'Documentos deixados de fora: {others} de outros emitentes, modelos ou séries, {homologation} de homologação, {rejected} com rejeição.',
+    unanswered:
+      'Números que contam como usados, embora seus arquivos não tenham resposta da SEFAZ: {count}, como {example}.',
+    skipped: 'Arquivos que não são NF-e, NFC-e nem CT-e: {count}, como {example}.',
+    progress: '{count} arquivos lidos ...',
+  },
+)
+
+export const { say } = sentences
+
+export const refusal: Saying<typeof sentences.texts, SentenceError> = (code, ...values) =>
+  new SentenceError(say(code, ...values))

@@ -1,0 +1,77 @@
+import { crc32, inflateRawSync } from 'node:zlib'
+import yauzl from 'yauzl'
+import { SentenceError } from '../sentences.ts'
+import { checkCount, checkUnpacked, limits } from './limits.ts'
+import type { Source } from './source.ts'
+import { refusal } from './texts.ts'
+
+export interface ZipEntry {
+  /** Only for messages: nothing is written to a disk. */
+  readonly name: string
+  /** Unpacked. An entry that has more than it declares is refused as damaged. */
+  readonly size: number
+  read(): Promise<Buffer>
+}
+
+/** Reads the directory of an archive, one entry at a time. @throws SentenceError */
+export async function* zipEntries(source: Source): AsyncGenerator<ZipEntry> {
+  try {
+    const zip = await yauzl.fromRandomAccessReaderPromise(new SourceReader(source), source.size, {
+      decodeStrings: false,
+    })
+    checkCount('files', zip.entryCount, limits.filesMax)
+    for await (const entry of zip.eachEntry()) {
+      const name = yauzl.getFileNameLowLevel(
+        entry.generalPurposeBitFlag,
+        entry.fileNameRaw,
+        entry.extraFields,
+        false,
+      )
+      yield { name, size: entry.uncompressedSize, read: () => unpack(source, zip, entry).catch(refuse) }
+    }
+  } catch (error) {
+    refuse(error)
+  }
+}
+
+/** The streams of the library do not check the sum, and cost more than the parsing of a small file. */
+async function unpack(source: Source, zip: yauzl.ZipFile, entry: yauzl.Entry): Promise<Buffer> {
+  const { compressedSize, uncompressedSize } = entry
+  if (!entry.canDecodeFileData()) throw refusal('lockedZip')
+  checkUnpacked(Math.max(compressedSize, uncompressedSize), limits.archiveSizeMax)
+  const { fileDataStart } = await zip.readLocalFileHeaderPromise(entry, { minimal: true })
+  const packed = source.read(fileDataStart, compressedSize)
+  const bytes =
+    entry.compressionMethod === 0 ? packed : inflateRawSync(packed, { maxOutputLength: uncompressedSize + 1 })
+  if (bytes.length !== uncompressedSize || crc32(bytes) !== entry.crc32) throw new Error('CRC-32')
+  return bytes
+}
+
+function refuse(error: unknown): never {
+  throw error instanceof SentenceError
+    ? error
+    : refusal('damagedZip', { reason: (error as Error).message.split('. ')[0] })
+}
+
+class SourceReader extends yauzl.RandomAccessReader {
+  readonly #source: Source
+
+  constructor(source: Source) {
+    super()
+    this.#source = source
+  }
+
+  override read(
+    buffer: Buffer,
+    offset: number,
+    length: number,
+    position: number,
+    done: (error: Error | null, count?: number) => void,
+  ): void {
+    try {
+      setImmediate(done, null, this.#source.read(position, length).copy(buffer, offset))
+    } catch (error) {
+      setImmediate(done, error as Error)
+    }
+  }
+}
