@@ -101,7 +101,10 @@ await t.test('A sees its own things, and works with them', async (t) => {
       t.equal((await monitor(who, 'command', { op, ...user })).status, 200, `${op} by ${who}`)
   const { id } = (await monitor(keyUser, 'numbers/start', { namespace: A })).value
   t.equal((await monitor(keyUser, 'numbers/plan', { id })).status, 200)
-  await monitor(keyUser, 'numbers/discard', { id })
+  t.equal((await monitor(`${B}-keyUser`, 'numbers/start', { namespace: B })).status, 409)
+  const taken = await monitor('root', 'numbers/start', { namespace: B })
+  t.equal(taken.status, 200, 'a tenant keeps no administrator from settling numbers')
+  await monitor('root', 'numbers/discard', { id: taken.value.id })
 })
 
 await t.test('A and strangers get nothing of B, and change nothing of it', async (t) => {
@@ -119,9 +122,10 @@ await t.test('A and strangers get nothing of B, and change nothing of it', async
   }
   const unitsOfB = async () => [
     (await sendAsB('license.named')).named,
-    (await sendAsB('license.borrowed', { user: undefined })).borrowed,
+    (await sendAsB('license.borrowed', { user: undefined })).borrows,
   ]
   const units = await unitsOfB()
+  for (const list of units) t.ok(JSON.stringify(list).includes(B))
   // Whoever has a ticket may see it, so A has only its own.
   const ofB = { ...b, ticket: a.ticket, settlement }
   const own = { ...namesOf(A), ...a, grant: a.sharedGrant }

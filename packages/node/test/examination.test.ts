@@ -1,3 +1,6 @@
+import { operations } from '@tranca/protocol'
+import { Restriction } from '../src/security/rights.ts'
+import { visible } from '../src/security/visible.ts'
 import t from 'tap'
 import { rested } from '../src/admin/rested.ts'
 import { examinationFor } from './examination-kit.ts'
@@ -22,6 +25,17 @@ t.test('an examination names no other tenant', async (t) => {
     capacity: { largest: [consumer, own, largest[2]], nearLimits: [] },
     databases: [{ namespace: 'shop' }],
   })
+})
+
+t.test('a tenant does not learn which client has shown that the cluster was set back', async (t) => {
+  const tenant = new Restriction({ namespaces: ['shop'] })
+  const seen = <T extends object>(op: 'status' | 'history.list', value: T) =>
+    visible(value, operations[op].result.fields, (one) => tenant.maySee(one))
+  const witnessOf = (proof: string, witness: string) =>
+    seen('status', { status: { setBack: { proof, witness } } }).status.setBack.witness
+  t.strictSame([witnessOf('less', 'n2'), witnessOf('ahead', 'till')], ['n2', ''])
+  const lines = ['cluster.restored', 'cluster.setBack', 'cluster.copyUsed', 'future.kind'].map((kind) => ({ kind }))
+  t.strictSame(seen('history.list', { lines }).lines, [lines[0]])
 })
 
 t.test('only a walk that is slow twice is followed by a rest', async (t) => {

@@ -12,6 +12,7 @@ const MIB = 2 ** 20
 /** Upload, plan and apply. A gateway runs one settlement at a time. */
 export function settlementRoutes(): readonly ExtraRoute[] {
   let current: SettlementProcess | undefined
+  let isOfTenant = false
   const find = (id: unknown, person: string): SettlementProcess => {
     if (current === undefined || current.id !== id || current.person !== person)
       throw new PageProblem(410, say('planGone'))
@@ -21,11 +22,14 @@ export function settlementRoutes(): readonly ExtraRoute[] {
     numbersRoute('POST', 'start', 'namespace', async (visit, caller) => {
       const person = await personOf(caller, 'keyUser')
       const start = startIn(await visit.json())
-      const { isLimited } = await caller.rights()
-      if (current?.hasEnded === false && current.person !== person && current.idleMs < RESERVED_MS)
+      const { isLimited, namespaces } = await caller.rights()
+      // A tenant can only look at a plan. It must not keep the provider from releasing the counters of others.
+      const givesWay = isOfTenant && !isLimited
+      if (!givesWay && current?.hasEnded === false && current.person !== person && current.idleMs < RESERVED_MS)
         throw new PageProblem(409, isLimited ? say('inUseByOther') : say('inUse', { name: current.person }))
       current?.end()
       current = new SettlementProcess(person, start)
+      isOfTenant = namespaces !== undefined
       return { id: current.id }
     }),
     numbersRoute('POST', 'upload', 'namespace', async (visit, caller) => {
