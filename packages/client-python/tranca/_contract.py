@@ -1381,7 +1381,12 @@ OPERATIONS = {
     ),
     "license.assign": Operation(87, "command", Row("product", "user"), Row("assigned", "total")),
     "license.unassign": Operation(88, "command", Row("product", "user"), Row("assigned", "total")),
-    "license.forceRelease": Operation(89, "command", Row("grant", "coolDownMs", "reason"), Row("ended")),
+    "license.forceRelease": Operation(
+        89,
+        "command",
+        Row("grant", "coolDownMs", "reason"),
+        Row("ended", "staysInUse"),
+    ),
     "license.borrow": Operation(
         90,
         "command",

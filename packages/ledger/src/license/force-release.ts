@@ -37,6 +37,7 @@ export const licenseForceRelease: SessionCommand<'license.forceRelease', Looked>
     if (seat === undefined) ending.push(grant)
     for (let each = seat?.firstGrant; each !== undefined; each = each.nextOfSeat)
       if (session.mayUse(each.owner.session.namespace)) ending.push(each)
+    const staysInUse = ending.length < (seat?.grantCount ?? 0)
     if (coolDownMs > 0) {
       const key = seat?.key ?? coolKeyOf(licenses, grant)
       const keys = session.rights
@@ -54,7 +55,7 @@ export const licenseForceRelease: SessionCommand<'license.forceRelease', Looked>
       reason,
       ...namespaceField(core, grant.owner.session),
     })
-    return { ok: true, value: { ended: ending.length } }
+    return { ok: true, value: { ended: ending.length, ...(staysInUse && { staysInUse }) } }
   },
 }
 

@@ -56,13 +56,16 @@ function placeOf(text: string): Place | undefined {
 
 function view({ core }: Licenses, pool: Pool, seat: Seat, mayUse: MayUse): View {
   const { deadline, assignedBy: by } = seat
+  let grants = 0
+  for (let grant = seat.firstGrant; grant !== undefined; grant = grant.nextOfSeat)
+    if (mayUse(grant.owner.session.namespace)) grants += 1
   return {
     product: pool.product,
     name: pool.spec.name,
     installation: pool.installation,
     user: seat.subject.user,
     assigned: seat.assigned && (seat.namespaces?.some(mayUse) ?? true),
-    grants: seat.grantCount,
+    grants,
     sinceMs: seat.sinceMs,
     ...(deadline === undefined ? {} : { freeInMs: deadline.deadlineMs - core.timeMs }),
     ...(by !== '' && { by }),

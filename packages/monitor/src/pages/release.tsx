@@ -18,7 +18,7 @@ export function ReleaseDialog({
   reason?: string
   onClose: () => void
 }) {
-  const { texts, format, server } = useMonitor()
+  const { me, texts, format, server } = useMonitor()
   const { nowMs } = useLive()
   const words = texts.connections
   const { grant, product, unit, installation, name, sinceMs } = connection
@@ -58,18 +58,22 @@ export function ReleaseDialog({
       : { tone: 'warn', text: words.alone },
     { tone: 'info', text: queued > 0 ? words.someoneWaits(queued) : words.nobodyWaits },
   ]
+  if (me.namespaces) will.push({ tone: 'warn', text: words.mayStayInUse })
   const release = async () => {
     if (reason.trim() === '') {
       setMissing(true)
       return
     }
     const body = { op: 'license.forceRelease', grant, coolDownMs: minutes * minuteMs, reason: reason.trim() }
-    const { ended } = await server.ask<{ ended: number }>('/v1/monitor/command', {
-      method: 'POST',
-      body,
-    })
+    const { ended, staysInUse } = await server.ask<{ ended: number; staysInUse?: boolean }>(
+      '/v1/monitor/command',
+      {
+        method: 'POST',
+        body,
+      },
+    )
     onClose()
-    toast(words.released(user), words.ended(ended))
+    toast(staysInUse ? words.staysInUse : words.released(user), words.ended(ended))
   }
   return (
     <Dialog

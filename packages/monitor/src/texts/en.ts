@@ -301,6 +301,8 @@ export const en: Texts = {
     alone: 'The connection ends. Work that was not saved in the ERP may be lost.',
     someoneWaits: (count) =>
       `${count} ${plural(count, 'request waits', 'requests wait')} for this license: the first one gets it.`,
+    mayStayInUse: 'But if a user of the same name works in another namespace, the unit stays in use.',
+    staysInUse: 'The unit is not free: a user of the same name has it in another namespace.',
     nobodyWaits: 'Nobody waits for this license: the unit becomes free.',
     reason: 'Reason',
     reasonMissing: 'Write the reason: it is recorded with your name.',
@@ -925,7 +927,8 @@ export const en: Texts = {
     foot: "The cluster keeps only a hash of the password. People of the company's directory need no entry here.",
     onlyAdmin: 'Only administrators change people.',
   },
-  ofTenant: (namespaces: string) => `You see only the names of ${namespaces}. Alarms and totals are those of the whole cluster, so they may concern others.`,
+  ofTenant: (namespaces: string) =>
+    `You see only the names of ${namespaces}. Alarms and totals are those of the whole cluster, so they may concern others.`,
   soon: 'There is no such page',
   soonHint: 'Choose another one in the menu.',
   notAllowed: 'Your role does not allow this.',

@@ -313,6 +313,8 @@ export const ptBr = {
     alone: 'A conexão termina. O que não foi gravado no ERP pode se perder.',
     someoneWaits: (count: number) =>
       `${count} ${plural(count, 'pedido espera', 'pedidos esperam')} por esta licença: o primeiro a recebe.`,
+    mayStayInUse: 'Mas, se um usuário de mesmo nome trabalha em outro namespace, a unidade continua em uso.',
+    staysInUse: 'A unidade não ficou livre: um usuário de mesmo nome a usa em outro namespace.',
     nobodyWaits: 'Ninguém espera por esta licença: a unidade fica livre.',
     reason: 'Motivo',
     reasonMissing: 'Escreva o motivo: ele fica registrado, com o seu nome.',
@@ -958,7 +960,8 @@ export const ptBr = {
     foot: 'O cluster guarda só um hash da senha. Quem entra pelo diretório da empresa não precisa estar aqui.',
     onlyAdmin: 'Só administradores mudam as pessoas.',
   },
-  ofTenant: (namespaces: string) => `Você vê só os nomes de ${namespaces}. Os alarmes e os totais são do cluster inteiro, e podem dizer respeito a outros.`,
+  ofTenant: (namespaces: string) =>
+    `Você vê só os nomes de ${namespaces}. Os alarmes e os totais são do cluster inteiro, e podem dizer respeito a outros.`,
   soon: 'Esta página não existe',
   soonHint: 'Escolha outra no menu.',
   notAllowed: 'O seu papel não permite isto.',

@@ -25,7 +25,12 @@ export function settlementRoutes(): readonly ExtraRoute[] {
       const { isLimited, namespaces } = await caller.rights()
       // A tenant can only look at a plan. It must not keep the provider from releasing the counters of others.
       const givesWay = isOfTenant && !isLimited
-      if (!givesWay && current?.hasEnded === false && current.person !== person && current.idleMs < RESERVED_MS)
+      if (
+        !givesWay &&
+        current?.hasEnded === false &&
+        current.person !== person &&
+        current.idleMs < RESERVED_MS
+      )
         throw new PageProblem(409, isLimited ? say('inUseByOther') : say('inUse', { name: current.person }))
       current?.end()
       current = new SettlementProcess(person, start)
