@@ -1,3 +1,4 @@
+import type { NodeReport } from '@tranca/client'
 import { isStopped, type Severity, type Verdict } from '@tranca/health'
 import { needsPersonText, verdictLine } from '@tranca/health/texts'
 import { printable } from '@tranca/tool'
@@ -20,4 +21,9 @@ export function verdictText(
 export function showVerdict({ out, texts }: Context, verdict: Verdict): void {
   out.line(verdictText(verdict, texts))
   if (isStopped(verdict)) out.line(texts.get('say.askDoctor'))
+}
+
+/** A tenant must not take the trouble of a neighbor for its own. */
+export function sayIfLimited({ out }: Context, reports: readonly NodeReport[]): void {
+  if (reports.some((report) => report.ok && report.status.rights?.isLimited)) out.say('say.limitedView')
 }

@@ -123,6 +123,8 @@ function needOfEmergency(operation: string, { name }: Detail): string {
 function cureOf(operation: string, cause: string, detail: Detail): string {
   if (cause === 'emergencyOnly') return `: without the cluster, ${needOfEmergency(operation, detail)}`
   if (cause === 'memoryExceeded') return ': an administrator runs tranca doctor, which names what has grown'
+  if (cause === 'denied' && Array.isArray(detail.allowed))
+    return `: access.rights limits this credential to the namespaces ${detail.allowed.join(', ')}`
   if (cause === 'periodClosed') return `: an administrator has closed the period ${detail.period}`
   const takesSpec = operation === 'sequence.reserve' || operation === 'sequence.next'
   if (takesSpec && cause === 'sequenceHeld')

@@ -123,10 +123,10 @@ t.test('rights by namespace: which request of which role reaches what', async (t
     const forbidden = forbiddenIn({ ...(example as object), op } as Operation, nothing, caller, ledger)
     const { namespace, session } = example as { namespace?: string; session?: number }
     if (scope === 'public') t.equal(forbidden, undefined, op)
-    else if (scope === 'cluster') t.strictSame(forbidden, { namespace: '' }, op)
-    else if (namespace) t.strictSame(forbidden, { namespace }, op)
+    else if (scope === 'cluster') t.strictSame(forbidden, { namespace: '', allowed: [] }, op)
+    else if (namespace) t.strictSame(forbidden, { namespace, allowed: [] }, op)
     else if (session) t.strictSame(forbidden, { namespace: `of ${session}`, isHidden: true }, op)
-    else if (kind === 'command') t.strictSame(forbidden, { namespace: 'own' }, op)
+    else if (kind === 'command') t.strictSame(forbidden, { namespace: 'own', allowed: [] }, op)
     else if (forbidden === undefined) lists.push(op)
   }
   // These name no namespace, so the ledger or the rule for answers must keep them to the caller's own.

@@ -1,8 +1,8 @@
 import { operations } from '@tranca/protocol'
-import { Restriction } from '../src/security/rights.ts'
-import { visible } from '../src/security/visible.ts'
 import t from 'tap'
 import { rested } from '../src/admin/rested.ts'
+import { Restriction } from '../src/security/rights.ts'
+import { visible } from '../src/security/visible.ts'
 import { examinationFor } from './examination-kit.ts'
 
 t.test('an examination names no other tenant', async (t) => {
@@ -34,7 +34,9 @@ t.test('a tenant does not learn which client has shown that the cluster was set 
   const witnessOf = (proof: string, witness: string) =>
     seen('status', { status: { setBack: { proof, witness } } }).status.setBack.witness
   t.strictSame([witnessOf('less', 'n2'), witnessOf('ahead', 'till')], ['n2', ''])
-  const lines = ['cluster.restored', 'cluster.setBack', 'cluster.copyUsed', 'future.kind'].map((kind) => ({ kind }))
+  const lines = ['cluster.restored', 'cluster.setBack', 'cluster.copyUsed', 'future.kind'].map((kind) => ({
+    kind,
+  }))
   t.strictSame(seen('history.list', { lines }).lines, [lines[0]])
 })
 

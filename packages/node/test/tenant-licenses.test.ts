@@ -69,7 +69,7 @@ t.test('a forced release and its cool-down reach only the namespaces of the cred
   const free = { op: 'license.forceRelease', coolDownMs: 86_400_000, reason } as const
   await t.rejects(bakery.request({ ...free, grant: theirs.grant }), hidden)
   await t.rejects(bakery.request({ op: 'license.message', grant: theirs.grant, text: 'Bye' }), hidden)
-  t.strictSame(await bakery.request({ ...free, grant: own.grant }), { ended: 2 })
+  t.strictSame(await bakery.request({ ...free, grant: own.grant }), { ended: 2, staysInUse: true })
   for (const session of [bakery, bakeryTest]) await t.rejects(signIn(session, 'admin'), { code: 'coolDown' })
   t.equal((await signIn(garage, 'admin')).status, 'waived')
   const forced = async (session: Session) =>
@@ -114,6 +114,11 @@ t.test('a named unit stays until each namespace has unassigned its user', async 
   t.strictSame([await named(bakery), await named(garage)], [[], ['boss']])
   await signIn(bakery, 'boss', NAMED)
   t.strictSame(await named(bakery), ['boss'])
+  t.equal(
+    (await garage.request({ op: 'license.named' })).named[0]!.grants,
+    0,
+    'the sign-ins of others do not show',
+  )
   await unassign!(bakery, 'boss')
   t.strictSame([await named(bakery), await named(garage)], [[], ['boss']])
   t.equal((await unassign!(garage, 'boss')).assigned, 0)
@@ -209,4 +214,10 @@ t.test('the key and the list of namespaces have only the own ones', async (t) =>
     JSON.parse((await session.request({ op: 'key.show' })).body).namespaces
   t.strictSame([await inKey(bakery), await inKey(root)], [key.namespaces!.slice(0, 1), key.namespaces])
   t.strictSame(await garage.request({ op: 'namespace.list', limit: 1 }), { namespaces: ['garage'] })
+})
+
+t.test('the refusal of a namespace names those that are allowed', async (t) => {
+  const error = await open('bakery', 'production').catch((refusal) => refusal)
+  t.match(error.message, 'to the namespaces bakery*')
+  t.match(causeText(error, new Wording('en'), 'http'), 'with -n: bakery*.')
 })

@@ -13,7 +13,7 @@ import type { Context } from '../context.ts'
 import { Exit, unknownMember } from '../errors.ts'
 import { exitCodes } from '../exit-codes.ts'
 import { findingText, gatherFacts } from '../findings.ts'
-import { verdictText } from '../verdict.ts'
+import { sayIfLimited, verdictText } from '../verdict.ts'
 
 export function addDoctor(kit: Kit, program: Command): void {
   leaf(
@@ -49,6 +49,7 @@ export function addDoctor(kit: Kit, program: Command): void {
 export async function examine(context: Context): Promise<Facts> {
   return context.withAdmin(async (admin) => {
     const reports = await admin.statusOfAll()
+    sayIfLimited(context, reports)
     const facts = await gatherFacts(admin, reports, context.io.now())
     if (facts !== undefined) return facts
     throw context.nobodyAnswered(reports)

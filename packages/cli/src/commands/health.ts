@@ -11,7 +11,7 @@ import { exitCodes } from '../exit-codes.ts'
 import { findingText } from '../findings.ts'
 import { refuseGiven } from '../given-options.ts'
 import { INSTALLED } from '../installed.ts'
-import { showVerdict } from '../verdict.ts'
+import { sayIfLimited, showVerdict } from '../verdict.ts'
 
 interface NodeAnswer {
   readonly address: string
@@ -116,9 +116,11 @@ function problemText({ texts }: Context, problem: Problem): string {
 function verdictFor(context: Context): Promise<Verdict> {
   // Another member that is silent must not make the check of this one late.
   const deadlineMs = Math.ceil(context.timeoutMs / 5)
-  return context.withAdmin(async (admin) =>
-    collectVerdict(admin, await admin.statusOfAll({ deadlineMs }), context.io.now()),
-  )
+  return context.withAdmin(async (admin) => {
+    const reports = await admin.statusOfAll({ deadlineMs })
+    sayIfLimited(context, reports)
+    return collectVerdict(admin, reports, context.io.now())
+  })
 }
 
 async function localAddress({ texts }: Context): Promise<string> {

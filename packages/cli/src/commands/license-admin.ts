@@ -28,7 +28,7 @@ export function addLicenseAdmin(kit: Kit, license: Command): void {
         ['--company <code>', 'option.licenseCompany'],
         ['--installation <type>', 'option.installation', 'production'],
       ],
-      shared: 'nodes',
+      shared: 'namespace',
       examples: [
         'tranca license metric 4177 480 --company 01',
         'tranca license metric 4177 12 --installation development',
@@ -72,7 +72,7 @@ export function addLicenseAdmin(kit: Kit, license: Command): void {
           ['<user>', 'argument.user'],
         ],
         options: [['--installation <type>', 'option.installation', 'production']],
-        shared: 'nodes',
+        shared: 'namespace',
         examples: [
           `tranca license ${name} 4016 ana`,
           `tranca license ${name} 4016 ana --installation homologation`,
@@ -95,7 +95,7 @@ export function addLicenseAdmin(kit: Kit, license: Command): void {
         ['--cool-down <duration>', 'option.coolDown', '0s'],
         ['-y, --yes', 'option.yes'],
       ],
-      shared: 'nodes',
+      shared: 'namespace',
       examples: [
         "tranca license release 812 --reason 'left for the day' --yes",
         "tranca license release 812 --reason 'stuck process' --cool-down 10m --yes",
@@ -212,8 +212,11 @@ async function release(context: Context, options: ReleaseOptions, grantText: str
   const coolDownMs = parseDuration(options.coolDown ?? '0s')
   await confirm(context, texts.get('say.releaseAsk', { grant }), options.yes)
   const deadlineMs = context.timeoutMs
-  const { ended } = await context.withSession((session) =>
+  const result = await context.withSession((session) =>
     session.request({ op: 'license.forceRelease', grant, coolDownMs, reason }, { deadlineMs }),
   )
-  out.data({ grant, ended }, () => out.say('say.grantReleased', { grant, ended }))
+  out.data({ grant, ...result }, () => {
+    out.say('say.grantReleased', { grant, ended: result.ended })
+    if (result.staysInUse) out.say('say.unitStaysInUse')
+  })
 }

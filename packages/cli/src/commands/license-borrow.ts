@@ -31,7 +31,7 @@ export function addLicenseBorrow(kit: Kit, license: Command): void {
         ['--out <file>', 'option.tokenOut'],
         ['--installation <type>', 'option.installation', 'production'],
       ],
-      shared: 'nodes',
+      shared: 'namespace',
       examples: [
         'tranca license borrow 4000 ana --until 2026-12-24 --out ana.token',
         'tranca license borrow 4000 ana --until 2026-12-24T18:00 > ana.token',
@@ -66,7 +66,7 @@ export function addLicenseBorrow(kit: Kit, license: Command): void {
       name: 'return',
       help: 'help.license.return',
       args: [['<borrow>', 'argument.borrow']],
-      shared: 'nodes',
+      shared: 'namespace',
       examples: [
         'tranca license return B814',
         'tranca license return B814 -o json',

@@ -20,7 +20,7 @@ import { exitCodes } from '../exit-codes.ts'
 import { explain } from '../explain.ts'
 import { type MayLead, mayLead, troubleText } from '../may-lead.ts'
 import { withoutEmergency } from '../member-statuses.ts'
-import { showVerdict } from '../verdict.ts'
+import { sayIfLimited, showVerdict } from '../verdict.ts'
 import { type Faults, faultLines, faultsOf } from './faults.ts'
 import { type UpgradeState, upgradeOf } from './upgrade-state.ts'
 import { sayValidated, sayValidity, type ValidationShown, type ValidityShown } from './validity-line.ts'
@@ -172,6 +172,7 @@ async function watch(context: Context, admin: Admin, intervalMs: number, stop: A
 
 async function look(context: Context, admin: Admin): Promise<JudgedStatus> {
   const reports = await admin.statusOfAll()
+  sayIfLimited(context, reports)
   const status = combine(reports)
   if (status === undefined) throw context.nobodyAnswered(reports)
   const [verdict, license] = await Promise.all([

@@ -988,6 +988,7 @@ export const en = {
     '{count} {count:rule|rules} in force, version {version}; {ended} {ended:grant|grants} ended.',
   'say.releaseAsk': 'Grant {grant} and all grants that share its unit will end. Continue?',
   'say.grantReleased': 'Grant {grant} has ended. Grants ended in total: {ended}.',
+  'say.unitStaysInUse': 'The unit is not free: a user of the same name has it in another namespace.',
   'say.borrowed': "{borrow}: '{user}' has a unit of product {product} until {until}.",
   'say.borrowShortened': 'The loan ends earlier, at {until}, because the lease of this site ends then.',
   'say.borrowCounts':

@@ -13,6 +13,7 @@ export const healthEn = {
   'probe.served': 'Served at {address}.',
   'probe.reached': 'The cluster answers at {address}.',
   'probe.relayed': 'The leader is reached only through another member.',
+  'say.limitedView': 'Your rights are limited. Counts and alarms without names may concern others.',
   'say.askDoctor': 'To see what to do, run: tranca doctor.',
   'probe.keyAtRisk': 'The license key needs attention: tranca key show.',
   'probe.notUrl':
@@ -61,6 +62,7 @@ export const healthPtBr: Readonly<Record<keyof typeof healthEn, string>> = {
   'probe.served': 'Atendido em {address}.',
   'probe.reached': 'O cluster responde em {address}.',
   'probe.relayed': 'O líder só é alcançado por meio de outro membro.',
+  'say.limitedView': 'Seus direitos são limitados. Totais e alarmes sem nomes podem ser de outros.',
   'say.askDoctor': 'Para saber o que fazer, execute: tranca doctor.',
   'probe.keyAtRisk': 'A chave de licença precisa de atenção: tranca key show.',
   'probe.notUrl':

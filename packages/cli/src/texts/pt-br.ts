@@ -1006,6 +1006,7 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
     '{count} {count:regra|regras} em vigor, versão {version}; {ended} {ended:concessão encerrada|concessões encerradas}.',
   'say.releaseAsk': 'A concessão {grant} e todas as que compartilham a unidade vão terminar. Continuar?',
   'say.grantReleased': 'A concessão {grant} foi encerrada. Total de concessões encerradas: {ended}.',
+  'say.unitStaysInUse': 'A unidade não ficou livre: um usuário de mesmo nome a usa em outro namespace.',
   'say.borrowed': "{borrow}: '{user}' está com uma unidade do produto {product} até {until}.",
   'say.borrowShortened':
     'O empréstimo termina antes, em {until}, porque a cessão desta filial termina então.',

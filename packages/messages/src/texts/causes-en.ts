@@ -266,6 +266,8 @@ export const causesEn = {
     'You are not allowed to do this: your role is {role}, and the command needs {needs}. Use a certificate or a token with that role.',
   'cause.denied.namespace':
     "You are not allowed to use the namespace '{namespace}'. The rights are in access.rights of the members' configuration.",
+  'cause.denied.allowed':
+    "You are not allowed to use the namespace '{namespace}'. Name one of yours, in a command with -n: {allowed}. The rights are in access.rights of the members' configuration.",
   'cause.denied.name':
     "You are not allowed to use '{name}'. The rights are in access.rights of the members' configuration.",
   'cause.denied.all':

@@ -263,6 +263,8 @@ export const causesPtBr: Readonly<Record<keyof typeof causesEn, string>> = {
     'Você não tem permissão para isso: o seu papel é {role}, e o comando exige {needs}. Use um certificado ou token com esse papel.',
   'cause.denied.namespace':
     "Você não tem direito ao namespace '{namespace}'. Os direitos estão em access.rights na configuração dos membros.",
+  'cause.denied.allowed':
+    "Você não tem direito ao namespace '{namespace}'. Informe um dos seus, em um comando com -n: {allowed}. Os direitos estão em access.rights na configuração dos membros.",
   'cause.denied.name':
     "Você não tem direito a '{name}'. Os direitos estão em access.rights na configuração dos membros.",
   'cause.denied.all':

@@ -79,6 +79,7 @@ export function variantOf(code: string, detail: Readonly<Record<string, unknown>
   if (code === 'unknownClient' && 'serial' in detail) return 'unknownClient.serial'
   if (code === 'credentialsExceeded' && 'name' in detail) return 'credentialsExceeded.name'
   if (code === 'denied' && detail.isHidden === true) return 'denied.hidden'
+  if (code === 'denied' && detail.namespace && 'allowed' in detail) return 'denied.allowed'
   if (code === 'denied' && 'namespace' in detail)
     return detail.namespace === '' ? 'denied.all' : 'denied.namespace'
   // No rule of the administrator: the contract's limit for one machine.
@@ -127,6 +128,7 @@ function fields(error: Refused, texts: Wording): TextValues {
     texts,
     typeof detail.holderCount === 'number' ? detail.holderCount : undefined,
   )
+  if (Array.isArray(detail.allowed)) values.allowed = printable(detail.allowed.join(', '))
   if (Array.isArray(detail.cycle)) values.cycle = cycleText(detail.cycle)
   if (error.code === 'removalRefused')
     values.counter = [values.name, values.company, values.branch, values.period].filter(Boolean).join('/')

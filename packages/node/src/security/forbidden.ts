@@ -5,6 +5,8 @@ import { ALL, type Restriction } from './rights.ts'
 
 // The one rule for the requests of a client that `access.rights` limits. `visible.ts` has the rule for its answers.
 
+const ALLOWED_SHOWN_MAX = 10
+
 type Request = DecodedRequest['operation']
 
 /**
@@ -13,7 +15,7 @@ type Request = DecodedRequest['operation']
  */
 export type Forbidden =
   | { readonly needs: Role }
-  | { readonly namespace: string; readonly isHidden?: true }
+  | { readonly namespace: string; readonly isHidden?: true; readonly allowed?: readonly string[] }
   | { readonly name: string }
 
 /** The session in which a request comes. */
@@ -33,7 +35,8 @@ export function forbiddenIn(
   const isForeign = (namespace: string | undefined) =>
     namespace !== undefined && !restriction.mayUse(namespace)
   const named = namedNamespaces(request, caller).find(isForeign)
-  if (named !== undefined) return { namespace: named }
+  if (named !== undefined)
+    return { namespace: named, allowed: restriction.namespaces.slice(0, ALLOWED_SHOWN_MAX) }
   const hidden = [
     'session' in request && request.session !== undefined ? ledger?.namespaceOf(request.session) : undefined,
     ...(ledger?.namespacesOfLicense(request, caller.session) ?? []),
