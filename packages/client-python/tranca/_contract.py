@@ -689,6 +689,8 @@ OPERATIONS = {
                 ),
             ),
             "revision",
+            "closedBefore",
+            ("removed", ListOf(Row("company", "branch"))),
         ),
     ),
     "sequence.emergencyUse": Operation(

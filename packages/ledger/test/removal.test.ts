@@ -173,7 +173,6 @@ await t.test('a pattern goes in bounded batches, and stays refused until it is a
     { op: 'sequence.define' },
     { op: 'sequence.set', value: '000005', reason },
     { op: 'sequence.ensureAtLeast', value: '000005', reason },
-    { op: 'sequence.emergencyUse', spec: undefined, last: '000005', used: [], unused: [] },
     { op: 'sequence.expect', floors: [], reason },
   ])
     t.equal(outcome(story.do({ ...about, ...operation })), 'sequenceRemoved', operation.op)
@@ -444,4 +443,26 @@ await t.test('a client can see that held counters are still being released', asy
   for (let step = 0; step < 4; step += 1) world.pass(1_000)
   t.equal(granted(evidence()).isReleasing, undefined)
   t.equal(world.ledger.counts().held, 0)
+})
+
+await t.test("an emergency's numbers are kept, although their counter has ended", async (t) => {
+  const story = new Story()
+  for (const year of ['2024', '2025']) story.post(year)
+  story.remove({ name: 'nf', before: '2025' })
+  story.close({ name: 'nf', before: '2026' })
+  const report = (year: string, value: string) =>
+    granted(story.do({ ...emergency, scope: inYear(year), used: [value] }))
+  report('2025', '000002')
+  const closed = { namespace: 'erp', name: 'nf', scope: inYear('2025') }
+  t.equal(granted(story.world.query({ op: 'sequence.get', ...closed })).last, '000002')
+  for (const value of ['000003', '000002']) report('2024', value)
+  story.world.failOver()
+  const alarms = story.world.ledger.emergencyAlarms()
+  t.strictSame(
+    alarms.map(({ value, afterEnd }) => [afterEnd?.period, value, afterEnd?.to]),
+    [['2024', '000002', '000003']],
+  )
+  t.equal(story.world.ledger.counts().unsettled, 0)
+  t.equal(outcome(story.ana.reserve('u', 'nf', { scope: inYear('2024') })), 'periodClosed')
+  t.equal(outcome(story.ana.reserve('u', 'nf')), 'ok', 'this year goes on')
 })

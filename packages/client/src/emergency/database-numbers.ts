@@ -1,5 +1,5 @@
 import { counterKey, isValue, limits, successor, withoutBlankEnds } from '@tranca/protocol'
-import { prefixOf } from '@tranca/protocol/internal'
+import { endsBefore, fitsPattern, prefixOf } from '@tranca/protocol/internal'
 import type { OpenTransaction } from '../database/emergency-draws.ts'
 import type { Connection } from '../database/sql.ts'
 import type { NumberTable } from '../database/table.ts'
@@ -55,6 +55,8 @@ export async function drawAlone(
   const max = digits === 'decimal' ? 'MAX(serial_no)' : transaction.table.dialect.largest
   const largestOf = (key: string) => tables.readLargest(query, key, max)
   let last = await largestOf(counter)
+  const isRunning = last !== undefined && period >= periodAt(spec, wallMs)
+  await mustBeOpen(query, { namespace, name, scope }, isRunning)
   if (last === undefined && seedIfAbsent !== undefined) {
     const isOutdated =
       !asked.period && (await isOfEarlierPeriod(largestOf, { namespace, name, scope }, spec, seedIfAbsent))
@@ -81,8 +83,25 @@ export async function drawAlone(
   )
 }
 
+/** Refuses as the cluster does. A counter that `isRunning` goes on until its period ends in its own time zone. */
+async function mustBeOpen(
+  query: Connection,
+  { namespace, name, scope }: tables.Origin,
+  isRunning: boolean,
+): Promise<void> {
+  const { company, branch, period } = scope
+  for (const { closure } of await tables.readClosures(query, sequenceKey(namespace, name))) {
+    const detail = { namespace, name, ...closure }
+    if ('before' in closure) {
+      if (!isRunning && endsBefore(period, closure.before))
+        throw new RefusedError('sequence.reserve', 'periodClosed', { ...detail, period })
+    } else if (fitsPattern(company, closure.company) && fitsPattern(branch, closure.branch))
+      throw new RefusedError('sequence.reserve', 'sequenceRemoved', { ...detail, pattern: name })
+  }
+}
+
 /**
- * Binds a sequence to the database, and copies its definition and its counters there. `query` commits each statement.
+ * Binds a sequence to the database, and copies its definition, counters and closures there. `query` commits each statement.
  *
  * @returns false if it is too early: the sequence does not exist, or waits for an administrator after a restore
  */
@@ -99,9 +118,17 @@ export async function prepareSequence(
   } catch (error) {
     if (!(error instanceof RefusedError)) throw error
     if (error.code === 'unknownSequence') return false
+    if (error.code === 'sequenceRemoved')
+      await tables.writeClosures(query, { key, revision: 0 }, [{ company: '*', branch: '*' }])
     if (unbindable.has(error.code)) await tables.deleteDefinition(query, key)
     throw error
   }
+  const { revision, closedBefore: before, removed = [] } = bound
+  await tables.writeClosures(
+    query,
+    { key, revision },
+    before === undefined ? removed : [{ before }, ...removed],
+  )
   const floors = new Map<string, string>()
   let page: ResultOf<'sequence.list'> | undefined
   do {
@@ -124,7 +151,7 @@ export async function prepareSequence(
       }
     }
   } while (page.next !== undefined)
-  await tables.writeFloors(query, { key, revision: bound.revision }, floors)
+  await tables.writeFloors(query, { key, revision }, floors)
   await tables.writeDefinition(query, key, bound.spec)
   return true
 }

@@ -9,7 +9,7 @@ import type { SequenceSpec } from '../sequence.ts'
 // an emergency and one that reaches the cluster.
 
 const tables = {
-  /** A row allows emergency numbers: the cluster has bound the sequence to this database. */
+  /** A row allows emergency numbers: the cluster has bound the sequence to this database. Further rows hold its closures. */
   tranca_sequences: 'sequence_key VARCHAR(100) NOT NULL PRIMARY KEY, definition VARCHAR(2000) NOT NULL',
   /** The last number of each counter, as the cluster had it. It covers imports, jumps and the time before the binding. */
   tranca_floors: `sequence_key VARCHAR(100) NOT NULL, counter VARCHAR(100) NOT NULL, serial_no VARCHAR(64) NOT NULL,
@@ -24,6 +24,7 @@ const tables = {
 export const locksOf = new WeakMap<object, Set<string>>()
 /** It sorts before all numbers. */
 const NONE = '#'
+const HASH_DIGITS = 40
 
 /** Which counter a key stands for. */
 export interface Origin {
@@ -31,6 +32,9 @@ export interface Origin {
   readonly name: string
   readonly scope: { readonly company: string; readonly branch: string; readonly period: string }
 }
+
+/** Counters that have ended: those of the periods before one, or those whose company and branch fit two patterns. */
+export type Closure = { readonly before: string } | { readonly company: string; readonly branch: string }
 
 /** Many processes may do this at once. `query` commits each statement. */
 export async function createTables(query: Connection): Promise<void> {
@@ -63,8 +67,7 @@ export async function readDefinition(query: Connection, key: string): Promise<Se
 export async function writeDefinition(query: Connection, key: string, spec: SequenceSpec): Promise<void> {
   const [before, definition] = [await readDefinition(query, key), encode(spec)]
   if (before === undefined) {
-    const sql = `INSERT INTO tranca_sequences (sequence_key, definition) VALUES (${literal(key)}, ${definition})`
-    await insertOnce(query, sql, `SELECT 1 FROM tranca_sequences WHERE sequence_key = ${literal(key)}`)
+    await insertDefinition(query, key, definition)
   } else if (encode(before) !== definition) {
     await query.run(
       `UPDATE tranca_sequences SET definition = ${definition} WHERE sequence_key = ${literal(key)}`,
@@ -76,8 +79,35 @@ export async function deleteDefinition(query: Connection, key: string): Promise<
   await query.run(`DELETE FROM tranca_sequences WHERE sequence_key = ${literal(key)}`)
 }
 
+/** Each closure has its own row: all would not fit into the definition, and an older client would overwrite them there. */
+export async function readClosures(
+  query: Connection,
+  key: string,
+): Promise<{ id: string; closure: Closure; revision: number }[]> {
+  const [first, last] = ['0', '9'].map((digit) => literal(digitsOf(key) + digit.repeat(HASH_DIGITS)))
+  const rows = await select(
+    query,
+    `SELECT sequence_key, definition FROM tranca_sequences WHERE sequence_key BETWEEN ${first} AND ${last}`,
+  )
+  return rows.map(([id, row]) => ({ id: id!, ...(decode(row!) as { closure: Closure; revision: number }) }))
+}
+
+/** Only a newer copy takes a closure away, as after a removed name was allowed again. */
+export async function writeClosures(
+  query: Connection,
+  { key, revision }: { readonly key: string; readonly revision: number },
+  closures: readonly Closure[],
+): Promise<void> {
+  const rows = await readClosures(query, key)
+  const wanted = new Map(closures.map((one) => [digitsOf(key) + digitsOf(JSON.stringify(one)), one]))
+  for (const [id, closure] of wanted)
+    if (!rows.some((row) => row.id === id)) await insertDefinition(query, id, encode({ closure, revision }))
+  for (const row of rows)
+    if (!wanted.has(row.id) && row.revision < revision) await deleteDefinition(query, row.id)
+}
+
 /**
- * A floor goes only after a newer one is there, so a process that slept cannot lower it.
+ * A floor goes only after a newer one is there, so a process that slept cannot lower it. It outlives its counter.
  *
  * @param floors by the keys of their counters
  */
@@ -98,7 +128,7 @@ export async function writeFloors(
     await insertOnce(query, sql, `SELECT 1 FROM tranca_floors WHERE ${numberIs(counter, value)}`)
   }
   for (const [counter = '', value = ''] of rows) {
-    if (floors.get(counter) === value) continue
+    if ((floors.get(counter) ?? value) === value) continue
     await query.run(`DELETE FROM tranca_floors WHERE ${numberIs(counter, value)} AND revision < ${revision}`)
   }
 }
@@ -194,6 +224,16 @@ export async function takeLock(transaction: OpenTransaction, namespace: string, 
   } finally {
     if (queue !== undefined) await connection.run(queue.leave, key)
   }
+}
+
+async function insertDefinition(query: Connection, key: string, definition: string): Promise<void> {
+  const sql = `INSERT INTO tranca_sequences (sequence_key, definition) VALUES (${literal(key)}, ${definition})`
+  await insertOnce(query, sql, `SELECT 1 FROM tranca_sequences WHERE sequence_key = ${literal(key)}`)
+}
+
+/** A hash of digits, which every collation sorts alike. */
+function digitsOf(text: string): string {
+  return String(BigInt(`0x1${createHash('sha256').update(text).digest('hex')}`)).slice(-HASH_DIGITS)
 }
 
 /** Another process may insert the same row at the same time. */

@@ -28,6 +28,9 @@ export interface FallbackParts {
   onUnsettled(number: EmergencyNumber, error: Error): void
 }
 
+/** The cluster takes a report about such a counter all the same. */
+const absent: ReadonlySet<string> = new Set(['unknownSequence', 'sequenceRemoved'])
+
 type Counter = Omit<EmergencyNumber, 'value'>
 
 /** Numbers from the application's fallback: it gives them the form of their sequence, and settles them afterwards. */
@@ -172,7 +175,7 @@ export class FallbackNumbers {
     const known = await session
       .request({ op: 'sequence.get', namespace, name, scope: { company, branch } })
       .catch((error: unknown) => {
-        if (!(error instanceof RefusedError && error.code === 'unknownSequence')) throw error
+        if (!(error instanceof RefusedError && absent.has(error.code))) throw error
       })
     const newSpec = known === undefined ? mentions.find(({ spec }) => spec)?.spec : undefined
     const spec = known?.spec ?? (newSpec && asDefined(newSpec))

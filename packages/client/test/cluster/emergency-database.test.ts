@@ -13,6 +13,7 @@ import {
   tlsTransport,
   type WireHandlers,
 } from '@tranca/client'
+import { findingsOf } from '@tranca/drills/erp/going-back/reports'
 import { Postgres } from '@tranca/drills/postgres'
 import { Rig } from '@tranca/drills/rig'
 import { dayOf, formatKeyFile, generateKeyPair, signKey } from '@tranca/license-key'
@@ -30,6 +31,8 @@ const { ca, cert, key } = cluster.credentials
 const tls = { ca: readFileSync(ca), cert: readFileSync(cert), key: readFileSync(key) }
 const reach = { addresses: cluster.addresses, namespace: 'erp' }
 const plain = await connect({ ...reach, tls })
+
+const admin = await connect({ ...reach, ...cluster.members.network })
 
 const vendor = generateKeyPair()
 const file = join(folder, 'today.key.json')
@@ -56,7 +59,7 @@ async function program(client: string) {
       return wire
     },
   }
-  const database = { query, sequences: ['nf', 'order', 'yearly'] }
+  const database = { query, sequences: ['nf', 'order', 'yearly', 'ended', 'gone', 'reused'] }
   const emergency = {
     vendorPublicKey: vendor.publicKeyPem,
     installationId: today.installationId,
@@ -119,9 +122,26 @@ for (const branch of ['constant', 'largest', 'other', 'named'])
     await old.sequence('yearly', { spec: yearly, branch, period: '2025', seedIfAbsent: '000040' }).reserve()
   ).confirm()
 await old.sequence('unlisted').define(spec)
+for (const period of ['2023', '2024'])
+  await (await old.sequence('ended', { spec: yearly, period }).reserve()).confirm()
+for (const name of ['gone', 'reused']) await old.sequence(name).define(spec)
+const remove = async (selection: {
+  name: string
+  before?: string
+  scope?: { company: string; branch: string }
+}) => {
+  const closed = await admin.request({ op: 'sequence.close', ...selection })
+  await admin.request({ op: 'sequence.remove', ...selection, ...closed, digest: 'ab'.repeat(32) })
+}
+await admin.request({ op: 'sequence.close', name: 'reused' })
+await (await program('before the removals')).erp.close()
+await admin.request({ op: 'sequence.close', name: 'reused', reuse: true })
+await remove({ name: 'ended', before: '2024' })
+await remove({ name: 'ended', scope: { company: '*', branch: 'till-*' } })
+await remove({ name: 'gone' })
 const [a, b, c] = await Promise.all([program('a'), program('b'), program('c')])
 t.teardown(async () => {
-  await Promise.all([plain, a.erp, b.erp, c.erp].map((one) => one.close({ deadlineMs: 1_000 })))
+  await Promise.all([plain, admin, a.erp, b.erp, c.erp].map((one) => one.close({ deadlineMs: 1_000 })))
   await pool.end()
   await Promise.all([postgres.close(), cluster.close()])
 })
@@ -150,6 +170,18 @@ t.test('without the cluster too, a seed of an earlier period begins no counter',
   t.equal(await draw({ branch: 'largest', seedIfAbsent: '000041' }), 'F31-000001')
   t.equal(await draw({ branch: 'other', seedIfAbsent: '000007' }), 'F31-000008')
   t.equal(await draw({ branch: 'named', seedIfAbsent: '000040', period: '2031' }), 'F31-000041')
+})
+
+t.test('what has ended does not begin again, and its neighbors go on', async (t) => {
+  await t.rejects(b.invoice({ period: '2023' }, 'ended'), { code: 'periodClosed' })
+  await t.rejects(b.invoice({ branch: 'till-7' }, 'ended'), { code: 'sequenceRemoved' })
+  await t.rejects(b.invoice({}, 'gone'), { code: 'sequenceRemoved' })
+  t.equal(await b.invoice({}, 'reused'), '000001')
+  t.equal(await b.invoice({ branch: 'shop', period: '2025' }, 'ended'), 'F25-000001')
+  const floors = await query("SELECT serial_no FROM tranca_floors WHERE counter LIKE 'ended/%/2023#%'")
+  t.strictSame(floors.rows, [{ serial_no: '000001' }])
+  await remove({ name: 'ended', before: '2025' })
+  t.equal(await b.invoice({ period: '2024' }, 'ended'), 'F24-000002', 'no program has copied this removal')
 })
 
 t.test('what has no arbiter is refused', async (t) => {
@@ -228,6 +260,13 @@ t.test('the cluster has the numbers as used', async (t) => {
   const { gaps } = await plain.request({ op: 'sequence.gaps', namespace: 'erp', name: 'nf', limit: 1_000 })
   t.strictSame([...new Set(gaps.map(({ filing }) => `${filing?.state}${filing?.code}`))], ['used'])
   t.equal((await old.sequence('nf').get()).next, '000046')
+})
+
+t.test('doctor names the numbers of the counter that was removed meanwhile', async (t) => {
+  t.match(
+    (await findingsOf(cluster)).map(({ text }) => text).join('\n'),
+    /ended\/2024.*from 000002 to 000002/,
+  )
 })
 
 t.test('after unbind, programs draw without the table again', async (t) => {

@@ -120,6 +120,16 @@ export class Closures {
       .at(-1)
   }
 
+  /** What a program must refuse while it issues numbers without the cluster. */
+  endedOf(sequenceKey: string): { closedBefore?: string; removed?: ScopePattern[] } {
+    const closedBefore = this.closedBefore(sequenceKey)
+    const removed = this.#of(sequenceKey)
+      .filter(({ value }) => value.isRemoved)
+      .sort((a, b) => byCodeUnits(a.key, b.key))
+      .map(({ scope }) => ({ company: '*', branch: '*', ...scope }))
+    return { ...(closedBefore && { closedBefore }), ...(removed.length > 0 && { removed }) }
+  }
+
   /**
    * Refuses new numbers. A counter goes on until its period ends in its own time zone. One that is absent never begins, whatever
    * becomes of clocks and time zones.

@@ -1,4 +1,5 @@
 import { expect } from '@tranca/messages'
+import { EMERGENCY_CLOSURE_LEVEL } from '../levels.ts'
 import { nameKey } from '../names.ts'
 import type { SessionCommand } from '../operation.ts'
 import { type Found, invalid, refuse } from '../result.ts'
@@ -29,8 +30,9 @@ export const sequenceBind: SessionCommand<'sequence.bind', Looked> = {
     return bad ?? { ok: true, sequence }
   },
 
-  take({ emergencies, core }, _session, { database }, { sequence }) {
+  take({ emergencies, sequences, core }, _session, { database }, { sequence }) {
     emergencies.bind(sequence.key, database)
-    return { ok: true, value: { spec: copySpec(sequence.spec), revision: core.nextOrder() } }
+    const ended = core.level >= EMERGENCY_CLOSURE_LEVEL && sequences.closures.endedOf(sequence.key)
+    return { ok: true, value: { spec: copySpec(sequence.spec), revision: core.nextOrder(), ...ended } }
   },
 }

@@ -3,7 +3,7 @@ import { SortedTable } from '../capacity/namespace-table.ts'
 import { checkNames } from '../capacity/room.ts'
 import type { Scope } from '../contract.ts'
 import type { Core } from '../core.ts'
-import { namespaceOf, withoutBlankEnds } from '../names.ts'
+import { byCodeUnits, namespaceOf, withoutBlankEnds } from '../names.ts'
 import { type Refusal, refuse } from '../result.ts'
 import type { Row, RowKey } from '../rows.ts'
 import type { Gap } from './sequence.ts'
@@ -19,9 +19,14 @@ export interface EmergencyRow {
   readonly value?: string | undefined
   /** An administrator has set the counter since. The same value does not stop it again. */
   readonly isResolved?: boolean | undefined
+  /** Of a counter that was removed: an emergency has issued numbers of this range all the same. */
+  readonly afterEnd?: { readonly from: string; readonly to: string; readonly reportedMs: number } | undefined
 }
 
-/** Row `E/<sequence>` is a binding, and row `E/<sequence>\0<company>\0<branch>` a value that could not be settled. */
+/**
+ * Row `E/<sequence>` is a binding, and row `E/<sequence>\0<company>\0<branch>` a value that could not be settled. With
+ * `\0<period>` after that, it is about a counter that was removed.
+ */
 export class EmergencyEntry implements Row {
   readonly key: string
   row: EmergencyRow
@@ -52,6 +57,8 @@ export interface EmergencyAlarm {
   readonly value: string
   /** Only of numbers that were issued twice: the id of their gap record, and how many it has. */
   readonly twice?: { readonly gap: number; readonly count: number }
+  /** Only of a counter that was removed. Its numbers begin with `value`. */
+  readonly afterEnd?: { readonly period: string; readonly to: string; readonly reportedMs: number }
 }
 
 /** What the cluster keeps about numbers that programs issue without it. */
@@ -113,6 +120,16 @@ export class Emergencies {
     return true
   }
 
+  /** Keeps the range of numbers that no counter can take any more. The other periods go on. */
+  noteAfterEnd(sequenceKey: string, scope: Scope, values: readonly string[]): void {
+    const key = `${keyOf(sequenceKey, scope)}\0${scope.period ?? ''}`
+    const known = this.entries.get(key)?.row.afterEnd
+    const all = [...values, ...(known ? [known.from, known.to] : [])].sort(byCodeUnits)
+    const [from, to] = [all[0]!, all.at(-1)!]
+    if (from !== known?.from || to !== known?.to)
+      this.#write(key, { afterEnd: { from, to, reportedMs: this.#core.wallMs } })
+  }
+
   /** An administrator has said which number is the last one in use. */
   resolve(sequenceKey: string, scope: Scope): void {
     const key = keyOf(sequenceKey, scope)
@@ -124,9 +141,11 @@ export class Emergencies {
   alarms(): EmergencyAlarm[] {
     const alarms: EmergencyAlarm[] = []
     for (const { key, row } of this.entries.values()) {
-      if (row.value === undefined || row.isResolved === true) continue
-      const [namespace = '', name = '', company = '', branch = ''] = key.split('\0')
-      alarms.push({ namespace, name, company, branch, value: row.value })
+      const value = row.afterEnd?.from ?? row.value
+      if (value === undefined || row.isResolved === true) continue
+      const [namespace = '', name = '', company = '', branch = '', period = ''] = key.split('\0')
+      const afterEnd = row.afterEnd && { period, to: row.afterEnd.to, reportedMs: row.afterEnd.reportedMs }
+      alarms.push({ namespace, name, company, branch, value, ...(afterEnd && { afterEnd }) })
     }
     for (const { counterKey, id, record, gone } of this.twice) {
       if (gone || record.filing?.code !== TWICE) continue
@@ -140,7 +159,8 @@ export class Emergencies {
   /** Counters that issue nothing, and numbers that may be on two documents. */
   counts(): { readonly unsettled: number; readonly issuedTwice: number } {
     const counts = { unsettled: 0, issuedTwice: 0 }
-    for (const { twice } of this.alarms()) {
+    for (const { twice, afterEnd } of this.alarms()) {
+      if (afterEnd !== undefined) continue
       if (twice === undefined) counts.unsettled += 1
       else counts.issuedTwice += twice.count
     }

@@ -1,10 +1,15 @@
-import { count, flag, optional, rowOf, text } from '../row-shape.ts'
+import { count, flag, ms, optional, record, rowOf, text } from '../row-shape.ts'
 import type { Table } from '../table.ts'
 import { EmergencyEntry, type EmergencyRow, TWICE } from './emergencies.ts'
 
 /** It is restored after the gaps. */
 export const emergencyTable: Table<'E', EmergencyRow> = {
-  shape: rowOf({ database: optional(count), value: optional(text), isResolved: optional(flag) }),
+  shape: rowOf({
+    database: optional(count),
+    value: optional(text),
+    isResolved: optional(flag),
+    afterEnd: optional(record({ from: text, to: text, reportedMs: ms })),
+  }),
   rows: ({ emergencies }) => emergencies.entries.values(),
   restore({ emergencies, sequences }, rows) {
     for (const { key, value } of rows) {

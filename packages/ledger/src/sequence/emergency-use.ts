@@ -1,7 +1,7 @@
 import type { RequestOf } from '@tranca/protocol'
 import { isHeld } from '../database/held-doubts.ts'
 import type { Session } from '../graph.ts'
-import { EVIDENCE_LEVEL } from '../levels.ts'
+import { EMERGENCY_CLOSURE_LEVEL, EVIDENCE_LEVEL } from '../levels.ts'
 import { byCodeUnits, nameKey } from '../names.ts'
 import type { SessionCommand } from '../operation.ts'
 import type { Found } from '../result.ts'
@@ -25,6 +25,8 @@ interface Looked extends Found {
   readonly place: Place | undefined
   /** The first value that is no number of the sequence. */
   readonly misfit: string | undefined
+  /** The counter was removed. */
+  readonly isGone?: true
 }
 
 /** The counter that a report is about, and who reports. */
@@ -39,8 +41,19 @@ interface Report {
 const declared: ReadonlySet<string | undefined> = new Set(['exported', 'filed', 'accepted'])
 
 export const sequenceEmergencyUse: SessionCommand<'sequence.emergencyUse', Looked> = {
-  look({ sequences, emergencies }, session, request) {
-    const found = sequences.locateOpen(session, request)
+  look({ core, sequences, emergencies }, session, request) {
+    // The numbers are on documents, whether or not their counter was closed meanwhile.
+    const takesClosed = core.level >= EMERGENCY_CLOSURE_LEVEL
+    const found = takesClosed ? sequences.locate(session, request) : sequences.locateOpen(session, request)
+    if (takesClosed && !found.ok && (found.cause === 'periodClosed' || found.cause === 'sequenceRemoved'))
+      return (
+        emergencies.checkRoom(session.namespace) ?? {
+          ok: true,
+          place: undefined,
+          misfit: undefined,
+          isGone: true,
+        }
+      )
     if (!found.ok && found.cause !== 'unknownSequence') return found
     const place = found.ok ? found : undefined
     const misfit = valuesOf(request).find((value) => !fits(value, place))
@@ -50,8 +63,9 @@ export const sequenceEmergencyUse: SessionCommand<'sequence.emergencyUse', Looke
     return bad ?? { ok: true, place, misfit }
   },
 
-  take(state, session, request, { place, misfit }) {
+  take(state, session, request, { place, misfit, isGone }) {
     const sequenceKey = nameKey(session.namespace, request.name)
+    if (isGone) state.emergencies.noteAfterEnd(sequenceKey, request.scope, valuesOf(request))
     const isSettled = misfit === undefined || !state.emergencies.stop(sequenceKey, request.scope, misfit)
     const twice = place === undefined ? [] : settle(state, session, request, place)
     return { ok: true, value: { twice, isSettled } }

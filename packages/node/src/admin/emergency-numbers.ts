@@ -7,6 +7,9 @@ import { say } from '../texts/reports.ts'
 
 type EmergencyAlarm = ReturnType<Ledger['emergencyAlarms']>[number]
 
+/** Nothing in the cluster can be corrected for a counter that was removed, so its warning ends by itself. */
+const AFTER_END_MS = 7 * 86_400_000
+
 /** What an emergency has left for an administrator: counters that are not settled, and numbers that were issued twice. */
 export class EmergencyNumbers implements Part {
   readonly #context: NodeContext
@@ -29,8 +32,10 @@ export class EmergencyNumbers implements Part {
     const own = alarms.filter(
       ({ namespace, name }) => restriction?.maySee({ namespace, kind: 'sequence', name }) ?? true,
     )
-    const stopped = own.find(({ twice }) => twice === undefined)
+    const stopped = own.find(({ twice, afterEnd }) => twice === undefined && afterEnd === undefined)
     const doubled = own.find(({ twice }) => twice !== undefined)
+    const sinceMs = this.#context.environment.clock.wallMs() - AFTER_END_MS
+    const ended = own.filter(({ afterEnd }) => afterEnd !== undefined && afterEnd.reportedMs > sinceMs)
     return [
       stopped
         ? say('unsettled', {
@@ -47,6 +52,13 @@ export class EmergencyNumbers implements Part {
             gap: doubled.twice?.gap,
           })
         : countOnly('issuedTwice', issuedTwice),
+      ended[0] &&
+        say('issuedAfterEnd', {
+          count: ended.length,
+          counter: counterOf(ended[0]),
+          from: ended[0].value,
+          to: ended[0].afterEnd?.to,
+        }),
     ].filter((warning) => warning !== undefined)
   }
 }
@@ -56,9 +68,9 @@ function countOnly(code: 'unsettled' | 'issuedTwice', count: number): Sentence |
   return count === 0 ? undefined : new Sentence(code, { count }, say(`${code}Count`, { count }).in)
 }
 
-function counterOf({ namespace, name, company, branch }: EmergencyAlarm): Sentence {
+function counterOf({ namespace, name, company, branch, afterEnd }: EmergencyAlarm): Sentence {
   return say('counter', {
-    name: [name, company, branch].filter((part) => part !== '').join('/'),
+    name: [name, company, branch, afterEnd?.period ?? ''].filter((part) => part !== '').join('/'),
     namespace,
   })
 }

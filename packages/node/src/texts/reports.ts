@@ -9,6 +9,8 @@ const en = {
     'counters that are not settled since an emergency: {count}, such as {counter}, which has no number {value}: find the largest number in the ERP (tranca sequence set)',
   issuedTwice:
     'numbers issued twice in an emergency: {count}, such as {value:word} of {counter}: correct the documents, then file gap record {gap} (tranca sequence file --state used)',
+  issuedAfterEnd:
+    'removed counters that issued numbers in an emergency: {count}, such as {counter}, from {from} to {to}: look in the ERP for two documents with one number',
   unsettledCount: 'counters that are not settled since an emergency: {count:word} (tranca doctor names them)',
   issuedTwiceCount: 'numbers issued twice in an emergency: {count:word} (tranca health names one of them)',
   mistakeHidden: 'only administrators see the mistake',
@@ -122,6 +124,8 @@ const ptBr = {
     'contadores não conciliados desde uma emergência: {count}, como {counter:said}, que não tem o número {value}: procure o maior número no ERP (tranca sequence set)',
   issuedTwice:
     'números emitidos duas vezes em uma emergência: {count}, como {value} de {counter:said}: corrija os documentos e depois marque o registro de lacuna {gap} (tranca sequence file --state used)',
+  issuedAfterEnd:
+    'contadores removidos que emitiram números em uma emergência: {count}, como {counter:said}, de {from} a {to}: procure no ERP dois documentos com o mesmo número',
   unsettledCount: 'contadores não conciliados desde uma emergência: {count} (tranca doctor mostra quais)',
   issuedTwiceCount: 'números emitidos duas vezes em uma emergência: {count} (tranca health mostra um deles)',
   mistakeHidden: 'só administradores veem o erro',

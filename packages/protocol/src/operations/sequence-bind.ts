@@ -1,8 +1,9 @@
 import { operation } from '../operation.ts'
-import { count, name } from '../schema/scalars.ts'
+import { struct } from '../schema/containers.ts'
+import { count, name, text } from '../schema/scalars.ts'
 import { optional, told } from '../schema/schema.ts'
 import { databaseId } from './database-shapes.ts'
-import { sequenceSpec } from './shapes.ts'
+import { many, scopePart, sequenceSpec } from './shapes.ts'
 
 /** Binds a sequence to the application's database. */
 export const sequenceBind = operation({
@@ -17,6 +18,14 @@ export const sequenceBind = operation({
   result: {
     spec: sequenceSpec,
     revision: told(count, 'Larger with each request. It tells which of two copies of the counters is newer.'),
+    closedBefore: optional(
+      text({ min: 4, max: 10, plain: true }),
+      'From level 8: the periods that end before this year, month or day are closed.',
+    ),
+    removed: optional(
+      many(struct({ company: scopePart, branch: scopePart })),
+      'From level 8: the counters of these companies and branches have ended. Each may end with `*`.',
+    ),
   },
   example: { name: 'nf', database: 48_151_623 },
   exampleResult: { spec: { kind: 'gapless', digits: 'decimal', width: 6, start: '000001' }, revision: 5_013 },
