@@ -40,9 +40,20 @@ namespace Tranca
             if (server.isReadOnly || replica[0] == "1") throw Mistake.Replica(server.Address);
         }
 
-        internal static async Task<string> TimelineAsync(Sql sql, Dialect dialect)
+        /// <summary>A server that cannot be named fails the check, because it may be another one.</summary>
+        internal sealed class Timeline
         {
-            return (await ReadAsync(sql, dialect.Timeline, "-").ConfigureAwait(false))[0];
+            private volatile bool isHidden;
+
+            internal async Task<string> NameAsync(Sql sql, Dialect dialect)
+            {
+                if (dialect.Timeline == "") return "-";
+                var name = isHidden ? "" : (await ReadAsync(sql, dialect.Timeline, "").ConfigureAwait(false))[0];
+                if (name != "") return name;
+                var rows = await sql.QueryAsync(dialect.Started == "" ? dialect.Timeline : dialect.Started).ConfigureAwait(false);
+                isHidden = true;
+                return Sql.Text(rows[0][0]);
+            }
         }
 
         private static async Task<DatabaseServer> OfAsync(Sql sql, Dialect dialect)

@@ -36,6 +36,7 @@ namespace Tranca
         private static readonly Row IdRow = new Row { Counter = "#database", Value = "#" };
 
         private readonly ICaller caller;
+        private readonly DatabaseServer.Timeline timeline = new DatabaseServer.Timeline();
         private readonly Action<Exception> onError;
         /// <summary>Whether the last list of doubts had <c>checkDue</c>.</summary>
         private volatile bool isOffered;
@@ -125,7 +126,7 @@ namespace Tranca
                 inserted = mark.Value;
                 fields["task"] = task;
                 fields["counts"] = await CountAsync(dialect, sql, task["spans"], readsOnly ? IdRow : mark).ConfigureAwait(false);
-                fields["timeline"] = await DatabaseServer.TimelineAsync(sql, dialect).ConfigureAwait(false);
+                fields["timeline"] = await timeline.NameAsync(sql, dialect).ConfigureAwait(false);
             }
         }
 

@@ -38,8 +38,21 @@ def must_be_primary(connection: Connection, dialect: Dialect) -> None:
         raise TrancaError(*describe("replica", server.address))
 
 
-def timeline_of(connection: Connection, dialect: Dialect) -> str:
-    return (_read(connection, dialect.timeline) or ("-",))[0]
+class Timeline:
+    """A server that cannot be named fails the check, because it may be another one."""
+
+    def __init__(self) -> None:
+        self._is_hidden = False
+
+    def read(self, connection: Connection, dialect: Dialect) -> str:
+        if not dialect.timeline:
+            return "-"
+        row = None if self._is_hidden else _read(connection, dialect.timeline)
+        if row is None:
+            with short_transaction(connection):
+                row = texts(query(connection, dialect.started or dialect.timeline)[0])
+            self._is_hidden = True
+        return row[0]
 
 
 def _read_server(connection: Connection, dialect: Dialect) -> Server:

@@ -12,7 +12,7 @@ from ._dbapi import Connection, Values, execute, query, short_transaction, time_
 from ._dialects import Dialect
 from ._driver_errors import summary_of
 from ._mistakes import original_in_use, unread_row
-from ._server import is_file, must_be_writable, timeline_of
+from ._server import Timeline, is_file, must_be_writable
 from ._table import Row, Table
 from ._threads import log
 from .errors import TrancaError
@@ -41,6 +41,7 @@ class TableCheck:
         # Whether it had `checkLevel`.
         self._takes_details = False
         self._has_passed = False
+        self._timeline = Timeline()
         self._failed_at = -math.inf
         # The last restore after which the cluster was told the committed numbers.
         self._restored_ms: int | None = None
@@ -97,7 +98,7 @@ class TableCheck:
                 inserted = task["mark"]
                 _write(connection, dialect.tombstone, Row(task["counter"], inserted, 0, 0).values)
             counts = _count(connection, dialect, {**task, **ID_ROW} if reads_only else task)
-            report = {"task": task, "counts": counts, "timeline": timeline_of(connection, dialect)}
+            report = {"task": task, "counts": counts, "timeline": self._timeline.read(connection, dialect)}
             answer = self._ask("sequence.checkTable", {**request, **report})
         if answer.get("verdict") == "copy":
             return "copy"

@@ -76,6 +76,8 @@ export interface Dialect {
   readonly deleteMarks: string
   /** A text that changes when another server takes over, or `-`. */
   readonly timeline: string
+  /** In place of `timeline`, for a server that refuses it, as Aurora does. It has the same form, and changes with each start. */
+  readonly started: string
   /**
    * Gives 1 if the server is read-only but lets a privileged user write, else 0; then its address, and the catalog and schema of the
    * table.
@@ -173,6 +175,7 @@ function dialect(engine: Engine, own: Pick<Dialect, 'name' | 'detect' | 'use'> &
     countSpan: `SELECT (${span}) AS found FROM tranca_numbers${hint} WHERE counter = :marks AND serial_no = :mark`,
     deleteMarks: 'DELETE FROM tranca_numbers WHERE counter = :marks AND serial_no < :mark',
     timeline: server === "'-'" ? '' : `SELECT ${server} AS timeline${from}`,
+    started: '',
     server:
       server === "'-'" ? '' : serverOf('0', server, `CONCAT(CONCAT(${catalog}, '/'), ${schema})`) + from,
     isReplica: '',
@@ -191,7 +194,9 @@ function postgresql(name: string, condition: string, server: string): Dialect {
   const table = "FROM pg_class WHERE oid = to_regclass('tranca_numbers')"
   const schema = `(SELECT LEFT(CAST(CAST(relnamespace AS regnamespace) AS text), 64) ${table})`
   const transaction = POSTGRESQL_TRANSACTION
-  const timeline = `${server} || '/' || LEFT(pg_walfile_name(pg_current_wal_lsn()), 8)`
+  const startedMs = "CAST(date_part('epoch', pg_postmaster_start_time()) * 1000 AS bigint)"
+  const ofPrimary = (name: string) =>
+    `SELECT CASE WHEN pg_is_in_recovery() THEN '-' ELSE ${server} || '/' || ${name} END AS timeline`
   const waiting = "(SELECT set_config('lock_timeout', '10', true)) AS waiting"
   const address = "COALESCE(host(inet_server_addr()), 'local') || '/' || current_setting('port')"
   const subscribed =
@@ -213,7 +218,8 @@ function postgresql(name: string, condition: string, server: string): Dialect {
       useMany: `${INSERT} VALUES {rows} ON CONFLICT DO NOTHING`,
       keepsRow: `SELECT CASE current_setting('transaction_isolation') WHEN 'serializable' THEN -1 ELSE (${HAS_ROW}) END AS found, ${transaction} AS place_transaction`,
       tombstone: `${INSERT} SELECT ${typed(TOMBSTONE)} FROM ${waiting} ON CONFLICT DO NOTHING`,
-      timeline: `SELECT CASE WHEN pg_is_in_recovery() THEN '-' ELSE ${timeline} END AS timeline`,
+      timeline: ofPrimary('LEFT(pg_walfile_name(pg_current_wal_lsn()), 8)'),
+      started: ofPrimary(`UPPER(RIGHT(to_hex(${startedMs}), 8))`),
       // A standby refuses each write by itself. Only the subscriber of a logical replication takes one.
       server: serverOf('0', address, `current_database() || '/' || COALESCE(${schema}, '#')`),
       isReplica: isTrue(`EXISTS (SELECT 1 FROM ${subscribed}) AND NOT EXISTS (SELECT 1 FROM ${sending})`),

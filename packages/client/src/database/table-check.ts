@@ -37,6 +37,7 @@ export class TableCheck {
   /** Whether it had `checkLevel`. */
   #takesDetails = false
   #hasPassed = false
+  #hidesTimeline = false
   #failedMs = Number.NEGATIVE_INFINITY
   /** The last restore after which the cluster was told the committed numbers. */
   #restoredMs: number | undefined
@@ -136,7 +137,7 @@ export class TableCheck {
       if (task.mark !== inserted && !readsOnly) await connection.run(dialect.tombstone, row)
       inserted = task.mark
       const counts = await countSpans(connection, dialect, readsOnly ? { ...task, ...ID_ROW } : task)
-      answer = await ask({ task, counts, timeline: await timelineOf(connection, dialect) })
+      answer = await ask({ task, counts, timeline: await this.#timelineOf(connection, dialect) })
     }
     const { verdict, prune } = answer
     if (verdict === 'copy') return verdict
@@ -145,6 +146,20 @@ export class TableCheck {
     if (prune !== undefined)
       await connection.run(dialect.deleteMarks, { marks: prune.counter, mark: prune.mark })
     return verdict
+  }
+
+  /** A server that cannot be named fails the check, because it may be another one. */
+  async #timelineOf(connection: Connection, { timeline, started }: Dialect): Promise<string> {
+    if (timeline === '') return '-'
+    const read = async (sql: string) => (await select(connection, sql))[0]?.[0] ?? '-'
+    try {
+      if (!this.#hidesTimeline) return await read(timeline)
+    } catch (error) {
+      if (started === '') throw error
+    }
+    const name = await read(started)
+    this.#hidesTimeline = true
+    return name
   }
 
   /** A file does not go back while it is open. */
@@ -171,11 +186,4 @@ async function countSpans(connection: Connection, dialect: Dialect, task: Task):
     counts.push(Number(row[0]))
   }
   return counts
-}
-
-/** Some hosted editions of PostgreSQL do not show their timeline. The marks work without it. */
-async function timelineOf(connection: Connection, { timeline }: Dialect): Promise<string> {
-  if (timeline === '') return '-'
-  const rows = await select(connection, timeline).catch(() => undefined)
-  return rows?.[0]?.[0] ?? '-'
 }

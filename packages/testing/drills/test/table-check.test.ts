@@ -1,8 +1,10 @@
 // Needs: dotnet, java, python, databases
 // The clients in other languages, with a table that is copied, changes its server, and goes back in time.
 import { once } from 'node:events'
+import { readFileSync } from 'node:fs'
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
 import { join } from 'node:path'
+import { connect as openSession } from '@tranca/client'
 import { dialects } from '@tranca/client/internal'
 import { until } from '@tranca/tool/until'
 import t, { type Test } from 'tap'
@@ -13,6 +15,7 @@ import type { Step } from '../src/erp/drivers/protocol.ts'
 import { Postgres } from '../src/postgres.ts'
 
 const clients: readonly DriverName[] = ['dotnet', 'advpl']
+const allClients: readonly DriverName[] = [...clients, 'java', 'python', 'typescript']
 
 t.setTimeout(600_000)
 
@@ -24,10 +27,38 @@ t.teardown(() => Promise.all([first.close(), second.close()]).then(() => undefin
 const wait = (what: string, look: () => Promise<boolean>) =>
   until(what, look, { pollMs: 100, timeoutMs: 90_000 })
 
-t.jobs = 6
+t.jobs = 8
 for (const client of clients) t.test(client, (t) => examine(t, client))
 for (const client of [...clients, 'java', 'python'] as const)
   t.test(`${client} during maintenance`, (t) => maintain(t, client))
+t.test('a server that hides its timeline', async (t) => {
+  const primary = await site.cluster.openPostgres()
+  const erps = []
+  for (const client of allClients) {
+    const erp = await openErp(t, client, `${client}_hidden`, [primary])
+    const { database } = erp
+    await primary.query(`ALTER USER ${database} NOSUPERUSER; ALTER DATABASE ${database} OWNER TO ${database}`)
+    await primary.query('REVOKE EXECUTE ON FUNCTION pg_current_wal_lsn FROM PUBLIC', database)
+    const running = await erp.start(primary)
+    await running.started
+    await erp.abandon()
+    await wait('a number returns on the same server', async () => (await erp.stateOf('000001')) === 'free')
+    await running.stop()
+    await erp.abandon()
+    erps.push(erp)
+  }
+  const standby = await primary.openStandby()
+  t.teardown(() => standby.close())
+  await primary.crash()
+  await standby.query('SELECT pg_promote()')
+  for (const erp of erps) {
+    const running = await erp.start(standby)
+    await running.started
+    await wait('the doubt is held', async () => (await erp.missing()).includes('000001?'))
+    t.equal(await erp.post(running), '000002', erp.database)
+    await running.stop()
+  }
+})
 
 async function examine(t: Test, client: DriverName): Promise<void> {
   const erp = await openErp(t, client)
@@ -130,11 +161,11 @@ async function maintain(t: Test, client: DriverName): Promise<void> {
 }
 
 /** One database on both servers, and an address that leads to one of them. */
-async function openErp(t: Test, client: DriverName, database: string = client) {
+async function openErp(t: Test, client: DriverName, database: string = client, servers = [first, second]) {
   const { admin } = site.cluster
   const namespace = database
-  for (const server of [first, second]) await server.query(`CREATE DATABASE ${database}`)
-  for (const server of [first, second])
+  for (const server of servers) await server.query(`CREATE DATABASE ${database}`)
+  for (const server of servers)
     await server.query(`CREATE USER ${database} SUPERUSER PASSWORD '${first.address.password}'`)
   await site.cluster.tranca(
     'sequence',
@@ -168,6 +199,15 @@ async function openErp(t: Test, client: DriverName, database: string = client) {
     database,
     drawn,
     post: (driver: Driver) => drawn(driver, [['draw']]),
+    /** Leaves a number without a row, as a program does that dies in its transaction. */
+    async abandon() {
+      const { addresses, credentials: { ca, cert, key } } = site.cluster
+      const tls = { ca: readFileSync(ca), cert: readFileSync(cert), key: readFileSync(key) }
+      const session = await openSession({ addresses, namespace, tls })
+      const { databases } = await admin.request({ op: 'sequence.databases', namespace })
+      await session.owner('u').sequence('nf').reserve({ database: databases[0]!.database })
+      await session.close()
+    },
     /** Ends all connections, and takes no new one. */
     cut() {
       active = undefined

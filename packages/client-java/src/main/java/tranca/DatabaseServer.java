@@ -30,8 +30,21 @@ final class DatabaseServer {
     if (server.isReadOnly || read(sql, "isReplica", "0").get(0).equals("1")) throw Mistake.of("replica", server.address);
   }
 
-  static String timeline(Statements sql) {
-    return read(sql, "timeline", "-").get(0);
+  /** A server that cannot be named fails the check, because it may be another one. */
+  static final class Timeline {
+    private volatile boolean isHidden;
+
+    String read(Statements sql) throws SQLException {
+      if (!sql.dialect.has("timeline")) return "-";
+      try {
+        if (!isHidden) return sql.select("timeline", Map.of()).get(0).get(0);
+      } catch (SQLException error) {
+        if (!sql.dialect.has("started")) throw error;
+      }
+      String name = sql.select("started", Map.of()).get(0).get(0);
+      isHidden = true;
+      return name;
+    }
   }
 
   /** Gives `unknown` if the engine has no such statement, or if this user or a hosted edition does not get an answer. */

@@ -32,6 +32,7 @@ final class TableCheck {
   }
 
   private final Caller session;
+  private final DatabaseServer.Timeline timeline = new DatabaseServer.Timeline();
   /** Whether the last list of doubts had `checkDue`; null: there was none yet. */
   private volatile Boolean isOffered;
   /** Whether it had `checkLevel`. */
@@ -103,7 +104,7 @@ final class TableCheck {
         sql.execute("tombstone", Map.of("counter", task.get("counter"), "value", inserted, "reservation", 0L, "reservedMs", 0L));
       }
       Map<String, Object> report = new HashMap<>(request);
-      report.putAll(Map.of("task", task, "counts", count(sql, task, readsOnly ? ID_ROW : task), "timeline", DatabaseServer.timeline(sql)));
+      report.putAll(Map.of("task", task, "counts", count(sql, task, readsOnly ? ID_ROW : task), "timeline", timeline.read(sql)));
       answer = ask("sequence.checkTable", report);
     }
     if ("copy".equals(answer.get("verdict"))) return Result.COPY;
