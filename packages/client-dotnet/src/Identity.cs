@@ -138,6 +138,14 @@ namespace Tranca
             return found;
         }
 
+        /// <summary>In the transaction of a document. If that commits, this server is the database.</summary>
+        internal static async Task AdoptServerAsync(Sql sql, Dialect dialect, Place place, Row row)
+        {
+            if (dialect.AdoptServer == "") return;
+            var found = new Identity(await sql.QueryAsync(dialect.ReadIdentity).ConfigureAwait(false), place);
+            if (found.IsOtherServer(place)) await sql.ExecuteAsync(dialect.AdoptServer, row).ConfigureAwait(false);
+        }
+
         private bool Accepts(int at, string value)
         {
             return value == "-" || homes[Parts[at]].Any(home => home == value || home == "*");

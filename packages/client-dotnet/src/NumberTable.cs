@@ -189,7 +189,11 @@ namespace Tranca
             var place = await Place.ReadAsync(sql, Dialect).ConfigureAwait(false);
             var known = identity;
             var isHome = known.Accepts(place) || await HasFailedOverAsync(sql, known, place).ConfigureAwait(false);
-            if (isHome && await place.IsInsideAsync(sql, Dialect).ConfigureAwait(false) != false) return place.Transaction;
+            if (isHome && await place.IsInsideAsync(sql, Dialect).ConfigureAwait(false) != false)
+            {
+                if (!known.Accepts(place)) await Identity.AdoptServerAsync(sql, Dialect, place, inserted[0]).ConfigureAwait(false);
+                return place.Transaction;
+            }
             await DeleteRowsAsync(sql, inserted).ConfigureAwait(false);
             throw isHome ? Mistake.NotInTransaction() : Elsewhere(place);
         }

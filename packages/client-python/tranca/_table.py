@@ -151,11 +151,14 @@ class Table:
     def _check_use(self, connection: Connection, inserted: list[Row]) -> str | None:
         state = state_of(connection, self.dialect)
         wrong = self._identity.mismatch(state.place)
-        if self._identity.is_other_server(state.place) and self._is_own(read_identity(connection, self.dialect)):
+        found = read_identity(connection, self.dialect) if self._identity.is_other_server(state.place) else None
+        if found is not None and self._is_own(found):
             self.has_moved, wrong = True, None
         if wrong is None and not inserted:
             return None
         if wrong is None and state.is_inside is not False:
+            if found is not None and self.dialect.adopt_server and found.is_other_server(state.place):
+                execute(connection, self.dialect.adopt_server, inserted[0].values)
             return state.transaction
         if inserted:
             self.delete_rows(connection, inserted)

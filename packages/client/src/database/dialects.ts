@@ -85,6 +85,11 @@ export interface Dialect {
   readonly server: string
   /** Gives 1 if this server now gets the table's changes from another one, and passes none on. */
   readonly isReplica: string
+  /**
+   * Records this server in the transaction of a document. If that commits, the server is the database, whatever `isReplica` says.
+   * The key has `:reservation`, so no transaction waits for another.
+   */
+  readonly adoptServer: string
   /** An expression: the largest `serial_no` by its bytes, whatever the collation. */
   readonly largest: string
 }
@@ -179,6 +184,7 @@ function dialect(engine: Engine, own: Pick<Dialect, 'name' | 'detect' | 'use'> &
     server:
       server === "'-'" ? '' : serverOf('0', server, `CONCAT(CONCAT(${catalog}, '/'), ${schema})`) + from,
     isReplica: '',
+    adoptServer: own.isReplica ? `${INSERT} VALUES ('#server', ${server}, :reservation, :reservation, 0)` : '',
     largest,
     ...own,
   }

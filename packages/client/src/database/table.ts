@@ -74,7 +74,7 @@ export class NumberTable {
   readonly dialect: Dialect
   readonly #quick: SessionSql['quick']
   /** For each connection of the pool, the table that was found in the right place. */
-  readonly #checked = new WeakMap<object, string>()
+  #checked = new WeakMap<object, string>()
   /** Tells this database from others that use the same sequences. */
   readonly id: number
   /** Its id is the one that the table had at the last look: another one, or 0, after a migration. */
@@ -144,7 +144,7 @@ export class NumberTable {
     if (table !== undefined && this.#checked.get(pooled) === table)
       return { id, isOutermost: writer === String(BigInt.asUintN(32, BigInt(id))) }
     const checked = await this.#checkUse(connection, table === undefined ? [] : [row])
-    if (table !== undefined) this.#checked.set(pooled, table)
+    if (table !== undefined && !this.#hasMoved) this.#checked.set(pooled, table)
     return checked
   }
 
@@ -200,12 +200,16 @@ export class NumberTable {
 
   async #checkUse(connection: Connection, inserted: readonly NumberRow[]): Promise<Use | undefined> {
     const { place, isInside, transaction } = await this.state(connection)
-    const hasMoved =
-      isOtherServer(this.#identity, place) && this.#isOwn(await readIdentity(connection, this.dialect))
+    const found = isOtherServer(this.#identity, place) && (await readIdentity(connection, this.dialect))
+    const hasMoved = found !== false && this.#isOwn(found)
     this.#hasMoved ||= hasMoved
     const wrong = hasMoved ? undefined : mismatch(this.#identity, place)
     if (wrong === undefined && inserted.length === 0) return undefined
-    if (wrong === undefined && isInside !== false) return { id: transaction, isOutermost: false }
+    if (wrong === undefined && isInside !== false) {
+      if (hasMoved && this.dialect.adoptServer !== '' && isOtherServer(found, place))
+        await connection.run(this.dialect.adoptServer, inserted[0]!)
+      return { id: transaction, isOutermost: false }
+    }
     if (inserted.length > 0) await this.deleteRows(connection, inserted)
     throw wrong === undefined ? notInTransaction() : wrongDatabase(...wrong)
   }
@@ -238,6 +242,8 @@ export class NumberTable {
     const wrong = mismatch(this.#identity, place)
     this.#hasMoved = false
     if (wrong === undefined) return
+    // A pooler may lead a known connection to another server.
+    this.#checked = new WeakMap()
     const identity = await identify(connection, this.dialect, async (found) => this.#isOwn(found))
     if (!this.#isOwn(identity)) throw wrongDatabase(...wrong)
     this.#identity = identity

@@ -68,6 +68,21 @@ await t.test('MariaDB or MySQL', async (t) => {
   )
 
   await t.rejects(openErp(t, 'maria', replica.pool({})), REPLICA, 'a writable replica')
+  const direct = replica.pool({})
+  const connection = await direct.getConnection()
+  const other = erp.session.owner('u').sequence('other', { spec })
+  for (const end of ['ROLLBACK', 'COMMIT']) {
+    await connection.query('BEGIN')
+    await erp.numbers.draw(connection, other)
+    await connection.query(end)
+    const servers = await replica.query("SELECT 1 FROM tranca_numbers WHERE counter = '#server'")
+    t.equal(servers.length, end === 'COMMIT' ? 2 : 1, `the recorded servers after a ${end} there`)
+  }
+  await connection.query(
+    "DELETE FROM tranca_numbers WHERE counter LIKE 'other%' OR (counter = '#server' AND aborted > 0)",
+  )
+  connection.release()
+  await direct.end()
   await replica.query('STOP REPLICA')
   await replica.query('SET GLOBAL read_only = 1')
   await t.rejects(openErp(t, 'maria', replica.pool({})), REPLICA, 'a read-only one that is paused')

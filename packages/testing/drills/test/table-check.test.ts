@@ -60,6 +60,38 @@ t.test('a server that hides its timeline', async (t) => {
   }
 })
 
+t.test('a cut-over while the subscription runs', async (t) => {
+  const settings = { wal_level: 'logical', wal_retrieve_retry_interval: 50, fsync: 'off' }
+  const [old, next] = [await site.cluster.openPostgres({ settings }), await site.cluster.openPostgres({ settings })]
+  for (const client of allClients) await cutOver(t, client, old, next)
+})
+
+async function cutOver(t: Test, client: DriverName, old: Postgres, next: Postgres): Promise<void> {
+  const erp = await openErp(t, client, `${client}_cut`, [old, next])
+  const { database } = erp
+  const running = await erp.start(old)
+  await running.started
+  const { host, port, user, password } = old.address
+  const source = `host=${host} port=${port} user=${user} password=${password} dbname=${database}`
+  await old.query('CREATE PUBLICATION erp FOR ALL TABLES', database)
+  await next.query(dialects[0]!.createTable, database)
+  await next.query(`CREATE SUBSCRIPTION erp CONNECTION '${source}' PUBLICATION erp`, database)
+  await wait('the subscriber has the table', async () => (await erp.serversOf(next)) === 1)
+  erp.cut()
+  erp.failOver(next)
+  // A pool may first hand out the connections that the switch has broken.
+  await wait('a document is rolled back', async () => (await erp.drawn(running, [['draw'], ['fail']])) === 'failed')
+  t.equal(await erp.serversOf(next), 1, `${client}: a rollback leaves it a replica`)
+  await wait('a document is stored', async () => (await erp.post(running)) !== 'driver')
+  t.equal(await erp.serversOf(next), 2)
+  await wait('the rollback is settled', async () => /free|confirmed/.test(await erp.stateOf('000001')))
+  await running.stop()
+  const starting = await erp.start(next)
+  t.strictSame([await starting.started, await erp.missing()], [{}, []])
+  await starting.stop()
+  await next.query('DROP SUBSCRIPTION erp', database)
+}
+
 async function examine(t: Test, client: DriverName): Promise<void> {
   const erp = await openErp(t, client)
   const { database, drawn, post, stateOf, start } = erp
@@ -245,7 +277,7 @@ async function openErp(t: Test, client: DriverName, database: string = client, s
       await to.query(`INSERT INTO tranca_numbers SELECT * FROM ${copied}`, database)
     },
     serversOf: async (server: Postgres) =>
-      (await server.query("SELECT 1 FROM tranca_numbers WHERE counter = '#server'", database)).length,
+      (await server.query("SELECT DISTINCT serial_no FROM tranca_numbers WHERE counter = '#server'", database)).length,
     async stateOf(value: string) {
       const counter = { namespace, name: 'nf', scope: { company: '', branch: '' } }
       return (await admin.request({ op: 'sequence.lookup', ...counter, value })).state

@@ -222,10 +222,12 @@ final class NumberTable {
 
   private String checkUse(Statements sql, List<Map<String, Object>> inserted, boolean isPooled) throws SQLException {
     Place place = Place.of(sql);
-    boolean isMoved = identity.isOtherServer(place.parts) && isOwn(Identity.read(sql));
+    Identity found = identity.isOtherServer(place.parts) ? Identity.read(sql) : null;
+    boolean isMoved = found != null && isOwn(found);
     if (isMoved) hasMoved = true;
     boolean isHere = isMoved || identity.isAt(place.parts);
     if (isHere && !place.isOutside()) {
+      if (isMoved && dialect.has("adoptServer") && found.isOtherServer(place.parts)) sql.execute("adoptServer", inserted.get(0));
       if (isPooled) isPoolProven = true;
       return place.transaction;
     }
