@@ -164,7 +164,9 @@ namespace Tranca
             onError = onError ?? (error => Trace.TraceInformation("Tranca: a number is settled later: {0}", error.Message));
             var log = Settler.Harmless(onError);
             var check = new TableCheck(caller, log);
-            return new Numbers(caller, await NumberTable.OpenAsync(connect, check).ConfigureAwait(false), check, log);
+            var numbers = new Numbers(caller, await NumberTable.OpenAsync(connect, check).ConfigureAwait(false), check, log);
+            await numbers.WaitForFirstRoundAsync().ConfigureAwait(false);
+            return numbers;
         }
 
         /// <summary>Call it once a minute with all users who are still there. The others lose what they hold.</summary>

@@ -37,6 +37,8 @@ namespace Tranca
             _ = NumberTable.WithoutContext(settler.RunAsync);
         }
 
+        internal Task WaitForFirstRoundAsync() => settler.WaitForFirstRoundAsync();
+
         /// <summary>The id of the database, as the cluster's list of numbers in doubt shows it.</summary>
         public long Database => table.Id;
 

@@ -45,6 +45,8 @@ namespace Tranca
         private readonly Queue<Job> handed = new Queue<Job>();
         /// <summary>Uncommitted numbers for which the database has not answered.</summary>
         private readonly HashSet<DrawnNumber> unanswered = new HashSet<DrawnNumber>();
+        private readonly TaskCompletionSource<bool> firstRound =
+            new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
         private bool isDraining;
         /// <summary>When each open doubt was tried last, by its id: the one that has waited longest comes first.</summary>
         private Dictionary<long, long> triedMs = new Dictionary<long, long>();
@@ -83,10 +85,14 @@ namespace Tranca
             while (!isStopped && !caller.HasEnded)
             {
                 await TryAsync(RoundAsync).ConfigureAwait(false);
+                firstRound.TrySetResult(true);
                 await Task.Delay(Round).ConfigureAwait(false);
             }
             return true;
         }
+
+        /// <summary>A program that ends soon would otherwise never settle the numbers of an earlier run.</summary>
+        internal Task WaitForFirstRoundAsync() => Task.WhenAny(firstRound.Task, Task.Delay(Round));
 
         internal void Stop()
         {

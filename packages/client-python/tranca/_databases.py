@@ -7,6 +7,7 @@ import time
 from typing import Any
 
 from ._caller import Caller
+from ._server import is_file
 from ._source import Source, is_async_engine
 from ._steps import Future, Steps
 from ._table import Table
@@ -18,6 +19,8 @@ from .errors import TrancaError
 DATABASES_MAX = 64
 # `close` waits this long for numbers that were handed to a settler.
 FINISH_S = 2.0
+# Opening waits this long for the settler's first round. The round goes on after that.
+FIRST_ROUND_S = 2.0
 # A caller that waits for the first `numbers()` of another thread may hold the connection that this one needs.
 OPEN_S = 20.0
 
@@ -60,11 +63,15 @@ class Databases:
                 if len(self._numbers) >= DATABASES_MAX:
                     raise ValueError(f"connect: more than {DATABASES_MAX} functions, expected the same one for each database")
                 source, table, check = Source(connect), self._tables.get(connect), TableCheck(self._caller)
+                is_first = table is None
                 if table is None:
                     table = source.run(lambda: _open_table(source, check))
                     if len(self._tables) < DATABASES_MAX:
                         self._tables[connect] = table
                 self._numbers[connect] = Numbers(self._caller, source, table, check)
+                # On SQLite, the round's writes would fail a caller that opens the table inside its transaction.
+                if is_first and not is_file(table.dialect) and not cannot_wait():
+                    self._numbers[connect]._settler.first_round.wait(FIRST_ROUND_S)
             return self._numbers[connect]
         finally:
             self._lock.release()

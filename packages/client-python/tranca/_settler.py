@@ -188,6 +188,9 @@ class Settler:
         self._settled_before_ms: int | None = None
         self._last_failure = ""
         self._has_worker = threading.Lock()
+        self._has_listed = False
+        # A program that ends soon would otherwise never settle the numbers of an earlier run.
+        self.first_round = Future()
         threading.Thread(target=self._poll, name="tranca-settler", daemon=True).start()
 
     # -- for callers -----------------------------------------------------------------------------------------
@@ -219,10 +222,11 @@ class Settler:
                 job.ended.wait(until - time.monotonic())
 
     def finish(self, until: float) -> Steps[None]:
-        """Before the client closes: the numbers that were handed over get a moment."""
+        """Before the client closes: the first round and the numbers that were handed over get a moment."""
         for job in self._unfinished.copy():
             yield job.tried, until - time.monotonic()
             self.announce(job.number)
+        yield self.first_round, until - time.monotonic()
 
     def announce(self, number: DrawnNumber) -> None:
         """The table has not decided about this number. If it is uncommitted, that knowledge must outlive the process."""
@@ -339,9 +343,10 @@ class Settler:
                 if self._settled_before_ms is not None and time.monotonic() >= prune_at:
                     prune_at = time.monotonic() + PRUNE_S
                     self._pruning = self._prune(self._settled_before_ms - KEEP_MS)
-                self._wake()
             except Exception as error:  # The next round asks again.
                 self._fail(error)
+            self._has_listed = True
+            self._wake()
             if self._session.wait_for_end(POLL_S):
                 self._wake()
                 return
@@ -358,6 +363,8 @@ class Settler:
                 # The database still answers the callers of `settle`.
                 self._round[0].clear()
                 self._pruning, self._must_check = None, False
+            if self._has_listed and not self._round[0] and not self.first_round.is_done:
+                self.first_round.settle()
             has_work = self._round[0] or self._pruning is not None or self._must_look or self._must_check
             if has_work or any(job.due <= now for job in later):
                 later = self._batch(later)

@@ -98,6 +98,8 @@ export interface NumbersPorts {
  * @typeParam Handle the driver's object for the connection of a transaction
  */
 export class Numbers<Handle = unknown> {
+  /** @internal */
+  readonly firstRound: Promise<void>
   readonly #caller: Caller
   readonly #table: NumberTable
   readonly #check: TableCheck
@@ -125,7 +127,7 @@ export class Numbers<Handle = unknown> {
     const parts = { caller: inBackground(caller), clock, table, check, source, onError: this.#onError }
     this.#queue = new SettleQueue(parts)
     this.#settler = new Settler({ ...parts, queue: this.#queue })
-    this.#settler.start()
+    this.firstRound = this.#settler.start()
   }
 
   /** @throws TrancaError `database` if the table cannot be read or created; `databaseCopied`; `sharedConnection` */
@@ -141,6 +143,7 @@ export class Numbers<Handle = unknown> {
     const emergency = await ports.emergencyOf?.(table)
     const numbers = new Numbers<Handle>(ports, table, source, onError, check)
     numbers.#emergency = emergency
+    await numbers.firstRound
     return numbers
   }
 

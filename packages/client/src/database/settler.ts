@@ -12,6 +12,8 @@ import type { TableCheck } from './table-check.ts'
 const ROUND_MS = 2_000
 /** After this time a round reports that the database does not answer. */
 const ROUND_MAX_MS = 60_000
+/** Opening waits this long for the first round. The round goes on after that. */
+const FIRST_ROUND_MS = 2_000
 const HOUR_MS = 3_600_000
 const DAY_MS = 24 * HOUR_MS
 /** A cluster that is restored from a backup asks again about reservations of that time. */
@@ -48,12 +50,16 @@ export class Settler {
     this.#pruneAtMs = parts.clock.now() + HOUR_MS
   }
 
-  /** Begins with a round, and goes on until the session ends. */
-  start(): void {
-    const { signal } = this.#parts.caller
+  /**
+   * Begins with a round, and goes on until the session ends. Opening waits for the result, which never rejects.
+   * A program that ends soon would otherwise never settle the numbers of an earlier run.
+   */
+  async start(): Promise<void> {
+    const { caller } = this.#parts
+    const { signal } = caller
     if (signal.aborted) return
     signal.addEventListener('abort', this.stop, { once: true })
-    this.#schedule(0)
+    await caller.within(this.#run(), 'the first round', { deadlineMs: FIRST_ROUND_MS }).catch(() => undefined)
   }
 
   readonly stop = (): void => {
@@ -110,13 +116,9 @@ export class Settler {
     return (await Promise.all(doubts.map(settle))).filter((result) => result === 'pending').length
   }
 
-  #schedule(delayMs: number): void {
-    if (this.#isStopped) return
-    this.#timer = this.#parts.clock.setTimer(() => {
-      void this.round()
-        .catch((error: unknown) => this.#fail(error))
-        .finally(() => this.#schedule(ROUND_MS))
-    }, delayMs)
+  async #run(): Promise<void> {
+    await this.round().catch((error: unknown) => this.#fail(error))
+    if (!this.#isStopped) this.#timer = this.#parts.clock.setTimer(() => void this.#run(), ROUND_MS)
   }
 
   #fail(error: unknown): void {

@@ -125,12 +125,13 @@ export class EmergencyDatabase {
   async #maintain(session: Session): Promise<void> {
     const { statements } = this.source
     const table = await this.#guarded(session)
-    this.numbersOf(session, table)
+    const { firstRound } = this.numbersOf(session, table)
     await settleDatabase(session, table, statements, this.#onError)
     for (const [name, dueMs] of this.#dueMs) {
       if (dueMs === undefined || this.#ports.clock.now() >= dueMs)
         await this.#prepare(session, table, statements, name)
     }
+    await firstRound
   }
 
   #guarded(session: Session): Promise<NumberTable> {

@@ -62,7 +62,10 @@ t.test('a server that hides its timeline', async (t) => {
 
 t.test('a cut-over while the subscription runs', async (t) => {
   const settings = { wal_level: 'logical', wal_retrieve_retry_interval: 50, fsync: 'off' }
-  const [old, next] = [await site.cluster.openPostgres({ settings }), await site.cluster.openPostgres({ settings })]
+  const [old, next] = [
+    await site.cluster.openPostgres({ settings }),
+    await site.cluster.openPostgres({ settings }),
+  ]
   for (const client of allClients) await cutOver(t, client, old, next)
 })
 
@@ -80,7 +83,10 @@ async function cutOver(t: Test, client: DriverName, old: Postgres, next: Postgre
   erp.cut()
   erp.failOver(next)
   // A pool may first hand out the connections that the switch has broken.
-  await wait('a document is rolled back', async () => (await erp.drawn(running, [['draw'], ['fail']])) === 'failed')
+  await wait(
+    'a document is rolled back',
+    async () => (await erp.drawn(running, [['draw'], ['fail']])) === 'failed',
+  )
   t.equal(await erp.serversOf(next), 1, `${client}: a rollback leaves it a replica`)
   await wait('a document is stored', async () => (await erp.post(running)) !== 'driver')
   t.equal(await erp.serversOf(next), 2)
@@ -91,6 +97,20 @@ async function cutOver(t: Test, client: DriverName, old: Postgres, next: Postgre
   await starting.stop()
   await next.query('DROP SUBSCRIPTION erp', database)
 }
+
+t.test('a short run gets the number of a run that has crashed', async (t) => {
+  // AdvPL has a job that settles.
+  for (const client of allClients.filter((one) => one !== 'advpl')) {
+    const erp = await openErp(t, client, `${client}_short`, [first])
+    for (const expected of ['000001', '000002']) {
+      const run = await erp.start(first)
+      await run.started
+      t.equal(await erp.post(run), expected, client)
+      await run.stop()
+      await erp.abandon()
+    }
+  }
+})
 
 async function examine(t: Test, client: DriverName): Promise<void> {
   const erp = await openErp(t, client)
@@ -233,7 +253,10 @@ async function openErp(t: Test, client: DriverName, database: string = client, s
     post: (driver: Driver) => drawn(driver, [['draw']]),
     /** Leaves a number without a row, as a program does that dies in its transaction. */
     async abandon() {
-      const { addresses, credentials: { ca, cert, key } } = site.cluster
+      const {
+        addresses,
+        credentials: { ca, cert, key },
+      } = site.cluster
       const tls = { ca: readFileSync(ca), cert: readFileSync(cert), key: readFileSync(key) }
       const session = await openSession({ addresses, namespace, tls })
       const { databases } = await admin.request({ op: 'sequence.databases', namespace })
@@ -277,7 +300,12 @@ async function openErp(t: Test, client: DriverName, database: string = client, s
       await to.query(`INSERT INTO tranca_numbers SELECT * FROM ${copied}`, database)
     },
     serversOf: async (server: Postgres) =>
-      (await server.query("SELECT DISTINCT serial_no FROM tranca_numbers WHERE counter = '#server'", database)).length,
+      (
+        await server.query(
+          "SELECT DISTINCT serial_no FROM tranca_numbers WHERE counter = '#server'",
+          database,
+        )
+      ).length,
     async stateOf(value: string) {
       const counter = { namespace, name: 'nf', scope: { company: '', branch: '' } }
       return (await admin.request({ op: 'sequence.lookup', ...counter, value })).state

@@ -73,7 +73,7 @@ public final class Numbers implements AutoCloseable {
     }
     settler = new Settler(session, pool, table, check, onError);
     errors.forEach(settler::log);
-    settler.wake();
+    settler.start();
   }
 
   /** The id of the database, as the cluster's list of numbers in doubt shows it. */

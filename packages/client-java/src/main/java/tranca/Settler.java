@@ -96,6 +96,21 @@ final class Settler {
     this.onError = onError;
   }
 
+  /** Waits a moment for the first round. A program that ends soon would otherwise never settle the numbers of an earlier run. */
+  void start() {
+    CompletableFuture<Integer> round = new CompletableFuture<>();
+    round.whenComplete((left, error) -> {
+      if (error != null) log((RuntimeException) error);
+    });
+    askedRounds.add(round);
+    wake();
+    try {
+      Wait.UNINTERRUPTIBLE.atMost(ROUND_NS).on(round);
+    } catch (TimeoutException | ExecutionException | InterruptedException error) {
+      // The rounds go on in the background.
+    }
+  }
+
   /** After the end of the background work, a thread runs only while callers ask for something. */
   void wake() {
     wakeUps.release();
