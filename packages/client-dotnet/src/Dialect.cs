@@ -3,6 +3,7 @@ namespace Tranca
 {
     internal sealed class Dialect
     {
+        internal string AdoptServer;
         internal string AutocommitOff;
         internal string AutocommitOn;
         internal string CountSpan;
@@ -31,6 +32,7 @@ namespace Tranca
         internal string ReadRow;
         internal string ReadUsed;
         internal string Server;
+        internal string Started;
         internal string Timeline;
         internal string Tombstone;
         internal string Use;
@@ -42,6 +44,7 @@ namespace Tranca
         {
             new Dialect
             {
+                AdoptServer = "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES ('#server', (SELECT CAST(system_identifier AS text) FROM pg_control_system()), :reservation, :reservation, 0)",
                 AutocommitOff = "",
                 AutocommitOn = "",
                 CountSpan = "SELECT (SELECT COUNT(*) FROM tranca_numbers WHERE counter = :counter AND serial_no BETWEEN :value AND :last AND aborted = 0) AS found FROM tranca_numbers WHERE counter = :marks AND serial_no = :mark",
@@ -70,6 +73,7 @@ namespace Tranca
                 ReadRow = "SELECT CAST(aborted AS VARCHAR(20)) AS aborted, (SELECT CAST(system_identifier AS text) FROM pg_control_system()) AS place_server, CAST(current_database() AS text) AS place_catalog, COALESCE((SELECT LEFT(CAST(CAST(relnamespace AS regnamespace) AS text), 64) FROM pg_class WHERE oid = to_regclass('tranca_numbers')), '#') AS place_schema FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation",
                 ReadUsed = "SELECT CAST(reservation AS VARCHAR(20)) AS reservation FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND aborted = 0",
                 Server = "SELECT 0 AS is_read_only, COALESCE(host(inet_server_addr()), 'local') || '/' || current_setting('port') AS server_address, current_database() || '/' || COALESCE((SELECT LEFT(CAST(CAST(relnamespace AS regnamespace) AS text), 64) FROM pg_class WHERE oid = to_regclass('tranca_numbers')), '#') AS server_catalog",
+                Started = "SELECT CASE WHEN pg_is_in_recovery() THEN '-' ELSE (SELECT CAST(system_identifier AS text) FROM pg_control_system()) || '/' || UPPER(RIGHT(to_hex(CAST(date_part('epoch', pg_postmaster_start_time()) * 1000 AS bigint)), 8)) END AS timeline",
                 Timeline = "SELECT CASE WHEN pg_is_in_recovery() THEN '-' ELSE (SELECT CAST(system_identifier AS text) FROM pg_control_system()) || '/' || LEFT(pg_walfile_name(pg_current_wal_lsn()), 8) END AS timeline",
                 Tombstone = "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) SELECT CAST(:counter AS VARCHAR(100)), CAST(:value AS VARCHAR(64)), CAST(:reservation AS NUMERIC(19)), CAST(:reservation AS NUMERIC(19)), CAST(:reservedMs AS NUMERIC(19)) FROM (SELECT set_config('lock_timeout', '10', true)) AS waiting ON CONFLICT DO NOTHING",
                 Use = "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES (:counter, :value, :reservation, 0, :reservedMs) ON CONFLICT DO NOTHING",
@@ -79,6 +83,7 @@ namespace Tranca
             },
             new Dialect
             {
+                AdoptServer = "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES ('#server', '-', :reservation, :reservation, 0)",
                 AutocommitOff = "",
                 AutocommitOn = "",
                 CountSpan = "SELECT (SELECT COUNT(*) FROM tranca_numbers WHERE counter = :counter AND serial_no BETWEEN :value AND :last AND aborted = 0) AS found FROM tranca_numbers WHERE counter = :marks AND serial_no = :mark",
@@ -107,6 +112,7 @@ namespace Tranca
                 ReadRow = "SELECT CAST(aborted AS VARCHAR(20)) AS aborted, '-' AS place_server, CAST(current_database() AS text) AS place_catalog, COALESCE((SELECT LEFT(CAST(CAST(relnamespace AS regnamespace) AS text), 64) FROM pg_class WHERE oid = to_regclass('tranca_numbers')), '#') AS place_schema FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation",
                 ReadUsed = "SELECT CAST(reservation AS VARCHAR(20)) AS reservation FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND aborted = 0",
                 Server = "SELECT 0 AS is_read_only, COALESCE(host(inet_server_addr()), 'local') || '/' || current_setting('port') AS server_address, current_database() || '/' || COALESCE((SELECT LEFT(CAST(CAST(relnamespace AS regnamespace) AS text), 64) FROM pg_class WHERE oid = to_regclass('tranca_numbers')), '#') AS server_catalog",
+                Started = "SELECT CASE WHEN pg_is_in_recovery() THEN '-' ELSE '-' || '/' || UPPER(RIGHT(to_hex(CAST(date_part('epoch', pg_postmaster_start_time()) * 1000 AS bigint)), 8)) END AS timeline",
                 Timeline = "SELECT CASE WHEN pg_is_in_recovery() THEN '-' ELSE '-' || '/' || LEFT(pg_walfile_name(pg_current_wal_lsn()), 8) END AS timeline",
                 Tombstone = "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) SELECT CAST(:counter AS VARCHAR(100)), CAST(:value AS VARCHAR(64)), CAST(:reservation AS NUMERIC(19)), CAST(:reservation AS NUMERIC(19)), CAST(:reservedMs AS NUMERIC(19)) FROM (SELECT set_config('lock_timeout', '10', true)) AS waiting ON CONFLICT DO NOTHING",
                 Use = "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES (:counter, :value, :reservation, 0, :reservedMs) ON CONFLICT DO NOTHING",
@@ -116,6 +122,7 @@ namespace Tranca
             },
             new Dialect
             {
+                AdoptServer = "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES ('#server', RIGHT(CONCAT(@@hostname, '/', @@port), 64), :reservation, :reservation, 0)",
                 AutocommitOff = "SET autocommit = 0",
                 AutocommitOn = "SET autocommit = 1",
                 CountSpan = "SELECT (SELECT COUNT(*) FROM tranca_numbers WHERE counter = :counter AND serial_no BETWEEN :value AND :last AND aborted = 0) AS found FROM tranca_numbers WHERE counter = :marks AND serial_no = :mark",
@@ -143,7 +150,8 @@ namespace Tranca
                 ReadIdentity = "SELECT counter, serial_no, CAST(reservation AS CHAR(20)) AS reservation FROM tranca_numbers WHERE counter IN ('#server', '#catalog', '#schema') UNION ALL (SELECT counter, serial_no, CAST(reservation AS CHAR(20)) AS reservation FROM tranca_numbers WHERE counter = '#database' AND serial_no = '#' AND aborted = 0 LOCK IN SHARE MODE)",
                 ReadRow = "SELECT CAST(aborted AS CHAR(20)) AS aborted, RIGHT(CONCAT(@@hostname, '/', @@port), 64) AS place_server, COALESCE(DATABASE(), '#') AS place_catalog, '-' AS place_schema FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation LOCK IN SHARE MODE NOWAIT",
                 ReadUsed = "SELECT CAST(reservation AS CHAR(20)) AS reservation FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND aborted = 0 LOCK IN SHARE MODE NOWAIT",
-                Server = "SELECT CASE WHEN CONCAT(@@read_only) IN ('0', 'OFF') THEN 0 ELSE 1 END AS is_read_only, CONCAT(@@hostname, '/', @@port) AS server_address, COALESCE(DATABASE(), '#') AS server_catalog FROM DUAL FOR UPDATE",
+                Server = "SELECT CASE WHEN CONCAT(@@read_only) IN ('0', 'OFF') AND CONCAT(@@innodb_read_only) IN ('0', 'OFF') THEN 0 ELSE 1 END AS is_read_only, CONCAT(@@hostname, '/', @@port) AS server_address, COALESCE(DATABASE(), '#') AS server_catalog FROM DUAL FOR UPDATE",
+                Started = "",
                 Timeline = "SELECT RIGHT(CONCAT(@@hostname, '/', @@port), 64) AS timeline",
                 Tombstone = "SET STATEMENT innodb_lock_wait_timeout = 0 FOR INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES (:counter, :value, :reservation, :reservation, :reservedMs)",
                 Use = "INSERT IGNORE INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES (:counter, :value, :reservation, 0, :reservedMs)",
@@ -153,6 +161,7 @@ namespace Tranca
             },
             new Dialect
             {
+                AdoptServer = "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES ('#server', @@server_uuid, :reservation, :reservation, 0)",
                 AutocommitOff = "SET autocommit = 0",
                 AutocommitOn = "SET autocommit = 1",
                 CountSpan = "SELECT (SELECT COUNT(*) FROM tranca_numbers WHERE counter = :counter AND serial_no BETWEEN :value AND :last AND aborted = 0) AS found FROM tranca_numbers WHERE counter = :marks AND serial_no = :mark",
@@ -180,7 +189,8 @@ namespace Tranca
                 ReadIdentity = "SELECT counter, serial_no, CAST(reservation AS CHAR(20)) AS reservation FROM tranca_numbers WHERE counter IN ('#server', '#catalog', '#schema') UNION ALL (SELECT counter, serial_no, CAST(reservation AS CHAR(20)) AS reservation FROM tranca_numbers WHERE counter = '#database' AND serial_no = '#' AND aborted = 0 FOR SHARE)",
                 ReadRow = "SELECT CAST(aborted AS CHAR(20)) AS aborted, @@server_uuid AS place_server, COALESCE(DATABASE(), '#') AS place_catalog, '-' AS place_schema FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation FOR SHARE NOWAIT",
                 ReadUsed = "SELECT CAST(reservation AS CHAR(20)) AS reservation FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND aborted = 0 FOR SHARE NOWAIT",
-                Server = "SELECT CASE WHEN CONCAT(@@read_only) IN ('0', 'OFF') THEN 0 ELSE 1 END AS is_read_only, CONCAT(@@hostname, '/', @@port) AS server_address, COALESCE(DATABASE(), '#') AS server_catalog FROM DUAL FOR UPDATE",
+                Server = "SELECT CASE WHEN CONCAT(@@read_only) IN ('0', 'OFF') AND CONCAT(@@innodb_read_only) IN ('0', 'OFF') THEN 0 ELSE 1 END AS is_read_only, CONCAT(@@hostname, '/', @@port) AS server_address, COALESCE(DATABASE(), '#') AS server_catalog FROM DUAL FOR UPDATE",
+                Started = "",
                 Timeline = "SELECT @@server_uuid AS timeline",
                 Tombstone = "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES (:counter, :value, :reservation, :reservation, :reservedMs)",
                 Use = "INSERT IGNORE INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES (:counter, :value, :reservation, 0, :reservedMs)",
@@ -190,6 +200,7 @@ namespace Tranca
             },
             new Dialect
             {
+                AdoptServer = "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES ('#server', @@server_uuid, :reservation, :reservation, 0)",
                 AutocommitOff = "SET autocommit = 0",
                 AutocommitOn = "SET autocommit = 1",
                 CountSpan = "SELECT (SELECT COUNT(*) FROM tranca_numbers WHERE counter = :counter AND serial_no BETWEEN :value AND :last AND aborted = 0) AS found FROM tranca_numbers WHERE counter = :marks AND serial_no = :mark",
@@ -217,7 +228,8 @@ namespace Tranca
                 ReadIdentity = "SELECT counter, serial_no, CAST(reservation AS CHAR(20)) AS reservation FROM tranca_numbers WHERE counter IN ('#server', '#catalog', '#schema') UNION ALL (SELECT counter, serial_no, CAST(reservation AS CHAR(20)) AS reservation FROM tranca_numbers WHERE counter = '#database' AND serial_no = '#' AND aborted = 0 LOCK IN SHARE MODE)",
                 ReadRow = "SELECT CAST(aborted AS CHAR(20)) AS aborted, @@server_uuid AS place_server, COALESCE(DATABASE(), '#') AS place_catalog, '-' AS place_schema FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation LOCK IN SHARE MODE",
                 ReadUsed = "SELECT CAST(reservation AS CHAR(20)) AS reservation FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND aborted = 0 LOCK IN SHARE MODE",
-                Server = "SELECT CASE WHEN CONCAT(@@read_only) IN ('0', 'OFF') THEN 0 ELSE 1 END AS is_read_only, CONCAT(@@hostname, '/', @@port) AS server_address, COALESCE(DATABASE(), '#') AS server_catalog FROM DUAL FOR UPDATE",
+                Server = "SELECT CASE WHEN CONCAT(@@read_only) IN ('0', 'OFF') AND CONCAT(@@innodb_read_only) IN ('0', 'OFF') THEN 0 ELSE 1 END AS is_read_only, CONCAT(@@hostname, '/', @@port) AS server_address, COALESCE(DATABASE(), '#') AS server_catalog FROM DUAL FOR UPDATE",
+                Started = "",
                 Timeline = "SELECT @@server_uuid AS timeline",
                 Tombstone = "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES (:counter, :value, :reservation, :reservation, :reservedMs)",
                 Use = "INSERT IGNORE INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES (:counter, :value, :reservation, 0, :reservedMs)",
@@ -227,6 +239,7 @@ namespace Tranca
             },
             new Dialect
             {
+                AdoptServer = "",
                 AutocommitOff = "",
                 AutocommitOn = "",
                 CountSpan = "SELECT (SELECT COUNT(*) FROM tranca_numbers WHERE counter = :counter AND serial_no BETWEEN :value AND :last AND aborted = 0) AS found FROM tranca_numbers WHERE counter = :marks AND serial_no = :mark",
@@ -255,6 +268,7 @@ namespace Tranca
                 ReadRow = "SELECT CAST(aborted AS TEXT) AS aborted, '-' AS place_server, (SELECT SUBSTR('/' || file, -64) FROM pragma_database_list WHERE name = 'main') AS place_catalog, '-' AS place_schema FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation",
                 ReadUsed = "SELECT CAST(reservation AS TEXT) AS reservation FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND aborted = 0",
                 Server = "",
+                Started = "",
                 Timeline = "",
                 Tombstone = "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES (:counter, :value, :reservation, :reservation, :reservedMs)",
                 Use = "INSERT OR IGNORE INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES (:counter, :value, :reservation, 0, :reservedMs)",
@@ -264,6 +278,7 @@ namespace Tranca
             },
             new Dialect
             {
+                AdoptServer = "",
                 AutocommitOff = "",
                 AutocommitOn = "",
                 CountSpan = "SELECT (SELECT COUNT(*) FROM tranca_numbers WITH (READCOMMITTEDLOCK, NOWAIT) WHERE counter = CAST(:counter AS VARCHAR(100)) AND serial_no BETWEEN CAST(:value AS VARCHAR(64)) AND CAST(:last AS VARCHAR(64)) AND aborted = 0) AS found FROM tranca_numbers WITH (READCOMMITTEDLOCK, NOWAIT) WHERE counter = CAST(:marks AS VARCHAR(100)) AND serial_no = CAST(:mark AS VARCHAR(64))",
@@ -292,6 +307,7 @@ namespace Tranca
                 ReadRow = "SELECT CAST(aborted AS VARCHAR(20)) AS aborted, CAST(SERVERPROPERTY('ServerName') AS VARCHAR(64)) AS place_server, CAST(DB_NAME() AS VARCHAR(64)) AS place_catalog, COALESCE(CAST(OBJECT_SCHEMA_NAME(OBJECT_ID('tranca_numbers')) AS VARCHAR(64)), '#') AS place_schema FROM tranca_numbers WITH (READCOMMITTEDLOCK, NOWAIT) WHERE counter = CAST(:counter AS VARCHAR(100)) AND serial_no = CAST(:value AS VARCHAR(64)) AND reservation = CAST(:reservation AS NUMERIC(19))",
                 ReadUsed = "SELECT CAST(reservation AS VARCHAR(20)) AS reservation FROM tranca_numbers WITH (READCOMMITTEDLOCK, NOWAIT) WHERE counter = CAST(:counter AS VARCHAR(100)) AND serial_no = CAST(:value AS VARCHAR(64)) AND aborted = 0",
                 Server = "SELECT 0 AS is_read_only, CAST(SERVERPROPERTY('ServerName') AS VARCHAR(64)) AS server_address, CONCAT(CONCAT(CAST(DB_NAME() AS VARCHAR(64)), '/'), COALESCE(CAST(OBJECT_SCHEMA_NAME(OBJECT_ID('tranca_numbers')) AS VARCHAR(64)), '#')) AS server_catalog",
+                Started = "",
                 Timeline = "SELECT CAST(SERVERPROPERTY('ServerName') AS VARCHAR(64)) AS timeline",
                 Tombstone = "INSERT INTO tranca_numbers WITH (NOWAIT) (counter, serial_no, reservation, aborted, reserved_ms) VALUES (CAST(:counter AS VARCHAR(100)), CAST(:value AS VARCHAR(64)), CAST(:reservation AS NUMERIC(19)), CAST(:reservation AS NUMERIC(19)), CAST(:reservedMs AS NUMERIC(19)))",
                 Use = "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) SELECT CAST(:counter AS VARCHAR(100)), CAST(:value AS VARCHAR(64)), CAST(:reservation AS NUMERIC(19)), 0, CAST(:reservedMs AS NUMERIC(19)) WHERE NOT EXISTS (SELECT 1 FROM tranca_numbers WITH (READCOMMITTEDLOCK) WHERE counter = CAST(:counter AS VARCHAR(100)) AND serial_no = CAST(:value AS VARCHAR(64)) AND aborted IN (0, CAST(:reservation AS NUMERIC(19))))",
@@ -301,6 +317,7 @@ namespace Tranca
             },
             new Dialect
             {
+                AdoptServer = "",
                 AutocommitOff = "",
                 AutocommitOn = "",
                 CountSpan = "SELECT (SELECT COUNT(*) FROM tranca_numbers WHERE counter = :counter AND serial_no BETWEEN :value AND :last AND aborted = 0) AS found FROM tranca_numbers WHERE counter = :marks AND serial_no = :mark",
@@ -329,6 +346,7 @@ namespace Tranca
                 ReadRow = "SELECT CAST(aborted AS VARCHAR(20)) AS aborted, SYS_CONTEXT('USERENV', 'DB_UNIQUE_NAME') AS place_server, SUBSTR(SYS_CONTEXT('USERENV', 'CON_NAME'), 1, 64) AS place_catalog, SUBSTR(SYS_CONTEXT('USERENV', 'CURRENT_SCHEMA'), 1, 64) AS place_schema FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation",
                 ReadUsed = "SELECT CAST(reservation AS VARCHAR(20)) AS reservation FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND aborted = 0",
                 Server = "SELECT 0 AS is_read_only, SYS_CONTEXT('USERENV', 'DB_UNIQUE_NAME') AS server_address, CONCAT(CONCAT(SUBSTR(SYS_CONTEXT('USERENV', 'CON_NAME'), 1, 64), '/'), SUBSTR(SYS_CONTEXT('USERENV', 'CURRENT_SCHEMA'), 1, 64)) AS server_catalog FROM dual",
+                Started = "",
                 Timeline = "SELECT SYS_CONTEXT('USERENV', 'DB_UNIQUE_NAME') AS timeline FROM dual",
                 Tombstone = "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES (:counter, :value, :reservation, :reservation, :reservedMs)",
                 Use = "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) SELECT CAST(:counter AS VARCHAR(100)), CAST(:value AS VARCHAR(64)), CAST(:reservation AS NUMERIC(19)), 0, CAST(:reservedMs AS NUMERIC(19)) FROM dual WHERE NOT EXISTS (SELECT 1 FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND aborted IN (0, :reservation))",
@@ -338,6 +356,7 @@ namespace Tranca
             },
             new Dialect
             {
+                AdoptServer = "",
                 AutocommitOff = "",
                 AutocommitOn = "",
                 CountSpan = "SELECT (SELECT COUNT(*) FROM tranca_numbers WHERE counter = :counter AND serial_no BETWEEN :value AND :last AND aborted = 0) AS found FROM tranca_numbers WHERE counter = :marks AND serial_no = :mark",
@@ -366,6 +385,7 @@ namespace Tranca
                 ReadRow = "SELECT aborted, '-' AS place_server, '-' AS place_catalog, '-' AS place_schema FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation",
                 ReadUsed = "SELECT reservation FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND aborted = 0",
                 Server = "",
+                Started = "",
                 Timeline = "",
                 Tombstone = "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES (:counter, :value, :reservation, :reservation, :reservedMs)",
                 Use = "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) SELECT CAST(:counter AS VARCHAR(100)), CAST(:value AS VARCHAR(64)), CAST(:reservation AS NUMERIC(19)), 0, CAST(:reservedMs AS NUMERIC(19)) FROM tranca_numbers WHERE counter = '#database' AND NOT EXISTS (SELECT 1 FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND aborted IN (0, :reservation))",
@@ -379,7 +399,7 @@ namespace Tranca
     internal static class ErrorCodes
     {
         internal static readonly string[] DuplicateKey = new string[] { "23505", "1062", "MSSQL-2601", "MSSQL-2627" };
-        internal static readonly string[] WriteRefused = new string[] { "42P01", "42S02", "1146", "ER_NO_SUCH_TABLE", "25006", "1290", "1792", "1836", "SQLITE_READONLY", "MSSQL-3906", "ORA-16000", "42501", "1142", "MSSQL-229", "ORA-01031" };
+        internal static readonly string[] WriteRefused = new string[] { "42P01", "42S02", "1146", "ER_NO_SUCH_TABLE", "25006", "1290", "1792", "1836", "SQLITE_READONLY", "MSSQL-3906", "ORA-16000", "42501", "1142", "MSSQL-229", "ORA-01031", "ORA-41900" };
     }
 
     internal static class Mistake

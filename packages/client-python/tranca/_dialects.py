@@ -34,8 +34,10 @@ class Dialect(NamedTuple):
     count_span: str
     delete_marks: str
     timeline: str
+    started: str
     server: str
     is_replica: str
+    adopt_server: str
     largest: str
     name: str
     detect: str
@@ -74,8 +76,10 @@ DIALECTS = [
         count_span="SELECT (SELECT COUNT(*) FROM tranca_numbers WHERE counter = :counter AND serial_no BETWEEN :value AND :last AND aborted = 0) AS found FROM tranca_numbers WHERE counter = :marks AND serial_no = :mark",
         delete_marks="DELETE FROM tranca_numbers WHERE counter = :marks AND serial_no < :mark",
         timeline="SELECT CASE WHEN pg_is_in_recovery() THEN '-' ELSE (SELECT CAST(system_identifier AS text) FROM pg_control_system()) || '/' || LEFT(pg_walfile_name(pg_current_wal_lsn()), 8) END AS timeline",
+        started="SELECT CASE WHEN pg_is_in_recovery() THEN '-' ELSE (SELECT CAST(system_identifier AS text) FROM pg_control_system()) || '/' || UPPER(RIGHT(to_hex(CAST(date_part('epoch', pg_postmaster_start_time()) * 1000 AS bigint)), 8)) END AS timeline",
         server="SELECT 0 AS is_read_only, COALESCE(host(inet_server_addr()), 'local') || '/' || current_setting('port') AS server_address, current_database() || '/' || COALESCE((SELECT LEFT(CAST(CAST(relnamespace AS regnamespace) AS text), 64) FROM pg_class WHERE oid = to_regclass('tranca_numbers')), '#') AS server_catalog",
         is_replica="SELECT CASE WHEN EXISTS (SELECT 1 FROM pg_subscription_rel JOIN pg_stat_subscription ON subid = srsubid WHERE srrelid = to_regclass('tranca_numbers') AND received_lsn IS NOT NULL) AND NOT EXISTS (SELECT 1 FROM pg_replication_slots WHERE active AND database = current_database()) THEN 1 ELSE 0 END AS found",
+        adopt_server="INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES ('#server', (SELECT CAST(system_identifier AS text) FROM pg_control_system()), :reservation, :reservation, 0)",
         largest="MAX(serial_no COLLATE \"C\")",
         name="postgresql",
         detect="SELECT CASE WHEN has_function_privilege('pg_control_system()', 'execute') AND COALESCE(CAST(txid_current_if_assigned() AS text), 'none') <> '' THEN 1 ELSE 0 END AS found",
@@ -112,8 +116,10 @@ DIALECTS = [
         count_span="SELECT (SELECT COUNT(*) FROM tranca_numbers WHERE counter = :counter AND serial_no BETWEEN :value AND :last AND aborted = 0) AS found FROM tranca_numbers WHERE counter = :marks AND serial_no = :mark",
         delete_marks="DELETE FROM tranca_numbers WHERE counter = :marks AND serial_no < :mark",
         timeline="SELECT CASE WHEN pg_is_in_recovery() THEN '-' ELSE '-' || '/' || LEFT(pg_walfile_name(pg_current_wal_lsn()), 8) END AS timeline",
+        started="SELECT CASE WHEN pg_is_in_recovery() THEN '-' ELSE '-' || '/' || UPPER(RIGHT(to_hex(CAST(date_part('epoch', pg_postmaster_start_time()) * 1000 AS bigint)), 8)) END AS timeline",
         server="SELECT 0 AS is_read_only, COALESCE(host(inet_server_addr()), 'local') || '/' || current_setting('port') AS server_address, current_database() || '/' || COALESCE((SELECT LEFT(CAST(CAST(relnamespace AS regnamespace) AS text), 64) FROM pg_class WHERE oid = to_regclass('tranca_numbers')), '#') AS server_catalog",
         is_replica="SELECT CASE WHEN EXISTS (SELECT 1 FROM pg_subscription_rel JOIN pg_stat_subscription ON subid = srsubid WHERE srrelid = to_regclass('tranca_numbers') AND received_lsn IS NOT NULL) AND NOT EXISTS (SELECT 1 FROM pg_replication_slots WHERE active AND database = current_database()) THEN 1 ELSE 0 END AS found",
+        adopt_server="INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES ('#server', '-', :reservation, :reservation, 0)",
         largest="MAX(serial_no COLLATE \"C\")",
         name="postgresql-restricted",
         detect="SELECT CASE WHEN true AND COALESCE(CAST(txid_current_if_assigned() AS text), 'none') <> '' THEN 1 ELSE 0 END AS found",
@@ -150,8 +156,10 @@ DIALECTS = [
         count_span="SELECT (SELECT COUNT(*) FROM tranca_numbers WHERE counter = :counter AND serial_no BETWEEN :value AND :last AND aborted = 0) AS found FROM tranca_numbers WHERE counter = :marks AND serial_no = :mark",
         delete_marks="DELETE FROM tranca_numbers WHERE counter = :marks AND serial_no < :mark",
         timeline="SELECT RIGHT(CONCAT(@@hostname, '/', @@port), 64) AS timeline",
-        server="SELECT CASE WHEN CONCAT(@@read_only) IN ('0', 'OFF') THEN 0 ELSE 1 END AS is_read_only, CONCAT(@@hostname, '/', @@port) AS server_address, COALESCE(DATABASE(), '#') AS server_catalog FROM DUAL FOR UPDATE",
+        started="",
+        server="SELECT CASE WHEN CONCAT(@@read_only) IN ('0', 'OFF') AND CONCAT(@@innodb_read_only) IN ('0', 'OFF') THEN 0 ELSE 1 END AS is_read_only, CONCAT(@@hostname, '/', @@port) AS server_address, COALESCE(DATABASE(), '#') AS server_catalog FROM DUAL FOR UPDATE",
         is_replica="SELECT CASE WHEN (SELECT variable_value FROM information_schema.global_status WHERE variable_name = 'SLAVE_RUNNING') = 'ON' AND (SELECT variable_value FROM information_schema.global_status WHERE variable_name = 'SLAVES_CONNECTED') = 0 THEN 1 ELSE 0 END AS found",
+        adopt_server="INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES ('#server', RIGHT(CONCAT(@@hostname, '/', @@port), 64), :reservation, :reservation, 0)",
         largest="CAST(MAX(CAST(CONVERT(serial_no USING ascii) AS BINARY)) AS CHAR)",
         name="mariadb",
         detect="SELECT CASE WHEN INSTR(version(), 'MariaDB') > 0 THEN 1 ELSE 0 END AS found FROM DUAL LOCK IN SHARE MODE NOWAIT",
@@ -188,8 +196,10 @@ DIALECTS = [
         count_span="SELECT (SELECT COUNT(*) FROM tranca_numbers WHERE counter = :counter AND serial_no BETWEEN :value AND :last AND aborted = 0) AS found FROM tranca_numbers WHERE counter = :marks AND serial_no = :mark",
         delete_marks="DELETE FROM tranca_numbers WHERE counter = :marks AND serial_no < :mark",
         timeline="SELECT @@server_uuid AS timeline",
-        server="SELECT CASE WHEN CONCAT(@@read_only) IN ('0', 'OFF') THEN 0 ELSE 1 END AS is_read_only, CONCAT(@@hostname, '/', @@port) AS server_address, COALESCE(DATABASE(), '#') AS server_catalog FROM DUAL FOR UPDATE",
+        started="",
+        server="SELECT CASE WHEN CONCAT(@@read_only) IN ('0', 'OFF') AND CONCAT(@@innodb_read_only) IN ('0', 'OFF') THEN 0 ELSE 1 END AS is_read_only, CONCAT(@@hostname, '/', @@port) AS server_address, COALESCE(DATABASE(), '#') AS server_catalog FROM DUAL FOR UPDATE",
         is_replica="SELECT CASE WHEN EXISTS (SELECT 1 FROM performance_schema.replication_connection_status WHERE service_state = 'ON' AND group_name = '') AND NOT EXISTS (SELECT 1 FROM performance_schema.threads WHERE LEFT(processlist_command, 11) = 'Binlog Dump') THEN 1 ELSE 0 END AS found",
+        adopt_server="INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES ('#server', @@server_uuid, :reservation, :reservation, 0)",
         largest="CAST(MAX(CAST(CONVERT(serial_no USING ascii) AS BINARY)) AS CHAR)",
         name="mysql",
         detect="SELECT CASE WHEN @@server_uuid <> '' THEN 1 ELSE 0 END AS found FROM DUAL FOR SHARE NOWAIT",
@@ -226,8 +236,10 @@ DIALECTS = [
         count_span="SELECT (SELECT COUNT(*) FROM tranca_numbers WHERE counter = :counter AND serial_no BETWEEN :value AND :last AND aborted = 0) AS found FROM tranca_numbers WHERE counter = :marks AND serial_no = :mark",
         delete_marks="DELETE FROM tranca_numbers WHERE counter = :marks AND serial_no < :mark",
         timeline="SELECT @@server_uuid AS timeline",
-        server="SELECT CASE WHEN CONCAT(@@read_only) IN ('0', 'OFF') THEN 0 ELSE 1 END AS is_read_only, CONCAT(@@hostname, '/', @@port) AS server_address, COALESCE(DATABASE(), '#') AS server_catalog FROM DUAL FOR UPDATE",
+        started="",
+        server="SELECT CASE WHEN CONCAT(@@read_only) IN ('0', 'OFF') AND CONCAT(@@innodb_read_only) IN ('0', 'OFF') THEN 0 ELSE 1 END AS is_read_only, CONCAT(@@hostname, '/', @@port) AS server_address, COALESCE(DATABASE(), '#') AS server_catalog FROM DUAL FOR UPDATE",
         is_replica="SELECT CASE WHEN EXISTS (SELECT 1 FROM performance_schema.replication_connection_status WHERE service_state = 'ON' AND group_name = '') AND NOT EXISTS (SELECT 1 FROM performance_schema.threads WHERE LEFT(processlist_command, 11) = 'Binlog Dump') THEN 1 ELSE 0 END AS found",
+        adopt_server="INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES ('#server', @@server_uuid, :reservation, :reservation, 0)",
         largest="CAST(MAX(CAST(CONVERT(serial_no USING ascii) AS BINARY)) AS CHAR)",
         name="mysql-5",
         detect="SELECT CASE WHEN @@server_uuid <> '' THEN 1 ELSE 0 END AS found FROM DUAL LOCK IN SHARE MODE",
@@ -264,8 +276,10 @@ DIALECTS = [
         count_span="SELECT (SELECT COUNT(*) FROM tranca_numbers WHERE counter = :counter AND serial_no BETWEEN :value AND :last AND aborted = 0) AS found FROM tranca_numbers WHERE counter = :marks AND serial_no = :mark",
         delete_marks="DELETE FROM tranca_numbers WHERE counter = :marks AND serial_no < :mark",
         timeline="",
+        started="",
         server="",
         is_replica="",
+        adopt_server="",
         largest="MAX(serial_no)",
         name="sqlite",
         detect="SELECT CASE WHEN sqlite_version() <> '' THEN 1 ELSE 0 END AS found",
@@ -302,8 +316,10 @@ DIALECTS = [
         count_span="SELECT (SELECT COUNT(*) FROM tranca_numbers WITH (READCOMMITTEDLOCK, NOWAIT) WHERE counter = CAST(:counter AS VARCHAR(100)) AND serial_no BETWEEN CAST(:value AS VARCHAR(64)) AND CAST(:last AS VARCHAR(64)) AND aborted = 0) AS found FROM tranca_numbers WITH (READCOMMITTEDLOCK, NOWAIT) WHERE counter = CAST(:marks AS VARCHAR(100)) AND serial_no = CAST(:mark AS VARCHAR(64))",
         delete_marks="DELETE FROM tranca_numbers WHERE counter = CAST(:marks AS VARCHAR(100)) AND serial_no < CAST(:mark AS VARCHAR(64))",
         timeline="SELECT CAST(SERVERPROPERTY('ServerName') AS VARCHAR(64)) AS timeline",
+        started="",
         server="SELECT 0 AS is_read_only, CAST(SERVERPROPERTY('ServerName') AS VARCHAR(64)) AS server_address, CONCAT(CONCAT(CAST(DB_NAME() AS VARCHAR(64)), '/'), COALESCE(CAST(OBJECT_SCHEMA_NAME(OBJECT_ID('tranca_numbers')) AS VARCHAR(64)), '#')) AS server_catalog",
         is_replica="",
+        adopt_server="",
         largest="MAX(serial_no COLLATE Latin1_General_BIN2)",
         name="sqlserver",
         detect="SELECT CASE WHEN SERVERPROPERTY('ServerName') IS NOT NULL AND CURRENT_TRANSACTION_ID() >= 0 THEN 1 ELSE 0 END AS found",
@@ -340,8 +356,10 @@ DIALECTS = [
         count_span="SELECT (SELECT COUNT(*) FROM tranca_numbers WHERE counter = :counter AND serial_no BETWEEN :value AND :last AND aborted = 0) AS found FROM tranca_numbers WHERE counter = :marks AND serial_no = :mark",
         delete_marks="DELETE FROM tranca_numbers WHERE counter = :marks AND serial_no < :mark",
         timeline="SELECT SYS_CONTEXT('USERENV', 'DB_UNIQUE_NAME') AS timeline FROM dual",
+        started="",
         server="SELECT 0 AS is_read_only, SYS_CONTEXT('USERENV', 'DB_UNIQUE_NAME') AS server_address, CONCAT(CONCAT(SUBSTR(SYS_CONTEXT('USERENV', 'CON_NAME'), 1, 64), '/'), SUBSTR(SYS_CONTEXT('USERENV', 'CURRENT_SCHEMA'), 1, 64)) AS server_catalog FROM dual",
         is_replica="",
+        adopt_server="",
         largest="MAX(serial_no) KEEP (DENSE_RANK LAST ORDER BY NLSSORT(serial_no, 'NLS_SORT=BINARY'))",
         name="oracle",
         detect="SELECT CASE WHEN SYS_CONTEXT('USERENV', 'CON_NAME') IS NOT NULL THEN 1 ELSE 0 END AS found FROM dual",
@@ -378,8 +396,10 @@ DIALECTS = [
         count_span="SELECT (SELECT COUNT(*) FROM tranca_numbers WHERE counter = :counter AND serial_no BETWEEN :value AND :last AND aborted = 0) AS found FROM tranca_numbers WHERE counter = :marks AND serial_no = :mark",
         delete_marks="DELETE FROM tranca_numbers WHERE counter = :marks AND serial_no < :mark",
         timeline="",
+        started="",
         server="",
         is_replica="",
+        adopt_server="",
         largest="MAX(serial_no)",
         name="generic",
         detect="",
@@ -392,7 +412,7 @@ IS_PLAIN = "SELECT COUNT(*) AS found FROM pg_class WHERE oid = to_regclass('tran
 USE_WITH_SERVER = "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES (:counter, :value, :reservation, 0, :reservedMs) ON CONFLICT DO NOTHING RETURNING CAST(txid_current() AS text) AS id, current_database() || ' ' || tableoid AS place, CAST(xmin AS text) AS writer, CAST(date_part('epoch', pg_postmaster_start_time()) AS text) AS started"
 TRANSACTION_ID = "SELECT COALESCE(CAST(txid_current_if_assigned() AS text), 'none') AS id"
 
-ERROR_CODES = {"writeRefused":["42P01","42S02","1146","ER_NO_SUCH_TABLE","25006","1290","1792","1836","SQLITE_READONLY","MSSQL-3906","ORA-16000","42501","1142","MSSQL-229","ORA-01031"],"duplicateKey":["23505","1062","MSSQL-2601","MSSQL-2627"]}
+ERROR_CODES = {"writeRefused":["42P01","42S02","1146","ER_NO_SUCH_TABLE","25006","1290","1792","1836","SQLITE_READONLY","MSSQL-3906","ORA-16000","42501","1142","MSSQL-229","ORA-01031","ORA-41900"],"duplicateKey":["23505","1062","MSSQL-2601","MSSQL-2627"]}
 
 MISTAKES = {
     "notInTransaction": ("notInTransaction", "the connection of the draw is in no transaction, so the number would not roll back with its document: draw on the connection of the transaction, not on its pool or with autocommit"),

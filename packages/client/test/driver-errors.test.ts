@@ -3,6 +3,7 @@ import { isDuplicateOf, isWriteRefused } from '../src/database/driver-errors.ts'
 
 t.test('only an answer of the database is a refusal', async (t) => {
   const refused = [
+    { code: 'ORA-41900' },
     { code: '25006' },
     { cause: { errno: 1290 } },
     { original: { code: '42501' } },

@@ -184,7 +184,9 @@ function dialect(engine: Engine, own: Pick<Dialect, 'name' | 'detect' | 'use'> &
     server:
       server === "'-'" ? '' : serverOf('0', server, `CONCAT(CONCAT(${catalog}, '/'), ${schema})`) + from,
     isReplica: '',
-    adoptServer: own.isReplica ? `${INSERT} VALUES ('#server', ${server}, :reservation, :reservation, 0)` : '',
+    adoptServer: own.isReplica
+      ? `${INSERT} VALUES ('#server', ${server}, :reservation, :reservation, 0)`
+      : '',
     largest,
     ...own,
   }
@@ -243,7 +245,9 @@ function innodb(
   const table = "table_schema = DATABASE() AND table_name = 'tranca_numbers'"
   const catalog = "COALESCE(DATABASE(), '#')"
   const largest = 'CAST(MAX(CAST(CONVERT(serial_no USING ascii) AS BINARY)) AS CHAR)'
-  const isReadOnly = "CASE WHEN CONCAT(@@read_only) IN ('0', 'OFF') THEN 0 ELSE 1 END"
+  // A reader of Aurora has only the second setting.
+  const isReadOnly =
+    "CASE WHEN CONCAT(@@read_only) IN ('0', 'OFF') AND CONCAT(@@innodb_read_only) IN ('0', 'OFF') THEN 0 ELSE 1 END"
   return dialect(
     { ...engine, place: [server, catalog, "'-'", transaction], largest, text: 'CHAR(20)', first: limited },
     {

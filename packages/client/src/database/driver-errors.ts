@@ -6,7 +6,7 @@ const NO_TABLE = ['42P01', '42S02', '1146', 'ER_NO_SUCH_TABLE']
 /** SQLite has no code for it, and some wrappers of SQL Server and Oracle keep only the message. */
 const NO_TABLE_TEXTS = /no such table|Invalid object name|ORA-00942/
 const READ_ONLY = ['25006', '1290', '1792', '1836', 'SQLITE_READONLY', 'MSSQL-3906', 'ORA-16000']
-const NO_RIGHT = ['42501', '1142', 'MSSQL-229', 'ORA-01031']
+const NO_RIGHT = ['42501', '1142', 'MSSQL-229', 'ORA-01031', 'ORA-41900']
 /** SQLite and Oracle do not name the value. */
 const DUPLICATE_KEY = ['23505', '1062', 'MSSQL-2601', 'MSSQL-2627']
 /** InnoDB's deadlock, and MariaDB's conflict with a snapshot. */
