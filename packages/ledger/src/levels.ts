@@ -150,6 +150,9 @@ export const PERIOD_PREFIX_LEVEL = 6
 /** A binding names the counters that have ended, and an emergency's report about such a counter is kept. */
 export const EMERGENCY_CLOSURE_LEVEL = 8
 
+/** There are two tables only while both answer. Before, another address was enough: see `frozen/table-rule.ts`. */
+export const LONE_TABLE_LEVEL = 8
+
 /** Tables that an entry walks are sorted, so a member that was restored from its rows decides as the others do. */
 export const ORDER_LEVEL = 8
 

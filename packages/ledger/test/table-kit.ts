@@ -45,6 +45,7 @@ export function check(
     reads?: Table
     onWait?: () => void
     database?: number
+    address?: string
     catalog?: string
     readsOnly?: boolean
     ifDue?: boolean

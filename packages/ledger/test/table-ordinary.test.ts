@@ -94,6 +94,7 @@ t.test('a restore that first empties the table still shows its loss', async (t) 
 
 const moves = {
   'another server': [{}, { timeline: '2' }],
+  'another address': [{ address: 'old' }, { address: 'new' }],
   'another catalog': [{ catalog: 'old' }, { catalog: 'new' }],
 } as const
 for (const [name, [before, after]] of Object.entries(moves)) {
@@ -102,7 +103,9 @@ for (const [name, [before, after]] of Object.entries(moves)) {
     const moved = new Set(table)
     const work = () => check(b, table, before)
     work()
-    t.equal(check(a, moved, { ...after, start: 'samePlace', onWait: work }), 'checked')
+    // A physical copy is refused while its original answers.
+    const onWait = 'address' in after ? () => undefined : work
+    t.equal(check(a, moved, { ...after, start: 'samePlace', onWait }), 'checked')
     for (let turn = 0; turn < 3; turn++) {
       post(moved, 5)
       work()
@@ -122,6 +125,34 @@ for (const [name, [before, after]] of Object.entries(moves)) {
     b.do({ op: 'session.close' } as never)
     t.strictSame(troubles(), [])
   })
+}
+
+for (const part of ['address', 'catalog']) {
+  for (const [how, level] of [
+    ['starts', 8],
+    ['runs', 8],
+    ['starts', 7],
+  ] as const) {
+    t.test(`a program ${how} on a backup at another ${part}, at level ${level}`, async (t) => {
+      const { world, a, b, post, view, missing, table } = begin(GAPLESS, level)
+      const backup = new Set(table)
+      post(table, 10)
+      check(a, table, { [part]: 'old' })
+      world.pass(100)
+      const lost = level === 8 ? ['000011..000020'] : []
+      if (how === 'runs') {
+        check(b, backup, { [part]: 'new' })
+        t.strictSame(missing(), [], 'the first table may still answer')
+        a.do({ op: 'session.close' } as never)
+      }
+      check(b, backup, { [part]: 'new', ...(how === 'starts' && { start: 'samePlace' }) })
+      t.strictSame([missing(), view().twinMs === undefined], [lost, level === 8])
+      b.do({ op: 'session.close' } as never)
+      t.strictSame(missing(), lost, 'also after the program has ended')
+      check(world.open('c'), table, { [part]: 'old', start: 'samePlace' })
+      t.strictSame(missing(), [], 'the whole table ends the alarm')
+    })
+  }
 }
 
 t.test('a physical copy is refused, even if it lacks no number', async (t) => {

@@ -1,5 +1,6 @@
+import { isDatabaseAtLevel7 } from '../frozen/table-rule.ts'
 import type { Session } from '../graph.ts'
-import { CAPACITY_LEVEL, PROOF_LEVEL } from '../levels.ts'
+import { CAPACITY_LEVEL, LONE_TABLE_LEVEL, PROOF_LEVEL } from '../levels.ts'
 import type { SessionCommand } from '../operation.ts'
 import { hasServedSince } from '../recovery/interruptions.ts'
 import type { State } from '../state.ts'
@@ -113,8 +114,11 @@ function answer(state: State, session: Session, database: Database, request: Req
   }
   const objection = start && examineStart(state, database, start, task, report)
   if (objection !== undefined) return objection
-  if (!isEmptied(report) && !isDatabase(state, database, report, start !== undefined))
-    return noteOtherTable(state, database, report)
+  const isOwn =
+    core.level < LONE_TABLE_LEVEL
+      ? isDatabaseAtLevel7(state, database, report, start !== undefined)
+      : isDatabase(state, database, report, start && task)
+  if (!isEmptied(report) && !isOwn) return noteOtherTable(state, database, report)
   noteTimeline(state, database, timeline)
   return survey(accept(state, database, task, report, start !== undefined))
 }

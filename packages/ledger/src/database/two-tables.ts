@@ -33,22 +33,33 @@ export function mayLag({ value: { replicatedMs, missingSinceMs = 0 } }: Database
   )
 }
 
-/** Whether the table of this report is the database. */
-export function isDatabase(state: State, database: Database, report: Report, isStart: boolean): boolean {
-  const { observer, latest, lacksLast } = report
-  const { checkedBy, servers = [] } = database.value
+/**
+ * Whether the table of this report is the database. There are two tables only while both answer.
+ *
+ * @param start the task, if the program is starting
+ */
+export function isDatabase(state: State, database: Database, report: Report, start?: Task): boolean {
+  const { observer, latest, lacksLast, hasLost } = report
+  const { checkedBy, other, mark = 0, servers = [] } = database.value
   if (!isBehind(report) || checkedBy === undefined) return true
-  // It has got the latest document, or the program that has stored that document misses it.
-  if (latest && (latest.isFound ? latest.isNew : database.latest?.session === observer.session)) return true
+  // Only it has the latest document, or the program that has stored that document misses it.
+  if (latest && (latest.isFound ? latest.isNew || hasLost : database.latest?.session === observer.session))
+    return true
   // A server that was never seen has taken over.
   if (!servers.includes(observer.timeline)) return true
   // This program has itself seen the mark that it misses now.
   if (lacksLast && checkedBy.session === observer.session) return true
-  if (differ(checkedBy, observer, 'timeline', 'address', 'catalog')) return false
-  // The same table has gone back. A client of 0.3.0 does not name its catalog, so the one that has seen the mark decides, if it runs.
+  // All programs were asked to check, and none has answered for the first table.
+  if (start !== undefined && start.step >= WAITS_MAX && mark <= start.beganMs) return true
+  if (differ(checkedBy, observer, 'timeline')) return false
+  // A worker that has answered beside the database does not take over in the night.
   const isAlone =
-    !state.sessions.table.has(checkedBy.session) && otherTable(state, database, observer.seenMs) === undefined
-  return isStart || (lacksLast && (isAlone || (checkedBy.catalog !== '-' && observer.catalog !== '-')))
+    !state.sessions.table.has(checkedBy.session) && (other === undefined || other.sinceMs > checkedBy.seenMs)
+  if (differ(checkedBy, observer, 'address', 'catalog')) return isAlone
+  // The same table has gone back. A client of 0.3.0 does not name its catalog, so the one that has seen the mark decides, if it runs.
+  return (
+    start !== undefined || (lacksLast && (isAlone || (checkedBy.catalog !== '-' && observer.catalog !== '-')))
+  )
 }
 
 /** Remembers a table that is not the database. */
