@@ -110,7 +110,8 @@ await trancaJson(
 cluster.startMember(1)
 await cluster.whenServing()
 
-const set = ['sequence', 'set', '--reason', 'restored from the backup', '--tables']
+const unanswered = ['sequence', 'set', '--reason', 'restored from the backup', '--tables']
+const set = unanswered.toSpliced(2, 0, '--answer', 'latest=yes')
 async function release(...args: string[]) {
   const { released, remaining, accepted } = await askJson(...set, ...args)
   const shown = (rows: Record<string, string>[], last: string) =>
@@ -144,6 +145,13 @@ await t.test('an output that is cut off or changed releases nothing', async (t) 
       stderr,
     })
   t.equal((await askJson('sequence', 'list', '--held')).length, 5)
+})
+
+await t.test('tables for which neither a person nor a client vouches release nothing', async (t) => {
+  t.match(await ask(...unanswered, fileOf(NORTH), fileOf(SOUTH), '--all-databases', '--accept', '--yes'), {
+    code: exitCodes.refused,
+    stdout: /tax\sauthority.*latest=yes.*production +nf [ -]+0008.*Released: 0\./s,
+  })
 })
 
 await t.test('with a database left out, only the counters without a trace of it are released', async (t) => {

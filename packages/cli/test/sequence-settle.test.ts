@@ -110,7 +110,7 @@ await t.test('neither --yes nor a nightly repair vouches for a list', needsPosix
   ]
   t.match(await startProcess('sh', ['-c', 'cat "$0" | "$@"', ...args], cluster.surroundings).ended, {
     code: exitCodes.usage,
-    stdout: /may be old.*nf\/0101: the last number is 0005.*--answer complete=ANSWER/s,
+    stdout: /may be old.*nf\/0101: the largest known number is 0005.*--answer latest=ANSWER/s,
   })
   await ask(
     'sequence',
@@ -135,6 +135,10 @@ await t.test('a person answers, sees the plan and agrees; then nothing is refuse
   }
   t.match(await talk(''), { code: exitCodes.usage, unused: 0 })
   t.match(await talk('yes', 'yes', 'no'), { code: exitCodes.refused, said: /Nothing was changed/, unused: 0 })
+  t.match(await talk('no', 'yes', '8', '', '4', 'no', 'no'), {
+    said: /tax authority.*Plan:.*0101: issue numbers again, after 0005.*after 0008.*cte\/0101: continue after 4.*orders is held/s,
+    unused: 0,
+  })
   t.match(await talk('yes', 'sim', 'y'), { code: 0, said: /Plan:.*after 0005.*Nothing is left/s, unused: 0 })
   const history = (await ask('history')).stdout
   t.match(await talk(), { code: 0 })

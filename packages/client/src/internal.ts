@@ -28,6 +28,7 @@ export { whenIdle } from './reconcile/settle/evidence.ts'
 export { gatherFacts } from './reconcile/settle/gather.ts'
 export { namespacesInUse } from './reconcile/settle/in-use.ts'
 export { planSettlement } from './reconcile/settle/plan.ts'
+export { UNATTENDED } from './reconcile/settle/plan-last.ts'
 export type {
   Answers,
   Line,

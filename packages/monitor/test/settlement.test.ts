@@ -79,7 +79,8 @@ await t.test('two files, one of them in UTF-16, put the numbers right', async (t
     Buffer.from(`\ufeff${listOf(documents.slice(7))}`, 'utf16le'),
   ])
   const first = await admin('plan', { id })
-  t.strictSame([first.rows, first.steps.total, first.questions[0].id], [17, 0, 'complete'])
+  t.strictSame([first.rows, first.steps.total, first.questions[0].id], [17, 0, 'latest'])
+  t.has(first.lastNumbers[0], { id: 'last:production/nf/0101', known: '0000005', hasEvidence: true })
   const { version, steps } = await admin('plan', { id, answers })
   t.has(await admin('apply', { id, version: first.version }), { type: 'planGone' }, 'not the last plan')
   t.has(await admin('apply', { id, version }), {

@@ -1,12 +1,24 @@
-import { type CounterName, listCountersOf, listNamespaces, whenIdle } from '@tranca/client/internal'
+import {
+  type CounterName,
+  gatherWhenCounted,
+  listCountersOf,
+  listNamespaces,
+  planSettlement,
+  UNATTENDED,
+  whenIdle,
+} from '@tranca/client/internal'
+import { counterKey } from '@tranca/protocol'
 import { printable } from '@tranca/tool'
+import { yesOrNo } from '../confirm.ts'
 import type { Context } from '../context.ts'
-import { Exit } from '../errors.ts'
+import { Exit, usage } from '../errors.ts'
 import { exitCodes } from '../exit-codes.ts'
 import { LONG_WORK } from '../numbering/batches.ts'
 import { readNumberTables } from '../numbering/number-tables.ts'
+import { readerIn } from '../numbering/reader.ts'
 import { release } from '../numbering/release.ts'
-import { largestOf, planReleases, type Remaining } from '../numbering/release-plan.ts'
+import { largestOf, planReleases, type Release, type Remaining } from '../numbering/release-plan.ts'
+import { SettleDialog } from '../numbering/settle-dialog.ts'
 import { wrapped } from '../numbering/wrapped.ts'
 import { warnOfMore } from '../pages.ts'
 import type { TextKey, TextValues } from '../texts/index.ts'
@@ -51,10 +63,14 @@ export async function releaseHeld(
     readonly reason: string
     readonly hasAllDatabases: boolean
     readonly accepts: boolean
+    readonly answer: string | undefined
+    readonly yes: boolean
   },
 ): Promise<void> {
   const { owner } = context
-  const { files, reason, hasAllDatabases, accepts } = options
+  const { files, reason, hasAllDatabases, accepts, answer: text, yes } = options
+  const answer = yesOrNo(/^latest=(.*)$/.exec(text ?? '')?.[1] ?? '')
+  if (text !== undefined && answer === undefined) throw usage(context.texts.get('held.badAnswer', { text }))
   const tables = await readNumberTables(context, files)
   const namespaces = await namespacesOf(context, options.namespace)
   const plan = await context.withAdmin((admin) =>
@@ -62,10 +78,16 @@ export async function releaseHeld(
   )
   // With one namespace, a key without a namespace is most likely of another one.
   const remaining = plan.remaining.filter((one) => one.namespace !== '' || options.namespace === undefined)
+  const held = plan.releases.filter(({ isHeld }) => isHeld)
+  const unconfirmed = new Set(await unconfirmedOf(context, held, answer, yes))
+  for (const one of unconfirmed) {
+    const { namespace, name, scope } = one
+    remaining.push({ namespace, name, scope, last: largestOf(one), obstacle: 'unconfirmed' })
+  }
   const released: Released[] = []
   const accepted: string[] = []
   for (const namespace of namespaces) {
-    const counters = plan.releases.filter((one) => one.namespace === namespace)
+    const counters = plan.releases.filter((one) => one.namespace === namespace && !unconfirmed.has(one))
     const isAccepted = accepts && !remaining.some((one) => [namespace, ''].includes(one.namespace))
     if (counters.length === 0 && !isAccepted) continue
     const session = await context.connect({ ...LONG_WORK, namespace })
@@ -89,6 +111,38 @@ export async function releaseHeld(
   const outcome = { released, remaining, accepted }
   context.out.data(outcome, () => show(context, outcome))
   if (remaining.length > 0) throw new Exit(exitCodes.refused)
+}
+
+/** A table is only a lower bound. Without a person, the plan of `--settle --yes` decides. */
+async function unconfirmedOf(
+  context: Context,
+  held: readonly Release[],
+  answer: string | undefined,
+  yes: boolean,
+): Promise<readonly Release[]> {
+  if (held.length === 0) return []
+  const dialog = new SettleDialog(context, held.length, yes)
+  if (answer !== undefined || dialog.canAsk) {
+    const about = held.map(
+      (one) =>
+        ({
+          code: 'lastNumber',
+          name: `${one.namespace}/${one.name}`,
+          scope: one.scope,
+          value: largestOf(one),
+        }) as const,
+    )
+    return (answer ?? (await dialog.answerTo({ code: 'latest', takes: 'yesNo', about }))) === 'yes'
+      ? []
+      : held
+  }
+  const vouched = new Map<string, string>()
+  for (const namespace of new Set(held.map((one) => one.namespace))) {
+    const facts = await context.withAdmin((admin) => gatherWhenCounted(readerIn(admin, namespace)))
+    for (const step of planSettlement(facts, UNATTENDED).steps)
+      if (step.code === 'release') vouched.set(counterKey(namespace, step.name, step.scope), step.value)
+  }
+  return held.filter((one) => vouched.get(counterKey(one.namespace, one.name, one.scope)) !== largestOf(one))
 }
 
 function namespacesOf(context: Context, only: string | undefined): Promise<string[]> | string[] {

@@ -4,6 +4,7 @@ import { printable } from '@tranca/tool'
 import { confirm } from '../confirm.ts'
 import type { Context } from '../context.ts'
 import { complaint, usage } from '../errors.ts'
+import { refuseGiven } from '../given-options.ts'
 import { LONG_WORK } from '../numbering/batches.ts'
 import type { Planned } from '../numbering/plan.ts'
 import { counterKey } from '../numbering/table.ts'
@@ -32,6 +33,7 @@ export type SetOptions = ScopeOptions &
     readonly accept?: boolean
     readonly yes?: boolean
     readonly tables?: readonly string[]
+    readonly answer?: string
     readonly allDatabases?: boolean
     readonly namespace?: string
   }
@@ -55,8 +57,11 @@ export async function setSequences(
       reason,
       hasAllDatabases,
       accepts: options.accept === true,
+      answer: options.answer,
+      yes: options.yes === true,
     })
   }
+  refuseGiven(options, ['answer'], 'onlyWith', '--tables')
   if (hasAllDatabases) throw usage(context.texts.get('held.needsTables'))
   if (options.file === undefined && options.accept !== true) {
     if (name === undefined || value === undefined)

@@ -12,6 +12,7 @@ import {
   type SettlementFacts,
   type SettlementPlan,
   type Step,
+  UNATTENDED,
   whenIdle,
 } from '@tranca/client/internal'
 import { shellWord } from '@tranca/tool/sentences'
@@ -67,7 +68,7 @@ export async function settle(
 async function settleAll(context: Context, options: ReconcileFlags, args: readonly string[]): Promise<void> {
   const { yes, reason } = options
   refuseGiven(options, ['to', 'forget'], 'notWith', '--settle')
-  const given = answersOf(context, options)
+  const given = { ...answersOf(context, options), ...(yes && UNATTENDED) }
   const dialog = new SettleDialog(context, rowLimit(options.limit), yes === true)
   const outcomes: Outcome[] = []
   const all = await context.withAdmin((admin) => gather(context, admin, options, args))

@@ -113,6 +113,7 @@ export function addSequence(kit: Kit, program: Command): void {
         ['--file <csv>', 'option.numbersFile'],
         ['--tables <files...>', 'option.numberTables'],
         ['--all-databases', 'option.allDatabases'],
+        ['--answer <id=value>', 'option.tablesAnswer'],
         ['--accept', 'option.accept'],
         ['--yes', 'option.yes'],
         ...scopeOptions,

@@ -15,7 +15,7 @@ import { reaches } from '@tranca/protocol/internal'
 import { type CounterRows, type NumberTables, UNPRUNED_MS } from './number-tables.ts'
 import { isCovered, type Range, runsOf } from './runs.ts'
 
-// Decides which counters the tables `tranca_numbers` can release after a restore. Nothing here changes the cluster.
+// Finds what the files of the tables `tranca_numbers` know of each counter, and what they lack. Nothing here changes the cluster.
 
 type Doubt = ResultOf<'sequence.inDoubt'>['numbers'][number]
 
@@ -28,8 +28,16 @@ type Doubt = ResultOf<'sequence.inDoubt'>['numbers'][number]
  * - `holes`: numbers below the largest one are in no table, so a database may be missing.
  * - `misfit`: a table has a number that the sequence cannot issue.
  * - `unknown`: the cluster does not have its sequence, or its key does not show its names.
+ * - `unconfirmed`: nobody has said that its largest number is the last one.
  */
-export type Obstacle = 'noRows' | 'otherDatabase' | 'tableBehind' | 'holes' | 'misfit' | 'unknown'
+export type Obstacle =
+  | 'noRows'
+  | 'otherDatabase'
+  | 'tableBehind'
+  | 'holes'
+  | 'misfit'
+  | 'unknown'
+  | 'unconfirmed'
 
 export interface Remaining extends CounterName {
   /** The largest number that the cluster or a table has. */

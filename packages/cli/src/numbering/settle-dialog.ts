@@ -43,20 +43,37 @@ export class SettleDialog {
       const question = questionsOf(plan, facts).find(({ id }) => !asked.has(id))
       if (question === undefined) break
       asked.add(question.id)
-      this.#write('\n')
-      this.#lines([...plan.refusals.filter(({ code }) => code !== 'unproven'), ...question.about])
-      this.#write(wrapped(this.#textOf(question)))
-      const typed = (await this.#ask(this.#context.texts.get(`settle.prompt.${question.takes}`))).trim()
-      const answer = question.takes === 'number' ? typed || undefined : yesOrNo(typed)
+      const answer = await this.answerTo(
+        question,
+        plan.refusals.filter(({ code }) => code !== 'unproven'),
+      )
       if (answer !== undefined) answers[question.id] = answer
       plan = planSettlement(facts, answers)
       if (
         plan.refusals.length > 0 &&
+        question.code !== 'last' &&
         (answer === undefined || (answer === 'no' && DECISIVE.has(question.code)))
       )
         break
     }
     return { plan, answers }
+  }
+
+  /** Undefined: the person does not know, or nobody can be asked. */
+  async answerTo(
+    question: SettlementLine & Pick<Question, 'takes' | 'about'>,
+    causes: readonly SettlementLine[] = [],
+  ): Promise<string | undefined> {
+    if (this.#ask === undefined) return undefined
+    const { code, takes, about } = question
+    this.#write('\n')
+    this.#lines([...causes, ...about])
+    this.#write(wrapped(this.#textOf(question)))
+    const known = code === 'last' && about[0]!.code !== 'noEvidence' ? about[0]!.value : undefined
+    const prompt = code === 'latest' ? code : known === undefined ? takes : 'known'
+    const typed = (await this.#ask(this.#context.texts.get(`settle.prompt.${prompt}`))).trim()
+    if (takes === 'yesNo') return yesOrNo(typed)
+    return (yesOrNo(typed) === 'yes' && known) || typed || undefined
   }
 
   async agrees(): Promise<boolean> {
@@ -87,7 +104,8 @@ export class SettleDialog {
       this.section('settle.open', open)
     }
     if (plan.isListWrong) {
-      this.#showWaysOut(plan)
+      for (const { id } of plan.questions.slice(0, 1))
+        this.say('settle.gone', { answer: shellWord(`${id}=NUMBERS`) })
       return
     }
     const all = questionsOf(plan, facts)
@@ -104,26 +122,25 @@ export class SettleDialog {
       )
       this.command('settle.answer', [...again, ...answers])
     }
-    const last = plan.questions.find(({ code }) => code === 'last')
-    if (last !== undefined && refusals.length > 0 && questions.every(({ code }) => code === 'nothingNew'))
-      this.say('settle.later', { answer: shellWord(`${last.id}=NUMBER`) })
+    const lasts = plan.questions.filter(({ code }) => code === 'last')
+    const unknown = lasts.filter(({ about }) => about[0]!.code === 'noEvidence')
+    this.section(
+      'settle.noEvidence',
+      unknown.filter((one) => !questions.includes(one)).flatMap(({ about }) => about),
+    )
+    if (lasts.length > 0 && (unknown.length > 0 || questions.some(({ code }) => code === 'latest'))) {
+      this.#write('\n')
+      this.say('settle.later', { answer: shellWord(`${(unknown[0] ?? lasts[0]!).id}=NUMBER`) })
+      const flag = printable(`-n ${shellWord(namespace)}`)
+      this.#write(`  tranca sequence list --held --export csv ${flag} > last.csv\n`)
+      this.#write(`  tranca sequence set --file last.csv --reason TEXT ${flag}\n`)
+    }
     if (needs === undefined || refusals.length > 0) return
     this.#write('\n')
     this.say('settle.query')
     for (const line of needs.query.split('\n')) this.#write(`  ${printable(line)}\n`)
     this.command('settle.next', ['documents.txt', '--settle', `-n ${shellWord(namespace)}`])
-    if (open.some(({ code }) => code === 'closed'))
-      this.say(this.canAsk ? 'settle.newOnes' : 'settle.newOnesInScript')
-  }
-
-  #showWaysOut({ questions }: SettlementPlan): void {
-    for (const [code, key, value] of [
-      ['last', 'settle.noDocuments', 'NUMBER'],
-      ['goneNumbers', 'settle.gone', 'NUMBERS'],
-    ] as const) {
-      const question = questions.find((one) => one.code === code)
-      if (question !== undefined) this.say(key, { answer: shellWord(`${question.id}=${value}`) })
-    }
+    if (open.some(({ code }) => code === 'closed')) this.say('settle.newOnes')
   }
 
   command(key: TextKey, words: readonly string[]): void {
@@ -157,7 +174,7 @@ export class SettleDialog {
   }
 }
 
-/** Documents are better than a number from memory. So that is asked only of a counter that was named, or that a list has left held. */
+/** Documents are better than a number from memory. So that is asked only after a no, or of a counter that was named, or that a list has left held. */
 function questionsOf(
   { questions, open }: SettlementPlan,
   { documents, selection }: SettlementFacts,
@@ -168,7 +185,10 @@ function questionsOf(
       .map(({ name, scope }) => JSON.stringify([name, scope])),
   )
   const isNamed = (documents ?? selection.name) !== undefined
+  const isAnswered = questions.every(({ code }) => code !== 'latest')
   return questions.filter(
-    ({ code, name, scope }) => code !== 'last' || (isNamed && held.has(JSON.stringify([name, scope]))),
+    ({ code, name, scope, about }) =>
+      code !== 'last' ||
+      (held.has(JSON.stringify([name, scope])) && (about[0]!.code === 'noEvidence' ? isNamed : isAnswered)),
   )
 }

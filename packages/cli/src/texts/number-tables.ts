@@ -4,7 +4,12 @@ export const numberTablesEn = {
     'release held counters of all namespaces by the table tranca_numbers: one file for each database, or - for a pipe; each is the output of SELECT * FROM tranca_numbers, with its count of rows',
   'option.allDatabases':
     'with --tables: no database is missing, so a number that no table has was never used',
+  'option.tablesAnswer':
+    'with --tables: latest=yes says that the largest known numbers are the last ones, also at the tax authority',
   'column.unused': 'UNUSED',
+  'held.badAnswer': "--answer: '{text}', expected latest=yes or latest=no",
+  'held.unconfirmed':
+    "Still held, because a table may have gone back too. LAST is the largest known number. Is this the last one, also at the tax authority, and counting canceled documents? If so, run the command again with --answer latest=yes. To give a larger one, run 'tranca sequence reconcile --settle'.",
   'held.advice': '\nTo release them, run: tranca sequence reconcile --settle{namespace:options}',
   'held.exported':
     'These values are only what the cluster remembers. Replace each one with the largest number in the ERP before you use the file.',
@@ -49,7 +54,12 @@ export const numberTablesPtBr: Readonly<Record<keyof typeof numberTablesEn, stri
     'libera os contadores retidos de todos os namespaces pela tabela tranca_numbers: um arquivo para cada banco, ou - para um pipe; cada um é a saída de SELECT * FROM tranca_numbers, com a contagem de linhas',
   'option.allDatabases':
     'com --tables: não falta nenhum banco, então um número que nenhuma tabela tem nunca foi usado',
+  'option.tablesAnswer':
+    'com --tables: latest=yes diz que os maiores números conhecidos são os últimos, também na Sefaz',
   'column.unused': 'SEM USO',
+  'held.badAnswer': "--answer: '{text}', esperava-se latest=yes ou latest=no",
+  'held.unconfirmed':
+    "Ainda retidos, porque uma tabela também pode ter voltado no tempo. ÚLTIMO é o maior número conhecido. Este é o último, também na Sefaz, e contando os documentos cancelados? Se for, repita o comando com --answer latest=yes. Para informar um maior, execute 'tranca sequence reconcile --settle'.",
   'held.advice': '\nPara liberá-los, execute: tranca sequence reconcile --settle{namespace:options}',
   'held.exported':
     'Estes valores são só o que o cluster lembra. Troque cada um pelo maior número do ERP antes de usar o arquivo.',

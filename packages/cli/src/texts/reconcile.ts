@@ -25,6 +25,8 @@ export const reconcileEn = {
   'settle.plan': 'Plan:',
   'settle.ask': 'Apply this plan?',
   'settle.prompt.yesNo': 'yes, no, or Enter if you do not know: ',
+  'settle.prompt.latest': 'yes for all, no if one is larger, or Enter if you do not know: ',
+  'settle.prompt.known': 'The number, yes for the known one, or Enter if you do not know: ',
   'settle.prompt.number': 'The number, or Enter if you do not know: ',
   'settle.done': 'Steps applied: {count}. The numbers were compared again.',
   'settle.gaps':
@@ -38,16 +40,14 @@ export const reconcileEn = {
     'Only a person can know that. Answer at a terminal without --yes, or put yes or no for ANSWER, and the number for NUMBER:',
   'settle.gone':
     'If you have looked numbers up in the ERP and no document has them, name them as 7 or 7,9..12 with --answer {answer}.',
-  'settle.noDocuments':
-    'If that company has archived all of its documents, name its last number with --answer {answer}.',
+  'settle.noEvidence': 'These counters need their documents, or their last number from you:',
   'settle.interrupted': 'Interrupted. It is safe to repeat the command: it does what is left.',
-  'settle.later': 'If the ERP has lost the last documents, name the last number with --answer {answer}.',
+  'settle.later':
+    'Give the last number of a counter with --answer {answer}. For many counters, export one file, correct its numbers, and load it:',
   'settle.query':
     'The documents of the ERP decide the rest. Put in the names of your tables and columns, and run this query on each database. Include canceled documents, and keep the count of rows (mariadb -vv):',
   'settle.next': 'Save its output as documents.txt (one file for each database), and run:',
   'settle.newOnes': 'Add to the query each sequence that the ERP began after the backup.',
-  'settle.newOnesInScript':
-    'Add to the query each sequence that the ERP began after the backup. If the list is new, and has every sequence up to its last document, a script says so with: --yes --answer complete=yes --answer nothingNew=yes',
   'settle.more': 'More lines: {count}. --limit shows them.',
   'settle.doubts': 'To settle those that stay: tranca sequence reconcile --settle{namespace:options}',
   'settle.noList': 'No list of documents was given, so none was compared.',
@@ -150,6 +150,8 @@ export const reconcilePtBr: Readonly<Record<keyof typeof reconcileEn, string>> =
   'settle.plan': 'Plano:',
   'settle.ask': 'Aplicar este plano?',
   'settle.prompt.yesNo': 'sim, não, ou Enter se não souber: ',
+  'settle.prompt.latest': 'sim para todos, não se algum for maior, ou Enter se não souber: ',
+  'settle.prompt.known': 'O número, sim para o conhecido, ou Enter se não souber: ',
   'settle.prompt.number': 'O número, ou Enter se não souber: ',
   'settle.done': 'Passos aplicados: {count}. Os números foram comparados de novo.',
   'settle.gaps':
@@ -163,16 +165,14 @@ export const reconcilePtBr: Readonly<Record<keyof typeof reconcileEn, string>> =
     'Só uma pessoa pode saber isso. Responda em um terminal, sem --yes, ou troque ANSWER por sim ou não, e NUMBER pelo número:',
   'settle.gone':
     'Se você procurou números no ERP e nenhum documento os tem, informe-os como 7 ou 7,9..12 com --answer {answer}.',
-  'settle.noDocuments':
-    'Se essa empresa arquivou todos os documentos, informe o último número dela com --answer {answer}.',
+  'settle.noEvidence': 'Estes contadores precisam dos documentos, ou de que você informe o último número:',
   'settle.interrupted': 'Interrompido. É seguro repetir o comando: ele faz o que falta.',
-  'settle.later': 'Se o ERP perdeu os últimos documentos, informe o último número com --answer {answer}.',
+  'settle.later':
+    'Informe o último número de um contador com --answer {answer}. Para muitos contadores, exporte um arquivo, corrija os números e carregue-o:',
   'settle.query':
     'Os documentos do ERP decidem o resto. Use os nomes das suas tabelas e colunas e execute esta consulta em cada banco. Inclua os documentos cancelados e mantenha a contagem de linhas (mariadb -vv):',
   'settle.next': 'Salve a saída como documents.txt (um arquivo por banco) e execute:',
   'settle.newOnes': 'Acrescente à consulta cada sequência que o ERP iniciou depois do backup.',
-  'settle.newOnesInScript':
-    'Acrescente à consulta cada sequência que o ERP iniciou depois do backup. Se a lista é nova e tem todas as sequências até o último documento, um script diz isso com: --yes --answer complete=yes --answer nothingNew=yes',
   'settle.more': 'Outras linhas: {count}. --limit as mostra.',
   'settle.doubts': 'Para acertar os que ficarem: tranca sequence reconcile --settle{namespace:options}',
   'settle.noList': 'Nenhuma lista de documentos foi informada, por isso nenhuma foi comparada.',

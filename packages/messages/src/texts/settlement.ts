@@ -32,7 +32,7 @@ const { say } = catalog(
     lacksNewest:
       '{counter}: the list lacks the newest numbers in use, {numbers}. It may be old or cut off, or lack a database. If a new list lacks them too, the database has lost them.',
     lacksCommitted:
-      '{counter}: a database has committed {numbers}, and the list ends before that. So it is old or cut off, or lacks a database. Run the query again.',
+      '{counter}: a database has committed numbers that the list lacks, within {numbers}. The list is old or cut off, or lacks a database or the canceled documents. Make a new one.',
     lostToo:
       '{counter}: the list lacks {numbers}. A database went back in time, and has probably lost these documents too.',
     lacksNumbers:
@@ -41,8 +41,6 @@ const { say } = catalog(
       '{counter}: the list has no document of this counter, which has issued {numbers}. It may be that of another branch or database.',
     lacksDatabase:
       '{counter}: the list lacks {numbers}, and seems to be from only one of two databases. Add the documents of database {database}.',
-    otherCompany:
-      "{counter}: the list is that of another company ('{value}'), and has no document of this one. Give the documents of all companies, or choose the company to settle.",
     neverIssued:
       '{counter}: the list has {numbers}, which this counter never issued. It may be that of another company or sequence.',
     farAhead:
@@ -50,7 +48,7 @@ const { say } = catalog(
     lostZeros:
       '{counter}: this company or branch is new, and its code is shorter than the others. A spreadsheet may have cut its zeros.',
     overlaps: '{counter}: the files repeat {numbers}. They may be from the same database.',
-    unproven: 'The list may be old, or lack a database: no table and no client proves that it is complete.',
+    unproven: 'The list may be old, or lack documents. Only a person can know that.',
     badAnswer: "'{value}' is no answer to its question: expected yes, no, or a number of the counter.",
 
     held: '{counter} is held, and issues no numbers until its last one is known.',
@@ -97,10 +95,8 @@ const { say } = catalog(
       "{counter}: no document is known for {numbers}. Below feature level 7, these gaps keep the kind 'lost', and are exported only on request.",
 
     rows: 'How many rows did the query tool report?',
-    complete:
-      'Was the list made just now, from all databases of the ERP? Where a last number is shown, say yes only if no later one has left the company.',
-    latest:
-      'The tables and clients know no later numbers than these, but a database may be missing or may have gone back too. Are you sure that no document has a later one?',
+    complete: 'Was the list made just now, from all databases of the ERP, and with the canceled documents?',
+    latest: 'Is this the last one, also at the tax authority, and counting canceled documents?',
     archived: 'Are the documents with these numbers archived, or left out on purpose?',
     gone: 'Are you sure that no database and no archive has documents with these numbers, so that they become gaps?',
     goneNumbers:
@@ -118,13 +114,14 @@ const { say } = catalog(
     accepted: "{counter}: has the receiver accepted the document '{document}' with the number {value}?",
     claim:
       '{counter}: a client reports {value}, far beyond all other numbers. Has a real document had that number?',
-    last: '{counter}: what is the largest number that any document has had (0 for none)?',
+    last: '{counter}: what is the last number, also at the tax authority, and counting canceled documents (0 for none)?',
 
     numbers: '{counter}: {numbers}',
     onDocument: '{counter}: documents have {numbers}',
     noDocument: '{counter}: no document has {numbers}',
-    lastNumber: '{counter}: the last number is {value}',
-    noNumber: '{counter}: no number is in use',
+    lastNumber: '{counter}: the largest known number is {value}',
+    noEvidence: '{counter}: nothing shows what came after {value}',
+    noNumber: '{counter}: no number is known',
     sequence: 'known: {counter}',
   },
   {
@@ -155,7 +152,7 @@ const { say } = catalog(
     lacksNewest:
       '{counter}: faltam na lista os números mais novos em uso, {numbers}. Ela pode ser antiga, estar cortada ou não incluir um banco. Se também faltam em uma lista nova, o banco os perdeu.',
     lacksCommitted:
-      '{counter}: um banco fez o commit de {numbers}, e a lista termina antes. Logo, ela é antiga, está cortada ou não inclui um banco. Execute a consulta de novo.',
+      '{counter}: um banco fez o commit de números que faltam na lista, na faixa {numbers}. Ela é antiga, está cortada, ou não inclui um banco ou os documentos cancelados. Gere uma nova.',
     lostToo:
       '{counter}: a lista não tem {numbers}. Um banco voltou no tempo e provavelmente perdeu também esses documentos.',
     lacksNumbers:
@@ -164,8 +161,6 @@ const { say } = catalog(
       '{counter}: a lista não tem nenhum documento deste contador, que emitiu {numbers}. Ela pode ser de outra filial ou de outro banco.',
     lacksDatabase:
       '{counter}: a lista não tem {numbers} e parece vir de só um de dois bancos. Acrescente os documentos do banco {database}.',
-    otherCompany:
-      "{counter}: a lista é de outra empresa ('{value}') e não tem nenhum documento desta. Informe os documentos de todas as empresas, ou escolha a empresa a acertar.",
     neverIssued:
       '{counter}: a lista tem {numbers}, que este contador nunca emitiu. Ela pode ser de outra empresa ou sequência.',
     farAhead:
@@ -173,8 +168,7 @@ const { say } = catalog(
     lostZeros:
       '{counter}: esta empresa ou filial é nova, e o código é mais curto que os outros. Uma planilha pode ter cortado os zeros.',
     overlaps: '{counter}: os arquivos repetem {numbers}. Eles podem vir do mesmo banco.',
-    unproven:
-      'A lista pode ser antiga ou não incluir um banco: nenhuma tabela e nenhum cliente prova que ela está completa.',
+    unproven: 'A lista pode ser antiga, ou podem faltar documentos nela. Só uma pessoa pode saber isso.',
     badAnswer: "'{value}' não responde à pergunta: esperava-se yes, no ou um número do contador.",
 
     held: '{counter} está retido e não emite números até que se saiba qual foi o último.',
@@ -220,10 +214,8 @@ const { say } = catalog(
       "{counter}: não se conhece documento com {numbers}. Abaixo do nível de recursos 7, essas lacunas mantêm o tipo 'lost' e só são exportadas a pedido.",
 
     rows: 'Quantas linhas a ferramenta de consulta informou?',
-    complete:
-      'A lista foi gerada agora, de todos os bancos do ERP? Onde aparece um último número, só diga sim se nenhum posterior saiu da empresa.',
-    latest:
-      'As tabelas e os clientes não conhecem números posteriores a estes, mas um banco pode estar faltando ou também ter voltado no tempo. Tem certeza de que nenhum documento tem um número posterior?',
+    complete: 'A lista foi gerada agora, de todos os bancos do ERP, e com os documentos cancelados?',
+    latest: 'Este é o último, também na Sefaz, e contando os documentos cancelados?',
     archived: 'Os documentos com estes números foram arquivados, ou deixados de fora de propósito?',
     gone: 'Tem certeza de que nenhum banco e nenhum arquivo morto tem documentos com estes números, de modo que eles virem lacunas?',
     goneNumbers:
@@ -241,13 +233,14 @@ const { say } = catalog(
     accepted: "{counter}: o destinatário aceitou o documento '{document}' com o número {value}?",
     claim:
       '{counter}: um cliente informa {value}, muito além de todos os outros números. Algum documento real teve esse número?',
-    last: '{counter}: qual é o maior número que algum documento já teve (0 se nenhum)?',
+    last: '{counter}: qual é o último número, também na Sefaz, e contando os documentos cancelados (0 se nenhum)?',
 
     numbers: '{counter}: {numbers}',
     onDocument: '{counter}: há documentos com {numbers}',
     noDocument: '{counter}: nenhum documento tem {numbers}',
-    lastNumber: '{counter}: o último número é {value}',
-    noNumber: '{counter}: nenhum número está em uso',
+    lastNumber: '{counter}: o maior número conhecido é {value}',
+    noEvidence: '{counter}: nada mostra o que veio depois de {value}',
+    noNumber: '{counter}: nenhum número é conhecido',
     sequence: 'conhecido: {counter}',
   },
 )

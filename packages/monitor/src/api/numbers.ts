@@ -1,6 +1,7 @@
 import type { ResultOf } from '@tranca/client'
 import type { SettlementPlan } from '@tranca/client/internal'
 import type { Counter, Doubt, Gap, ShownCounter } from '../server/names.ts'
+import type { LastNumber } from './settlement.ts'
 
 /** issued = documented + declared + open */
 export type Balance = Readonly<Record<'issued' | 'documented' | 'declared' | 'open', number>>
@@ -22,7 +23,7 @@ export type OpenRow = {
   /** The last day for the tax authority. */
   readonly dueMs?: number
 } & (
-  | { readonly kind: 'held'; readonly held: SettlementPlan['held'][number]; readonly hasProof: boolean }
+  | { readonly kind: 'held'; readonly held: SettlementPlan['held'][number] }
   | {
       readonly kind: 'planned'
       readonly code: string
@@ -35,9 +36,9 @@ export type OpenRow = {
 /** What a settlement would find in one namespace. */
 export interface NamespaceSummary {
   readonly namespace: string
-  /** Changes that need no list, and the held counters that they release. */
+  /** Changes that need no list. */
   readonly steps: number
-  readonly proven: number
+  readonly lastNumbers: readonly LastNumber[]
   readonly open: number
   readonly names: readonly string[]
   readonly needs: SettlementPlan['needs']

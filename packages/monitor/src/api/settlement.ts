@@ -43,12 +43,22 @@ export interface QuestionView
   readonly about: Lines
 }
 
+/** A held counter that waits for its last number. */
+export interface LastNumber extends Pick<SettlementPlan['held'][number], 'name' | 'scope'> {
+  /** The key of its answer. */
+  readonly id: string
+  readonly known: string
+  /** Otherwise `known` is not proposed. */
+  readonly hasEvidence: boolean
+}
+
 export interface PlanView extends Record<'refusals' | 'steps' | 'open' | 'notes', Lines> {
   /** Only the plan that the person has seen is applied. */
   readonly version: number
   readonly rows: number | undefined
   readonly unusedColumns: readonly string[]
   readonly questions: readonly QuestionView[]
+  readonly lastNumbers: readonly LastNumber[]
   readonly held: SettlementPlan['held']
 }
 

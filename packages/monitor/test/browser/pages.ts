@@ -184,11 +184,20 @@ await t.test('after a restore: open Numbers, choose the list, apply the plan', a
   await card.getByRole('link', { name: 'Open Numbers' }).click()
   await page.getByText('Held: what is the largest number of orders').waitFor()
   await check('held counters')
+  const orders = page.getByLabel('orders', { exact: true })
+  t.strictSame([await orders.inputValue(), await page.getByText('SELECT').isVisible()], ['', false])
+  await orders.fill('9')
+  await page.getByRole('button', { name: 'Yes, for 1 counter' }).click()
+  t.equal(
+    await page.locator('[data-code=release]').innerText(),
+    'orders: issue numbers again, after 0000009.',
+  )
+  await page.locator('.plan > .actions button').last().click()
   await page
     .getByLabel("The ERP's list")
     .setInputFiles({ name: 'list.txt', mimeType: 'text/plain', buffer: Buffer.from(listOf(documents)) })
-  for (const id of ['complete', 'nothingNew']) {
-    const yes = page.locator(`[data-question=${id}]`).getByRole('button', { name: 'Yes' })
+  for (const id of ['latest', 'complete', 'nothingNew']) {
+    const yes = page.locator(`.plan [data-question=${id}]`).getByRole('button', { name: 'Yes' })
     await yes.click({ trial: true })
     await check(`the question ${id}`)
     await yes.click()
@@ -213,8 +222,8 @@ await t.test('after a restore: open Numbers, choose the list, apply the plan', a
   t.match(await page.locator('.settle .notice').innerText(), /sign-in ended.*Repeating is safe.*list\.txt/s)
   t.equal(await apply.count(), 0)
   await page.getByRole('button', { name: 'Plan again' }).click()
-  for (const id of ['complete', 'nothingNew'])
-    await page.locator(`[data-question=${id}]`).getByRole('button', { name: 'Yes' }).click()
+  for (const id of ['latest', 'complete', 'nothingNew'])
+    await page.locator(`.plan [data-question=${id}]`).getByRole('button', { name: 'Yes' }).click()
   await apply.click()
   await page.getByText('Before you declare the new gaps').waitFor()
   await page.getByText('nothing more to settle').waitFor()

@@ -57,13 +57,19 @@ async function play(random: Random): Promise<void> {
   await erp.settle(random.pick(wrongLists))
   postToAll()
 
-  const { facts, plan } = await erp.plan(erp.documents, SURE)
-  deepStrictEqual(planSettlement(structuredClone(facts), SURE), plan)
+  // Nothing but a person can tell that a counter never had a document.
+  const answers = {
+    ...SURE,
+    ...(erp.commits.every(({ company }) => company !== '02') && { 'last:erp/nf/02': '0' }),
+    ...(erp.commits.every(({ period }) => period !== '2026') && { 'last:erp/yearly/01/2026': '0' }),
+  }
+  const { facts, plan } = await erp.plan(erp.documents, answers)
+  deepStrictEqual(planSettlement(structuredClone(facts), answers), plan)
   erp.changesLeft = random.integer(0, 12)
-  await erp.settle(erp.documents, SURE).catch((error: Error) => equal(error.message, 'interrupted'))
+  await erp.settle(erp.documents, answers).catch((error: Error) => equal(error.message, 'interrupted'))
   erp.changesLeft = Number.POSITIVE_INFINITY
   postToAll()
-  deepStrictEqual((await erp.settle(erp.documents, SURE)).left, [])
+  deepStrictEqual((await erp.settle(erp.documents, answers)).left, [])
   erp.changesLeft = 0
   deepStrictEqual(await erp.settle(erp.documents), { done: [], left: [], asks: [] })
   ok(postToAll().every(Number.isInteger), 'nothing is refused')

@@ -1,8 +1,9 @@
 // The plan that puts numbers right, against a real ledger. Each refusal of a list has its innocent twin beside it.
-import { applySettlement } from '@tranca/client/internal'
+import { applySettlement, UNATTENDED } from '@tranca/client/internal'
 import t from 'tap'
 import { brief, Company, type Draw, SURE } from './settlement-kit.ts'
 
+const LATEST = { latest: 'yes' }
 const TABLE = { database: 7 }
 const settled = (...done: string[]) => ({ done, left: [], asks: [] })
 const refused = (cause: string) => ({ done: { length: 0 }, left: [new RegExp(`^${cause}$`)] })
@@ -36,12 +37,15 @@ function afterFailover(level = 7) {
   return erp
 }
 
-t.test('tables release their counters without a list, and only a person opens the namespaces', async (t) => {
+t.test('a script releases what a client vouches for, and only a person opens the namespaces', async (t) => {
   const erp = afterRestore(TABLE, { lost: (one) => one.post('cte', 3, TABLE) })
   t.equal(erp.post('cte', 1, TABLE), 'sequenceHeld')
   erp.checkTables()
   const done = ['advance cte 3', 'used cte 1-3', 'release cte 3', ...RELEASED]
-  t.strictSame(await erp.settle(), { done, left: ['closed'], asks: ['nothingNew'] })
+  t.strictSame((await erp.settle(undefined, UNATTENDED)).done, [], 'no client has outlived the loss')
+  erp.reportCommitted()
+  t.strictSame((await erp.settle()).asks, ['latest'], 'a person is always asked')
+  t.strictSame(await erp.settle(undefined, UNATTENDED), { done, left: ['closed'], asks: ['nothingNew'] })
   t.strictSame([erp.post('nf', 1, TABLE), erp.post('cte', 1, TABLE)], [11, 4])
   t.strictSame([await erp.settle(undefined, SURE), await erp.settle()], [settled('open'), settled()])
   erp.connect('later')
@@ -49,7 +53,7 @@ t.test('tables release their counters without a list, and only a person opens th
 })
 
 t.test('a table that may have gone back too releases nothing by itself', async (t) => {
-  for (const sign of ['no later row', 'another server', 'a client']) {
+  for (const sign of ['none', 'no later row', 'another server', 'a client']) {
     const erp = new Company()
     erp.post('nf', 5, TABLE)
     const restores = [erp.backUpCluster()]
@@ -60,7 +64,11 @@ t.test('a table that may have gone back too releases nothing by itself', async (
     if (sign === 'another server') erp.timeline = '2'
     if (sign === 'a client') erp.reportCommitted()
     erp.checkTables()
-    t.strictSame(await erp.settle(), { done: [], left: ['held nf', 'closed'], asks: ['latest'] }, sign)
+    t.strictSame(
+      await erp.settle(undefined, UNATTENDED),
+      { done: [], left: ['held nf', 'closed'], asks: ['latest'] },
+      sign,
+    )
     await erp.settle(erp.documents, { ...SURE, ...(sign !== 'a client' && { 'last:erp/nf/01': '9' }) })
     t.equal(erp.post('nf', 1, TABLE), 10)
   }
@@ -73,7 +81,10 @@ t.test('a cut or old list changes nothing', async (t) => {
   t.match(await erp.settle(old, { ...SURE, rows: '10' }, { isComplete: false }), refused('cut 10'))
   t.match(await erp.settle(old, SURE, { ageMs: 600_000 }), refused('madeBefore'))
   t.match(await erp.settle(old, SURE), refused('lacksCommitted nf 9-10'), 'also a copy with a new time')
-  t.strictSame((await erp.settle(erp.documents, { rows: '10' }, { isComplete: false })).done, RELEASED)
+  t.strictSame(
+    (await erp.settle(erp.documents, { ...LATEST, rows: '10' }, { isComplete: false })).done,
+    RELEASED,
+  )
 })
 
 t.test('a list from after the restore stays new when a table is checked later', async (t) => {
@@ -95,7 +106,7 @@ t.test('a list from after the restore stays new when a table is checked later', 
 t.test('without a table, only a person knows that a list is new', async (t) => {
   for (const level of [6, 7]) {
     const erp = afterRestore({}, { level })
-    t.match(await erp.settle(erp.documents.slice(0, 8)), { ...refused('unproven'), asks: [/^complete$/] })
+    t.match(await erp.settle(erp.documents.slice(0, 8)), { ...refused('unproven'), asks: [/^latest$/] })
     t.match(await erp.settle(erp.documents.slice(0, 3), SURE), refused('lacksNewest nf 4-5'))
     t.strictSame(await erp.settle(erp.documents, SURE), settled(...RELEASED, 'open'))
     t.strictSame([await erp.settle(erp.documents), erp.post('nf')], [settled(), 11])
@@ -128,25 +139,47 @@ t.test(
   },
 )
 
-t.test("another company's list is refused, but a company without documents is no obstacle", async (t) => {
-  const erp = afterRestore(
-    {},
-    { before: (one) => one.reserve('nf', { company: '03' }).end('sequence.rollback') },
-  )
-  const other = erp.documents.map((one) => ({ ...one, company: '02' }))
-  t.match(await erp.settle(other, SURE), refused('otherCompany nf 1-5'))
-  t.strictSame(
-    await erp.settle(erp.documents, SURE),
-    settled(...RELEASED, 'gap nf 1-1', 'release nf 1', 'open'),
-  )
-  t.match(await erp.settle(other, SURE), refused('otherCompany nf 1-10'))
-  t.match(await erp.settle([...erp.documents, ...other], SURE), refused('neverIssued nf 1-10'))
+t.test('a counter without a document in the list stays held until a person gives its number', async (t) => {
+  for (const kind of ['gapless', 'fast'] as const) {
+    const post = (one: Company) => one.post('nf', 2, { company: '02', kind })
+    const erp = afterRestore({ kind }, { before: post, lost: post })
+    const own = erp.documents.filter(({ company }) => company === '01')
+    const answers = { ...SURE, ...LATEST, archived: 'yes', gone: 'yes' }
+    t.strictSame((await erp.settle(own, answers)).left, ['held nf', 'closed'])
+    t.strictSame([erp.post('nf', 1, { kind }), post(erp)], [11, 'sequenceHeld'])
+    await erp.settle(undefined, { 'last:erp/nf/02': '4' })
+    t.equal(post(erp), 6)
+  }
+})
+
+t.test(
+  "another company's list releases none of our counters, and is refused on an ordinary day",
+  async (t) => {
+    const [held, healthy] = [afterRestore(), new Company()]
+    const other = held.documents.map((one) => ({ ...one, company: '02' }))
+    await held.settle(other, SURE)
+    t.equal(held.post('nf'), 'sequenceHeld')
+    healthy.post('nf', 10)
+    t.match(await healthy.settle(other, SURE), refused('neverIssued nf 1-10'))
+  },
+)
+
+t.test('a canceled document whose row is in the table becomes a gap only if a person names it', async (t) => {
+  const erp = new Company()
+  erp.post('nf', 5, TABLE)
+  erp.checkTables()
+  const list = erp.documents.toSpliced(2, 1)
+  t.match(await erp.settle(list, { ...SURE, gone: 'yes' }, { graceMs: 0 }), refused('lacksCommitted nf 3-3'))
+  t.strictSame(await erp.settle(list, { 'gone:erp/nf/01': '3' }, { graceMs: 0 }), settled('gap nf 3-3'))
 })
 
 t.test('archived documents and periods become no gaps', async (t) => {
   const erp = afterRestore({ period: '2026' }, { before: (one) => one.post('nf', 4, { period: '2025' }) })
   const kept = erp.documents.filter(({ period, number }) => period === '2026' && number > '000002')
-  t.strictSame(await erp.settle(kept, SURE), settled('release nf 4', ...RELEASED, 'open'))
+  t.strictSame(
+    await erp.settle(kept, { ...SURE, 'last:erp/nf/01/2025': '4' }),
+    settled('release nf 4', ...RELEASED, 'open'),
+  )
   t.strictSame(await erp.settle(kept), settled())
 })
 
@@ -318,10 +351,12 @@ t.test('a backdated document counts, although its period is said to be archived'
 
 t.test('a person sees which companies are known, and gets the query if one is missing', async (t) => {
   const erp = afterRestore(TABLE, { lost: (one) => one.post('nf', 2, { company: '02' }) })
-  const { plan } = await erp.plan()
-  t.match(plan.questions, [{ id: 'nothingNew', about: { length: 1, 0: { scope: { company: '01' } } } }])
+  const { plan } = await erp.plan(undefined, LATEST)
+  t.match(plan.questions.slice(-1), [
+    { id: 'nothingNew', about: { length: 1, 0: { scope: { company: '01' } } } },
+  ])
   t.equal(
-    (await erp.plan(undefined, { nothingNew: 'no' })).plan.needs?.query,
+    (await erp.plan(undefined, { ...LATEST, nothingNew: 'no' })).plan.needs?.query,
     "SELECT 'nf' AS sequence, company, number FROM nf",
   )
 })
@@ -332,7 +367,7 @@ t.test('no yes lifts the proof of a table that a list is old, but naming the num
   for (const isReleased of [false, true]) {
     const post = (one: Company) => one.post('rec', 2)
     const erp = afterRestore(TABLE, { before: post, lost: post })
-    if (isReleased) await erp.settle()
+    if (isReleased) await erp.settle(undefined, LATEST)
     const old = erp.documents.slice(0, 10)
     for (const answers of [{}, ALWAYS_YES, { ...ALWAYS_YES, 'gone:erp/nf/01': 'yes' }])
       t.match(await erp.settle(old, answers), { ...refused('lacksCommitted nf 9-10'), asks: { length: 0 } })
@@ -353,27 +388,10 @@ t.test('a counter with rows from after the backup is neither empty nor archived'
     const erp = afterRestore(TABLE, { lost: (one) => one.post('late', 2, TABLE) })
     erp.post('late', 1, TABLE)
     erp.checkTables()
-    if (isReleased) await erp.settle()
+    if (isReleased) await erp.settle(undefined, LATEST)
     t.match(await erp.settle(erp.documents.slice(0, 10), ALWAYS_YES), refused('lacksCommitted late 1-2'))
   }
 })
-
-t.test(
-  "no yes makes another company's list ours, but a closed company can name its last number",
-  async (t) => {
-    const erp = afterRestore({}, { before: (one) => one.post('nf', 2, { company: '02' }) })
-    const own = erp.documents.filter(({ company }) => company === '01')
-    const foreign = own.map((one) => ({ ...one, company: '77' }))
-    for (const answers of [{}, ALWAYS_YES]) {
-      t.match(await erp.settle(foreign, answers), { ...refused('otherCompany nf 1-5'), asks: { length: 0 } })
-      t.match(await erp.settle(own, answers), { ...refused('otherCompany nf 1-2'), asks: { length: 0 } })
-    }
-    t.strictSame(
-      await erp.settle(own, { ...SURE, archived: 'yes', 'last:erp/nf/02': '2' }),
-      settled(...RELEASED, 'release nf 2', 'open'),
-    )
-  },
-)
 
 t.test(
   'a sequence that has lost all documents is settled by a list without it, or without any row',
@@ -395,11 +413,11 @@ t.test(
   },
 )
 
-t.test('a held sequence that never had a document is settled by the list of the others', async (t) => {
+t.test('a held sequence that never had a document takes the number 0', async (t) => {
   const erp = afterRestore()
   t.equal(erp.post('neo'), 'sequenceHeld')
-  t.strictSame((await erp.settle(erp.documents, SURE)).asks, ['empty:neo'])
-  t.strictSame(await erp.settle(erp.documents, { ...SURE, 'empty:neo': 'yes' }), settled('open'))
+  t.strictSame((await erp.settle(erp.documents, SURE)).left, ['heldNew neo', 'closed'])
+  t.strictSame(await erp.settle(erp.documents, { ...SURE, 'last:erp/neo/01': '0' }), settled('open'))
   t.equal(erp.post('neo'), 1)
 })
 

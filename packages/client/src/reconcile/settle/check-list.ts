@@ -48,7 +48,7 @@ export function coverageOf(draft: Draft, view: CounterView, listed: readonly Cou
   const { since = '', sequences } = draft.facts.documents!
   if (facts.scope.period !== '' && facts.scope.period < since) return { from: END, gone: [] }
   const { from = '' } = sequences.get(facts.name)!
-  const inUse = [...view.faults('lost'), ...view.onNoDocument(view.rows), ...issuedByFast(view)]
+  const inUse = [...view.faults('lost'), ...view.onNoDocument(view.rows)]
   const explained = [
     ...view.lacked.filter(({ isLoss }) => isLoss),
     ...facts.gaps.filter(({ kind, filing }) => kind === 'declared' && filing?.state !== 'used'),
@@ -56,11 +56,6 @@ export function coverageOf(draft: Draft, view: CounterView, listed: readonly Cou
   const absent = startingAt(without(inUse, explained, digits), from)
   const named = overlap(absent, namedAsGone(draft, view), digits)
   const rest = without(absent, named, digits)
-  if (isOfOtherCompany(draft, view, rest, listed)) {
-    const [line] = view.summary('otherCompany', [...rest, ...view.lacked])
-    refuseFirmly(draft, view, { ...line!, value: listed[0]!.about.scope.company })
-    return { from: END, gone: [] }
-  }
   const smallest = values[0] ?? END
   const oldest = rest.filter(({ to }) => to < smallest)
   // Nobody has archived the very last document, if it is from after the backup.
@@ -75,18 +70,18 @@ export function coverageOf(draft: Draft, view: CounterView, listed: readonly Cou
 }
 
 function checkGone(draft: Draft, view: CounterView, gone: readonly Range[]): void {
-  const { values, lacked, digits } = view
-  const newest = without(gone, lacked, digits).filter(({ from }) => from > (values.at(-1) ?? ''))
-  const committed = view.usesTable ? newest : overlap(newest, usedInLostTime(view), digits)
+  const { about, lacked, digits } = view
+  const stored = without(gone, lacked, digits)
+  const committed = view.usesTable ? stored : overlap(stored, usedInLostTime(view), digits)
   const cause = causeOf(view, gone)
   if (!mayBeGone(view)) draft.refusals.push(cause)
-  else if (committed.length > 0)
-    refuseFirmly(
-      draft,
-      view,
+  else if (committed.length > 0) {
+    // A yes is given too easily, so only naming the numbers lifts this.
+    draft.firmRefusals.push(
       cause.code === 'lacksDatabase' ? cause : view.summary('lacksCommitted', committed)[0]!,
     )
-  else if (draft.ask({ code: 'gone', about: view.lines('numbers', gone) }) !== true)
+    draft.put({ code: 'goneNumbers', id: draft.idOf('gone', about), ...about, isOptional: true }, 'number')
+  } else if (draft.ask({ code: 'gone', about: view.lines('numbers', gone) }) !== true)
     draft.refusals.push(cause)
 }
 
@@ -103,14 +98,6 @@ function usedInLostTime({ facts: { last = '', gaps }, rows, isRecovering }: Coun
   ]
 }
 
-/** A yes is given too easily, so only naming the numbers lifts this. */
-function refuseFirmly(draft: Draft, view: CounterView, refusal: Refusal): void {
-  const { about } = view
-  draft.firmRefusals.push(refusal)
-  if (mayBeGone(view))
-    draft.put({ code: 'goneNumbers', id: draft.idOf('gone', about), ...about, isOptional: true }, 'number')
-}
-
 function namedAsGone(draft: Draft, view: CounterView): Range[] {
   const { spec } = view.facts
   const answer = draft.answerTo(draft.idOf('gone', view.about))
@@ -122,21 +109,6 @@ function namedAsGone(draft: Draft, view: CounterView): Range[] {
     draft.refusals.push({ code: 'badAnswer', value: part })
     return []
   })
-}
-
-/** A list may leave out a company that has nothing open, or whose last number a person has named. */
-function isOfOtherCompany(
-  draft: Draft,
-  view: CounterView,
-  absent: readonly Range[],
-  listed: readonly CounterView[],
-): boolean {
-  const { about, lacked } = view
-  if (listed.length === 0 || listed.some((one) => one.about.scope.company === about.scope.company))
-    return false
-  if (draft.answerTo(draft.idOf('last', about)) !== undefined) return false
-  if (listed.every((one) => !one.facts.isKnown)) return absent.length + lacked.length > 0
-  return absent.length > 0 && (isOpen(view) || lacked.length > 0)
 }
 
 function isOpen({ facts: { isHeld, claim, doubts }, unknown }: CounterView): boolean {
@@ -153,13 +125,6 @@ function isOldPeriod({ about }: CounterView, listed: readonly CounterView[]): bo
 
 export function startingAt(ranges: readonly Range[], from: string): Range[] {
   return ranges.filter(({ to }) => to >= from).map((one) => (one.from < from ? { from, to: one.to } : one))
-}
-
-/** Any number of a fast counter may be unused, but hardly all of them. */
-function issuedByFast({ facts, values, compared }: CounterView): Range[] {
-  return facts.spec.kind === 'fast' && facts.isHeld && values.length === 0 && compared?.range
-    ? [compared.range]
-    : []
 }
 
 /** The oldest documents are often archived. That needs a person's word only where something open depends on it. */

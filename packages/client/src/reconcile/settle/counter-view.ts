@@ -1,5 +1,5 @@
 import { type Compared, compare, divider, includes, type Range } from '../compare.ts'
-import { joined, sizeOf } from '../ranges.ts'
+import { joined, single, sizeOf, without } from '../ranges.ts'
 import { scopeKey } from '../sorter.ts'
 import type { Draft, Lacked } from './draft.ts'
 import { type CounterName, keyOf } from './names.ts'
@@ -12,8 +12,12 @@ export class CounterView {
   readonly facts: CounterFacts
   readonly about: CounterName
   readonly digits: CounterFacts['spec']['digits']
-  /** The list has its sequence. It may still have no document of this counter. */
+  /** The list has its sequence. A held counter also needs evidence, or a number from a person. */
   readonly isListed: boolean
+  /** Every database has answered, and the counter is one whose numbers go into their tables. */
+  readonly isCounted: boolean
+  /** A document, a table or a client tells how far it has come at least. */
+  readonly hasEvidence: boolean
   readonly values: readonly string[]
   /** What clients have found in the tables. */
   readonly rows: readonly Range[]
@@ -34,18 +38,26 @@ export class CounterView {
 
   constructor(draft: Draft, facts: CounterFacts) {
     const { name, scope, spec, tables, gaps, mustFile } = facts
-    const { documents } = draft.facts
+    const { documents, evidence } = draft.facts
     const piles = documents?.sequences.get(name)?.piles
     const pile = piles?.get(scopeKey(scope))
     this.facts = facts
     this.about = { name, scope }
     this.digits = spec.digits
-    this.isListed = piles !== undefined
     this.values = pile?.values ?? []
     this.rows = joined(
       tables.flatMap(({ used }) => used),
       spec.digits,
     )
+    const anchors = tables.flatMap(({ anchor }) => (anchor === undefined ? [] : [single(anchor)]))
+    this.isCounted =
+      tables.length > 0 &&
+      tables.every(({ isCounted }) => isCounted) &&
+      without(anchors, this.rows, spec.digits).length === 0 &&
+      (this.rows.length > 0 || evidence.uses.some((one) => one.name === name))
+    this.hasEvidence = this.values.length > 0 || this.isCounted || facts.claim !== undefined
+    const isAnswered = draft.answerTo(draft.idOf('last', facts)) !== undefined
+    this.isListed = piles !== undefined && (!facts.isHeld || this.hasEvidence || isAnswered)
     this.lacked = (draft.lacked.get(keyOf(facts)) ?? []).filter(({ inDoubt }) => !inDoubt)
     this.unknown =
       spec.kind === 'fast' ? [] : gaps.filter(({ kind, filing }) => kind === 'lost' && filing === undefined)
@@ -65,7 +77,7 @@ export class CounterView {
     )
     const absent = drawing.filter(({ oldest }) => this.onDocuments([oldest]).length === 0)
     this.absentDatabase = absent.length < drawing.length ? absent[0]?.database : undefined
-    this.isRecovering = draft.facts.evidence.isClosed && !draft.hasGoneBack
+    this.isRecovering = evidence.isClosed && !draft.hasGoneBack
     this.usesTable = drawing.length + this.rows.length > 0
     this.mayHaveLost =
       draft.hasGoneBack && spec.kind === 'gapless' && !this.usesTable && this.lacked.length === 0

@@ -110,6 +110,24 @@ export class Draft {
     })
   }
 
+  /** Whether the plan may go on after `value`. Evidence is only a lower bound, and without any, a person must give the number. */
+  askLast(
+    counter: CounterName,
+    value: string | undefined,
+    { hasEvidence, isListed }: { readonly hasEvidence: boolean; readonly isListed: boolean },
+  ): boolean {
+    const code = !hasEvidence ? 'noEvidence' : value === undefined ? 'noNumber' : 'lastNumber'
+    const about: About = [{ code, ...counter, value: value ?? '0' }]
+    this.put({ code: 'last', id: this.idOf('last', counter), ...counter, about, isOptional: true }, 'number')
+    if (!hasEvidence) return false
+    // Scripts of release 0.4.0 answer both questions with `complete`.
+    if (isListed && (this.answerTo('latest') ?? this.answerTo('complete')) === 'yes') return true
+    const isLast = this.ask({ code: 'latest', about })
+    // A list changes nothing before the answer, but its plan shows the questions that follow.
+    if (isLast === undefined && isListed) this.refusals.push({ code: 'unproven' })
+    return isLast ?? isListed
+  }
+
   /** Nothing but a person can tell that the list is new and whole, and these numbers depend on it. */
   relyOnList(about: About): void {
     if (this.ask({ code: 'complete', about }) !== true) this.refusals.push({ code: 'unproven' })

@@ -43,7 +43,9 @@ export function planUnlisted(draft: Draft): void {
     (name) => draft.hasGoneBack && !watched.has(name) && !documents?.sequences.has(name),
   )
   for (const name of unwatched) draft.notes.push({ code: 'mayHaveLost', name })
-  const wanted = new Set([...wantedBy(draft.open), ...unwatched])
+  // That a list has no document of a held counter says nothing about its last number.
+  const open = draft.open.filter(({ code }) => code !== 'held' && code !== 'heldNew')
+  const wanted = new Set([...wantedBy(open), ...unwatched])
   for (const name of namesWithoutRows(draft.facts))
     if (wanted.has(name)) draft.ask({ code: 'empty', id: emptyId(name), name })
 }

@@ -59,7 +59,8 @@ function planUnknown(
   add(draft, view.lines('used', without(used, view.faults('inGap'), digits)))
   const unused = startingAt(without(unknown, used, digits), coverage?.from ?? '')
   if (draft.facts.evidence.level < EVIDENCE_LEVEL) draft.notes.push(...view.summary('exportLost', unused))
-  else if (coverage === undefined) draft.open.push(...view.summary('unknownUse', unused))
+  else if (coverage === undefined || draft.answerTo('complete') === 'no')
+    draft.open.push(...view.summary('unknownUse', unused))
   else if (unused.length > 0) {
     draft.relyOnList(view.lines('noDocument', unused))
     add(draft, view.lines('gap', without(unused, coverage.gone, digits)))

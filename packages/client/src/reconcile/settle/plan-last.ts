@@ -2,13 +2,13 @@ import { successor } from '@tranca/protocol'
 import { reaches } from '@tranca/protocol/internal'
 import { valueIn } from '../cells.ts'
 import type { Range } from '../compare.ts'
-import { beginningOf, largest, single, sizeOf, without } from '../ranges.ts'
+import { beginningOf, largest, sizeOf, without } from '../ranges.ts'
 import type { CounterView } from './counter-view.ts'
 import type { Draft } from './draft.ts'
 import { labelOf } from './names.ts'
-import type { Question, Refusal, Step } from './types.ts'
+import type { Answers, Refusal, Step } from './types.ts'
 
-// Where a counter continues: after the largest number that any party knows, and only if some party can know the last one.
+// Where a counter continues: after the largest number that any party knows, once a person has said that it is the last.
 
 export interface Move {
   /** The steps before and after those for single numbers. */
@@ -23,32 +23,26 @@ export interface Move {
 export interface Neighbors {
   /** Of the same sequence. */
   readonly siblings: readonly CounterView[]
-  /** Databases whose tables may have gone back together with the cluster. */
-  readonly suspects: ReadonlySet<number>
+  /** See {@link vouchedDatabases}. */
+  readonly vouched: ReadonlySet<number>
 }
 
 const NONE: Move = { before: [], after: [], skipped: [], staysHeld: false }
 /** One wrong record must not use up a sequence. */
 const LEAP_MAX = 1_000
 
-/** A table is trusted if it has come further than the cluster, on the same server, and no party misses a row in it. */
-export function suspectDatabases({ facts: { counters, databases } }: Draft): Set<number> {
-  const tables = counters.flatMap((one) => one.tables)
-  const ahead = new Set(
-    tables.filter(({ used, anchor = '' }) => (used.at(-1)?.to ?? '') > anchor).map((one) => one.database),
+/** Add it to the answers if nobody can be asked. */
+export const UNATTENDED: Answers = { unattended: 'yes' }
+
+/** Their tables end where a client that has outlived the loss says, and no party misses a row. Only a script relies on that. */
+export function vouchedDatabases(draft: Draft): Set<number> {
+  const reports = draft.facts.counters.flatMap(({ isHeld, claim, tables }) =>
+    isHeld && claim ? { ...claim, row: largest(...tables.map(({ used }) => used.at(-1)?.to)) ?? '' } : [],
   )
-  const isOutrun = counters.some(
-    ({ isHeld, claim, tables: own }) =>
-      isHeld &&
-      claim !== undefined &&
-      own.some(({ isCounted }) => isCounted) &&
-      own.every(({ used }) => (used.at(-1)?.to ?? '') < claim.value),
-  )
-  const suspects = databases.filter(
-    ({ database, missing, isEmptied, twinMs }) =>
-      isOutrun || !ahead.has(database) || missing.length > 0 || isEmptied || twinMs !== undefined,
-  )
-  return new Set([...suspects, ...tables.filter(({ hasMoved }) => hasMoved)].map(({ database }) => database))
+  const lacksRows = draft.lacked.size > 0 || reports.some(({ value, row }) => value > row)
+  if (lacksRows || draft.answerTo('unattended') !== 'yes' || draft.answerTo('latest') === 'no')
+    return new Set()
+  return new Set(reports.flatMap(({ value, row, database = [] }) => (value === row ? database : [])))
 }
 
 export function planLast(draft: Draft, view: CounterView, neighbors: Neighbors): Move {
@@ -80,31 +74,21 @@ function planRelease(
   draft: Draft,
   view: CounterView,
   known: string | undefined,
-  { suspects }: Neighbors,
+  { vouched }: Neighbors,
 ): Move {
   const { facts, about, rows, digits } = view
-  const id = draft.idOf('last', facts)
-  const answer = draft.answerTo(id)
+  const answer = draft.answerTo(draft.idOf('last', facts))
   const told = answer === undefined ? undefined : valueIn(answer.trim(), facts.spec, [facts.spec.prefix])
   if (answer !== undefined && told === undefined) draft.refusals.push({ code: 'badAnswer', value: answer })
   const value = largest(known, /^0+$/.test(told ?? '') ? undefined : told)
   const first = firstOf(draft, view)
   const skipped = value === undefined ? [] : skippedTo(view, value, first)
-  const isCounted = areTablesCounted(draft, view)
-  const isProven =
-    isCounted &&
-    value === largest(facts.last, rows.at(-1)?.to) &&
+  const isVouched =
+    view.isCounted &&
+    value === (facts.claim?.value ?? facts.last) &&
     without(skipped, rows, digits).length === 0 &&
-    facts.tables.every(({ database }) => !suspects.has(database))
-  if (!isProven) {
-    const shown: Question['about'] = [
-      value === undefined ? { code: 'noNumber', ...about } : { code: 'lastNumber', ...about, value },
-    ]
-    if (told === undefined) draft.put({ code: 'last', id, ...about, isOptional: true }, 'number')
-    if (view.isListed) draft.relyOnList(shown)
-    else if (told === undefined && !(isCounted && draft.ask({ code: 'latest', about: shown })))
-      return stayHeld(draft, view)
-  }
+    facts.tables.every(({ database, hasMoved }) => vouched.has(database) && !hasMoved)
+  if (told === undefined && !isVouched && !draft.askLast(about, value, view)) return stayHeld(draft, view)
   if (value === undefined) return NONE
   const before: Step[] =
     skipped.length === 0 ? [] : [{ code: 'advance', ...about, value, ...(first && { first }) }]
@@ -114,17 +98,6 @@ function planRelease(
 function stayHeld(draft: Draft, { about, facts }: CounterView): Move {
   draft.open.push({ code: facts.last === undefined ? 'heldNew' : 'held', ...about })
   return { ...NONE, staysHeld: true }
-}
-
-/** Every database has answered, and the counter is one whose numbers go into their tables. */
-function areTablesCounted(
-  { facts: { evidence } }: Draft,
-  { facts: { name, tables }, rows, digits }: CounterView,
-): boolean {
-  if (tables.length === 0 || !tables.every(({ isCounted }) => isCounted)) return false
-  const anchors = tables.flatMap(({ anchor }) => (anchor === undefined ? [] : [single(anchor)]))
-  if (anchors.length > 0) return without(anchors, rows, digits).length === 0
-  return rows.length > 0 || evidence.uses.some((one) => one.name === name)
 }
 
 /** Of a counter that began in the lost time. Undefined: its earlier numbers get no records. */

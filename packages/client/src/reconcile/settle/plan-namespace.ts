@@ -31,15 +31,25 @@ export function planUnknownSequences(draft: Draft): void {
   const recorded = new Map(evidence.floors.map((one) => [keyOf(one), one.value]))
   const disputed = planUnknownClaims(draft)
   for (const [name, floors] of groupBy(documents?.unknown ?? [], (one) => one.name)) {
-    const raised = floors.filter(
-      (one) => magnitudeOf(one.value) > magnitudeOf(recorded.get(keyOf(one)) ?? ''),
-    )
+    const raised = floors
+      .map((one) => withAnswer(draft, one))
+      .filter((one) => magnitudeOf(one.value) > magnitudeOf(recorded.get(keyOf(one)) ?? ''))
     if (evidence.heldMs === undefined) draft.open.push({ code: 'unknownSequence', name })
     else if (floors[0]!.value === '' || evidence.level < EVIDENCE_LEVEL) needDefinition(draft, name)
     else if (!disputed.has(name)) planFloors(draft, name, raised)
   }
   for (const floor of evidence.floors)
     if (!disputed.has(floor.name)) draft.notes.push({ code: 'expected', ...floor })
+}
+
+/** A person may know a larger number than the list. */
+function withAnswer(draft: Draft, floor: ListedFloor): ListedFloor {
+  const answer = draft.answerTo(draft.idOf('last', floor))?.trim()
+  if (answer === undefined) return floor
+  const prefix = floor.value.replace(/\d+$/, '')
+  const digits = answer.startsWith(prefix) ? answer.slice(prefix.length) : answer
+  if (!/^\d+$/.test(digits)) draft.refusals.push({ code: 'badAnswer', value: answer })
+  return magnitudeOf(digits) > magnitudeOf(floor.value) ? { ...floor, value: prefix + digits } : floor
 }
 
 /** A counter that begins at a floor knows nothing below it, so it could not make gaps there. */
@@ -52,10 +62,14 @@ function planFloors(draft: Draft, name: string, floors: readonly ListedFloor[]):
     needDefinition(draft, name)
     return
   }
-  for (const { scope, value } of floors) {
-    draft.relyOnList([{ code: 'lastNumber', name, scope, value }])
-    draft.steps.push({ code: 'expect', name, scope, value })
-  }
+  const held = floors.filter(
+    ({ scope, value }) =>
+      draft.answerTo(draft.idOf('last', { name, scope })) === undefined &&
+      !draft.askLast({ name, scope }, value, { hasEvidence: true, isListed: true }),
+  )
+  for (const { scope } of held) draft.open.push({ code: 'heldNew', name, scope })
+  if (held.length === 0)
+    for (const { scope, value } of floors) draft.steps.push({ code: 'expect', name, scope, value })
 }
 
 /** Returns the sequences of which a client knows more than the documents. */

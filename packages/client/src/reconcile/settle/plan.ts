@@ -5,7 +5,7 @@ import { SETTLE_LEVEL } from './evidence.ts'
 import { groupBy, isSelected, keyOf } from './names.ts'
 import { needsOf, planUnlisted, withEmptySequences } from './needs.ts'
 import { planCounter } from './plan-counter.ts'
-import { suspectDatabases } from './plan-last.ts'
+import { vouchedDatabases } from './plan-last.ts'
 import {
   planDatabase,
   planOpening,
@@ -25,12 +25,12 @@ const ORDER: readonly Question['code'][] = [
   'claim',
   'empty',
   'skips',
-  'complete',
   'latest',
+  'last',
+  'complete',
   'nothingLost',
   'accepted',
   'nothingNew',
-  'last',
   'goneNumbers',
 ]
 
@@ -42,7 +42,7 @@ export function planSettlement(facts: SettlementFacts, answers: Answers = {}): S
   if (draft.refusals.length === 0) planAll(draft)
   const isListWrong = draft.firmRefusals.length > 0
   const refusals = distinct(refusalsOf(draft))
-  const questions = [...draft.questions.values()].filter((one) => !isListWrong || isWayOut(draft, one))
+  const questions = [...draft.questions.values()].filter(({ code }) => !isListWrong || code === 'goneNumbers')
   return {
     namespace: facts.namespace,
     refusals,
@@ -56,7 +56,7 @@ export function planSettlement(facts: SettlementFacts, answers: Answers = {}): S
   }
 }
 
-/** Proof says more than a sign, and a sign that names the cause says more than the lack of proof. */
+/** A firm refusal says more than a sign, and a sign that names the cause says more than a missing answer. */
 function refusalsOf({ firmRefusals, refusals }: Draft): Refusal[] {
   if (firmRefusals.length > 0)
     return [...firmRefusals, ...refusals.filter(({ code }) => code === 'badAnswer' || code === 'lostZeros')]
@@ -64,21 +64,13 @@ function refusalsOf({ firmRefusals, refusals }: Draft): Refusal[] {
   return named.length > 0 ? named : refusals
 }
 
-function isWayOut({ firmRefusals }: Draft, { code, name, scope }: Question): boolean {
-  if (code !== 'last') return code === 'goneNumbers'
-  const key = keyOf({ name: name!, scope: scope! })
-  return firmRefusals.some(
-    (one) => one.code === 'otherCompany' && keyOf({ name: one.name!, scope: one.scope! }) === key,
-  )
-}
-
 function planAll(draft: Draft): void {
   const { counters, selection, databases } = draft.facts
   const views = counters.filter((one) => isSelected(one, selection)).map((one) => new CounterView(draft, one))
-  const suspects = suspectDatabases(draft)
+  const vouched = vouchedDatabases(draft)
   for (const siblings of groupBy(views, ({ about }) => about.name).values()) {
     const listed = siblings.filter(({ values }) => values.length > 0)
-    for (const view of siblings) planCounter(draft, view, { siblings, listed, suspects })
+    for (const view of siblings) planCounter(draft, view, { siblings, listed, vouched })
   }
   for (const { name, scope, isHeld, last } of counters) {
     if (isHeld && !isSelected({ name, scope }, selection))

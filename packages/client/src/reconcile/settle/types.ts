@@ -134,7 +134,6 @@ export type Refusal = Line<
   | 'lacksNumbers'
   | 'lacksCounter'
   | 'lacksDatabase'
-  | 'otherCompany'
   | 'neverIssued'
   | 'farAhead'
   | 'lostZeros'
@@ -202,7 +201,15 @@ export interface Question
   readonly isOptional: boolean
   /** The numbers that it is about. Show them before it. */
   readonly about: readonly Line<
-    'numbers' | 'onDocument' | 'noDocument' | 'lastNumber' | 'noNumber' | 'sequence' | 'reported' | 'holes'
+    | 'numbers'
+    | 'onDocument'
+    | 'noDocument'
+    | 'lastNumber'
+    | 'noNumber'
+    | 'noEvidence'
+    | 'sequence'
+    | 'reported'
+    | 'holes'
   >[]
 }
 

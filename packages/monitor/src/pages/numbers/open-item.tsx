@@ -48,23 +48,7 @@ export function OpenItem({ row, onDialog, settling }: Props & { settling: Settli
       <Item
         row={row}
         tone="bad"
-        title={row.hasProof ? words.proven(row.name) : words.held(row.name)}
-        actions={
-          row.hasProof ? (
-            <RoleButton
-              needs="keyUser"
-              onClick={() => {
-                settling.begin(row.namespace)
-                scrollTo(0, 0)
-              }}
-            >
-              {words.hasProof}
-            </RoleButton>
-          ) : (
-            toList
-          )
-        }
-      >
+title={words.held(row.name)} actions={toList}>
         <dl class="sources">
           {(['cluster', 'tables', 'clients'] as const).map((source) => (
             <div key={source}>
@@ -99,7 +83,7 @@ export function OpenItem({ row, onDialog, settling }: Props & { settling: Settli
 
 function focusList(): void {
   scrollTo(0, 0)
-  document.querySelector<HTMLElement>('.settle input[type=file]')?.focus()
+  document.querySelector<HTMLElement>('.settle :is(.question input, input[type=file])')?.focus()
 }
 
 function GapItem({ row, onDialog }: Props<Extract<OpenRow, { gap: Gap }>>) {

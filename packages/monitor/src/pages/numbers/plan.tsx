@@ -1,13 +1,11 @@
 import { wireLimits } from '@tranca/client/contract'
-import { Icon, Notice, Rows, TextField } from '@tranca/web'
+import { Icon, Notice, TextField } from '@tranca/web'
 import { useState } from 'preact/hooks'
 import type { Applied, Lines, PlanView, QuestionView } from '../../api/settlement.ts'
 import { useMonitor } from '../context.ts'
-import { counterName } from '../counter-scope.ts'
+import { LastNumbers } from './last-numbers.tsx'
 import { RoleButton } from './role-button.tsx'
 import type { Settling } from './use-settlement.ts'
-
-const sources = ['cluster', 'tables', 'clients', 'documents'] as const
 
 /** What would change, with the questions that only a person can answer. */
 export function Plan({ plan, settling }: { plan: PlanView; settling: Settling }) {
@@ -15,9 +13,11 @@ export function Plan({ plan, settling }: { plan: PlanView; settling: Settling })
   const words = texts.numbers.settle
   const [reason, setReason] = useState('')
   const { start, answered = {}, busy } = settling
-  const { refusals, questions, steps, open, notes, held, rows } = plan
+  const { refusals, questions, steps, open, notes, lastNumbers, rows } = plan
   const mustAnswer = questions.some(({ isOptional }) => !isOptional)
-  const optional = questions.filter(({ isOptional }) => isOptional)
+  const needed = questions.filter(({ id, isOptional }) => !isOptional && id !== 'latest')
+  const optional = questions.filter(({ id, isOptional }) => isOptional && !id.startsWith('last:'))
+  const isOnlyUnanswered = mustAnswer && refusals.shown.every(({ code }) => code === 'unproven')
   const ask = (question: QuestionView) => (
     <Question
       key={question.id}
@@ -34,25 +34,7 @@ export function Plan({ plan, settling }: { plan: PlanView; settling: Settling })
         {plan.unusedColumns.length > 0 && words.unusedColumns(plan.unusedColumns.join(', '))}{' '}
         {words.unchanged}
       </p>
-      <LineList title={words.refused} lines={refusals} tone="bad" />
-      {held.length > 0 && (
-        <div class="table-box">
-          <Rows
-            label={words.held}
-            columns={[
-              { title: words.held },
-              ...sources.map((source) => ({ title: texts.numbers.sources[source], look: 'num half' })),
-            ]}
-            rows={held.map((one, key) => ({
-              key,
-              cells: [
-                counterName(one, texts.numbering),
-                ...sources.map((source) => <span class="code">{one[source] ?? '–'}</span>),
-              ],
-            }))}
-          />
-        </div>
-      )}
+      {!isOnlyUnanswered && <LineList title={words.refused} lines={refusals} tone="bad" />}
       {Object.entries(answered).map(([id, { text, value }], at, all) => (
         <p key={id}>
           {text} <b>{value === 'yes' || value === 'no' ? words[value] : value}</b>{' '}
@@ -65,7 +47,10 @@ export function Plan({ plan, settling }: { plan: PlanView; settling: Settling })
           </button>
         </p>
       ))}
-      {questions.filter(({ isOptional }) => !isOptional).map(ask)}
+      {needed.map(ask)}
+      {needed.length === 0 && lastNumbers.length > 0 && answered.latest === undefined && (
+        <LastNumbers rows={lastNumbers} onAnswer={(last) => settling.answer({ ...answered, ...last })} />
+      )}
       {optional.length > 0 && (
         <details class="optional">
           <summary>{words.moreQuestions(optional.length)}</summary>

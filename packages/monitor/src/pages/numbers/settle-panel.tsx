@@ -3,6 +3,7 @@ import { useState } from 'preact/hooks'
 import type { NamespaceSummary } from '../../api/numbers.ts'
 import { type ListOptions, listOptions, uploadLimits } from '../../api/settlement.ts'
 import { useMonitor } from '../context.ts'
+import { LastNumbers } from './last-numbers.tsx'
 import { Plan, Result } from './plan.tsx'
 import { RoleButton, useMay } from './role-button.tsx'
 import { useFresh } from './use-fresh.ts'
@@ -69,7 +70,7 @@ function ListForm({ namespaces, settling }: { namespaces: readonly NamespaceSumm
   const [typed, setTyped] = useState<ListOptions>({})
   const summary =
     namespaces.find(({ namespace }) => namespace === (settling.chosen ?? neediest)) ?? namespaces[0]!
-  const { namespace, names, needs, proven } = summary
+  const { namespace, names, needs, lastNumbers } = summary
   const isBusy = settling.busy !== ''
   const field = (option: keyof ListOptions, more: object = {}) => (
     <TextField
@@ -86,12 +87,8 @@ function ListForm({ namespaces, settling }: { namespaces: readonly NamespaceSumm
   if (settling.plan !== undefined) return null
   return (
     <>
-      <p>
-        {needs === undefined ? words.intro : words.needs(needs.names.join(', '))} {words.safe}
-      </p>
-      {needs !== undefined && <CopyField label={words.query} text={needs.query} words={texts} />}
-      <div class="fields">
-        {namespaces.length > 1 && (
+      {namespaces.length > 1 && (
+        <div class="fields">
           <SelectField
             label={texts.locks.namespace}
             name="namespace"
@@ -105,7 +102,15 @@ function ListForm({ namespaces, settling }: { namespaces: readonly NamespaceSumm
               </option>
             ))}
           </SelectField>
-        )}
+        </div>
+      )}
+      {lastNumbers.length > 0 && (
+        <LastNumbers rows={lastNumbers} onAnswer={(last) => settling.begin(namespace, {}, [], last)} />
+      )}
+      <p>
+        {needs === undefined ? words.intro : words.needs(needs.names.join(', '))} {words.safe}
+      </p>
+      <div class="fields">
         {field('name', { list: 'sequence-names', hint: words.nameHint })}
         <datalist id="sequence-names">
           {names.map((name) => (
@@ -125,6 +130,14 @@ function ListForm({ namespaces, settling }: { namespaces: readonly NamespaceSumm
           }}
         />
       </div>
+      {needs !== undefined && (
+        <details>
+          <summary>{words.withSql}</summary>
+          <div class="gap-top">
+            <CopyField label={words.query} text={needs.query} words={texts} />
+          </div>
+        </details>
+      )}
       <div class="card-foot">
         <details>
           <summary>{words.partial}</summary>
@@ -132,13 +145,8 @@ function ListForm({ namespaces, settling }: { namespaces: readonly NamespaceSumm
             {listOptions.filter((option) => option !== 'name').map((option) => field(option))}
           </div>
         </details>
-        <RoleButton
-          needs="keyUser"
-          look={proven > 0 ? 'main' : 'small'}
-          disabled={isBusy}
-          onClick={() => settling.begin(namespace, typed)}
-        >
-          {proven > 0 ? words.releaseProven(proven) : words.withoutList}
+        <RoleButton needs="keyUser" disabled={isBusy} onClick={() => settling.begin(namespace, typed)}>
+          {words.withoutList}
         </RoleButton>
       </div>
     </>

@@ -7,8 +7,13 @@ import { upload } from './files.ts'
 /** The server ends the work after this time. */
 const WORK_MS = 15 * 60_000
 
-/** What the person has said, with the question's words. */
-type Answered = Readonly<Record<string, { readonly text: string; readonly value: string }>>
+/** What the person has said, with the question's words. `answers` are sent in the place of `value`. */
+export type Answered = Readonly<
+  Record<
+    string,
+    { readonly text: string; readonly value: string; readonly answers?: Readonly<Record<string, string>> }
+  >
+>
 
 /** What the person has chosen for a plan. */
 export interface Input {
@@ -33,7 +38,7 @@ export interface Settling extends State {
   /** The namespace that the person has chosen for the next list. */
   readonly chosen: string | undefined
   choose(namespace: string): void
-  begin(namespace: string, options?: ListOptions, files?: readonly File[]): void
+  begin(namespace: string, options?: ListOptions, files?: readonly File[], answered?: Answered): void
   answer(answered: Answered): void
   apply(reason: string): void
   close(): void
@@ -61,6 +66,10 @@ export function useSettlement(): Settling {
       body: { id: id.current, ...body },
       signal: AbortSignal.timeout(WORK_MS),
     })
+  const planWith = async (answered: Answered) => {
+    const all = Object.entries(answered).map(([key, { value, answers }]) => answers ?? { [key]: value })
+    return { answered, plan: await post<PlanView>('plan', { answers: Object.assign({}, ...all) }) }
+  }
   const run = (doing: string, work: () => Promise<State>) => {
     if (busy !== '') return
     setBusy(doing)
@@ -86,7 +95,7 @@ export function useSettlement(): Settling {
     trouble,
     chosen,
     choose,
-    begin: (namespace, options = {}, files = []) =>
+    begin: (namespace, options = {}, files = [], answered = {}) =>
       run(words.planning, async () => {
         input.current = { namespace, options, files }
         setState({})
@@ -98,17 +107,13 @@ export function useSettlement(): Settling {
           await upload(server, id.current, files, (sent) =>
             setBusy(sent < size ? words.sending(format.percent(sent, size)) : words.planning),
           )
-          return { start, plan: await post<PlanView>('plan') }
+          return { start, ...(await planWith(answered)) }
         } catch (error) {
           discard()
           throw error
         }
       }),
-    answer: (answered) =>
-      run(words.planning, async () => {
-        const answers = Object.fromEntries(Object.entries(answered).map(([key, { value }]) => [key, value]))
-        return { ...state, answered, plan: await post<PlanView>('plan', { answers }) }
-      }),
+    answer: (answered) => run(words.planning, async () => ({ ...state, ...(await planWith(answered)) })),
     apply: (reason) =>
       run(words.applying, async () => {
         isApplying.current = true

@@ -107,10 +107,7 @@ function plannedRows({ namespace, open }: SettlementPlan, listed: ReadonlySet<st
     })
 }
 
-export function heldRows({ namespace, held, open }: SettlementPlan): Extract<OpenRow, { kind: 'held' }>[] {
-  const staying = new Set(
-    open.filter(({ code }) => sameAs[code] === 'held').map((item) => counterKey(namespace, item)),
-  )
+function heldRows({ namespace, held }: SettlementPlan): OpenRow[] {
   return held.map((one) => {
     const key = counterKey(namespace, one)
     return {
@@ -121,7 +118,6 @@ export function heldRows({ namespace, held, open }: SettlementPlan): Extract<Ope
       scope: one.scope,
       month: '',
       held: one,
-      hasProof: !staying.has(key),
     }
   })
 }

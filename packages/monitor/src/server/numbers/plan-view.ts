@@ -1,7 +1,7 @@
 import type { SettlementPlan } from '@tranca/client/internal'
 import { settlementText } from '@tranca/messages'
 import type { Language } from '@tranca/web'
-import type { Lines, PlanView } from '../../api/settlement.ts'
+import type { LastNumber, Lines, PlanView } from '../../api/settlement.ts'
 
 const LINES_MAX = 1_000
 const QUESTIONS_MAX = 50
@@ -23,17 +23,33 @@ export function viewOf(
   // An answer may make the next question needless.
   const asked = [
     ...needed.slice(0, 1),
-    ...plan.questions.filter(({ isOptional }) => isOptional).slice(0, QUESTIONS_MAX),
+    ...plan.questions.filter(({ isOptional, code }) => isOptional && code !== 'last').slice(0, QUESTIONS_MAX),
+    ...plan.questions.filter(({ code }) => code === 'last').slice(0, QUESTIONS_MAX),
   ]
   return {
     refusals: linesOf(plan.refusals),
     steps: linesOf(plan.steps),
     open: linesOf(plan.open),
     notes: linesOf(plan.notes),
+    lastNumbers: lastNumbersOf(plan),
     held: plan.held.slice(0, LINES_MAX),
     questions: asked.map((question) => {
       const { id, takes, isOptional, about } = question
       return { id, takes, isOptional, text: textOf(question, language), about: linesOf(about) }
     }),
   }
+}
+
+/** Counters beyond the limit stay held, and are in the next plan. */
+export function lastNumbersOf({ questions }: SettlementPlan): LastNumber[] {
+  return questions
+    .filter(({ code }) => code === 'last')
+    .slice(0, LINES_MAX)
+    .map(({ id, name, scope, about: [line] }) => ({
+      id,
+      name: name!,
+      scope: scope!,
+      known: line!.value!,
+      hasEvidence: line!.code !== 'noEvidence',
+    }))
 }

@@ -19,7 +19,8 @@ import {
   withReconciliations,
 } from '../names.ts'
 import { type Lost, withBalances } from './balance.ts'
-import { heldRows, openRows } from './open-rows.ts'
+import { openRows } from './open-rows.ts'
+import { lastNumbersOf } from './plan-view.ts'
 
 /** Names that a field suggests. Any other one can be typed. */
 const NAMES_MAX = 200
@@ -46,11 +47,10 @@ export async function readNumbers(admin: Admin, isTenant: boolean): Promise<Numb
     const { steps, open, needs } = plan
     if (facts.names.length + steps.length + open.length === 0) continue
     plans.push(plan)
-    const proven = heldRows(plan).filter(({ hasProof }) => hasProof).length
     namespaces.push({
       namespace,
       steps: steps.length,
-      proven,
+      lastNumbers: lastNumbersOf(plan),
       open: open.length,
       names: facts.names.slice(0, NAMES_MAX),
       needs,

@@ -64,7 +64,7 @@ async function settleOn(page: Page, { namespace, name, file, answers }: Task): P
   await panel.getByLabel('Sequence', { exact: true }).fill(name ?? '')
   await step('plan', () =>
     file === undefined
-      ? panel.getByRole('button', { name: /without a list|with proof/ }).click()
+      ? panel.getByRole('button', { name: 'without a list' }).click()
       : panel.getByLabel("The ERP's list").setInputFiles(file),
   )
   for (;;) {
@@ -74,6 +74,10 @@ async function settleOn(page: Page, { namespace, name, file, answers }: Task): P
     if (at < 0) break
     const [question, answer] = [panel.locator('.question').nth(at), answers[asked[at]!]!]
     if (!(await question.isVisible())) await panel.locator('.optional summary').click()
+    for (const field of await question.locator('input[name]').all()) {
+      const last = answers[(await field.getAttribute('name'))!]
+      if (last !== undefined) await field.fill(last)
+    }
     const isYesOrNo = answer === 'yes' || answer === 'no'
     if (!isYesOrNo) await question.getByRole('textbox').fill(answer)
     await step('plan', () => question.getByRole('button', { name: isYesOrNo ? answer : 'Answer' }).click())

@@ -73,13 +73,14 @@ export async function settleNumbers(
   const file = join(directory, `${erp.name}.documents`)
   const numbers = (await erp.invoices()).map(({ number }) => number)
   writeFileSync(file, ['number', ...numbers, `(${numbers.length} rows)`, ''].join('\n'))
-  const last = numbers.toSorted().at(-1) ?? ''
-  const newest = erp.withoutInvoice.filter((number) => number > last)
   const answers = {
+    latest: 'yes',
     complete: 'yes',
     nothingNew: 'yes',
-    ...(erp.withoutInvoice.length > 0 && { gone: 'yes' }),
-    ...(newest.length > 0 && { [`gone:${erp.name}/${SEQUENCE}`]: newest.join() }),
+    ...(erp.withoutInvoice.length > 0 && {
+      gone: 'yes',
+      [`gone:${erp.name}/${SEQUENCE}`]: erp.withoutInvoice.join(),
+    }),
     ...known,
   }
   const settled = await clerk.settle({ namespace: erp.name, name: SEQUENCE, file, answers })

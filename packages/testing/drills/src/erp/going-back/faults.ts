@@ -299,7 +299,10 @@ async function releaseCounters(scene: Scene, isDatabaseBehind: boolean): Promise
       last,
     ])
     if (lasts.length > 0)
-      await clerk.settle({ namespace, answers: { ...Object.fromEntries(lasts), nothingNew: 'yes' } })
+      await clerk.settle({
+        namespace,
+        answers: { ...Object.fromEntries(lasts), latest: 'yes', nothingNew: 'yes' },
+      })
   }
   for (const erp of erps) {
     const last = erp.commits

@@ -1,0 +1,50 @@
+import { TextField } from '@tranca/web'
+import { useState } from 'preact/hooks'
+import type { LastNumber } from '../../api/settlement.ts'
+import { useMonitor } from '../context.ts'
+import { counterName } from '../counter-scope.ts'
+import { RoleButton } from './role-button.tsx'
+import type { Answered } from './use-settlement.ts'
+
+interface Props {
+  readonly rows: readonly LastNumber[]
+  readonly onAnswer: (answered: Answered) => void
+}
+
+/** The one question after a restore. Its answer names each number, so it covers no counter that the person has not seen. */
+export function LastNumbers({ rows, onAnswer }: Props) {
+  const { texts } = useMonitor()
+  const words = texts.numbers.last
+  const [typed, setTyped] = useState<Readonly<Record<string, string>>>({})
+  const numberOf = ({ id, known, hasEvidence }: LastNumber) => typed[id] ?? (hasEvidence ? known : '')
+  const given = rows.map((row) => [row.id, numberOf(row).trim()] as const).filter(([, value]) => value !== '')
+  const answer = () => {
+    const answers = { ...Object.fromEntries(given), latest: 'no' }
+    onAnswer({ latest: { text: words.question, value: words.given(given.length), answers } })
+  }
+  return (
+    <div class="question stack tight" data-question="latest">
+      <h3>{words.question}</h3>
+      <p>{words.hint}</p>
+      <div class="fields">
+        {rows.map((row) => (
+          <TextField
+            key={row.id}
+            name={row.id}
+            label={counterName(row, texts.numbering)}
+            hint={(row.hasEvidence ? words.known : words.noEvidence)(row.known)}
+            autocomplete="off"
+            value={numberOf(row)}
+            onInput={(event) => setTyped({ ...typed, [row.id]: event.currentTarget.value })}
+          />
+        ))}
+      </div>
+      <div class="actions">
+        <RoleButton needs="keyUser" look="main" disabled={given.length === 0} onClick={answer}>
+          {words.given(given.length)}
+        </RoleButton>
+        <span class="quiet small">{texts.numbers.settle.preview}</span>
+      </div>
+    </div>
+  )
+}

@@ -1,0 +1,112 @@
+// Cluster and database are restored to any two moments. A person answers truthfully from the documents that were sent.
+import { deepStrictEqual, ok } from 'node:assert/strict'
+import type { Line, Question } from '@tranca/client/internal'
+import { Random } from '@tranca/tool'
+import { testSeed } from '@tranca/tool/random'
+import t from 'tap'
+import { Company, type Document, type Draw } from './settlement-kit.ts'
+
+const FIRST_SEED = testSeed()
+const SEEDS = Number(process.env.TRANCA_SEEDS ?? 60)
+const MOMENTS = 4
+const DRAWS: readonly (readonly [string, Draw])[] = [
+  ['nf', { database: 7 }],
+  ['nf', { database: 7, company: '02' }],
+  ['yearly', { period: '2025' }],
+  ['yearly', { period: '2026' }],
+  ['plain', {}],
+  ['plain', { company: '02' }],
+  ['orders', { kind: 'fast' }],
+]
+
+const keyOf = ({ sequence, company, period, number }: Document) => [sequence, company, period, number].join()
+const isOf = ({ name, scope }: Line, one: Document) =>
+  one.sequence === name && one.company === scope?.company && one.period === scope.period
+
+/** Undefined: the person does not know. */
+function answerTo(question: Question, sent: readonly Document[], list: readonly Document[] = []) {
+  const { code, name, about } = question
+  const lastOf = (line: Line) =>
+    Math.max(0, ...sent.filter((one) => isOf(line, one)).map(({ number }) => Number(number)))
+  const areSent = (line: Line) =>
+    sent.some((one) => isOf(line, one) && line.from! <= one.number && one.number <= line.to!)
+  if (code === 'last') return String(lastOf(question))
+  const truths: Partial<Record<Question['code'], boolean>> = {
+    latest: about.every((line) => lastOf(line) <= Number(line.value ?? 0)),
+    complete: list.length === sent.length,
+    nothingNew: sent.every((one) => about.some((line) => isOf(line, one))),
+    empty: sent.every(({ sequence }) => sequence !== name),
+    gone: !about.some(areSent),
+    skips: name === 'orders',
+    archived: true,
+    ours: true,
+  }
+  return truths[code] === undefined ? undefined : truths[code] ? 'yes' : 'no'
+}
+
+/** The person volunteers nothing, and gives a number only for a counter that would stay held. */
+async function settle(erp: Company, list: readonly Document[] | undefined): Promise<void> {
+  const answers: Record<string, string> = {}
+  for (;;) {
+    const { questions, open } = (await erp.plan(list, answers)).plan
+    const isHeld = ({ name, scope }: Line) =>
+      open.some((one) => one.code.startsWith('held') && one.name === name && one.scope === scope)
+    const question = questions.find((one) => !one.isOptional || (one.code === 'last' && isHeld(one)))
+    const answer = question && answerTo(question, erp.commits, list)
+    if (answer === undefined) break
+    ok(!(question!.id in answers), `${question!.id} is asked once`)
+    answers[question!.id] = answer
+  }
+  await erp.settle(list, answers)
+}
+
+async function play(random: Random): Promise<void> {
+  const erp = new Company()
+  const postToAll = () => DRAWS.map(([name, draw]) => erp.post(name, 1, draw))
+  const moments = Array.from({ length: MOMENTS }, () => {
+    for (let left = random.integer(1, 10); left > 0; left -= 1) {
+      const number = erp.reserve(...random.pick(DRAWS))
+      const isSent = random.chance(0.9)
+      if (isSent) number.store()
+      number.end(isSent ? 'sequence.confirm' : 'sequence.rollback')
+    }
+    return { restoreCluster: erp.backUpCluster(), restoreDatabase: erp.backUpDatabases() }
+  })
+  erp.pass(1_000)
+  random.pick(moments).restoreCluster()
+  random.pick(moments).restoreDatabase()
+  if (random.chance(0.3)) erp.reportCommitted()
+  if (random.chance(0.5)) postToAll()
+  if (random.chance(0.8)) erp.checkTables()
+
+  const source = random.pick([erp.documents, erp.commits])
+  const parts = [
+    undefined,
+    [...source],
+    source.slice(0, random.integer(0, source.length)),
+    source.slice(random.integer(0, source.length)),
+    source.filter(({ company, period }) => company === '01' && period !== '2025'),
+    source.filter(() => random.chance(0.7)),
+  ]
+  await settle(erp, random.pick(parts))
+  postToAll()
+  await settle(erp, undefined)
+  const results = postToAll()
+  const twice = erp.commits.map(keyOf).filter((key, at, all) => all.indexOf(key) < at)
+  deepStrictEqual(twice, [], `sent twice: ${twice.join(' ')}`)
+  const stopped = DRAWS.filter(
+    ([name, { company = '01', period = '' }], at) =>
+      !Number.isInteger(results[at]) &&
+      erp.commits.some((one) => isOf({ code: '', name, scope: { company, branch: '', period } }, one)),
+  )
+  deepStrictEqual(stopped, [], `a counter with documents is still stopped: ${results}`)
+}
+
+t.test('after any two restores and any part of the list, no number leaves the company twice', async (t) => {
+  const failures: string[] = []
+  for (let seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed += 1)
+    await play(new Random(seed)).catch((error: Error) =>
+      failures.push(`TRANCA_SEED=${seed}: ${error.message}`),
+    )
+  t.strictSame(failures.slice(0, 5), [], `${failures.length} of ${SEEDS} seeds fail`)
+})
