@@ -66,6 +66,7 @@ export async function playIncident(directory: string) {
   return {
     url: gateway.url,
     documents: [...before, ...after].filter((row) => row !== 'nf|0101|0000004'),
+    asErp,
     postAll: () => post(counters),
     close: () => gateway.close().finally(() => cluster.close()),
   }

@@ -5,7 +5,7 @@ import { uploadLimits } from '../src/api/settlement.ts'
 import { listOf, password, playIncident } from './incident.ts'
 
 t.setTimeout(600_000)
-const { url, documents, postAll, close } = await playIncident(t.testdir())
+const { url, documents, asErp, postAll, close } = await playIncident(t.testdir())
 t.teardown(close)
 
 async function signIn(name: string) {
@@ -95,7 +95,7 @@ await t.test('two files, one of them in UTF-16, put the numbers right', async (t
   t.match((await admin('../audit?kind=sequence.set')).rows[0].by, /^ana\b/, 'the history names the person')
   t.strictSame(await openKinds(), ['toDeclare'])
   const [{ balance }]: [CounterRow] = (await viewer('counters?name=nf&branch=0101')).rows
-  t.strictSame(balance, { issued: 6, documented: 5, declared: 0, open: 1 })
+  t.strictSame(balance, { issued: 6, documented: 5, declared: 0, skipped: 0, open: 1 })
   const { found } = await viewer('lookup?name=nf&number=4')
   t.strictSame(
     found.map(({ state }: FoundNumber) => state),
@@ -124,4 +124,30 @@ await t.test('only the number without a document is declared', async (t) => {
   const { 0: file, 1: second } = await keyUser('declarations', body)
   t.match(file.xml, '<nNFIni>4</nNFIni><nNFFin>4</nNFFin>')
   t.equal(second, undefined)
+})
+
+await t.test('a lost invoice is open until the authority has it, also without a deadline', async (t) => {
+  const about = { namespace, name: 'nf' }
+  await asErp((session) => session.request({ op: 'sequence.configure', name: 'nf', mustFile: false }))
+  const [{ gap }] = (await viewer('open?status=open')).rows
+  for (const [state, kinds, declared] of [
+    ['filed', ['sent'], 0],
+    ['accepted', [], 1],
+    ['reopened', ['toDeclare'], 0],
+  ] as const) {
+    await admin('../command', {
+      op: 'sequence.file',
+      ...about,
+      owner: 'ana',
+      gaps: [gap.id],
+      state,
+      protocol: '135',
+    })
+    const [{ balance }]: [CounterRow] = (await viewer('counters?name=nf&branch=0101')).rows
+    t.strictSame(
+      [await openKinds(), balance],
+      [kinds, { issued: 6, documented: 5, declared, skipped: 0, open: 1 - declared }],
+    )
+  }
+  t.equal((await viewer('open?status=open')).rows[0].dueMs, undefined)
 })

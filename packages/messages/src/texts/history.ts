@@ -128,7 +128,7 @@ export const historyEn = {
   'history.sequence.dismissed':
     'The report that number {value} of {name} was committed was dismissed. {reason}',
   'history.sequence.documented': 'Numbers of {name} that were taken for lost are on documents: {value}.',
-  'history.sequence.gap': "a gap of the sequence '{name}' was declared ({value}): {reason}",
+  'history.sequence.gap': "a gap of the sequence '{name}' was recorded ({value}): {reason}",
   'history.sequence.filed': "gaps {value} of the sequence '{name}' are now {reason}",
   'history.semaphore.set': "the semaphore '{name}' has {value} permits now",
   'history.semaphore.deleted': "the semaphore '{name}' was deleted",
@@ -288,7 +288,7 @@ export const historyPtBr: Readonly<Record<keyof typeof historyEn, string>> = {
     'O banco {name} foi aceito; números que faltavam na tabela: {value}. {reason}',
   'history.sequence.dismissed': 'O aviso de COMMIT do número {value} de {name} foi descartado. {reason}',
   'history.sequence.documented': 'Números de {name} dados como perdidos estão em documentos: {value}.',
-  'history.sequence.gap': "uma lacuna da sequência '{name}' foi declarada ({value}): {reason}",
+  'history.sequence.gap': "uma lacuna da sequência '{name}' foi registrada ({value}): {reason}",
   'history.sequence.filed': "as lacunas {value} da sequência '{name}' passaram ao estado {reason}",
   'history.semaphore.set': "o semáforo '{name}' agora tem {value} vagas",
   'history.semaphore.deleted': "o semáforo '{name}' foi excluído",

@@ -3,8 +3,8 @@ import type { SettlementPlan } from '@tranca/client/internal'
 import type { Counter, Doubt, Gap, ShownCounter } from '../server/names.ts'
 import type { LastNumber } from './settlement.ts'
 
-/** issued = documented + declared + open */
-export type Balance = Readonly<Record<'issued' | 'documented' | 'declared' | 'open', number>>
+/** issued = documented + declared + skipped + open. Only what the authority has accepted is declared. */
+export type Balance = Readonly<Record<'issued' | 'documented' | 'declared' | 'skipped' | 'open', number>>
 
 export interface CounterRow extends ShownCounter {
   readonly isHeld: boolean

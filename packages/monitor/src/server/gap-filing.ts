@@ -8,6 +8,10 @@ const done: ReadonlySet<string> = new Set(['accepted', 'filed', 'used'])
 export const isToFile = ({ mustFile, kind, filing }: Pick<Gap, 'mustFile' | 'kind' | 'filing'>): boolean =>
   mustFile && kind !== 'unauthorized' && !done.has(filing?.state ?? '')
 
+/** A number that was issued and is on no document stays in sight. Without `mustFile`, it has no deadline and raises no alarm. */
+export const isOpenGap = (gap: Gap): boolean =>
+  isToFile({ ...gap, mustFile: gap.mustFile || gap.kind === 'declared' })
+
 type Dated = Pick<Gap, 'wallMs' | 'utcOffsetMinutes'>
 
 /** The last day, at noon. Months are those of the sequence: servers mostly have the time of Greenwich. */

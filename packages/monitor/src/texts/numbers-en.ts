@@ -19,12 +19,14 @@ export const numbersEn: typeof numbersPtBr = {
     question: 'Is this the last one, also at the tax authority, and counting canceled documents?',
     hint: 'Each counter goes on after the number in its field. If you know a larger one, type it. A counter with an empty field stays stopped.',
     known: (value: string) => `The largest known number is ${value}.`,
-    noEvidence: (value: string) => `Nothing shows what came after ${value}. Type the last number, or upload the documents.`,
+    noEvidence: (value: string) =>
+      `Nothing shows what came after ${value}. Type the last number, or upload the documents.`,
     given: (count: number) => `Yes, for ${count} ${count === 1 ? 'counter' : 'counters'}`,
   },
   settle: {
     title: 'Put the numbers right',
-    intro: 'Upload the numbers of all documents in the ERP, also the canceled ones, as a query tool or a spreadsheet saves them.',
+    intro:
+      'Upload the numbers of all documents in the ERP, also the canceled ones, as a query tool or a spreadsheet saves them.',
     needs: (names: string) => `Upload a new list of all documents, also the canceled ones, of: ${names}.`,
     safe: 'You see a plan before anything changes.',
     query: "Run a query like this one in the ERP's database, and save its output",
@@ -92,6 +94,9 @@ export const numbersEn: typeof numbersPtBr = {
       toDeclare: (numbers: string) => `Have you declared ${numbers} to the tax authority?`,
       sent: (numbers: string) => `What did the tax authority answer about ${numbers}?`,
     },
+    mayBeSent: 'First check that no document with these numbers has left the company.',
+    noDeadline: (name: string) =>
+      `No deadline is watched. If this sequence needs declarations, run: tranca sequence configure ${name} --declare-gaps yes`,
     download: 'Download the declaration',
     authority: "Enter the authority's answer",
     corrected: 'Mark as corrected',
@@ -112,7 +117,7 @@ export const numbersEn: typeof numbersPtBr = {
     },
     left: (count: string) => `${count} left`,
     orLater: 'or a later one',
-    sum: 'Issued = on documents + declared + open',
+    sum: 'Issued = on documents + declared + skipped + open',
     fast: 'fast sequence: no sum',
     report: "Auditor's report",
     reported: 'The report was downloaded.',
@@ -120,7 +125,7 @@ export const numbersEn: typeof numbersPtBr = {
     none: 'No sequence',
     noneHint: 'They appear when the ERP asks for the first number.',
     count: ['counter', 'counters'],
-    foot: 'On documents: confirmed by the ERP, or older than the counter. Open: reserved, returned, in doubt, lost, or still to declare.',
+    foot: 'On documents: confirmed by the ERP, or older than the counter. Declared: accepted by the tax authority. Skipped: gaps that need no declaration. Open: reserved, returned, in doubt, lost, or still to declare.',
   },
   lookup: {
     field: 'Number of a document',

@@ -18,7 +18,8 @@ export const numbersPtBr = {
     question: 'Este é o último, também na Sefaz, e contando os documentos cancelados?',
     hint: 'Cada contador continua depois do número que está no campo dele. Se você conhece um maior, digite-o. Um contador com o campo vazio continua parado.',
     known: (value: string) => `O maior número conhecido é ${value}.`,
-    noEvidence: (value: string) => `Nada mostra o que veio depois de ${value}. Digite o último número ou envie os documentos.`,
+    noEvidence: (value: string) =>
+      `Nada mostra o que veio depois de ${value}. Digite o último número ou envie os documentos.`,
     given: (count: number) => `Sim, para ${count} ${count === 1 ? 'contador' : 'contadores'}`,
   },
   settle: {
@@ -92,6 +93,10 @@ export const numbersPtBr = {
       toDeclare: (numbers: string) => `Você já inutilizou ${numbers} na Sefaz?`,
       sent: (numbers: string) => `O que a Sefaz respondeu sobre ${numbers}?`,
     },
+    mayBeSent:
+      'Confira antes se nenhum documento com estes números saiu da empresa.',
+    noDeadline: (name: string) =>
+      `Nenhum prazo é acompanhado. Se esta sequência exige inutilização, execute: tranca sequence configure ${name} --declare-gaps yes`,
     download: 'Baixar a inutilização',
     authority: 'Informar a resposta da Sefaz',
     corrected: 'Marcar como corrigido',
@@ -112,7 +117,7 @@ export const numbersPtBr = {
     },
     left: (count: string) => `restam ${count}`,
     orLater: 'ou um posterior',
-    sum: 'Emitidos = em documentos + declarados + abertos',
+    sum: 'Emitidos = em documentos + declarados + pulados + abertos',
     fast: 'sequência rápida: sem soma',
     report: 'Relatório de auditoria',
     reported: 'O relatório foi baixado.',
@@ -120,7 +125,7 @@ export const numbersPtBr = {
     none: 'Nenhuma sequência',
     noneHint: 'Elas aparecem quando o ERP pede o primeiro número.',
     count: ['contador', 'contadores'],
-    foot: 'Em documentos: confirmados pelo ERP, ou anteriores ao contador. Abertos: reservados, devolvidos, em dúvida, perdidos ou a inutilizar.',
+    foot: 'Em documentos: confirmados pelo ERP, ou anteriores ao contador. Declarados: aceitos pela Sefaz. Pulados: lacunas que dispensam inutilização. Abertos: reservados, devolvidos, em dúvida, perdidos ou a inutilizar.',
   },
   lookup: {
     field: 'Número de um documento',

@@ -63,7 +63,7 @@ export function Counters({ query }: PageProps) {
         ) : (
           <>
             {format.number(balance.issued)} = {format.number(balance.documented)} +{' '}
-            {format.number(balance.declared)} +{' '}
+            {format.number(balance.declared)} + {format.number(balance.skipped)} +{' '}
             <span class={balance.open > 0 ? 'strong' : ''}>{format.number(balance.open)}</span>
           </>
         ),

@@ -45,10 +45,7 @@ export function OpenItem({ row, onDialog, settling }: Props & { settling: Settli
     )
   if (row.kind === 'held')
     return (
-      <Item
-        row={row}
-        tone="bad"
-title={words.held(row.name)} actions={toList}>
+      <Item row={row} tone="bad" title={words.held(row.name)} actions={toList}>
         <dl class="sources">
           {(['cluster', 'tables', 'clients'] as const).map((source) => (
             <div key={source}>
@@ -136,6 +133,8 @@ function GapItem({ row, onDialog }: Props<Extract<OpenRow, { gap: Gap }>>) {
         )}{' '}
         {facts.filter(Boolean).join(' · ')}
       </p>
+      {kind === 'toDeclare' && gap.kind === 'declared' && <p>{words.mayBeSent}</p>}
+      {kind === 'toDeclare' && !gap.mustFile && <p>{words.noDeadline(gap.name)}</p>}
     </Item>
   )
 }

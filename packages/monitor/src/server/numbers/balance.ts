@@ -1,6 +1,6 @@
 import { countBetween, type SettlementPlan } from '@tranca/client/internal'
 import type { Balance, CounterRow } from '../../api/numbers.ts'
-import { isToFile } from '../gap-filing.ts'
+import { isOpenGap } from '../gap-filing.ts'
 import type { Gap, ShownCounter } from '../names.ts'
 import { counterKey } from './open-rows.ts'
 
@@ -16,8 +16,11 @@ export function withBalances(
 ): CounterRow[] {
   const held = new Set(plans.flatMap(({ namespace, held }) => held.map((one) => counterKey(namespace, one))))
   const unused = gaps.filter(({ kind, filing }) => kind !== 'free' && filing?.state !== 'used')
-  const isOpen = (gap: Gap) => isToFile(gap) || (gap.kind === 'lost' && gap.filing === undefined)
-  const declaredBy = sumsOf(unused.filter((gap) => !isOpen(gap)))
+  const isOpen = (gap: Gap) =>
+    isOpenGap(gap) || gap.filing?.state === 'filed' || (gap.kind === 'lost' && gap.filing === undefined)
+  const isDeclared = ({ filing }: Gap) => filing?.state === 'accepted'
+  const declaredBy = sumsOf(unused.filter(isDeclared))
+  const skippedBy = sumsOf(unused.filter((gap) => !isOpen(gap) && !isDeclared(gap)))
   const openBy = sumsOf([...unused.filter(isOpen), ...lost])
   const balanceOf = (
     { spec, last, free, reserved, inDoubt }: ShownCounter,
@@ -26,8 +29,9 @@ export function withBalances(
     if (spec.kind !== 'gapless' || last === undefined) return undefined
     const issued = last < spec.start ? 0 : Number(countBetween(spec.start, last, spec.digits))
     const declared = declaredBy.get(key) ?? 0
+    const skipped = skippedBy.get(key) ?? 0
     const open = free + reserved + inDoubt + (openBy.get(key) ?? 0)
-    return { issued, documented: Math.max(0, issued - declared - open), declared, open }
+    return { issued, documented: Math.max(0, issued - declared - skipped - open), declared, skipped, open }
   }
   return counters.map((counter) => {
     const key = counterKey(counter.namespace, counter)

@@ -1,7 +1,7 @@
 import { DATABASE_BEHIND, type SettlementPlan } from '@tranca/client/internal'
 import type { Listing } from '@tranca/web/server'
 import type { OpenRow } from '../../api/numbers.ts'
-import { dueMs, isToFile } from '../gap-filing.ts'
+import { dueMs, isOpenGap, isToFile } from '../gap-filing.ts'
 import type { Doubt, Gap } from '../names.ts'
 import { rowId } from '../row-id.ts'
 import { textOf } from './plan-view.ts'
@@ -145,6 +145,6 @@ function gapRow(gap: Gap): OpenRow {
 function kindOf(gap: Gap): Extract<OpenRow, { gap: Gap }>['kind'] {
   if (gap.filing?.code === 'twice') return 'twice'
   if (gap.kind === 'free') return 'unused'
-  if (isToFile(gap)) return 'toDeclare'
+  if (isOpenGap(gap)) return 'toDeclare'
   return gap.filing?.state === 'filed' ? 'sent' : 'closed'
 }
