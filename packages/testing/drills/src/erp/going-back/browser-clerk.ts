@@ -59,8 +59,8 @@ async function settleOn(page: Page, { namespace, name, file, answers }: Task): P
     if (!response.ok()) throw new Error(`${route}: status ${response.status()}`)
   }
   await panel.locator('input[type=file]:enabled').waitFor()
-  if (await panel.getByLabel('Environment').isVisible())
-    await panel.getByLabel('Environment').selectOption(namespace)
+  if (await panel.locator('select[name=namespace]').isVisible())
+    await panel.locator('select[name=namespace]').selectOption(namespace)
   await panel.getByLabel('Sequence', { exact: true }).fill(name ?? '')
   await step('plan', () =>
     file === undefined
