@@ -32,9 +32,9 @@ const [admin, keyUser, viewer] = await Promise.all([signIn('ana'), signIn('rui')
 const namespace = 'production'
 const answers = { complete: 'yes', nothingNew: 'yes' }
 
-async function upload(ask: typeof admin, contents: readonly Buffer[]): Promise<string> {
+async function upload(ask: typeof admin, contents: readonly Buffer[], options = {}): Promise<string> {
   const files = contents.map(({ length: size }, at) => ({ name: `list-${at}.txt`, size }))
-  const { id } = await ask('start', { namespace, files })
+  const { id } = await ask('start', { namespace, files, options })
   for (const [file, bytes] of contents.entries()) {
     // An odd size cuts lines and characters.
     for (let offset = 0; offset < bytes.length; offset += 101)
@@ -71,6 +71,20 @@ await t.test('a list that cannot be read is named with its line, and all stays h
   const id = await upload(admin, [Buffer.from(listOf(['nf|0101|1', 'nf|0101|2x']))])
   t.match(await admin('plan', { id }), { status: 422, detail: /^list-0\.txt: .*line 3/i })
   t.strictSame((await openKinds()).slice(0, 3), ['held', 'held', 'held'])
+})
+
+await t.test('the files of invoices lead straight to the question for the last number', async (t) => {
+  const invoice = (series: number, number: number) =>
+    Buffer.from(
+      `<NFe><infNFe><ide><mod>55</mod><serie>${series}</serie><nNF>${number}</nNF><tpAmb>1</tpAmb></ide><emit><CNPJ>11222333000181</CNPJ></emit></infNFe></NFe>`,
+    )
+  const files = [invoice(2, 70), ...[1, 2, 3, 4, 5].map((number) => invoice(1, number))]
+  const id = await upload(admin, files, { name: 'nf', branch: '0102', series: '1' })
+  t.match(await admin('plan', { id }), {
+    questions: [{ id: 'latest' }],
+    lastNumbers: [{ id: 'last:production/nf/0102', known: '0000005' }],
+    fileNotes: [/series 1: 5 numbers/],
+  })
 })
 
 await t.test('two files, one of them in UTF-16, put the numbers right', async (t) => {

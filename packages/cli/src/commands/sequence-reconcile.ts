@@ -86,7 +86,7 @@ async function run(
     throw usage(
       reconcileProblem({ problem: 'tooMany', values: { field: 'documents', expected: documentsMax() } }),
     )
-  const input = new DocumentFiles(context, files)
+  const input = new DocumentFiles(context, files, { series })
   const graceMs = options.grace === undefined ? input.graceMs : parseDuration(options.grace)
   async function* documents(session: Requester, own: string) {
     for await (const some of ownRows(session, input, own)) for (const row of some) yield row

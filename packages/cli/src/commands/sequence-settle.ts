@@ -175,7 +175,7 @@ async function gather(
   const [name, files] = isFile ? [undefined, args] : [first, args.slice(1)]
   const selection = { name, company, branch, period }
   if (files.length > 0 || (await context.io.hasInput?.())) {
-    const input = new DocumentFiles(context, files, { hasSequences: true })
+    const input = new DocumentFiles(context, files, { hasSequences: true, series })
     const session = readerIn(admin, context.namespace)
     const graceMs = grace === undefined ? input.graceMs : parseDuration(grace)
     const settings = { ...selection, series, since, from, prefix, graceMs, ageMs: input.ageMs() }

@@ -57,6 +57,8 @@ export interface PlanView extends Record<'refusals' | 'steps' | 'open' | 'notes'
   readonly version: number
   readonly rows: number | undefined
   readonly unusedColumns: readonly string[]
+  /** Which invoices were read, and what was left out. */
+  readonly fileNotes?: readonly string[]
   readonly questions: readonly QuestionView[]
   readonly lastNumbers: readonly LastNumber[]
   readonly held: SettlementPlan['held']

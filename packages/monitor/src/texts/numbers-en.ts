@@ -33,7 +33,8 @@ export const numbersEn: typeof numbersPtBr = {
     hasOpen: 'needs work',
     nameHint: 'Leave it empty if the list has a column "sequence".',
     files: "The ERP's list",
-    filesHint: (size: number) => `One file for each database, up to ${size}\u00a0MiB in all.`,
+    filesHint: (size: number) =>
+      `A zip of the invoices' XML files, or one report for each database, up to ${size}\u00a0MiB in all.`,
     roles: 'Key users may see a plan. Only administrators apply it.',
     partial: 'The list has only a part of the documents',
     withSql: 'Make the list with SQL',

@@ -33,7 +33,8 @@ export const numbersPtBr = {
     hasOpen: 'tem pendências',
     nameHint: 'Deixe vazio se a lista tem uma coluna "sequence".',
     files: 'Lista do ERP',
-    filesHint: (size: number) => `Um arquivo por banco de dados, até ${size}\u00a0MiB no total.`,
+    filesHint: (size: number) =>
+      `Um zip com os XML das notas, ou um relatório por banco de dados, até ${size}\u00a0MiB no total.`,
     roles: 'Usuários-chave podem ver o plano. Só administradores o aplicam.',
     partial: 'A lista tem só uma parte dos documentos',
     withSql: 'Gerar a lista com SQL',
@@ -93,8 +94,7 @@ export const numbersPtBr = {
       toDeclare: (numbers: string) => `Você já inutilizou ${numbers} na Sefaz?`,
       sent: (numbers: string) => `O que a Sefaz respondeu sobre ${numbers}?`,
     },
-    mayBeSent:
-      'Confira antes se nenhum documento com estes números saiu da empresa.',
+    mayBeSent: 'Confira antes se nenhum documento com estes números saiu da empresa.',
     noDeadline: (name: string) =>
       `Nenhum prazo é acompanhado. Se esta sequência exige inutilização, execute: tranca sequence configure ${name} --declare-gaps yes`,
     download: 'Baixar a inutilização',

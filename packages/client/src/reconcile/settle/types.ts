@@ -41,7 +41,7 @@ export interface SortedDocuments {
   readonly emptyRows?: number | undefined
   /** The last row that looks like one of totals. */
   readonly totals?: { readonly label: string; readonly line: number } | undefined
-  /** Each file ends with the count of its rows. */
+  /** Each file ends with the count of its rows, or is an invoice. */
   readonly isCounted: boolean
   /** The list is not newer than this time of the cluster. It may be much older. */
   readonly readMs: number

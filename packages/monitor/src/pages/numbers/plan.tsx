@@ -32,7 +32,7 @@ export function Plan({ plan, settling }: { plan: PlanView; settling: Settling })
         {texts.locks.namespace}: {start?.namespace}.{' '}
         {rows === undefined ? words.noList : words.read(files, format.number(rows))}{' '}
         {plan.unusedColumns.length > 0 && words.unusedColumns(plan.unusedColumns.join(', '))}{' '}
-        {words.unchanged}
+        {plan.fileNotes?.join(' ')} {words.unchanged}
       </p>
       {!isOnlyUnanswered && <LineList title={words.refused} lines={refusals} tone="bad" />}
       {Object.entries(answered).map(([id, { text, value }], at, all) => (

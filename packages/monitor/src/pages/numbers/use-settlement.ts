@@ -99,7 +99,9 @@ export function useSettlement(): Settling {
       run(words.planning, async () => {
         input.current = { namespace, options, files }
         setState({})
-        const ageMs = Math.ceil(Math.max(0, ...files.map(({ lastModified }) => Date.now() - lastModified)))
+        // The time of an invoice's file does not say when the list was made.
+        const lists = files.filter(({ name }) => !/\.xml$/i.test(name))
+        const ageMs = Math.ceil(Math.max(0, ...lists.map(({ lastModified }) => Date.now() - lastModified)))
         const start = { namespace, options, ageMs, files: files.map(({ name, size }) => ({ name, size })) }
         const size = files.reduce((sum, file) => sum + file.size, 0)
         id.current = (await post<{ id: string }>('start', start)).id

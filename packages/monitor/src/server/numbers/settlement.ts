@@ -30,7 +30,7 @@ export class Settlement {
   #documents: Promise<SortedDocuments | undefined> | undefined
   #shown: Parameters<typeof applySettlement>[1] | undefined
   #version = 0
-  #unused: ReadonlySet<string> = new Set()
+  #list: DocumentList | undefined
 
   constructor(cluster: Requester, start: SettlementStart) {
     this.#cluster = cluster
@@ -67,7 +67,8 @@ export class Settlement {
       ...viewOf(plan, language),
       version: ++this.#version,
       rows: documents?.rows,
-      unusedColumns: [...this.#unused],
+      unusedColumns: [...(this.#list?.unused ?? [])],
+      fileNotes: (this.#list?.notes ?? []).map((note) => note.in(language, String)),
     }
   }
 
@@ -105,8 +106,8 @@ export class Settlement {
       chunks: drain(chunks),
       isPipe: false,
     }))
-    const list = new DocumentList(inputs, { hasSequences: true })
-    this.#unused = list.unused
+    const list = new DocumentList(inputs, { hasSequences: true, series: this.#start.options.series })
+    this.#list = list
     // The process began with the settlement.
     const ageMs = this.#start.ageMs + process.uptime() * 1_000
     try {
