@@ -7,8 +7,8 @@ import t from 'tap'
 import { Company, type Document, type Draw } from './settlement-kit.ts'
 
 const FIRST_SEED = testSeed()
-const SEEDS = Number(process.env.TRANCA_SEEDS ?? 60)
-const MOMENTS = 4
+const SEEDS = Number(process.env.TRANCA_SEEDS ?? 72)
+const MOMENTS = 6
 const DRAWS: readonly (readonly [string, Draw])[] = [
   ['nf', { database: 7 }],
   ['nf', { database: 7, company: '02' }],
@@ -60,11 +60,13 @@ async function settle(erp: Company, list: readonly Document[] | undefined): Prom
   await erp.settle(list, answers)
 }
 
-async function play(random: Random): Promise<void> {
+async function play(seed: number): Promise<void> {
+  const random = new Random(seed)
   const erp = new Company()
   const postToAll = () => DRAWS.map(([name, draw]) => erp.post(name, 1, draw))
   const moments = Array.from({ length: MOMENTS }, () => {
-    for (let left = random.integer(1, 10); left > 0; left -= 1) {
+    erp.post('nf', 1, { database: 7 })
+    for (let left = random.integer(1, 6); left > 0; left -= 1) {
       const number = erp.reserve(...random.pick(DRAWS))
       const isSent = random.chance(0.9)
       if (isSent) number.store()
@@ -73,8 +75,9 @@ async function play(random: Random): Promise<void> {
     return { restoreCluster: erp.backUpCluster(), restoreDatabase: erp.backUpDatabases() }
   })
   erp.pass(1_000)
-  random.pick(moments).restoreCluster()
-  random.pick(moments).restoreDatabase()
+  // Consecutive seeds go through all pairs of moments.
+  moments[seed % MOMENTS]!.restoreCluster()
+  moments[Math.floor(seed / MOMENTS) % MOMENTS]!.restoreDatabase()
   if (random.chance(0.3)) erp.reportCommitted()
   if (random.chance(0.5)) postToAll()
   if (random.chance(0.8)) erp.checkTables()
@@ -105,8 +108,6 @@ async function play(random: Random): Promise<void> {
 t.test('after any two restores and any part of the list, no number leaves the company twice', async (t) => {
   const failures: string[] = []
   for (let seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed += 1)
-    await play(new Random(seed)).catch((error: Error) =>
-      failures.push(`TRANCA_SEED=${seed}: ${error.message}`),
-    )
+    await play(seed).catch((error: Error) => failures.push(`TRANCA_SEED=${seed}: ${error.message}`))
   t.strictSame(failures.slice(0, 5), [], `${failures.length} of ${SEEDS} seeds fail`)
 })
