@@ -462,6 +462,9 @@ await t.test('a folder of invoices is compared, and a person picks the series', 
   const folder = t.testdir({ 'a.xml': invoice(1, 1), 'b.xml': invoice(1, 2), 'c.xml': invoice(2, 70) })
   const args = ['sequence', 'reconcile', 'xml', folder]
   t.match(await tranca(args, here), { code: exitCodes.usage, stderr: /Which CNPJ/ })
+  const chosen = [...args, '--cnpj', '11.222.333/0001-81', '--series', '1']
+  t.equal((await tranca(chosen, here)).code, 0)
+  t.match(await tranca([...chosen, '--repair'], here), { stderr: /--repair needs to know/ })
   const io = memoryIo({ TRANCA_ADDRESSES: cluster.addresses.join() }, Date.now)
   t.equal(await runCommand(args, { ...io, ask: async () => '1' }), 0)
   t.match(io.err(), 'Read: CNPJ 11222333000181, model 55, series 1: 2 numbers, from 1 to 2.')

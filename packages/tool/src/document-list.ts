@@ -58,6 +58,8 @@ export class DocumentList {
   totals: { readonly label: string; readonly line: number } | undefined
   /** Each one has the end that its program writes after the last row. */
   isComplete = true
+  /** False: there are invoices or a workbook. They cannot be cut off unnoticed, but no query has counted them. */
+  isText = true
   /** Titles of the columns that are not read. */
   readonly unused = new Set<string>()
   /** Which invoices were read, and what was left out. */
@@ -97,8 +99,10 @@ export class DocumentList {
     try {
       const table =
         format === 'other' ? chunks : await (await this.#fileReader()).readFile(label, format, path ?? chunks)
-      if (table !== undefined) yield* this.#tableRows(table, label, isPipe)
-      return table !== undefined
+      if (table === undefined) return false
+      const hasEnd = yield* this.#tableRows(table, label, isPipe)
+      if (format === 'other') this.isComplete &&= hasEnd
+      return true
     } finally {
       await close()
     }
@@ -106,6 +110,7 @@ export class DocumentList {
 
   /** Its libraries are loaded only now. The field `browser` of package.json keeps them out of the pages. */
   async #fileReader(): Promise<FileReader> {
+    this.isText = false
     const { FileReader } = await import('./documents/file-reader.ts')
     this.#reader ??= new FileReader(this.#options, (label) => {
       this.label = label
@@ -117,7 +122,7 @@ export class DocumentList {
     chunks: AsyncIterable<Uint8Array>,
     label: string,
     isPipe: boolean,
-  ): AsyncGenerator<readonly DocumentRow[]> {
+  ): AsyncGenerator<readonly DocumentRow[], boolean> {
     const { hasSequences, column, ask } = this.#options
     const output = new QueryOutput<Column>({
       ...columns,
@@ -138,7 +143,7 @@ export class DocumentList {
     this.rows += output.rows - added
     this.emptyRows += output.emptyRows - added
     if (output.totalsLine !== undefined) this.totals = { label, line: output.totalsLine }
-    this.isComplete &&= output.isComplete
+    return output.isComplete
   }
 
   async *#invoiceRows(): AsyncGenerator<readonly DocumentRow[]> {
@@ -146,8 +151,6 @@ export class DocumentList {
     const { series, numbers, notes } = await this.#reader!.invoices.select(this.#options, this.#options.ask)
     this.notes.push(...notes)
     this.rows = numbers.length
-    // Nothing shows that a file is missing.
-    this.isComplete = false
     for (let at = 0; at < numbers.length; at += ROWS_EACH)
       yield numbers
         .slice(at, at + ROWS_EACH)

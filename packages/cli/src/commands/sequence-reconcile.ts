@@ -10,7 +10,7 @@ import { complaint, Exit, usage } from '../errors.ts'
 import { exitCodes } from '../exit-codes.ts'
 import { refuseGiven } from '../given-options.ts'
 import { LONG_WORK } from '../numbering/batches.ts'
-import { DocumentFiles } from '../numbering/documents.ts'
+import { choicesOf, DocumentFiles } from '../numbering/documents.ts'
 import { countOf } from '../numbering/missing.ts'
 import { ownRows } from '../numbering/own-rows.ts'
 import { wrapped } from '../numbering/wrapped.ts'
@@ -40,6 +40,10 @@ export function addReconcile(kit: Kit, sequence: Command): void {
         ['--branch <code>', 'option.reconcileBranch'],
         ['--period <period>', 'option.reconcilePeriod'],
         ['--series <series>', 'option.reconcileSeries'],
+        ['--cnpj <id>', 'option.reconcileCnpj'],
+        ['--model <model>', 'option.reconcileModel'],
+        ['--column <title>', 'option.reconcileColumn'],
+        ['--sheet <name>', 'option.reconcileSheet'],
         ['--since <period>', 'option.reconcileSince'],
         ['--from <number>', 'option.reconcileFrom'],
         ['--to <number>', 'option.reconcileTo'],
@@ -86,7 +90,7 @@ async function run(
     throw usage(
       reconcileProblem({ problem: 'tooMany', values: { field: 'documents', expected: documentsMax() } }),
     )
-  const input = new DocumentFiles(context, files, { series })
+  const input = new DocumentFiles(context, files, choicesOf(options))
   const graceMs = options.grace === undefined ? input.graceMs : parseDuration(options.grace)
   async function* documents(session: Requester, own: string) {
     for await (const some of ownRows(session, input, own)) for (const row of some) yield row
@@ -97,7 +101,8 @@ async function run(
       const hint = settlementText({ code: 'totals', value: totals.label, count: totals.line })
       throw usage(`${text}. ${texts.phrase(hint)}`)
     }
-    if (repair && rows === undefined && !input.isComplete) throw usage(texts.get('reconcile.needsCount'))
+    if (repair && rows === undefined && !(input.isComplete && input.isText))
+      throw usage(texts.get('reconcile.needsCount'))
   }
   const settings = { company, branch, period, series, since, from, to, forget, prefix, repair, graceMs }
   const result = await context

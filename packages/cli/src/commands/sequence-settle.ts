@@ -23,7 +23,7 @@ import { Exit, usage } from '../errors.ts'
 import { exitCodes } from '../exit-codes.ts'
 import { refuseGiven } from '../given-options.ts'
 import { LONG_WORK } from '../numbering/batches.ts'
-import { DocumentFiles } from '../numbering/documents.ts'
+import { choicesOf, DocumentFiles } from '../numbering/documents.ts'
 import { readerIn } from '../numbering/reader.ts'
 import { SettleDialog } from '../numbering/settle-dialog.ts'
 import { wholeNumber } from '../numbers.ts'
@@ -36,6 +36,10 @@ export interface ReconcileFlags extends ScopeOptions {
   readonly to?: string
   readonly forget?: boolean
   readonly series?: string
+  readonly cnpj?: string
+  readonly model?: string
+  readonly column?: string
+  readonly sheet?: string
   readonly numberPrefix?: readonly string[]
   readonly grace?: string
   readonly rows?: string
@@ -124,6 +128,10 @@ function flagsOf({ numberPrefix, namespace, ...options }: ReconcileFlags): strin
     'branch',
     'period',
     'series',
+    'cnpj',
+    'model',
+    'column',
+    'sheet',
     'since',
     'from',
     'grace',
@@ -175,7 +183,11 @@ async function gather(
   const [name, files] = isFile ? [undefined, args] : [first, args.slice(1)]
   const selection = { name, company, branch, period }
   if (files.length > 0 || (await context.io.hasInput?.())) {
-    const input = new DocumentFiles(context, files, { hasSequences: true, series })
+    const input = new DocumentFiles(context, files, {
+      ...choicesOf(options),
+      hasSequences: true,
+      ...(options.yes && { ask: undefined }),
+    })
     const session = readerIn(admin, context.namespace)
     const graceMs = grace === undefined ? input.graceMs : parseDuration(grace)
     const settings = { ...selection, series, since, from, prefix, graceMs, ageMs: input.ageMs() }
@@ -184,7 +196,12 @@ async function gather(
     if (unknown !== undefined && (await homesOf(unknown.name)).length > 0) await mustBeHere(unknown.name)
     return [await gatherWhenCounted(session, { documents }).catch(input.explain)]
   }
-  refuseGiven(options, ['series', 'since', 'from', 'numberPrefix', 'grace', 'rows'], 'onlyWith', '[files...]')
+  refuseGiven(
+    options,
+    ['series', 'cnpj', 'model', 'column', 'sheet', 'since', 'from', 'numberPrefix', 'grace', 'rows'],
+    'onlyWith',
+    '[files...]',
+  )
   const wanted = name === undefined ? namespaces : await homesOf(name)
   if (wanted.length === 0) await mustBeHere(name!)
   const all: SettlementFacts[] = []

@@ -87,6 +87,11 @@ export class DocumentFiles extends DocumentList {
   }
 }
 
+/** The options of a command that say how its files are read. */
+export function choicesOf({ cnpj, model, series, column, sheet }: DocumentListOptions): DocumentListOptions {
+  return { cnpj, model, series, column, sheet }
+}
+
 function print({ io, texts }: Context, sentence: Sentence): void {
   io.stderr.write(wrapped(texts.phrase(sentence)))
 }

@@ -2,7 +2,7 @@
 export const reconcileEn = {
   'help.sequence.reconcile': "Compare with the ERP's documents, and put numbers right",
   'argument.documents':
-    'output of a query tool, or CSV, with the column number, and company, branch, period and series if they count (default: standard input)',
+    'XML files of invoices, also in a folder or zip; or .xlsx, CSV or the output of a query tool with the column number, and company, branch, period and series if they count (default: standard input)',
   'option.reconcileCompany': 'only this company',
   'option.reconcileBranch': 'only this branch',
   'option.reconcilePeriod': 'only this period, such as 2026 or 2026-11',
@@ -13,6 +13,10 @@ export const reconcileEn = {
   'option.reconcilePrefix':
     'a prefix that the sequence had in the past; it may name its period, and may be repeated',
   'option.reconcileSeries': 'only the documents of this series',
+  'option.reconcileCnpj': 'among XML files, only those of this issuer',
+  'option.reconcileModel': 'among XML files, only this model: 55 (NF-e), 65 (NFC-e) or 57 (CT-e)',
+  'option.reconcileColumn': 'the title of the column with the numbers',
+  'option.reconcileSheet': 'the sheet of a workbook that has the documents',
   'option.reconcileGrace':
     'numbers confirmed this shortly before the export may be in flight (pipe: 5s, file: 1m); 0 only while the ERP stands still',
   'option.reconcileRows': 'how many rows the query had, if its output does not say it',
@@ -127,7 +131,7 @@ export const reconcileEn = {
 export const reconcilePtBr: Readonly<Record<keyof typeof reconcileEn, string>> = {
   'help.sequence.reconcile': 'Compara com os documentos do ERP e acerta os números',
   'argument.documents':
-    'saída de uma ferramenta de consulta, ou CSV, com a coluna numero e, se contarem, empresa, filial, periodo e serie (padrão: entrada padrão)',
+    'XML de notas, também em pasta ou zip; ou .xlsx, CSV ou a saída de uma ferramenta de consulta com a coluna numero e, se contarem, empresa, filial, periodo e serie (padrão: entrada padrão)',
   'option.reconcileCompany': 'só esta empresa',
   'option.reconcileBranch': 'só esta filial',
   'option.reconcilePeriod': 'só este período, como 2026 ou 2026-11',
@@ -138,6 +142,10 @@ export const reconcilePtBr: Readonly<Record<keyof typeof reconcileEn, string>> =
   'option.reconcilePrefix':
     'um prefixo que a sequência teve no passado; pode indicar o período, e pode ser repetido',
   'option.reconcileSeries': 'só os documentos desta série',
+  'option.reconcileCnpj': 'entre os arquivos XML, só os deste emitente',
+  'option.reconcileModel': 'entre os arquivos XML, só este modelo: 55 (NF-e), 65 (NFC-e) ou 57 (CT-e)',
+  'option.reconcileColumn': 'o título da coluna que tem os números',
+  'option.reconcileSheet': 'a aba da planilha que tem os documentos',
   'option.reconcileGrace':
     'números confirmados até este tempo antes da exportação podem estar em andamento (pipe: 5s, arquivo: 1m); 0 só com o ERP parado',
   'option.reconcileRows': 'quantas linhas a consulta teve, se a saída não diz',

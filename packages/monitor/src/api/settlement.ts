@@ -3,7 +3,7 @@ import type { SettlementPlan } from '@tranca/client/internal'
 export const uploadLimits = {
   /** Bytes of all files of one list. */
   sizeMax: 64 * 2 ** 20,
-  filesMax: 20,
+  filesMax: 200,
   /** Bytes in one request. As base64 they fit into an ordinary body. */
   chunkSize: 512 * 1_024,
 } as const
@@ -15,6 +15,10 @@ export const listOptions = [
   'branch',
   'period',
   'series',
+  'cnpj',
+  'model',
+  'column',
+  'sheet',
   'since',
   'from',
   'prefix',

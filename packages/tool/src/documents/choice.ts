@@ -4,6 +4,7 @@ import { refusal, say } from './texts.ts'
 
 const OPTIONS_MAX = 50
 const TEXT_LENGTH_MAX = 60
+const flags = { column: '--column', sheet: '--sheet', series: '--cnpj, --model, --series' } as const
 
 /** What a person has said beforehand about files that can be read in several ways. */
 export type DocumentChoices = {
@@ -25,7 +26,7 @@ export async function choose<Option>(
   const at = await ask?.(question, shown)
   if (at !== undefined && at in shown) return options[at]!
   if (options.length > shown.length) shown.push(say('more', { count: options.length - shown.length }))
-  throw refusal('unclear', { question, options: shown })
+  throw refusal('unclear', { question, options: shown, flags: flags[code] })
 }
 
 /** A text of a file, as a message may show it. */

@@ -22,7 +22,8 @@ const sentences = catalog(
     column: 'Which column has the numbers of the documents?',
     sheet: 'Which sheet has the documents?',
     series: 'Which CNPJ, model and series belong to this counter?',
-    unclear: '{question} Found: {options:clauses}.',
+    unclear:
+      '{question} Found: {options:clauses}. Say it with {flags}, or in the fields for a partial list on the page.',
     more: 'and {count} more',
     oneSeries:
       'CNPJ {issuer}, model {model}, series {series}: {count} {count:number|numbers}, from {first} to {last}',
@@ -56,7 +57,8 @@ const sentences = catalog(
     column: 'Qual coluna tem os números dos documentos?',
     sheet: 'Qual aba tem os documentos?',
     series: 'Qual CNPJ, modelo e série pertencem a este contador?',
-    unclear: '{question} Opções: {options:clauses}.',
+    unclear:
+      '{question} Opções: {options:clauses}. Informe com {flags}, ou nos campos de lista parcial da página.',
     more: 'e mais {count}',
     oneSeries:
       'CNPJ {issuer}, modelo {model}, série {series}: {count} {count:número|números}, de {first} a {last}',

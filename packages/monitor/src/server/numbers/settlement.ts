@@ -106,7 +106,7 @@ export class Settlement {
       chunks: drain(chunks),
       isPipe: false,
     }))
-    const list = new DocumentList(inputs, { hasSequences: true, series: this.#start.options.series })
+    const list = new DocumentList(inputs, { ...this.#start.options, hasSequences: true })
     this.#list = list
     // The process began with the settlement.
     const ageMs = this.#start.ageMs + process.uptime() * 1_000
