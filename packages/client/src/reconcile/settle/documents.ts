@@ -19,8 +19,6 @@ export interface DocumentRows extends Pick<SortedDocuments, 'emptyRows' | 'total
   readonly files: number
   readonly rows: number
   readonly isComplete: boolean
-  /** Only the files of invoices have some. No query has counted those. */
-  readonly notes?: readonly unknown[]
   read(): AsyncIterable<readonly (DocumentNumber & { readonly sequence?: string })[]>
 }
 
@@ -109,7 +107,7 @@ export async function readDocuments(
   const sequences = new Map<string, SequenceDocuments>()
   for (const [own, taker] of takers) if (!(taker instanceof FloorFinder)) sequences.set(own, sorted(taker))
   const unknown = [...takers.values()].flatMap((taker) => (taker instanceof FloorFinder ? taker.floors : []))
-  const { files, rows, emptyRows, totals, isComplete, notes = [] } = list
+  const { files, rows, emptyRows, totals, isComplete: isCounted } = list
   const selection = { name, company, branch, period }
   for (const taker of takers.values()) if (!(taker instanceof FloorFinder)) removed += taker.closed
   return {
@@ -122,7 +120,7 @@ export async function readDocuments(
     rows,
     emptyRows,
     totals,
-    isCounted: isComplete || notes.length > 0,
+    isCounted,
     readMs,
     graceMs,
   }
