@@ -103,10 +103,10 @@ export class Session implements Row {
     if (extraBytes > 0) this.#chargeAnswers(sign * extraBytes)
   }
 
-  /** The frozen estimate. Reports have the size of each answer in its place. */
+  /** The frozen estimate. For a session without a connection, reports have the size of each answer in its place. */
   #chargeAnswers(bytes: number): void {
     this.account?.charge('requests', bytes)
-    this.account?.report(-bytes)
+    if (this.detached) this.account?.report(-bytes)
   }
 
   rowKey(): RowKey<'s'> {

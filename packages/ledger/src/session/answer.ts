@@ -20,7 +20,10 @@ export class Answer implements Row {
   readonly atMs: number
   /** The memory of the numbers or locks that it lists, beyond that of an ordinary answer. */
   readonly extraBytes: number
-  /** All the memory that it takes after a restart, when it shares no text with other rows. */
+  /**
+   * All the memory that it takes after a restart, when it shares no text with other rows. It is 0 for a success on a connection:
+   * the next request acknowledges that, and the frozen estimate covers a client that does not.
+   */
   readonly bytes: number
   /** In the list of the session's kept answers. */
   nextKept: Answer | undefined = undefined
@@ -36,7 +39,7 @@ export class Answer implements Row {
     this.request = request
     this.atMs = atMs
     this.extraBytes = result.ok ? extraBytesOf(result.value) : 0
-    this.bytes = ANSWER_BYTES + sizeOf(request) + sizeOf(result)
+    this.bytes = result.ok && request === '' ? 0 : ANSWER_BYTES + sizeOf(request) + sizeOf(result)
   }
 
   /** As the client gets it. */

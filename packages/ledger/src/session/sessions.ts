@@ -57,7 +57,7 @@ export class Sessions {
   forget(session: Session, id: number): void {
     const answer = session.answers.delete(id)
     if (answer === undefined) return
-    session.countAnswer(answer, -1)
+    if (answer.bytes + answer.extraBytes > 0) session.countAnswer(answer, -1)
     this.core.rows.remove(answer)
   }
 

@@ -131,7 +131,7 @@ export class Waiters {
     const stored = resultToStore(result, this.#core.level)
     const answer = new Answer(session.id, id, { body, result: stored, request, atMs: this.#core.timeMs })
     session.answers.add(answer)
-    session.countAnswer(answer, 1)
+    if (answer.bytes + answer.extraBytes > 0) session.countAnswer(answer, 1)
     if (request !== '') keepAnswer(session, answer)
     this.#core.rows.mark(answer)
   }
