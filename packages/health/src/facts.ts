@@ -107,3 +107,9 @@ export function examined({ patients }: Facts): (Examination & { readonly name: s
     examination ? [{ name: status.name, ...examination }] : [],
   )
 }
+
+/** The namespace that a tenant must give a suggested command about licenses. Other callers need none. */
+export function tenantNamespace({ rights }: Facts['best']): { readonly namespace?: string } {
+  const namespace = rights?.namespaces.find((pattern) => !pattern.endsWith('*'))
+  return namespace === undefined ? {} : { namespace }
+}

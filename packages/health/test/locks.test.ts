@@ -82,7 +82,10 @@ t.test('only the users that a gate invented are named, on whichever page they ar
     after === undefined
       ? { named: first, next: 'more' }
       : { named: [unit('request-13'), unit('/rest/desk-1')] }
-  const found = checkGateUnits({ gateUnits: await readGateUnits({ request } as never) } as never)
+  const gateUnits = await readGateUnits({ request } as never)
+  const found = checkGateUnits({ gateUnits, best: {} } as never)
+  const [ofTenant] = checkGateUnits({ gateUnits, best: { rights: { namespaces: ['shop'] } } } as never)
+  t.equal(ofTenant!.values.namespace, 'shop')
   t.strictSame(
     found.map((finding) => lineOf(finding, style).split(': ').at(-1)),
     ['request-13', '/rest/desk-1'].map(

@@ -1,17 +1,17 @@
-import type { Facts } from '../facts.ts'
+import { type Facts, tenantNamespace } from '../facts.ts'
 import { bad, type Finding, outage, warn } from '../finding.ts'
 import { nameOf } from './numbers.ts'
 import { worst } from './worst.ts'
 
 /** At a site and at its center. */
-export function checkLeases({ sites }: Facts): Finding[] {
+export function checkLeases({ sites, best }: Facts): Finding[] {
   const found = (sites?.leases ?? []).flatMap(({ kind, site, isOwn, product, name: title, endMs, count }) => {
     const values = { name: `${site}/${product}`, site, product, title, endMs, count }
     if (kind === 'late') return [warn('siteLeaseLate', values)]
     if (kind === 'ended')
       return [isOwn ? outage('siteLeaseEnded', values) : warn('siteLeaseEndedThere', values)]
     if (kind === 'loans') return [warn('siteLoansOutlast', values)]
-    return kind === 'named' ? [warn('siteNamedTooMany', values)] : []
+    return kind === 'named' ? [warn('siteNamedTooMany', { ...values, ...tenantNamespace(best) })] : []
   })
   return worst(found, 'siteMoreLeases')
 }

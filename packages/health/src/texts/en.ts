@@ -230,7 +230,7 @@ export const en = {
   siteLoansOutlast:
     '{count:number} {count:loan|loans} of {title} ({product}) {count:lasts|last} longer than the lease of this site. Without a renewal, the center gives the same units to others. Do not recall the site before they end: tranca license borrowed --product {product:arg}',
   siteNamedTooMany:
-    '{title} ({product}) has {count:number} more named {count:user|users} than this site has units, so the center may give the same units to others. Let the center delegate more units, or remove a name: tranca license unassign {product:arg} USER',
+    '{title} ({product}) has {count:number} more named {count:user|users} than this site has units, so the center may give the same units to others. Let the center delegate more units, or remove a name: tranca license unassign {product:arg} USER{namespace:options}',
   siteMoreLeases:
     '{count:number} more {count:lease needs|leases need} attention. At the center, run: tranca site list',
   siteNumbersTwice:
@@ -258,7 +258,7 @@ export const en = {
   metricDiffers:
     "Two namespaces report different values of {productName} ({product}) for the company '{company}': {countedIn} reports {counted:number}, and {otherIn} reports {other:number}. Only the latest report counts. If these are two companies, let their programs report different company codes. Customers with contracts of their own need a cluster each.",
   gateHasUnit:
-    'A named unit of {productName} ({product}) belongs to {user}, a user that an older gate invented. When all gates are upgraded, free it: tranca license unassign {product:arg} {user:arg} --installation {installation:arg}',
+    'A named unit of {productName} ({product}) belongs to {user}, a user that an older gate invented. When all gates are upgraded, free it: tranca license unassign {product:arg} {user:arg} --installation {installation:arg}{namespace:options}',
   moreGateUnits:
     'Users that an older gate invented have {count:number} more named {count:unit|units}. To see them, run: tranca license named',
   lockStuck:

@@ -234,7 +234,7 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
   siteLoansOutlast:
     '{count:number} {count:empréstimo|empréstimos} de {title} ({product}) {count:dura|duram} mais que a cessão desta filial. Sem renovação, o centro dá as mesmas unidades a outros. Não recolha as unidades da filial antes que terminem: tranca license borrowed --product {product:arg}',
   siteNamedTooMany:
-    '{title} ({product}) tem {count:number} {count:usuário nomeado|usuários nomeados} a mais do que as unidades desta filial, e o centro pode dar as mesmas unidades a outros. Peça mais unidades ao centro ou remova um nome: tranca license unassign {product:arg} USUARIO',
+    '{title} ({product}) tem {count:number} {count:usuário nomeado|usuários nomeados} a mais do que as unidades desta filial, e o centro pode dar as mesmas unidades a outros. Peça mais unidades ao centro ou remova um nome: tranca license unassign {product:arg} USUARIO{namespace:options}',
   siteMoreLeases:
     'Mais {count:number} {count:cessão precisa|cessões precisam} de atenção. No centro, execute: tranca site list',
   siteNumbersTwice:
@@ -262,7 +262,7 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
   metricDiffers:
     "Dois namespaces informam valores diferentes de {productName} ({product}) para a empresa '{company}': {countedIn} informa {counted:number}, e {otherIn} informa {other:number}. Só vale o valor mais recente. Se são duas empresas, faça os programas informarem códigos de empresa diferentes. Clientes com contratos próprios precisam de um cluster cada um.",
   gateHasUnit:
-    'Uma unidade nomeada de {productName} ({product}) está com {user}, um usuário que um gate antigo inventou. Depois de atualizar todos os gates, libere-a: tranca license unassign {product:arg} {user:arg} --installation {installation:arg}',
+    'Uma unidade nomeada de {productName} ({product}) está com {user}, um usuário que um gate antigo inventou. Depois de atualizar todos os gates, libere-a: tranca license unassign {product:arg} {user:arg} --installation {installation:arg}{namespace:options}',
   moreGateUnits:
     'Usuários que um gate antigo inventou têm mais {count:number} {count:unidade nomeada|unidades nomeadas}. Para ver quais, execute: tranca license named',
   lockStuck:
