@@ -287,8 +287,10 @@ t.test('a client keeps to its namespaces, and a change of its rights counts at o
   await session.owner('u').lock('SF2')
   t.match(await admin.request({ op: 'lock.list', namespace: 'homologation' }), { locks: [{ name: 'SF2' }] })
   await t.rejects(admin.request({ op: 'lock.list', namespace: 'production' }), denied('production'))
-  await t.rejects(admin.request({ op: 'session.list' }), denied(''))
+  const sessions = async () => (await admin.request({ op: 'session.list' })).sessions.length
+  t.equal(await sessions(), 1)
   node.reload(() => cluster.configOf(1, access('production')))
+  t.equal(await sessions(), 0)
   await t.rejects(session.owner('u').lock('SA1'), denied('homologation'))
   await t.rejects(admin.request({ op: 'lock.list', namespace: 'homologation' }), denied('homologation'))
   t.match(await admin.request({ op: 'lock.list', namespace: 'production' }), { locks: { length: 0 } })
