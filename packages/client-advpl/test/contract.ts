@@ -18,6 +18,7 @@ const unused = [
   'verify',
   'useAndPlace',
   'keepsRow',
+  'epoch',
   'useMany',
   'listRows',
   'deleteRows',

@@ -643,6 +643,18 @@ class SQLite(Cases):
         self.assertEqual(doubts, [(f"00000{value}", "transactionLost") for value in (1, 2, 3)])
         self.assertEqual(self.column("SELECT number FROM invoice"), [])
 
+    def test_the_row_decides_after_a_reported_commit(self) -> None:
+        kept = self.numbers.draw(self.db, self.nf)
+        query(self.db, "SAVEPOINT line")
+        one, many = self.numbers.draw(self.db, self.nf), self.numbers.draw_many(self.db, self.nf, 3)
+        one.verify()
+        query(self.db, "ROLLBACK TO SAVEPOINT line")
+        self.db.commit()
+        one.settle_later(committed=True)
+        self.assertEqual([many.settle(committed=True), kept.settle(committed=True), one.settle()], [False, True, False])
+        with self.numbers.transaction(self.db) as tx:
+            self.assertEqual([int(number.value) for number in tx.draw_many(self.nf, 4)], [2, 3, 4, 5])
+
     def test_a_number_that_a_savepoint_undid_goes_back(self) -> None:
         with self.numbers.transaction(self.db) as draw:
             kept = draw(self.nf)

@@ -66,7 +66,8 @@ class DrawnNumbers(Sequence[Entry]):
             raise errors[0]
 
     def settle(self, committed: bool | None = None) -> bool | None:
-        self._settler.wait_for_answer(*(answer for block in self._blocks for answer in block._note(committed, may_ride=False)))
+        for block in self._blocks:
+            block._note(committed)
         self._settler.wait_for(self._blocks)
         return self.committed
 

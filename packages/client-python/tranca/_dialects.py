@@ -23,6 +23,7 @@ class Dialect(NamedTuple):
     delete_rows: str
     has_row: str
     keeps_row: str
+    epoch: str
     read_row: str
     read_used: str
     tombstone: str
@@ -50,8 +51,8 @@ DIALECTS = [
         is_unsafe="SELECT COUNT(*) AS found FROM pg_class WHERE oid = to_regclass('tranca_numbers') AND relpersistence <> 'p'",
         read_identity="SELECT counter, serial_no, CAST(reservation AS VARCHAR(20)) AS reservation FROM tranca_numbers WHERE counter IN ('#database', '#server', '#catalog', '#schema')",
         insert_id="INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES ('#database', '#', :database, 0, 0)",
-        insert_place=["INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) SELECT '#server', (SELECT CAST(system_identifier AS text) FROM pg_control_system()), 0, 0, 0","INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) SELECT '#catalog', CAST(current_database() AS text), 0, 0, 0","INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) SELECT '#schema', COALESCE((SELECT LEFT(CAST(CAST(relnamespace AS regnamespace) AS text), 64) FROM pg_class WHERE oid = to_regclass('tranca_numbers')), '#'), 0, 0, 0"],
-        place="SELECT (SELECT CAST(system_identifier AS text) FROM pg_control_system()) AS place_server, CAST(current_database() AS text) AS place_catalog, COALESCE((SELECT LEFT(CAST(CAST(relnamespace AS regnamespace) AS text), 64) FROM pg_class WHERE oid = to_regclass('tranca_numbers')), '#') AS place_schema, COALESCE(CAST(txid_current_if_assigned() AS text), 'none') AS place_transaction",
+        insert_place=["INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) SELECT '#server', (SELECT CAST(system_identifier AS text) FROM pg_control_system()), 0, 0, 0","INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) SELECT '#catalog', CAST(current_database() AS text), 0, 0, 0","INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) SELECT '#schema', COALESCE(LEFT((pg_identify_object(CAST('pg_class' AS regclass), to_regclass('tranca_numbers'), 0)).schema, 64), '#'), 0, 0, 0"],
+        place="SELECT (SELECT CAST(system_identifier AS text) FROM pg_control_system()) AS place_server, CAST(current_database() AS text) AS place_catalog, COALESCE(LEFT((pg_identify_object(CAST('pg_class' AS regclass), to_regclass('tranca_numbers'), 0)).schema, 64), '#') AS place_schema, COALESCE(CAST(txid_current_if_assigned() AS text), 'none') AS place_transaction",
         outside=[],
         begin="BEGIN",
         read_autocommit="",
@@ -59,13 +60,14 @@ DIALECTS = [
         autocommit_on="",
         mark="",
         verify="",
-        use_and_place="INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES (:counter, :value, :reservation, 0, :reservedMs) ON CONFLICT DO NOTHING RETURNING (SELECT CAST(system_identifier AS text) FROM pg_control_system()) AS place_server, CAST(current_database() AS text) AS place_catalog, COALESCE((SELECT LEFT(CAST(CAST(relnamespace AS regnamespace) AS text), 64) FROM pg_class WHERE oid = to_regclass('tranca_numbers')), '#') AS place_schema, COALESCE(CAST(txid_current_if_assigned() AS text), 'none') AS place_transaction",
+        use_and_place="INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES (:counter, :value, :reservation, 0, :reservedMs) ON CONFLICT DO NOTHING RETURNING (SELECT CAST(system_identifier AS text) FROM pg_control_system()) AS place_server, CAST(current_database() AS text) AS place_catalog, COALESCE(LEFT((pg_identify_object(CAST('pg_class' AS regclass), to_regclass('tranca_numbers'), 0)).schema, 64), '#') AS place_schema, COALESCE(CAST(txid_current_if_assigned() AS text), 'none') AS place_transaction",
         use_many="INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES {rows} ON CONFLICT DO NOTHING",
         list_rows="SELECT serial_no, CAST(reservation AS VARCHAR(20)) AS reservation, CAST(aborted AS VARCHAR(20)) AS aborted FROM tranca_numbers WHERE counter = {counter} AND serial_no IN ({values})",
         delete_rows="DELETE FROM tranca_numbers WHERE counter = {counter} AND serial_no IN ({values}) AND reservation IN ({reservations})",
         has_row="SELECT COUNT(*) AS found FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation AND aborted = 0",
         keeps_row="SELECT CASE current_setting('transaction_isolation') WHEN 'serializable' THEN -1 ELSE (SELECT COUNT(*) AS found FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation AND aborted = 0) END AS found, COALESCE(CAST(txid_current_if_assigned() AS text), 'none') AS place_transaction",
-        read_row="SELECT CAST(aborted AS VARCHAR(20)) AS aborted, (SELECT CAST(system_identifier AS text) FROM pg_control_system()) AS place_server, CAST(current_database() AS text) AS place_catalog, COALESCE((SELECT LEFT(CAST(CAST(relnamespace AS regnamespace) AS text), 64) FROM pg_class WHERE oid = to_regclass('tranca_numbers')), '#') AS place_schema FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation",
+        epoch="SELECT CONCAT_WS('/', 'epoch', CAST(date_part('epoch', pg_postmaster_start_time()) * 1000000 AS bigint), CAST(date_part('epoch', pg_stat_get_bgwriter_stat_reset_time()) * 1000000 AS bigint)) AS server_epoch, '-' AS rollbacks",
+        read_row="SELECT CAST(aborted AS VARCHAR(20)) AS aborted, (SELECT CAST(system_identifier AS text) FROM pg_control_system()) AS place_server, CAST(current_database() AS text) AS place_catalog, COALESCE(LEFT((pg_identify_object(CAST('pg_class' AS regclass), to_regclass('tranca_numbers'), 0)).schema, 64), '#') AS place_schema FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation",
         read_used="SELECT CAST(reservation AS VARCHAR(20)) AS reservation FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND aborted = 0",
         tombstone="INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) SELECT CAST(:counter AS VARCHAR(100)), CAST(:value AS VARCHAR(64)), CAST(:reservation AS NUMERIC(19)), CAST(:reservation AS NUMERIC(19)), CAST(:reservedMs AS NUMERIC(19)) FROM (SELECT set_config('lock_timeout', '10', true)) AS waiting ON CONFLICT DO NOTHING",
         delete_row="DELETE FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation",
@@ -77,7 +79,7 @@ DIALECTS = [
         delete_marks="DELETE FROM tranca_numbers WHERE counter = :marks AND serial_no < :mark",
         timeline="SELECT CASE WHEN pg_is_in_recovery() THEN '-' ELSE (SELECT CAST(system_identifier AS text) FROM pg_control_system()) || '/' || LEFT(pg_walfile_name(pg_current_wal_lsn()), 8) END AS timeline",
         started="SELECT CASE WHEN pg_is_in_recovery() THEN '-' ELSE (SELECT CAST(system_identifier AS text) FROM pg_control_system()) || '/' || UPPER(RIGHT(to_hex(CAST(date_part('epoch', pg_postmaster_start_time()) * 1000 AS bigint)), 8)) END AS timeline",
-        server="SELECT 0 AS is_read_only, COALESCE(host(inet_server_addr()), 'local') || '/' || current_setting('port') AS server_address, current_database() || '/' || COALESCE((SELECT LEFT(CAST(CAST(relnamespace AS regnamespace) AS text), 64) FROM pg_class WHERE oid = to_regclass('tranca_numbers')), '#') AS server_catalog",
+        server="SELECT 0 AS is_read_only, COALESCE(host(inet_server_addr()), 'local') || '/' || current_setting('port') AS server_address, current_database() || '/' || COALESCE(LEFT((pg_identify_object(CAST('pg_class' AS regclass), to_regclass('tranca_numbers'), 0)).schema, 64), '#') AS server_catalog",
         is_replica="SELECT CASE WHEN EXISTS (SELECT 1 FROM pg_subscription_rel JOIN pg_stat_subscription ON subid = srsubid WHERE srrelid = to_regclass('tranca_numbers') AND received_lsn IS NOT NULL) AND NOT EXISTS (SELECT 1 FROM pg_replication_slots WHERE active AND database = current_database()) THEN 1 ELSE 0 END AS found",
         adopt_server="INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES ('#server', (SELECT CAST(system_identifier AS text) FROM pg_control_system()), :reservation, :reservation, 0)",
         largest="MAX(serial_no COLLATE \"C\")",
@@ -90,8 +92,8 @@ DIALECTS = [
         is_unsafe="SELECT COUNT(*) AS found FROM pg_class WHERE oid = to_regclass('tranca_numbers') AND relpersistence <> 'p'",
         read_identity="SELECT counter, serial_no, CAST(reservation AS VARCHAR(20)) AS reservation FROM tranca_numbers WHERE counter IN ('#database', '#server', '#catalog', '#schema')",
         insert_id="INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES ('#database', '#', :database, 0, 0)",
-        insert_place=["INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) SELECT '#server', '-', 0, 0, 0","INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) SELECT '#catalog', CAST(current_database() AS text), 0, 0, 0","INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) SELECT '#schema', COALESCE((SELECT LEFT(CAST(CAST(relnamespace AS regnamespace) AS text), 64) FROM pg_class WHERE oid = to_regclass('tranca_numbers')), '#'), 0, 0, 0"],
-        place="SELECT '-' AS place_server, CAST(current_database() AS text) AS place_catalog, COALESCE((SELECT LEFT(CAST(CAST(relnamespace AS regnamespace) AS text), 64) FROM pg_class WHERE oid = to_regclass('tranca_numbers')), '#') AS place_schema, COALESCE(CAST(txid_current_if_assigned() AS text), 'none') AS place_transaction",
+        insert_place=["INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) SELECT '#server', '-', 0, 0, 0","INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) SELECT '#catalog', CAST(current_database() AS text), 0, 0, 0","INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) SELECT '#schema', COALESCE(LEFT((pg_identify_object(CAST('pg_class' AS regclass), to_regclass('tranca_numbers'), 0)).schema, 64), '#'), 0, 0, 0"],
+        place="SELECT '-' AS place_server, CAST(current_database() AS text) AS place_catalog, COALESCE(LEFT((pg_identify_object(CAST('pg_class' AS regclass), to_regclass('tranca_numbers'), 0)).schema, 64), '#') AS place_schema, COALESCE(CAST(txid_current_if_assigned() AS text), 'none') AS place_transaction",
         outside=[],
         begin="BEGIN",
         read_autocommit="",
@@ -99,13 +101,14 @@ DIALECTS = [
         autocommit_on="",
         mark="",
         verify="",
-        use_and_place="INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES (:counter, :value, :reservation, 0, :reservedMs) ON CONFLICT DO NOTHING RETURNING '-' AS place_server, CAST(current_database() AS text) AS place_catalog, COALESCE((SELECT LEFT(CAST(CAST(relnamespace AS regnamespace) AS text), 64) FROM pg_class WHERE oid = to_regclass('tranca_numbers')), '#') AS place_schema, COALESCE(CAST(txid_current_if_assigned() AS text), 'none') AS place_transaction",
+        use_and_place="INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES (:counter, :value, :reservation, 0, :reservedMs) ON CONFLICT DO NOTHING RETURNING '-' AS place_server, CAST(current_database() AS text) AS place_catalog, COALESCE(LEFT((pg_identify_object(CAST('pg_class' AS regclass), to_regclass('tranca_numbers'), 0)).schema, 64), '#') AS place_schema, COALESCE(CAST(txid_current_if_assigned() AS text), 'none') AS place_transaction",
         use_many="INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES {rows} ON CONFLICT DO NOTHING",
         list_rows="SELECT serial_no, CAST(reservation AS VARCHAR(20)) AS reservation, CAST(aborted AS VARCHAR(20)) AS aborted FROM tranca_numbers WHERE counter = {counter} AND serial_no IN ({values})",
         delete_rows="DELETE FROM tranca_numbers WHERE counter = {counter} AND serial_no IN ({values}) AND reservation IN ({reservations})",
         has_row="SELECT COUNT(*) AS found FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation AND aborted = 0",
         keeps_row="SELECT CASE current_setting('transaction_isolation') WHEN 'serializable' THEN -1 ELSE (SELECT COUNT(*) AS found FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation AND aborted = 0) END AS found, COALESCE(CAST(txid_current_if_assigned() AS text), 'none') AS place_transaction",
-        read_row="SELECT CAST(aborted AS VARCHAR(20)) AS aborted, '-' AS place_server, CAST(current_database() AS text) AS place_catalog, COALESCE((SELECT LEFT(CAST(CAST(relnamespace AS regnamespace) AS text), 64) FROM pg_class WHERE oid = to_regclass('tranca_numbers')), '#') AS place_schema FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation",
+        epoch="SELECT CONCAT_WS('/', 'epoch', CAST(date_part('epoch', pg_postmaster_start_time()) * 1000000 AS bigint), CAST(date_part('epoch', pg_stat_get_bgwriter_stat_reset_time()) * 1000000 AS bigint)) AS server_epoch, '-' AS rollbacks",
+        read_row="SELECT CAST(aborted AS VARCHAR(20)) AS aborted, '-' AS place_server, CAST(current_database() AS text) AS place_catalog, COALESCE(LEFT((pg_identify_object(CAST('pg_class' AS regclass), to_regclass('tranca_numbers'), 0)).schema, 64), '#') AS place_schema FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation",
         read_used="SELECT CAST(reservation AS VARCHAR(20)) AS reservation FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND aborted = 0",
         tombstone="INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) SELECT CAST(:counter AS VARCHAR(100)), CAST(:value AS VARCHAR(64)), CAST(:reservation AS NUMERIC(19)), CAST(:reservation AS NUMERIC(19)), CAST(:reservedMs AS NUMERIC(19)) FROM (SELECT set_config('lock_timeout', '10', true)) AS waiting ON CONFLICT DO NOTHING",
         delete_row="DELETE FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation",
@@ -117,7 +120,7 @@ DIALECTS = [
         delete_marks="DELETE FROM tranca_numbers WHERE counter = :marks AND serial_no < :mark",
         timeline="SELECT CASE WHEN pg_is_in_recovery() THEN '-' ELSE '-' || '/' || LEFT(pg_walfile_name(pg_current_wal_lsn()), 8) END AS timeline",
         started="SELECT CASE WHEN pg_is_in_recovery() THEN '-' ELSE '-' || '/' || UPPER(RIGHT(to_hex(CAST(date_part('epoch', pg_postmaster_start_time()) * 1000 AS bigint)), 8)) END AS timeline",
-        server="SELECT 0 AS is_read_only, COALESCE(host(inet_server_addr()), 'local') || '/' || current_setting('port') AS server_address, current_database() || '/' || COALESCE((SELECT LEFT(CAST(CAST(relnamespace AS regnamespace) AS text), 64) FROM pg_class WHERE oid = to_regclass('tranca_numbers')), '#') AS server_catalog",
+        server="SELECT 0 AS is_read_only, COALESCE(host(inet_server_addr()), 'local') || '/' || current_setting('port') AS server_address, current_database() || '/' || COALESCE(LEFT((pg_identify_object(CAST('pg_class' AS regclass), to_regclass('tranca_numbers'), 0)).schema, 64), '#') AS server_catalog",
         is_replica="SELECT CASE WHEN EXISTS (SELECT 1 FROM pg_subscription_rel JOIN pg_stat_subscription ON subid = srsubid WHERE srrelid = to_regclass('tranca_numbers') AND received_lsn IS NOT NULL) AND NOT EXISTS (SELECT 1 FROM pg_replication_slots WHERE active AND database = current_database()) THEN 1 ELSE 0 END AS found",
         adopt_server="INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES ('#server', '-', :reservation, :reservation, 0)",
         largest="MAX(serial_no COLLATE \"C\")",
@@ -145,6 +148,7 @@ DIALECTS = [
         delete_rows="DELETE FROM tranca_numbers WHERE counter = {counter} AND serial_no IN ({values}) AND reservation IN ({reservations})",
         has_row="SELECT COUNT(*) AS found FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation AND aborted = 0",
         keeps_row="SELECT COUNT(*) AS found FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation AND aborted = 0",
+        epoch="SELECT CONCAT_WS('/', 'epoch', @@hostname, @@port, UUID_SHORT() >> 24) AS server_epoch, CONCAT(CONNECTION_ID(), '/', @@autocommit, '/', (SELECT SUM(variable_value) FROM information_schema.session_status WHERE variable_name IN ('COM_BEGIN', 'COM_COMMIT', 'COM_ROLLBACK', 'COM_XA_START', IF(@@autocommit, '', 'HANDLER_ROLLBACK')))) AS rollbacks FROM DUAL FOR UPDATE",
         read_row="SELECT CAST(aborted AS CHAR(20)) AS aborted, RIGHT(CONCAT(@@hostname, '/', @@port), 64) AS place_server, COALESCE(DATABASE(), '#') AS place_catalog, '-' AS place_schema FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation LOCK IN SHARE MODE NOWAIT",
         read_used="SELECT CAST(reservation AS CHAR(20)) AS reservation FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND aborted = 0 LOCK IN SHARE MODE NOWAIT",
         tombstone="SET STATEMENT innodb_lock_wait_timeout = 0 FOR INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES (:counter, :value, :reservation, :reservation, :reservedMs)",
@@ -185,6 +189,7 @@ DIALECTS = [
         delete_rows="DELETE FROM tranca_numbers WHERE counter = {counter} AND serial_no IN ({values}) AND reservation IN ({reservations})",
         has_row="SELECT COUNT(*) AS found FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation AND aborted = 0",
         keeps_row="SELECT COUNT(*) AS found FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation AND aborted = 0",
+        epoch="SELECT CONCAT_WS('/', 'epoch', @@hostname, @@port, UUID_SHORT() >> 24) AS server_epoch, CONCAT(CONNECTION_ID(), '/', @@autocommit, '/', (SELECT variable_value FROM performance_schema.session_status WHERE variable_name = 'Handler_rollback')) AS rollbacks FROM DUAL FOR UPDATE",
         read_row="SELECT CAST(aborted AS CHAR(20)) AS aborted, @@server_uuid AS place_server, COALESCE(DATABASE(), '#') AS place_catalog, '-' AS place_schema FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation FOR SHARE NOWAIT",
         read_used="SELECT CAST(reservation AS CHAR(20)) AS reservation FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND aborted = 0 FOR SHARE NOWAIT",
         tombstone="INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES (:counter, :value, :reservation, :reservation, :reservedMs)",
@@ -225,6 +230,7 @@ DIALECTS = [
         delete_rows="DELETE FROM tranca_numbers WHERE counter = {counter} AND serial_no IN ({values}) AND reservation IN ({reservations})",
         has_row="SELECT COUNT(*) AS found FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation AND aborted = 0",
         keeps_row="SELECT COUNT(*) AS found FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation AND aborted = 0",
+        epoch="SELECT CONCAT_WS('/', 'epoch', @@hostname, @@port, UUID_SHORT() >> 24) AS server_epoch, CONCAT(CONNECTION_ID(), '/', @@autocommit, '/', (SELECT variable_value FROM performance_schema.session_status WHERE variable_name = 'Handler_rollback')) AS rollbacks FROM DUAL FOR UPDATE",
         read_row="SELECT CAST(aborted AS CHAR(20)) AS aborted, @@server_uuid AS place_server, COALESCE(DATABASE(), '#') AS place_catalog, '-' AS place_schema FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation LOCK IN SHARE MODE",
         read_used="SELECT CAST(reservation AS CHAR(20)) AS reservation FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND aborted = 0 LOCK IN SHARE MODE",
         tombstone="INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES (:counter, :value, :reservation, :reservation, :reservedMs)",
@@ -265,6 +271,7 @@ DIALECTS = [
         delete_rows="DELETE FROM tranca_numbers WHERE counter = {counter} AND serial_no IN ({values}) AND reservation IN ({reservations})",
         has_row="SELECT COUNT(*) AS found FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation AND aborted = 0",
         keeps_row="SELECT COUNT(*) AS found FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation AND aborted = 0",
+        epoch="SELECT 'file' AS server_epoch, '-' AS rollbacks",
         read_row="SELECT CAST(aborted AS TEXT) AS aborted, '-' AS place_server, (SELECT SUBSTR('/' || file, -64) FROM pragma_database_list WHERE name = 'main') AS place_catalog, '-' AS place_schema FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation",
         read_used="SELECT CAST(reservation AS TEXT) AS reservation FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND aborted = 0",
         tombstone="INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES (:counter, :value, :reservation, :reservation, :reservedMs)",
@@ -305,6 +312,7 @@ DIALECTS = [
         delete_rows="DELETE FROM tranca_numbers WHERE counter = {counter} AND serial_no IN ({values}) AND reservation IN ({reservations})",
         has_row="SELECT COUNT(*) AS found FROM tranca_numbers WHERE counter = CAST(:counter AS VARCHAR(100)) AND serial_no = CAST(:value AS VARCHAR(64)) AND reservation = CAST(:reservation AS NUMERIC(19)) AND aborted = 0",
         keeps_row="SELECT COUNT(*) AS found FROM tranca_numbers WHERE counter = CAST(:counter AS VARCHAR(100)) AND serial_no = CAST(:value AS VARCHAR(64)) AND reservation = CAST(:reservation AS NUMERIC(19)) AND aborted = 0",
+        epoch="",
         read_row="SELECT CAST(aborted AS VARCHAR(20)) AS aborted, CAST(SERVERPROPERTY('ServerName') AS VARCHAR(64)) AS place_server, CAST(DB_NAME() AS VARCHAR(64)) AS place_catalog, COALESCE(CAST(OBJECT_SCHEMA_NAME(OBJECT_ID('tranca_numbers')) AS VARCHAR(64)), '#') AS place_schema FROM tranca_numbers WITH (READCOMMITTEDLOCK, NOWAIT) WHERE counter = CAST(:counter AS VARCHAR(100)) AND serial_no = CAST(:value AS VARCHAR(64)) AND reservation = CAST(:reservation AS NUMERIC(19))",
         read_used="SELECT CAST(reservation AS VARCHAR(20)) AS reservation FROM tranca_numbers WITH (READCOMMITTEDLOCK, NOWAIT) WHERE counter = CAST(:counter AS VARCHAR(100)) AND serial_no = CAST(:value AS VARCHAR(64)) AND aborted = 0",
         tombstone="INSERT INTO tranca_numbers WITH (NOWAIT) (counter, serial_no, reservation, aborted, reserved_ms) VALUES (CAST(:counter AS VARCHAR(100)), CAST(:value AS VARCHAR(64)), CAST(:reservation AS NUMERIC(19)), CAST(:reservation AS NUMERIC(19)), CAST(:reservedMs AS NUMERIC(19)))",
@@ -345,6 +353,7 @@ DIALECTS = [
         delete_rows="DELETE FROM tranca_numbers WHERE counter = {counter} AND serial_no IN ({values}) AND reservation IN ({reservations})",
         has_row="SELECT COUNT(*) AS found FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation AND aborted = 0",
         keeps_row="SELECT COUNT(*) AS found FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation AND aborted = 0",
+        epoch="",
         read_row="SELECT CAST(aborted AS VARCHAR(20)) AS aborted, SYS_CONTEXT('USERENV', 'DB_UNIQUE_NAME') AS place_server, SUBSTR(SYS_CONTEXT('USERENV', 'CON_NAME'), 1, 64) AS place_catalog, SUBSTR(SYS_CONTEXT('USERENV', 'CURRENT_SCHEMA'), 1, 64) AS place_schema FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation",
         read_used="SELECT CAST(reservation AS VARCHAR(20)) AS reservation FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND aborted = 0",
         tombstone="INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES (:counter, :value, :reservation, :reservation, :reservedMs)",
@@ -385,6 +394,7 @@ DIALECTS = [
         delete_rows="DELETE FROM tranca_numbers WHERE counter = {counter} AND serial_no IN ({values}) AND reservation IN ({reservations})",
         has_row="SELECT COUNT(*) AS found FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation AND aborted = 0",
         keeps_row="SELECT COUNT(*) AS found FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation AND aborted = 0",
+        epoch="",
         read_row="SELECT aborted, '-' AS place_server, '-' AS place_catalog, '-' AS place_schema FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation",
         read_used="SELECT reservation FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND aborted = 0",
         tombstone="INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES (:counter, :value, :reservation, :reservation, :reservedMs)",
@@ -412,7 +422,7 @@ IS_PLAIN = "SELECT COUNT(*) AS found FROM pg_class WHERE oid = to_regclass('tran
 USE_WITH_SERVER = "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES (:counter, :value, :reservation, 0, :reservedMs) ON CONFLICT DO NOTHING RETURNING CAST(txid_current() AS text) AS id, current_database() || ' ' || tableoid AS place, CAST(xmin AS text) AS writer, CAST(date_part('epoch', pg_postmaster_start_time()) AS text) AS started"
 TRANSACTION_ID = "SELECT COALESCE(CAST(txid_current_if_assigned() AS text), 'none') AS id"
 
-ERROR_CODES = {"writeRefused":["42P01","42S02","1146","ER_NO_SUCH_TABLE","25006","1290","1792","1836","SQLITE_READONLY","MSSQL-3906","ORA-16000","42501","1142","MSSQL-229","ORA-01031","ORA-41900"],"duplicateKey":["23505","1062","MSSQL-2601","MSSQL-2627"]}
+ERROR_CODES = {"writeRefused":["42P01","42S02","1146","ER_NO_SUCH_TABLE","25006","1290","1792","1836","SQLITE_READONLY","MSSQL-3906","ORA-16000","42501","1142","MSSQL-229","ORA-01031","ORA-41900"],"duplicateKey":["23505","1062","MSSQL-2601","MSSQL-2627"],"tableTooNew":["1412"]}
 
 MISTAKES = {
     "notInTransaction": ("notInTransaction", "the connection of the draw is in no transaction, so the number would not roll back with its document: draw on the connection of the transaction, not on its pool or with autocommit"),

@@ -20,6 +20,11 @@ def is_write_refused(error: BaseException, dialect: Dialect) -> bool:
     return any(_has_code(one, dialect, "writeRefused") or _NO_TABLE.search(_message_of(one)) for one in _layers_of(error))
 
 
+def is_table_too_new(error: BaseException, dialect: Dialect) -> bool:
+    """Whether InnoDB refuses a read because the table is younger than the snapshot. So that transaction has lasted."""
+    return any(_has_code(one, dialect, "tableTooNew") for one in _layers_of(error))
+
+
 def is_duplicate_of(error: BaseException | None, dialect: Dialect, text: str) -> bool:
     """Whether a unique key was violated, and the database names this text as one of the key's values."""
     messages = [_message_of(one) for one in _layers_of(error) if _has_code(one, dialect, "duplicateKey")]

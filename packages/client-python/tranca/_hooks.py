@@ -18,7 +18,10 @@ class OpenNumbers:
         self._undone: list[DrawnNumber] = []
 
     def undo(self, count: int) -> None:
-        """A savepoint was rolled back. The transaction had this many numbers when it was set."""
+        """A savepoint was rolled back. The transaction had this many numbers when it was set.
+
+        On an engine without ids of transactions, `verify` could take such a number for one of a lost transaction.
+        """
         for number in self.kept[count:]:
             number._note_end(is_uncommitted=True)
         self._undone += self.kept[count:]
@@ -44,9 +47,10 @@ class OpenNumbers:
             if number._drawn_in is None:
                 continue
             connection, table = driver_of(number._drawn_in[0]), number._settler.table
-            is_stored = table.has_committed(connection, number._row, number._is_kept)
-            # If the row was missed only after the COMMIT, a proxy may have changed the server in between.
-            number.settle_later(True if is_stored else number._is_kept)
+            # No savepoint can come between `verify` and this COMMIT, so the table needs no second look.
+            if table.has_committed(connection, number._row, number._is_kept):
+                number._settler.report(number, "used", may_ride=True)
+            number.settle_later(committed=True)
 
     def settle(self, has_ended: bool, may_commit: bool = False) -> None:
         """For all that `confirm` has not taken. `may_commit`: the hook does not see how the transaction ends."""

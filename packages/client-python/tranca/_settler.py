@@ -14,16 +14,15 @@ from typing import Any, Literal, Optional
 
 from ._caller import Caller
 from ._committed import committed_numbers
-from ._dbapi import Connection, time_limit
-from ._driver_errors import is_duplicate_of, is_write_refused
-from ._identity import state_of
+from ._dbapi import Connection, short_transaction, time_limit
+from ._driver_errors import is_duplicate_of, is_table_too_new, is_write_refused
 from ._mistakes import TransactionEnded, transaction_failed, transaction_lost
 from ._source import Source
 from ._steps import Future, Steps
-from ._table import KEEP_MS, Outcome, Row, Table
+from ._table import BLOCK_MAX, KEEP_MS, Epoch, Outcome, Row, Table, groups_of
 from ._table_check import TableCheck
 from ._threads import call_back, cannot_wait, log
-from .errors import Closed
+from .errors import Closed, TrancaError
 
 POLL_S = 2.0
 FIRST_PRUNE_S = 3_600.0
@@ -33,6 +32,8 @@ PRUNE_LIMIT_MS = 60_000
 # A caller waits this long for its numbers, and for one step of the settler: that may need the caller's own connection.
 SETTLE_S = 5.0
 STEP_S = 1.0
+# A caller that knows its result waits only this long for the settler to get a connection.
+LEASE_S = 0.1
 # A caller waits this long for the answer of the cluster. The request goes on after that.
 ANSWER_S = 2.0
 # The settler gives its connection back after this time.
@@ -47,6 +48,8 @@ HOLDER_PENDING_MAX = 50
 OWNER = "settler"
 # The document key of a number whose transaction ended early.
 LOST = "transactionLost"
+# That of a number whose COMMIT was reported, if nothing proves what became of its row.
+UNPROVEN = "commitUnproven"
 
 # Why the holder knows that no COMMIT has succeeded. With that, a number returns also after its table has gone back in time.
 Evidence = Literal["notCommitted", "writeRefused", "duplicateKey"]
@@ -75,6 +78,12 @@ class DrawnNumber:
         self._is_lost = False
         # `verify` has found that a COMMIT would store the row. None: the engine could not be asked.
         self._is_kept: bool | None = False
+        # `verify` has found that a savepoint has undone the draw.
+        self._is_undone = False
+        # If the row is missing after a COMMIT, only an unchanged epoch proves that the database has not lost it.
+        self._epoch: Epoch | None = None
+        # The caller says that COMMIT has succeeded, and this job looks for the row.
+        self._commit: _Job | None = None
         # This process holds the number, and knows that no COMMIT of it has succeeded.
         self._is_uncommitted = False
         self._evidence: Evidence = "notCommitted"
@@ -84,7 +93,7 @@ class DrawnNumber:
         self._companions: list[DrawnNumber] = []
 
     def verify(self) -> None:
-        """Call it just before COMMIT, unless a savepoint has undone the draw.
+        """Call it just before COMMIT.
 
         Raises `transactionLost` if the transaction of the draw has ended early, as that of a deadlock victim: roll back.
         """
@@ -95,12 +104,20 @@ class DrawnNumber:
         (connection, transaction), table = self._drawn_in, self._settler.table
         has_id, self._is_kept = transaction not in ("open", "unknown"), False
         try:
-            if has_id and state_of(connection, table.dialect).transaction == transaction:
-                self._is_kept = table.keeps_row(connection, self._row)
+            now, kept = table.look_before_commit(connection, self._row, False) if has_id else (None, {})
+            if now == transaction:
+                self._is_kept = kept[self._row] if kept else table.keeps_row(connection, self._row)
+                self._is_undone = self._is_kept is False
                 return
             has_row = table.has_row(connection, self._row)
+            if not has_row and table.has_lasted(connection, self._epoch):
+                self._is_undone = True
+                return
         except Exception as error:  # Each driver has its own errors.
-            raise transaction_failed(error) from error
+            if not is_table_too_new(error, table.dialect):
+                raise transaction_failed(error) from error
+            self._is_kept = None
+            return
         if not has_row:
             self._settler.wait_for_answer(self._settler.report(self, None))
         if has_id or not has_row:
@@ -110,28 +127,30 @@ class DrawnNumber:
     def settle(self, committed: bool | None = None) -> bool | None:
         """Call it after COMMIT or ROLLBACK. It confirms the number or gives it back, and returns `committed`.
 
-        `committed=True` says that `verify` and the COMMIT have succeeded. Then the number never returns, even if the database
-        fails over and loses the transaction. `committed=False` says that it was rolled back, or that its COMMIT failed.
-        Without the argument the table decides, and after a failover the number may stay in doubt.
+        The argument says whether the outermost COMMIT has succeeded, whatever savepoints did. The row in the table decides. The
+        argument matters only if the database may have lost a COMMIT: with True the number is then never issued again, and with
+        False it returns.
 
         It waits for five seconds at most, and never raises an error. If it fails, or if nobody calls it, any client of this
         database settles the number later.
         """
-        self._settler.wait_for_answer(*self._note(committed, may_ride=False))
+        self._note(committed)
         self._settler.wait_for([self])
         return self.committed
 
     def settle_later(self, committed: bool | None = None) -> None:
         """As `settle`, without a wait: for the hooks of a framework."""
-        self._note(committed, may_ride=True)
+        self._note(committed)
         self._settler.settle_soon(self)
 
-    def _note(self, committed: bool | None, may_ride: bool) -> list[Future]:
-        """Takes note of what the holder has seen, and confirms a number that is known to be stored."""
-        if committed is not None:
-            self._note_end(is_uncommitted=not committed)
-        is_known = committed and self._is_kept is not False and self.committed is None
-        return [self._settler.report(self, "used", may_ride)] if is_known else []
+    def _note(self, committed: bool | None) -> None:
+        """Takes note of what the holder has seen. Nothing takes the report of a COMMIT back."""
+        if self._commit is not None or self.committed is not None or self._is_lost:
+            return
+        if committed is not None or self._is_undone:
+            self._note_end(is_uncommitted=self._is_undone or not committed)
+        if committed and not self._is_undone:
+            self._settler.settle_commit(self)
 
     def _note_end(self, is_uncommitted: bool) -> None:
         """Frameworks roll back while they handle the error that has ended the transaction, so that error can be seen here."""
@@ -153,6 +172,8 @@ class _Job:
         self.number = number
         self.due = time.monotonic() + pause_s
         self.attempts = 0
+        # Whoever takes it gives the cluster the first report about a COMMIT.
+        self.first_report = threading.Lock()
         # The first attempt has failed, or the cluster has answered.
         self.tried = Future()
         # The last attempt has failed, or the cluster has answered.
@@ -198,9 +219,21 @@ class Settler:
     def settle_soon(self, number: DrawnNumber, pause_s: float = 0.0) -> _Job | None:
         """A number that does not fit into the queue is found again by a later round."""
         number._drawn_in = None
+        if number._commit is not None:
+            return number._commit
         if number.committed is not None or number._is_lost or len(self._unfinished) >= QUEUE_MAX:
             return None
-        job = _Job(number, pause_s)
+        return self._hand_over(_Job(number, pause_s))
+
+    def settle_commit(self, number: DrawnNumber) -> None:
+        """For a number whose caller reports a COMMIT."""
+        number._commit = _Job(number)
+        if len(self._unfinished) < QUEUE_MAX:
+            self._hand_over(number._commit)
+        else:
+            self._report_unproven(number._commit)
+
+    def _hand_over(self, job: _Job) -> _Job:
         self._unfinished.add(job)
         self._handed.append(job)
         self._wake()
@@ -211,7 +244,13 @@ class Settler:
         for job in [self.settle_soon(number) for number in numbers]:
             while job is not None and not cannot_wait() and not job.tried.wait(STEP_S / 20):
                 now, since = time.monotonic(), self._step_since
-                if now >= until or (since is not None and now - since >= STEP_S):
+                is_known = job is job.number._commit and job.number._is_kept is not False
+                stall_s = LEASE_S if is_known and self._connection is None else STEP_S
+                if now >= until or (since is not None and now - since >= stall_s):
+                    # The caller may hold the last connection of the pool. The settler still looks for the rows.
+                    for number in numbers:
+                        if number._commit is not None and number._is_kept and not number._commit.first_report.locked():
+                            number.committed = True
                     return
 
     def wait_for_all_attempts(self, numbers: list[DrawnNumber]) -> None:
@@ -226,6 +265,7 @@ class Settler:
         for job in self._unfinished.copy():
             yield job.tried, until - time.monotonic()
             self.announce(job.number)
+            self._report_unproven(job)
         yield self.first_round, until - time.monotonic()
 
     def announce(self, number: DrawnNumber) -> None:
@@ -247,7 +287,7 @@ class Settler:
         fields = {**number._counter, "value": number.value, "id": number.id}
         if outcome is None:
             number._is_lost = True
-            answer = self._session.send("sequence.depart", {**fields, "document": LOST})
+            answer = self._session.send("sequence.depart", {**fields, "document": _document_of(number)})
         elif outcome == "aborted":
             evidence = number._evidence if number._is_uncommitted else None
             answer = self._session.send("sequence.rollback", {**fields, "database": self.table.database, "evidence": evidence})
@@ -283,10 +323,11 @@ class Settler:
         action = {None: "depart", "used": "confirm", "aborted": "rollback"}[outcome]
         for companion in companions:
             companion._is_uncommitted, companion._evidence = number._is_uncommitted, number._evidence
+            companion._commit = number._commit
             if outcome == "used":
                 committed_numbers.note(database, companion._row.counter, companion.value)
         numbers = [{"value": one.value, "id": one.id} for one in companions]
-        why = {"database": database, "evidence": number._evidence if number._is_uncommitted else None, "document": LOST}
+        why = {"database": database, "evidence": number._evidence if number._is_uncommitted else None, "document": _document_of(number)}
         answer = self._session.send("sequence.settle", {**number._counter, "action": action, "numbers": numbers, **why})
 
         def on_answer() -> None:
@@ -346,6 +387,10 @@ class Settler:
             except Exception as error:  # The next round asks again.
                 self._fail(error)
             self._has_listed = True
+            since = self._step_since
+            if since is not None and time.monotonic() - since >= SETTLE_S:
+                for job in self._unfinished.copy():
+                    self._report_unproven(job)
             self._wake()
             if self._session.wait_for_end(POLL_S):
                 self._wake()
@@ -385,14 +430,18 @@ class Settler:
         self._must_look, self._step_since = False, now
         try:
             with self._source.lease() as connection:
+                self._connection = connection
                 self.table.guard(connection)
-                with time_limit(connection):
-                    self._use(connection, due, left, missing)
+                self._confirm_present(connection, due)
+                if due or self._round[0] or self._pruning is not None:
+                    with time_limit(connection):
+                        self._use(connection, due, left, missing)
                 if missing or must_check:
                     self._step_since = None
                     self.check_table(connection)
+                epoch = self.table.intact_epoch(connection) if any(number._commit for number, _ in missing) else None
             while missing:
-                self._finish(*missing.pop(), "aborted")
+                self._finish_missing(*missing.pop(0), epoch)
             self._last_failure = ""
         except Exception as error:  # Each driver has its own errors.
             self._fail(error)
@@ -407,9 +456,19 @@ class Settler:
             self._step_since = self._connection = None
         return [*due, *left]
 
+    def _confirm_present(self, connection: Connection, due: deque[_Job]) -> None:
+        """Most reported commits have their rows, so one statement for each counter settles them."""
+        jobs = {job.number._row: job for job in islice(due, BLOCK_MAX) if job is job.number._commit}
+        for rows in groups_of(jobs):
+            # The error comes again when a number is settled alone.
+            with suppress(Exception), short_transaction(connection):
+                for row in self.table.present_of(connection, rows):
+                    due.remove(jobs[row])
+                    self._finish(jobs[row].number, jobs[row], "used")
+
     def _use(self, connection: Connection, due: deque[_Job], left: list[_Job], missing: _Missing) -> None:
         """Callers come first. The round has a share of each batch, so that they cannot starve it."""
-        self._connection, until = connection, time.monotonic() + BATCH_S
+        until = time.monotonic() + BATCH_S
         while due and time.monotonic() < until:
             job = due.popleft()
             try:
@@ -452,7 +511,25 @@ class Settler:
         else:
             self._finish(number, job, outcome)
 
-    def _finish(self, number: DrawnNumber, job: _Job | None, outcome: Outcome) -> None:
+    def _finish_missing(self, number: DrawnNumber, job: _Job | None, epoch: str | None) -> None:
+        """The row is missing in a table that has every COMMIT of this epoch."""
+        commit = number._commit
+        if commit is None:
+            self._finish(number, job, "aborted")
+        elif number._epoch is not None and number._epoch.server == epoch and commit.first_report.acquire(blocking=False):
+            number.committed = None
+            self._finish(number, commit, "aborted")
+        else:
+            self._report_unproven(commit)
+
+    def _report_unproven(self, job: _Job) -> None:
+        """Other clients know nothing of a reported COMMIT, so its number must not be left to them: they would return it."""
+        if job is job.number._commit and job.first_report.acquire(blocking=False):
+            self._finish(job.number, job, None if job.number._is_kept is False else "used")
+
+    def _finish(self, number: DrawnNumber, job: _Job | None, outcome: Outcome | None) -> None:
+        if job is not None:
+            job.first_report.acquire(blocking=False)
         answer = self.report(number, outcome)
         if job is not None:
             answer.listen(job.tried.settle)
@@ -464,13 +541,17 @@ class Settler:
             self._finish(job.number, job, "aborted")
             return
         self.announce(job.number)
-        job.tried.settle()
+        self._report_unproven(job)
+        if job is not job.number._commit:
+            job.tried.settle()
+        elif job.number.committed:
+            return
         now, attempts = time.monotonic(), job.attempts
         job.attempts += 1
         if attempts < len(RETRY_S) and not self._session.has_ended:
             job.due = now + RETRY_S[attempts]
             left.append(job)
-        elif job.number._is_uncommitted and not self._session.has_ended:
+        elif (job.number._is_uncommitted or job is job.number._commit) and not self._session.has_ended:
             # After a failover, an older cluster lets only this process return the number. All such jobs share one batch.
             job.due = (now // POLL_S + 1) * POLL_S
             left.append(job)
@@ -498,6 +579,10 @@ class Settler:
         self._last_failure = str(error)
 
 
+def _document_of(number: DrawnNumber) -> str:
+    return LOST if number._commit is None else UNPROVEN
+
+
 def _all_of(futures: list[Future]) -> Future:
     done, waiting = Future(), set(futures)
 
@@ -513,7 +598,7 @@ def _all_of(futures: list[Future]) -> Future:
 
 
 def warn(number: DrawnNumber, error: BaseException) -> None:
-    if number._is_lost:
+    if number._is_lost and (number._commit is None or isinstance(error, TrancaError)):
         problem = "may be on a document, and could not be kept in doubt"
         log.error("number %s of %r %s: %s", number.text, number._counter["name"], problem, error)
     else:

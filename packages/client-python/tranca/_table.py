@@ -8,8 +8,9 @@ comes after it. Only a committed row decides. A missing row never does: the read
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
+from contextlib import suppress
 from dataclasses import dataclass
-from typing import Literal
+from typing import Literal, NamedTuple
 
 from ._dbapi import Connection, Values, execute, has_begun, literal, query, short_transaction, texts
 from ._dialects import DIALECTS, IS_PLAIN, TRANSACTION_ID, USE_WITH_SERVER
@@ -37,6 +38,13 @@ class Row:
     @property
     def values(self) -> Values:
         return {"counter": self.counter, "value": self.value, "reservation": self.reservation, "reservedMs": self.reserved_ms}
+
+
+class Epoch(NamedTuple):
+    """`server` changes whenever a COMMIT can get lost. `rollbacks` changes when a whole transaction rolls back, or is `-`."""
+
+    server: str
+    rollbacks: str
 
 
 def groups_of(rows: Iterable[Row]) -> Iterator[list[Row]]:
@@ -72,6 +80,25 @@ class Table:
             self._is_quick = self.dialect is DIALECTS[0] and int(query(connection, IS_PLAIN)[0][0]) == 1
         # The table that a draw has last found in the right place, and the start of its server.
         self._checked: tuple[Identity, str, str] | None = None
+        self._has_epoch = False
+        with suppress(Exception), short_transaction(connection):  # A server may refuse it.
+            self._has_epoch = bool(self.dialect.epoch) and None not in tuple(query(connection, self.dialect.epoch)[0])
+
+    def epoch(self, connection: Connection) -> Epoch | None:
+        """None: this server does not say."""
+        return Epoch(*texts(query(connection, self.dialect.epoch)[0])) if self._has_epoch else None
+
+    def intact_epoch(self, connection: Connection) -> str | None:
+        """The table has every COMMIT of this epoch. None: none is known, or `refresh` has found the table emptied."""
+        with short_transaction(connection):
+            epoch = self.epoch(connection)
+        return epoch.server if epoch and self._identity.database == self.database else None
+
+    def has_lasted(self, connection: Connection, epoch: Epoch | None) -> bool:
+        """For an engine without ids of transactions: whether the one that has read this epoch is proven to be still open."""
+        if epoch is None or epoch.rollbacks == "-" or self.epoch(connection) != epoch:
+            return False
+        return bool(state_of(connection, self.dialect).is_inside)
 
     def use(self, connection: Connection, row: Row) -> str | None:
         """Runs inside the application's transaction, and gives its id.

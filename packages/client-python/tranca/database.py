@@ -130,6 +130,7 @@ class Numbers:
         try:
             number = self._draw(connection, lambda row: self._table.use(connection, row), sequence, after, drawn)
             self._latest[id(driver_of(connection))] = number
+            self._note_epoch(connection, [number])
             return number
         finally:
             for other in drawn:
@@ -143,13 +144,22 @@ class Numbers:
             raise NotInTransaction()
         drawn: list[DrawnNumber] = []
         try:
-            return self._draw_many(connection, lambda rows: self._table.use_many(connection, rows), sequence, count, drawn)
+            numbers = self._draw_many(connection, lambda rows: self._table.use_many(connection, rows), sequence, count, drawn)
+            self._note_epoch(connection, numbers._blocks)
+            return numbers
         finally:
             for number in drawn:
                 if number._drawn_in is None:
                     number.settle_later(committed=False)
                 else:
                     self._latest[id(driver_of(connection))] = number
+
+    def _note_epoch(self, connection: Connection, numbers: list[DrawnNumber]) -> None:
+        # The rows are written, so the caller must get its numbers. A broken transaction fails at its next statement.
+        with suppress(Exception):
+            epoch = self._table.epoch(connection)
+            for number in numbers:
+                number._epoch = epoch
 
     def _enter(self, stack: ExitStack, connection: Connection | None) -> Attempt:
         me, is_borrowed = (threading.get_ident(), self.database), connection is not None

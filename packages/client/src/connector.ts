@@ -1,4 +1,5 @@
 import { EventEmitter } from 'node:events'
+import { closeAfterTasks } from './before-close.ts'
 import type { CallOptions } from './caller.ts'
 import type { Clock } from './clock.ts'
 import { ConnectorCaller } from './connector-caller.ts'
@@ -153,7 +154,9 @@ export class Connector extends EventEmitter<ConnectorEvents> {
 
   /** Ends the session, and opens no other. */
   async close(options: CallOptions = {}): Promise<void> {
-    await Promise.all([this.#emergency?.close(options), this.#caller.close(options)])
+    await closeAfterTasks(this.#caller, options, () =>
+      Promise.all([this.#emergency?.close(options), this.#caller.close(options)]),
+    )
   }
 
   /** For `await using`: as {@link close}. */

@@ -1,4 +1,5 @@
 import { EventEmitter, setMaxListeners } from 'node:events'
+import { closeAfterTasks } from './before-close.ts'
 import { bounded } from './bounded.ts'
 import { callTrouble, withoutPastWait } from './call-options.ts'
 import type { Caller, CallOptions } from './caller.ts'
@@ -266,7 +267,7 @@ export class Session extends EventEmitter<SessionEvents> implements Caller {
    * cluster cannot be reached within `deadlineMs` (default 5 s), it ends the session itself when the TTL is over.
    */
   close(options: CallOptions = {}): Promise<void> {
-    this.#closing ??= this.#close(options)
+    this.#closing ??= closeAfterTasks(this, options, () => this.#close(options))
     return this.#closing
   }
 

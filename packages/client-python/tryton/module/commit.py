@@ -22,7 +22,7 @@ class CommitHook:
     def tpc_finish(self, _transaction: object) -> None:
         numbers, self.numbers = self.numbers, []
         for number in numbers:
-            number.settle(committed=True)
+            number.settle_later(committed=True)
 
     def tpc_abort(self, _transaction: object) -> None:
         """It comes before the ROLLBACK, also after a COMMIT that failed."""

@@ -57,6 +57,12 @@ export interface Dialect {
    * `place_transaction`, saves the client `place`.
    */
   readonly keepsRow: string
+  /**
+   * Two texts. The epoch changes whenever a COMMIT can get lost: with another server, a start, or the recovery from a crash.
+   * The second is for engines without an id of the transaction, else `-`: while it stays the same and a transaction is open, the
+   * connection has not rolled back a whole one. A client tries the statement once outside a transaction: a server may refuse it.
+   */
+  readonly epoch: string
   /** `aborted` and the place of a reservation's committed row. It fails or finds nothing while that row is not committed. */
   readonly readRow: string
   /** The reservation that has committed a number. Never a dirty read. */
@@ -135,6 +141,13 @@ const withWait = (lock: string): string => lock.replace(/,? NOWAIT/, '')
 const serverOf = (isReadOnly: string, address: string, catalog: string): string =>
   `SELECT ${isReadOnly} AS is_read_only, ${address} AS server_address, ${catalog} AS server_catalog`
 
+const epochOf = (parts: readonly string[], rollbacks = "'-'"): string =>
+  `SELECT CONCAT_WS('/', 'epoch', ${parts.join(', ')}) AS server_epoch, ${rollbacks} AS rollbacks`
+
+/** The high bits of a short UUID are the id of the server and the second of its start. For FOR UPDATE, see `server`. */
+const innodbEpoch = (rollbacks: string): string =>
+  `${epochOf(['@@hostname', '@@port', 'UUID_SHORT() >> 24'], `CONCAT(CONNECTION_ID(), '/', @@autocommit, '/', (${rollbacks}))`)} FROM DUAL FOR UPDATE`
+
 function dialect(engine: Engine, own: Pick<Dialect, 'name' | 'detect' | 'use'> & Partial<Dialect>): Dialect {
   const { from = '', hint = '', locking = '', largest = 'MAX(serial_no)', first, returning } = engine
   const [server, catalog, schema, transaction] = engine.place
@@ -169,6 +182,7 @@ function dialect(engine: Engine, own: Pick<Dialect, 'name' | 'detect' | 'use'> &
     deleteRows: `DELETE FROM tranca_numbers WHERE ${NUMBERS} AND reservation IN ({reservations})`,
     hasRow: HAS_ROW,
     keepsRow: HAS_ROW,
+    epoch: '',
     readRow: `SELECT ${read('aborted')}, ${place} FROM tranca_numbers${hint} WHERE ${ROW}${locking}`,
     readUsed: `SELECT ${read('reservation')} FROM tranca_numbers${hint} WHERE ${NUMBER} AND aborted = 0${locking}`,
     tombstone: `${INSERT} VALUES (${TOMBSTONE})`,
@@ -200,7 +214,9 @@ const POSTGRESQL_TRANSACTION = "COALESCE(CAST(txid_current_if_assigned() AS text
 /** A standby has the system identifier of its primary, so a failover is no move. */
 function postgresql(name: string, condition: string, server: string): Dialect {
   const table = "FROM pg_class WHERE oid = to_regclass('tranca_numbers')"
-  const schema = `(SELECT LEFT(CAST(CAST(relnamespace AS regnamespace) AS text), 64) ${table})`
+  // A read of pg_class would miss a table that is younger than the snapshot of the transaction.
+  const schema =
+    "LEFT((pg_identify_object(CAST('pg_class' AS regclass), to_regclass('tranca_numbers'), 0)).schema, 64)"
   const transaction = POSTGRESQL_TRANSACTION
   const startedMs = "CAST(date_part('epoch', pg_postmaster_start_time()) * 1000 AS bigint)"
   const ofPrimary = (name: string) =>
@@ -226,6 +242,12 @@ function postgresql(name: string, condition: string, server: string): Dialect {
       useMany: `${INSERT} VALUES {rows} ON CONFLICT DO NOTHING`,
       keepsRow: `SELECT CASE current_setting('transaction_isolation') WHEN 'serializable' THEN -1 ELSE (${HAS_ROW}) END AS found, ${transaction} AS place_transaction`,
       tombstone: `${INSERT} SELECT ${typed(TOMBSTONE)} FROM ${waiting} ON CONFLICT DO NOTHING`,
+      // When one process crashes, the server recovers and keeps its start time. But each recovery resets the statistics.
+      epoch: epochOf(
+        ['pg_postmaster_start_time()', 'pg_stat_get_bgwriter_stat_reset_time()'].map(
+          (time) => `CAST(date_part('epoch', ${time}) * 1000000 AS bigint)`,
+        ),
+      ),
       timeline: ofPrimary('LEFT(pg_walfile_name(pg_current_wal_lsn()), 8)'),
       started: ofPrimary(`UPPER(RIGHT(to_hex(${startedMs}), 8))`),
       // A standby refuses each write by itself. Only the subscriber of a logical replication takes one.
@@ -272,6 +294,9 @@ const mysql = (name: string, locking: string): Dialect =>
     name,
     detect: isTrue("@@server_uuid <> ''", ` FROM DUAL${locking}`),
     outside: ['SET TRANSACTION READ WRITE'],
+    epoch: innodbEpoch(
+      "SELECT variable_value FROM performance_schema.session_status WHERE variable_name = 'Handler_rollback'",
+    ),
     isReplica: isTrue(
       "EXISTS (SELECT 1 FROM performance_schema.replication_connection_status WHERE service_state = 'ON' AND group_name = '') AND " +
         "NOT EXISTS (SELECT 1 FROM performance_schema.threads WHERE LEFT(processlist_command, 11) = 'Binlog Dump')",
@@ -290,6 +315,11 @@ const mariadb = innodb(
     name: 'mariadb',
     detect: isTrue("INSTR(version(), 'MariaDB') > 0", ' FROM DUAL LOCK IN SHARE MODE NOWAIT'),
     isReplica: isTrue(`${statusOf('SLAVE_RUNNING')} = 'ON' AND ${statusOf('SLAVES_CONNECTED')} = 0`),
+    // With autocommit, only these statements begin a transaction. Without it, each rollback in the engine may have been a whole one.
+    epoch: innodbEpoch(
+      'SELECT SUM(variable_value) FROM information_schema.session_status WHERE variable_name IN ' +
+        "('COM_BEGIN', 'COM_COMMIT', 'COM_ROLLBACK', 'COM_XA_START', IF(@@autocommit, '', 'HANDLER_ROLLBACK'))",
+    ),
     tombstone: `SET STATEMENT innodb_lock_wait_timeout = 0 FOR ${INSERT} VALUES (${TOMBSTONE})`,
   },
 )
@@ -309,6 +339,8 @@ const sqlite = dialect(
     name: 'sqlite',
     detect: isTrue("sqlite_version() <> ''"),
     outside: ['BEGIN', 'ROLLBACK'],
+    // A file loses a COMMIT only together with the process that has seen it.
+    epoch: "SELECT 'file' AS server_epoch, '-' AS rollbacks",
     mark: 'SAVEPOINT tranca_mark',
     verify: 'RELEASE SAVEPOINT tranca_mark',
     use: `INSERT OR IGNORE INTO tranca_numbers ${NAMES} VALUES (${USED})`,

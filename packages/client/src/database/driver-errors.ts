@@ -16,6 +16,12 @@ const ROLLED_BACK = ['1213', '1020']
 export const errorCodes = {
   writeRefused: [...NO_TABLE, ...READ_ONLY, ...NO_RIGHT],
   duplicateKey: DUPLICATE_KEY,
+  tableTooNew: ['1412'],
+}
+
+/** Whether InnoDB refuses a read because the table is younger than the snapshot. So that transaction has lasted. */
+export function isTableTooNew(error: Foreign): boolean {
+  return layersOf(error).some((one) => hasCode(one, errorCodes.tableTooNew))
 }
 
 /** Whether a statement has failed because its table does not exist. */

@@ -2,7 +2,7 @@ import { TrancaError } from '../errors.ts'
 import type { Adapter } from './adapter.ts'
 import { frameworks, type TransactionOf } from './frameworks.ts'
 import { guarded } from './guarded-connection.ts'
-import { nestedTransaction } from './mistakes.ts'
+import { nestedTransaction, notInTransaction } from './mistakes.ts'
 import { withOracleLimit } from './oracle-limit.ts'
 import { runPrepared } from './prepared.ts'
 import { chainAfterDeadlock, closeConnection, rollBackMssql } from './rollback.ts'
@@ -86,7 +86,13 @@ function driver(
   const expected = 'the connection or transaction of the document, from the pool that session.numbers got'
   return {
     lease,
-    connectionOf: (handle) => (isHandle(handle) ? { run: run(handle) } : refuseHandle(handle, expected)),
+    connectionOf(handle) {
+      if (isHandle(handle)) return { run: run(handle) }
+      // Outside a transaction, a framework gives nothing, or an object that can begin one.
+      const canBegin = ['transaction', '$transaction', 'startTransaction'].some((name) => has(handle, name))
+      if (canBegin || handle === undefined || handle === null) throw notInTransaction()
+      return refuseHandle(handle, expected)
+    },
   }
 }
 

@@ -10,7 +10,7 @@ import { gatherAborted } from './blocks.ts'
 import { committedNumbers } from './committed-numbers.ts'
 import { isFile } from './dialects.ts'
 import { type Block, drawMany, SKIPS_MAX, TTL_MS } from './draw-many.ts'
-import { isDuplicateOf, isTableMissing, isWriteRefused } from './driver-errors.ts'
+import { isDuplicateOf, isTableMissing, isTableTooNew, isWriteRefused } from './driver-errors.ts'
 import type { EmergencyDraws } from './emergency-draws.ts'
 import { mistake, mustBeSequence, tableMissing, transactionFailed, transactionLost } from './mistakes.ts'
 import { openTable } from './open-table.ts'
@@ -19,7 +19,7 @@ import { SettleQueue } from './settle-queue.ts'
 import { Settler } from './settler.ts'
 import { Source } from './source.ts'
 import type { Connection, Query } from './sql.ts'
-import type { NumberRow, NumberTable } from './table.ts'
+import type { Epoch, NumberRow, NumberTable } from './table.ts'
 import { TableCheck } from './table-check.ts'
 import { type End, inTransaction, type Transaction } from './transaction.ts'
 
@@ -33,9 +33,8 @@ export interface NumbersOptions {
 /** What the application saw of its transaction. */
 export interface SettleOptions {
   /**
-   * True: COMMIT has succeeded, and no savepoint has taken the number back. The number is confirmed, even if a failover loses its
-   * row. False: the transaction was rolled back, or its COMMIT failed. Absent: the table decides, and after a failover the number
-   * may stay in doubt.
+   * Whether the outermost COMMIT has succeeded, whatever savepoints did. The row in the table decides. This matters only if the
+   * database may have lost a COMMIT: with true the number is then never issued again, and with false it returns.
    */
   readonly committed?: boolean | undefined
 }
@@ -47,7 +46,7 @@ export interface DrawnNumber extends SequenceNumber {
   /** True if it came from the database, in emergency mode. */
   readonly isEmergency?: boolean
   /**
-   * Call it just before COMMIT, unless a savepoint has taken the number back.
+   * Call it just before COMMIT.
    *
    * @throws TrancaError `transactionLost` if the transaction of the draw has ended: roll back
    */
@@ -231,7 +230,7 @@ export class Numbers<Handle = unknown> {
       }
       const fromCluster = async (rest: CallOptions): Promise<DrawnNumbers> => {
         const number = await this.#draw(sequence, rest, use, (unused) => void this.#queue.add(unused, true))
-        return { numbers: [viewOf(number)], ...this.#endsOf(connection, [{ number, id }]) }
+        return { numbers: [viewOf(number)], ...(await this.#endsOf(connection, [{ number, id }])) }
       }
       const asked = { handle: transaction, connection, sequence, count: 1, options }
       const { numbers, ...ends } = await this.#drawOwn(asked, fromCluster, () => drawing)
@@ -257,7 +256,7 @@ export class Numbers<Handle = unknown> {
       const parts = { table, connection, use, onUnused, failRefused: this.#failRefused }
       const fromCluster = async (rest: CallOptions): Promise<DrawnNumbers> => {
         const blocks = await drawMany(parts, sequence, count, rest).catch(this.#failDraw)
-        return { numbers: viewsOf(blocks), ...this.#endsOf(connection, blocks) }
+        return { numbers: viewsOf(blocks), ...(await this.#endsOf(connection, blocks)) }
       }
       const asked = { handle: transaction, connection, sequence, count, options }
       return this.#drawOwn(asked, fromCluster, () => drawing)
@@ -290,15 +289,16 @@ export class Numbers<Handle = unknown> {
   ): Promise<DrawnNumbers> {
     const [emergency, table, { handle, connection }] = [this.#emergency, this.#table, asked]
     if (emergency === undefined) return fromCluster(asked.options)
-    let first: { readonly row: NumberRow; readonly id: string } | undefined
+    let first: { readonly row: NumberRow; readonly id: string; readonly epoch: Epoch | undefined } | undefined
     const use = async (row: NumberRow): Promise<boolean> => {
       mustBeUnread(drawing())
       const used = await table.use(connection, row)
-      first ??= used && { row, id: used.id }
+      first ??= used && { row, id: used.id, epoch: await table.epoch(connection) }
       return used !== undefined
     }
     const verify = async (): Promise<void> => {
-      if (first && !(await this.#isSameTransaction(connection, first.row, first.id))) throw transactionLost()
+      if (first && (await this.#verify(connection, first.row, first.id, first.epoch)) === 'lost')
+        throw transactionLost()
     }
     const settle: DrawnNumber['settle'] = async ({ committed } = {}) => {
       emergency.ended(handle)
@@ -324,23 +324,38 @@ export class Numbers<Handle = unknown> {
     return viewsOf(blocks)
   }
 
-  #endsOf(connection: Connection, blocks: readonly Block[]): Omit<DrawnNumbers, 'numbers'> {
+  async #endsOf(connection: Connection, blocks: readonly Block[]): Promise<Omit<DrawnNumbers, 'numbers'>> {
+    // The rows are written, so the caller must get its numbers. A broken transaction fails at its next statement.
+    const epoch = await this.#table.epoch(connection).catch(() => undefined)
+    const verified = new Map<Reservation, 'kept' | 'undone'>()
+    const commits = new Map<Reservation, Promise<Settlement>>()
     let isLost = false
+    const settleBlock = (number: Reservation, committed: boolean | undefined): Promise<Settlement> => {
+      const found = verified.get(number)
+      if (committed === true && found !== 'undone' && !commits.has(number))
+        commits.set(
+          number,
+          this.#queue.addCommitted(number, { epoch: epoch?.server, isVerified: found === 'kept' }),
+        )
+      return commits.get(number) ?? this.#queue.add(number, committed === false || found === 'undone')
+    }
     const settle = async (seen: SettleOptions | undefined): Promise<Settlement> => {
       if (isLost) return 'pending'
       const [first = seen?.committed ? 'confirmed' : 'returned', ...others] = await Promise.all(
-        blocks.map(({ number }) =>
-          seen?.committed === true
-            ? this.#queue.report(number, 'used')
-            : this.#queue.add(number, seen?.committed === false),
-        ),
+        blocks.map(({ number }) => settleBlock(number, seen?.committed)),
       )
       return others.every((other) => other === first) ? first : 'pending'
     }
+    const isKept = () => !isLost && blocks.every(({ number }) => verified.get(number) === 'kept')
     return {
       verify: async () => {
+        verified.clear()
         for (const { number, id } of blocks) {
-          if (await this.#isSameTransaction(connection, rowOf(number), id)) continue
+          const found = await this.#verify(connection, rowOf(number), id, epoch)
+          if (found !== 'lost') {
+            verified.set(number, found)
+            continue
+          }
           isLost = true
           await Promise.all(
             blocks.map((block) => keepInDoubt(this.#caller, block.number).catch(this.#onError)),
@@ -348,7 +363,8 @@ export class Numbers<Handle = unknown> {
           throw transactionLost()
         }
       },
-      settle: (seen) => this.#queue.briefly(settle(seen)),
+      settle: (seen) =>
+        this.#queue.briefly(settle(seen), seen?.committed && isKept() ? 'confirmed' : undefined),
       settleLater: (seen) => void settle(seen),
     }
   }
@@ -390,14 +406,10 @@ export class Numbers<Handle = unknown> {
     throw mistake('counterBehind', sequence.name)
   }
 
-  async #isSameTransaction(connection: Connection, row: NumberRow, id: string | undefined): Promise<boolean> {
-    const table = this.#table
-    try {
-      const hasId = table.dialect.verify === '' && id !== 'unknown'
-      return hasId ? (await table.transactionId(connection)) === id : await table.hasRow(connection, row)
-    } catch (error) {
-      throw transactionFailed(error)
-    }
+  #verify(...asked: Parameters<NumberTable['verify']>): ReturnType<NumberTable['verify']> {
+    return this.#table
+      .verify(...asked)
+      .catch((error: unknown) => (isTableTooNew(error) ? 'kept' : Promise.reject(transactionFailed(error))))
   }
 
   #settleAfter(transaction: Transaction, number: Reservation, isGiven: boolean): void {

@@ -1,13 +1,16 @@
+import { limits } from '@tranca/protocol'
+import { beforeClose } from '../before-close.ts'
 import type { Caller } from '../caller.ts'
 import type { Clock } from '../clock.ts'
 import type { Reservation } from '../sequence.ts'
 import { isWriteRefused } from './driver-errors.ts'
 import type { Lease } from './drivers.ts'
+import { type Observation, ReportedCommit } from './reported-commit.ts'
 import { mustBeWritable } from './server.ts'
 import { type Result, report, rowOf, type Settlement } from './settle.ts'
 import type { Source } from './source.ts'
 import type { Connection } from './sql.ts'
-import type { NumberTable, Outcome } from './table.ts'
+import type { NumberRow, NumberTable, Outcome } from './table.ts'
 import type { TableCheck } from './table-check.ts'
 
 /** After this time the connection goes back to its pool, so that the application gets its turn. */
@@ -18,6 +21,8 @@ const DOUBTS_MAX = 64
 /** A caller may hold the connection for which the queue waits. So it gives up when one step takes this long. */
 const STALL_MS = 1_000
 const WAIT_MS = 5_000
+/** A caller that knows its result waits only this long for the queue to get a connection. */
+const LEASE_MS = 100
 /** A connection that does not answer for this time is given up. */
 const STATEMENT_MS = 15_000
 /** The rounds of the settler find what does not fit. */
@@ -27,6 +32,8 @@ interface Job {
   readonly number: Reservation
   /** This process holds the number, and knows that no COMMIT of it has succeeded. */
   readonly isUncommitted: boolean
+  /** It gets the table's answer, in place of the cluster. */
+  readonly commit?: ReportedCommit
   isDue(): boolean
   onError(error: unknown): void
   resolve(result: Settlement): void
@@ -52,11 +59,12 @@ export class SettleQueue {
   readonly #parts: Parts
   readonly #fromCallers: Job[] = []
   readonly #doubts: Job[] = []
-  /** Uncommitted numbers for which the database has not answered. */
-  readonly #unanswered: Reservation[] = []
+  /** Numbers of this process for which the database has not answered. */
+  readonly #unanswered: Job[] = []
   /** Those who wait for the next check of the table. */
   readonly #checks: Check[] = []
   #mustGuard = false
+  #hasLease = false
   #stepSinceMs: number | undefined
   #wake: () => void = () => undefined
 
@@ -78,14 +86,38 @@ export class SettleQueue {
     return this.#push(this.#fromCallers, { number, isUncommitted, isDue: () => true, onError })
   }
 
+  /** For a number whose caller reports a COMMIT. Never rejects. */
+  addCommitted(number: Reservation, seen: Observation): Promise<Settlement> {
+    const { caller, clock, onError } = this.#parts
+    const commit = new ReportedCommit(number, seen, {
+      caller,
+      onError,
+      report: (result) => this.report(number, result),
+    })
+    const abandon = () => commit.reportUnproven()
+    const watch = (): void => {
+      if (clock.now() >= (this.#stepSinceMs ?? clock.now()) + WAIT_MS) abandon()
+      else timer = clock.setTimer(watch, STALL_MS)
+    }
+    let timer = clock.setTimer(watch, WAIT_MS)
+    const forget = beforeClose(caller, { wait: () => this.briefly(commit.result), abandon })
+    const job = { number, commit, isUncommitted: false, isDue: () => !commit.isReported, onError }
+    // A job with a commit resolves only if the table gives it no answer.
+    void this.#push(this.#fromCallers, job).then(abandon)
+    return commit.result.finally(() => {
+      clock.clearTimer(timer)
+      forget()
+    })
+  }
+
   addDoubt(number: Reservation, hooks: Pick<Job, 'isDue' | 'onError'>): Promise<Settlement> {
     return this.#push(this.#doubts, { number, isUncommitted: false, ...hooks })
   }
 
-  /** Asks again about the uncommitted numbers of this process. Their errors were reported at the first try. */
+  /** Asks again about the numbers of this process. Their errors were reported at the first try. */
   retry(): void {
-    const hooks = { isUncommitted: true, isDue: () => true, onError: () => undefined }
-    for (const number of this.#unanswered.splice(0)) void this.#push(this.#doubts, { number, ...hooks })
+    for (const job of this.#unanswered.splice(0))
+      void this.#push(this.#doubts, { ...job, onError: () => undefined })
   }
 
   /** Checks the table at the end of the next batch. Never rejects. */
@@ -102,14 +134,15 @@ export class SettleQueue {
     this.#wake()
   }
 
-  /** Waits for a result while the queue moves. */
-  briefly(result: Promise<Settlement>): Promise<Settlement> {
+  /** Waits for a result while the queue moves. `known` is the answer if the caller may hold the last connection of the pool. */
+  briefly(result: Promise<Settlement>, known?: Settlement): Promise<Settlement> {
     const { clock } = this.#parts
     const endMs = clock.now() + WAIT_MS
     return new Promise((resolve) => {
       const look = (): void => {
-        const leftMs = Math.min(endMs, (this.#stepSinceMs ?? clock.now()) + STALL_MS) - clock.now()
-        if (leftMs <= 0) return resolve('pending')
+        const stallMs = known === undefined || this.#hasLease ? STALL_MS : LEASE_MS
+        const leftMs = Math.min(endMs, (this.#stepSinceMs ?? clock.now()) + stallMs) - clock.now()
+        if (leftMs <= 0) return resolve(known ?? 'pending')
         timer = clock.setTimer(look, leftMs)
       }
       let timer = clock.setTimer(look, 0)
@@ -155,6 +188,7 @@ export class SettleQueue {
           if (checks.length > 0) this.#parts.check.reportFailure(this.#parts.table, error)
           this.#fail([...this.#fromCallers.splice(0), ...this.#doubts.splice(0)], error)
         })
+      this.#hasLease = false
       for (const { resolve } of checks) resolve()
     }
   }
@@ -164,6 +198,11 @@ export class SettleQueue {
     // Later numbers may belong to a transaction that has begun on this connection since the guard.
     let guarded = this.#fromCallers.length
     await this.#step(lease, () => table.guard(lease))
+    this.#hasLease = true
+    await this.#confirmPresent(
+      lease,
+      this.#fromCallers.slice(0, Math.min(guarded, limits.numbersPerRequestMax)),
+    )
     let writable: Promise<unknown> | undefined
     const decide = async ({ number, isUncommitted }: Job): Promise<Outcome> => {
       // The holder of an uncommitted number has just written on this server itself.
@@ -190,15 +229,38 @@ export class SettleQueue {
     if (missing.length === 0 && checks.length === 0) return
     const isTurn = missing.length === 0 && checks.every(({ isTurn }) => isTurn)
     const connection: Connection = { run: (sql, values) => this.#step(lease, () => lease.run(sql, values)) }
+    let epoch: string | undefined
     try {
       await table.refresh(connection)
       await check.run(table, connection, isTurn ? 'turn' : undefined)
+      if (missing.some(({ commit }) => commit)) epoch = await table.intactEpoch(connection)
     } catch (error) {
       check.reportFailure(table, error)
       return this.#fail(missing, error)
     }
-    for (const { number, onError, resolve } of missing)
-      void this.report(number, 'aborted', onError).then(resolve)
+    for (const job of missing) {
+      if (job.commit) job.commit.reportMissing(epoch)
+      else this.#finish(job, 'aborted')
+    }
+  }
+
+  /** Most reported commits have their rows, so one statement for each counter settles them. */
+  async #confirmPresent(lease: Lease, jobs: readonly Job[]): Promise<void> {
+    const counters = new Map<string, Map<NumberRow, ReportedCommit>>()
+    for (const { number, commit } of jobs) {
+      const row = rowOf(number)
+      if (commit) counters.set(row.counter, (counters.get(row.counter) ?? new Map()).set(row, commit))
+    }
+    for (const commits of counters.values()) {
+      const present = this.#step(lease, () => this.#parts.table.presentOf(lease, [...commits.keys()]))
+      // The error comes again when a number is settled alone.
+      for (const row of await present.catch(() => [])) commits.get(row)!.report('used')
+    }
+  }
+
+  #finish({ number, commit, onError, resolve }: Job, result: Result): void {
+    if (commit) commit.report(result)
+    else void this.report(number, result, onError).then(resolve)
   }
 
   /**
@@ -207,12 +269,11 @@ export class SettleQueue {
    */
   async #decide(job: Job, ask: () => Promise<Outcome>, missing: Job[]): Promise<boolean> {
     const { clock } = this.#parts
-    const { number, isUncommitted, onError, resolve } = job
     const sinceMs = clock.now()
     try {
       const outcome = await ask()
-      if (outcome === 'aborted' && !isUncommitted) missing.push(job)
-      else void this.report(number, outcome === 'aborted' ? 'notCommitted' : outcome, onError).then(resolve)
+      if (outcome === 'aborted' && !job.isUncommitted) missing.push(job)
+      else this.#finish(job, outcome === 'aborted' ? 'notCommitted' : outcome)
     } catch (error) {
       this.#fail([job], error)
     }
@@ -232,12 +293,14 @@ export class SettleQueue {
 
   #fail(jobs: readonly Job[], error: unknown): void {
     ;(jobs[0] ?? this.#parts).onError(error)
-    for (const { number, isUncommitted, onError, resolve } of jobs) {
+    for (const job of jobs) {
+      const { isUncommitted, commit, resolve } = job
       if (isUncommitted && isWriteRefused(error)) {
-        void this.report(number, 'writeRefused', onError).then(resolve)
+        this.#finish(job, 'writeRefused')
         continue
       }
-      if (isUncommitted && this.#unanswered.length < QUEUE_MAX) this.#unanswered.push(number)
+      if ((isUncommitted || commit?.isReported === false) && this.#unanswered.length < QUEUE_MAX)
+        this.#unanswered.push(job)
       resolve('pending')
     }
   }

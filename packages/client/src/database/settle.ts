@@ -64,10 +64,10 @@ export async function report(
 }
 
 /** A document may have the number without its row. It stays in doubt until a person, or the documents, decide. */
-export async function keepInDoubt(caller: Caller, number: Reservation): Promise<void> {
+export async function keepInDoubt(caller: Caller, number: Reservation, document = LOST): Promise<void> {
   const options = { deadlineMs: ANSWER_MS }
-  const depart = (one: Reservation) => one.depart(LOST, options)
-  const action = { action: 'depart', document: LOST } as const
+  const depart = (one: Reservation) => one.depart(document, options)
+  const action = { action: 'depart', document } as const
   await end(caller, number, number.companions, action, depart, options)
 }
 

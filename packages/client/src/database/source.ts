@@ -2,7 +2,7 @@ import { AsyncLocalStorage } from 'node:async_hooks'
 import { TrancaError } from '../errors.ts'
 import { type Dialect, sessionSqlOf } from './dialects.ts'
 import { callbackDriver, type Driver, driverOf, type Lease } from './drivers.ts'
-import { nestedTransaction, poolAsConnection } from './mistakes.ts'
+import { nestedTransaction, notInTransaction, poolAsConnection } from './mistakes.ts'
 import { type Connection, connectionOf, type Query, selectNumber } from './sql.ts'
 
 /** A pool may need some time for a second connection. A longer pause is tried only if a shorter one proves nothing. */
@@ -77,10 +77,7 @@ export class Source {
 
   /** The same for a draw in a transaction of the application. */
   connectionOfDraw(handle: unknown): Connection {
-    if (handle === this.#pool) {
-      const expected = "the connection or the object of the document's transaction"
-      throw new TrancaError('invalid', `transaction: it is the pool that numbers() got: expected ${expected}`)
-    }
+    if (handle === this.#pool) throw notInTransaction()
     return this.connectionOf(handle)
   }
 

@@ -39,6 +39,12 @@ export interface Written {
   readonly rows: readonly NumberRow[]
 }
 
+/** The result of {@link Dialect.epoch}. */
+export interface Epoch {
+  readonly server: string
+  readonly rollbacks: string
+}
+
 const keyOf = ({ value, reservation }: Pick<NumberRow, 'value' | 'reservation'>): string =>
   `${value} ${reservation}`
 
@@ -82,6 +88,7 @@ export class NumberTable {
   /** False since an INSERT has written its row without giving it. */
   #givesRows = true
   #hasMoved = false
+  #hasEpoch = false
 
   private constructor(dialect: Dialect, identity: Identity, quick: SessionSql['quick']) {
     this.dialect = dialect
@@ -95,7 +102,10 @@ export class NumberTable {
     const [dialect, identity] = await openDatabase(connection, randomId(random), mayMove)
     const quick = sessionSqlOf(dialect)?.quick
     const isPlain = quick !== undefined && (await selectNumber(connection, quick.isPlain)) === 1
-    return new NumberTable(dialect, identity, isPlain ? { ...quick, use: quick.useWithWriter } : quick)
+    const table = new NumberTable(dialect, identity, isPlain ? { ...quick, use: quick.useWithWriter } : quick)
+    table.#hasEpoch =
+      dialect.epoch !== '' && (await select(connection, dialect.epoch).catch(() => [])).length > 0
+    return table
   }
 
   /** A draw has met another server with this table, and {@link guard} has not followed it yet. */
@@ -110,6 +120,40 @@ export class NumberTable {
   async transactionId(connection: Connection): Promise<string> {
     if (this.#quick === undefined) return (await this.state(connection)).transaction
     return (await select(connection, this.#quick.transactionId))[0]![0]!
+  }
+
+  /** Undefined: this server does not say. */
+  async epoch(connection: Connection): Promise<Epoch | undefined> {
+    if (!this.#hasEpoch) return undefined
+    const [server, rollbacks] = (await select(connection, this.dialect.epoch))[0]!
+    return { server: server!, rollbacks: rollbacks! }
+  }
+
+  /** The table has every COMMIT of this epoch. Undefined: none is known, or {@link refresh} has found the table emptied. */
+  async intactEpoch(connection: Connection): Promise<string | undefined> {
+    return this.#identity.id === this.id ? (await this.epoch(connection))?.server : undefined
+  }
+
+  /**
+   * Before the holder's COMMIT. `undone`: a savepoint has taken the row back. `lost`: the transaction of the draw may have ended.
+   *
+   * @param id and `epoch` are those of the draw
+   */
+  async verify(
+    connection: Connection,
+    row: NumberRow,
+    id: string | undefined,
+    epoch: Epoch | undefined,
+  ): Promise<'kept' | 'undone' | 'lost'> {
+    const [count, transaction] = (await select(connection, this.dialect.keepsRow, row))[0]!
+    const found = Number(count) === 0 ? 'undone' : 'kept'
+    if (this.dialect.verify === '' && id !== 'unknown')
+      return (transaction ?? (await this.transactionId(connection))) === id ? found : 'lost'
+    if (found === 'kept') return found
+    if (epoch === undefined || epoch.rollbacks === '-') return 'lost'
+    const now = await this.epoch(connection)
+    const isSame = now?.server === epoch.server && now.rollbacks === epoch.rollbacks
+    return isSame && (await this.state(connection)).isInside ? found : 'lost'
   }
 
   /** One text that commits this transaction and no other; undefined: the engine has none. */
@@ -157,11 +201,8 @@ export class NumberTable {
       return { id, rows: id === undefined ? [] : rows }
     }
     let written = rows
-    if ((await execute(connection, withRows(this.dialect.useMany, rows))) !== rows.length) {
-      const found = await this.#list(connection, rows)
-      const used = new Set(found.filter(({ aborted }) => aborted === 0).map(({ key }) => key))
-      written = rows.filter((row) => used.has(keyOf(row)))
-    }
+    if ((await execute(connection, withRows(this.dialect.useMany, rows))) !== rows.length)
+      written = await this.presentOf(connection, rows)
     return { id: (await this.#checkUse(connection, written))?.id, rows: written }
   }
 
@@ -177,6 +218,13 @@ export class NumberTable {
     const unused = new Set(rows.map(({ value }) => value))
     for (const { value, aborted } of found) if (aborted === 0) unused.delete(value)
     return unused
+  }
+
+  /** {@link hasRow} for rows of one counter. */
+  async presentOf(connection: Connection, rows: readonly NumberRow[]): Promise<NumberRow[]> {
+    const found = await this.#list(connection, rows)
+    const used = new Set(found.filter(({ aborted }) => aborted === 0).map(({ key }) => key))
+    return rows.filter((row) => used.has(keyOf(row)))
   }
 
   async #list(connection: Connection, rows: readonly NumberRow[]) {

@@ -121,7 +121,7 @@ for (const [engine, server] of [
     const erp = await openErp(t, server)
     const { numbers, sequence } = erp
     const ofPool = erp.callback(erp.pool as Pick<Connection, 'query'>)
-    await t.rejects(numbers.draw(erp.pool, sequence), { code: 'invalid' })
+    await t.rejects(numbers.draw(erp.pool, sequence), { code: 'notInTransaction' })
     await t.rejects(numbers.draw(ofPool, sequence), { code: 'notInTransaction' })
     const users = Array.from({ length: 8 }, () => numbers.transaction(ofPool, (draw) => draw(sequence)))
     await Promise.all(users.map((user) => t.rejects(user, { code: 'notInTransaction' })))
@@ -220,6 +220,56 @@ for (const [engine, server] of [
       (await erp.sequence.inDoubt()).map(({ document }) => document),
       ['transactionLost', 'transactionLost'],
     )
+  })
+
+  await t.test(`${engine}: the table decides after a savepoint, with one connection`, async (t) => {
+    const erp = await openErp(t, server, 1)
+    const play = async (steps: readonly string[], numbers = erp.numbers, sequence = erp.sequence) => {
+      const connection = await erp.take()
+      for (const sql of ['BEGIN', 'SAVEPOINT own']) await connection.query(sql)
+      const drawn = await numbers.drawMany(connection, sequence, 3)
+      for (const step of [...steps, 'COMMIT'])
+        await (step === 'verify' ? drawn.verify() : connection.query(step))
+      drawn.settleLater({ committed: true })
+      return { drawn, connection }
+    }
+    const undo = 'ROLLBACK TO SAVEPOINT own'
+    const isFree = async (count: number) => (await erp.unsettled()).free === count
+    for (const steps of [[undo], [undo, 'verify'], ['verify', undo]]) {
+      const { drawn, connection } = await play(steps)
+      connection.release()
+      t.equal(drawn.numbers[0]!.value, '000001')
+      await until('free numbers', () => isFree(3))
+    }
+
+    const job = new Connector({ addresses: cluster.addresses, namespace: erp.database })
+    const ofJob = (await job.numbers(erp.pool)) as Numbers<Connection>
+    ;(await play([undo], ofJob, job.owner('job').sequence('nf'))).connection.release()
+    await job.close()
+    t.strictSame(await erp.unsettled(), { ...NOTHING, free: 3 }, 'a program that ends at once')
+
+    const { drawn, connection } = await play(['verify'])
+    t.equal(await drawn.settle({ committed: true }), 'confirmed', 'the caller has the only connection')
+    connection.release()
+    await until('the confirmation', async () => (await erp.unsettled()).reserved === 0)
+    t.strictSame(await erp.unsettled(), NOTHING)
+  })
+
+  await t.test(`${engine}: the table is created while the transaction of the first draw runs`, async (t) => {
+    const erp = await openErp(t, server)
+    await server.query('DROP TABLE tranca_numbers', erp.database)
+    const connection = await erp.take()
+    const begin = ['BEGIN', 'SET TRANSACTION ISOLATION LEVEL REPEATABLE READ']
+    for (const sql of server instanceof Postgres ? begin : begin.reverse()) await connection.query(sql)
+    try {
+      await connection.query('SELECT * FROM invoice')
+      const number = await (await erp.open()).draw(connection, erp.sequence)
+      await number.verify()
+      await connection.query('COMMIT')
+      t.equal(await number.settle({ committed: true }), 'confirmed')
+    } finally {
+      connection.release()
+    }
   })
 
   await t.test(`${engine}: a task that outlives its failed transaction stores nothing`, async (t) => {

@@ -1,9 +1,11 @@
 // Needs: databases
 // A database that goes back in time or changes its server, with a real standby of PostgreSQL and two servers of MariaDB.
+
 import { connect } from '@tranca/client'
 import { startDevCluster } from '@tranca/dev-cluster'
 import { MariaDb } from '@tranca/drills/mariadb'
 import { Postgres } from '@tranca/drills/postgres'
+import { until } from '@tranca/tool/until'
 import t, { type Test } from 'tap'
 
 t.setTimeout(300_000)
@@ -33,10 +35,11 @@ async function openErp(t: Test, namespace: string, take: () => Promise<Connectio
   const numbers = await open()
   numbers.close()
   const sequence = session.owner('u').sequence('nf', { spec })
-  const commit = () =>
+  const commit = (verifies = true) =>
     lent(async (query) => {
       await query('BEGIN')
       const number = await numbers.draw(query, sequence)
+      if (verifies) await number.verify()
       await query('COMMIT')
       return number
     })
@@ -80,6 +83,52 @@ await t.test('PostgreSQL: a standby that lacks commits takes over', async (t) =>
   t.equal(await erp.post(), '000007')
   const timelines = await standby.query('SELECT LEFT(pg_walfile_name(pg_current_wal_lsn()), 8) AS id')
   t.strictSame(timelines, [{ id: '00000002' }])
+  await pool.end()
+})
+
+await t.test('PostgreSQL: a reported COMMIT is the only write that is lost', async (t) => {
+  const primary = await Postgres.open()
+  t.teardown(() => primary.close())
+  const poolOf = (server: Postgres, options = '') =>
+    server.pool({ max: 1, options }).on('error', () => undefined)
+  let pool = poolOf(primary)
+  const erp = await openErp(t, 'only', () => pool.connect())
+  const mustStayInDoubt = async (server: Postgres, number: Awaited<ReturnType<typeof erp.commit>>) => {
+    pool = poolOf(server)
+    t.strictSame(await server.query(`SELECT 1 FROM tranca_numbers WHERE serial_no = '${number.value}'`), [])
+    t.equal(await number.settle({ committed: true }), 'pending')
+    const sequence = erp.session.owner('u').sequence('nf')
+    await until('the doubt', async () =>
+      (await sequence.inDoubt()).some(({ value }) => value === number.value),
+    )
+    await erp.numbers.settleDoubts()
+    t.equal(Number(await erp.post()), Number(number.value) + 1)
+  }
+
+  // One process of the server dies. The start time and the timeline stay.
+  await pool.end()
+  pool = poolOf(primary, '-c synchronous_commit=off')
+  const writer = "SELECT pid FROM pg_stat_activity WHERE backend_type = 'walwriter'"
+  const { pid } = (await primary.query<{ pid: number }>(writer))[0]!
+  await primary.query('CHECKPOINT')
+  process.kill(pid, 'SIGSTOP')
+  const unwritten = await erp.commit(false).finally(() => process.kill(pid, 'SIGKILL'))
+  await pool.end()
+  await until(
+    'the recovery',
+    async () => (await primary.query(`${writer} AND pid <> ${pid}`).catch(() => [])).length > 0,
+  )
+  await mustStayInDoubt(primary, unwritten)
+
+  const standby = await primary.openStandby()
+  t.teardown(() => standby.close())
+  await standby.stop()
+  const unsent = await erp.commit(false)
+  await pool.end()
+  await primary.crash()
+  await standby.start()
+  await standby.query('SELECT pg_promote()')
+  await mustStayInDoubt(standby, unsent)
   await pool.end()
 })
 

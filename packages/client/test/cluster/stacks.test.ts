@@ -81,7 +81,7 @@ for (const [engine, server] of Object.entries({ postgresql: postgres, mariadb })
         numbers.transaction(() => numbers.transaction(store)),
         { code: 'nestedTransaction' },
       )
-      await t.rejects(numbers.draw(stack.pool, sequence), { code: 'invalid' })
+      await t.rejects(numbers.draw(stack.pool, sequence), { code: 'notInTransaction' })
       await t.rejects(
         numbers.transaction((handle, draw) => draw(handle as never, sequence as never)),
         { code: 'invalid', message: /^sequence: object: expected/ },

@@ -30,9 +30,16 @@ export function formsOf(name: CaseName, driver: DriverName): readonly Form[] {
 }
 
 /** @param isAlone it has a counter of its own, and writes into the table `document`. The others share `nf` and `invoice`. */
-export function actOf(name: CaseName, id: number, form: Form, isAlone: boolean, namespace = ''): Act {
+export function actOf(
+  name: CaseName,
+  id: number,
+  form: Form,
+  isAlone: boolean,
+  namespace = '',
+  given = caseOf(name),
+): Act {
   const counter = isAlone ? { name: 'cases', company: `c${id}` } : { name: 'nf', company: '' }
-  const { width = WIDTH } = caseOf(name)
+  const { width = WIDTH, skipsVerify } = given
   // A sequence has one width.
   if (width !== WIDTH) counter.name += width
   const values: Record<string, string | number> = {
@@ -42,10 +49,16 @@ export function actOf(name: CaseName, id: number, form: Form, isAlone: boolean, 
     mine: id % 2,
     yours: 1 - (id % 2),
   }
-  const steps = JSON.stringify(caseOf(name).steps).replace(/\{(\w+)\}/g, (all, key: string) =>
+  const steps = JSON.stringify(given.steps).replace(/\{(\w+)\}/g, (all, key: string) =>
     String(values[key] ?? all),
   )
-  return { id, form, sequence: { ...counter, width }, steps: JSON.parse(steps) as Step[] }
+  return {
+    id,
+    form,
+    sequence: { ...counter, width },
+    steps: JSON.parse(steps) as Step[],
+    ...(skipsVerify && { skipsVerify }),
+  }
 }
 
 /** What is wrong with the end of an act; undefined: nothing. Without `states`, it has shared its counter. */
@@ -54,8 +67,9 @@ export function complaintOf(
   { client, engine }: { readonly client: DriverName; readonly engine: Engine },
   { error, message, late }: Answer,
   { rows, states, evidence }: Pick<Outcome, 'rows' | 'evidence'> & { readonly states?: readonly string[] },
+  given = caseOf(name),
 ): string | undefined {
-  const { outcome, onMariadb = outcome, or = [] } = caseOf(name)
+  const { outcome, onMariadb = outcome, or = [] } = given
   const expected = differenceOf(name, client, engine) ?? (engine === 'mariadb' ? onMariadb : outcome)
   const fits = (one: Outcome): boolean =>
     one.error === error &&

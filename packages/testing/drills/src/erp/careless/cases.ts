@@ -1,3 +1,4 @@
+import type { Random } from '@tranca/tool'
 import type { Form, Step } from '../drivers/protocol.ts'
 
 // What every client must do with numbers in a transaction. A new rule needs one case here, and every driver runs it.
@@ -10,7 +11,7 @@ export type Engine = (typeof engines)[number]
  *
  * - `commitLost`, `answerLost`: the connection breaks before the COMMIT arrives, or before its answer does.
  * - `rollbackFails`: the database answers each ROLLBACK with an error. The client must close the connection.
- * - `failover`: the COMMIT succeeds. Then its rows are gone, and so is the connection.
+ * - `failover`: the COMMIT succeeds. Then its rows are gone, and so is the connection. The server has a new epoch.
  * - `noCounts`: PostgreSQL reports 0 inserted rows, as drivers do for SQL Server with NOCOUNT.
  * - `copy`: the program's connection leads to a copy of the database.
  * - `readOnly`, `readOnlyLater`: the database takes no writes, from the start or after the draw.
@@ -53,6 +54,8 @@ export interface Case {
   readonly forms?: readonly Form[]
   /** With the form `hook`, only a real framework can do it. */
   readonly needsFramework?: true
+  /** See the field of an act. */
+  readonly skipsVerify?: boolean
   /** It has a counter of its own, and no other case runs meanwhile. */
   readonly runsAlone?: true
   /** It closes a connection that a second thread uses, which not every driver allows. The short form leaves it out. */
@@ -128,11 +131,20 @@ export const cases = {
   savepointFirst: { steps: [['savepoint', [INSERT]], DRAW, FAIL], outcome: returned('failed') },
   /** The framework does not see this savepoint. */
   savepointInSql: {
-    steps: [sql('SAVEPOINT plain'), ...STORE, sql('ROLLBACK TO SAVEPOINT plain'), ...STORE],
+    steps: [...STORE, sql('SAVEPOINT plain'), ...STORE, sql('ROLLBACK TO SAVEPOINT plain')],
+    outcome: { rows: 1, states: ['confirmed', 'free'] },
+  },
+  savepointUnverified: {
+    steps: [swallow(['savepoint', [...STORE, FAIL]]), ...STORE],
     outcome: secondStored,
-    onMariadb: lost(0, 'inDoubt', 'free'),
-    forms: ['hook'],
-    needsFramework: true,
+    forms: ['draw', 'hook'],
+    skipsVerify: true,
+  },
+  /** A savepoint must not excuse the transaction that was lost before it. */
+  savepointAfterRestart: {
+    steps: [DRAW, sql('ROLLBACK'), sql('BEGIN'), swallow(['savepoint', [INSERT, FAIL]]), INSERT],
+    outcome: lost(0, 'inDoubt'),
+    forms: ['draw'],
   },
 
   /** PostgreSQL would answer the COMMIT with a ROLLBACK, and no error. */
@@ -250,8 +262,6 @@ export const cases = {
   manySavepointUndone: {
     steps: [...storeMany(2), swallow(['savepoint', [...storeMany(2), FAIL]])],
     outcome: { rows: 2, states: ['confirmed', 'confirmed', 'free', 'free'] },
-    forms: ['transaction', 'borrowed', 'hook'],
-    needsFramework: true,
   },
   manyRolledBackEarly: { steps: [['many', 3], sql('ROLLBACK')], outcome: lost(0, ...times(3, 'inDoubt')) },
   manyAnswerLost: { steps: storeMany(3), fault: 'answerLost', outcome: { ...allStored(3), error: 'driver' } },
@@ -289,3 +299,28 @@ export const cases = {
 } as const satisfies Readonly<Record<string, Case>>
 
 export type CaseName = keyof typeof cases
+
+/** A correct program with random savepoints, up to three deep. The innermost may be nested transactions of the framework. */
+export function randomSavepoints(random: Random, hasMany: boolean): Case {
+  const states: Outcome['states'][number][] = []
+  let names = 0
+  const store = (): Step[] => {
+    const count = hasMany ? random.pick([1, 1, 3]) : 1
+    states.push(...times(count, 'confirmed'))
+    return count === 1 ? [...STORE] : storeMany(count)
+  }
+  const savepoint = (depth: number): Step[] => {
+    const [from, name, isUndone] = [states.length, `SAVEPOINT s${++names}`, random.pick([true, false])]
+    const isOwn = depth === 3 || random.pick([true, false])
+    const steps = isOwn ? store() : body(depth + 1)
+    if (isUndone) states.fill('free', from)
+    if (isOwn) return [isUndone ? swallow(['savepoint', [...steps, FAIL]]) : ['savepoint', steps]]
+    return [sql(name), ...steps, sql(`${isUndone ? 'ROLLBACK TO' : 'RELEASE'} ${name}`)]
+  }
+  const body = (depth: number): Step[] =>
+    times(random.pick([1, 2, 3]), depth).flatMap(() => random.pick([store, savepoint, savepoint])(depth))
+  // MariaDB counts the rollback to a savepoint before the first write as that of a whole transaction.
+  const steps = [...store(), ...body(1)]
+  const rows = states.filter((state) => state === 'confirmed').length
+  return { steps, outcome: { rows, states }, skipsVerify: random.pick([true, false]) }
+}

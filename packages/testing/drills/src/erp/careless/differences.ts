@@ -68,6 +68,8 @@ export const differences: readonly Difference[] = [
       savepointUndone: null,
       savepointFirst: null,
       savepointInSql: null,
+      savepointUnverified: null,
+      savepointAfterRestart: null,
     },
     en: 'Transactions nest, and have no savepoints. `DisarmTransaction` in an inner one gives `transactionLost` in the outer one.',
     pt: 'As transações se aninham, e não têm savepoints. `DisarmTransaction` em uma interna dá `transactionLost` na externa.',
@@ -127,7 +129,7 @@ export const differences: readonly Difference[] = [
   {
     driver: 'emergency',
     client: 'TypeScript',
-    cases: { autocommit: null, savepointInSql: null },
+    cases: { autocommit: null },
     en: 'With `connect({ emergency })` in place of a `Connector`, only `transaction` draws. A framework cannot begin and end the transaction.',
     pt: 'Com `connect({ emergency })` no lugar de um `Connector`, só `transaction` tira números. Um framework não pode iniciar e terminar a transação.',
   },

@@ -3,7 +3,7 @@ import { counterKey } from '@tranca/protocol'
 import type { Driver } from '../drivers/driver.ts'
 import type { Act, Answer, Form } from '../drivers/protocol.ts'
 import { actOf, caseOf, complaintOf } from './acts.ts'
-import type { CaseName, Fault } from './cases.ts'
+import type { Case, CaseName, Fault } from './cases.ts'
 import { type Company, POOL } from './company.ts'
 import { refuseRows } from './refusals.ts'
 import { LOST } from './verdict.ts'
@@ -28,10 +28,10 @@ export class Examination {
   }
 
   /** After a broken connection the check goes on in the background, because the settler may need the time of a reservation. */
-  async run(driver: Driver, name: CaseName, form: Form): Promise<void> {
+  async run(driver: Driver, name: CaseName, form: Form, given = caseOf(name)): Promise<void> {
     const company = this.#company
-    const { fault } = caseOf(name)
-    const act = actOf(name, company.nextId(), form, true, company.name)
+    const { fault } = given
+    const act = actOf(name, company.nextId(), form, true, company.name, given)
     const play = (one: Act) => company.inTime(driver.play(one), `${name} as ${form} hangs`)
     const endRefusal = await this.#refuse(act, fault)
     const answer = await (fault === undefined || endRefusal !== undefined || fault === 'deadNeighbor'
@@ -41,7 +41,7 @@ export class Examination {
         : company.proxy.play(act, { fault, forget: () => this.#forget(act) }, play))
     this.count += 1
     if (fault === 'deadNeighbor') await this.#abandonNext(act)
-    const check = this.#check(name, act, answer)
+    const check = this.#check(name, act, answer, given)
     this.#checks.push(check)
     if (fault === 'deadNeighbor') await this.#fillPool(play, form, check)
     await (fault === 'commitLost' || fault === 'answerLost' || fault === 'rollbackFails'
@@ -62,7 +62,7 @@ export class Examination {
       : undefined
   }
 
-  async #check(name: CaseName, act: Act, answer: Answer): Promise<void> {
+  async #check(name: CaseName, act: Act, answer: Answer, given: Case): Promise<void> {
     const company = this.#company
     let found: Found = { states: [], evidence: [] }
     await company.until(`${name} as ${act.form}: its numbers are not settled`, async () => {
@@ -70,7 +70,7 @@ export class Examination {
       return !found.states.includes('open')
     })
     const rows = await company.query(`SELECT 1 FROM document WHERE act = ${act.id}`)
-    const complaint = complaintOf(name, company.setting, answer, { rows: rows.length, ...found })
+    const complaint = complaintOf(name, company.setting, answer, { rows: rows.length, ...found }, given)
     if (complaint !== undefined && !company.excuses(answer))
       this.broken.push(`${name} as ${act.form} ${complaint}`)
   }

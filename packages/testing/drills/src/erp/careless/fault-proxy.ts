@@ -13,6 +13,7 @@ interface Plan {
 export class FaultProxy {
   readonly #server: Server
   readonly #plans = new Map<number, Plan>()
+  #failovers = 0
 
   private constructor({ host, port }: { host: string; port: number }) {
     this.#server = createServer({ noDelay: true }, (driver) =>
@@ -63,7 +64,12 @@ export class FaultProxy {
     database.on('data', (bytes: Buffer) => {
       const plan = this.#plans.get(id)
       if (plan?.fault === 'answerLost' && hasCommit) return cut()
-      if (plan?.fault === 'failover' && hasCommit) passed = passed.then(plan.forget).catch(cut)
+      if (plan?.fault === 'failover' && hasCommit) {
+        this.#failovers += 1
+        passed = passed.then(plan.forget).catch(cut)
+      }
+      const epoch = bytes.indexOf('epoch/')
+      if (epoch >= 0) bytes.write(String(this.#failovers).padStart('epoch'.length, '0'), epoch)
       const count = plan?.fault === 'noCounts' ? bytes.indexOf('INSERT 0 1\0') : -1
       if (count >= 0) bytes.write('INSERT 0 0', count)
       passed = passed.then(() => driver.write(bytes))

@@ -4,12 +4,14 @@ import { DRIVER_ENDED, type Driver } from '../drivers/driver.ts'
 import type { Form } from '../drivers/protocol.ts'
 import { StallError } from '../table/site.ts'
 import { actOf, caseNames, caseOf, formsOf } from './acts.ts'
-import type { CaseName } from './cases.ts'
+import { type CaseName, randomSavepoints } from './cases.ts'
 import type { Company } from './company.ts'
 import { Examination } from './examination.ts'
 import { judge, type Played, type Result, unsettledOf } from './verdict.ts'
 
 const USERS = 5
+/** For each form. */
+const SAVEPOINT_PROGRAMS = 4
 const CURE = "DELETE FROM tranca_numbers WHERE counter IN ('#server', '#catalog', '#schema', '#database')"
 const quickCases = caseNames.filter((name) => !name.startsWith('long'))
 
@@ -46,6 +48,7 @@ export class Trial {
       const { rounds, only } = this.#extent
       const later: CaseName[] = ['copy', 'failover', 'deadlock']
       await this.#examine(first, ...(only ?? quickCases).filter((name) => !later.includes(name)))
+      if (only?.includes('savepointInSql') ?? true) await this.#examineSavepoints(first)
       const second = only === undefined || only.includes('copy') ? await this.#copyAndRestart(first) : first
       if (rounds > 0) verdict = await this.#judge()
       await this.#examination.whenChecked()
@@ -109,6 +112,14 @@ export class Trial {
     const run = ({ name, form }: (typeof runs)[number]) => this.#examination.run(driver, name, form)
     const plain = runs.filter((one) => !faulty.includes(one))
     return this.#share(faulty, 1, run).then(() => this.#share(plain, USERS, run))
+  }
+
+  /** Random variants of the case `savepointInSql`. */
+  async #examineSavepoints(driver: Driver): Promise<void> {
+    const hasMany = this.#formsOf('many').length > 0
+    for (let left = this.#extent.allForms ? SAVEPOINT_PROGRAMS : 1; left > 0; left--)
+      for (const form of this.#formsOf('savepointInSql'))
+        await this.#examination.run(driver, 'savepointInSql', form, randomSavepoints(this.#random, hasMany))
   }
 
   /** More users than connections make each mistake with one counter. */

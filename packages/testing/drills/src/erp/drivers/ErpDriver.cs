@@ -130,8 +130,11 @@ internal sealed class ErpDriver
             using (var transaction = form == "autocommit" ? null : connection.BeginTransaction())
             {
                 await RunAsync(steps, connection, transaction);
-                foreach (var number in drawn) await number.VerifyAsync();
-                foreach (var many in drawnMany) await many.VerifyAsync();
+                if (act["skipsVerify"] == null)
+                {
+                    foreach (var number in drawn) await number.VerifyAsync();
+                    foreach (var many in drawnMany) await many.VerifyAsync();
+                }
                 transaction?.Commit();
                 committed = true;
             }

@@ -137,8 +137,10 @@ final class ErpDriver {
           return many;
         }
       });
-      own.forEach(DrawnNumber::verify);
-      ownMany.forEach(DrawnNumbers::verify);
+      if (!act.has("skipsVerify")) {
+        own.forEach(DrawnNumber::verify);
+        ownMany.forEach(DrawnNumbers::verify);
+      }
       if (!autoCommit) connection.commit();
       committed = true;
     } catch (Exception error) {

@@ -79,7 +79,7 @@ class Act:
 
             try:
                 yield Tools(connection, draw, draw_many, lambda: sql_savepoint(connection))
-                for number in drawn:
+                for number in [] if self._act.get("skipsVerify") else drawn:
                     number.verify()
                 connection.commit()
                 committed = True

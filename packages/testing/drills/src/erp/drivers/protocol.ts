@@ -35,6 +35,8 @@ export interface Act {
   readonly form: Form
   readonly sequence: { readonly name: string; readonly company: string; readonly width: number }
   readonly steps: readonly Step[]
+  /** For `draw` and `hook`: the program has no hook before COMMIT. */
+  readonly skipsVerify?: boolean
   /** For `borrowed`: the program's connection leads there, and is not one of the library's pool. */
   readonly at?: { readonly port: number; readonly database: string }
 }

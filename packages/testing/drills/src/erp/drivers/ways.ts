@@ -196,7 +196,7 @@ async function inTransaction(query: Query, work: () => Promise<void>, begins = t
 }
 
 async function byHand(
-  { form }: Act,
+  { form, skipsVerify }: Act,
   query: Query,
   draw: () => Promise<DrawnNumber>,
   many: (count: number) => Promise<DrawnNumbers>,
@@ -213,7 +213,7 @@ async function byHand(
       draw: async () => keep(await draw()),
       many: async (count) => keep(await many(count)).numbers,
     })
-    for (const number of drawn) await number.verify()
+    if (!skipsVerify) for (const number of drawn) await number.verify()
   }
   let end = { committed: false }
   try {
