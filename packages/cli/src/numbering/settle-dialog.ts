@@ -14,7 +14,7 @@ import type { TextKey, TextValues } from '../texts/index.ts'
 import { wrapped } from './wrapped.ts'
 
 /** Without a yes to one of these, the list is not used, so later questions are pointless. */
-const DECISIVE: ReadonlySet<Question['code']> = new Set(['gone', 'ours', 'complete'] as const)
+const DECISIVE: ReadonlySet<Question['code']> = new Set(['gone', 'ours', 'complete', 'absent'] as const)
 const LINE_WIDTH = 80
 
 /** What `sequence reconcile --settle` shows and asks. */

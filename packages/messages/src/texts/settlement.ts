@@ -8,8 +8,8 @@ const { say } = catalog(
     advance: '{counter}: move the counter to {value}.',
     release: '{counter}: issue numbers again, after {value}.',
     raise: '{counter}: continue after {value}.',
-    endClaim: "{counter}: end a client's report of {value}, which the counter has passed.",
-    dismiss: "{counter}: dismiss a client's report of {value}.",
+    endClaim: "{counter}: end the ERP's report of {value}, which the counter has passed.",
+    dismiss: "{counter}: dismiss the ERP's report of {value}.",
     used: '{counter}: record {numbers} as used.',
     usedFree: '{counter}: record {numbers} as used, and no longer free.',
     found: '{counter}: stop reporting {numbers} as lost.',
@@ -24,15 +24,14 @@ const { say } = catalog(
     open: 'Let new sequences, branches and periods begin.',
 
     levelTooLow: 'This needs feature level 6. Upgrade all members first.',
-    uncounted:
-      "The list may be cut off: it does not end with the query's count of rows, such as '(12 rows)'.",
+    uncounted: 'The list may be cut off, so it cannot show that a number is on no document.',
     cut: 'The list is cut off or changed: the query had {value} rows, and {count} have arrived.',
     totals: '{value}: line {count} looks like a row of totals. If it is one, remove it.',
-    madeBefore: 'The list is too old: it was made before the incident of {moment}. Run the query again.',
+    madeBefore: 'The list is too old: it was made before the incident of {moment}. Make a new one.',
     lacksNewest:
       '{counter}: the list lacks the newest numbers in use, {numbers}. It may be old or cut off, or lack a database. If a new list lacks them too, the database has lost them.',
     lacksCommitted:
-      '{counter}: a database has committed numbers that the list lacks, within {numbers}. The list is old or cut off, or lacks a database or the canceled documents. Make a new one.',
+      '{counter}: a database has stored numbers that the list lacks, within {numbers}. The list is old or cut off, or lacks a database or the canceled documents. Make a new one.',
     lostToo:
       '{counter}: the list lacks {numbers}. A database went back in time, and has probably lost these documents too.',
     lacksNumbers:
@@ -59,7 +58,7 @@ const { say } = catalog(
     unknownUse: '{counter}: nobody knows whether documents have {numbers}.',
     doubt: '{counter}: {value} is in doubt.',
     sent: "{counter}: {value} was sent as '{document}', and no answer is known. Ask its receiver.",
-    claimed: '{counter}: a client saw {value} committed, and the cluster had lost it.',
+    claimed: '{counter}: the ERP has stored {value}, and Tranca had lost it.',
     idle: '{counter} has free numbers that no document takes.',
     differs: '{counter}: the last comparison found differences ({count}).',
     twice: '{counter}: two documents have {numbers}. Give one of them a new number in the ERP.',
@@ -75,7 +74,7 @@ const { say } = catalog(
     undefined:
       "{counter} is not in the backup, and stays held: its numbers cannot be checked without its definition. Let the ERP ask for one number, or create it with 'tranca sequence configure', and repeat this.",
     reported:
-      '{counter}: a client saw {value} committed, and the list does not have it. The list is old, or the database went back too.',
+      '{counter}: the ERP has stored {value}, and the list does not have it under that company and branch. A spreadsheet may have cut their zeros, as in 101 for 0101. Otherwise the list is old, or the database went back too.',
     holes: '{counter}: some numbers below {value} are on no document ({count}).',
     undefinedAt6:
       "{counter} is not in the backup. Below feature level 7, create it first with 'tranca sequence configure'.",
@@ -94,7 +93,7 @@ const { say } = catalog(
     exportLost:
       "{counter}: no document is known for {numbers}. Below feature level 7, these gaps keep the kind 'lost', and are exported only on request.",
 
-    rows: 'How many rows did the query tool report?',
+    absent: 'Have you looked these numbers up in the ERP, and found no document, not even a canceled one?',
     complete: 'Was the list made just now, from all databases of the ERP, and with the canceled documents?',
     latest: 'Is this the last one, also at the tax authority, and counting canceled documents?',
     archived: 'Are the documents with these numbers archived, or left out on purpose?',
@@ -113,7 +112,7 @@ const { say } = catalog(
       'A sequence, branch, period or namespace that the ERP first used after the backup would begin at 1 again, unless it is known here. Are you sure that there is no other?',
     accepted: "{counter}: has the receiver accepted the document '{document}' with the number {value}?",
     claim:
-      '{counter}: a client reports {value}, far beyond all other numbers. Has a real document had that number?',
+      '{counter}: the ERP reports {value}, far beyond all other numbers. Has a real document had that number?',
     last: '{counter}: what is the last number, also at the tax authority, and counting canceled documents (0 for none)?',
 
     numbers: '{counter}: {numbers}',
@@ -128,8 +127,8 @@ const { say } = catalog(
     advance: '{counter}: avançar o contador até {value}.',
     release: '{counter}: voltar a emitir números, depois de {value}.',
     raise: '{counter}: continuar depois de {value}.',
-    endClaim: '{counter}: encerrar o aviso de um cliente sobre {value}, que o contador já ultrapassou.',
-    dismiss: '{counter}: descartar o aviso de um cliente sobre {value}.',
+    endClaim: '{counter}: encerrar o aviso do ERP sobre {value}, que o contador já ultrapassou.',
+    dismiss: '{counter}: descartar o aviso do ERP sobre {value}.',
     used: '{counter}: registrar o uso de {numbers}.',
     usedFree: '{counter}: registrar o uso de {numbers}, que deixa de estar livre.',
     found: '{counter}: deixar de apontar a perda de {numbers}.',
@@ -144,15 +143,14 @@ const { say } = catalog(
     open: 'Permitir que comecem novas sequências, filiais e períodos.',
 
     levelTooLow: 'Isto exige o nível de recursos 6. Atualize antes todos os membros.',
-    uncounted:
-      "A lista pode estar cortada: ela não termina com a contagem de linhas da consulta, como '(12 linhas)'.",
+    uncounted: 'A lista pode estar cortada, por isso não mostra que um número ficou sem documento.',
     cut: 'A lista foi cortada ou alterada: a consulta teve {value} linhas, e chegaram {count}.',
     totals: '{value}: a linha {count} parece uma linha de totais. Se for, remova-a.',
-    madeBefore: 'A lista é antiga: foi gerada antes do incidente de {moment}. Execute a consulta de novo.',
+    madeBefore: 'A lista é antiga: foi gerada antes do incidente de {moment}. Gere uma nova.',
     lacksNewest:
       '{counter}: faltam na lista os números mais novos em uso, {numbers}. Ela pode ser antiga, estar cortada ou não incluir um banco. Se também faltam em uma lista nova, o banco os perdeu.',
     lacksCommitted:
-      '{counter}: um banco fez o commit de números que faltam na lista, na faixa {numbers}. Ela é antiga, está cortada, ou não inclui um banco ou os documentos cancelados. Gere uma nova.',
+      '{counter}: um banco gravou números que faltam na lista, na faixa {numbers}. Ela é antiga, está cortada, ou não inclui um banco ou os documentos cancelados. Gere uma nova.',
     lostToo:
       '{counter}: a lista não tem {numbers}. Um banco voltou no tempo e provavelmente perdeu também esses documentos.',
     lacksNumbers:
@@ -179,7 +177,7 @@ const { say } = catalog(
     unknownUse: '{counter}: ninguém sabe se há documentos com {numbers}.',
     doubt: '{counter}: {value} está em dúvida.',
     sent: "{counter}: {value} foi enviado como '{document}', e a resposta não é conhecida. Consulte o destinatário.",
-    claimed: '{counter}: um cliente viu o commit de {value}, que o cluster tinha perdido.',
+    claimed: '{counter}: o ERP gravou {value}, que o Tranca tinha perdido.',
     idle: '{counter} tem números livres que nenhum documento usa.',
     differs: '{counter}: a última comparação encontrou diferenças ({count}).',
     twice: '{counter}: dois documentos têm {numbers}. Dê um número novo a um deles no ERP.',
@@ -194,7 +192,7 @@ const { say } = catalog(
     undefined:
       "{counter} não consta no backup e continua retida: seus números não podem ser conferidos sem a definição. Deixe o ERP pedir um número, ou crie-a com 'tranca sequence configure', e repita este passo.",
     reported:
-      '{counter}: um cliente viu o commit de {value}, que a lista não tem. A lista é antiga, ou o banco também voltou no tempo.',
+      '{counter}: o ERP gravou {value}, que a lista não tem nessa empresa e filial. Uma planilha pode ter cortado os zeros delas, como em 101 no lugar de 0101. Se não, a lista é antiga, ou o banco também voltou no tempo.',
     holes: '{counter}: alguns números abaixo de {value} não estão em nenhum documento ({count}).',
     undefinedAt6:
       "{counter} não consta no backup. Abaixo do nível de recursos 7, crie-a antes com 'tranca sequence configure'.",
@@ -213,7 +211,7 @@ const { say } = catalog(
     exportLost:
       "{counter}: não se conhece documento com {numbers}. Abaixo do nível de recursos 7, essas lacunas mantêm o tipo 'lost' e só são exportadas a pedido.",
 
-    rows: 'Quantas linhas a ferramenta de consulta informou?',
+    absent: 'Você procurou estes números no ERP e não achou nenhum documento, nem cancelado?',
     complete: 'A lista foi gerada agora, de todos os bancos do ERP, e com os documentos cancelados?',
     latest: 'Este é o último, também na Sefaz, e contando os documentos cancelados?',
     archived: 'Os documentos com estes números foram arquivados, ou deixados de fora de propósito?',
@@ -232,7 +230,7 @@ const { say } = catalog(
       'Uma sequência, filial, período ou namespace que o ERP usou pela primeira vez depois do backup recomeçaria em 1, a menos que seja conhecido aqui. Tem certeza de que não há outro?',
     accepted: "{counter}: o destinatário aceitou o documento '{document}' com o número {value}?",
     claim:
-      '{counter}: um cliente informa {value}, muito além de todos os outros números. Algum documento real teve esse número?',
+      '{counter}: o ERP informa {value}, muito além de todos os outros números. Algum documento real teve esse número?',
     last: '{counter}: qual é o último número, também na Sefaz, e contando os documentos cancelados (0 se nenhum)?',
 
     numbers: '{counter}: {numbers}',

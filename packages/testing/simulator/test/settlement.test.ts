@@ -77,7 +77,7 @@ t.test('a table that may have gone back too releases nothing by itself', async (
 t.test('a cut or old list changes nothing', async (t) => {
   const erp = afterRestore(TABLE)
   const old = erp.documents.slice(0, 8)
-  t.match(await erp.settle(old, SURE, { isComplete: false }), refused('uncounted'))
+  t.match(await erp.settle(old, SURE, { isComplete: false }), refused('lacksCommitted nf 9-10'))
   t.match(await erp.settle(old, { ...SURE, rows: '10' }, { isComplete: false }), refused('cut 10'))
   t.match(await erp.settle(old, SURE, { ageMs: 600_000 }), refused('madeBefore'))
   t.match(await erp.settle(old, SURE), refused('lacksCommitted nf 9-10'), 'also a copy with a new time')
@@ -85,6 +85,18 @@ t.test('a cut or old list changes nothing', async (t) => {
     (await erp.settle(erp.documents, { ...LATEST, rows: '10' }, { isComplete: false })).done,
     RELEASED,
   )
+})
+
+t.test('a list without a count releases a counter, and only a person makes gaps from it', async (t) => {
+  const csv = { isComplete: false }
+  const [whole, cut] = [afterRestore({}), afterRestore({})]
+  t.match(await whole.settle(whole.documents, { complete: 'yes' }, csv), refused('unproven'), 'an old script')
+  t.strictSame((await whole.settle(whole.documents, LATEST, csv)).done, RELEASED)
+  const rows = cut.documents.slice(0, 8)
+  const answers = { ...SURE, 'last:erp/nf/01': '10' }
+  t.match(await cut.settle(rows, answers, csv), { ...refused('uncounted'), asks: ['absent'] })
+  t.match(await cut.settle(rows, { ...answers, absent: 'no' }, csv), refused('uncounted'))
+  t.ok((await cut.settle(rows, { ...answers, absent: 'yes' }, csv)).done.includes('gap nf 9-10'))
 })
 
 t.test('a list from after the restore stays new when a table is checked later', async (t) => {

@@ -1,10 +1,10 @@
 import { valueIn } from '../cells.ts'
 import type { Range } from '../compare.ts'
-import { joined, overlap, without } from '../ranges.ts'
+import { joined, overlap, single, without } from '../ranges.ts'
 import { REPAIR_OWNER } from '../types.ts'
 import type { CounterView } from './counter-view.ts'
 import type { Draft } from './draft.ts'
-import type { Refusal, SortedDocuments } from './types.ts'
+import type { Refusal, SortedDocuments, Step } from './types.ts'
 
 // Whether a list can be the ERP's documents of today. Each sign against it has an innocent cause too, which a person can name.
 
@@ -19,6 +19,8 @@ export interface Coverage {
 /** Sorts after every number. */
 export const END = '~'
 
+const UNUSED: ReadonlySet<Step['code']> = new Set(['gap', 'gapFree', 'gapDoubt', 'free'] as const)
+
 type RowCounts = Pick<SortedDocuments, 'rows' | 'emptyRows'>
 
 /** Whether a query with this many rows can have given the list. */
@@ -27,12 +29,9 @@ export function hasRows({ rows, emptyRows = 0 }: RowCounts, count: number): bool
 }
 
 export function checkList(draft: Draft, documents: SortedDocuments): void {
-  const { isCounted, rows, readMs, removed, totals } = documents
+  const { rows, readMs, removed, totals } = documents
   const value = draft.answerTo('rows')
-  if (value === undefined && !isCounted) {
-    draft.refusals.push({ code: 'uncounted' })
-    draft.put({ code: 'rows' }, 'number')
-  } else if (value !== undefined && !(/^\d+$/.test(value) && hasRows(documents, Number(value)))) {
+  if (value !== undefined && !(/^\d+$/.test(value) && hasRows(documents, Number(value)))) {
     draft.refusals.push({ code: 'cut', value, count: rows })
     if (totals !== undefined && rows > Number(value))
       draft.refusals.push({ code: 'totals', value: totals.label, count: totals.line })
@@ -40,6 +39,15 @@ export function checkList(draft: Draft, documents: SortedDocuments): void {
   if (rows === 0) draft.notes.push({ code: 'noRows' })
   if (removed !== undefined) draft.notes.push({ code: 'removed', count: removed })
   if (readMs < draft.incidentMs) draft.refusals.push({ code: 'madeBefore', atMs: draft.incidentMs })
+}
+
+/** Call it last. A list that may be cut off shows which numbers are used, but never that one is not. */
+export function checkAbsences(draft: Draft): void {
+  if (!draft.mayBeCut || draft.refusals.length > 0) return
+  const about = draft.steps
+    .filter(({ code }) => UNUSED.has(code))
+    .map((step) => ({ ...(step.value && single(step.value)), ...step, code: 'numbers' as const }))
+  if (about.length > 0 && !draft.ask({ code: 'absent', about })) draft.refusals.push({ code: 'uncounted' })
 }
 
 /** @param listed the counters of the same sequence that have documents */

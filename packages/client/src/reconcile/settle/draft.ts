@@ -70,6 +70,10 @@ export class Draft {
       this.resultOf({ name, scope: { company, branch, period: '' } }).recorded = differences
   }
 
+  get mayBeCut(): boolean {
+    return this.facts.documents?.isCounted === false && this.answerTo('rows') === undefined
+  }
+
   resultOf({ name, scope }: CounterName) {
     const key = branchKeyOf({ name, scope })
     if (!this.results.has(key))
@@ -121,7 +125,8 @@ export class Draft {
     this.put({ code: 'last', id: this.idOf('last', counter), ...counter, about, isOptional: true }, 'number')
     if (!hasEvidence) return false
     // Scripts of release 0.4.0 answer both questions with `complete`.
-    if (isListed && (this.answerTo('latest') ?? this.answerTo('complete')) === 'yes') return true
+    if (isListed && !this.mayBeCut && (this.answerTo('latest') ?? this.answerTo('complete')) === 'yes')
+      return true
     const isLast = this.ask({ code: 'latest', about })
     // A list changes nothing before the answer, but its plan shows the questions that follow.
     if (isLast === undefined && isListed) this.refusals.push({ code: 'unproven' })

@@ -1,4 +1,4 @@
-import { checkList } from './check-list.ts'
+import { checkAbsences, checkList } from './check-list.ts'
 import { CounterView } from './counter-view.ts'
 import { Draft } from './draft.ts'
 import { SETTLE_LEVEL } from './evidence.ts'
@@ -17,7 +17,6 @@ import type { Answers, Question, Refusal, SettlementFacts, SettlementPlan } from
 
 /** Signs against a list come before the question that trusts it. */
 const ORDER: readonly Question['code'][] = [
-  'rows',
   'archived',
   'gone',
   'ours',
@@ -28,6 +27,7 @@ const ORDER: readonly Question['code'][] = [
   'latest',
   'last',
   'complete',
+  'absent',
   'nothingLost',
   'accepted',
   'nothingNew',
@@ -83,6 +83,7 @@ function planAll(draft: Draft): void {
   for (const database of databases) planDatabase(draft, database, byKey)
   planUnlisted(draft)
   planOpening(draft)
+  checkAbsences(draft)
 }
 
 function distinct<T>(lines: readonly T[]): T[] {

@@ -178,7 +178,7 @@ export type Note = Line<
 /** What only a person can know. */
 export interface Question
   extends Line<
-    | 'rows'
+    | 'absent'
     | 'complete'
     | 'latest'
     | 'archived'
