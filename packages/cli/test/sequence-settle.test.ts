@@ -75,6 +75,16 @@ await t.test('the bare command finds the namespace, and prints the query and the
   t.match((await ask(...SETTLE, list())).stderr, 'Repeat the command with -n shop')
 })
 
+await t.test('one command takes the invoices of several branches', async (t) => {
+  const invoice = ([series, number]: string) =>
+    `<NFe><infNFe><ide><mod>55</mod><serie>${series}</serie><nNF>${number}</nNF><tpAmb>1</tpAmb></ide><emit><CNPJ>11222333000181</CNPJ></emit></infNFe></NFe>`
+  const files = ['11', '12', '13', '21', '22'].map((name) => [`${name}.xml`, invoice(name)])
+  const args = [...SETTLE, t.testdir(Object.fromEntries(files)), '-n', 'shop', '--yes']
+  t.match(await ask(...args), { code: exitCodes.usage, stderr: 'invoices:11222333000181/55/1=COUNTER' })
+  const answers = ['1=nf/0102', '2=nf/0101'].map((end) => `--answer=invoices:11222333000181/55/${end}`)
+  t.match((await ask(...args, ...answers)).stdout, /nf\/0101: the largest .* 0002\n- nf\/0102: the largest .* 0003/)
+})
+
 const needsPosix = { skip: process.platform === 'win32' && 'Windows has no sh, and a signal kills there' }
 
 await t.test('the rows that a spreadsheet adds do not hide what is wrong with a list', async (t) => {

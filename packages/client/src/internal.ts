@@ -27,6 +27,7 @@ export { readDocuments } from './reconcile/settle/documents.ts'
 export { whenIdle } from './reconcile/settle/evidence.ts'
 export { gatherFacts } from './reconcile/settle/gather.ts'
 export { namespacesInUse } from './reconcile/settle/in-use.ts'
+export { invoiceCounters } from './reconcile/settle/invoice-counters.ts'
 export { planSettlement } from './reconcile/settle/plan.ts'
 export { UNATTENDED } from './reconcile/settle/plan-last.ts'
 export type {

@@ -76,3 +76,9 @@ export async function playIncident(directory: string) {
 export function listOf(rows: readonly string[]): string {
   return `sequence|branch|number\n${rows.join('\n')}\n(${rows.length} rows)\n`
 }
+
+export function invoice(series: number, number: number): Buffer {
+  return Buffer.from(
+    `<NFe><infNFe><ide><mod>55</mod><serie>${series}</serie><nNF>${number}</nNF><tpAmb>1</tpAmb></ide><emit><CNPJ>11222333000181</CNPJ></emit></infNFe></NFe>`,
+  )
+}

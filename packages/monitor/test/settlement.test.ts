@@ -2,7 +2,7 @@
 import t from 'tap'
 import type { CounterRow, FoundNumber, OpenRow } from '../src/api/numbers.ts'
 import { uploadLimits } from '../src/api/settlement.ts'
-import { listOf, password, playIncident } from './incident.ts'
+import { invoice, listOf, password, playIncident } from './incident.ts'
 
 t.setTimeout(600_000)
 const { url, documents, asErp, postAll, close } = await playIncident(t.testdir())
@@ -46,7 +46,7 @@ const openKinds = async () => (await viewer('open?status=open')).rows.map(({ kin
 
 await t.test('roles, the limit of size, and one settlement at a time', async (t) => {
   t.equal((await viewer('start', { namespace })).status, 403)
-  t.has(await admin('start', { namespace, files: [{ name: 'a', size: uploadLimits.sizeMax + 1 }] }), {
+  t.has(await admin('start', { namespace, files: [{ name: 'a', size: uploadLimits.keptSizeMax + 1 }] }), {
     status: 413,
     type: 'tooLarge',
   })
@@ -74,10 +74,6 @@ await t.test('a list that cannot be read is named with its line, and all stays h
 })
 
 await t.test('the files of invoices lead straight to the question for the last number', async (t) => {
-  const invoice = (series: number, number: number) =>
-    Buffer.from(
-      `<NFe><infNFe><ide><mod>55</mod><serie>${series}</serie><nNF>${number}</nNF><tpAmb>1</tpAmb></ide><emit><CNPJ>11222333000181</CNPJ></emit></infNFe></NFe>`,
-    )
   const files = [invoice(2, 70), ...[1, 2, 3, 4, 5].map((number) => invoice(1, number))]
   const id = await upload(admin, files, { name: 'nf', branch: '0102', series: '1' })
   t.match(await admin('plan', { id }), {
@@ -85,6 +81,27 @@ await t.test('the files of invoices lead straight to the question for the last n
     lastNumbers: [{ id: 'last:production/nf/0102', known: '0000005' }],
     fileNotes: [/series 1: 5 numbers/],
   })
+})
+
+await t.test('the member asks for the bytes as it reads, and for the counter of each group', async (t) => {
+  const { chunkSize, keptSizeMax } = uploadLimits
+  const contents = [
+    Buffer.concat([invoice(1, 1), Buffer.alloc(chunkSize, ' ')]),
+    Buffer.alloc(keptSizeMax, '%PDF'),
+    ...[invoice(1, 2), invoice(1, 3), invoice(2, 1), invoice(2, 2)],
+  ]
+  const files = contents.map(({ length: size }) => ({ name: 'a', size }))
+  const bytes = Buffer.concat(contents)
+  const { id } = await admin('start', { namespace, files, isInteractive: true })
+  let reply = await admin('plan', { id })
+  t.strictSame(await admin('plan', { id, offset: 0, base64: 'AAAA' }), reply, 'a short chunk is asked again')
+  for (let { offset } = reply; offset !== undefined; { offset } = reply)
+    reply = await admin('plan', { id, offset, base64: bytes.toString('base64', offset, offset + chunkSize) })
+  t.match(reply.choice, { groups: [/series 1/, /series 2/], options: ['nf/0101', 'nf/0102', 'orders'] })
+  t.has((await admin('plan', { id, picked: [2, 1] })).lastNumbers, [
+    { id: 'last:production/nf/0101', known: '0000002', hasEvidence: true },
+    { id: 'last:production/nf/0102', known: '0000003', hasEvidence: true },
+  ])
 })
 
 await t.test('two files, one of them in UTF-16, put the numbers right', async (t) => {

@@ -1,6 +1,7 @@
 import { choose, excerpt } from './documents/choice.ts'
 import type { FileReader, ReaderOptions } from './documents/file-reader.ts'
 import { sniff } from './documents/format.ts'
+import type { Source } from './documents/source.ts'
 import { refusal } from './documents/texts.ts'
 import { QueryOutput, type QueryRow } from './query-output.ts'
 import type { Sentence } from './sentences.ts'
@@ -39,6 +40,8 @@ export interface DocumentInput {
   readonly isPipe: boolean
   /** Of a folder or a regular file. With it, an archive need not fit into memory. */
   readonly path?: string | undefined
+  /** It does the same for an upload. */
+  readonly source?: Source
   readonly isFolder?: boolean
 }
 
@@ -91,14 +94,17 @@ export class DocumentList {
   /** Returns whether it is a table. The rows of invoices are known only after the last file. */
   async *#readFile({
     label,
-    chunks: source,
+    chunks: stream,
+    source,
     isPipe,
     path,
   }: DocumentInput): AsyncGenerator<readonly DocumentRow[], boolean> {
-    const { format, chunks, close } = await sniff(source)
+    const { format, chunks, close } = await sniff(stream)
     try {
       const table =
-        format === 'other' ? chunks : await (await this.#fileReader()).readFile(label, format, path ?? chunks)
+        format === 'other'
+          ? chunks
+          : await (await this.#fileReader()).readFile(label, format, path ?? source ?? chunks)
       if (table === undefined) return false
       const hasEnd = yield* this.#tableRows(table, label, isPipe)
       if (format === 'other') this.isComplete &&= hasEnd
@@ -148,12 +154,14 @@ export class DocumentList {
 
   async *#invoiceRows(): AsyncGenerator<readonly DocumentRow[]> {
     this.label = this.#inputs[0]!.label + (this.files > 1 ? ', ...' : '')
-    const { series, numbers, notes } = await this.#reader!.invoices.select(this.#options, this.#options.ask)
+    const { chosen, notes } = await this.#reader!.invoices.select(this.#options)
     this.notes.push(...notes)
-    this.rows = numbers.length
-    for (let at = 0; at < numbers.length; at += ROWS_EACH)
-      yield numbers
-        .slice(at, at + ROWS_EACH)
-        .map((number) => ({ line: 0, number: String(number), series: String(series) }))
+    for (const { series, numbers, counter } of chosen) {
+      this.rows += numbers.length
+      for (let at = 0; at < numbers.length; at += ROWS_EACH)
+        yield numbers
+          .slice(at, at + ROWS_EACH)
+          .map((number) => ({ line: 0, number: String(number), series: String(series), ...counter }))
+    }
   }
 }

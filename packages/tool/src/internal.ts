@@ -1,6 +1,11 @@
 // Only for the other packages of this project.
 
-export { DocumentList, type DocumentListOptions, type DocumentRow } from './document-list.ts'
+export {
+  type DocumentInput,
+  DocumentList,
+  type DocumentListOptions,
+  type DocumentRow,
+} from './document-list.ts'
 export { type QueryColumns, QueryOutput, type QueryRow } from './query-output.ts'
 export type { Language } from './saved/texts.ts'
 export { printable } from './table.ts'

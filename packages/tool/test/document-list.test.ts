@@ -184,3 +184,20 @@ await t.test('a workbook is read like its CSV', async (t) => {
   t.equal(await read([both], { sheet: 'saidas' }), '7,008')
   t.equal(await read([both], { ask: async () => 0 }), '900')
 })
+
+await t.test('one run serves each counter to which a person gives a group', async (t) => {
+  const files = [zip({ ...month, 'other-series.xml': invoice(70, { series: 2 }) })]
+  const counters = async () => ['a', 'b'].map((branch) => ({ label: `nf/${branch}`, sequence: 'nf', company: '', branch }))
+  const rowsWith = async (answers: Record<string, string>, picked: string[] = []) => {
+    const found: string[] = []
+    for await (const rows of listOf(files, { assignment: { counters, answers, ask: async () => picked } }).read())
+      found.push(...rows.map(({ branch, number }) => branch + number))
+    return found.join()
+  }
+  t.equal(await rowsWith({}, ['nf/b', 'nf/a']), 'b1,b2,b3,b4,b5,b6,a70')
+  t.equal(await rowsWith({ [`invoices:${OWN}/55/2`]: 'nf/b' }), 'b70')
+  await t.rejects(rowsWith({}), /Which counter.*series 1.*series 2.*nf\/a; nf\/b.*--answer invoices:/)
+  await t.rejects(rowsWith({}, ['nf/a', 'nf/a']), /two groups/)
+  await t.rejects(rowsWith({}, ['nf/c']), /'nf\/c' must name/)
+  await t.rejects(rowsWith({ [`invoices:${SUPPLIER}/55/1`]: 'nf/a' }), /must name/, 'a supplier')
+})

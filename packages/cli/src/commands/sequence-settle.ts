@@ -4,6 +4,7 @@ import {
   applySettlement,
   findSequence,
   gatherWhenCounted,
+  invoiceCounters,
   listNamespaces,
   namespacesInUse,
   planSettlement,
@@ -23,7 +24,7 @@ import { Exit, usage } from '../errors.ts'
 import { exitCodes } from '../exit-codes.ts'
 import { refuseGiven } from '../given-options.ts'
 import { LONG_WORK } from '../numbering/batches.ts'
-import { choicesOf, DocumentFiles } from '../numbering/documents.ts'
+import { choicesOf, DocumentFiles, pickEach } from '../numbering/documents.ts'
 import { readerIn } from '../numbering/reader.ts'
 import { SettleDialog } from '../numbering/settle-dialog.ts'
 import { wholeNumber } from '../numbers.ts'
@@ -116,7 +117,8 @@ function answersOf({ texts }: Context, { answer = [], rows }: ReconcileFlags): A
   const pairs = answer.map((text) => {
     const [, id, value] = /^(.+)=([^=]+)$/.exec(text) ?? []
     if (id === undefined || value === undefined) throw usage(texts.get('settle.badAnswer', { text }))
-    return [id, yesOrNo(value) ?? value]
+    // A counter may have a name such as `s`.
+    return [id, id.startsWith('invoices:') ? value : (yesOrNo(value) ?? value)]
   })
   const count = wholeNumber('--rows', rows, 0, Number.MAX_SAFE_INTEGER)
   return { ...Object.fromEntries(pairs), ...(count !== undefined && { rows: String(count) }) }
@@ -183,12 +185,17 @@ async function gather(
   const [name, files] = isFile ? [undefined, args] : [first, args.slice(1)]
   const selection = { name, company, branch, period }
   if (files.length > 0 || (await context.io.hasInput?.())) {
+    const session = readerIn(admin, context.namespace)
     const input = new DocumentFiles(context, files, {
       ...choicesOf(options),
       hasSequences: true,
+      assignment: {
+        counters: () => invoiceCounters(session, selection),
+        answers: answersOf(context, options),
+        ask: options.yes ? undefined : (...asked) => pickEach(context, ...asked),
+      },
       ...(options.yes && { ask: undefined }),
     })
-    const session = readerIn(admin, context.namespace)
     const graceMs = grace === undefined ? input.graceMs : parseDuration(grace)
     const settings = { ...selection, series, since, from, prefix, graceMs, ageMs: input.ageMs() }
     const documents = await readDocuments(session, input, settings).catch(input.explain)

@@ -111,3 +111,24 @@ async function pick(
   const typed = (await ask(`[1-${choices.length}] `)).trim()
   return /^\d+$/.test(typed) ? Number(typed) - 1 : undefined
 }
+
+/** The counter that a person names for each group. Without a terminal, there is none. */
+export async function pickEach(
+  context: Context,
+  question: Sentence,
+  groups: readonly Sentence[],
+  labels: readonly string[],
+): Promise<string[]> {
+  const { io, texts } = context
+  const ask = io.ask ?? io.askBesidePipe
+  const picked: string[] = []
+  if (ask === undefined) return picked
+  print(context, question)
+  for (const [at, label] of labels.entries()) io.stderr.write(wrapped(`${at + 1}) ${printable(label)}`))
+  for (const group of groups) {
+    print(context, group)
+    const typed = (await ask(texts.get('settle.prompt.counter', { max: labels.length }))).trim()
+    picked.push(labels[Number(typed) - 1] ?? typed)
+  }
+  return picked
+}

@@ -136,6 +136,7 @@ export class SettleDialog {
       this.#write(`  tranca sequence set --file last.csv --reason TEXT ${flag}\n`)
     }
     if (needs === undefined || refusals.length > 0) return
+    this.command('settle.invoices', ['invoices.zip', '--settle', `-n ${shellWord(namespace)}`])
     this.#write('\n')
     this.say('settle.query')
     for (const line of needs.query.split('\n')) this.#write(`  ${printable(line)}\n`)

@@ -49,7 +49,10 @@ export const reconcileEn = {
   'settle.later':
     'Give the last number of a counter with --answer {answer}. For many counters, export one file, correct its numbers, and load it:',
   'settle.query':
-    'The documents of the ERP decide the rest. Put in the names of your tables and columns, and run this query on each database. Include canceled documents, and keep the count of rows (mariadb -vv):',
+    'A query can list the documents too. Put in the names of your tables and columns, and run this query on each database. Include canceled documents:',
+  'settle.prompt.counter': '[1-{max}, or Enter for none] ',
+  'settle.invoices':
+    'If you have the XML files of the invoices, also the canceled ones, give their zip or folder:',
   'settle.next': 'Save its output as documents.txt (one file for each database), and run:',
   'settle.newOnes': 'Add to the query each sequence that the ERP began after the backup.',
   'settle.more': 'More lines: {count}. --limit shows them.',
@@ -178,7 +181,9 @@ export const reconcilePtBr: Readonly<Record<keyof typeof reconcileEn, string>> =
   'settle.later':
     'Informe o último número de um contador com --answer {answer}. Para muitos contadores, exporte um arquivo, corrija os números e carregue-o:',
   'settle.query':
-    'Os documentos do ERP decidem o resto. Use os nomes das suas tabelas e colunas e execute esta consulta em cada banco. Inclua os documentos cancelados e mantenha a contagem de linhas (mariadb -vv):',
+    'Uma consulta também pode listar os documentos. Use os nomes das suas tabelas e colunas e execute esta consulta em cada banco. Inclua os documentos cancelados:',
+  'settle.prompt.counter': '[1-{max}, ou Enter para nenhum] ',
+  'settle.invoices': 'Se você tem os XML das notas, inclusive das canceladas, informe o zip ou a pasta:',
   'settle.next': 'Salve a saída como documents.txt (um arquivo por banco) e execute:',
   'settle.newOnes': 'Acrescente à consulta cada sequência que o ERP iniciou depois do backup.',
   'settle.more': 'Outras linhas: {count}. --limit as mostra.',

@@ -23,7 +23,12 @@ export type OpenRow = {
   /** The last day for the tax authority. */
   readonly dueMs?: number
 } & (
-  | { readonly kind: 'held'; readonly held: SettlementPlan['held'][number] }
+  | {
+      readonly kind: 'held'
+      readonly held: SettlementPlan['held'][number]
+      /** For programs of release 0.4.0: nothing proves a last number. */
+      readonly hasProof: false
+    }
   | {
       readonly kind: 'planned'
       readonly code: string
@@ -38,6 +43,8 @@ export interface NamespaceSummary {
   readonly namespace: string
   /** Changes that need no list. */
   readonly steps: number
+  /** For programs of release 0.4.0. */
+  readonly proven: 0
   readonly lastNumbers: readonly LastNumber[]
   readonly open: number
   readonly names: readonly string[]

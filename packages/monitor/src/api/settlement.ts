@@ -2,8 +2,10 @@ import type { SettlementPlan } from '@tranca/client/internal'
 
 export const uploadLimits = {
   /** Bytes of all files of one list. */
-  sizeMax: 64 * 2 ** 20,
-  filesMax: 200,
+  sizeMax: 8_192 * 2 ** 20,
+  /** Of those, the member keeps so many at a time. Files that are sent beforehand must fit. */
+  keptSizeMax: 64 * 2 ** 20,
+  filesMax: 10_000,
   /** Bytes in one request. As base64 they fit into an ordinary body. */
   chunkSize: 512 * 1_024,
 } as const
@@ -33,7 +35,22 @@ export interface SettlementStart {
   readonly files: readonly { readonly name: string; readonly size: number }[]
   /** Of the oldest file. */
   readonly ageMs: number
+  /** `plan` asks for bytes and choices as it reads: see {@link Wanted}. Otherwise `upload` sends the files beforehand. */
+  readonly isInteractive: boolean
 }
+
+/** A person picks one option, or at most one for each of the `groups`. */
+export interface Choice {
+  readonly question: string
+  readonly groups?: readonly string[]
+  readonly options: readonly string[]
+}
+
+/**
+ * What `plan` needs before it can go on. The next call has it: the chunk at `offset` of all files in a row as `base64`, or the
+ * positions of the options as `picked`, from 1, with 0 for none.
+ */
+export type Wanted = { readonly offset: number } | { readonly choice: Choice }
 
 /** The first lines of a part of the plan, in the reader's language. */
 export interface Lines {

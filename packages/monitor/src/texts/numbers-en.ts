@@ -18,7 +18,7 @@ export const numbersEn: typeof numbersPtBr = {
     from: 'First number that is not archived',
     prefix: 'Earlier prefix',
   },
-  sources: { cluster: 'Backup', tables: 'Tables', clients: 'ERP servers' },
+  sources: { cluster: 'Backup', tables: 'Database', clients: 'ERP servers' },
   last: {
     question: 'Is this the last one, also at the tax authority, and counting canceled documents?',
     hint: 'Each counter goes on after the number in its field. If you know a larger one, type it. A counter with an empty field stays stopped.',
@@ -26,24 +26,35 @@ export const numbersEn: typeof numbersPtBr = {
     noEvidence: (value: string) =>
       `Nothing shows what came after ${value}. Type the last number, or upload the documents.`,
     given: (count: number) => `Yes, for ${count} ${count === 1 ? 'counter' : 'counters'}`,
+    byFile: 'Fill in many counters from a file',
+    download: 'Download these counters',
+    file: 'File of last numbers (CSV)',
+    fileHint: 'Correct the column "last" in a spreadsheet. The file replaces all fields above.',
+    unusedLines: (count: number, line: number) =>
+      `Lines that were not used: ${count}, such as line ${line}. Each must name one of these counters, once, with one number.`,
+  },
+  choice: {
+    hint: 'A group without a counter does not count. Give none to the invoices of suppliers.',
+    none: 'No counter',
+    next: 'Continue',
   },
   settle: {
     title: 'Put the numbers right',
-    intro:
-      'Upload the numbers of all documents in the ERP, also the canceled ones, as a query tool or a spreadsheet saves them.',
-    needs: (names: string) => `Upload a new list of all documents, also the canceled ones, of: ${names}.`,
+    intro: 'Upload the invoices or a report of the ERP, with the canceled documents.',
+    needs: (names: string) =>
+      `Upload the invoices or a new report, with the canceled documents, of: ${names}.`,
     safe: 'You see a plan before anything changes.',
     query: "Run a query like this one in the ERP's database, and save its output",
     hasOpen: 'needs work',
-    nameHint: 'Leave it empty if the list has a column "sequence".',
-    files: "The ERP's list",
-    filesHint: (size: number) =>
-      `A zip of the invoices' XML files, or one report for each database, up to ${size}\u00a0MiB in all.`,
+    nameHint: 'Leave it empty for XML files, or if the report has a column "sequence".',
+    files: 'Invoices or report',
+    filesHint: (count: string) =>
+      `XML files of NF-e, NFC-e or CT-e, in zips or up to ${count} loose ones, or a report as .xlsx or CSV. Include the canceled documents.`,
     roles: 'Key users may see a plan. Only administrators apply it.',
     partial: 'The list has only a part of the documents',
     withSql: 'Make the list with SQL',
     withoutList: 'Plan without a list',
-    sending: (share: string) => `Uploading: ${share}`,
+    sending: (share: string) => `Reading the files: ${share}`,
     planning: 'Comparing…',
     applying: 'Applying the plan, and comparing again…',
     plan: 'The plan',

@@ -17,7 +17,7 @@ export const numbersPtBr = {
     from: 'Primeiro número não arquivado',
     prefix: 'Prefixo antigo',
   },
-  sources: { cluster: 'Backup', tables: 'Tabelas', clients: 'Servidores do ERP' },
+  sources: { cluster: 'Backup', tables: 'Banco de dados', clients: 'Servidores do ERP' },
   last: {
     question: 'Este é o último, também na Sefaz, e contando os documentos cancelados?',
     hint: 'Cada contador continua depois do número que está no campo dele. Se você conhece um maior, digite-o. Um contador com o campo vazio continua parado.',
@@ -25,25 +25,35 @@ export const numbersPtBr = {
     noEvidence: (value: string) =>
       `Nada mostra o que veio depois de ${value}. Digite o último número ou envie os documentos.`,
     given: (count: number) => `Sim, para ${count} ${count === 1 ? 'contador' : 'contadores'}`,
+    byFile: 'Preencher muitos contadores com um arquivo',
+    download: 'Baixar estes contadores',
+    file: 'Arquivo com os últimos números (CSV)',
+    fileHint: 'Corrija a coluna "last" em uma planilha. O arquivo substitui todos os campos acima.',
+    unusedLines: (count: number, line: number) =>
+      `Linhas não usadas: ${count}, como a linha ${line}. Cada uma deve indicar um destes contadores, uma só vez, com um número.`,
+  },
+  choice: {
+    hint: 'Um grupo sem contador não conta. Deixe sem contador as notas de fornecedores.',
+    none: 'Nenhum contador',
+    next: 'Continuar',
   },
   settle: {
     title: 'Acertar os números',
-    intro:
-      'Envie os números de todos os documentos do ERP, inclusive os cancelados, como a ferramenta de consulta ou a planilha os salva.',
+    intro: 'Envie as notas ou um relatório do ERP, com os documentos cancelados.',
     needs: (names: string) =>
-      `Envie uma lista nova de todos os documentos, inclusive os cancelados, de: ${names}.`,
+      `Envie as notas ou um relatório novo, com os documentos cancelados, de: ${names}.`,
     safe: 'Você vê um plano antes de qualquer mudança.',
     query: 'Rode uma consulta como esta no banco do ERP e salve o resultado',
     hasOpen: 'tem pendências',
-    nameHint: 'Deixe vazio se a lista tem uma coluna "sequence".',
-    files: 'Lista do ERP',
-    filesHint: (size: number) =>
-      `Um zip com os XML das notas, ou um relatório por banco de dados, até ${size}\u00a0MiB no total.`,
+    nameHint: 'Deixe vazio para arquivos XML, ou se o relatório tem uma coluna "sequence".',
+    files: 'Notas ou relatório',
+    filesHint: (count: string) =>
+      `XML de NF-e, NFC-e ou CT-e, em zips ou até ${count} soltos, ou um relatório em .xlsx ou CSV. Inclua os documentos cancelados.`,
     roles: 'Usuários-chave podem ver o plano. Só administradores o aplicam.',
     partial: 'A lista tem só uma parte dos documentos',
     withSql: 'Gerar a lista com SQL',
     withoutList: 'Planejar sem lista',
-    sending: (share: string) => `Enviando: ${share}`,
+    sending: (share: string) => `Lendo os arquivos: ${share}`,
     planning: 'Comparando…',
     applying: 'Aplicando o plano e comparando de novo…',
     plan: 'O plano',

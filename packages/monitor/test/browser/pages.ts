@@ -4,7 +4,7 @@ import { checkAccess, checkTables, checkWidth, openBrowser, openPage } from '@tr
 import type { BrowserContextOptions, Locator, Page, Request } from 'playwright-core'
 import t, { type Test } from 'tap'
 import { hashPassword } from '../../src/server/index.ts'
-import { listOf, playIncident } from '../incident.ts'
+import { invoice, listOf, playIncident } from '../incident.ts'
 import { pageNames } from './page-names.ts'
 import { password, playScene } from './scene.ts'
 
@@ -186,7 +186,16 @@ await t.test('after a restore: open Numbers, choose the list, apply the plan', a
   await check('held counters')
   const orders = page.getByLabel('orders', { exact: true })
   t.strictSame([await orders.inputValue(), await page.getByText('SELECT').isVisible()], ['', false])
-  await orders.fill('9')
+  const file = (name: string, buffer: Buffer) => ({ name, mimeType: 'text/plain', buffer })
+  await page.getByLabel('Invoices or report').setInputFiles([1, 2, 3].map((number) => file(`${number}.xml`, invoice(1, number))))
+  await page.locator('[data-question=choice]:focus').getByLabel('series 1').selectOption('nf/0102')
+  await check('the counters of the invoices')
+  await page.getByRole('button', { name: 'Continue' }).click()
+  t.equal(await page.locator('.plan .question:focus [name$="nf/0102"]').inputValue(), '0000003')
+  await page.locator('.plan > .actions button').last().click()
+  await page.getByText('many counters from a file').click()
+  await page.getByLabel('File of last numbers').setInputFiles(file('last.csv', Buffer.from('name,branch,last\norders,,9\nnf,101,4,711\nother,,1\n')))
+  await page.getByText('not used: 2, such as line 3').waitFor()
   await page.getByRole('button', { name: 'Yes, for 1 counter' }).click()
   t.equal(
     await page.locator('[data-code=release]').innerText(),
@@ -194,7 +203,7 @@ await t.test('after a restore: open Numbers, choose the list, apply the plan', a
   )
   await page.locator('.plan > .actions button').last().click()
   await page
-    .getByLabel("The ERP's list")
+    .getByLabel('Invoices or report')
     .setInputFiles({ name: 'list.txt', mimeType: 'text/plain', buffer: Buffer.from(listOf(documents)) })
   for (const id of ['latest', 'complete', 'nothingNew']) {
     const yes = page.locator(`.plan [data-question=${id}]`).getByRole('button', { name: 'Yes' })

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
 import type { Sentence } from '../sentences.ts'
 import { printable } from '../table.ts'
+import type { Assignment } from './assignment.ts'
 import type { Ask, DocumentChoices } from './choice.ts'
 import { type Format, formatOf, HEAD_SIZE } from './format.ts'
 import { InvoiceIndex } from './invoice-index.ts'
@@ -18,6 +19,7 @@ const XML_NAME = /(?:^|[/\\])(?!\._)[^/\\]*\.xml$/i
 
 export interface ReaderOptions extends DocumentChoices {
   readonly ask?: Ask | undefined
+  readonly assignment?: Assignment
   readonly onProgress?: (progress: Sentence) => void
 }
 
@@ -40,7 +42,7 @@ export class FileReader {
   async readFile(
     label: string,
     format: Format,
-    from: string | AsyncIterable<Uint8Array>,
+    from: string | Source | AsyncIterable<Uint8Array>,
   ): Promise<AsyncIterable<Uint8Array> | undefined> {
     const read = async (source: Source) => {
       if ((await this.#readAny(label, source, 0)) !== 'workbook') return undefined
@@ -48,6 +50,7 @@ export class FileReader {
       return sheetAsCsv(source, this.#options.sheet, this.#options.ask)
     }
     if (typeof from === 'string') return withFile(from, read)
+    if ('size' in from) return read(from)
     return read(await collected(from, format === 'xml' ? limits.xmlSizeMax : limits.archiveSizeMax))
   }
 
@@ -82,11 +85,11 @@ export class FileReader {
     await setImmediate()
     if (++this.#read % PROGRESS_FILES === 0)
       this.#options.onProgress?.(say('progress', { count: this.#read }))
-    const format = formatOf(source.read(0, HEAD_SIZE))
+    const format = formatOf(await source.read(0, HEAD_SIZE))
     if (format === 'zip') return this.#readArchive(label, source, depth + 1)
     // A crash leaves the newest invoice empty or cut off, and that one matters most.
     const isXml = format === 'xml' || XML_NAME.test(label)
-    const records = isXml ? invoiceRecords(wholeOf(source, limits.xmlSizeMax)) : []
+    const records = isXml ? invoiceRecords(await wholeOf(source, limits.xmlSizeMax)) : []
     for (const record of records) this.invoices.add(record)
     if (records.length === 0) this.invoices.skip(printable(label))
     return undefined

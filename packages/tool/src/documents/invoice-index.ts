@@ -1,4 +1,5 @@
 import type { Sentence } from '../sentences.ts'
+import { type Assignment, assign, GROUP_PREFIX, type InvoiceCounter } from './assignment.ts'
 import { type Ask, choose, type DocumentChoices, excerpt } from './choice.ts'
 import type { InvoiceRecord } from './invoice-xml.ts'
 import { checkCount, limits } from './limits.ts'
@@ -19,7 +20,11 @@ interface Tally extends Series {
   readonly numbers: readonly number[]
   readonly unanswered: readonly number[]
   readonly rejected: number
+  /** Absent: the one that the whole run is about. */
+  readonly counter?: InvoiceCounter
 }
+
+type Choosing = DocumentChoices & { readonly ask?: Ask | undefined; readonly assignment?: Assignment }
 
 /** Of two records about one document, the higher one holds. */
 const ranks: Readonly<Record<State, number>> = { unanswered: 0, rejected: 1, taken: 2, registered: 3 }
@@ -65,33 +70,33 @@ export class InvoiceIndex {
     this.#skipped.count += 1
   }
 
-  /** The used numbers of one series, and what a person should know of the rest. @throws SentenceError */
-  async select(
-    choices: DocumentChoices,
-    ask: Ask | undefined,
-  ): Promise<{ series: number; numbers: readonly number[]; notes: Sentence[] }> {
+  /** The used numbers of the chosen series, and what a person should know of the rest. @throws SentenceError */
+  async select(choices: Choosing): Promise<{ chosen: readonly Tally[]; notes: Sentence[] }> {
     const all = [...this.#series.values()].map(tally).sort((a, b) => b.numbers.length - a.numbers.length)
     const homologation = sum(all, (one) => (one.isProduction ? 0 : one.states.size))
     const rejected = sum(all, (one) => (one.isProduction ? one.rejected : 0))
     const used = all.filter((one) => one.isProduction && one.numbers.length > 0)
     if (used.length === 0)
       throw refusal('noInvoices', { homologation, rejected, skipped: this.#skipped?.count ?? 0 })
-    const chosen = await this.#choose(used, choices, ask)
-    const { series, numbers, unanswered } = chosen
-    const others = sum(used, (one) => one.numbers.length) - numbers.length
-    const notes = [say('taken', { series: describe(chosen) })]
+    const chosen = await this.#choose(used, choices)
+    const unanswered = chosen.flatMap((one) => one.unanswered)
+    const others = sum(used, (one) => one.numbers.length) - sum(chosen, (one) => one.numbers.length)
+    const notes = chosen.map((one) =>
+      one.counter
+        ? say('takenFor', { counter: one.counter.label, series: describe(one) })
+        : say('taken', { series: describe(one) }),
+    )
     if (others + homologation + rejected > 0) notes.push(say('leftOut', { others, homologation, rejected }))
     if (unanswered.length > 0)
       notes.push(say('unanswered', { count: unanswered.length, example: unanswered[0] }))
     if (this.#skipped !== undefined) notes.push(say('skipped', this.#skipped))
-    return { series, numbers, notes }
+    return { chosen, notes }
   }
 
   async #choose(
     used: readonly Tally[],
-    { cnpj, model, series }: DocumentChoices,
-    ask: Ask | undefined,
-  ): Promise<Tally> {
+    { cnpj, model, series, ask, assignment }: Choosing,
+  ): Promise<Tally[]> {
     const named = cnpj
       ?.replace(/[-./\s]/g, '')
       .toUpperCase()
@@ -106,8 +111,11 @@ export class InvoiceIndex {
       .filter(
         (one) => Number(model ?? one.model) === one.model && Number(series ?? one.series) === one.series,
       )
-    if (fitting.length === 1 && isOwn(fitting[0]!)) return fitting[0]!
-    return choose(ask, 'series', fitting.length > 0 ? fitting : used, describe)
+    const offered = fitting.length > 0 ? fitting : used
+    const counters = await assignment?.counters()
+    if (assignment && counters) return assign(offered.map(asGroup), counters, assignment)
+    if (fitting.length === 1 && isOwn(fitting[0]!)) return fitting
+    return [await choose(ask, 'series', offered, describe)]
   }
 }
 
@@ -120,6 +128,10 @@ function tally(series: Series): Tally {
   const [taken, unanswered, rejected] = [fresh('taken'), fresh('unanswered'), fresh('rejected')]
   const numbers = [...found.registered, ...taken, ...unanswered].sort((a, b) => a - b)
   return { ...series, numbers, unanswered, rejected: rejected.length }
+}
+
+function asGroup(one: Tally): Tally & { id: string; text: Sentence } {
+  return { ...one, id: `${GROUP_PREFIX}${one.issuer}/${one.model}/${one.series}`, text: describe(one) }
 }
 
 function describe({ issuer, issuerName, model, series, numbers }: Tally): Sentence {

@@ -1,15 +1,15 @@
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
 import { checkUnpacked } from './limits.ts'
 
-/** The bytes of a file, on a disk or in memory. */
+/** The bytes of a file, on a disk, in memory or in a browser. */
 export interface Source {
   readonly size: number
   /** It returns less at the end of the file. */
-  read(position: number, length: number): Buffer
+  read(position: number, length: number): Promise<Buffer>
 }
 
 export function inMemory(bytes: Buffer): Source {
-  return { size: bytes.length, read: (position, length) => bytes.subarray(position, position + length) }
+  return { size: bytes.length, read: async (position, length) => bytes.subarray(position, position + length) }
 }
 
 export async function collected(chunks: AsyncIterable<Uint8Array>, sizeMax: number): Promise<Source> {
@@ -29,7 +29,7 @@ export async function withFile<T>(path: string, work: (source: Source) => Promis
     const { size } = fstatSync(descriptor)
     return await work({
       size,
-      read(position, length) {
+      async read(position, length) {
         const bytes = Buffer.allocUnsafe(Math.max(0, Math.min(length, size - position)))
         return bytes.subarray(0, readSync(descriptor, bytes, 0, bytes.length, position))
       },
@@ -39,7 +39,7 @@ export async function withFile<T>(path: string, work: (source: Source) => Promis
   }
 }
 
-export function wholeOf(source: Source, sizeMax: number): Buffer {
+export function wholeOf(source: Source, sizeMax: number): Promise<Buffer> {
   checkUnpacked(source.size, sizeMax)
   return source.read(0, source.size)
 }

@@ -22,8 +22,16 @@ const sentences = catalog(
     column: 'Which column has the numbers of the documents?',
     sheet: 'Which sheet has the documents?',
     series: 'Which CNPJ, model and series belong to this counter?',
-    unclear:
-      '{question} Found: {options:clauses}. Say it with {flags}, or in the fields for a partial list on the page.',
+    unclear: '{question} Found: {options:clauses}. Say it with {flags}.',
+    counters: 'Which counter numbers each group of invoices?',
+    unassigned:
+      '{question} Found: {found:clauses}. Counters: {counters:clauses}. Say it for each of your groups, as in --answer {id}=COUNTER',
+    counterTwice:
+      'two groups of invoices were given to {counter}: each CNPJ, model and series has its own counter',
+    notAmong: "'{value}' must name exactly one of these: {options:clauses}",
+    tooManyChoices:
+      'there are more than {groups} groups of invoices or {counters} counters to choose from: name the CNPJ, the sequence or the company',
+    takenFor: 'Read for {counter}: {series}.',
     more: 'and {count} more',
     oneSeries:
       'CNPJ {issuer}, model {model}, series {series}: {count} {count:number|numbers}, from {first} to {last}',
@@ -57,8 +65,16 @@ const sentences = catalog(
     column: 'Qual coluna tem os números dos documentos?',
     sheet: 'Qual aba tem os documentos?',
     series: 'Qual CNPJ, modelo e série pertencem a este contador?',
-    unclear:
-      '{question} Opções: {options:clauses}. Informe com {flags}, ou nos campos de lista parcial da página.',
+    unclear: '{question} Opções: {options:clauses}. Informe com {flags}.',
+    counters: 'Qual contador numera cada grupo de notas?',
+    unassigned:
+      '{question} Grupos: {found:clauses}. Contadores: {counters:clauses}. Informe para cada grupo seu, como em --answer {id}=CONTADOR',
+    counterTwice:
+      'dois grupos de notas foram atribuídos a {counter}: cada CNPJ, modelo e série tem o seu contador',
+    notAmong: "'{value}' deve indicar exatamente um destes: {options:clauses}",
+    tooManyChoices:
+      'há mais de {groups} grupos de notas ou {counters} contadores para escolher: informe o CNPJ, a sequência ou a empresa',
+    takenFor: 'Lido para {counter}: {series}.',
     more: 'e mais {count}',
     oneSeries:
       'CNPJ {issuer}, modelo {model}, série {series}: {count} {count:número|números}, de {first} a {last}',

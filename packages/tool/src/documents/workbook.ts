@@ -15,7 +15,7 @@ export async function sheetAsCsv(
   name: string | undefined,
   ask: Ask | undefined,
 ): Promise<AsyncIterable<Uint8Array>> {
-  const bytes = wholeOf(source, limits.workbookSizeMax)
+  const bytes = await wholeOf(source, limits.workbookSizeMax)
   await checkLimits(inMemory(bytes))
   const sheets = await readWorkbook(bytes).catch((error: Error) => {
     throw refusal('damagedWorkbook', { reason: excerpt(error.message) })

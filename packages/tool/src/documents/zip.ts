@@ -40,7 +40,7 @@ async function unpack(source: Source, zip: yauzl.ZipFile, entry: yauzl.Entry): P
   if (!entry.canDecodeFileData()) throw refusal('lockedZip')
   checkUnpacked(Math.max(compressedSize, uncompressedSize), limits.archiveSizeMax)
   const { fileDataStart } = await zip.readLocalFileHeaderPromise(entry, { minimal: true })
-  const packed = source.read(fileDataStart, compressedSize)
+  const packed = await source.read(fileDataStart, compressedSize)
   const bytes =
     entry.compressionMethod === 0 ? packed : inflateRawSync(packed, { maxOutputLength: uncompressedSize + 1 })
   if (bytes.length !== uncompressedSize || crc32(bytes) !== entry.crc32) throw new Error('CRC-32')
@@ -68,10 +68,9 @@ class SourceReader extends yauzl.RandomAccessReader {
     position: number,
     done: (error: Error | null, count?: number) => void,
   ): void {
-    try {
-      setImmediate(done, null, this.#source.read(position, length).copy(buffer, offset))
-    } catch (error) {
-      setImmediate(done, error as Error)
-    }
+    this.#source.read(position, length).then(
+      (bytes) => setImmediate(done, null, bytes.copy(buffer, offset)),
+      (error: Error) => setImmediate(done, error),
+    )
   }
 }

@@ -1,23 +1,16 @@
-import type { Server } from '@tranca/web'
-import { uploadLimits } from '../../api/settlement.ts'
+/** The bytes as they are: the server finds their encoding as the command does. */
+export function base64Of(blob: Blob): Promise<string> {
+  return new Promise((resolve, reject) => {
+    const reader = new FileReader()
+    reader.onload = () => resolve(String(reader.result).split(',')[1]!)
+    reader.onerror = () => reject(reader.error)
+    reader.readAsDataURL(blob)
+  })
+}
 
-/** Sends the bytes as they are, in pieces: the server finds their encoding as the command does. */
-export async function upload(
-  server: Server,
-  id: string,
-  files: readonly File[],
-  onSent: (bytes: number) => void,
-): Promise<void> {
-  let sent = 0
-  for (const [file, blob] of files.entries()) {
-    for (let offset = 0; offset < blob.size; offset += uploadLimits.chunkSize) {
-      const bytes = new Uint8Array(await blob.slice(offset, offset + uploadLimits.chunkSize).arrayBuffer())
-      const base64 = btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(''))
-      await server.ask('/v1/monitor/numbers/upload', { method: 'POST', body: { id, file, offset, base64 } })
-      sent += bytes.length
-      onSent(sent)
-    }
-  }
+export function namesOf(files: readonly { readonly name: string }[]): string {
+  const names = files.slice(0, 3).map(({ name }) => name)
+  return names.join(', ') + (files.length > names.length ? `, … (${files.length})` : '')
 }
 
 export function download(name: string, text: string): void {

@@ -1,8 +1,13 @@
+import { chosenText } from '../chosen-text.ts'
+import { TABLE_LIMITS } from '@tranca/tool/saved-text'
+import { SentenceError } from '@tranca/tool/sentences'
 import { TextField } from '@tranca/web'
 import { useState } from 'preact/hooks'
 import type { LastNumber } from '../../api/settlement.ts'
 import { useMonitor } from '../context.ts'
 import { counterName } from '../counter-scope.ts'
+import { download } from './files.ts'
+import { readLastNumbers, writeLastNumbers } from './last-numbers-file.ts'
 import { RoleButton } from './role-button.tsx'
 import type { Answered } from './use-settlement.ts'
 
@@ -13,7 +18,7 @@ interface Props {
 
 /** The one question after a restore. Its answer names each number, so it covers no counter that the person has not seen. */
 export function LastNumbers({ rows, onAnswer }: Props) {
-  const { texts } = useMonitor()
+  const { texts, format } = useMonitor()
   const words = texts.numbers.last
   const [typed, setTyped] = useState<Readonly<Record<string, string>>>({})
   const numberOf = ({ id, known, hasEvidence }: LastNumber) => typed[id] ?? (hasEvidence ? known : '')
@@ -22,8 +27,21 @@ export function LastNumbers({ rows, onAnswer }: Props) {
     const answers = { ...Object.fromEntries(given), latest: 'no' }
     onAnswer({ latest: { text: words.question, value: words.given(given.length), answers } })
   }
+  const [trouble, setTrouble] = useState<string>()
+  const load = async (file: File) => {
+    const text = await chosenText(file, format.language, TABLE_LIMITS)
+ if (text === undefined) return
+   try {
+      const { fields, unusedLines } = readLastNumbers(text, rows)
+      setTyped(fields)
+      setTrouble(unusedLines.length > 0 ? words.unusedLines(unusedLines.length, unusedLines[0]!) : undefined)
+    } catch (error) {
+      if (!(error instanceof SentenceError)) throw error
+setTrouble(error.sentence.in(format.language, String))
+    }
+  }
   return (
-    <div class="question stack tight" data-question="latest">
+    <div class="question stack tight" data-question="latest" tabIndex={-1}>
       <h3>{words.question}</h3>
       <p>{words.hint}</p>
       <div class="fields">
@@ -39,6 +57,31 @@ export function LastNumbers({ rows, onAnswer }: Props) {
           />
         ))}
       </div>
+      <details>
+        <summary>{words.byFile}</summary>
+        <div class="stack tight gap-top">
+          <div class="actions">
+            <button
+              class="button small"
+              type="button"
+              onClick={() => download('last.csv', writeLastNumbers(rows, numberOf))}
+            >
+              {words.download}
+            </button>
+          </div>
+          <TextField
+            type="file"
+            label={words.file}
+            hint={words.fileHint}
+            error={trouble}
+            onChange={({ currentTarget }) => {
+              const [file] = currentTarget.files ?? []
+              currentTarget.value = ''
+              if (file) void load(file)
+            }}
+          />
+        </div>
+      </details>
       <div class="actions">
         <RoleButton needs="keyUser" look="main" disabled={given.length === 0} onClick={answer}>
           {words.given(given.length)}

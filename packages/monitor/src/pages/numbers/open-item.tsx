@@ -80,7 +80,7 @@ export function OpenItem({ row, onDialog, settling }: Props & { settling: Settli
 
 function focusList(): void {
   scrollTo(0, 0)
-  document.querySelector<HTMLElement>('.settle :is(.question input, input[type=file])')?.focus()
+  document.querySelector<HTMLElement>('.settle :is(.question input, input[multiple])')?.focus()
 }
 
 function GapItem({ row, onDialog }: Props<Extract<OpenRow, { gap: Gap }>>) {

@@ -27,7 +27,7 @@ export function NumbersPage({ query }: PageProps) {
         <Verdict only="numbers" />
         <Banners />
         <SettlePanel settling={settling} namespace={filters.namespace!} />
-        {settling.plan === undefined && (
+        {(settling.plan ?? settling.choice) === undefined && (
           <>
             <div class="actions">
               <span class="quiet">{words.showOnly}</span>

@@ -3,6 +3,7 @@ import { Icon, Notice, TextField } from '@tranca/web'
 import { useState } from 'preact/hooks'
 import type { Applied, Lines, PlanView, QuestionView } from '../../api/settlement.ts'
 import { useMonitor } from '../context.ts'
+import { namesOf } from './files.ts'
 import { LastNumbers } from './last-numbers.tsx'
 import { RoleButton } from './role-button.tsx'
 import type { Settling } from './use-settlement.ts'
@@ -25,14 +26,15 @@ export function Plan({ plan, settling }: { plan: PlanView; settling: Settling })
       onAnswer={(value) => settling.answer({ ...answered, [question.id]: { text: question.text, value } })}
     />
   )
-  const files = start?.files.map(({ name }) => name).join(', ') ?? ''
+  const files = namesOf(start?.files ?? [])
   return (
     <fieldset class="stack plan" disabled={busy !== ''}>
       <p class="quiet">
         {texts.locks.namespace}: {start?.namespace}.{' '}
         {rows === undefined ? words.noList : words.read(files, format.number(rows))}{' '}
         {plan.unusedColumns.length > 0 && words.unusedColumns(plan.unusedColumns.join(', '))}{' '}
-        {plan.fileNotes?.join(' ')} {words.unchanged}
+        {words.unchanged}
+        {plan.fileNotes?.flatMap((note) => [<br key={note} />, note])}
       </p>
       {!isOnlyUnanswered && <LineList title={words.refused} lines={refusals} tone="bad" />}
       {Object.entries(answered).map(([id, { text, value }], at, all) => (
@@ -109,6 +111,7 @@ function Question({
     <form
       class={`question stack tight ${isOptional ? '' : 'needed'}`}
       data-question={id}
+      tabIndex={isOptional ? undefined : -1}
       onSubmit={(event) => {
         event.preventDefault()
         if (typed.trim() !== '') onAnswer(typed.trim())

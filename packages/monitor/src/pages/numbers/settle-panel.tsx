@@ -1,8 +1,10 @@
 import { CopyField, Icon, Notice, Panel, SelectField, TextField } from '@tranca/web'
-import { useState } from 'preact/hooks'
+import { useLayoutEffect, useRef, useState } from 'preact/hooks'
 import type { NamespaceSummary } from '../../api/numbers.ts'
 import { type ListOptions, listOptions, uploadLimits } from '../../api/settlement.ts'
 import { useMonitor } from '../context.ts'
+import { ChoiceForm } from './choice-form.tsx'
+import { namesOf } from './files.ts'
 import { LastNumbers } from './last-numbers.tsx'
 import { Plan, Result } from './plan.tsx'
 import { RoleButton, useMay } from './role-button.tsx'
@@ -15,13 +17,22 @@ export function SettlePanel({ settling, namespace }: { settling: Settling; names
   const { value: namespaces = [] } = useFresh<readonly NamespaceSummary[]>(
     `namespaces?${new URLSearchParams({ namespace })}`,
   )
-  const { plan, applied, interrupted, busy, trouble } = settling
+  const { plan, choice, applied, interrupted, busy, trouble } = settling
+  const body = useRef<HTMLDivElement>(null)
+  const isBusy = busy !== ''
+  // Each step removes the control that had the focus.
+  useLayoutEffect(() => {
+    const question = isBusy ? null : body.current?.querySelector<HTMLElement>('.question[tabindex]')
+    const target = question ?? body.current
+    target?.focus()
+  }, [plan, choice, isBusy])
   if (namespaces.length === 0 && plan === undefined && applied === undefined && trouble === '') return null
   return (
     <Panel title={plan === undefined ? words.title : words.plan}>
-      <div class="panel-body stack settle" aria-busy={busy !== ''}>
+      <div class="panel-body stack settle" aria-busy={isBusy} ref={body} tabIndex={-1}>
         {applied && <Result applied={applied} />}
         {interrupted && <Interrupted input={interrupted} settling={settling} />}
+        {choice && !isBusy && <ChoiceForm choice={choice} settling={settling} />}
         {plan && <Plan plan={plan} settling={settling} />}
         {namespaces.length > 0 && <ListForm namespaces={namespaces} settling={settling} />}
         {busy !== '' && (
@@ -46,7 +57,7 @@ function Interrupted({
   return (
     <Notice tone="bad" title={settling.trouble}>
       <p>
-        {words.repeatHint} {files.length > 0 && words.sameFiles(files.map(({ name }) => name).join(', '))}
+        {words.repeatHint} {files.length > 0 && words.sameFiles(namesOf(files))}
       </p>
       <div class="actions gap-top">
         <RoleButton needs="keyUser" look="main" onClick={() => settling.begin(namespace, options, files)}>
@@ -60,7 +71,7 @@ function Interrupted({
 const weightOf = ({ steps, open }: NamespaceSummary) => steps + open
 
 function ListForm({ namespaces, settling }: { namespaces: readonly NamespaceSummary[]; settling: Settling }) {
-  const { texts } = useMonitor()
+  const { texts, format } = useMonitor()
   const { settle: words, options: labels } = texts.numbers
   const may = useMay('keyUser')
   // It must not change by itself while somebody chooses a file.
@@ -84,7 +95,7 @@ function ListForm({ namespaces, settling }: { namespaces: readonly NamespaceSumm
     />
   )
   // What was typed stays for the next list.
-  if (settling.plan !== undefined) return null
+  if (settling.plan ?? settling.choice) return null
   return (
     <>
       {namespaces.length > 1 && (
@@ -121,7 +132,7 @@ function ListForm({ namespaces, settling }: { namespaces: readonly NamespaceSumm
           type="file"
           multiple
           label={words.files}
-          hint={may ? words.filesHint(uploadLimits.sizeMax / 2 ** 20) : words.roles}
+          hint={may ? words.filesHint(format.number(uploadLimits.filesMax)) : words.roles}
           disabled={!may || isBusy}
           onChange={({ currentTarget }) => {
             const files = [...(currentTarget.files ?? [])]

@@ -1,8 +1,16 @@
 import { Problem } from '@tranca/web'
 import { useEffect, useRef, useState } from 'preact/hooks'
-import type { Applied, ListOptions, PlanView, SettlementStart } from '../../api/settlement.ts'
+import {
+  type Applied,
+  type Choice,
+  type ListOptions,
+  type PlanView,
+  type SettlementStart,
+  uploadLimits,
+  type Wanted,
+} from '../../api/settlement.ts'
 import { useMonitor } from '../context.ts'
-import { upload } from './files.ts'
+import { base64Of } from './files.ts'
 
 /** The server ends the work after this time. */
 const WORK_MS = 15 * 60_000
@@ -25,7 +33,8 @@ export interface Input {
 interface State {
   /** Of a plan that was lost on the way. */
   readonly interrupted?: Input | undefined
-  readonly start?: SettlementStart
+  readonly start?: SettlementStart | undefined
+  readonly choice?: Choice
   readonly plan?: PlanView
   readonly answered?: Answered
   readonly applied?: Applied
@@ -39,6 +48,7 @@ export interface Settling extends State {
   readonly chosen: string | undefined
   choose(namespace: string): void
   begin(namespace: string, options?: ListOptions, files?: readonly File[], answered?: Answered): void
+  pick(picked: readonly number[]): void
   answer(answered: Answered): void
   apply(reason: string): void
   close(): void
@@ -66,9 +76,27 @@ export function useSettlement(): Settling {
       body: { id: id.current, ...body },
       signal: AbortSignal.timeout(WORK_MS),
     })
-  const planWith = async (answered: Answered) => {
+  const planWith = async (answered: Answered, picked?: readonly number[]): Promise<State> => {
     const all = Object.entries(answered).map(([key, { value, answers }]) => answers ?? { [key]: value })
-    return { answered, plan: await post<PlanView>('plan', { answers: Object.assign({}, ...all) }) }
+    const ask = (more: object) =>
+      post<PlanView | Wanted>('plan', { answers: Object.assign({}, ...all), ...more })
+    const { chunkSize } = uploadLimits
+    const bytes = new Blob([...(input.current?.files ?? [])])
+    const sent = new Set<number>()
+    let reply = await ask({ picked })
+    while ('offset' in reply) {
+      const { offset } = reply
+      const size = sent.add(offset).size * chunkSize
+      setBusy(size < bytes.size ? words.sending(format.percent(size, bytes.size)) : words.planning)
+      reply = await ask({ offset, base64: await base64Of(bytes.slice(offset, offset + chunkSize)) })
+    }
+    return 'choice' in reply ? reply : { answered, plan: reply }
+  }
+  /** Files that were refused cannot be read on. */
+  const abandon = (error: unknown): never => {
+    discard()
+    setState({})
+    throw error
   }
   const run = (doing: string, work: () => Promise<State>) => {
     if (busy !== '') return
@@ -102,19 +130,21 @@ export function useSettlement(): Settling {
         // The time of an invoice's file does not say when the list was made.
         const lists = files.filter(({ name }) => !/\.xml$/i.test(name))
         const ageMs = Math.ceil(Math.max(0, ...lists.map(({ lastModified }) => Date.now() - lastModified)))
-        const start = { namespace, options, ageMs, files: files.map(({ name, size }) => ({ name, size })) }
-        const size = files.reduce((sum, file) => sum + file.size, 0)
-        id.current = (await post<{ id: string }>('start', start)).id
-        try {
-          await upload(server, id.current, files, (sent) =>
-            setBusy(sent < size ? words.sending(format.percent(sent, size)) : words.planning),
-          )
-          return { start, ...(await planWith(answered)) }
-        } catch (error) {
-          discard()
-          throw error
+        const start = {
+          namespace,
+          options,
+          ageMs,
+          isInteractive: true,
+          files: files.map(({ name, size }) => ({ name, size })),
         }
+        id.current = (await post<{ id: string }>('start', start)).id
+        return { start, ...(await planWith(answered).catch(abandon)) }
       }),
+    pick: (picked) =>
+      run(words.planning, async () => ({
+        start: state.start,
+        ...(await planWith({}, picked).catch(abandon)),
+      })),
     answer: (answered) => run(words.planning, async () => ({ ...state, ...(await planWith(answered)) })),
     apply: (reason) =>
       run(words.applying, async () => {

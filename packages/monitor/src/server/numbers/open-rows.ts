@@ -118,6 +118,7 @@ function heldRows({ namespace, held }: SettlementPlan): OpenRow[] {
       scope: one.scope,
       month: '',
       held: one,
+      hasProof: false,
     }
   })
 }

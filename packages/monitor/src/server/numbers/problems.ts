@@ -8,7 +8,7 @@ export const { say } = catalog(
     working: 'The last request is still being worked on. Try again in a moment.',
     planGone: 'This plan has ended, or another one has replaced it. Begin again.',
     tooLarge:
-      'The list has {size} MiB in {count} {count:file|files}, and this page takes {sizeMax} MiB in {filesMax} files. List fewer periods, or use tranca sequence reconcile --settle.',
+      'The list has {size} MiB in {count} {count:file|files}, and this page takes {sizeMax} MiB in {filesMax} files. Zip loose files, list fewer periods, or use tranca sequence reconcile --settle.',
     wrongSize: '{file}: {got} of {size} bytes have arrived. Choose the file again.',
     aborted:
       'The work was ended, perhaps because it needed too much memory or time. Begin again with fewer periods, or use tranca sequence reconcile --settle.',
@@ -25,7 +25,7 @@ export const { say } = catalog(
     working: 'O último pedido ainda está em andamento. Tente de novo em um instante.',
     planGone: 'Este plano expirou, ou foi substituído por outro. Comece de novo.',
     tooLarge:
-      'A lista tem {size} MiB em {count} {count:arquivo|arquivos}, e esta página aceita {sizeMax} MiB em {filesMax} arquivos. Liste menos períodos, ou use tranca sequence reconcile --settle.',
+      'A lista tem {size} MiB em {count} {count:arquivo|arquivos}, e esta página aceita {sizeMax} MiB em {filesMax} arquivos. Compacte os arquivos soltos em um zip, liste menos períodos, ou use tranca sequence reconcile --settle.',
     wrongSize: '{file}: chegaram {got} de {size} bytes. Escolha o arquivo de novo.',
     aborted:
       'O trabalho foi encerrado, talvez por precisar de memória ou tempo demais. Comece de novo com menos períodos, ou use tranca sequence reconcile --settle.',

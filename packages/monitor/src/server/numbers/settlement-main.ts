@@ -5,11 +5,13 @@ import type { SettlementStart } from '../../api/settlement.ts'
 import { Ipc, type Message } from './ipc.ts'
 import { Settlement } from './settlement.ts'
 
-const start = JSON.parse(process.argv[2]!) as SettlementStart
+let settlement: Settlement
 const ipc: Ipc<unknown, { method: keyof Settlement; input: never }> = new Ipc(
   (message) => process.send!(message),
   ({ method, input }) => settlement[method](input),
 )
 const request = ((asked: unknown) => ipc.call(asked)) as Requester['request']
-const settlement = new Settlement({ namespace: start.namespace, request }, start)
-process.on('message', (message: Message) => void ipc.receive(message))
+process.once('message', (start: SettlementStart) => {
+  settlement = new Settlement({ namespace: start.namespace, request }, start)
+  process.on('message', (message: Message) => void ipc.receive(message))
+})

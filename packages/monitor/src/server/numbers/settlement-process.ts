@@ -34,7 +34,7 @@ export class SettlementProcess {
   constructor(person: string, start: SettlementStart) {
     this.person = person
     this.namespace = start.namespace
-    const child = fork(new URL('./settlement-main.js', import.meta.url), [JSON.stringify(start)], {
+    const child = fork(new URL('./settlement-main.js', import.meta.url), {
       execArgv: [`--max-old-space-size=${HEAP_MIB}`, '--max-semi-space-size=16'],
       serialization: 'advanced',
       stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
@@ -49,6 +49,7 @@ export class SettlementProcess {
     )
     child.on('message', (message: Message) => void this.#ipc.receive(message))
     child.on('error', () => this.end()).on('exit', () => this.end())
+    child.send(start)
     // It ends with its channel, and must not keep a gateway from stopping.
     child.unref()
     child.channel?.unref()

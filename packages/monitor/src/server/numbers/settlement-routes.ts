@@ -8,6 +8,8 @@ import { SettlementProcess } from './settlement-process.ts'
 /** After this silence, a settlement gives way to that of another person. */
 const RESERVED_MS = 120_000
 const MIB = 2 ** 20
+/** It has the names of all files. */
+const START_SIZE_MAX = 4 * MIB
 
 /** Upload, plan and apply. A gateway runs one settlement at a time. */
 export function settlementRoutes(): readonly ExtraRoute[] {
@@ -21,7 +23,7 @@ export function settlementRoutes(): readonly ExtraRoute[] {
   return [
     numbersRoute('POST', 'start', 'namespace', async (visit, caller) => {
       const person = await personOf(caller, 'keyUser')
-      const start = startIn(await visit.json())
+      const start = startIn(await visit.json(START_SIZE_MAX))
       const { isLimited, namespaces } = await caller.rights()
       // A tenant can only look at a plan. It must not keep the provider from releasing the counters of others.
       const givesWay = isOfTenant && !isLimited
@@ -40,19 +42,22 @@ export function settlementRoutes(): readonly ExtraRoute[] {
     numbersRoute('POST', 'upload', 'namespace', async (visit, caller) => {
       const person = await personOf(caller, 'keyUser')
       const { id, file, offset, base64 } = await visit.json()
-      const bytes = Buffer.from(String(base64), 'base64')
-      if (bytes.length === 0 || bytes.toString('base64') !== base64)
-        throw badField('base64', base64, 'base64')
-      const chunk = { file: wholeIn('file', file), offset: wholeIn('offset', offset), bytes }
+      const chunk = { file: wholeIn('file', file), ...chunkIn(offset, base64) }
       return find(id, person).call('upload', chunk, caller.admin)
     }),
     numbersRoute('POST', 'plan', 'namespace', async (visit, caller) => {
       const person = await personOf(caller, 'keyUser')
-      const { id, answers: given } = await visit.json()
+      const { id, answers: given, offset, base64, picked } = await visit.json()
       const answers = Object.fromEntries(
         Object.entries(objectIn('answers', given)).map(([key, value]) => [key, textIn('answers', value)]),
       )
-      return find(id, person).call('plan', { answers, language: visit.language }, caller.admin)
+      const input = {
+        answers,
+        language: visit.language,
+        chunk: base64 === undefined ? undefined : chunkIn(offset, base64),
+        picked: picked === undefined ? undefined : [picked].flat().map((at) => wholeIn('picked', at)),
+      }
+      return find(id, person).call('plan', input, caller.admin)
     }),
     numbersRoute('POST', 'apply', 'namespace', async (visit, caller) => {
       const owner = await personOf(caller, 'admin')
@@ -87,18 +92,26 @@ async function personOf(caller: Caller, needs: 'keyUser' | 'admin'): Promise<str
   return name || 'monitor'
 }
 
+function chunkIn(offset: unknown, base64: unknown): { offset: number; bytes: Buffer } {
+  const bytes = Buffer.from(String(base64), 'base64')
+  if (bytes.length === 0 || bytes.toString('base64') !== base64) throw badField('base64', base64, 'base64')
+  return { offset: wholeIn('offset', offset), bytes }
+}
+
 function startIn({
   namespace,
   options,
   files: given = [],
   ageMs = 0,
+  isInteractive,
 }: Readonly<Record<string, unknown>>): SettlementStart {
   if (!Array.isArray(given)) throw badField('files', given, '[{name, size}]')
   const files = given.map((file) => {
     const { name, size } = objectIn('files', file)
     return { name: textIn('files.name', name), size: wholeIn('files.size', size) }
   })
-  const { sizeMax, filesMax } = uploadLimits
+  const { filesMax } = uploadLimits
+  const sizeMax = isInteractive === true ? uploadLimits.sizeMax : uploadLimits.keptSizeMax
   const size = files.reduce((sum, file) => sum + file.size, 0)
   if (size > sizeMax || files.length > filesMax)
     throw new PageProblem(
@@ -112,5 +125,6 @@ function startIn({
     options: Object.fromEntries(texts.filter(([, text]) => text !== '')),
     files,
     ageMs: wholeIn('ageMs', ageMs),
+    isInteractive: isInteractive === true,
   }
 }

@@ -3,6 +3,7 @@ import {
   type Answers,
   applySettlement,
   gatherWhenCounted,
+  invoiceCounters,
   planSettlement,
   type Requester,
   readDocuments,
@@ -11,22 +12,36 @@ import {
 import { reconcileProblem } from '@tranca/messages'
 import { DocumentList } from '@tranca/tool/internal'
 import { FileError } from '@tranca/tool/saved-text'
-import { SentenceError } from '@tranca/tool/sentences'
+import { type Sentence, SentenceError } from '@tranca/tool/sentences'
 import type { Language } from '@tranca/web'
-import type { Applied, PlanView, SettlementStart } from '../../api/settlement.ts'
+import {
+  type Applied,
+  type PlanView,
+  type SettlementStart,
+  uploadLimits,
+  type Wanted,
+} from '../../api/settlement.ts'
 import { viewOf } from './plan-view.ts'
 import { PageProblem, say } from './problems.ts'
+import { Upload } from './upload.ts'
+
+/** A call of `plan`, with what the one before has wanted. */
+interface PlanInput {
+  readonly answers: Answers
+  readonly language: Language
+  readonly chunk: { readonly offset: number; readonly bytes: Uint8Array } | undefined
+  readonly picked: readonly number[] | undefined
+}
 
 /** One run of the procedure of `tranca sequence reconcile --settle`, with uploaded files. */
 export class Settlement {
   readonly #cluster: Requester
   readonly #start: SettlementStart
-  readonly #files: {
-    readonly name: string
-    readonly size: number
-    got: number
-    readonly chunks: Uint8Array[]
-  }[]
+  readonly #upload: Upload
+  /** Ends the running call of `plan`. */
+  #pause: ((wanted: Wanted) => void) | undefined
+  /** Gives the next call to the reader. */
+  #resume: ((input: PlanInput) => void) | undefined
   #documents: Promise<SortedDocuments | undefined> | undefined
   #shown: Parameters<typeof applySettlement>[1] | undefined
   #version = 0
@@ -35,23 +50,29 @@ export class Settlement {
   constructor(cluster: Requester, start: SettlementStart) {
     this.#cluster = cluster
     this.#start = start
-    this.#files = start.files.map((file) => ({ ...file, got: 0, chunks: [] }))
+    this.#upload = new Upload(start, (offset) => {
+      const size = Math.min(uploadLimits.chunkSize, this.#upload.size - offset)
+      return this.#waitFor({ offset }, ({ chunk }) =>
+        chunk?.offset === offset && chunk.bytes.length === size ? chunk.bytes : undefined,
+      )
+    })
   }
 
-  /** Takes the next bytes of a file. */
-  upload({ file: at, offset, bytes }: { file: number; offset: number; bytes: Uint8Array }): void {
-    const file = this.#files[at]
-    if (file === undefined) throw new PageProblem(410, say('planGone'))
-    const { name, size, got } = file
-    if (offset !== got || got + bytes.length > size)
-      throw new PageProblem(400, say('wrongSize', { file: name, got: got + bytes.length, size }))
-    file.chunks.push(bytes)
-    file.got += bytes.length
+  upload(chunk: Parameters<Upload['add']>[0]): void {
+    this.#upload.add(chunk)
   }
 
   /** The facts stay the same, so an answer covers only the numbers that its question has shown. */
-  async plan({ answers, language }: { answers: Answers; language: Language }): Promise<PlanView> {
-    this.#documents ??= this.#read()
+  async plan(input: PlanInput): Promise<PlanView | Wanted> {
+    const { answers, language } = input
+    const wanted = await new Promise<Wanted | undefined>((resolve, reject) => {
+      this.#pause = resolve
+      this.#resume?.(input)
+      this.#documents ??= this.#read(input)
+      // A closure would keep each chunk in memory until the end.
+      this.#documents.then(resolve.bind(undefined, undefined), reject)
+    })
+    if (wanted !== undefined) return wanted
     const documents = await this.#documents
     const facts =
       this.#shown?.facts ??
@@ -96,17 +117,46 @@ export class Settlement {
     }
   }
 
-  async #read(): Promise<SortedDocuments | undefined> {
-    if (this.#files.length === 0) return undefined
-    for (const { name, got, size } of this.#files) {
-      if (got !== size) throw new PageProblem(400, say('wrongSize', { file: name, got, size }))
+  /** Each call gets `wanted` as its answer, until one has it. */
+  async #waitFor<T>(wanted: Wanted, take: (input: PlanInput) => T | undefined): Promise<T> {
+    for (;;) {
+      this.#pause?.(wanted)
+      const given = take(
+        await new Promise((resolve) => {
+          this.#resume = resolve
+        }),
+      )
+      if (given !== undefined) return given
     }
-    const inputs = this.#files.map(({ name, chunks }) => ({
-      label: name,
-      chunks: drain(chunks),
-      isPipe: false,
-    }))
-    const list = new DocumentList(inputs, { ...this.#start.options, hasSequences: true })
+  }
+
+  async #read({ answers, language }: PlanInput): Promise<SortedDocuments | undefined> {
+    const { files, options, isInteractive } = this.#start
+    if (files.length === 0) return undefined
+    const textOf = (text: Sentence | string) => (typeof text === 'string' ? text : text.in(language, String))
+    const pick = async (
+      question: Sentence,
+      offered: readonly (Sentence | string)[],
+      groups?: readonly Sentence[],
+    ) => {
+      const choice = {
+        question: textOf(question),
+        options: offered.map(textOf),
+        ...(groups && { groups: groups.map(textOf) }),
+      }
+      return isInteractive ? this.#waitFor({ choice }, ({ picked }) => picked?.map((at) => at - 1)) : []
+    }
+    const list = new DocumentList(this.#upload.inputs(), {
+      ...options,
+      hasSequences: true,
+      ask: async (question, offered) => (await pick(question, offered))[0],
+      assignment: {
+        counters: () => invoiceCounters(this.#cluster, options),
+        answers,
+        ask: async (question, groups, labels) =>
+          (await pick(question, labels, groups)).map((at) => labels[at] ?? ''),
+      },
+    })
     this.#list = list
     // The process began with the settlement.
     const ageMs = this.#start.ageMs + process.uptime() * 1_000
@@ -116,11 +166,6 @@ export class Settlement {
       throw listProblem(error, list.label)
     }
   }
-}
-
-/** Frees each chunk once it is read. */
-async function* drain(chunks: Uint8Array[]): AsyncGenerator<Uint8Array> {
-  while (chunks.length > 0) yield chunks.shift()!
 }
 
 function listProblem(error: unknown, file: string): unknown {

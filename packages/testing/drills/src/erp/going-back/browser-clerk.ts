@@ -58,14 +58,14 @@ async function settleOn(page: Page, { namespace, name, file, answers }: Task): P
     await page.locator('.settle[aria-busy=false]').waitFor()
     if (!response.ok()) throw new Error(`${route}: status ${response.status()}`)
   }
-  await panel.locator('input[type=file]:enabled').waitFor()
+  await panel.locator('input[multiple]:enabled').waitFor()
   if (await panel.locator('select[name=namespace]').isVisible())
     await panel.locator('select[name=namespace]').selectOption(namespace)
   await panel.getByLabel('Sequence', { exact: true }).fill(name ?? '')
   await step('plan', () =>
     file === undefined
       ? panel.getByRole('button', { name: 'without a list' }).click()
-      : panel.getByLabel("The ERP's list").setInputFiles(file),
+      : panel.getByLabel('Invoices or report').setInputFiles(file),
   )
   for (;;) {
     const asked = await attributesOf(page, '.question', 'data-question')

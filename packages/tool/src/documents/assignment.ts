@@ -1,0 +1,78 @@
+import type { Sentence } from '../sentences.ts'
+import { excerpt } from './choice.ts'
+import { refusal, say } from './texts.ts'
+
+const GROUPS_MAX = 500
+const COUNTERS_MAX = 2_000
+const NAMED_MAX = 20
+
+/** All periods of one sequence, company and branch. */
+export type InvoiceCounter = Readonly<Record<'label' | 'sequence' | 'company' | 'branch', string>>
+
+/** The invoices of one CNPJ, model and series. */
+interface Group {
+  /** The key of its answer. */
+  readonly id: string
+  readonly text: Sentence
+}
+
+/** How one run serves several counters. */
+export interface Assignment {
+  /** Undefined: the person has named the only one. */
+  counters(): Promise<readonly InvoiceCounter[] | undefined>
+  /** The label of a counter by the id of its group, as said beforehand. */
+  readonly answers: Readonly<Record<string, string>>
+  /** Asks a person for the label of each group's counter. An empty one stands for none. */
+  readonly ask?:
+    | ((
+        question: Sentence,
+        groups: readonly Sentence[],
+        labels: readonly string[],
+      ) => Promise<readonly string[]>)
+    | undefined
+}
+
+export const GROUP_PREFIX = 'invoices:'
+
+/** The groups that a person has given a counter. Nothing in an invoice names it. @throws SentenceError */
+export async function assign<Own extends Group>(
+  groups: readonly Own[],
+  counters: readonly InvoiceCounter[],
+  { answers, ask }: Assignment,
+): Promise<(Own & { counter: InvoiceCounter })[]> {
+  if (groups.length > GROUPS_MAX || counters.length > COUNTERS_MAX)
+    throw refusal('tooManyChoices', { groups: GROUPS_MAX, counters: COUNTERS_MAX })
+  const labels = counters.map(({ label }) => label)
+  const ids = groups.map(({ id }) => id)
+  const answered = Object.keys(answers).filter((id) => id.startsWith(GROUP_PREFIX))
+  for (const id of answered) positionOf(id, ids)
+  const question = say('counters')
+  const given =
+    answered.length > 0
+      ? ids.map((id) => answers[id])
+      : await ask?.(
+          question,
+          groups.map(({ text }) => text),
+          labels,
+        )
+  const assigned = groups.flatMap((group, at) => {
+    const label = given?.[at]
+    if (!label) return []
+    if (given.indexOf(label) < at) throw refusal('counterTwice', { counter: excerpt(label) })
+    return { ...group, counter: counters[positionOf(label, labels)]! }
+  })
+  if (assigned.length > 0) return assigned
+  const found = firstOf(groups.map(({ text }) => text))
+  throw refusal('unassigned', { question, found, counters: firstOf(labels), id: ids[0] })
+}
+
+function positionOf(value: string, options: readonly string[]): number {
+  const at = options.indexOf(value)
+  if (at >= 0 && at === options.lastIndexOf(value)) return at
+  throw refusal('notAmong', { value: excerpt(value), options: firstOf(options) })
+}
+
+function firstOf(all: readonly (Sentence | string)[]): (Sentence | string)[] {
+  const count = all.length - NAMED_MAX
+  return [...all.slice(0, NAMED_MAX), ...(count > 0 ? [say('more', { count })] : [])]
+}
