@@ -82,7 +82,10 @@ await t.test('one command takes the invoices of several branches', async (t) => 
   const args = [...SETTLE, t.testdir(Object.fromEntries(files)), '-n', 'shop', '--yes']
   t.match(await ask(...args), { code: exitCodes.usage, stderr: 'invoices:11222333000181/55/1=COUNTER' })
   const answers = ['1=nf/0102', '2=nf/0101'].map((end) => `--answer=invoices:11222333000181/55/${end}`)
-  t.match((await ask(...args, ...answers)).stdout, /nf\/0101: the largest .* 0002\n- nf\/0102: the largest .* 0003/)
+  t.match(
+    (await ask(...args, ...answers)).stdout,
+    /nf\/0101: the largest .* 0002\n- nf\/0102: the largest .* 0003/,
+  )
 })
 
 const needsPosix = { skip: process.platform === 'win32' && 'Windows has no sh, and a signal kills there' }

@@ -48,6 +48,9 @@ export const SCOPED_LEVEL = 8
 /** Each grant of a lock keeps its token and its mode, whatever else its owner takes or downgrades. */
 export const OVERLAP_LEVEL = 8
 
+/** A report tells gaps from used numbers and from declared ones, and a sequence remembers that it needs no declarations. */
+export const DECLARED_LEVEL = 8
+
 /** A request passes a queue that waits for its own task: see `lock/passing.ts` and `wait/passers.ts`. */
 export const PASSING_LEVEL = 8
 

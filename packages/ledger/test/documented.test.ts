@@ -66,8 +66,6 @@ t.test('a gap that the authority may know waits until it is reopened, and keeps 
     [4, 0],
   )
   world.failOver()
-  t.match(report().gaps, [
-    { from: text(5), count: 6, filed: { state: 'reopened' } },
-    { from: text(1), count: 4, filed: { state: /^used$/, protocol: '135' } },
-  ])
+  t.match(report().gaps, [{ from: text(5), count: 6, filed: { state: 'reopened' } }])
+  t.match(report().used, [{ from: text(1), count: 4, filed: { state: /^used$/, protocol: '135' } }])
 })

@@ -153,32 +153,53 @@ await t.test('only the number without a document is declared', async (t) => {
   }
   t.equal((await viewer('declarations', body)).status, 403)
   const { 0: file, 1: second } = await keyUser('declarations', body)
-  t.match(file.xml, '<nNFIni>4</nNFIni><nNFFin>4</nNFFin>')
+  t.match(file.xml, '<nNFIni>4</nNFIni><nNFFin>4</nNFFin><xJust>Numeração não utilizada ')
   t.equal(second, undefined)
 })
 
-await t.test('a lost invoice is open until the authority has it, also without a deadline', async (t) => {
-  const about = { namespace, name: 'nf' }
-  await asErp((session) => session.request({ op: 'sequence.configure', name: 'nf', mustFile: false }))
-  const [{ gap }] = (await viewer('open?status=open')).rows
-  for (const [state, kinds, declared] of [
-    ['filed', ['sent'], 0],
-    ['accepted', [], 1],
-    ['reopened', ['toDeclare'], 0],
-  ] as const) {
-    await admin('../command', {
-      op: 'sequence.file',
-      ...about,
-      owner: 'ana',
-      gaps: [gap.id],
-      state,
-      protocol: '135',
+await t.test(
+  'a lost invoice is open until the authority has it, or its sequence needs no declarations',
+  async (t) => {
+    const about = { namespace, name: 'nf' }
+    const [{ gap }] = (await viewer('open?status=open')).rows
+    for (const [state, kinds, declared] of [
+      ['filed', ['sent'], 0],
+      ['accepted', [], 1],
+      ['reopened', ['toDeclare'], 0],
+    ] as const) {
+      await admin('../command', {
+        op: 'sequence.file',
+        ...about,
+        owner: 'ana',
+        gaps: [gap.id],
+        state,
+        protocol: '135',
+      })
+      const [{ balance }]: [CounterRow] = (await viewer('counters?name=nf&branch=0101')).rows
+      t.strictSame(
+        [await openKinds(), balance],
+        [kinds, { issued: 6, documented: 5, declared, skipped: 0, open: 1 - declared }],
+      )
+    }
+    await asErp((session) => session.request({ op: 'sequence.configure', name: 'nf', mustFile: false }))
+    await asErp(async (session) => {
+      const order = { owner: 'u', name: 'orders', scope: { company: '', branch: '' } }
+      const { value } = await session.request({ op: 'sequence.reserve', ...order })
+      await session.request({ op: 'sequence.rollback', ...order, value })
+      await admin('../command', {
+        op: 'sequence.gap',
+        namespace,
+        ...order,
+        from: value,
+        to: value,
+        reason: 'spoiled by the printer',
+      })
     })
-    const [{ balance }]: [CounterRow] = (await viewer('counters?name=nf&branch=0101')).rows
+    const { rows } = await viewer('open?status=open')
     t.strictSame(
-      [await openKinds(), balance],
-      [kinds, { issued: 6, documented: 5, declared, skipped: 0, open: 1 - declared }],
+      rows.map(({ name, dueMs }: OpenRow) => [name, dueMs]),
+      [['orders', undefined]],
+      'nobody has said it of orders',
     )
-  }
-  t.equal((await viewer('open?status=open')).rows[0].dueMs, undefined)
-})
+  },
+)

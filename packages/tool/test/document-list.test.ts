@@ -187,10 +187,13 @@ await t.test('a workbook is read like its CSV', async (t) => {
 
 await t.test('one run serves each counter to which a person gives a group', async (t) => {
   const files = [zip({ ...month, 'other-series.xml': invoice(70, { series: 2 }) })]
-  const counters = async () => ['a', 'b'].map((branch) => ({ label: `nf/${branch}`, sequence: 'nf', company: '', branch }))
+  const counters = async () =>
+    ['a', 'b'].map((branch) => ({ label: `nf/${branch}`, sequence: 'nf', company: '', branch }))
   const rowsWith = async (answers: Record<string, string>, picked: string[] = []) => {
     const found: string[] = []
-    for await (const rows of listOf(files, { assignment: { counters, answers, ask: async () => picked } }).read())
+    for await (const rows of listOf(files, {
+      assignment: { counters, answers, ask: async () => picked },
+    }).read())
       found.push(...rows.map(({ branch, number }) => branch + number))
     return found.join()
   }

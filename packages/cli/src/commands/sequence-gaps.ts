@@ -159,7 +159,7 @@ async function gaps(context: Context, options: GapsOptions, name: string): Promi
           gap.scope.period,
           gap.from,
           gap.to,
-          out.word(gap.kind),
+          gap.filing?.state === 'used' ? undefined : out.word(gap.kind),
           gap.filing === undefined ? undefined : out.word(`filing.${gap.filing.state}`),
           formatMoment(gap.wallMs),
           gap.owner,
@@ -312,6 +312,7 @@ async function exportDeclarations(
     out.say('say.nothingToDeclare', { name })
     return
   }
+  for (const { from, to, wasConfirmed } of due) if (wasConfirmed) out.warn('gaps.probablySent', { from, to })
   const written = declarations.map((one: Declaration) => ({ ...one, xml: xmlOf(one) }))
   const { out: folder } = options
   if (folder !== undefined) {

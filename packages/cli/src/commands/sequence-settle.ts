@@ -94,7 +94,10 @@ async function settleAll(context: Context, options: ReconcileFlags, args: readon
       ).finally(() => session.close())
       outcome = { ...after, done }
       dialog.say('settle.done', { count: done.length })
-      if (done.some(({ code }) => code.startsWith('gap'))) dialog.say('settle.gaps')
+      if (done.some(({ code }) => code.startsWith('gap'))) {
+        dialog.say('settle.gaps')
+        dialog.say('settle.declareGaps')
+      }
       dialog.section('settle.changed', after.steps)
     } else if (plan.steps.length > 0) dialog.command('settle.notApplied', [...again, '--yes'])
     dialog.showRest(outcome, facts, yes ? [...again, '--yes'] : again)

@@ -652,7 +652,7 @@ export const en = {
   'word.number.gap': 'gap',
   'word.unauthorized': 'not authorized',
   'word.jump': 'jump',
-  'word.declared': 'declared',
+  'word.declared': 'unused',
   'word.lost': 'lost',
   'word.production': 'production',
   'word.homologation': 'homologation',
@@ -809,7 +809,7 @@ export const en = {
   'say.rolledBack': 'Rolled back: {text}.',
   'say.reissued': 'This number was returned earlier and is now issued again.',
   'say.set': "The next number of '{name}' comes after {value}.",
-  'say.declared': 'Declared as a gap of {name}: {from} to {to} ({count}).',
+  'say.declared': 'Recorded as a gap of {name}: {from} to {to} ({count}).',
   'say.promoted': '{node} is the leader now.',
   'say.drained': '{node} is drained: it replicates and votes, and leads only if no other member can.',
   'say.drainedFor':

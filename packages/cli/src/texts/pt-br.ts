@@ -667,7 +667,7 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'word.number.gap': 'lacuna',
   'word.unauthorized': 'não autorizado',
   'word.jump': 'salto',
-  'word.declared': 'declarada',
+  'word.declared': 'sem uso',
   'word.lost': 'perdida',
   'word.production': 'produção',
   'word.homologation': 'homologação',
@@ -824,7 +824,7 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'say.rolledBack': 'Devolvido: {text}.',
   'say.reissued': 'Este número tinha sido devolvido e agora foi emitido de novo.',
   'say.set': "O próximo número de '{name}' vem depois de {value}.",
-  'say.declared': 'Declarado como lacuna de {name}: {from} a {to} ({count}).',
+  'say.declared': 'Registrado como lacuna de {name}: {from} a {to} ({count}).',
   'say.promoted': '{node} agora é o líder.',
   'say.drained': '{node} está drenado: replica e vota, e só lidera se nenhum outro membro puder.',
   'say.drainedFor':

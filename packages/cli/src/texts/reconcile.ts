@@ -35,6 +35,10 @@ export const reconcileEn = {
   'settle.done': 'Steps applied: {count}. The numbers were compared again.',
   'settle.gaps':
     'Before you declare the new gaps, check that none of their documents has left the company. If one has, enter it in the ERP again, and repeat this command.',
+  'settle.declareGaps':
+    "Say once whether a sequence needs declarations, with 'tranca sequence configure NAME --declare-gaps yes' or no. Only with yes is their deadline watched.",
+  'gaps.probablySent':
+    '{from} to {to}: The ERP had stored documents with these numbers, so they were probably sent. Look them up at the tax authority before you declare them.',
   'settle.changed': 'These steps are left. Repeat the command for them:',
   'settle.notApplied': 'Nothing was changed. To apply this plan without a question:',
   'settle.refused': 'Nothing is changed, because:',
@@ -167,6 +171,10 @@ export const reconcilePtBr: Readonly<Record<keyof typeof reconcileEn, string>> =
   'settle.done': 'Passos aplicados: {count}. Os números foram comparados de novo.',
   'settle.gaps':
     'Antes de inutilizar as novas lacunas, confira se nenhum documento delas saiu da empresa. Se saiu, lance-o de novo no ERP e repita este comando.',
+  'settle.declareGaps':
+    "Informe uma vez se a sequência exige inutilização, com 'tranca sequence configure NOME --declare-gaps yes' ou no. Só com yes o prazo é acompanhado.",
+  'gaps.probablySent':
+    '{from} a {to}: O ERP tinha gravado documentos com estes números, e eles provavelmente foram transmitidos. Consulte-os na Sefaz antes de inutilizar.',
   'settle.changed': 'Restam estes passos. Repita o comando para aplicá-los:',
   'settle.notApplied': 'Nada foi alterado. Para aplicar este plano sem pergunta:',
   'settle.refused': 'Nada é alterado, porque:',

@@ -41,6 +41,10 @@ export interface Declaration extends Issuer {
 }
 
 const NUMBER_MAX = 999_999_999
+/** Gap records keep the English reasons of Tranca's own tools, and the authority reads Portuguese. */
+const OWN_REASON =
+  /^(?:settled by a (?:reconciliation|comparison with the documents)|number not used(?: before its (?:period|range) ended|, and no later document took it))(?=$|: .{0,14}$)/
+const UNUSED = 'Numeração não utilizada por quebra de sequência no sistema emissor'
 /** The states of Brazil with their codes (IBGE). */
 const STATES: Readonly<Record<string, number>> = {
   ...{ RO: 11, AC: 12, AM: 13, RR: 14, PA: 15, AP: 16, TO: 17 },
@@ -112,7 +116,7 @@ function pieceOf(
     year,
     from,
     to,
-    reason: reasonOf(given ?? own, `${first}..${last}`),
+    reason: reasonOf(given ?? own.replace(OWN_REASON, UNUSED), `${first}..${last}`),
     parts: [{ id, from, to }],
   }
 }

@@ -13,7 +13,7 @@ export function* recordsOf(item: Item, offset: number): Generator<object> {
   else if (item.kind === 'ranges') {
     for (const range of item.row.ranges.slice(offset)) yield { record: 'range', ...about, ...range }
   } else if (item.kind === 'sequence' && offset === 0) {
-    const { spec, mustFile, isChained, pastPrefixes } = item.row
+    const { spec, mustFile = false, isChained, pastPrefixes } = item.row
     yield { record: 'sequence', sequence, ...copySpec(spec), mustFile, isChained, pastPrefixes }
   }
 }

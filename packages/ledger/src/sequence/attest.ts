@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto'
 import { expect } from '@tranca/messages'
 import { prefixOf } from '@tranca/protocol/internal'
+import { DECLARED_LEVEL } from '../levels.ts'
 import { byCodeUnits, isOwner, nameOf, OWNER_EXPECTED } from '../names.ts'
 import type { SessionCommand } from '../operation.ts'
 import { type Found, invalid, refuse } from '../result.ts'
@@ -52,14 +53,35 @@ function leastLengthOf({ gaps, free, reserved, inDoubt }: Counter): number {
 function reportOf(
   counter: Counter,
   { doubts, databases }: Sequences,
-  { wallMs, index }: { readonly wallMs: number; readonly index: number },
+  { wallMs, index, level }: Readonly<Record<'wallMs' | 'index' | 'level', number>>,
 ): string {
-  const { sequence, last, free, reserved, gaps } = counter
+  const { sequence, last, free, reserved } = counter
   const { start, digits } = sequence.spec
   const prefix = prefixOf(sequence.spec, scopeOf(counter).period)
   const from = start <= last ? start : last
   const inDoubt = doubts.of(counter)
-  const gapCount = gaps.reduce((sum, { record }) => sum + record.count, 0)
+  const records = counter.gaps.map(({ id, record }) => {
+    const { from: first, to, count, kind, reason, client, owner, filing, wasConfirmed } = record
+    const filed = filing && { state: filing.state, protocol: filing.protocol, code: filing.code }
+    return {
+      id,
+      from: first,
+      to,
+      count,
+      ...(level >= DECLARED_LEVEL && { declaredToAuthority: filing?.state === 'accepted' }),
+      kind,
+      wasConfirmed,
+      reason,
+      client,
+      owner,
+      at: new Date(record.recordedMs ?? record.wallMs).toISOString(),
+      ...(record.recordedMs !== undefined && { since: new Date(record.wallMs).toISOString() }),
+      filed,
+    }
+  })
+  const isUsed = ({ filed }: (typeof records)[number]) => level >= DECLARED_LEVEL && filed?.state === 'used'
+  const [used, gaps] = [records.filter(isUsed), records.filter((one) => !isUsed(one))]
+  const gapCount = gaps.reduce((sum, { count }) => sum + count, 0)
   const issued = cap(countBetween(from, last, digits))
   const open = free.size + reserved.size + inDoubt.length
   const missing = databases
@@ -80,23 +102,9 @@ function reportOf(
     confirmed: Math.max(0, issued - gapCount - open),
     // They are among the confirmed numbers. Only feature level 6 knows any, so the reports of earlier levels keep their bytes.
     ...(missing.length > 0 && { missing }),
-    gaps: gaps.map(({ id, record }) => {
-      const { from: first, to, count, kind, reason, client, owner, filing, wasConfirmed } = record
-      const filed = filing && { state: filing.state, protocol: filing.protocol, code: filing.code }
-      return {
-        id,
-        from: first,
-        to,
-        count,
-        kind,
-        wasConfirmed,
-        reason,
-        client,
-        owner,
-        at: new Date(record.recordedMs ?? record.wallMs).toISOString(),
-        ...(record.recordedMs !== undefined && { since: new Date(record.wallMs).toISOString() }),
-        filed,
-      }
+    gaps,
+    ...(used.length > 0 && {
+      used: used.map(({ id, from, to, count, filed }) => ({ id, from, to, count, filed })),
     }),
     inDoubt: inDoubt
       .sort((a, b) => a.id - b.id)

@@ -12,7 +12,10 @@ const TEXT_LENGTH_MAX = 380
 
 type Settings = Readonly<Record<string, string | number | boolean>>
 
-export function settingsOf({ core }: State, { spec, jumpMax, mustFile, isChained }: Sequence): Settings {
+export function settingsOf(
+  { core }: State,
+  { spec, jumpMax, mustFile = false, isChained }: Sequence,
+): Settings {
   const { hasPeriodPrefix: _derived, ...named } = spec
   return { ...named, jumpMax: jumpMax ?? core.limits.jumpMax, mustFile, chained: isChained }
 }

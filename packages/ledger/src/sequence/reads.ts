@@ -67,7 +67,7 @@ export const sequenceList: Read<'sequence.list'> = ({ sequences }, request, name
       isFailing(counter, wallMs) ||
       passedOverOf(sequences, counter, wallMs) !== undefined ||
       isStranded(counter) ||
-      (counter.sequence.mustFile && counter.gaps.some(isUnfiled)),
+      (counter.sequence.mustFile === true && counter.gaps.some(isUnfiled)),
   }
   const isWanted = request.only && filters[request.only]
   const found = page(sequences.counters, namespace, request, sequences.core.limits.listMax, isWanted)
@@ -79,7 +79,7 @@ export const sequenceList: Read<'sequence.list'> = ({ sequences }, request, name
     const passedOver = passedOverOf(sequences, counter, wallMs)
     const ignoredSettings = ignoredSettingsOf(counter, wallMs)
     const marks = {
-      ...(mustFile && { mustFile }),
+      ...(mustFile !== undefined && { mustFile }),
       ...(stranded > 0 && { stranded }),
       ...(setAside.has(counter) && { setAside: setAside.get(counter)! }),
       ...(isFailing(counter, wallMs) && { isFailing: true }),

@@ -31,8 +31,8 @@ export class Sequence implements Row {
   lowAfter: string
   /** How many numbers a client may skip at once; undefined: as many as the limits say. */
   jumpMax: number | undefined
-  /** Its gaps must be declared to the tax authority. */
-  mustFile = false
+  /** Its gaps must be declared to the tax authority. Undefined: nobody has said. */
+  mustFile: boolean | undefined
   /** Each document has the hash of the one before. */
   isChained = false
   /** The last prefixes with a period that it had before. */
@@ -76,7 +76,7 @@ export class Sequence implements Row {
     return {
       ...copySpec(this.spec),
       ...(jumpMax !== undefined && { jumpMax }),
-      ...(mustFile && { mustFile }),
+      ...(mustFile !== undefined && { mustFile }),
       ...(isChained && { isChained }),
       ...(pastPrefixes.length > 0 && { pastPrefixes }),
       ...(testDatabase !== undefined && { testDatabase }),

@@ -10,7 +10,7 @@ export const isToFile = ({ mustFile, kind, filing }: Pick<Gap, 'mustFile' | 'kin
 
 /** A number that was issued and is on no document stays in sight. Without `mustFile`, it has no deadline and raises no alarm. */
 export const isOpenGap = (gap: Gap): boolean =>
-  isToFile({ ...gap, mustFile: gap.mustFile || gap.kind === 'declared' })
+  isToFile({ ...gap, mustFile: gap.mustFile || (gap.kind === 'declared' && !gap.isExempt) })
 
 type Dated = Pick<Gap, 'wallMs' | 'utcOffsetMinutes'>
 

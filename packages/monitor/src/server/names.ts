@@ -76,6 +76,8 @@ export type Gap = Omit<GapRecord, 'kind'> & {
   readonly utcOffsetMinutes: number
   /** A tax authority must hear of it. */
   readonly mustFile: boolean
+  /** A person has said that its sequence needs no declarations. */
+  readonly isExempt?: boolean
 }
 export type Doubt = ResultOf<'sequence.inDoubt'>['numbers'][number] & { readonly namespace: string }
 
@@ -253,13 +255,14 @@ export async function* gapBatches(
       .filter(({ gaps, stranded }) => gaps > 0 || stranded !== undefined)
       .map((one) => [`${one.namespace}\0${one.name}`, one]),
   )
-  const read = async ({ namespace, name, spec, mustFile = false }: Counter) => {
+  const read = async ({ namespace, name, spec, mustFile }: Counter) => {
     const { utcOffsetMinutes } = spec
     const about = (period: string) => ({
       namespace,
       prefix: prefixOf(spec, period),
       utcOffsetMinutes,
-      mustFile,
+      mustFile: mustFile === true,
+      isExempt: mustFile === false,
     })
     const nobody = { name, kind: 'free', reason: '', session: 0, client: '', owner: '' } as const
     const found: Gap[] = []

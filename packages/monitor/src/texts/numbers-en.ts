@@ -111,8 +111,10 @@ export const numbersEn: typeof numbersPtBr = {
       sent: (numbers: string) => `What did the tax authority answer about ${numbers}?`,
     },
     mayBeSent: 'First check that no document with these numbers has left the company.',
-    noDeadline: (name: string) =>
-      `No deadline is watched. If this sequence needs declarations, run: tranca sequence configure ${name} --declare-gaps yes`,
+    probablySent:
+      'The ERP had stored documents with these numbers, so they were probably sent. Look them up at the tax authority before you declare them.',
+    noDeadline: (name: string, namespace: string) =>
+      `Nobody has said whether this sequence needs declarations. With "yes", the deadline is watched, and with "no", its gaps leave this list: tranca sequence configure ${name} -n ${namespace} --declare-gaps yes`,
     download: 'Download the declaration',
     authority: "Enter the authority's answer",
     corrected: 'Mark as corrected',

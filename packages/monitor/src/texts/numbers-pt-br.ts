@@ -109,8 +109,10 @@ export const numbersPtBr = {
       sent: (numbers: string) => `O que a Sefaz respondeu sobre ${numbers}?`,
     },
     mayBeSent: 'Confira antes se nenhum documento com estes números saiu da empresa.',
-    noDeadline: (name: string) =>
-      `Nenhum prazo é acompanhado. Se esta sequência exige inutilização, execute: tranca sequence configure ${name} --declare-gaps yes`,
+    probablySent:
+      'O ERP tinha gravado documentos com estes números, e eles provavelmente foram transmitidos. Consulte-os na Sefaz antes de inutilizar.',
+    noDeadline: (name: string, namespace: string) =>
+      `Ninguém informou se esta sequência exige inutilização. Com "yes", o prazo é acompanhado, e com "no", as lacunas dela saem desta lista: tranca sequence configure ${name} -n ${namespace} --declare-gaps yes`,
     download: 'Baixar a inutilização',
     authority: 'Informar a resposta da Sefaz',
     corrected: 'Marcar como corrigido',

@@ -677,7 +677,7 @@ export const ptBr = {
     noted: 'Anotado.',
     gapKinds: {
       jump: 'pulados por um avanço',
-      declared: 'declarados',
+      declared: 'não utilizados',
       lost: 'perdidos em uma restauração',
       free: 'devolvido, e nenhum documento o receberá',
       expired: 'faixa vencida',
@@ -701,17 +701,17 @@ export const ptBr = {
     newLast: 'Novo último número, sem o prefixo',
     width: (width: number) => `${width} dígitos. O próximo número vem depois dele.`,
     advanced: (name: string, value: string) => `${name} continua depois de ${value}.`,
-    declare: 'Declarar',
-    gapTitle: (name: string) => `Declarar uma lacuna em ${name}?`,
+    declare: 'Criar lacuna',
+    gapTitle: (name: string) => `Criar uma lacuna em ${name}?`,
     freeNow: (count: string) =>
       count === '1'
-        ? '1 número devolvido pode ser declarado.'
-        : `${count} números devolvidos podem ser declarados.`,
+        ? '1 número devolvido pode virar lacuna.'
+        : `${count} números devolvidos podem virar lacuna.`,
     gapWill: 'Estes números nunca mais serão emitidos.',
     from: 'Do número',
     to: 'Até o número',
     reasonHint: (min: number, max: number) => `De ${min} a ${max} letras: a Sefaz pede o motivo.`,
-    declared: (count: string) => `${count} ${count === '1' ? 'número declarado' : 'números declarados'}.`,
+    declared: (count: string) => `${count} ${count === '1' ? 'número virou' : 'números viraram'} lacuna.`,
     settle: 'Resolver',
     settleTitle: (value: string) => `Como terminou o documento ${value}?`,
     settleSub: 'Ele saiu, e ninguém disse se foi aceito.',

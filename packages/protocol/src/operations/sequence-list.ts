@@ -29,7 +29,10 @@ const summary = struct({
   inDoubt: byDefault(count, 0, 'Numbers in doubt: see `sequence.inDoubt`.'),
   left: optional(count, 'How many numbers come after the last one.'),
   capacity: optional(count, 'How many numbers the width allows.'),
-  mustFile: optional(boolean, 'Its gaps must be declared to the tax authority in time.'),
+  mustFile: optional(
+    boolean,
+    'Its gaps must be declared to the tax authority in time. False: a person has said that they need not be.',
+  ),
   stranded: optional(count, 'How many of the free numbers no document will get: see `sequence.gaps`.'),
   setAside: optional(
     struct({ count, value, id: count }),

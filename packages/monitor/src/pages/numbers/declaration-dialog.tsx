@@ -62,7 +62,10 @@ export function DeclarationDialog({
     <Dialog
       title={words.title(numbers)}
       sub={counterName(gap, texts.numbering)}
-      will={[{ tone: 'info', text: words.will }]}
+      will={[
+        { tone: 'warn', text: texts.numbers.open[gap.wasConfirmed ? 'probablySent' : 'mayBeSent'] },
+        { tone: 'info', text: words.will },
+      ]}
       back={texts.close}
       deed={files ? undefined : texts.numbers.open.download}
       disabled={kind === 'lost' && !ticked.hasNoDocument}

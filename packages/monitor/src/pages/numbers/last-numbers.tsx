@@ -1,9 +1,9 @@
-import { chosenText } from '../chosen-text.ts'
 import { TABLE_LIMITS } from '@tranca/tool/saved-text'
 import { SentenceError } from '@tranca/tool/sentences'
 import { TextField } from '@tranca/web'
 import { useState } from 'preact/hooks'
 import type { LastNumber } from '../../api/settlement.ts'
+import { chosenText } from '../chosen-text.ts'
 import { useMonitor } from '../context.ts'
 import { counterName } from '../counter-scope.ts'
 import { download } from './files.ts'
@@ -30,14 +30,14 @@ export function LastNumbers({ rows, onAnswer }: Props) {
   const [trouble, setTrouble] = useState<string>()
   const load = async (file: File) => {
     const text = await chosenText(file, format.language, TABLE_LIMITS)
- if (text === undefined) return
-   try {
+    if (text === undefined) return
+    try {
       const { fields, unusedLines } = readLastNumbers(text, rows)
       setTyped(fields)
       setTrouble(unusedLines.length > 0 ? words.unusedLines(unusedLines.length, unusedLines[0]!) : undefined)
     } catch (error) {
       if (!(error instanceof SentenceError)) throw error
-setTrouble(error.sentence.in(format.language, String))
+      setTrouble(error.sentence?.in(format.language, String) ?? error.message)
     }
   }
   return (

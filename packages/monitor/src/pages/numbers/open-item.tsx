@@ -1,3 +1,4 @@
+import { shellWord } from '@tranca/tool/sentences'
 import { Badge, Dialog, Icon, useLive } from '@tranca/web'
 import type { ComponentChildren } from 'preact'
 import type { OpenRow } from '../../api/numbers.ts'
@@ -133,8 +134,12 @@ function GapItem({ row, onDialog }: Props<Extract<OpenRow, { gap: Gap }>>) {
         )}{' '}
         {facts.filter(Boolean).join(' · ')}
       </p>
-      {kind === 'toDeclare' && gap.kind === 'declared' && <p>{words.mayBeSent}</p>}
-      {kind === 'toDeclare' && !gap.mustFile && <p>{words.noDeadline(gap.name)}</p>}
+      {kind === 'toDeclare' && gap.kind === 'declared' && (
+        <p>{gap.wasConfirmed ? words.probablySent : words.mayBeSent}</p>
+      )}
+      {kind === 'toDeclare' && !gap.mustFile && (
+        <p>{words.noDeadline(shellWord(gap.name), shellWord(gap.namespace))}</p>
+      )}
     </Item>
   )
 }
