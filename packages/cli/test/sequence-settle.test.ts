@@ -78,8 +78,14 @@ await t.test('the bare command finds the namespace, and prints the query and the
 await t.test('one command takes the invoices of several branches', async (t) => {
   const invoice = ([series, number]: string) =>
     `<NFe><infNFe><ide><mod>55</mod><serie>${series}</serie><nNF>${number}</nNF><tpAmb>1</tpAmb></ide><emit><CNPJ>11222333000181</CNPJ></emit></infNFe></NFe>`
-  const files = ['11', '12', '13', '21', '22'].map((name) => [`${name}.xml`, invoice(name)])
-  const args = [...SETTLE, t.testdir(Object.fromEntries(files)), '-n', 'shop', '--yes']
+  const file = join(cluster.directory, 'invoices')
+  writeFileSync(file, `<enviNFe>${['11', '12', '13', '21', '22'].map(invoice).join('')}</enviNFe>`)
+  const args = [...SETTLE, file, '-n', 'shop', '--answer', 'last:shop/orders=5']
+  const io = memoryIo({ TRANCA_ADDRESSES: cluster.addresses.join(), TRANCA_TIMEOUT: '60s' }, Date.now)
+  const typed = ['2', '1', 'yes', 'yes', 'no']
+  await run([...args, ...cluster.adminOptions], { ...io, ask: async () => typed.shift()! })
+  t.match(io.err(), /Plan:.*0101: issue numbers again, after 0002.*0102: issue numbers again, after 0003/s)
+  t.notMatch(io.err(), 'Did the query ask', 'invoices say nothing about orders')
   t.match(await ask(...args), { code: exitCodes.usage, stderr: 'invoices:11222333000181/55/1=COUNTER' })
   const answers = ['1=nf/0102', '2=nf/0101'].map((end) => `--answer=invoices:11222333000181/55/${end}`)
   t.match(

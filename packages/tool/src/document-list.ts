@@ -63,6 +63,7 @@ export class DocumentList {
   isComplete = true
   /** False: there are invoices or a workbook. They cannot be cut off unnoticed, but no query has counted them. */
   isText = true
+  isInvoices = false
   /** Titles of the columns that are not read. */
   readonly unused = new Set<string>()
   /** Which invoices were read, and what was left out. */
@@ -88,7 +89,8 @@ export class DocumentList {
       this.label = input.label
       if (tables > 0 && tables <= at) throw refusal('mixed')
     }
-    if (tables < this.files) yield* this.#invoiceRows()
+    this.isInvoices = tables < this.files
+    if (this.isInvoices) yield* this.#invoiceRows()
   }
 
   /** Returns whether it is a table. The rows of invoices are known only after the last file. */

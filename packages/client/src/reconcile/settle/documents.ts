@@ -15,7 +15,7 @@ import { looseName, NewSpellings } from './spellings.ts'
 import type { Evidence, Selection, SequenceDocuments, SortedDocuments } from './types.ts'
 
 /** The outputs of queries. The counts are known after `read`. */
-export interface DocumentRows extends Pick<SortedDocuments, 'emptyRows' | 'totals'> {
+export interface DocumentRows extends Pick<SortedDocuments, 'emptyRows' | 'totals' | 'isInvoices'> {
   readonly files: number
   readonly rows: number
   readonly isComplete: boolean
@@ -121,6 +121,7 @@ export async function readDocuments(
     emptyRows,
     totals,
     isCounted,
+    isInvoices: list.isInvoices,
     readMs,
     graceMs,
   }

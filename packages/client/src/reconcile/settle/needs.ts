@@ -31,7 +31,7 @@ export function withEmptySequences(facts: SettlementFacts, answers: Answers): Se
 }
 
 function namesWithoutRows({ documents, selection, counters }: SettlementFacts): string[] {
-  if (documents === undefined || selection.name !== undefined) return []
+  if (documents === undefined || documents.isInvoices || selection.name !== undefined) return []
   return [...new Set(counters.map(({ name }) => name))].filter((name) => !documents.sequences.has(name))
 }
 

@@ -43,6 +43,8 @@ export interface SortedDocuments {
   readonly totals?: { readonly label: string; readonly line: number } | undefined
   /** Each file ends with the count of its rows, or is an invoice. */
   readonly isCounted: boolean
+  /** Unlike a query, invoice files say nothing about the sequences that they lack. */
+  readonly isInvoices?: boolean | undefined
   /** The list is not newer than this time of the cluster. It may be much older. */
   readonly readMs: number
   readonly graceMs: number

@@ -22,7 +22,8 @@ export function SettlePanel({ settling, namespace }: { settling: Settling; names
   const isBusy = busy !== ''
   // Each step removes the control that had the focus.
   useLayoutEffect(() => {
-    const question = isBusy ? null : body.current?.querySelector<HTMLElement>('.question[tabindex]')
+    const question =
+      isBusy || !(plan ?? choice) ? null : body.current?.querySelector<HTMLElement>('.question[tabindex]')
     const target = question ?? body.current
     target?.focus()
   }, [plan, choice, isBusy])
