@@ -201,6 +201,8 @@ namespace Tranca
 
         private async Task EndAsync(bool blocks)
         {
+            if (blocks) ReportedCommit.Finish(caller);
+            else await ReportedCommit.FinishAsync(caller).ConfigureAwait(false);
             keeper.Stop();
             grants.Holdings.End(TrancaException.Closed());
             var ending = new Request(HttpMethod.Delete, "/v1/sessions/" + caller.Session) { PatienceMs = CloseMs };

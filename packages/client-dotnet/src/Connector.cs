@@ -74,13 +74,20 @@ namespace Tranca
         /// <summary>Ends the session, and opens no other.</summary>
         public void Dispose()
         {
+            ReportedCommit.Finish(sessions);
             sessions.Stop()?.Dispose();
         }
 
         /// <summary>As <see cref="Dispose"/>, without holding up a thread.</summary>
         public Task CloseAsync()
         {
-            return sessions.Stop()?.CloseAsync() ?? Task.CompletedTask;
+            return EndAsync();
+        }
+
+        private async Task EndAsync()
+        {
+            await ReportedCommit.FinishAsync(sessions).ConfigureAwait(false);
+            await (sessions.Stop()?.CloseAsync() ?? Task.CompletedTask).ConfigureAwait(false);
         }
     }
 }

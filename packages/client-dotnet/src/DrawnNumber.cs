@@ -29,6 +29,9 @@ namespace Tranca
         private volatile bool isLost;
         /// <summary>In the transaction of the draw.</summary>
         private Sql sql;
+        private string[] epoch;
+        /// <summary><see cref="VerifyAsync"/> has found that a savepoint has taken the row back.</summary>
+        private volatile bool isUndone;
 
         /// <summary>What is printed: the prefix and the number.</summary>
         public string Text { get; }
@@ -43,6 +46,9 @@ namespace Tranca
         public bool IsReissued { get; }
 
         internal BoundReservation Reservation { get; }
+
+        /// <summary>Null: no caller has reported a COMMIT.</summary>
+        internal ReportedCommit Commit { get; set; }
 
         /// <summary>As the database names the transaction of the draw. Null: the application has not got the number.</summary>
         internal string TransactionId { get; private set; }
@@ -71,8 +77,7 @@ namespace Tranca
         }
 
         /// <summary>
-        /// Call it just before the COMMIT of a transaction that the library has not begun, unless a savepoint has taken the
-        /// number back. If it throws, roll back.
+        /// Call it just before the COMMIT of a transaction that the library has not begun. If it throws, roll back.
         /// </summary>
         /// <exception cref="TrancaException"><c>transactionLost</c>: the transaction of the draw has ended or failed.</exception>
         public async Task VerifyAsync()
@@ -84,9 +89,15 @@ namespace Tranca
                 if (!hasId || (await Place.ReadAsync(sql, table.Dialect).ConfigureAwait(false)).Transaction == TransactionId)
                 {
                     await LookAtRowAsync().ConfigureAwait(false);
-                    // Where the engine has no id of a transaction, the row must still be there.
-                    if (hasId || IsKept == true) return;
+                    if (IsKept != false) return;
+                    isUndone = hasId || await table.HasLastedAsync(sql, epoch).ConfigureAwait(false);
+                    if (isUndone) return;
                 }
+            }
+            catch (Exception error) when (DriverErrors.IsTableTooNew(error, table.Dialect))
+            {
+                IsKept = null;
+                return;
             }
             catch (Exception error) when (Sql.IsFailure(error))
             {
@@ -102,21 +113,26 @@ namespace Tranca
         /// </summary>
         public async Task<Settlement> SettleAsync()
         {
-            if (settlement == Settlement.Pending && !IsUndecidable) await settler.SettleAsync(this).ConfigureAwait(false);
-            return settlement;
+            if (IsOpen || Commit != null) await settler.SettleAsync(this).ConfigureAwait(false);
+            // The caller may hold the last connection of the pool. The settler still looks for the row.
+            var isKnown = Commit != null && !Commit.Done.IsCompleted && IsKept != false;
+            return isKnown && IsOpen ? Settlement.Confirmed : settlement;
         }
 
         /// <summary>
-        /// As <see cref="SettleAsync()"/>. True says that <see cref="VerifyAsync"/> and the COMMIT have succeeded. Then the number
-        /// never returns, even if the database fails over and loses the transaction. False says that the transaction was rolled
-        /// back, or that its COMMIT has failed. Without either, a number may stay in doubt after a failover.
+        /// As <see cref="SettleAsync()"/>. The argument says whether the outermost COMMIT has succeeded, whatever savepoints did.
+        /// The row in the table decides. The argument matters only if the database may have lost a COMMIT: with true the number is
+        /// then never issued again, and with false it returns.
         /// </summary>
         public async Task<Settlement> SettleAsync(bool committed)
         {
-            IsUncommitted = !committed;
-            if (!committed || IsKept == false || settlement != Settlement.Pending) return await SettleAsync().ConfigureAwait(false);
-            await settler.ReportAsync(this, Outcome.Used).ConfigureAwait(false);
-            return settlement;
+            // Nothing takes the report of a COMMIT back.
+            if (Commit == null)
+            {
+                IsUncommitted = !committed || isUndone;
+                if (!isUncommitted && IsOpen) settler.SettleCommit(this);
+            }
+            return await SettleAsync().ConfigureAwait(false);
         }
 
         /// <summary>As <see cref="SettleAsync(bool)"/>, without the wait.</summary>
@@ -128,11 +144,16 @@ namespace Tranca
         /// <summary>As <see cref="SettleAsync()"/>, without the wait.</summary>
         public void SettleLater()
         {
-            if (settlement == Settlement.Pending && !IsUndecidable) settler.SettleLater(this);
+            if (IsOpen) settler.SettleLater(this);
         }
 
-        internal void DrawnIn(Sql transaction, string id)
+        private bool IsOpen => settlement == Settlement.Pending && !IsUndecidable;
+
+        internal bool IsOfEpoch(string server) => epoch != null && epoch[0] == server;
+
+        internal void DrawnIn(Sql transaction, string id, string[] epochOfDraw)
         {
+            epoch = epochOfDraw;
             sql = transaction;
             TransactionId = id;
         }

@@ -26,6 +26,9 @@ namespace Tranca
         /// <summary>The numbers that the application has got.</summary>
         internal IEnumerable<DrawnNumber> Drawn => Reserved.Where(number => number.TransactionId != null);
 
+        /// <summary>For a transaction whose end the library does not see.</summary>
+        internal bool ReadsEpoch { get; set; }
+
         internal bool IsOpen => !isClosed;
 
         internal Draws(NumberTable table, Settler settler, DbTransaction transaction)
@@ -110,7 +113,8 @@ namespace Tranca
                     if (!string.IsNullOrEmpty(last.Period)) sequence = sequence.In(last.Period);
                     numbers.AddRange(written[true]);
                 }
-                foreach (var block in blocks) block.DrawnIn(sql, transactionId);
+                var epoch = ReadsEpoch ? await table.EpochAsync(sql).ConfigureAwait(false) : null;
+                foreach (var block in blocks) block.DrawnIn(sql, transactionId, epoch);
                 return numbers;
             }
             catch

@@ -23,6 +23,12 @@ namespace Tranca
                 .Any(one => CodesOf(one, dialect).Intersect(ErrorCodes.WriteRefused).Any() || Regex.IsMatch(one.Message, NoTable));
         }
 
+        /// <summary>Whether InnoDB refuses a read because the table is younger than the snapshot. So that transaction has lasted.</summary>
+        internal static bool IsTableTooNew(Exception error, Dialect dialect)
+        {
+            return LayersOf(error).OfType<DbException>().Any(one => CodesOf(one, dialect).Intersect(ErrorCodes.TableTooNew).Any());
+        }
+
         /// <summary>Whether a unique key was violated, and the database names this text as one of the key's values.</summary>
         internal static bool IsDuplicateOf(Exception error, Dialect dialect, string text)
         {

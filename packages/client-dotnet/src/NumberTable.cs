@@ -36,6 +36,7 @@ namespace Tranca
         /// <summary>False since an INSERT has written its row without giving it.</summary>
         private volatile bool givesRows = true;
         private volatile bool hasMoved;
+        private bool hasEpoch;
         /// <summary>The id of the table at the last check: a migration may have changed or removed it.</summary>
         private long presentId;
 
@@ -152,11 +153,39 @@ namespace Tranca
             if (rows.Count == 1) return await UseAsync(sql, rows[0]).ConfigureAwait(false);
             if (await sql.ExecuteAsync(Sql.WithRows(Dialect.UseMany, rows)).ConfigureAwait(false) != rows.Count)
             {
-                var found = await sql.QueryAsync(Sql.WithRows(Dialect.ListRows, rows)).ConfigureAwait(false);
-                var used = new HashSet<string>(found.Where(one => Sql.Whole(one[2]) == 0).Select(KeyOf));
-                rows.RemoveAll(row => !used.Contains(KeyOf(row)));
+                await KeepPresentAsync(sql, rows).ConfigureAwait(false);
             }
             return rows.Count == 0 ? null : await CheckUseAsync(sql, rows).ConfigureAwait(false);
+        }
+
+        /// <summary>Removes from these rows of one counter those that the table lacks. Only for their holder.</summary>
+        internal async Task KeepPresentAsync(Sql sql, List<Row> rows)
+        {
+            var found = await sql.QueryAsync(Sql.WithRows(Dialect.ListRows, rows)).ConfigureAwait(false);
+            var used = new HashSet<string>(found.Where(one => Sql.Whole(one[2]) == 0).Select(KeyOf));
+            rows.RemoveAll(row => !used.Contains(KeyOf(row)));
+        }
+
+        /// <summary>The epoch of the server, and a text that changes when a whole transaction rolls back, or "-". Null: it does not say.</summary>
+        internal async Task<string[]> EpochAsync(Sql sql)
+        {
+            if (!hasEpoch) return null;
+            return (await sql.QueryAsync(Dialect.Epoch).ConfigureAwait(false))[0].Select(Sql.Text).ToArray();
+        }
+
+        /// <summary>The table has every COMMIT of this epoch. Null: none is known, or the last check has found the table emptied.</summary>
+        internal async Task<string> IntactEpochAsync(Sql sql)
+        {
+            if (!hasEpoch || Interlocked.Read(ref presentId) != Id) return null;
+            return (await EpochAsync(sql).ConfigureAwait(false))[0];
+        }
+
+        /// <summary>For an engine without ids of transactions: whether the one that has read this epoch is proven to be still open.</summary>
+        internal async Task<bool> HasLastedAsync(Sql sql, string[] epoch)
+        {
+            if (epoch == null || epoch[1] == "-" || !epoch.SequenceEqual(await EpochAsync(sql).ConfigureAwait(false))) return false;
+            var place = await Place.ReadAsync(sql, Dialect).ConfigureAwait(false);
+            return await place.IsInsideAsync(sql, Dialect).ConfigureAwait(false) == true;
         }
 
         /// <summary>Only for the holder, when it will never commit the rows.</summary>
@@ -300,6 +329,14 @@ namespace Tranca
             if (Dialect.IsUnsafe != "" && await sql.CountAsync(Dialect.IsUnsafe).ConfigureAwait(false) > 0)
             {
                 throw Mistake.NotTransactional();
+            }
+            try
+            {
+                hasEpoch = Dialect.Epoch != "" && !(await sql.QueryAsync(Dialect.Epoch).ConfigureAwait(false))[0].Contains(DBNull.Value);
+            }
+            catch (DbException)
+            {
+                // A server may refuse it.
             }
             var isChecked = false;
             identity = await Identity.ReadAsync(sql, Dialect, async id =>

@@ -119,7 +119,7 @@ namespace Tranca
             {
                 return await draw(own).ConfigureAwait(false);
             }
-            var draws = new Draws(table, settler, transaction);
+            var draws = new Draws(table, settler, transaction) { ReadsEpoch = true };
             try
             {
                 return await draw(draws).ConfigureAwait(false);

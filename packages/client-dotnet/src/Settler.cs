@@ -43,7 +43,7 @@ namespace Tranca
         private readonly SemaphoreSlim connectionTurn = new SemaphoreSlim(1);
         private readonly SemaphoreSlim roundTurn = new SemaphoreSlim(1);
         private readonly Queue<Job> handed = new Queue<Job>();
-        /// <summary>Uncommitted numbers for which the database has not answered.</summary>
+        /// <summary>Numbers of this process for which the database has not answered.</summary>
         private readonly HashSet<DrawnNumber> unanswered = new HashSet<DrawnNumber>();
         private readonly TaskCompletionSource<bool> firstRound =
             new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -54,6 +54,7 @@ namespace Tranca
         private long stepMs = -1;
         private TimeSpan pruneAt = TimeSpan.FromHours(1);
         private volatile bool isStopped;
+        private volatile bool hasConnection;
 
         internal Settler(ICaller caller, NumberTable table, TableCheck check, Action<Exception> onError)
         {
@@ -104,16 +105,40 @@ namespace Tranca
             Hand(number);
         }
 
+        /// <summary>For a number whose caller reports a COMMIT.</summary>
+        internal void SettleCommit(DrawnNumber number)
+        {
+            number.Commit = new ReportedCommit(caller, () => number.IsKept == false
+                ? TryAsync(() => number.Reservation.DepartAsync("commitUnproven"))
+                : ReportAsync(number, Outcome.Used));
+            Hand(number);
+            _ = WatchAsync(number.Commit);
+        }
+
+        /// <summary>The queue may wait for the database so long that other clients would settle the number.</summary>
+        private async Task WatchAsync(ReportedCommit commit)
+        {
+            while (await Task.WhenAny(commit.Done, Task.Delay(StepMs)).ConfigureAwait(false) != commit.Done)
+            {
+                if (IsStalled(WaitMs)) await commit.AbandonAsync().ConfigureAwait(false);
+            }
+        }
+
+        private bool IsStalled(int forMs)
+        {
+            var sinceMs = Interlocked.Read(ref stepMs);
+            return sinceMs >= 0 && clock.ElapsedMilliseconds - sinceMs >= forMs;
+        }
+
         /// <summary>The caller may hold the connection that the settler waits for, so it gives up soon.</summary>
         internal async Task SettleAsync(DrawnNumber number)
         {
-            var done = Hand(number);
+            var done = number.Commit?.Done ?? Hand(number);
+            var isKnown = number.Commit != null && number.IsKept != false;
             var endMs = clock.ElapsedMilliseconds + WaitMs;
             while (await Task.WhenAny(done, Task.Delay(LookMs)).ConfigureAwait(false) != done)
             {
-                var sinceMs = Interlocked.Read(ref stepMs);
-                var nowMs = clock.ElapsedMilliseconds;
-                if (nowMs >= endMs || (sinceMs >= 0 && nowMs - sinceMs >= StepMs)) return;
+                if (clock.ElapsedMilliseconds >= endMs || IsStalled(isKnown && !hasConnection ? LookMs : StepMs)) return;
             }
         }
 
@@ -326,7 +351,7 @@ namespace Tranca
             if (!DatabaseServer.IsFile(table.Dialect)) _ = AnnounceAsync(new[] { job });
             lock (handed)
             {
-                if (handed.Count == QueueMax) return Task.CompletedTask;
+                if (handed.Count == QueueMax) return job.Commit?.AbandonAsync() ?? Task.CompletedTask;
                 handed.Enqueue(job);
                 if (!isDraining) _ = NumberTable.WithoutContext(DrainAsync);
                 isDraining = true;
@@ -346,7 +371,7 @@ namespace Tranca
                 lock (handed)
                 {
                     // Without a connection they all stay open.
-                    while (batch.Count == 0 && handed.Count > 0) End(handed.Dequeue());
+                    while (batch.Count == 0 && handed.Count > 0) _ = ReportAsync(handed.Dequeue());
                     isDraining = handed.Count > 0;
                     if (!isDraining) return true;
                 }
@@ -358,27 +383,49 @@ namespace Tranca
         {
             var batch = new List<Job>();
             var isChecked = false;
+            string epoch = null;
             await TryAsync(() => WithConnectionAsync(async sql =>
             {
+                await TryAsync(() => DecidePresentAsync(sql));
                 var endMs = clock.ElapsedMilliseconds + BatchMs;
                 do
                 {
                     var job = next();
                     if (job == null) break;
                     batch.Add(job);
+                    if (job.Outcome != null) continue;
                     await TryAsync(
                         async () => job.Decide(await table.DecideAsync(sql, job.Number.Row, job.IsUncommitted)),
                         error => job.NoteFailure(error, table.Dialect));
                 }
                 while (clock.ElapsedMilliseconds < endMs);
                 if (batch.Any(job => job.NeedsCheck)) await table.CheckAsync(check, sql);
+                if (batch.Any(job => job.NeedsCheck && job.Commit != null)) epoch = await table.IntactEpochAsync(sql);
                 isChecked = true;
             }), error =>
             {
                 if (batch.Any(job => job.NeedsCheck)) check.ReportFailure(table.Id, error);
             }).ConfigureAwait(false);
             foreach (var job in batch.Where(one => one.NeedsCheck && !isChecked)) job.Decide(null);
+            foreach (var job in batch.Where(one => one.NeedsCheck && one.Commit != null))
+            {
+                job.IsMissing = true;
+                if (!job.Drawn.IsOfEpoch(epoch) || !job.Commit.TryDecide()) job.Decide(null);
+            }
             return batch;
+        }
+
+        /// <summary>Most reported commits have their rows, so one statement for each counter decides them.</summary>
+        private async Task DecidePresentAsync(Sql sql)
+        {
+            List<Job> jobs;
+            lock (handed) jobs = handed.Take(BoundReservation.BlockMax).Where(job => job.Commit != null && job.Outcome == null).ToList();
+            foreach (var ofCounter in jobs.GroupBy(job => job.Number.Row.Counter))
+            {
+                var rows = ofCounter.Select(job => job.Number.Row).ToList();
+                await table.KeepPresentAsync(sql, rows).ConfigureAwait(false);
+                foreach (var job in ofCounter.Where(one => rows.Contains(one.Number.Row))) job.Decide(Outcome.Used);
+            }
         }
 
         private async Task WithConnectionAsync(Func<Sql, Task> work)
@@ -391,12 +438,14 @@ namespace Tranca
                 await table.WithConnectionAsync(sql =>
                 {
                     sql.OnStep = step;
+                    hasConnection = true;
                     return work(sql);
                 }).ConfigureAwait(false);
             }
             finally
             {
                 Interlocked.Exchange(ref stepMs, -1);
+                hasConnection = false;
                 connectionTurn.Release();
             }
         }
@@ -404,7 +453,13 @@ namespace Tranca
         /// <summary>If the cluster does not hear it now, a later round reports it.</summary>
         private async Task ReportAsync(Job job)
         {
-            if (job.Outcome != null) await TryAsync(() => job.ReportAsync(table.Id)).ConfigureAwait(false);
+            if (job.Outcome != null)
+            {
+                job.Commit?.TryDecide();
+                await TryAsync(() => job.ReportAsync(table.Id)).ConfigureAwait(false);
+                job.Commit?.End();
+            }
+            else if (job.Commit != null) await job.Commit.AbandonAsync().ConfigureAwait(false);
             End(job);
         }
 
@@ -412,7 +467,8 @@ namespace Tranca
         {
             lock (unanswered)
             {
-                if (job.Outcome == null && job.IsUncommitted && unanswered.Count < QueueMax) unanswered.Add(job.Drawn);
+                var isOwn = job.IsUncommitted || (job.Commit != null && !job.IsMissing);
+                if (job.Outcome == null && isOwn && unanswered.Count < QueueMax) unanswered.Add(job.Drawn);
             }
             job.Done.TrySetResult(true);
         }
@@ -441,6 +497,9 @@ namespace Tranca
             internal BoundReservation Number { get; }
             internal string Holder { get; }
             internal DrawnNumber Drawn { get; }
+            internal ReportedCommit Commit => Drawn?.Commit;
+            /// <summary>The table lacks the row of a reported COMMIT, so it is not asked again.</summary>
+            internal bool IsMissing { get; set; }
             internal bool IsUncommitted { get; }
             internal Outcome? Outcome { get; private set; }
 

@@ -27,6 +27,8 @@ final class BoundReservation {
   volatile NumberTable.Outcome outcome;
   /** Numbers of the same counter that end as this one does, such as those whose rows the same statement has written. */
   volatile List<BoundReservation> companions = List.of();
+  /** Null: no caller has reported a COMMIT. */
+  volatile ReportedCommit commit;
   private volatile boolean hasNoCommit;
   /** Why the holder knows that no COMMIT has succeeded. With that, a number returns also after its table has gone back in time. */
   private volatile String evidence = NOT_COMMITTED;
@@ -176,12 +178,12 @@ final class BoundReservation {
   }
 
   /** A document may have the number without its row. It stays in doubt until a person or `reconcile` decides. */
-  void leaveInDoubt() {
+  void leaveInDoubt(String document) {
     mayHaveDocument = true;
     Map<String, Object> asked = new HashMap<>(fields);
-    asked.put("document", "transactionLost");
+    asked.put("document", document);
     session.request("sequence.depart", asked);
-    for (Pending sent : startTogether("depart", Map.of("document", "transactionLost"), companions).get()) {
+    for (Pending sent : startTogether("depart", Map.of("document", document), companions).get()) {
       session.await(sent, Wait.UNINTERRUPTIBLE);
     }
   }

@@ -75,6 +75,7 @@ public final class Connector implements AutoCloseable {
   /** Ends the session, and opens no other. */
   @Override
   public void close() {
+    ReportedCommit.finish(sessions);
     sessions.close();
     if (gateway != null) gateway.close();
   }

@@ -15,7 +15,9 @@ public final class DrawnNumber {
   /** No savepoint can take the row back. */
   boolean isOutermost;
   /** A rollback to a savepoint has removed the row. */
-  boolean isTakenBack;
+  volatile boolean isTakenBack;
+  /** {@link NumberTable#epoch} at the draw. */
+  volatile List<String> epoch;
   /** What was found just before the COMMIT. */
   volatile NumberTable.Kept kept = NumberTable.Kept.NO;
   private final Numbers numbers;
@@ -53,7 +55,7 @@ public final class DrawnNumber {
   }
 
   /**
-   * Call it just before the COMMIT, on the thread of the transaction; not for a number that a savepoint took back. The code
+   * Call it just before the COMMIT, on the thread of the transaction. The code
    * `transactionLost`: the transaction of the draw has ended or failed, so roll back.
    */
   public void verify() {
@@ -64,12 +66,15 @@ public final class DrawnNumber {
       NumberTable table = numbers.table;
       if (!table.hasTransactionIds() || table.isSameTransaction(connection, transaction)) {
         kept = table.keepsRow(connection, reservation.row);
-        // Where the engine has no id of a transaction, the row must still be there.
-        if (table.hasTransactionIds() || kept == NumberTable.Kept.YES) return;
+        if (kept != NumberTable.Kept.NO) return;
+        isTakenBack = table.hasTransactionIds() || table.hasLasted(table.on(connection), epoch);
+        if (isTakenBack) return;
       }
       if (!table.on(connection).finds("hasRow", reservation.row)) leaveInDoubt(lost);
     } catch (SQLException error) {
-      throw transactionLost(error);
+      if (!DriverErrors.isTableTooNew(error, numbers.table.dialect)) throw transactionLost(error);
+      kept = NumberTable.Kept.UNKNOWN;
+      return;
     }
     throw lost;
   }
@@ -80,24 +85,27 @@ public final class DrawnNumber {
    * call the number is settled about ten seconds after the draw.
    */
   public Settlement settle() {
-    if (isOpen()) numbers.settler.settle(reservation);
-    if (reservation.outcome == null) return Settlement.PENDING;
+    ReportedCommit commit = reservation.commit;
+    if (isOpen() || commit != null) numbers.settler.settle(reservation);
+    // The caller may hold the last connection of the pool. The settler still looks for the row.
+    boolean isKnown = commit != null && commit.isVerified && !commit.done.isDone();
+    if (reservation.outcome == null) return isKnown ? Settlement.CONFIRMED : Settlement.PENDING;
     return reservation.outcome == NumberTable.Outcome.USED ? Settlement.CONFIRMED : Settlement.RETURNED;
   }
 
   /**
-   * As {@link #settle()}. True says that {@link #verify} and the COMMIT have succeeded. Then the number never returns, even if
-   * the database fails over and loses the transaction. False says that it was rolled back, or that its COMMIT failed. Without the
-   * argument the table decides, and after a failover the number may stay in doubt.
+   * As {@link #settle()}. The argument says whether the outermost COMMIT has succeeded, whatever savepoints did. The row in the
+   * table decides. The argument matters only if the database may have lost a COMMIT: with true the number is then never issued
+   * again, and with false it returns.
    */
   public Settlement settle(boolean committed) {
-    if (confirms(committed)) numbers.settler.report(List.of(reservation));
+    note(committed);
     return settle();
   }
 
   /** As {@link #settle(boolean)}, without a wait. */
   public void settleLater(boolean committed) {
-    if (confirms(committed)) numbers.settler.send(reservation);
+    note(committed);
     settleLater();
   }
 
@@ -135,18 +143,20 @@ public final class DrawnNumber {
     }
   }
 
-  /** Just after a COMMIT that succeeded. If the row is missed only now, a proxy may have changed the server in between. */
+  /** Just after a COMMIT that succeeded. No savepoint can come between it and `verify`, so the table needs no second look. */
   void settleAfterCommit() {
-    boolean isStored = wasStored();
-    if (isStored || kept == NumberTable.Kept.NO) settleLater(isStored);
-    else settleLater();
+    if (isOpen() && wasStored()) {
+      reservation.outcome = NumberTable.Outcome.USED;
+      numbers.settler.send(reservation);
+    }
+    settleLater(true);
   }
 
-  private boolean confirms(boolean committed) {
-    if (!committed) reservation.noteNoCommit();
-    if (!committed || kept == NumberTable.Kept.NO || !isOpen()) return false;
-    reservation.outcome = NumberTable.Outcome.USED;
-    return true;
+  /** Nothing takes the report of a COMMIT back. */
+  private void note(boolean committed) {
+    if (reservation.commit != null) return;
+    if (!committed || isTakenBack) reservation.noteNoCommit();
+    else if (isOpen()) numbers.settler.settleCommit(reservation, epoch == null ? null : epoch.get(0), kept != NumberTable.Kept.NO);
   }
 
   private boolean isOpen() {
@@ -156,7 +166,7 @@ public final class DrawnNumber {
   /** @param lost gets the error if the cluster does not keep the number */
   void leaveInDoubt(TrancaException lost) {
     try {
-      reservation.leaveInDoubt();
+      reservation.leaveInDoubt("transactionLost");
       isLeftInDoubt = true;
     } catch (TrancaException error) {
       lost.addSuppressed(error);

@@ -21,6 +21,11 @@ final class DriverErrors {
     return layersOf(error).stream().anyMatch(one -> hasCode(one, dialect, "writeRefused") || NO_TABLE.matcher(messageOf(one)).find());
   }
 
+  /** Whether InnoDB refuses a read because the table is younger than the snapshot. So that transaction has lasted. */
+  static boolean isTableTooNew(Throwable error, Dialect dialect) {
+    return layersOf(error).stream().anyMatch(one -> hasCode(one, dialect, "tableTooNew"));
+  }
+
   /** Whether a unique key was violated, and the database names this text as one of the key's values. */
   static boolean isDuplicateOf(Throwable error, Dialect dialect, String text) {
     // The error of a batch also quotes the statement with its values, so only the innermost one counts.

@@ -60,10 +60,12 @@ final class NumberTable {
   private volatile boolean isPoolProven;
   /** The statements `useWithServer` and `commit` work with this table and driver. */
   private final boolean isQuick;
+  private final boolean hasEpoch;
   /** The identity with which a draw has last found its table in the right place, that table, and the start of its server. */
   private volatile List<Object> checked;
 
-  private NumberTable(Dialect dialect, Identity identity, boolean isQuick) {
+  private NumberTable(Dialect dialect, Identity identity, boolean isQuick, boolean hasEpoch) {
+    this.hasEpoch = hasEpoch;
     this.isQuick = isQuick;
     this.id = identity.id;
     this.dialect = dialect;
@@ -91,7 +93,30 @@ final class NumberTable {
       throw Mistake.of("notTransactional");
     }
     boolean isQuick = dialect.has("isPlain") && isOfPgJdbc(connection) && sql.finds("isPlain", Map.of());
-    return new NumberTable(dialect, identity.at(sql, mayMove), isQuick);
+    return new NumberTable(dialect, identity.at(sql, mayMove), isQuick, dialect.has("epoch") && showsEpoch(sql));
+  }
+
+  private static boolean showsEpoch(Statements sql) {
+    try {
+      return !sql.select("epoch", Map.of()).get(0).contains("null");
+    } catch (SQLException refusal) {
+      return false;
+    }
+  }
+
+  /** The epoch of the server, and a text that changes when a whole transaction rolls back, or `-`. Null: it does not say. */
+  List<String> epoch(Statements sql) throws SQLException {
+    return hasEpoch ? sql.select("epoch", Map.of()).get(0) : null;
+  }
+
+  /** The table has every COMMIT of this epoch. Null: none is known, or {@link #refresh} has found the table emptied. */
+  String intactEpoch(Statements sql) throws SQLException {
+    return hasEpoch && Objects.equals(identity.id, id) ? epoch(sql).get(0) : null;
+  }
+
+  /** For an engine without ids of transactions: whether the one that has read this epoch is proven to be still open. */
+  boolean hasLasted(Statements sql, List<String> epoch) throws SQLException {
+    return epoch != null && !epoch.get(1).equals("-") && epoch.equals(epoch(sql)) && Place.of(sql).isInside(sql);
   }
 
   /** This driver takes two statements in one text, and sends no COMMIT when the server has ended the transaction. */
@@ -200,14 +225,17 @@ final class NumberTable {
   String useMany(Connection connection, List<Map<String, Object>> rows) throws SQLException {
     if (rows.size() == 1) return use(connection, rows.get(0));
     Statements sql = on(connection);
-    if (sql.execute(dialect.withRows("useMany", rows), Map.of()) != rows.size()) {
-      Set<List<Object>> used = new HashSet<>();
-      for (List<String> found : list(sql, rows)) {
-        if (Statements.number(found.get(2)) == 0) used.add(List.of(found.get(0), Statements.number(found.get(1))));
-      }
-      rows.removeIf(row -> !used.contains(List.of(row.get("value"), row.get("reservation"))));
-    }
+    if (sql.execute(dialect.withRows("useMany", rows), Map.of()) != rows.size()) keepPresent(sql, rows);
     return rows.isEmpty() ? null : checkUse(sql, rows, false);
+  }
+
+  /** Removes from these rows of one counter those that the table lacks. Only for their holder. */
+  void keepPresent(Statements sql, List<Map<String, Object>> rows) throws SQLException {
+    Set<List<Object>> used = new HashSet<>();
+    for (List<String> found : list(sql, rows)) {
+      if (Statements.number(found.get(2)) == 0) used.add(List.of(found.get(0), Statements.number(found.get(1))));
+    }
+    rows.removeIf(row -> !used.contains(List.of(row.get("value"), row.get("reservation"))));
   }
 
   /** Only for the holder, when it will never commit the rows. */

@@ -167,8 +167,7 @@ public final class Numbers implements AutoCloseable {
     try {
       DrawnNumber number = draw(connection, owner, sequence, reserved, false);
       reserved.remove(number);
-      TrackedConnection tracker = TrackedConnection.of(connection);
-      if (tracker != null) tracker.add(number);
+      follow(connection, List.of(number));
       return number;
     } finally {
       for (DrawnNumber unused : reserved) unused.settleLater(false);
@@ -181,11 +180,22 @@ public final class Numbers implements AutoCloseable {
     try {
       DrawnNumbers numbers = drawMany(connection, owner, sequence, count, reserved);
       reserved.removeAll(new HashSet<>(numbers.blocks));
-      TrackedConnection tracker = TrackedConnection.of(connection);
-      if (tracker != null) numbers.blocks.forEach(tracker::add);
+      follow(connection, numbers.blocks);
       return numbers;
     } finally {
       for (DrawnNumber unused : reserved) unused.settleLater(false);
+    }
+  }
+
+  private void follow(Connection connection, List<DrawnNumber> drawn) {
+    TrackedConnection tracker = TrackedConnection.of(connection);
+    if (tracker != null) drawn.forEach(tracker::add);
+    try {
+      List<String> epoch = table.epoch(table.on(connection));
+      for (DrawnNumber number : drawn) number.epoch = epoch;
+    } catch (SQLException error) {
+      // The rows are written, so the caller must get its numbers. A broken transaction fails at its next statement.
+      settler.log(error);
     }
   }
 
@@ -197,6 +207,7 @@ public final class Numbers implements AutoCloseable {
   /** Ends the background work, for example before the pool closes. The end of the session does the same. */
   @Override
   public void close() {
+    ReportedCommit.finish(settler);
     settler.stop();
   }
 

@@ -35,6 +35,8 @@ final class Settler {
   private static final long BATCH_NS = TimeUnit.MILLISECONDS.toNanos(200);
   /** A step that lasts longer may be waiting for the caller itself, which has the last connection or the open row. */
   private static final long STEP_NS = TimeUnit.SECONDS.toNanos(1);
+  /** A caller that knows its result waits only this long for the thread to get a connection. */
+  private static final long LEASE_NS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final long CALLER_NS = TimeUnit.SECONDS.toNanos(5);
   private static final long LOOK_NS = TimeUnit.MILLISECONDS.toNanos(50);
   private static final long FIRST_PRUNE_NS = TimeUnit.HOURS.toNanos(1);
@@ -64,7 +66,7 @@ final class Settler {
     }
   }
 
-  private final Caller session;
+  final Caller session;
   private final DataSource source;
   private final NumberTable table;
   private final TableCheck check;
@@ -77,6 +79,8 @@ final class Settler {
   private final AtomicBoolean isPlaceInQuestion = new AtomicBoolean();
   /** When the thread began to wait for the pool or for a statement; null: it waits for neither. */
   private volatile Long stepSinceNs;
+  private volatile boolean hasConnection;
+  private final AtomicBoolean isWatching = new AtomicBoolean();
   private volatile boolean isStopped;
 
   // All below belongs to the thread.
@@ -85,7 +89,7 @@ final class Settler {
   private Map<Long, Long> triedAt = new HashMap<>();
   private long attempts;
   private final Map<Object, Integer> openOfHolder = new HashMap<>();
-  /** Uncommitted numbers for which the database has not answered. */
+  /** Numbers of this process for which the database has not answered. */
   private final Set<BoundReservation> unanswered = new LinkedHashSet<>();
 
   Settler(Caller session, DataSource source, NumberTable table, TableCheck check, Consumer<Exception> onError) {
@@ -128,7 +132,31 @@ final class Settler {
     wake();
   }
 
+  /** For a number whose caller reports a COMMIT. */
+  void settleCommit(BoundReservation number, String epoch, boolean isVerified) {
+    number.commit = new ReportedCommit(this, number, epoch, isVerified);
+    if (handed.offer(new Attempt(number, null))) wake();
+    else number.commit.reportUnproven();
+    watchCommits();
+  }
+
+  /** The thread may wait for the database so long that other clients would settle these numbers. */
+  private void watchCommits() {
+    if (!isWatching.compareAndSet(false, true)) return;
+    CompletableFuture.delayedExecutor(STEP_NS, TimeUnit.NANOSECONDS, Threads::runListener).execute(() -> {
+      if (isStalled(CALLER_NS)) ReportedCommit.openOf(this).forEach(ReportedCommit::reportUnproven);
+      isWatching.set(false);
+      if (!ReportedCommit.openOf(this).isEmpty()) watchCommits();
+    });
+  }
+
+  private boolean isStalled(long forNs) {
+    Long sinceNs = stepSinceNs;
+    return sinceNs != null && System.nanoTime() - sinceNs >= forNs;
+  }
+
   CompletableFuture<Void> settleLater(BoundReservation number) {
+    if (number.commit != null) return number.commit.done;
     // The thread may wait for a check or for the database longer than this process lives.
     if (!table.dialect.isFile()) logging(() -> check.reportUncommitted(table.id, number.takeUnannounced()));
     Attempt attempt = new Attempt(number, null);
@@ -145,8 +173,7 @@ final class Settler {
       try {
         Wait.UNINTERRUPTIBLE.atMost(LOOK_NS).on(done);
       } catch (TimeoutException | ExecutionException | InterruptedException error) {
-        Long sinceNs = stepSinceNs;
-        if (sinceNs != null && System.nanoTime() - sinceNs >= STEP_NS) return;
+        if (isStalled(number.commit != null && number.commit.isVerified && !hasConnection ? LEASE_NS : STEP_NS)) return;
       }
     }
   }
@@ -194,7 +221,7 @@ final class Settler {
     }
   }
 
-  private void logging(Runnable step) {
+  void logging(Runnable step) {
     try {
       step.run();
     } catch (RuntimeException error) {
@@ -295,10 +322,17 @@ final class Settler {
       for (Attempt attempt : batch) {
         BoundReservation number = attempt.number;
         numbers.add(number);
-        if (number.outcome == null && number.isUncommitted() && unanswered.size() < HANDED_MAX) unanswered.add(number);
+        boolean isOwn = number.isUncommitted() || number.commit != null;
+        if (attempt.isMissing) unanswered.remove(number);
+        else if (number.outcome == null && isOwn && unanswered.size() < HANDED_MAX) unanswered.add(number);
       }
       report(numbers, missing == null ? List.of() : missing);
-      for (Attempt attempt : batch) attempt.done.complete(null);
+      for (Attempt attempt : batch) {
+        attempt.done.complete(null);
+        if (attempt.number.commit == null) continue;
+        attempt.number.commit.reportUnproven();
+        attempt.number.commit.done.complete(null);
+      }
     } while (!doubts.isEmpty());
     if (!handed.isEmpty()) wakeUps.release();
   }
@@ -310,7 +344,25 @@ final class Settler {
       if (attempt.isMissing) missing.add(attempt.number);
     }
     if (!missing.isEmpty()) checkTable(sql);
+    String epoch = missing.stream().anyMatch(number -> number.commit != null) ? table.intactEpoch(sql) : null;
+    missing.removeIf(number -> number.commit != null && !number.commit.decideUndone(epoch));
     return missing;
+  }
+
+  /** Most reported commits have their rows, so one statement for each counter decides them. */
+  private void decidePresent(Statements sql) {
+    Map<Object, Map<Map<String, Object>, BoundReservation>> counters = new HashMap<>();
+    handed.stream().limit(BoundReservation.BLOCK_MAX).map(attempt -> attempt.number).filter(number -> number.commit != null)
+        .forEach(number -> counters.computeIfAbsent(number.row.get("counter"), key -> new HashMap<>()).put(number.row, number));
+    try {
+      for (Map<Map<String, Object>, BoundReservation> numbers : counters.values()) {
+        List<Map<String, Object>> rows = new ArrayList<>(numbers.keySet());
+        table.keepPresent(sql, rows);
+        for (Map<String, Object> row : rows) numbers.get(row).outcome = NumberTable.Outcome.USED;
+      }
+    } catch (SQLException error) {
+      // The error comes again when a number is decided alone.
+    }
   }
 
   private TableCheck.Result checkTable(Statements sql) throws SQLException {
@@ -323,6 +375,7 @@ final class Settler {
   }
 
   private List<Attempt> decideBatch(Statements sql, Deque<Attempt> doubts, List<Attempt> batch) {
+    decidePresent(sql);
     long startedNs = System.nanoTime();
     for (boolean isCallersTurn = true; System.nanoTime() - startedNs < BATCH_NS; isCallersTurn = !isCallersTurn) {
       // Callers and doubts take turns.
@@ -378,6 +431,7 @@ final class Settler {
     Runnable beginStep = () -> stepSinceNs = System.nanoTime();
     beginStep.run();
     try (Connection connection = source.getConnection()) {
+      hasConnection = true;
       return table.guarded(connection, beginStep, step);
     } catch (SQLException | RuntimeException error) {
       log(error);
@@ -385,6 +439,7 @@ final class Settler {
       return null;
     } finally {
       stepSinceNs = null;
+      hasConnection = false;
     }
   }
 }

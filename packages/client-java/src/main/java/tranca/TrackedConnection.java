@@ -20,7 +20,7 @@ import javax.sql.DataSource;
 final class TrackedConnection implements InvocationHandler {
   private final Connection connection;
   private final List<DrawnNumber> drawn = new ArrayList<>();
-  /** How many numbers were drawn before each savepoint. */
+  /** How many numbers were drawn before each savepoint. Without ids of transactions, `verify` could take an undone draw for a lost one. */
   private final Map<Object, Integer> savepoints = new IdentityHashMap<>();
 
   private TrackedConnection(Connection connection) {

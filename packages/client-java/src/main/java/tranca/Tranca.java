@@ -283,6 +283,7 @@ public final class Tranca implements AutoCloseable {
   /** Ends the session and gives back everything that it holds. */
   @Override
   public void close() {
+    ReportedCommit.finish(session);
     session.close();
   }
 }
