@@ -42,6 +42,7 @@ export type {
 } from './database/numbers.ts'
 export type { Settlement } from './database/settle.ts'
 export type { Query } from './database/sql.ts'
+export { drawInTypeOrm, drawManyInTypeOrm, type TypeOrmHandle } from './database/typeorm.ts'
 export type * from './deprecated.ts'
 export type { EmergencyOptions, SteadyEvents } from './emergency/emergency.ts'
 export type { EmergencyDatabaseOptions } from './emergency/emergency-database.ts'

@@ -18,6 +18,7 @@ import {
   type Stack,
   startCluster,
 } from './stack-site.ts'
+import { testTypeOrm } from './typeorm-cases.ts'
 
 t.setTimeout(600_000)
 
@@ -159,6 +160,8 @@ for (const [engine, server] of Object.entries({ postgresql: postgres, mariadb })
     })
   }
 }
+
+await testTypeOrm(t, postgres, mariadb, cluster)
 
 await t.test('an adapter of the application works, and a single connection is refused', async (t) => {
   const { tranca, sequence, settled, address } = await openErp(t, postgres, cluster)

@@ -1,0 +1,85 @@
+import type { CallOptions } from '../caller.ts'
+import { TrancaError } from '../errors.ts'
+import type { Sequence } from '../sequence.ts'
+import { mustBeUnread, toAwait, toAwaitMany } from './awaited.ts'
+import { notInTransaction } from './mistakes.ts'
+import type { Draws, Numbers } from './numbers.ts'
+import { type Foreign, has } from './shape.ts'
+import { type TypeOrmTransaction, transactionOf } from './typeorm-transaction.ts'
+
+/** An `EntityManager` or a `QueryRunner` of TypeORM. */
+export type TypeOrmHandle =
+  | { readonly queryRunner?: object | undefined }
+  | { readonly isTransactionActive: boolean }
+
+/** These drivers end a transaction with a statement, which the client can see. */
+const DRIVERS: readonly string[] = ['postgres', 'mariadb', 'mysql']
+
+/**
+ * Draws a number in a transaction that TypeORM begins and ends. The number is verified before COMMIT, and settled after the end.
+ *
+ * ```ts
+ * await dataSource.transaction(async (manager) => {
+ *   const number = await drawInTypeOrm(numbers, manager, invoices)
+ *   await manager.save(Invoice, { number: number.text })
+ * })
+ * ```
+ *
+ * @param numbers the result of `await tranca.numbers(dataSource)`
+ * @throws TrancaError `notInTransaction`, `wrongDatabase`; `invalid` for another database than PostgreSQL, MariaDB or MySQL
+ */
+export function drawInTypeOrm(
+  numbers: Numbers,
+  manager: TypeOrmHandle,
+  sequence: Sequence,
+  options: CallOptions = {},
+): ReturnType<Draws> {
+  const drawing: ReturnType<Draws> = (async () => {
+    const { verify, settle, settleLater, ...number } = await transactionFor(numbers, manager).draw(
+      (query) => {
+        mustBeUnread(drawing)
+        return numbers.draw(query, sequence, options)
+      },
+    )
+    return number
+  })()
+  return toAwait(drawing)
+}
+
+/** As {@link drawInTypeOrm}, for up to 10,000 numbers: all or none. */
+export function drawManyInTypeOrm(
+  numbers: Numbers,
+  manager: TypeOrmHandle,
+  sequence: Sequence,
+  count: number,
+  options: CallOptions = {},
+): ReturnType<Draws['many']> {
+  const drawing: ReturnType<Draws['many']> = (async () => {
+    const drawn = await transactionFor(numbers, manager).draw((query) => {
+      mustBeUnread(drawing)
+      return numbers.drawMany(query, sequence, count, options)
+    })
+    return [...drawn.numbers]
+  })()
+  return toAwaitMany(drawing)
+}
+
+function transactionFor(numbers: unknown, given: Foreign): TypeOrmTransaction {
+  if (!has(numbers, 'draw', 'drawMany'))
+    throw invalid('numbers', numbers, 'the result of await tranca.numbers(dataSource)')
+  if (!has(given, 'getRepository') && !has(given, 'startTransaction', 'query', 'release'))
+    throw invalid('manager', given, "the EntityManager or QueryRunner of the document's transaction")
+  const runner = has(given, 'getRepository') ? given.queryRunner : given
+  if (!runner?.isTransactionActive || runner.isReleased) throw notInTransaction()
+  // TypeORM 0.3 has only the second name.
+  const { options, logger } = runner.dataSource ?? runner.connection
+  if (!DRIVERS.includes(options.type)) {
+    const expected = `one of ${DRIVERS.join(', ')}; with others, use numbers.transaction`
+    throw new TrancaError('invalid', `DataSource: the type ${options.type}: expected ${expected}`)
+  }
+  return transactionOf(runner, (message) => logger.log('warn', message, runner))
+}
+
+function invalid(field: string, given: Foreign, expected: string): TrancaError {
+  return new TrancaError('invalid', `${field}: ${given?.constructor?.name ?? given}: expected ${expected}`)
+}
