@@ -68,6 +68,10 @@ export class TypeOrmTransaction {
   readonly #runner: QueryRunner
   readonly #send: QueryRunner['query']
   readonly #drawn: Drawn[] = []
+  /** The draws to verify. MySQL cannot always tell an undone draw from a lost transaction, so those are left out. */
+  readonly #kept: Drawn[] = []
+  /** The length of `#kept` at each savepoint since the first draw. */
+  readonly #savepoints = new Map<string, number>()
   /** The draws that are under way. A rollback cancels them, also one to a savepoint. */
   readonly #pending = new Set<object>()
   #drawing: object | undefined
@@ -97,6 +101,7 @@ export class TypeOrmTransaction {
         if (this.isOpen) this.#drawn.push(drawn)
         else drawn.settleLater({ committed: false })
         this.#mustBeDrawing()
+        this.#kept.push(drawn)
         return drawn
       } finally {
         this.#pending.delete(draw)
@@ -117,8 +122,18 @@ export class TypeOrmTransaction {
       // The savepoint is undone already. After an error, TypeORM would never reach the end of the outer transaction.
       if (!this.isOpen && sql.startsWith('ROLLBACK TO')) return undefined
       if (!this.isOpen) throw this.#refusal('query')
-      return sql === 'COMMIT' ? this.#commit(send) : send()
+      if (sql === 'COMMIT') return this.#commit(send)
+      const result = await send()
+      this.#noteSavepoint(sql)
+      return result
     })
+  }
+
+  #noteSavepoint(sql: string): void {
+    const [, isRollback, name] = /^(ROLLBACK TO )?SAVEPOINT (\w+)$/.exec(sql) ?? []
+    if (name === undefined) return
+    if (isRollback) this.#kept.splice(this.#savepoints.get(name) ?? 0)
+    else this.#savepoints.set(name, this.#kept.length)
   }
 
   /** Runs the statements of draws, and those of `verify` in the turn of the COMMIT. */
@@ -166,7 +181,7 @@ export class TypeOrmTransaction {
       if (this.#pending.size > 0) throw workEndedEarly('draw')
       // Each number of a lost transaction must stay in doubt, so a failure does not end the loop.
       const errors: unknown[] = []
-      for (const drawn of this.#drawn) await drawn.verify().catch((error: unknown) => errors.push(error))
+      for (const drawn of this.#kept) await drawn.verify().catch((error: unknown) => errors.push(error))
       if (errors.length > 0) throw errors[0]
       const result = await send()
       this.#status = 'committed'

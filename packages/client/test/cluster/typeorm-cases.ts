@@ -88,6 +88,12 @@ async function testEngine(
       )
     })
     t.strictSame(await settled(), ['02', 2])
+    await transaction(async (outer) => {
+      await store(outer)
+      const duplicate = (inner: Manager) => store(inner).then(() => inner.insert('invoice', { number: '02' }))
+      await t.rejects(outer.transaction(duplicate), /duplicate/i)
+    })
+    t.strictSame(await settled(), ['01,02', 1], 'a statement fails in the inner one')
   })
 
   await test('one runner has several transactions, and is released in the last', async (t, shop) => {

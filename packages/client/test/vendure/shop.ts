@@ -61,13 +61,11 @@ async function main(): Promise<void> {
     plugins: [OrderCodesPlugin],
   })
   if (isFirst) await populate(app)
-  app
-    .get(vendure.EventBus)
-    .registerBlockingEventHandler({
-      event: vendure.OrderEvent,
-      id: 'plan',
-      handler: (event) => followPlan(app, event),
-    })
+  app.get(vendure.EventBus).registerBlockingEventHandler({
+    event: vendure.OrderEvent,
+    id: 'plan',
+    handler: (event) => followPlan(app, event),
+  })
   process.send!(await app.getUrl())
 }
 
