@@ -1,6 +1,7 @@
-import { availableParallelism, cpus } from 'node:os'
+import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import type { Check } from '../../runner.ts'
+import { measureThroughput, sum, type Throughput } from '../rig/throughput.ts'
 import { type Company, createCompany } from './company.ts'
 import { scriptFolder } from './installation.ts'
 import { InvoiceClient, TrytonError } from './rpc.ts'
@@ -13,14 +14,6 @@ const WARM_MS = 3_000
 const MEASURED_MS = 15_000
 /** More than a user can post in the time, who does nothing but wait. */
 const DRAFTS = sum(WAITS_MS.map((waitMs) => (WARM_MS + MEASURED_MS) / waitMs + 1))
-
-interface Result {
-  readonly perSecond: number
-  /** Requests that Tryton answered with an error. */
-  readonly errors: readonly string[]
-  /** The share of the time in which the machine's cores worked. */
-  readonly busy: number
-}
 
 /** Lets users post invoices of one day as fast as they can: with Tryton alone, and then with the module. */
 export async function runBenchmark(site: Site): Promise<Check[]> {
@@ -55,7 +48,7 @@ export async function runBenchmark(site: Site): Promise<Check[]> {
   for (const waitMs of WAITS_MS) {
     site.say(`${LOGINS.length} users, ${urls.length} servers, ${waitMs} ms of waiting in each posting`)
     site.say(`${''.padEnd(16)}invoices a second   errors   use of ${availableParallelism()} cores`)
-    const row = async (name: string, database: keyof typeof left): Promise<Result> => {
+    const row = async (name: string, database: keyof typeof left): Promise<Throughput> => {
       const work = () => measure(urls, { ...company, database }, left[database], signal)
       const result = await serving(database, waitMs, work)
       const cells = [result.perSecond.toFixed(1).padStart(17), String(result.errors.length).padStart(8)]
@@ -97,37 +90,11 @@ async function measure(
   company: Company,
   drafts: readonly number[][],
   signal: AbortSignal,
-): Promise<Result> {
+): Promise<Throughput> {
   const users = await eachUser(urls, company, async (client, url) => ({ client, url }))
-  const errors: string[] = []
-  const fromMs = performance.now() + WARM_MS
-  const untilMs = fromMs + MEASURED_MS
-  const before = coreTimes()
-  let posted = 0
-  const work = users.map(async ({ client, url }, index) => {
-    while (performance.now() < untilMs) {
-      signal.throwIfAborted()
-      try {
-        await client.post(url, drafts[index]![0]!)
-        drafts[index]!.shift()
-        if (performance.now() >= fromMs && performance.now() < untilMs) posted += 1
-      } catch (error) {
-        if (!(error instanceof TrytonError)) throw error
-        errors.push(error.message)
-      }
-    }
+  const steps = users.map(({ client, url }, index) => async () => {
+    await client.post(url, drafts[index]![0]!)
+    drafts[index]!.shift()
   })
-  await Promise.all(work)
-  const after = coreTimes()
-  const busy = 1 - (after.idle - before.idle) / (after.all - before.all)
-  return { perSecond: (1_000 * posted) / MEASURED_MS, errors, busy }
-}
-
-function coreTimes(): { readonly idle: number; readonly all: number } {
-  const times = cpus().map((core) => core.times)
-  return { idle: sum(times.map(({ idle }) => idle)), all: sum(times.flatMap(Object.values)) }
-}
-
-function sum(values: readonly number[]): number {
-  return values.reduce((total, value) => total + value, 0)
+  return measureThroughput(steps, { warmMs: WARM_MS, measuredMs: MEASURED_MS, refusal: TrytonError, signal })
 }

@@ -1,22 +1,18 @@
-import { hostname } from 'node:os'
 import { join } from 'node:path'
-import { NotInTimeError, until } from '@tranca/tool/until'
-import { type Check, defineDrill } from '../../runner.ts'
+import { defineDrill } from '../../runner.ts'
+import { type FaultWorld, runFaults } from '../rig/run-faults.ts'
 import { runBenchmark } from './benchmark.ts'
-import type { HeldCommit } from './commit-proxy.ts'
 import { createCompany } from './company.ts'
-import { type Fault, faults } from './faults.ts'
+import { faults } from './faults.ts'
 import { DATABASE, type TrytonServer } from './server.ts'
 import { openServers, openSite, type Site } from './site.ts'
 import { SERIES } from './system.ts'
 import { LOGINS, Users } from './users.ts'
-import { judge, STALL_S } from './verdict.ts'
+import { judge } from './verdict.ts'
 
 const ROUNDS = 4
-const INVOICES_PER_STEP = 2
 
-interface World extends Site {
-  readonly servers: readonly TrytonServer[]
+interface World extends Site, FaultWorld<TrytonServer> {
   readonly users: Users
   readonly invoicesBefore: number
 }
@@ -48,7 +44,10 @@ export const erp = defineDrill({
     const site = await openSite(values.tryton, { ...context, cache: join(context.home, 'tryton') })
     if (values['without-fix']) await site.installation.takeFixOut()
     const plan = values.short ? faults.filter(({ isShort }) => isShort) : Array(ROUNDS).fill(faults).flat()
-    return values.benchmark ? runBenchmark(site) : runFaults(await openWorld(site), plan)
+    if (values.benchmark) return runBenchmark(site)
+    const world = await openWorld(site)
+    const survival = await runFaults(world, plan)
+    return [...(await judge(world)), survival]
   },
 })
 
@@ -66,78 +65,5 @@ async function openWorld(site: Site): Promise<World> {
   defer(() => users.stop())
   const urls = servers.map(({ url }) => url)
   await users.start(urls, company)
-  return { ...site, servers, users, invoicesBefore: company.invoicesBefore }
-}
-
-async function runFaults(world: World, plan: readonly Fault[]): Promise<Check[]> {
-  const { cluster, servers, users, say } = world
-  const stalls: string[] = []
-  await workGoesOn(world)
-  try {
-    for (const [index, fault] of plan.entries()) {
-      await runFault(world, fault, servers[index % servers.length]!)
-      say(`  ${fault.name.padEnd(40)} ${users.posted.length} invoices posted`)
-    }
-    await users.stop()
-    await numbersAreSettled(world)
-  } catch (error) {
-    if (!(error instanceof NotInTimeError)) throw error
-    stalls.push(`${error.message}; the last failure was ${users.lastFailure || 'none'}`)
-    await users.stop()
-  }
-  const deaths = [
-    ...cluster.deaths,
-    ...servers.filter((one) => !one.isRunning).map(({ name }) => `${name} is down`),
-  ]
-  return [...(await judge(world)), { promise: 'each fault was survived', violations: [...stalls, ...deaths] }]
-}
-
-async function runFault(world: World, fault: Fault, server: TrytonServer): Promise<void> {
-  const { cluster } = world
-  let commit: HeldCommit | undefined
-  const held = server.proxy.holdCommit(fault.moment).then((one) => {
-    commit = one
-  })
-  await Promise.race([held, expect(world, `a COMMIT at ${server.name}`, () => commit !== undefined)])
-  const hasNoSession = async () => {
-    const { sessions } = await cluster.admin.request({ op: 'session.list' })
-    return sessions.every(({ client }) => client !== `${hostname()}:${server.pid}`)
-  }
-  await fault.run({
-    ...world,
-    server,
-    commit: commit!,
-    workGoesOn: () => workGoesOn(world),
-    numbersAreSettled: () => numbersAreSettled(world),
-    sessionHasEnded: () => expect(world, `the end of the session of ${server.name}`, hasNoSession),
-  })
-  await workGoesOn(world)
-}
-
-function workGoesOn(world: World): Promise<void> {
-  const { posted } = world.users
-  const wanted = posted.length + INVOICES_PER_STEP
-  return expect(world, 'more invoices', () => posted.length >= wanted)
-}
-
-async function numbersAreSettled(world: World): Promise<void> {
-  const { admin } = world.cluster
-  const namespace = DATABASE
-  const openNumbers = async () => {
-    const { name, scope } = (await admin.request({ op: 'sequence.list', namespace })).sequences[0]!
-    // A number moves from the first list to the second, so this order misses none.
-    const { reserved } = await admin.request({ op: 'sequence.get', namespace, name, scope })
-    const { numbers } = await admin.request({ op: 'sequence.inDoubt', namespace })
-    return [...reserved, ...numbers].map(({ session, value }) => `${session} ${value}`)
-  }
-  let open = await openNumbers()
-  await expect(world, 'settled numbers', async () => {
-    const now = await openNumbers()
-    open = open.filter((number) => now.includes(number))
-    return open.length === 0
-  })
-}
-
-async function expect(world: World, what: string, isDone: () => boolean | Promise<boolean>): Promise<void> {
-  await until(what, isDone, { timeoutMs: STALL_S * 1_000, pollMs: 250, signal: world.signal })
+  return { ...site, servers, users, namespace: DATABASE, invoicesBefore: company.invoicesBefore }
 }

@@ -1,13 +1,12 @@
-import { execFile } from 'node:child_process'
-import { createHash, randomBytes } from 'node:crypto'
-import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
+import { randomBytes } from 'node:crypto'
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { cp } from 'node:fs/promises'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { findPrograms } from '@tranca/portal'
-import { DrillError } from '../../errors.ts'
 import type { Postgres } from '../../postgres.ts'
 import type { Rig } from '../../rig.ts'
+import { createCachedDatabase } from '../rig/cached-database.ts'
+import { execute } from '../rig/execute.ts'
 import type { Command, System } from './system.ts'
 
 export type Env = Readonly<Record<string, string>>
@@ -17,10 +16,6 @@ export const SYSTEM_PYTHON = '/usr/bin/python3'
 export const clientFolder = fileURLToPath(new URL('../../../../../../client-python/', import.meta.url))
 /** The Python files of this drill. */
 export const scriptFolder = fileURLToPath(new URL('../../../../src/erp/tryton/', import.meta.url))
-
-const COMMAND_MS_MAX = 20 * 60_000
-const OUTPUT_SIZE_MAX = 16 * 1024 * 1024
-const OUTPUT_SIZE_SHOWN = 8_000
 
 interface Given {
   readonly system: System
@@ -88,24 +83,13 @@ export class Installation {
 
   /** A database with one module of Tryton, and without ours. Tryton needs long for it, so `cache` keeps a dump. */
   async createDatabase(name: string, cache: string, module = 'account_invoice'): Promise<void> {
-    const programs = findPrograms()!
     const versions = await this.run('dpkg-query', ['--show', 'tryton-*'])
-    const hash = createHash('sha256').update(`${versions} ${programs} ${module}`).digest('hex')
-    const dump = join(cache, `${hash.slice(0, 16)}.dump`)
-    await this.#given.postgres.query(`CREATE DATABASE ${name}`)
-    if (existsSync(dump)) {
-      const options = ['--no-owner', '--single-transaction', '--dbname', name]
-      await this.#execute([join(programs, 'pg_restore'), ...options, dump])
-      return
-    }
-    const passwordFile = join(this.directory, 'admin-password')
-    writeFileSync(passwordFile, randomBytes(18).toString('base64url'), { mode: 0o600 })
-    const args = ['-u', module, '--activate-dependencies', '--email', '']
-    await this.#admin(name, args, { TRYTONPASSFILE: passwordFile })
-    mkdirSync(cache, { recursive: true })
-    const unfinished = `${dump}.${process.pid}`
-    await this.#execute([join(programs, 'pg_dump'), '--format=custom', '--file', unfinished, name])
-    renameSync(unfinished, dump)
+    await createCachedDatabase({ ...this.#given, name, cache, contents: `${versions} ${module}` }, () => {
+      const passwordFile = join(this.directory, 'admin-password')
+      writeFileSync(passwordFile, randomBytes(18).toString('base64url'), { mode: 0o600 })
+      const args = ['-u', module, '--activate-dependencies', '--email', '']
+      return this.#admin(name, args, { TRYTONPASSFILE: passwordFile })
+    })
   }
 
   async activateModule(database: string, ...args: string[]): Promise<void> {
@@ -129,21 +113,8 @@ export class Installation {
 
   /** Runs a program with Tryton's settings, and returns its output. @throws DrillError `COMMAND_FAILED` */
   run(program: string, args: readonly string[], env: Env = {}): Promise<string> {
-    return this.#execute(this.command(program, args), env, [program, ...args].join(' '))
-  }
-
-  #execute([program, ...args]: Command, env: Env = {}, name = program): Promise<string> {
-    const { signal } = this.#given
-    const limits = { timeout: COMMAND_MS_MAX, maxBuffer: OUTPUT_SIZE_MAX }
-    const options = { cwd: this.directory, env: { ...this.env(), ...env }, signal, ...limits }
-    return new Promise((resolve, reject) => {
-      execFile(program, args, options, (error, stdout, stderr) => {
-        if (error === null) return resolve(stdout)
-        const output = `${stdout}${stderr}`.slice(-OUTPUT_SIZE_SHOWN)
-        const message = `${name} failed (${error.signal ?? error.code}):\n${output}`
-        reject(new DrillError('COMMAND_FAILED', message, { cause: error }))
-      })
-    })
+    const options = { cwd: this.directory, env: { ...this.env(), ...env }, signal: this.#given.signal }
+    return execute(this.command(program, args), options, [program, ...args].join(' '))
   }
 
   #admin(database: string, args: readonly string[], env?: Env): Promise<string> {

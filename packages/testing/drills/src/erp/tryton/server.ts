@@ -1,17 +1,13 @@
-import { type ChildProcess, spawn } from 'node:child_process'
-import { once } from 'node:events'
-import { closeSync, openSync } from 'node:fs'
-import { join } from 'node:path'
 import { choosePorts } from '@tranca/dev-cluster'
-import { until } from '@tranca/tool/until'
-import { DrillError } from '../../errors.ts'
 import type { PostgresAddress } from '../../postgres.ts'
-import { CommitProxy } from './commit-proxy.ts'
+import { CommitProxy } from '../rig/commit-proxy.ts'
+import { ErpServer } from '../rig/server.ts'
 import type { Env, Installation } from './installation.ts'
 
 export const DATABASE = 'erp'
 /** After this time PostgreSQL ends the transaction of a frozen server. */
 const IDLE_TIMEOUT_S = 10
+const DRAWS = ['UPDATE "ir_sequence_strict"', 'INSERT INTO tranca_turns']
 
 /** What differs from a server of the drill. */
 interface Launch {
@@ -20,18 +16,12 @@ interface Launch {
   readonly env?: Env
 }
 
-/** One `trytond` process on loopback. It reaches PostgreSQL through its own proxy. */
-export class TrytonServer {
-  readonly name: string
-  readonly url: string
-  readonly proxy: CommitProxy
+/** One `trytond` process. */
+export class TrytonServer extends ErpServer {
   readonly #installation: Installation
-  #child: ChildProcess | undefined
 
   private constructor(name: string, port: number, proxy: CommitProxy, installation: Installation) {
-    this.name = name
-    this.url = `http://127.0.0.1:${port}/`
-    this.proxy = proxy
+    super(name, port, proxy, installation.directory)
     this.#installation = installation
   }
 
@@ -42,21 +32,12 @@ export class TrytonServer {
     postgres: PostgresAddress,
   ): Promise<TrytonServer> {
     const [ports] = await choosePorts('free', 1)
-    return new TrytonServer(name, ports!.client, await CommitProxy.open(postgres), installation)
+    return new TrytonServer(name, ports!.client, await CommitProxy.open(postgres, DRAWS), installation)
   }
 
-  get pid(): number {
-    return this.#child!.pid!
-  }
-
-  get isRunning(): boolean {
-    return this.#child?.exitCode === null && this.#child.signalCode === null
-  }
-
-  /** Resolves when the server answers. */
   async start(signal: AbortSignal, launch: Launch = {}): Promise<void> {
     const { script = '/usr/bin/trytond', database = DATABASE } = launch
-    const { directory, python } = this.#installation
+    const { python } = this.#installation
     const env = {
       ...this.#installation.env(this.proxy.port),
       PGSSLMODE: 'disable',
@@ -64,47 +45,6 @@ export class TrytonServer {
       TRYTOND_TRANCA__IDLE_TIMEOUT: String(IDLE_TIMEOUT_S),
       ...launch.env,
     }
-    const logFile = join(directory, `${this.name}.log`)
-    const log = openSync(logFile, 'a')
-    // With setpriv the server ends with this process, also if that is killed.
-    const args = [
-      '--pdeathsig',
-      'KILL',
-      ...this.#installation.command(python, [script, '-v', '-d', database]),
-    ]
-    this.#child = spawn('setpriv', args, { cwd: directory, env, stdio: ['ignore', log, log] })
-    closeSync(log)
-    await once(this.#child, 'spawn')
-    const answers = () =>
-      fetch(this.url, { method: 'HEAD', signal }).then(
-        () => true,
-        () => !this.isRunning,
-      )
-    await until(`an answer of Tryton's server ${this.name} (see ${logFile})`, answers, {
-      pollMs: 250,
-      signal,
-    })
-    if (this.isRunning) return
-    throw new DrillError('COMMAND_FAILED', `Tryton's server ${this.name} does not start: see ${logFile}`)
-  }
-
-  freeze(): void {
-    this.#child!.kill('SIGSTOP')
-  }
-
-  thaw(): void {
-    this.#child!.kill('SIGCONT')
-  }
-
-  async kill(): Promise<void> {
-    if (!this.isRunning) return
-    const ended = once(this.#child!, 'exit')
-    this.#child!.kill('SIGKILL')
-    await ended
-  }
-
-  async close(): Promise<void> {
-    await this.kill()
-    this.proxy.close()
+    await this.launch(this.#installation.command(python, [script, '-v', '-d', database]), env, signal)
   }
 }

@@ -1,11 +1,9 @@
 import type { Postgres } from '../../postgres.ts'
 import type { Rig } from '../../rig.ts'
 import type { Check } from '../../runner.ts'
+import { STALL_S } from '../rig/run-faults.ts'
 import { DATABASE } from './server.ts'
 import { LOGINS, type Users } from './users.ts'
-
-/** No fault stops the work that long, also on a busy machine. A session of Tranca lives 30 s. */
-export const STALL_S = 90
 
 const SCOPE = { company: '', branch: '' }
 

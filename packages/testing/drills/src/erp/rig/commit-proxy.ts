@@ -14,22 +14,27 @@ export interface HeldCommit {
 // Messages of PostgreSQL's simple query protocol, as psycopg2 sends them.
 const COMMIT = Buffer.from('Q\0\0\0\x0bCOMMIT\0', 'latin1')
 const ROLLBACK = Buffer.from('Q\0\0\0\x0dROLLBACK\0', 'latin1')
-const DRAWS = ['UPDATE "ir_sequence_strict"', 'INSERT INTO tranca_turns']
 
-/** Stands between one Tryton server and PostgreSQL. It finds the moment of a COMMIT without a hook in the server. */
+/** Stands between one server of an ERP and PostgreSQL. It finds the moment of a COMMIT without a hook in the server. */
 export class CommitProxy {
   readonly #server: Server
+  readonly #draws: readonly string[]
   readonly #sockets = new Set<Socket>()
   #wanted: { readonly moment: Moment; readonly resolve: (held: HeldCommit) => void } | undefined
 
-  private constructor(target: { readonly host: string; readonly port: number }) {
+  private constructor(target: { readonly host: string; readonly port: number }, draws: readonly string[]) {
+    this.#draws = draws
     this.#server = createServer({ noDelay: true }, (erp) => {
       this.#join(erp, connect({ host: target.host, port: target.port, noDelay: true }))
     })
   }
 
-  static async open(target: { readonly host: string; readonly port: number }): Promise<CommitProxy> {
-    const proxy = new CommitProxy(target)
+  /** A transaction has drawn a number if one of its statements contains one of `draws`. */
+  static async open(
+    target: { readonly host: string; readonly port: number },
+    draws: readonly string[],
+  ): Promise<CommitProxy> {
+    const proxy = new CommitProxy(target, draws)
     await once(proxy.#server.listen(0, '127.0.0.1'), 'listening')
     return proxy
   }
@@ -62,7 +67,7 @@ export class CommitProxy {
       const isCommit = chunk.equals(COMMIT)
       const wanted = isCommit && hasDrawn ? this.#wanted : undefined
       hasDrawn =
-        !isCommit && !chunk.equals(ROLLBACK) && (hasDrawn || DRAWS.some((draw) => chunk.includes(draw)))
+        !isCommit && !chunk.equals(ROLLBACK) && (hasDrawn || this.#draws.some((draw) => chunk.includes(draw)))
       if (wanted !== undefined) this.#wanted = undefined
       if (wanted?.moment === 'before') return wanted.resolve({ pass: () => void postgres.write(chunk), drop })
       onAnswer = wanted?.resolve
