@@ -40,6 +40,8 @@ const checks = {
       // Neither the older files nor Tryton and the database drivers have types.
       '--follow-imports=silent',
       '--ignore-missing-imports',
+      // Our folder `odoo` is not Odoo's package.
+      '--no-namespace-packages',
     ],
     files: files.filter((file) => !/\/(test|testdata)\//.test(file)),
   },

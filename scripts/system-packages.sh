@@ -11,7 +11,7 @@
 #   cluster, clients, vendor, system    all that the files of these lanes need
 #   drills                              network namespaces, clocks that jump, and a compiler for disks that fail
 #   base                                these five, and databases
-#   erp-table, tryton, production       the drills erp-table, erp and production
+#   erp-table, tryton, odoo, production the drills erp-table, erp, odoo and production
 #   hardware, browser, install, package npm run test:hardware, ...
 #   container, cloud                    the container image of a release; the drill cloud
 #   windows                             npm run test:windows, and the package for Windows
@@ -103,6 +103,15 @@ for group in $(expand "$@"); do
         "$python/proteus:tryton-proteus" "$python/psycopg2:python3-psycopg2" "$python/pip:python3-pip"
         "$python/setuptools:python3-setuptools" "$python/wheel:python3-wheel" setpriv:util-linux mmdebstrap:mmdebstrap)
       ;;
+    odoo)
+      # Only its libraries: Debian 12 and 13 have no Odoo, so the drill unpacks it.
+      needed+=("$postgres" setpriv:util-linux)
+      for library in asn1crypto babel bs4 cbor2 chardet cryptography dateutil docutils freezegun geoip2 gevent idna jinja2 libsass \
+        lxml magic num2words openpyxl openssl passlib pil polib psutil psycopg2 pypdf2 qrcode reportlab requests rjsmin stdnum \
+        tz vobject werkzeug xlrd xlsxwriter xlwt zeep; do
+        needed+=("/usr/share/doc/python3-$library:python3-$library")
+      done
+      ;;
     hardware)
       needed+=(umockdev-run:umockdev /usr/lib/python3/dist-packages/gi/__init__.py:python3-gi
         "$(ls /usr/lib/*/girepository-1.0/UMockdev-1.0.typelib 2>/dev/null || echo /none)":gir1.2-umockdev-1.0
@@ -137,7 +146,7 @@ for group in $(expand "$@"); do
     postgres) needed+=("$postgres") ;;
     vendor) needed+=("$postgres" openssl:openssl nginx:nginx-light) ;;
     *)
-      echo "system packages: no group is called $group; there are base, hardware, browser, windows, package, production, container, cloud, cluster, clients, databases, vendor, system, drills, erp-table, tryton, install, python, curl, openssl, nginx, rsyslog, slapd, java, dotnet, network, tpm, systemd, xmllint, keepalived, postgres, etcd, zookeeper and redis" >&2
+      echo "system packages: no group is called $group; there are base, hardware, browser, windows, package, production, container, cloud, cluster, clients, databases, vendor, system, drills, erp-table, tryton, odoo, install, python, curl, openssl, nginx, rsyslog, slapd, java, dotnet, network, tpm, systemd, xmllint, keepalived, postgres, etcd, zookeeper and redis" >&2
       exit 2
       ;;
   esac

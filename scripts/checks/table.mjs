@@ -311,6 +311,7 @@ const ofReleases = [
     ...realMembers,
     needs: ['drills', 'tryton'],
   },
+  { name: 'odoo', full: drill('odoo'), ...realMembers, needs: ['drills', 'odoo'] },
   {
     name: 'interrupted',
     full: 'TRANCA_EVERY_STEP=1 npm run -s test -- cli/interrupted',

@@ -10,6 +10,7 @@ import { put } from './image.ts'
 import { checkJdk, makeJar } from './java.ts'
 import type { Job } from './job.ts'
 import { makeNpmPackages } from './npm.ts'
+import { makeOdooModule } from './odoo.ts'
 import { makeServerPackages, makeVendorPackage } from './package.ts'
 import { findPython, makeWheels } from './python.ts'
 import { makeReference } from './reference.ts'
@@ -24,6 +25,7 @@ interface Part {
 export const parts = {
   npm: { make: makeNpmPackages },
   python: { check: findPython, make: makeWheels },
+  odoo: { make: makeOdooModule },
   java: { check: checkJdk, make: makeJar },
   dotnet: { check: findDotnet, make: makeNugetPackage },
   reference: { check: checkJdk, make: makeReference },

@@ -19,6 +19,7 @@ interface Place {
 const declarations: readonly Place[] = [
   { files: ['package.json'], after: /^ {2}"version": "/ },
   { files: ['pyproject.toml'], after: /^version = "|"tranca[=>]=/ },
+  { files: ['__manifest__.py'], after: /^ {4}"version": "/ },
   { files: ['pom.xml'], after: /^ {2}<version>/ },
   { files: ['*.csproj'], after: /<Version>/ },
   { files: ['packages/node/src/version.ts'], after: /VERSION = '/ },

@@ -1,0 +1,29 @@
+"""The hooks of the manifest."""
+
+from odoo.api import Environment
+from odoo.exceptions import UserError
+from odoo.release import series
+from odoo.tools.sql import table_exists
+
+from . import copies, counters, handover, settings
+from .library import tranca
+
+SERIES = "19.0"
+
+
+def install(env: Environment) -> None:
+    if series != SERIES:
+        raise UserError(f"The module Tranca needs Odoo {SERIES}, and this is Odoo {series}.")
+    if not table_exists(env.cr, "tranca_numbers"):
+        for statement in tranca.table_statements():
+            env.cr.execute(statement)
+    counters.install(env.cr)
+    if not settings.read(env.cr.connection).is_original:
+        copies.reset_identity(env)
+
+
+def uninstall(env: Environment) -> None:
+    """The tables stay, because requests that have begun in other workers still read them."""
+    # This comes first. It waits for all readers of sequences, and they must not be waiting for a hand-over.
+    counters.drop_triggers(env.cr)
+    handover.disable_all(env)

@@ -1,0 +1,62 @@
+"""The module's system parameters. They are read by SQL, because Odoo's cache in another worker may be behind."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import Any
+from weakref import WeakKeyDictionary
+
+ADDRESSES = "tranca_sequence.addresses"
+FOLDER = "tranca_sequence.certificate_folder"
+NAMESPACE = "tranca_sequence.namespace"
+# What the database was called, and where it was, when it got its identity.
+UUID = "tranca_sequence.database_uuid"
+LOCATION = "tranca_sequence.database_location"
+
+_locations: WeakKeyDictionary[Any, str] = WeakKeyDictionary()
+
+
+@dataclass(frozen=True)
+class Settings:
+    addresses: str
+    folder: str
+    namespace: str
+    # The id by which the cluster knows the table `tranca_numbers`.
+    database: str
+    # Odoo has declared this database a copy: it has a new UUID, or was neutralized.
+    is_copy: bool
+    # It has another name or server. Only a person knows whether it was copied or moved.
+    is_elsewhere: bool
+
+    @property
+    def is_original(self) -> bool:
+        return not self.is_copy and not self.is_elsewhere
+
+
+def read(connection: Any) -> Settings:
+    with connection.cursor() as cursor:
+        cursor.execute(
+            """SELECT key, value FROM ir_config_parameter WHERE key IN %s
+               UNION ALL SELECT counter, reservation::text FROM tranca_numbers WHERE counter = '#database'""",
+            [(ADDRESSES, FOLDER, NAMESPACE, UUID, LOCATION, "database.uuid")],
+        )
+        values = dict(cursor.fetchall())
+    return Settings(
+        addresses=values.get(ADDRESSES, ""),
+        folder=values.get(FOLDER, ""),
+        namespace=values.get(NAMESPACE, ""),
+        database=values.get("#database", ""),
+        is_copy=values.get(UUID) != values.get("database.uuid"),
+        is_elsewhere=values.get(LOCATION) != location_of(connection),
+    )
+
+
+def location_of(connection: Any) -> str:
+    """The name of the database, and the id that its server shares with its standbys. Some hosted servers hide that id."""
+    if connection not in _locations:
+        with connection.cursor() as cursor:
+            cursor.execute("SELECT current_database(), has_function_privilege('pg_control_system()', 'execute')")
+            name, shows_id = cursor.fetchone()
+            cursor.execute("SELECT system_identifier FROM pg_control_system()" if shows_id else "SELECT '-'")
+            _locations[connection] = f"{name}@{cursor.fetchone()[0]}"
+    return _locations[connection]
