@@ -9,27 +9,26 @@ export { lastMarkOf } from './last-mark.ts'
 export { collect, pagesOf, type Reader } from './lists.ts'
 export { valueIn } from './reconcile/cells.ts'
 export {
-  CounterKeys,
   type CounterName,
   listCountersOf,
   listNamespaces,
-  partsOf,
 } from './reconcile/counter-keys.ts'
 export { findSequence } from './reconcile/find-sequence.ts'
 export { copyOf, DOCUMENT_SIZE, documentsMax } from './reconcile/memory.ts'
-export { beginningOf, single, valueBefore } from './reconcile/ranges.ts'
 export { type Database, hasLostCommits, readDatabases } from './reconcile/read-databases.ts'
-export { type Author, CounterRelease, passing } from './reconcile/release.ts'
-export { isRemovedCounter, SequenceNames } from './reconcile/removed.ts'
+export { passing } from './reconcile/release.ts'
+export { SequenceNames } from './reconcile/removed.ts'
 export { applySettlement } from './reconcile/settle/apply.ts'
+export { applyToCounter } from './reconcile/settle/apply-counter.ts'
 export { hasRows } from './reconcile/settle/check-list.ts'
 export { readDocuments } from './reconcile/settle/documents.ts'
 export { whenIdle } from './reconcile/settle/evidence.ts'
 export { gatherFacts } from './reconcile/settle/gather.ts'
 export { namespacesInUse } from './reconcile/settle/in-use.ts'
 export { invoiceCounters } from './reconcile/settle/invoice-counters.ts'
-export { planSettlement } from './reconcile/settle/plan.ts'
+export { planSettlement, planTables } from './reconcile/settle/plan.ts'
 export { UNATTENDED } from './reconcile/settle/plan-last.ts'
+export { countersIn, type NumberTables, type Remaining, withTables } from './reconcile/settle/table-files.ts'
 export type {
   Answers,
   Line,

@@ -1,13 +1,18 @@
 import {
+  type Answers,
+  applyToCounter,
   type CounterName,
+  countersIn,
   gatherWhenCounted,
   listCountersOf,
   listNamespaces,
-  planSettlement,
+  planTables,
+  type Remaining,
+  type SettlementFacts,
   UNATTENDED,
   whenIdle,
+  withTables,
 } from '@tranca/client/internal'
-import { counterKey } from '@tranca/protocol'
 import { printable } from '@tranca/tool'
 import { yesOrNo } from '../confirm.ts'
 import type { Context } from '../context.ts'
@@ -16,8 +21,6 @@ import { exitCodes } from '../exit-codes.ts'
 import { LONG_WORK } from '../numbering/batches.ts'
 import { readNumberTables } from '../numbering/number-tables.ts'
 import { readerIn } from '../numbering/reader.ts'
-import { release } from '../numbering/release.ts'
-import { largestOf, planReleases, type Release, type Remaining } from '../numbering/release-plan.ts'
 import { SettleDialog } from '../numbering/settle-dialog.ts'
 import { wrapped } from '../numbering/wrapped.ts'
 import { warnOfMore } from '../pages.ts'
@@ -73,76 +76,65 @@ export async function releaseHeld(
   if (text !== undefined && answer === undefined) throw usage(context.texts.get('held.badAnswer', { text }))
   const tables = await readNumberTables(context, files)
   const namespaces = await namespacesOf(context, options.namespace)
-  const plan = await context.withAdmin((admin) =>
-    planReleases(admin, tables, { namespaces, hasAllDatabases, nowMs: context.io.now() }),
+  const { found, remaining: unmatched } = await context.withAdmin((admin) =>
+    countersIn(admin, tables, namespaces),
   )
   // With one namespace, a key without a namespace is most likely of another one.
-  const remaining = plan.remaining.filter((one) => one.namespace !== '' || options.namespace === undefined)
-  const held = plan.releases.filter(({ isHeld }) => isHeld)
-  const unconfirmed = new Set(await unconfirmedOf(context, held, answer, yes))
-  for (const one of unconfirmed) {
-    const { namespace, name, scope } = one
-    remaining.push({ namespace, name, scope, last: largestOf(one), obstacle: 'unconfirmed' })
+  let remaining = unmatched.filter((one) => one.namespace !== '' || options.namespace === undefined)
+  const all = new Map<string, SettlementFacts>()
+  for (const namespace of new Set(found.map((one) => one.namespace))) {
+    const inFiles = found.filter((one) => one.namespace === namespace)
+    const facts = await context.withAdmin((admin) =>
+      gatherWhenCounted(readerIn(admin, namespace), { inFiles }),
+    )
+    const read = withTables(facts, tables, hasAllDatabases)
+    all.set(namespace, read.facts)
+    remaining = remaining.concat(read.remaining)
   }
+  const answers = answer === undefined ? await askLatest(context, [...all.values()], yes) : { latest: answer }
   const released: Released[] = []
   const accepted: string[] = []
   for (const namespace of namespaces) {
-    const counters = plan.releases.filter((one) => one.namespace === namespace && !unconfirmed.has(one))
-    const isAccepted = accepts && !remaining.some((one) => [namespace, ''].includes(one.namespace))
-    if (counters.length === 0 && !isAccepted) continue
+    const facts = all.get(namespace)
+    if (facts === undefined && !accepts) continue
     const session = await context.connect({ ...LONG_WORK, namespace })
     try {
-      for (const counter of counters) {
-        const { name, scope, isHeld } = counter
-        const [last, unused] = [largestOf(counter), await release(session, counter, { owner, reason })]
-        const source = counter.committed !== undefined && { isFromClient: true as const }
-        if (isHeld || last !== counter.last)
-          released.push({ namespace, name, scope, last, unused, ...source })
+      for (const { counter, steps, last, unused } of facts ? planTables(facts, answers) : []) {
+        const { name, scope, isHeld, claim, file } = counter
+        const isMoved = steps.some(({ code }) => code === 'release' || code === 'raise')
+        if (!isMoved && (isHeld || last !== counter.last)) {
+          remaining.push({ namespace, name, scope, last, obstacle: 'unconfirmed' })
+          continue
+        }
+        await applyToCounter({ session, facts: facts!, counter, author: { owner, reason } }, steps)
+        const source = last === claim?.value &&
+          last > file!.used.at(-1)!.to && { isFromClient: true as const }
+        if (isMoved) released.push({ namespace, name, scope, last, unused, ...source })
       }
-      if (isAccepted) {
+      if (accepts && !remaining.some((one) => [namespace, ''].includes(one.namespace))) {
         await session.request({ op: 'sequence.accept', owner, name: '', reason })
         await whenIdle(session)
+        accepted.push(namespace)
       }
     } finally {
       await session.close()
     }
-    if (isAccepted) accepted.push(namespace)
   }
   const outcome = { released, remaining, accepted }
   context.out.data(outcome, () => show(context, outcome))
   if (remaining.length > 0) throw new Exit(exitCodes.refused)
 }
 
-/** A table is only a lower bound. Without a person, the plan of `--settle --yes` decides. */
-async function unconfirmedOf(
-  context: Context,
-  held: readonly Release[],
-  answer: string | undefined,
-  yes: boolean,
-): Promise<readonly Release[]> {
-  if (held.length === 0) return []
-  const dialog = new SettleDialog(context, held.length, yes)
-  if (answer !== undefined || dialog.canAsk) {
-    const about = held.map(
-      (one) =>
-        ({
-          code: 'lastNumber',
-          name: `${one.namespace}/${one.name}`,
-          scope: one.scope,
-          value: largestOf(one),
-        }) as const,
-    )
-    return (answer ?? (await dialog.answerTo({ code: 'latest', takes: 'yesNo', about }))) === 'yes'
-      ? []
-      : held
-  }
-  const vouched = new Map<string, string>()
-  for (const namespace of new Set(held.map((one) => one.namespace))) {
-    const facts = await context.withAdmin((admin) => gatherWhenCounted(readerIn(admin, namespace)))
-    for (const step of planSettlement(facts, UNATTENDED).steps)
-      if (step.code === 'release') vouched.set(counterKey(namespace, step.name, step.scope), step.value)
-  }
-  return held.filter((one) => vouched.get(counterKey(one.namespace, one.name, one.scope)) !== largestOf(one))
+/** One question for all namespaces. */
+async function askLatest(context: Context, all: readonly SettlementFacts[], yes: boolean): Promise<Answers> {
+  const about = all.flatMap((facts) =>
+    planTables(facts, { latest: 'yes' })
+      .flatMap(({ steps }) => steps.filter(({ code }) => code === 'release'))
+      .map((step) => ({ ...step, code: 'lastNumber' as const, name: `${facts.namespace}/${step.name}` })),
+  )
+  const dialog = new SettleDialog(context, about.length, yes)
+  if (!dialog.canAsk || about.length === 0) return UNATTENDED
+  return { latest: (await dialog.answerTo({ code: 'latest', takes: 'yesNo', about })) ?? 'no' }
 }
 
 function namespacesOf(context: Context, only: string | undefined): Promise<string[]> | string[] {

@@ -1,4 +1,4 @@
-import { copyOf, documentsMax } from '@tranca/client/internal'
+import { copyOf, documentsMax, type NumberTables } from '@tranca/client/internal'
 import { printable } from '@tranca/tool'
 import type { QueryRow } from '@tranca/tool/internal'
 import type { Context } from '../context.ts'
@@ -10,27 +10,6 @@ import { QueryFile } from './query-files.ts'
 const TABLE_QUERY =
   "SELECT * FROM tranca_numbers UNION ALL SELECT '#rows', '#', COUNT(*), 0, 0 FROM tranca_numbers"
 
-/** What the tables `tranca_numbers` know of one counter. */
-export interface CounterRows {
-  /** The committed numbers in ascending order, each once. Empty: the counter has only tombstones. */
-  used: string[]
-  /** Those of `used` that emergency mode has issued. */
-  readonly emergency: Set<string>
-  /** Numbers with a tombstone. A later transaction may have used them. */
-  readonly aborted: Set<string>
-  /** The smallest used number that is too young for pruning. */
-  recentFrom: string | undefined
-}
-
-export interface NumberTables {
-  /** By the key that `counterKey` of the protocol gives. */
-  readonly counters: ReadonlyMap<string, CounterRows>
-  /** The ids of the databases that were read. */
-  readonly databases: ReadonlySet<number>
-}
-
-/** Clients prune rows after 90 days. */
-export const UNPRUNED_MS = 80 * 86_400_000
 const COUNTER_KEY = /^[\w./-]*#[0-9a-f]{16}$/
 const WHOLE_NUMBER = /^-?\d+(?:[.,]0+)?$/
 const QUOTED_MAX = 60
@@ -60,23 +39,20 @@ export async function readNumberTables(context: Context, files: readonly string[
   const reader = new TableReader(context)
   for (const file of files.map((one) => new QueryFile<Column>(context, columns, one))) await reader.read(file)
   const { counters, databases } = reader
-  for (const rows of counters.values())
-    rows.used = rows.used.sort().filter((value, at, all) => value !== all[at - 1])
+  for (const rows of counters.values()) rows.used.sort()
   return { counters, databases }
 }
 
 class TableReader {
-  readonly counters = new Map<string, CounterRows>()
+  readonly counters = new Map<string, Record<'used' | 'emergency' | 'aborted', string[]>>()
   readonly databases = new Set<number>()
   readonly #context: Context
-  readonly #recentMs: number
   readonly #rowsMax = documentsMax()
   #rows = 0
   #label = ''
 
   constructor(context: Context) {
     this.#context = context
-    this.#recentMs = context.io.now() - UNPRUNED_MS
   }
 
   async read(file: QueryFile<Column>): Promise<void> {
@@ -101,18 +77,18 @@ class TableReader {
     if (counter.startsWith('#')) return
     let rows = this.counters.get(counter)
     if (rows === undefined) {
-      rows = { used: [], emergency: new Set(), aborted: new Set(), recentFrom: undefined }
+      rows = { used: [], emergency: [], aborted: [] }
       this.counters.set(copyOf(this.#cell(row, 'counter', COUNTER_KEY)), rows)
     }
     const value = copyOf(this.#cell(row, 'serial_no', /^[0-9A-Z]+$/))
     if (this.#number(row, 'aborted') !== 0) {
-      rows.aborted.add(value)
+      rows.aborted.push(value)
       return
     }
     rows.used.push(value)
-    if (this.#number(row, 'reservation') < 0) rows.emergency.add(value)
-    if (this.#number(row, 'reserved_ms') >= this.#recentMs && value < (rows.recentFrom ?? '~'))
-      rows.recentFrom = value
+    if (this.#number(row, 'reservation') < 0) rows.emergency.push(value)
+    // A tool that rounds long numbers shows it in this column.
+    this.#number(row, 'reserved_ms')
   }
 
   #number(row: QueryRow<Column>, column: Column): number {

@@ -48,6 +48,17 @@ export function joined(ranges: readonly Range[], digits: Digits): Range[] {
   return all
 }
 
+/** Ascending numbers as ranges. There may be millions, so it makes no object for each. */
+export function rangesOf(values: readonly string[], digits: Digits): Range[] {
+  const all: { from: string; to: string }[] = []
+  for (const value of values) {
+    const before = all.at(-1)
+    if (before && (value === before.to || value === successor(before.to, digits))) before.to = value
+    else all.push(single(value))
+  }
+  return all
+}
+
 /** The numbers of `ranges` that are in none of `others`. */
 export function without(ranges: readonly Range[], others: readonly Range[], digits: Digits): Range[] {
   const cuts = joined(others, digits)

@@ -1,5 +1,6 @@
 import { isAllDigits, successor } from '@tranca/protocol'
 import { RefusedError } from '../errors.ts'
+import { collect } from '../lists.ts'
 import type { ResultOf } from '../operations.ts'
 import { type Compared, type CounterState, compare, type Gap, type Rules, type Run } from './compare.ts'
 import { ReconcileError } from './error.ts'
@@ -8,7 +9,6 @@ import type { Requester, Scope } from './types.ts'
 export type Counter = ResultOf<'sequence.list'>['sequences'][number]
 export type Doubt = ResultOf<'sequence.inDoubt'>['numbers'][number]
 
-const PAGE_SIZE = 1_000
 /** Numbers of one counter that are looked up one by one, for each of two purposes. */
 const LOOKUPS_MAX = 5_000
 const LOOKUPS_AT_ONCE = 100
@@ -40,18 +40,22 @@ export class ClusterReader {
 
   async counters(): Promise<Counter[]> {
     const { namespace, name } = this.#about
-    const pages = await allPages((more: { after?: string }) =>
-      this.#session.request({ op: 'sequence.list', namespace, prefix: name, limit: PAGE_SIZE, ...more }),
+    const { rows } = await collect(
+      this.#session,
+      { op: 'sequence.list', namespace, prefix: name },
+      'sequences',
     )
-    return pages.flatMap(({ sequences }) => sequences).filter((counter) => counter.name === name)
+    return rows.filter((counter) => counter.name === name)
   }
 
   async doubts(): Promise<Doubt[]> {
     const { namespace, name } = this.#about
-    const pages = await allPages((more: { after?: number }) =>
-      this.#session.request({ op: 'sequence.inDoubt', namespace, prefix: name, limit: PAGE_SIZE, ...more }),
+    const { rows } = await collect(
+      this.#session,
+      { op: 'sequence.inDoubt', namespace, prefix: name },
+      'numbers',
     )
-    return pages.flatMap(({ numbers }) => numbers).filter((doubt) => doubt.name === name)
+    return rows.filter((doubt) => doubt.name === name)
   }
 
   async ranges(scope: Scope): Promise<ResultOf<'sequence.ranges'>['ranges']> {
@@ -64,9 +68,10 @@ export class ClusterReader {
     sinceMs?: number,
   ): Promise<Omit<CounterState, 'elsewhere'> & { forgottenMs: number }> {
     const since = sinceMs !== undefined && { sinceMs: Math.max(0, Math.floor(sinceMs)) }
-    const pages = await allPages((more: { after?: string }) =>
-      this.#session.request({ op: 'sequence.numbers', ...this.#about, scope, ...since, ...more }),
-    )
+    const request = { op: 'sequence.numbers', ...this.#about, scope, ...since } as const
+    const pages = [await this.#session.request(request)]
+    for (let after = pages[0]!.next; after !== undefined; after = pages.at(-1)!.next)
+      pages.push(await this.#session.request({ ...request, after }))
     const { first, last } = pages[0]!
     const { gaps = 0, forgottenMs = 0 } = pages.at(-1)!
     const runs = pages.flatMap((page) => page.runs)
@@ -158,11 +163,8 @@ export class ClusterReader {
     return runs
   }
 
-  async #gaps(scope: Scope): Promise<Gap[]> {
-    const pages = await allPages((more: { after?: string }) =>
-      this.#session.request({ op: 'sequence.gaps', ...this.#about, scope, limit: PAGE_SIZE, ...more }),
-    )
-    return pages.flatMap(({ gaps }) => gaps)
+  async #gaps(scope: Scope): Promise<readonly Gap[]> {
+    return (await collect(this.#session, { op: 'sequence.gaps', ...this.#about, scope }, 'gaps')).rows
   }
 }
 
@@ -170,13 +172,4 @@ export interface Outcome extends Compared {
   readonly gaps: readonly Gap[]
   readonly knowsFirst: boolean
   readonly unchecked: number
-}
-
-async function allPages<Cursor, Page extends { readonly next?: Cursor | undefined }>(
-  read: (more: { after?: Cursor }) => Promise<Page>,
-): Promise<Page[]> {
-  const pages = [await read({})]
-  for (let after = pages[0]!.next; after !== undefined; after = pages.at(-1)!.next)
-    pages.push(await read({ after }))
-  return pages
 }

@@ -3,7 +3,8 @@ import { ReconcileError } from './error.ts'
 import { MissingNumbers } from './missing-rows.ts'
 import { ClusterReader, type Counter, type Outcome } from './read-cluster.ts'
 import { type CounterResult, record, spanCompared } from './record.ts'
-import { DOUBT_AGE_MS, Repairs, verdictOf } from './repair.ts'
+import { attempt, CounterRelease } from './release.ts'
+import { DOUBT_AGE_MS, hasLossSince, verdictOf } from './settle/plan-doubts.ts'
 import { type Pile, Sorter, scopeKey } from './sorter.ts'
 import {
   DATABASE_BEHIND,
@@ -12,13 +13,18 @@ import {
   differenceKinds,
   type MissingRows,
   type OldDoubt,
+  REPAIR_OWNER,
   type ReconcileOptions,
   type Reconciliation,
   type Requester,
+  type Scope,
 } from './types.ts'
 
 const GRACE_MS = 5_000
 const LISTED_MAX = 10_000
+const AUTHOR = { owner: REPAIR_OWNER, reason: 'on no document in a reconciliation' }
+
+type Repairs = (scope: Scope) => CounterRelease
 
 /**
  * Compares a sequence with the numbers that the application's documents have, and records the result for `tranca doctor`.
@@ -73,7 +79,10 @@ export async function reconcile(
     throw count === 0 ? new ReconcileError('empty') : new ReconcileError('outside', { count })
   }
 
-  const repairs = options.repair === true ? new Repairs(session, name) : undefined
+  const repairs =
+    options.repair === true
+      ? (scope: Scope) => new CounterRelease(session, { name, scope, spec }, AUTHOR)
+      : undefined
   const doubts = await judgeDoubts(
     reader,
     compared,
@@ -147,22 +156,12 @@ async function judgeDoubts(
   const behind = new Set(
     all.filter(({ document }) => document === DATABASE_BEHIND).map(({ scope }) => scopeKey(scope)),
   )
-  const counters = new Map(
-    compared.map((one) => {
-      const key = scopeKey(one.scope)
-      const isComplete =
-        one.documents > 0 && !behind.has(key) && one.faults.every(({ kind }) => kind !== 'lost')
-      const lastLossMs = one.gaps.reduce(
-        (ms, gap) => (gap.wasConfirmed ? Math.max(ms, gap.recordedMs ?? gap.wallMs) : ms),
-        0,
-      )
-      return [key, { ...one, isComplete, lastLossMs }]
-    }),
-  )
+  const byKey = new Map(compared.map((one) => [scopeKey(one.scope), one]))
   const doubts: OldDoubt[] = []
   for (const doubt of all) {
     const { id, scope, value, document, sinceMs } = doubt
-    const counter = counters.get(scopeKey(scope))
+    const key = scopeKey(scope)
+    const counter = byKey.get(key)
     if (
       counter?.range === undefined ||
       (sinceMs > untilMs && document !== DATABASE_BEHIND) ||
@@ -171,8 +170,15 @@ async function judgeDoubts(
     )
       continue
     const isOnDocument = includes(counter.values, value)
-    const verdict = verdictOf(doubt, isOnDocument, counter.isComplete && counter.lastLossMs < sinceMs)
-    const isRepaired = (await repairs?.settle(doubt, verdict)) ?? false
+    const hasLoss =
+      behind.has(key) ||
+      counter.faults.some(({ kind }) => kind === 'lost') ||
+      hasLossSince(sinceMs, counter.gaps)
+    const verdict = verdictOf(doubt, isOnDocument, counter.documents > 0 && !hasLoss)
+    const isRepaired =
+      verdict !== undefined &&
+      repairs !== undefined &&
+      (await attempt(repairs(scope).endDoubt(doubt, isOnDocument)))
     doubts.push({ id, scope, value, document, isOnDocument, ...(verdict && { verdict }), isRepaired })
   }
   return doubts
@@ -195,7 +201,7 @@ async function listDifferences(compared: readonly (Pile & Outcome)[], repairs: R
     let differences = 0
     const open: Fault[] = []
     for (const fault of faults) {
-      const isRepaired = repairs !== undefined && (await repairs.markUsed(scope, fault, gaps))
+      const isRepaired = repairs !== undefined && (await repairs(scope).repair(fault, gaps))
       if (!isRepaired) {
         differences = Math.min(differences + fault.count, Number.MAX_SAFE_INTEGER)
         open.push(fault)

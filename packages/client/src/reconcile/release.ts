@@ -3,10 +3,14 @@ import { reaches } from '@tranca/protocol/internal'
 import { RefusedError } from '../errors.ts'
 import { collect } from '../lists.ts'
 import type { Spec } from './cells.ts'
-import type { Gap, Range } from './compare.ts'
+import type { Fault, Gap, Range } from './compare.ts'
 import { reportDocumented } from './missing-rows.ts'
 import { overlap, valueBefore, without } from './ranges.ts'
 import { REPAIR_OWNER, type Requester, type Scope } from './types.ts'
+
+const USED_REASON = 'used, not a gap: found on a document by a reconciliation'
+/** Somebody else has changed the number meanwhile, or it needs the hash of its document. */
+const OVERTAKEN = ['notFree', 'notReserved', 'reservationLost', 'badFiling', 'needsHash']
 
 export interface Author {
   readonly owner: string
@@ -64,9 +68,10 @@ export class CounterRelease {
       await set(String(refusal.detail.last))
   }
 
-  async gaps(): Promise<readonly Gap[]> {
+  async gaps(page: { readonly after?: string } = {}): Promise<readonly Gap[]> {
     const { namespace } = this.#session
-    return (await collect(this.#session, { op: 'sequence.gaps', namespace, ...this.#about }, 'gaps')).rows
+    return (await collect(this.#session, { op: 'sequence.gaps', namespace, ...this.#about, ...page }, 'gaps'))
+      .rows
   }
 
   /**
@@ -85,6 +90,38 @@ export class CounterRelease {
     )
     await this.file(whole, REPAIR_OWNER)
     await this.#divide(without(others, whole, digits))
+  }
+
+  /** Records free numbers that are on documents as used. If this is interrupted, the next run finds them in a gap. */
+  async useFree({ from, to }: Range, known: readonly Gap[]): Promise<void> {
+    const owner = REPAIR_OWNER
+    await this.#session.request({ op: 'sequence.gap', owner, ...this.#about, from, to, reason: USED_REASON })
+    const added = await this.gaps({ after: String(known.at(-1)?.id ?? 0) })
+    await this.file(
+      added.filter((gap) => gap.from === from && gap.owner === owner),
+      owner,
+    )
+  }
+
+  endDoubt(
+    { id, value }: { readonly id: number; readonly value: string },
+    isUsed: boolean,
+  ): Promise<unknown> {
+    const number = { owner: this.#author.owner, ...this.#about, value, id }
+    return isUsed
+      ? this.#session.request({ op: 'sequence.confirm', ...number })
+      : this.#session.request({ op: 'sequence.rollback', ...number, evidence: this.#author.reason })
+  }
+
+  /** Mends a difference that needs no question, and says whether it has. Only a person divides what a person has declared. */
+  async repair(fault: Fault, gaps: readonly Gap[]): Promise<boolean> {
+    if (fault.kind !== 'inGap') return fault.kind === 'free' && attempt(this.useFree(fault, gaps))
+    const gap = gaps.find(({ id }) => id === fault.gap)!
+    if (gap.wasConfirmed) {
+      const withdrawn = await reportDocumented(this.#session, { ...this.#about, repair: true }, [fault])
+      if (withdrawn !== undefined) return withdrawn === fault.count
+    }
+    return gap.count === fault.count && gap.filing === undefined && attempt(this.file([gap], REPAIR_OWNER))
   }
 
   async file(gaps: readonly Gap[], owner: string): Promise<void> {
@@ -126,4 +163,9 @@ export function passing(...codes: readonly string[]): (error: unknown) => Refuse
     if (error instanceof RefusedError && codes.includes(error.code)) return error
     throw error
   }
+}
+
+/** Whether the change was made. */
+export async function attempt(change: Promise<unknown>): Promise<boolean> {
+  return !((await change.catch(passing(...OVERTAKEN))) instanceof Error)
 }

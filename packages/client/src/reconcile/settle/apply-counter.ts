@@ -2,8 +2,7 @@ import { counterKey } from '@tranca/protocol'
 import type { Range } from '../compare.ts'
 import { reportDocumented } from '../missing-rows.ts'
 import { single } from '../ranges.ts'
-import { type Author, CounterRelease, passing } from '../release.ts'
-import { attempt, Repairs } from '../repair.ts'
+import { type Author, attempt, CounterRelease, passing } from '../release.ts'
 import type { Requester } from '../types.ts'
 import { EVIDENCE_LEVEL } from './evidence.ts'
 import { keyOf } from './names.ts'
@@ -24,7 +23,7 @@ export async function applyToCounter(work: Work, steps: readonly Step[]): Promis
   for (const [at, step] of steps.entries()) {
     if (step.code === 'used') {
       used.push(step)
-      if (steps[at + 1]?.code !== 'used') await release.markUsed(used.splice(0))
+      if (steps[at + 1]?.code !== 'used') await release.markUsed(used.splice(0), work.counter.file?.emergency)
     } else if ((await take(work, release, step)) === false) continue
     done.push(step)
   }
@@ -36,7 +35,6 @@ async function take(work: Work, release: CounterRelease, step: Step): Promise<un
   const { session, facts, counter, author } = work
   const { name, scope, spec, gaps } = counter
   const declaration = ({ from, to }: Range) => ({ ...author, name, scope, from, to })
-  const repairs = new Repairs(session, name)
   switch (step.code) {
     case 'advance':
       return release.advance(step.value, step.first)
@@ -61,7 +59,7 @@ async function take(work: Work, release: CounterRelease, step: Step): Promise<un
       })
     }
     case 'usedFree':
-      return repairs.markUsed(scope, { kind: 'free', from: step.from, to: step.to, count: step.count! }, gaps)
+      return attempt(release.useFree(step, gaps))
     case 'found':
       return markFound(work, step)
     case 'gap': {
@@ -69,14 +67,10 @@ async function take(work: Work, release: CounterRelease, step: Step): Promise<un
       return session.request({ op: 'sequence.declareLost', ...declaration(step), ...replace })
     }
     case 'gapFree':
-      return attempt(() => session.request({ op: 'sequence.gap', ...declaration(step) }))
+      return attempt(session.request({ op: 'sequence.gap', ...declaration(step) }))
     case 'confirm':
     case 'free': {
-      const number = { owner: author.owner, name, scope, value: step.value, id: step.id }
-      const sent =
-        step.code === 'free'
-          ? session.request({ op: 'sequence.rollback', ...number, evidence: author.reason })
-          : session.request({ op: 'sequence.confirm', ...number })
+      const sent = release.endDoubt(step, step.code === 'confirm')
       return !((await sent.catch(passing('notReserved', 'reservationLost'))) instanceof Error)
     }
     case 'gapDoubt': {
@@ -90,7 +84,7 @@ async function take(work: Work, release: CounterRelease, step: Step): Promise<un
         value,
       })
       if (now.state !== 'inDoubt' || now.id !== step.id) return false
-      return attempt(() => session.request({ op: 'sequence.gap', ...declaration(single(value)) }))
+      return attempt(session.request({ op: 'sequence.gap', ...declaration(single(value)) }))
     }
     default:
       return false

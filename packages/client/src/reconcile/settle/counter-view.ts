@@ -19,7 +19,7 @@ export class CounterView {
   /** A document, a table or a client tells how far it has come at least. */
   readonly hasEvidence: boolean
   readonly values: readonly string[]
-  /** What clients have found in the tables. */
+  /** What clients have found in the tables, and what their files have. */
   readonly rows: readonly Range[]
   /** Confirmed numbers that a table lacks. */
   readonly lacked: readonly Lacked[]
@@ -37,7 +37,7 @@ export class CounterView {
   readonly #divide: ReturnType<typeof divider>
 
   constructor(draft: Draft, facts: CounterFacts) {
-    const { name, scope, spec, tables, gaps, mustFile } = facts
+    const { name, scope, spec, tables, gaps, mustFile, file } = facts
     const { documents, evidence } = draft.facts
     const piles = documents?.sequences.get(name)?.piles
     const pile = piles?.get(scopeKey(scope))
@@ -46,7 +46,7 @@ export class CounterView {
     this.digits = spec.digits
     this.values = pile?.values ?? []
     this.rows = joined(
-      tables.flatMap(({ used }) => used),
+      [...tables, file].flatMap((one) => one?.used ?? []),
       spec.digits,
     )
     const anchors = tables.flatMap(({ anchor }) => (anchor === undefined ? [] : [single(anchor)]))
@@ -55,7 +55,7 @@ export class CounterView {
       tables.every(({ isCounted }) => isCounted) &&
       without(anchors, this.rows, spec.digits).length === 0 &&
       (this.rows.length > 0 || evidence.uses.some((one) => one.name === name))
-    this.hasEvidence = this.values.length > 0 || this.isCounted || facts.claim !== undefined
+    this.hasEvidence = this.values.length > 0 || this.isCounted || (file ?? facts.claim) !== undefined
     const isAnswered = draft.answerTo(draft.idOf('last', facts)) !== undefined
     this.isListed = piles !== undefined && (!facts.isHeld || this.hasEvidence || isAnswered)
     this.lacked = (draft.lacked.get(keyOf(facts)) ?? []).filter(({ inDoubt }) => !inDoubt)

@@ -16,13 +16,18 @@ const COUNTERS_AT_ONCE = 50
 /** Reads what cluster, tables and clients know of a namespace. It changes nothing. Call it after the documents were read. */
 export async function gatherFacts(
   session: Requester,
-  given: { readonly documents?: SortedDocuments | undefined; readonly selection?: Selection } = {},
+  given: {
+    readonly documents?: SortedDocuments | undefined
+    readonly selection?: Selection
+    /** The counters that the files of the tables have. */
+    readonly inFiles?: readonly CounterName[]
+  } = {},
 ): Promise<SettlementFacts> {
   const { namespace } = session
-  const { documents, selection = documents?.selection ?? {} } = given
+  const { documents, selection = documents?.selection ?? {}, inFiles = [] } = given
   const evidence = await readEvidence(session)
   const base = { namespace, selection, documents, evidence }
-  if (evidence.level < SETTLE_LEVEL)
+  if (evidence.level < SETTLE_LEVEL && inFiles.length === 0)
     return {
       ...base,
       counters: [],
@@ -34,7 +39,7 @@ export async function gatherFacts(
       reconciliations: [],
     }
   const listed = await listCountersOf(session, [namespace])
-  const databases = await readDatabases(session, namespace)
+  const databases = evidence.level < SETTLE_LEVEL ? [] : await readDatabases(session, namespace)
   const doubts = groupBy(await readDoubts(session, evidence), keyOf)
   const { claims, unknownClaims } = await readClaims(session, databases, [...listed, ...evidence.refused])
   const hasIdleNumbers = (one: Counter | undefined) =>
@@ -50,6 +55,7 @@ export async function gatherFacts(
     ]),
     ...evidence.refused,
     ...claims.values(),
+    ...inFiles,
   ]
   const inList = [...(documents?.sequences ?? [])].flatMap(([name, { piles }]) =>
     [...piles.values()].map(({ scope }) => ({ name, scope })),

@@ -51,10 +51,13 @@ function planUnknown(
   if (facts.spec.kind === 'fast') return
   const unknown = [...view.unknown, ...(facts.isHeld ? skipped : [])]
   const jumps = [
-    ...facts.gaps.filter(({ reason, filing }) => reason === CLAIMED && filing === undefined),
+    ...facts.gaps.filter(
+      ({ kind, reason, filing }) =>
+        (reason === CLAIMED || (facts.file && kind === 'jump')) && filing === undefined,
+    ),
     ...skipped,
   ]
-  const inTables = without(overlap(unknown, rows, digits), coverage?.gone ?? [], digits)
+  const inTables = without(overlap([...unknown, ...jumps], rows, digits), coverage?.gone ?? [], digits)
   const used = [...view.onDocuments([...unknown, ...jumps]), ...inTables]
   add(draft, view.lines('used', without(used, view.faults('inGap'), digits)))
   const unused = startingAt(without(unknown, used, digits), coverage?.from ?? '')

@@ -1,7 +1,6 @@
 import { single } from '../ranges.ts'
 import { hasLostCommits } from '../read-databases.ts'
-import { DOUBT_AGE_MS, verdictOf } from '../repair.ts'
-import { DATABASE_BEHIND } from '../types.ts'
+import { DATABASE_BEHIND, type OldDoubt } from '../types.ts'
 import type { Coverage } from './check-list.ts'
 import type { CounterView } from './counter-view.ts'
 import type { Draft } from './draft.ts'
@@ -14,6 +13,32 @@ type Fate = 'confirm' | 'free' | 'gapDoubt' | 'doubt' | 'sent' | undefined
 
 /** A client checks its table at least once a minute. */
 const UNATTENDED_MS = 120_000
+/** Until then, the program may still store the document of a number in doubt. */
+export const DOUBT_AGE_MS = 3_600_000
+/** The key with which a client puts a number into doubt when its transaction was lost. */
+const TRANSACTION_LOST = 'transactionLost'
+
+/**
+ * How an old doubt ends without a question. A document that was sent needs the answer of its receiver. A number whose database
+ * decides may be in a transaction that is still open.
+ *
+ * @param isComplete no documents of the counter seem to be left out, or to be lost since the doubt began
+ */
+export function verdictOf(
+  doubt: Omit<Doubt, 'isAbandoned'>,
+  isOnDocument: boolean,
+  isComplete: boolean,
+): OldDoubt['verdict'] {
+  if (doubt.document === DATABASE_BEHIND) return isOnDocument ? 'confirm' : undefined
+  const isOwn = doubt.document === TRANSACTION_LOST || doubt.setAside === true
+  if (isOnDocument) return isOwn || doubt.database !== undefined ? 'confirm' : undefined
+  return isOwn && isComplete && doubt.database === undefined ? 'rollback' : undefined
+}
+
+/** A database went back, so a document that has left the company may have a number that was in doubt then. */
+export function hasLossSince(sinceMs: number, gaps: CounterFacts['gaps']): boolean {
+  return gaps.some((gap) => gap.wasConfirmed && (gap.recordedMs ?? gap.wallMs) >= sinceMs)
+}
 
 /** @param coverage undefined: there is no list of this counter */
 export function planDoubts(draft: Draft, view: CounterView, coverage: Coverage | undefined): void {
@@ -46,6 +71,7 @@ function fateOf(
     return isAccepted || view.has(value) ? 'confirm' : 'gapDoubt'
   }
   if (database !== undefined) {
+    if (view.facts.file?.used.some(({ from, to }) => from <= value && value <= to)) return 'confirm'
     const { checkedMs = 0 } = databases.find((one) => one.database === database) ?? {}
     const isAttended = checkedMs > Math.max(evidence.nowMs - UNATTENDED_MS, evidence.heldMs ?? 0)
     if (!isOld && (isAttended || !isAbandoned)) return undefined
@@ -60,7 +86,7 @@ function fateOf(
     view.facts.isHeld ||
     view.lacked.length > 0 ||
     sinceMs <= (evidence.heldMs ?? -1) ||
-    view.facts.gaps.some((gap) => gap.wasConfirmed && (gap.recordedMs ?? gap.wallMs) >= sinceMs)
+    hasLossSince(sinceMs, view.facts.gaps)
   if (document === DATABASE_BEHIND) return fateOfHeld(draft, view, value, { isAbsent, hasLoss })
   // Until then its program may still store the document.
   if (!isAbsent || !(isOld || isAbandoned)) return 'doubt'

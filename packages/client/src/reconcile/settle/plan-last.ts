@@ -61,7 +61,7 @@ export function planLast(draft: Draft, view: CounterView, neighbors: Neighbors):
   if (claim === 'undecided') return isStopped ? stayHeld(draft, view) : NONE
   const value = largest(stored, claim?.value)
   if (isStopped) return planRelease(draft, view, value, neighbors)
-  if (!view.isListed) {
+  if (!view.isListed && facts.file === undefined) {
     if (claim !== undefined) draft.open.push({ code: 'claimed', ...about, value: claim.value })
     return NONE
   }
@@ -120,7 +120,7 @@ function judgeClaim(
   stored: string | undefined,
 ) {
   const { claim, tables } = facts
-  const isCompared = isListed || tables.some(({ isCounted }) => isCounted)
+  const isCompared = isListed || (facts.file === undefined && tables.some(({ isCounted }) => isCounted))
   if (claim === undefined || !isCompared) return claim
   const { value, database } = claim
   const from = stored ?? facts.spec.start

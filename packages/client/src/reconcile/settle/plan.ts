@@ -1,3 +1,4 @@
+import { largest } from '../ranges.ts'
 import { checkAbsences, checkList } from './check-list.ts'
 import { CounterView } from './counter-view.ts'
 import { Draft } from './draft.ts'
@@ -13,7 +14,7 @@ import {
   planUnknownSequences,
   planUnsettled,
 } from './plan-namespace.ts'
-import type { Answers, Question, Refusal, SettlementFacts, SettlementPlan } from './types.ts'
+import type { Answers, Line, Question, Refusal, SettlementFacts, SettlementPlan } from './types.ts'
 
 /** Signs against a list come before the question that trusts it. */
 const ORDER: readonly Question['code'][] = [
@@ -64,14 +65,43 @@ function refusalsOf({ firmRefusals, refusals }: Draft): Refusal[] {
   return named.length > 0 ? named : refusals
 }
 
-function planAll(draft: Draft): void {
-  const { counters, selection, databases } = draft.facts
-  const views = counters.filter((one) => isSelected(one, selection)).map((one) => new CounterView(draft, one))
+/** The part of the plan that is about the counters in the files of the tables. */
+export function planTables(facts: SettlementFacts, answers: Answers) {
+  const draft = new Draft(facts, answers)
+  const views = planCounters(
+    draft,
+    facts.counters.filter(({ file }) => file !== undefined),
+  )
+  const byCounter = <T extends Line>(lines: T[]) =>
+    groupBy(lines, ({ name, scope }) => keyOf({ name: name!, scope: scope! }))
+  const steps = byCounter(draft.steps)
+  const unused = byCounter(
+    [...draft.open, ...draft.notes].filter(({ code }) => code === 'unknownUse' || code === 'exportLost'),
+  )
+  return views.map(({ facts: counter, rows }) => ({
+    counter,
+    steps: steps.get(keyOf(counter)) ?? [],
+    last: largest(counter.last, rows.at(-1)?.to, counter.claim?.value)!,
+    unused: unused.get(keyOf(counter))?.[0]?.count ?? 0,
+  }))
+}
+
+function planCounters(draft: Draft, counters: SettlementFacts['counters']): CounterView[] {
+  const views = counters.map((one) => new CounterView(draft, one))
   const vouched = vouchedDatabases(draft)
   for (const siblings of groupBy(views, ({ about }) => about.name).values()) {
     const listed = siblings.filter(({ values }) => values.length > 0)
     for (const view of siblings) planCounter(draft, view, { siblings, listed, vouched })
   }
+  return views
+}
+
+function planAll(draft: Draft): void {
+  const { counters, selection, databases } = draft.facts
+  const views = planCounters(
+    draft,
+    counters.filter((one) => isSelected(one, selection)),
+  )
   for (const { name, scope, isHeld, last } of counters) {
     if (isHeld && !isSelected({ name, scope }, selection))
       draft.open.push({ code: last === undefined ? 'heldNew' : 'held', name, scope })

@@ -65,6 +65,8 @@ export interface CounterFacts extends CounterState {
   /** The largest number that a client saw committed in the time that the cluster has lost. */
   readonly claim: { readonly value: string; readonly database?: number } | undefined
   readonly tables: Evidence['tables']
+  /** Its rows in the files of the tables, and those of them that emergency mode has issued. */
+  readonly file?: { readonly used: readonly Range[]; readonly emergency: readonly Range[] }
   /** `isAbandoned`: the session of its holder has ended. */
   readonly doubts: readonly (Doubt & { readonly isAbandoned: boolean })[]
 }
