@@ -64,6 +64,13 @@ export class Postgres {
     return Postgres.#open(this.#options, this.address)
   }
 
+  /** Ends the recovery of a standby without a promotion, so it keeps its timeline, as a restored copy of the files does. */
+  async leaveRecovery(): Promise<void> {
+    await this.stop()
+    rmSync(join(this.#data, 'standby.signal'))
+    await this.start()
+  }
+
   static async #open(options: PostgresOptions, primary: PostgresAddress | undefined): Promise<Postgres> {
     const programs = findPrograms()
     if (programs === undefined) {

@@ -57,6 +57,12 @@ export interface Databases extends Store {
   setReadOnly(isReadOnly: boolean): Promise<void>
   /** Only PostgreSQL: `pg_upgrade`. */
   upgrade?(): Promise<void>
+  /** Only PostgreSQL: a copy of the files. The result ends the primary, and starts the copy on another port. */
+  backUpFiles?(): Promise<() => Promise<void>>
+  /** Only PostgreSQL: from now on the programs may not read the position of the log, as on Aurora. */
+  hideTimeline?(): Promise<void>
+  /** Only PostgreSQL: a logical subscriber gets all rows and becomes the primary. Its subscriptions live until the result is called. */
+  cutOver?(): Promise<() => Promise<void>>
   /** Only MySQL: a second primary joins by Group Replication. Its `close` ends the group. */
   openSecondPrimary?(): Promise<OtherServer>
 }

@@ -46,6 +46,9 @@ export const goingBack = defineDrill({
     const ordinary = mixed ? daysFor(settings) : []
     const chosen = short ? SHORT : random.sample(faultNames, faultNames.length)
     const planned = list?.split(',') ?? mix(chosen, random.sample(ordinary, short ? 2 : ordinary.length))
+    // The timeline stays hidden, and the other faults need it.
+    if (list === undefined)
+      planned.sort((a, b) => Number(a === 'hidden-timeline') - Number(b === 'hidden-timeline'))
     for (const name of planned) checkChoice('--faults', name, [...faultNames, ...ordinary])
     await buildReleasesFor(planned.filter(isDay))
     const losses = planned.map(() => 1_000 * (lost ?? (short ? 0 : random.pick(LOST_SECONDS))))

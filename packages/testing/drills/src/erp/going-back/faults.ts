@@ -1,4 +1,5 @@
 // The ways in which a party goes back in time.
+
 import { cpSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
@@ -6,10 +7,11 @@ import type { DevMember } from '@tranca/dev-cluster'
 import type { Random } from '@tranca/tool'
 import { until } from '@tranca/tool/until'
 import type { Rig } from '../../rig.ts'
+import type { Driver } from '../drivers/driver.ts'
 import type { Calendar } from './calendar.ts'
 import { type Clerk, settleNumbers } from './clerk.ts'
 import type { Standby } from './databases.ts'
-import { type Erp, SEQUENCE } from './erp.ts'
+import { type Erp, INSERT, SEQUENCE } from './erp.ts'
 import { PATIENCE_MS, whenPosting } from './judge.ts'
 import { alarmsOf, findingsOf } from './reports.ts'
 import type { Loss } from './verdict.ts'
@@ -74,6 +76,45 @@ export const faults = {
       await Promise.all(scene.erps.map((erp) => erp.stop()))
       await Promise.all(restores.map((restore) => restore()))
       for (const erp of scene.erps) erp.start()
+    },
+  },
+  'restore-elsewhere': {
+    about:
+      'a backup is restored, that of PostgreSQL at another address, and doctor names the loss before the users return',
+    loses: 'commits',
+    async play(scene) {
+      const { rig, erps, signal } = scene
+      const restores = await Promise.all(databasesOf(scene).map((one) => one.backUpFiles?.() ?? one.backUp()))
+      await work(scene)
+      await Promise.all(erps.map((erp) => erp.stop()))
+      await Promise.all(restores.map((restore) => restore()))
+      for (const erp of erps) {
+        erp.isPaused = true
+        erp.reconnect()
+        erp.start()
+      }
+      const isNamed = async () => {
+        const lost = (await findingsOf(rig)).filter(({ code }) => code === 'numbersLost')
+        return erps.every(({ name }) => lost.some(({ values }) => values.namespace === name))
+      }
+      await until('doctor names the loss', isNamed, { signal, timeoutMs: PATIENCE_MS, pollMs: 1_000 })
+      for (const erp of erps) erp.isPaused = false
+    },
+  },
+  'hidden-timeline': {
+    about: 'PostgreSQL hides its timeline, and the programs die in a failover that loses their last COMMITs',
+    loses: 'commits',
+    async play(scene) {
+      const { erps, signal } = scene
+      await Promise.all(erps.map((erp) => erp.stop()))
+      for (const databases of databasesOf(scene)) await databases.hideTimeline?.()
+      for (const erp of erps) erp.start()
+      const [standbys] = await Promise.all([openStandbys(scene), whenPosting(erps, signal)])
+      const drivers = await driversOf(scene)
+      await commitLast(scene, drivers, standbys)
+      await changeServer(scene, standbys)
+      await Promise.all(drivers.map((driver) => driver.kill()))
+      for (const erp of erps) erp.isPaused = false
     },
   },
   'two-members': {
@@ -196,6 +237,39 @@ async function changeServer({ erps }: Scene, standbys: readonly { promote(): Pro
 function driversOf({ erps, signal }: Scene) {
   const options = { signal, timeoutMs: PATIENCE_MS }
   return Promise.all(erps.map((erp) => until(`${erp.name} runs`, () => erp.servers[0]?.driver, options)))
+}
+
+async function hasOpenInvoice({ databases, name, lastAct }: Erp): Promise<boolean> {
+  const sql =
+    databases.engine === 'postgresql'
+      ? `SELECT 'found' FROM pg_stat_activity WHERE datname = '${name}' AND state = 'idle in transaction' AND query LIKE 'INSERT INTO invoice%'`
+      : `SET SESSION TRANSACTION ISOLATION LEVEL READ UNCOMMITTED; SELECT 'found' AS state FROM invoice WHERE act = ${lastAct}`
+  return /(?<!')found/.test(await databases.run(sql, name))
+}
+
+/** Each program freezes with one open invoice, and only the primary gets its COMMIT. So the standby lacks no mark and no confirmed row. */
+async function commitLast(
+  { erps, signal }: Scene,
+  drivers: readonly Driver[],
+  standbys: readonly Standby[],
+): Promise<void> {
+  const options = { signal, timeoutMs: PATIENCE_MS }
+  const open = async (erp: Erp, at: number): Promise<number> => {
+    erp.isPaused = true
+    await until(`${erp.name} is idle`, () => erp.isIdle, options)
+    void erp.post(drivers[at]!, [['draw'], INSERT, ['sleep', PATIENCE_MS]])
+    await until(`${erp.name} has an open invoice`, () => hasOpenInvoice(erp), options)
+    drivers[at]!.freeze()
+    return erp.lastAct
+  }
+  const acts = await Promise.all(erps.map(open))
+  await Promise.all(standbys.map((standby) => standby.catchUp().then(() => standby.cutOff())))
+  for (const [at, erp] of erps.entries()) {
+    erp.commitUnseen()
+    const stored = async () => (await erp.invoices()).find(({ act }) => act === acts[at])
+    // Another program may have read and sent this invoice.
+    erp.commits.push(await until(`${erp.name} has the invoice`, stored, options))
+  }
 }
 
 /** @param standbys they are cut off when the copies are made, and promoted when those start */

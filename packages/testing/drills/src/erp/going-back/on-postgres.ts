@@ -22,8 +22,8 @@ export async function onPostgres(rig: Rig, { directory, signal, defer }: Context
     await primary.query(`CREATE DATABASE ${name} OWNER ${PROGRAM_USER}`)
   }
   const fileOf = (name: string) => join(directory, `${name}.sql`)
-  const dump = (name: string) =>
-    run('pg_dump', '--clean', '--if-exists', '--no-sync', `--file=${fileOf(name)}`, name)
+  const dump = (name: string, ...options: string[]) =>
+    run('pg_dump', '--clean', '--if-exists', '--no-sync', ...options, `--file=${fileOf(name)}`, name)
   const load = (name: string, into = name) =>
     run('psql', '-X', '-v', 'ON_ERROR_STOP=1', '-f', fileOf(name), into)
   return {
@@ -92,5 +92,46 @@ export async function onPostgres(rig: Rig, { directory, signal, defer }: Context
       await primary.query('SELECT pg_reload_conf()')
     },
     upgrade: () => primary.upgrade(),
+    async backUpFiles() {
+      const copy = await primary.openStandby()
+      defer(() => copy.close())
+      await copy.stop()
+      return async () => {
+        await primary.close()
+        await copy.leaveRecovery()
+        primary = copy
+      }
+    },
+    async hideTimeline() {
+      for (const name of names)
+        await primary.query('REVOKE EXECUTE ON FUNCTION pg_current_wal_lsn FROM PUBLIC', name)
+    },
+    async cutOver() {
+      const old = primary
+      const { host, port, user, password } = old.address
+      await old.query("ALTER SYSTEM SET wal_level = 'logical'")
+      await old.restart()
+      for (const name of names) await dump(name, '--schema-only')
+      // Each database needs a worker, and more of them while its tables are copied.
+      const settings = {
+        max_logical_replication_workers: 12,
+        max_worker_processes: 16,
+        wal_retrieve_retry_interval: 100,
+      }
+      primary = await open({ password, settings })
+      for (const name of names) {
+        await create(name)
+        await load(name)
+        await old.query('CREATE PUBLICATION erp FOR ALL TABLES', name)
+        const source = `host=${host} port=${port} user=${user} password=${password} dbname=${name}`
+        await primary.query(`CREATE SUBSCRIPTION ${name} CONNECTION '${source}' PUBLICATION erp`, name)
+        const copying = () => primary.query("SELECT 1 FROM pg_subscription_rel WHERE srsubstate <> 'r'", name)
+        await until('the subscriber has all rows', async () => (await copying()).length === 0, { signal })
+      }
+      return async () => {
+        for (const name of names) await primary.query(`DROP SUBSCRIPTION ${name}`, name)
+        await old.close()
+      }
+    },
   }
 }

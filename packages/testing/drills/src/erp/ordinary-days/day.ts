@@ -130,10 +130,11 @@ export function afterHours<T>(scene: Scene<Store>, work: () => Promise<T>): Prom
 }
 
 /** The programs cannot reach their database during the work. Afterwards they reach the primary. */
-export async function disconnected({ erps }: Scene<Store>, work: () => Promise<unknown>): Promise<void> {
+export async function disconnected<T>({ erps }: Scene<Store>, work: () => Promise<T>): Promise<T> {
   for (const erp of erps) erp.port.lead(undefined)
-  await work()
+  const result = await work()
   for (const erp of erps) erp.reconnect()
+  return result
 }
 
 /** The programs end before the work, and start after it. */

@@ -1,18 +1,22 @@
 // Days on which the programs change, or meet a faulty document.
+
 import { setTimeout as delay } from 'node:timers/promises'
 import { releases as table } from '@tranca/tool/internal/releases'
 import { releases } from '../../../earlier-build.ts'
+import type { Driver } from '../../drivers/driver.ts'
 import { nodeProgram } from '../../drivers/programs.ts'
 import type { Step } from '../../drivers/protocol.ts'
 import { type Store, serverEngines } from '../../going-back/databases.ts'
-import { GIVEN_UP, INSERT } from '../../going-back/erp.ts'
+import { type Erp, GIVEN_UP, INSERT, SEQUENCE } from '../../going-back/erp.ts'
 import {
   afterHours,
   type Day,
   driverOf,
   each,
   expectAnswer,
+  Harm,
   linger,
+  PATIENCE_MS,
   rollOver,
   type Scene,
   startServer,
@@ -66,6 +70,51 @@ export const programDays = {
       await retryInQueue(scene, "INSERT INTO billed VALUES ('order', '{number}')")
       await each(scene, (erp) => erp.query('DROP TABLE billed'))
     },
+  },
+  'repeated-line': {
+    about: 'one user retries an order that names a product twice, and the invoices keep their order',
+    engines: serverEngines,
+    play: (scene: Scene) =>
+      afterHours(scene, () =>
+        each(scene, async (erp) => {
+          const driver = await driverOf(scene, erp)
+          const line: Step = ['sql', "INSERT INTO line VALUES ('{number}', 'bolt')"]
+          await erp.query(
+            'CREATE TABLE line (invoice varchar(9), product varchar(9), PRIMARY KEY (invoice, product))',
+          )
+          for (const tries of [2, 5, RETRIES]) {
+            for (let at = 0; at < tries; at += 1)
+              expectAnswer(
+                erp,
+                'the faulty order',
+                await erp.post(driver, [['draw'], INSERT, line, line]),
+                'driver',
+              )
+            await postInOrder(scene, erp, driver)
+          }
+          await erp.query('DROP TABLE line')
+        }),
+      ),
+  },
+  cron: {
+    about: 'each run of a job posts one invoice and ends, and one run dies in its transaction',
+    engines: serverEngines,
+    play: (scene: Scene) =>
+      afterHours(scene, () =>
+        each(scene, async (erp) => {
+          await erp.stop()
+          const has = async (state: string) => (await runsOf(scene, erp)).some((run) => run.state === state)
+          const crashing = await startWorker(erp)
+          void erp.post(crashing, [['draw'], INSERT, ['sleep', PATIENCE_MS]])
+          await when(scene, `${erp.name}: the run has a number`, () => has('reserved'))
+          await crashing.kill()
+          await when(scene, `${erp.name}: its session ends`, () => has('inDoubt'))
+          const next = await startWorker(erp)
+          await postInOrder(scene, erp, next)
+          await next.stop()
+          erp.start()
+        }),
+      ),
   },
   laptop: {
     about: 'a laptop sleeps with an open number, and wakes after its session has ended',
@@ -122,6 +171,23 @@ export const programDays = {
       ),
   },
 } satisfies Record<string, Day>
+
+/** The numbers that are free or open, in ascending order. */
+async function runsOf({ rig }: Scene, { name: namespace }: Erp) {
+  const about = { namespace, name: SEQUENCE, scope: { company: '', branch: '' } }
+  const { runs } = await rig.admin.request({ op: 'sequence.numbers', ...about })
+  return runs.filter(({ state }) => state !== 'confirmed')
+}
+
+/** Posts an invoice, which must leave no smaller number behind. */
+async function postInOrder(scene: Scene, erp: Erp, driver: Driver): Promise<void> {
+  const answer = await erp.post(driver)
+  expectAnswer(erp, 'a good order', answer)
+  const number = answer.numbers![0]!
+  const skipped = (await runsOf(scene, erp)).find(({ from }) => from < number)
+  if (skipped)
+    throw new Harm(`${erp.name}: invoice ${number} came before ${skipped.from}, which is ${skipped.state}`)
+}
 
 /** A job posts its three oldest orders side by side, and pauses. In this rhythm the faulty one gets the same number each time. */
 function retryInQueue(scene: Scene, faulty: string): Promise<unknown> {

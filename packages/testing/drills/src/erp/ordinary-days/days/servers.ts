@@ -2,17 +2,19 @@
 import mysql from 'mysql2/promise'
 import { releases } from '../../../earlier-build.ts'
 import { type OtherServer, serverEngines } from '../../going-back/databases.ts'
-import type { Variation } from '../../going-back/erp.ts'
+import { GIVEN_UP, INSERT, type Variation } from '../../going-back/erp.ts'
 import { whenPosting } from '../../going-back/judge.ts'
 import {
   afterHours,
   type Day,
   disconnected,
+  driverOf,
   each,
   expectAnswer,
   Harm,
   INTERRUPTED,
   linger,
+  rollOver,
   type Scene,
   startWorker,
   stopped,
@@ -149,6 +151,23 @@ export const serverDays = {
     about: 'pg_upgrade gives the server a new system identifier',
     engines: ['postgresql'],
     play: (scene: Scene) => afterHours(scene, () => stopped(scene, () => scene.databases.upgrade!())),
+  },
+  'cut-over': {
+    about: 'a proxy leads the running programs to a logical subscriber, whose subscription is dropped later',
+    engines: ['postgresql'],
+    errors: INTERRUPTED,
+    async play(scene: Scene) {
+      const unsubscribe = await afterHours(scene, () => disconnected(scene, () => scene.databases.cutOver!()))
+      await whenPosting(scene.erps, scene.signal)
+      await each(scene, async (erp) => {
+        const answer = await erp.post(await driverOf(scene, erp), [['draw'], INSERT, ['fail']])
+        expectAnswer(erp, 'a rollback', answer, GIVEN_UP)
+        const isUsed = () => erp.commits.some(({ number }) => number === answer.numbers![0])
+        await when(scene, `${erp.name}: the number of a rollback is used again`, isUsed)
+        await rollOver(scene, erp)
+      })
+      await unsubscribe()
+    },
   },
   'group-replication': {
     about: 'a dump locks a table on the second of two primaries, so its reads lag',
