@@ -434,7 +434,7 @@ namespace Tranca
         internal static TrancaException OriginalInUse(string detail = "", System.Exception cause = null) =>
             new TrancaException("databaseCopied", "another database with the id {} is in use, and this tranca_numbers lacks its latest rows.\nIf it is a copy for tests, run: tranca sequence copy --from PRODUCTION_NAMESPACE -n TEST_NAMESPACE -- QUERY_TOOL\nIf this is the real one, stop the programs of the other one, and start again".Replace("{}", detail), cause);
         internal static TrancaException Replica(string detail = "", System.Exception cause = null) =>
-            new TrancaException("databaseCopied", "the server {} is a replica or read-only, and tranca_numbers was made on another one: open the numbers on the primary. If this server is to take over, first end its replication and make it writable".Replace("{}", detail), cause);
+            new TrancaException("databaseCopied", "the server {} is a replica or read-only, and tranca_numbers was made on another one: open the numbers on the primary. If this server is to take over, first end its replication (for a logical one: ALTER SUBSCRIPTION name DISABLE) and make it writable".Replace("{}", detail), cause);
         internal static TrancaException ReadOnly(string detail = "", System.Exception cause = null) =>
             new TrancaException("database", "the server {} is read-only, so the client writes nothing to tranca_numbers there".Replace("{}", detail), cause);
         internal static TrancaException NotTransactional(string detail = "", System.Exception cause = null) =>

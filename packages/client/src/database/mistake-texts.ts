@@ -41,7 +41,7 @@ export const mistakeTexts = {
   },
   replica: {
     code: 'databaseCopied',
-    text: 'the server {} is a replica or read-only, and tranca_numbers was made on another one: open the numbers on the primary. If this server is to take over, first end its replication and make it writable',
+    text: 'the server {} is a replica or read-only, and tranca_numbers was made on another one: open the numbers on the primary. If this server is to take over, first end its replication (for a logical one: ALTER SUBSCRIPTION name DISABLE) and make it writable',
   },
   readOnly: {
     code: 'database',
