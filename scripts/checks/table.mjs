@@ -311,6 +311,7 @@ const ofReleases = [
     ...realMembers,
     needs: ['drills', 'tryton'],
   },
+  { name: 'vendure', full: 'npm run -s test:vendure', alone: true, needs: ['databases'] },
   { name: 'odoo', full: drill('odoo'), ...realMembers, needs: ['drills', 'odoo'] },
   {
     name: 'interrupted',
