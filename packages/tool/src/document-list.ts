@@ -61,7 +61,7 @@ export class DocumentList {
   totals: { readonly label: string; readonly line: number } | undefined
   /** Each one has the end that its program writes after the last row. */
   isComplete = true
-  /** False: there are invoices or a workbook. They cannot be cut off unnoticed, but no query has counted them. */
+  /** False: there are invoices or a workbook. No query has counted them. */
   isText = true
   isInvoices = false
   /** Titles of the columns that are not read. */
@@ -109,7 +109,8 @@ export class DocumentList {
           : await (await this.#fileReader()).readFile(label, format, path ?? source ?? chunks)
       if (table === undefined) return false
       const hasEnd = yield* this.#tableRows(table, label, isPipe)
-      if (format === 'other') this.isComplete &&= hasEnd
+      // A workbook has no such end, and a cell with an error reads like an empty one.
+      this.isComplete &&= hasEnd
       return true
     } finally {
       await close()

@@ -24,7 +24,7 @@ const { say } = catalog(
     open: 'Let new sequences, branches and periods begin.',
 
     levelTooLow: 'This needs feature level 6. Upgrade all members first.',
-    uncounted: 'The list may be cut off, so it cannot show that a number is on no document.',
+    uncounted: 'The list may be incomplete, so it cannot show that a number is on no document.',
     cut: 'The list is cut off or changed: the query had {value} rows, and {count} have arrived.',
     totals: '{value}: line {count} looks like a row of totals. If it is one, remove it.',
     madeBefore: 'The list is too old: it was made before the incident of {moment}. Make a new one.',
@@ -143,7 +143,7 @@ const { say } = catalog(
     open: 'Permitir que comecem novas sequências, filiais e períodos.',
 
     levelTooLow: 'Isto exige o nível de recursos 6. Atualize antes todos os membros.',
-    uncounted: 'A lista pode estar cortada, por isso não mostra que um número ficou sem documento.',
+    uncounted: 'A lista pode estar incompleta, por isso não mostra que um número ficou sem documento.',
     cut: 'A lista foi cortada ou alterada: a consulta teve {value} linhas, e chegaram {count}.',
     totals: '{value}: a linha {count} parece uma linha de totais. Se for, remova-a.',
     madeBefore: 'A lista é antiga: foi gerada antes do incidente de {moment}. Gere uma nova.',

@@ -31,6 +31,7 @@ export interface Draw {
 export type ListOptions = NonNullable<Parameters<typeof readDocuments>[2]> & {
   files?: number
   isComplete?: boolean
+  isInvoices?: boolean
 }
 
 export const SURE = { complete: 'yes', nothingNew: 'yes' } as const
@@ -224,6 +225,7 @@ export class Company {
     const list = {
       files,
       isComplete,
+      isInvoices: options.isInvoices,
       rows: rows?.length ?? 0,
       read: async function* () {
         yield rows!

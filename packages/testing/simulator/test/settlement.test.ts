@@ -99,6 +99,18 @@ t.test('a list without a count releases a counter, and only a person makes gaps 
   t.ok((await cut.settle(rows, { ...answers, absent: 'yes' }, csv)).done.includes('gap nf 9-10'))
 })
 
+t.test('invoices that were zipped before the restore are a lower bound', async (t) => {
+  const zip = { isInvoices: true, ageMs: 600_000 }
+  const [whole, old] = [afterRestore({}), afterRestore({})]
+  t.match(await whole.settle(whole.documents, { complete: 'yes' }, zip), refused('unproven'))
+  t.strictSame((await whole.settle(whole.documents, LATEST, zip)).done, RELEASED)
+  const answers = { ...SURE, 'last:erp/nf/01': '10' }
+  t.match(await old.settle(old.documents.slice(0, 8), answers, zip), {
+    ...refused('uncounted'),
+    asks: ['absent'],
+  })
+})
+
 t.test('a list from after the restore stays new when a table is checked later', async (t) => {
   for (const behindMs of [0, 86_400_000]) {
     const erp = new Company()

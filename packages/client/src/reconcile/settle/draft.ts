@@ -66,6 +66,10 @@ export class Draft {
     ]
     // Clocks may have been set back with the members.
     this.incidentMs = Math.max(0, ...times.map((ms = 0) => (ms > evidence.nowMs ? 0 : ms)))
+    // Invoices are often zipped while the cluster is being restored. A person says whether later ones exist.
+    const { documents } = facts
+    if (documents?.isInvoices && documents.readMs < this.incidentMs)
+      this.facts = { ...facts, documents: { ...documents, readMs: this.incidentMs, isCounted: false } }
     for (const { name, company, branch, differences } of reconciliations)
       this.resultOf({ name, scope: { company, branch, period: '' } }).recorded = differences
   }

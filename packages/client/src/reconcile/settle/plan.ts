@@ -39,7 +39,7 @@ const ORDER: readonly Question['code'][] = [
 export function planSettlement(facts: SettlementFacts, answers: Answers = {}): SettlementPlan {
   const draft = new Draft(withEmptySequences(facts, answers), answers)
   if (facts.evidence.level < SETTLE_LEVEL) draft.refusals.push({ code: 'levelTooLow' })
-  else if (facts.documents !== undefined) checkList(draft, facts.documents)
+  else if (draft.facts.documents !== undefined) checkList(draft, draft.facts.documents)
   if (draft.refusals.length === 0) planAll(draft)
   const isListWrong = draft.firmRefusals.length > 0
   const refusals = distinct(refusalsOf(draft))
