@@ -14,7 +14,7 @@ from support import SETTINGS, Sequence, configure, transaction
 # The module can be imported only after `support` has loaded Odoo.
 import polib
 import psycopg2
-from odoo.addons.tranca_sequence import cluster, counters, drawing, ordered, settings
+from odoo.addons.tranca_sequence import cluster, counters, drawing, install, ordered, settings
 from odoo.exceptions import AccessError, ConcurrencyError, UserError
 from odoo.tools import file_path
 from odoo.tools.translate import trans_export
@@ -222,6 +222,17 @@ class ModuleTest(unittest.TestCase):
         with transaction() as env:
             env.cr.execute("UPDATE tranca_counters SET namespace = 'empty' WHERE sequence_id = %s", [sequence.id])
         self.assertEqual(sequence.draw(), "3")
+
+    def test_the_first_installation_keeps_the_rows_of_another_addon(self) -> None:
+        with transaction() as env:
+            env.cr.execute("INSERT INTO tranca_numbers VALUES ('other', '1', 1, 0, 0)")
+            env["ir.config_parameter"].search([("key", "like", "tranca_sequence.")]).unlink()
+            install(env)
+            self.assertTrue(settings.read(env.cr.connection).is_original)
+            env.cr.execute("SELECT FROM tranca_numbers WHERE counter = 'other'")
+            self.assertEqual(env.cr.rowcount, 1)
+            env.cr.rollback()
+            env.registry.clear_all_caches()
 
     def test_wrong_settings_are_refused(self) -> None:
         Sequence()

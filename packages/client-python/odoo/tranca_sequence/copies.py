@@ -24,24 +24,28 @@ def require_known_origin(env: Environment) -> settings.Settings:
 
 def detach(env: Environment) -> None:
     """Odoo numbers all sequences of this copy from now on. The cluster is not asked."""
-    if not settings.read(env.cr.connection).is_original:
-        handover.disable_all(env)
-        reset_identity(env)
-
-
-def reset_identity(env: Environment) -> None:
-    """No counter may be in use. Afterwards, the cluster would see a new database."""
+    if settings.read(env.cr.connection).is_original:
+        return
+    handover.disable_all(env)
     _, insert_id = tranca.table_statements()
     env.cr.execute("DELETE FROM tranca_numbers")
     env.cr.execute(insert_id)
-    parameters = env["ir.config_parameter"].sudo()
-    parameters.set_param(settings.ADDRESSES, False)
-    parameters.set_param(settings.NAMESPACE, env.cr.dbname)
-    parameters.set_param(settings.UUID, parameters.search([("key", "=", "database.uuid")]).value)
-    accept_location(env)
+    env["ir.config_parameter"].sudo().set_param(settings.ADDRESSES, False)
+    record_identity(env)
 
 
 def accept_location(env: Environment) -> None:
     env.cr.execute("DELETE FROM tranca_numbers WHERE counter IN ('#server', '#catalog', '#schema')")
+    _record_location(env)
+
+
+def record_identity(env: Environment) -> None:
+    parameters = env["ir.config_parameter"].sudo()
+    parameters.set_param(settings.NAMESPACE, env.cr.dbname)
+    parameters.set_param(settings.UUID, parameters.search([("key", "=", "database.uuid")]).value)
+    _record_location(env)
+
+
+def _record_location(env: Environment) -> None:
     env["ir.config_parameter"].sudo().set_param(settings.LOCATION, settings.location_of(env.cr.connection))
     env.flush_all()

@@ -18,8 +18,9 @@ def install(env: Environment) -> None:
         for statement in tranca.table_statements():
             env.cr.execute(statement)
     counters.install(env.cr)
-    if not settings.read(env.cr.connection).is_original:
-        copies.reset_identity(env)
+    # The first installation keeps the rows of the table: another addon may already draw with the client.
+    if not env["ir.config_parameter"].get_param(settings.LOCATION):
+        copies.record_identity(env)
 
 
 def uninstall(env: Environment) -> None:
