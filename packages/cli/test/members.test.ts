@@ -240,7 +240,8 @@ await t.test(
     flipOneByte(member.data)
     t.equal((await tranca(['audit', member.data], { state })).code, 5)
     const damaged = await tranca(['verify', member.data], { state })
-    t.equal(damaged.code, 5)
+    // A node with a whole directory would run for ever.
+    if (!t.equal(damaged.code, 5)) return void (await cluster.restart(member.name))
     t.match(damaged.stdout, /error/)
     const refused = await start(['node', 'start', '--config', member.config], { state }).ended
     t.equal(refused.code, 5, 'and the node refuses to start with less')
@@ -339,6 +340,7 @@ function flipOneByte(data: string): void {
   readSync(file, bytes, 0, bytes.length, 0)
   let end = bytes.length
   while (end > 0 && bytes[end - 1] === 0) end--
-  const at = Math.floor(end / 2)
+  // The padding between two records holds no data and has no checksum, so this is the header of a record.
+  const at = bytes.lastIndexOf('Tran', Math.floor(end / 2))
   writeSync(file, Buffer.from([bytes[at]! ^ 0x10]), 0, 1, at)
 }
