@@ -531,6 +531,7 @@ OPERATIONS = {
             "id",
             "evidence",
             "database",
+            ("cause", OneOf("other", "keyViolated", "numberStored")),
         ),
         Row("value", "held"),
     ),
@@ -2952,7 +2953,9 @@ OPERATIONS = {
                                 "of",
                                 (
                                     "counters",
-                                    ListOf(Keyed("namespace", "name", "company", "branch", "period")),
+                                    ListOf(
+                                        Keyed("namespace", "name", "company", "branch", "period", "value"),
+                                    ),
                                 ),
                                 "products",
                                 "clients",

@@ -140,11 +140,16 @@ export class Reservation extends Held implements SequenceNumber {
    * @throws RefusedError `inDoubt` without evidence
    */
   rollback(
-    options: CallOptions & { readonly evidence?: string; readonly database?: number } = {},
+    options: CallOptions & {
+      readonly evidence?: string
+      readonly database?: number
+      /** `numberStored`: you have found a stored document with this number, so it is set aside. `other`: the number is not the cause. */
+      readonly cause?: 'numberStored' | 'keyViolated' | 'other'
+    } = {},
   ): Promise<void> {
-    const { evidence, database } = options
+    const { evidence, database, cause } = options
     const why = { ...(evidence !== undefined && { evidence }), ...(database !== undefined && { database }) }
-    return this.#end({ op: 'sequence.rollback', ...this.#number(), ...why })
+    return this.#end({ op: 'sequence.rollback', ...this.#number(), ...why, ...(cause && { cause }) })
   }
 
   #number() {

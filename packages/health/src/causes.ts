@@ -65,6 +65,14 @@ const families: readonly Family[] = [
     details: ['numbersNearLimit'],
     belongs: ({ code, values }, head) => code !== head.code && values.namespace === head.values.namespace,
   },
+  {
+    heads: ['counterStuck'],
+    implied: ['counterFailing'],
+    belongs: ({ values }, head) =>
+      ['namespace', 'sequence', 'company', 'branch', 'period'].every(
+        (key) => values[key] === head.values[key],
+      ),
+  },
   { heads: ['counterUsedUp'], details: ['sequenceEnds'], belongs: ({ values }) => values.left === 0 },
 ]
 

@@ -117,6 +117,7 @@ const OF_ONE_CLIENT: ReadonlySet<FindingCode> = new Set([
   'clientRefused',
   'clientCertificateEnded',
   'counterMissing',
+  'counterStuck',
   'counterUsedUp',
   'counterUnauthorized',
   'counterWaits',

@@ -164,3 +164,6 @@ export const HEAP_LEVEL = 8
 
 /** The range of a site that was removed does not keep its counter from being removed. */
 export const REMOVED_SITE_LEVEL = 8
+
+/** A holder says whether a stored document has its number. Before, rollbacks were counted: see `frozen/failure-rule.ts`. */
+export const STORED_NUMBER_LEVEL = 8

@@ -141,3 +141,5 @@ export const PARTS_PER_BUNDLE_MAX: Wire['bundlePartsMax'] = 16
 
 /** Namespaces that a named unit remembers. In further ones, its user is listed only while signed in. */
 export const SEAT_NAMESPACES_MAX = 2_000
+/** A counter with so many numbers in doubt sets no more aside for stored documents: a long import needs a jump. */
+export const SET_ASIDE_MAX = 1_000

@@ -107,7 +107,7 @@ t.test('no number is passed over if there is no other number', async (t) => {
     validUntil: '2027-01-01',
     attachment: '',
   }
-  const { send, draw, end } = erp()
+  const { send, draw, end } = erp(7)
   granted(send({ op: 'sequence.authorize', ...about, ranges: [range], reason: 'resolution 1' }))
   const [first, second] = [draw(), draw()]
   end(first, false)

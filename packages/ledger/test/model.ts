@@ -1181,7 +1181,12 @@ export class Model {
         if (isSet && committed !== undefined && value < committed)
           return refuse('backwards', { name: plain, last: committed, value, committed })
         if (counter !== undefined && value <= counter.last) {
-          if (isSet && value < counter.last && !counter.free.includes(value))
+          if (
+            isSet &&
+            value < counter.last &&
+            !counter.free.includes(value) &&
+            counter.fates.get(value) !== 'reserved'
+          )
             return refuse('backwards', { name: plain, last: counter.last, value })
           const took = this.#takeInUse(counter, value)
           counter.jumpTook?.push(...took)

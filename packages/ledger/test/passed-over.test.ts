@@ -1,8 +1,10 @@
 // Needs: time
 import t from 'tap'
-import { about, erp, randomOf, text } from './erp-kit.ts'
+import { about, erp as erpAt, randomOf, text } from './erp-kit.ts'
 import { GAPLESS, granted, SCOPE } from './kit.ts'
 
+/** The frozen rule. failing-causes.test.ts has today's. */
+const erp = (level = 7) => erpAt(level)
 type Erp = ReturnType<typeof erp>
 
 const DAY_MS = 86_400_000
@@ -210,7 +212,7 @@ t.test('a program that reports its largest number at each start makes no gap', a
 t.test('a trial of level 6 ends with the upgrade, and its number stays free', async (t) => {
   const shop = overtaken(6)
   shop.postMany(10)
-  shop.world.raise()
+  shop.world.raise(7)
   shop.world.failOver()
   t.ok(shop.postMany(100) <= 15)
   t.strictSame(harmOf(shop), UNHARMED)

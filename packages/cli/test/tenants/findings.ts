@@ -9,7 +9,7 @@ const byReason = {
     countersUnchecked numbersMaybeLost numbersHeld tableEmptied tableBehind tableUnchecked marksNotDeleted
     foreignMark lostNumbersUnknown databaseTwice tableAhead`,
   'From the reads of one namespace, as the planted numbersPassedOver': `
-    numberSetAside counterFailing periodBeganLate numbersPartlyUnknown`,
+    numberSetAside periodBeganLate numbersPartlyUnknown`,
   'Another cause in `stops`, as the planted counterUsedUp': `
     counterMissing counterWaits`,
   'Another kind in `largest`, as the planted memoryOfLocks': `

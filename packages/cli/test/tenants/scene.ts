@@ -157,10 +157,16 @@ async function plantNumbers({ send, issue }: Tenant): Promise<void> {
   /** @returns its rollback */
   const reserve = async (name: string, more: Fields = {}) => {
     const { id, value, period } = await send('sequence.reserve', { name: `${B}-${name}`, ...more })
-    return () =>
-      send('sequence.rollback', { name: `${B}-${name}`, id, value, scope: { ...namesOf(B).scope, period } })
+    return (why: Fields = {}) =>
+      send('sequence.rollback', {
+        ...why,
+        name: `${B}-${name}`,
+        id,
+        value,
+        scope: { ...namesOf(B).scope, period },
+      })
   }
-  const fail = async (name: string) => (await reserve(name))()
+  const fail = async (name: string, why: Fields) => (await reserve(name))(why)
   await send('sequence.emergencyUse', { name: `${B}-unsettled`, last: `${B}-17`, used: [], unused: [] })
   await draw('twice')
   await send('sequence.emergencyUse', { name: `${B}-twice`, last: '000001', used: ['000001'], unused: [] })
@@ -178,7 +184,7 @@ async function plantNumbers({ send, issue }: Tenant): Promise<void> {
   const rollBack = await reserve('passed')
   await draw('passed')
   await rollBack()
-  for (let times = 0; times < 5; times++) await fail('passed')
+  for (let times = 0; times < 2; times++) await fail('passed', { evidence: 'duplicateKey' })
   const monthly = { spec: { ...spec, reset: 'month' }, scope: { ...namesOf(B).scope, period: undefined } }
   const strand = await reserve('monthly', monthly)
   await draw('monthly', monthly)
@@ -192,6 +198,15 @@ async function plantIgnoredSettings({ issue }: Tenant): Promise<void> {
 }
 
 async function plantStops({ send, issue, asRoot }: Tenant): Promise<void> {
+  const stuck = {
+    name: `${B}-stuck`,
+    scope: { ...namesOf(B).scope, period: undefined },
+    spec: { ...spec, reset: 'never' },
+  }
+  for (let times = 0; times < 5; times++) {
+    const { id, value } = await send('sequence.reserve', stuck)
+    await send('sequence.rollback', { ...stuck, id, value, cause: 'keyViolated' })
+  }
   const small = { name: `${B}-small`, spec: { ...spec, width: 1, start: '9' } }
   const ranges = [{ from: '000001', to: '000001', validFrom: '0000-01-01', validUntil: '9999-12-31' }]
   await asRoot('sequence.authorize', { name: `${B}-ranged`, ranges })

@@ -5,6 +5,7 @@ import { stopsIn } from '../verdict/stops.ts'
 
 const CODES: ReadonlyMap<string, FindingCode> = new Map([
   ['counterMissing', 'counterMissing'],
+  ['numberFails', 'counterStuck'],
   ['overflow', 'counterUsedUp'],
   ['rangeExhausted', 'counterUnauthorized'],
   ['rangeExpired', 'counterUnauthorized'],
@@ -20,6 +21,11 @@ export function checkRefusedCounters(facts: Facts): Finding[] {
     const code = CODES.get(cause)
     if (code === undefined) return []
     if (counters.length === 0) return [bad('countersUnnamed', { count, name: cause })]
+    if (code === 'counterStuck')
+      return counters.map(({ name: sequence, value = '', ...scope }) => {
+        const name = counterNames([{ name: sequence, ...scope }]).join()
+        return outage(code, { name, sequence, value, ...scope })
+      })
     return [...new Set(counters.map(({ namespace }) => namespace))].map((namespace) => {
       const own = counters.filter((counter) => counter.namespace === namespace)
       const names = counterNames(own).sort().join(', ')

@@ -326,6 +326,8 @@ export const en = {
   countersHeld: 'These counters are held: {counters}.',
   counterMissing:
     "The ERP gets no numbers of {counters}: the restored data has no such counter. It may have begun after the backup. Open the monitor's page Numbers, or run: tranca sequence reconcile --settle{namespace:options}",
+  counterStuck:
+    "{name} is stopped at number {value}: each document that gets it is rolled back. Look for that number in the ERP. If no document has it, the ERP's error names the cause. If one has it, move the counter past it, or past the last number of an import: tranca sequence set {sequence:arg} {value:arg}{scope:options} --reason 'already on a document'",
   counterUsedUp:
     'The ERP gets no numbers of {counters}: all are used. Agree on a new series with the vendor of the ERP.',
   counterUnauthorized:

@@ -330,6 +330,8 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
   countersHeld: 'Estes contadores estão retidos: {counters}.',
   counterMissing:
     'O ERP não recebe números de {counters}: os dados restaurados não têm esse contador. Ele pode ter começado depois do backup. Abra a página Números do monitor ou execute: tranca sequence reconcile --settle{namespace:options}',
+  counterStuck:
+    "{name} está parado no número {value}: todo documento que o recebe é desfeito. Procure esse número no ERP. Se nenhum documento o tem, o erro do ERP mostra a causa. Se algum o tem, avance o contador para depois dele, ou do último número de uma importação: tranca sequence set {sequence:arg} {value:arg}{scope:options} --reason 'já consta em um documento'",
   counterUsedUp:
     'O ERP não recebe números de {counters}: todos foram usados. Combine uma nova série com o fornecedor do ERP.',
   counterUnauthorized:

@@ -20,6 +20,7 @@ const en = {
   heldOfAll: '{count} of {of} {of:counter|counters} {count:is|are} held',
   reasons: {
     sequenceHeld: '{count} {count:counter is|counters are} held',
+    numberFails: '{count} {count:counter stands|counters stand} at a number that keeps failing',
     counterMissing: 'the restored data lacks {count} {count:counter|counters}',
     unsettled: '{count} {count:counter is|counters are} not settled after an emergency',
     overflow: '{count} {count:counter is|counters are} used up',
@@ -73,6 +74,7 @@ const ptBr: typeof en = {
   heldOfAll: '{count} de {of} {of:contador|contadores} {count:está retido|estão retidos}',
   reasons: {
     sequenceHeld: '{count} {count:contador está retido|contadores estão retidos}',
+    numberFails: '{count} {count:contador parou|contadores pararam} em um número que sempre falha',
     counterMissing: '{count:falta|faltam} {count} {count:contador|contadores} nos dados restaurados',
     unsettled:
       '{count} {count:contador não foi conciliado|contadores não foram conciliados} após uma emergência',

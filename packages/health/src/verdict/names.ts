@@ -1,9 +1,10 @@
 import type { Stop } from './types.ts'
 
-/** Such as `nf/01/2026`, or `shop:nf` outside of the default namespace. */
+/** Such as `nf/01/2026`, or `shop:nf` outside of the default namespace. The number at which it stands follows. */
 export function counterNames(counters: Stop['counters'] = []): string[] {
-  return counters.map(({ namespace, name, company, branch, period }) => {
-    const path = [name, company, branch, period].filter((part) => part !== '').join('/')
+  return counters.map(({ namespace, name, company, branch, period, value }) => {
+    const path =
+      [name, company, branch, period].filter((part) => part !== '').join('/') + (value ? ` ${value}` : '')
     return namespace === 'production' ? path : `${namespace}:${path}`
   })
 }

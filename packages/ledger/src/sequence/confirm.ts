@@ -1,9 +1,11 @@
 import { isHeld } from '../database/held-doubts.ts'
+import { changeGuesses } from '../frozen/failure-rule.ts'
 import type { Session } from '../graph.ts'
 import type { SessionCommand } from '../operation.ts'
 import { refuse } from '../result.ts'
 import type { State } from '../state.ts'
 import { Doubt } from './doubts.ts'
+import { setFailing } from './failing.ts'
 import type { Counter, Reservation } from './sequence.ts'
 import { findOpen, remember, type Settled } from './settle.ts'
 
@@ -58,11 +60,9 @@ export function endConfirmed(
   if (open.binding !== undefined && !isExplained)
     sequences.databases.noteConfirmed(session, open.counter, value, open.binding)
   const { counter } = open
-  if (counter.failures !== undefined) sequences.changeFailures(counter, (all) => all.noteConfirmation(value))
-  if (counter.rollbacks !== undefined) {
-    counter.rollbacks.noteConfirmation(value)
-    sequences.keepRollbacks(counter, counter.rollbacks)
-  }
+  if (counter.failing?.value === value) setFailing(sequences, counter)
+  if ((counter.failures ?? counter.rollbacks) !== undefined)
+    changeGuesses(sequences, counter, (memory) => memory.noteConfirmation(value))
   remember(sequences, open, 'confirmed', session, owner, '')
   core.emitValue('sequence.confirmed', session.namespace, name, session.id, owner, value)
 }

@@ -1,7 +1,7 @@
+import { guessFromJump } from '../frozen/failure-rule.ts'
 import type { Session } from '../graph.ts'
-import { PASS_OVER_LEVEL, TRIAL_LEVEL } from '../levels.ts'
-import type { Failures } from './failures.ts'
-import { Rollbacks } from './rollbacks.ts'
+import { STORED_NUMBER_LEVEL, TRIAL_LEVEL } from '../levels.ts'
+import { passOverBelow } from './failing.ts'
 import type { Counter } from './sequence.ts'
 import type { Sequences } from './sequences.ts'
 
@@ -38,19 +38,14 @@ export function takeInUse(
       owner,
     )
   }
-  const noteReserved = (memory: Failures | Rollbacks) => {
-    for (const open of reserved.values()) if (isMeant(open.value, open.value)) memory.noteInUse(open.value)
-    if (isForeign) memory.noteJump()
+  const passed = [...reserved.values()].filter((open) => isMeant(open.value, open.value))
+  const isGuessing = sequences.core.level < STORED_NUMBER_LEVEL
+  if (isGuessing || counter.failures !== undefined)
+    guessFromJump(sequences, counter, value, passed, isForeign)
+  for (const open of isGuessing ? [] : passed) {
+    open.isInUse = true
+    sequences.core.rows.mark(open)
   }
-  if (sequences.core.level >= PASS_OVER_LEVEL) {
-    sequences.changeFailures(counter, (failures) => {
-      noteReserved(failures)
-      failures.noteLargest(value)
-    })
-  } else {
-    const rollbacks = counter.rollbacks ?? new Rollbacks()
-    noteReserved(rollbacks)
-    sequences.keepRollbacks(counter, rollbacks)
-  }
+  passOverBelow(sequences, counter, value)
   return runs.length === 0 ? undefined : { from: runs[0]!.from, to: runs.at(-1)!.to }
 }

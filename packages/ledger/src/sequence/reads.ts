@@ -1,6 +1,7 @@
 import { page } from '../capacity/page.ts'
 import { byCodeUnits, nameKey, nameOf, pageSize, withoutBlankEnds } from '../names.ts'
 import type { Read } from '../operation.ts'
+import { isFailing } from '../stops/failing-counters.ts'
 import { countAfter } from './digits.ts'
 import { isUnfiled } from './filing.ts'
 import { ignoredSettingsOf } from './ignored-settings.ts'
@@ -12,8 +13,6 @@ import { holesOf, strandedOf } from './stranded.ts'
 
 /** A faulty document rarely keeps a good number passed over for so many confirmations. */
 const REPORTED_AGE = 20
-/** A counter on which nothing has failed for this long is not failing, although nobody has drawn since. */
-const FAILING_MS = 86_400_000
 
 export const sequenceGet: Read<'sequence.get'> = ({ sequences }, { name, scope }, namespace) => {
   const sequence = sequences.table.get(nameKey(namespace, name))
@@ -100,10 +99,6 @@ function startOf(counter: Counter) {
     ...(seeds && { seeds: seeds.map(({ value }) => value) }),
     ...(lateStart && { lateStart }),
   }
-}
-
-function isFailing({ failures, rollbacks, freeChangedMs = 0 }: Counter, wallMs: number): boolean {
-  return (failures ?? rollbacks)?.isFailing === true && wallMs - freeChangedMs < FAILING_MS
 }
 
 /** The numbers that have been passed over for a while, or that will get no more offers: how many, and the smallest one. */

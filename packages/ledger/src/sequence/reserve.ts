@@ -1,6 +1,7 @@
 import { expect } from '@tranca/messages'
 import type { RequestOf, ResultOf } from '@tranca/protocol'
 import { prefixOf } from '@tranca/protocol/internal'
+import { changeFailures } from '../frozen/failure-rule.ts'
 import type { Session } from '../graph.ts'
 import { SET_ASIDE_LEVEL, SHARED_DRAW_LEVEL } from '../levels.ts'
 import { noteWork } from '../license/activity.ts'
@@ -105,7 +106,7 @@ export const sequenceReserve: SessionCommand<'sequence.reserve', Looked> = {
     core.rows.mark(reservation)
     core.emitValue('sequence.issued', session.namespace, name, session.id, ownerName, value)
     const { order: id } = reservation
-    if (counter.failures !== undefined) sequences.changeFailures(counter, (all) => all.noteDraw(value, id))
+    if (counter.failures !== undefined) changeFailures(sequences, counter, (all) => all.noteDraw(value, id))
     const carried = request.confirm && {
       confirmed: confirmAll(state, session, name, counter, request.confirm),
     }

@@ -1,6 +1,7 @@
 import { expect } from '@tranca/messages'
 import type { RequestOf, ResultOf } from '@tranca/protocol'
 import { holdIfBehind } from '../database/held-doubts.ts'
+import type { Failure } from '../frozen/failures.ts'
 import type { Session } from '../graph.ts'
 import { PASS_OVER_LEVEL } from '../levels.ts'
 import { REASON_LENGTH_MAX } from '../limits.ts'
@@ -8,7 +9,6 @@ import type { SessionCommand } from '../operation.ts'
 import { invalid, refuse } from '../result.ts'
 import type { State } from '../state.ts'
 import { Doubt } from './doubts.ts'
-import type { Failure } from './failures.ts'
 import { lostReason } from './jump.ts'
 import { findOpen, remember, type Settled } from './settle.ts'
 
@@ -45,7 +45,7 @@ function failureOf({ core }: State, evidence: string | undefined): Failure {
 export function endRolledBack(
   state: State,
   session: Session,
-  { name, owner, value, evidence = '', database }: RequestOf<'sequence.rollback'>,
+  { name, owner, value, evidence = '', database, cause }: RequestOf<'sequence.rollback'>,
   { open }: Settled,
   failure: Failure,
 ): ResultOf<'sequence.rollback'> {
@@ -55,7 +55,7 @@ export function endRolledBack(
     return { value, held: true }
   remember(sequences, open, 'rolledBack', session, owner, evidence)
   if (!(open instanceof Doubt)) {
-    sequences.giveBack(open, 'rolledBack', failure)
+    sequences.giveBack(open, 'rolledBack', failure, cause)
     return { value }
   }
   const { counter } = open

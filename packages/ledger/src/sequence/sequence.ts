@@ -1,16 +1,17 @@
 import { counterKey } from '@tranca/protocol'
 import type { GapRecord, SequenceSpec } from '../contract.ts'
 import type { Core } from '../core.ts'
+import type { Failures } from '../frozen/failures.ts'
+import type { Rollbacks } from '../frozen/rollbacks.ts'
 import { Holding, type Owner } from '../graph.ts'
 import { HashTable } from '../hash-table.ts'
 import { nameOf, namespaceOf, withoutBlankEnds } from '../names.ts'
 import type { Row, RowKey } from '../rows.ts'
 import type { Timed } from '../timers.ts'
 import { valueWithAfter } from './digits.ts'
-import type { Failures } from './failures.ts'
+import type { Failing } from './failing-row.ts'
 import { FreeNumbers } from './free-numbers.ts'
 import type { IgnoredSettings, MonthEnds, Seeds } from './period-rows.ts'
-import type { Rollbacks } from './rollbacks.ts'
 import { copySpec } from './spec.ts'
 
 const NOT_PADDED: ReadonlyMap<string, readonly string[]> = new Map()
@@ -126,7 +127,8 @@ export class Counter implements Row {
   jumpedFrom: string | undefined
   /** If the last jump took free numbers: the gap records from this id on belong to it. Counts only with `jumpedFrom`. */
   jumpGapsFrom: number | undefined
-  /** Undefined while there is nothing to remember. */
+  failing: Failing | undefined
+  /** What the rule of feature level 7 remembers. */
   failures: Failures | undefined
   /** The same at feature level 6. */
   rollbacks: Rollbacks | undefined
@@ -191,6 +193,7 @@ export class Counter implements Row {
       ...(freeChangedMs !== undefined && { freeChangedMs }),
       ...(jumpGapsFrom !== undefined && { jumpGapsFrom }),
       ...(rollbacks !== undefined && { rollbacks: rollbacks.rowValue() }),
+      ...(this.failing !== undefined && { failing: this.failing }),
       ...(this.failures !== undefined && { failures: this.failures.rowValue() }),
       ...(this.isStartSuspect && { isStartSuspect: true as boolean }),
       ...(this.seeds !== undefined && { seeds: this.seeds }),
@@ -219,6 +222,8 @@ export class Reservation extends Holding implements Row, Timed {
   binding: Binding | undefined
   /** Only of a suspect number: how many holders after the lost one did not use it. */
   failures: number | undefined
+  /** A jump has passed it, so it must not become free. */
+  isInUse = false
   heapAt = -1
   dirtyAt = -1
   stored = false
@@ -250,6 +255,7 @@ export class Reservation extends Holding implements Row, Timed {
       ...(prefix !== undefined && { prefix }),
       ...(binding !== undefined && { binding }),
       ...(failures !== undefined && { failures }),
+      ...(this.isInUse && { isInUse: true }),
     }
   }
 }

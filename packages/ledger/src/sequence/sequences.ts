@@ -7,18 +7,19 @@ import type { GapRecord, Scope, SequenceSpec } from '../contract.ts'
 import { type Core, isClosed } from '../core.ts'
 import { Claims } from '../database/claims.ts'
 import { Databases } from '../database/databases.ts'
+import { changeGuesses, guessFromFailure, isGuessedInUse } from '../frozen/failure-rule.ts'
+import type { Failure } from '../frozen/failures.ts'
 import type { Session } from '../graph.ts'
 import {
   CAPACITY_LEVEL,
   GAP_DATE_LEVEL,
   PADDED_LEVEL,
-  PASS_OVER_LEVEL,
   RECONCILE_LEVEL,
   SCOPE_LEVEL,
   SET_ASIDE_LEVEL,
-  TRIAL_LEVEL,
+  STORED_NUMBER_LEVEL,
 } from '../levels.ts'
-import { REASON_LENGTH_MAX } from '../limits.ts'
+import { REASON_LENGTH_MAX, SET_ASIDE_MAX } from '../limits.ts'
 import { isName, nameKey, nameOf, namespaceOf, withoutBlankEnds } from '../names.ts'
 import { Closures } from '../removal/closures.ts'
 import { invalid, type Refusal, refuse } from '../result.ts'
@@ -27,18 +28,17 @@ import { Authorization, type AuthorizedRange, type Unusable } from './authorized
 import { Bindings } from './bindings.ts'
 import { countBetween, isValue, successor } from './digits.ts'
 import { type DoubtCause, Doubts } from './doubts.ts'
-import { type Failure, Failures } from './failures.ts'
+import { countFailure, type RollbackCause, setFailing } from './failing.ts'
 import { leftOutMs, noteMove } from './gap-dates.ts'
 import { GapRecords } from './gap-records.ts'
 import { HeldCounters } from './held-counters.ts'
 import { isPeriod, periodOf } from './period.ts'
 import { checkPrefix, withPrefixKind } from './prefix.ts'
 import type { Reconciliation } from './reconciliation.ts'
-import { Rollbacks } from './rollbacks.ts'
 import { Counter, Gap, type Reservation, Sequence } from './sequence.ts'
 import { Settlements } from './settlements.ts'
 import { checkSameForm, checkSpec } from './spec.ts'
-import { FAILURES_MAX, Suspects } from './suspects.ts'
+import { Suspects } from './suspects.ts'
 import { TestCopies } from './test-copies.ts'
 
 /** Where an operation counts. `sequence` and `counter` are absent until something is issued. */
@@ -64,6 +64,8 @@ export class Sequences {
   readonly table: SortedTable<Sequence>
   /** The counters that have `rollbacks`, which only feature level 6 gives them. */
   readonly withRollbacks = new Set<Counter>()
+  /** The counters that have `failing`. */
+  readonly withFailing = new Set<Counter>()
   /** By their own key, for restore, lists and jobs. */
   readonly counters: SortedTable<Counter>
   /** Counters that issue nothing since a restore. */
@@ -324,6 +326,7 @@ export class Sequences {
     this.databases.forgetCounter(counter)
     this.hold(counter, 0)
     this.irregular.delete(counter)
+    this.withFailing.delete(counter)
     counter.sequence.removeCounter(counter)
     this.counters.delete(counter.key)
     this.core.rows.remove(counter)
@@ -375,55 +378,10 @@ export class Sequences {
     this.core.rows.mark(counter)
   }
 
-  /** Call it after each change of a counter's rollbacks. */
-  keepRollbacks(counter: Counter, rollbacks: Rollbacks): void {
-    counter.rollbacks = rollbacks.isEmpty ? undefined : rollbacks
-    if (rollbacks.isEmpty) this.withRollbacks.delete(counter)
-    else this.withRollbacks.add(counter)
-    this.core.rows.mark(counter)
-  }
-
-  changeFailures(counter: Counter, change: (failures: Failures) => void): void {
-    const failures = counter.failures ?? new Failures(counter)
-    change(failures)
-    counter.failures = failures.isEmpty ? undefined : failures
-    this.core.rows.mark(counter)
-  }
-
-  /** Call it when the feature level has risen to 7. */
-  endTrials(): void {
-    for (const counter of this.withRollbacks) {
-      if (counter.gone || counter.rollbacks === undefined) continue
-      counter.failures = Failures.after(counter, counter.rollbacks)
-      counter.rollbacks = undefined
-      this.core.rows.mark(counter)
-    }
-    this.withRollbacks.clear()
-  }
-
   #forgetRollbacks(counter: Counter, from: string, to: string): void {
-    if (counter.failures !== undefined) this.changeFailures(counter, (all) => all.forget(from, to))
-    const { rollbacks } = counter
-    if (rollbacks === undefined) return
-    rollbacks.forget(from, to)
-    this.keepRollbacks(counter, rollbacks)
-  }
-
-  #mustSetAside({ counter, value }: Reservation, failure: Failure, sinceLoss = 0): boolean {
-    if (this.core.level >= PASS_OVER_LEVEL) return counter.failures?.isInUse(value) === true
-    const isCounted = failure !== 'lost' && failure !== 'batch'
-    const isInUse = counter.rollbacks?.isInUse(value) || (isCounted && this.#noteRollback(counter, value))
-    return isInUse || sinceLoss >= FAILURES_MAX
-  }
-
-  /** Returns true if the number has lost its trial. */
-  #noteRollback(counter: Counter, value: string): boolean {
-    const { spec } = counter.sequence
-    if (this.core.level < TRIAL_LEVEL) return false
-    const rollbacks = counter.rollbacks ?? new Rollbacks()
-    const hasLost = rollbacks.noteRollback(value, successor(value, spec.digits))
-    this.keepRollbacks(counter, rollbacks)
-    return hasLost
+    changeGuesses(this, counter, (memory) => memory.forget(from, to))
+    const { failing } = counter
+    if (failing !== undefined && from <= failing.value && failing.value <= to) setFailing(this, counter)
   }
 
   /** The record of the last jump; undefined: it jumped over nothing. */
@@ -499,7 +457,12 @@ export class Sequences {
    * A reservation ends without a confirmation. With any reason but `rolledBack`, its holder was lost and may have committed
    * the number. If a database can tell, the number waits for that answer. Otherwise it becomes free again, as a suspect.
    */
-  giveBack(reservation: Reservation, reason: string, rollback: Failure = 'rollback'): void {
+  giveBack(
+    reservation: Reservation,
+    reason: string,
+    rollback: Failure = 'rollback',
+    cause?: RollbackCause,
+  ): void {
     const { counter, owner, value, binding } = reservation
     const isLost = reason !== 'rolledBack'
     if (isLost && binding !== undefined) {
@@ -509,7 +472,9 @@ export class Sequences {
     const first = isLost && this.core.level >= SET_ASIDE_LEVEL ? 0 : undefined
     const failures = reservation.failures === undefined ? first : reservation.failures + 1
     const failure = isLost ? 'lost' : rollback
-    if (this.#mustSetAside(reservation, failure, failures)) {
+    const isGuessing = this.core.level < STORED_NUMBER_LEVEL
+    const isStored = !isGuessing && cause === 'numberStored' && counter.inDoubt < SET_ASIDE_MAX
+    if (isStored || reservation.isInUse || isGuessedInUse(this, reservation, failure, failures)) {
       this.doubt(reservation, { isSetAside: true }, owner)
       return
     }
@@ -517,8 +482,8 @@ export class Sequences {
     this.addFree(counter, value)
     this.noteFreeChanged(counter)
     if (failures !== undefined) this.suspects.add(counter.key, value, failures)
-    if (this.core.level >= PASS_OVER_LEVEL)
-      this.changeFailures(counter, (all) => all.noteFailure(value, failure, failures))
+    if (isGuessing) guessFromFailure(this, reservation, failure, failures)
+    else countFailure(this, reservation, failure, failures, cause)
     this.core.emitReason(
       'sequence.returned',
       owner.session.namespace,

@@ -1,4 +1,4 @@
-import { EVIDENCE_LEVEL, TRIAL_LEVEL } from '../levels.ts'
+import { EVIDENCE_LEVEL, STORED_NUMBER_LEVEL, TRIAL_LEVEL } from '../levels.ts'
 import { namespaceOf } from '../names.ts'
 import type { SessionCommand } from '../operation.ts'
 import { refuse } from '../result.ts'
@@ -8,7 +8,7 @@ import { jump, lookAtJump } from './jump.ts'
 import type { Place, Sequences } from './sequences.ts'
 
 // sequence.set: the administrator's. As sequence.ensureAtLeast, but a smaller value is refused: it would repeat
-// numbers. A free number counts as not reached yet. A counter that is held since a restore or an emergency goes on after the value.
+// numbers. A free or reserved number counts as not reached yet. A counter that is held since a restore or an emergency goes on after the value.
 // A number that a client saw committed counts as reached.
 
 export const sequenceSet: SessionCommand<'sequence.set', Place> = {
@@ -22,7 +22,11 @@ export const sequenceSet: SessionCommand<'sequence.set', Place> = {
       return refuse('backwards', { name, last: committed, value, committed })
     const last = place.counter?.last
     const isFree = sequences.core.level >= TRIAL_LEVEL && place.counter?.free.has(value) === true
-    return last !== undefined && value < last && !isFree ? refuse('backwards', { name, last, value }) : place
+    // A queue that retries a failing number has it most of the time.
+    const isReserved = sequences.core.level >= STORED_NUMBER_LEVEL && place.counter?.reserved.has(value)
+    return last !== undefined && value < last && !isFree && !isReserved
+      ? refuse('backwards', { name, last, value })
+      : place
   },
 
   take(state, session, request, place) {

@@ -1,5 +1,7 @@
 import { strict as assert } from 'node:assert'
 import type { GapRecord, SequenceSpec } from '../contract.ts'
+import { Failures, failuresField } from '../frozen/failures.ts'
+import { Rollbacks, rollbacksField } from '../frozen/rollbacks.ts'
 import { nameKey, namespaceOf } from '../names.ts'
 import {
   complain,
@@ -23,10 +25,9 @@ import { byKey, type Table } from '../table.ts'
 import { Attested } from './attested.ts'
 import { Authorization } from './authorized.ts'
 import { Doubt } from './doubts.ts'
-import { Failures, failuresField } from './failures.ts'
+import { failingField } from './failing-row.ts'
 import { ignoredField, monthEndsField, seedsField } from './period-rows.ts'
 import { Reconciliation, type ReconciliationRow } from './reconciliation.ts'
-import { Rollbacks, rollbacksField } from './rollbacks.ts'
 import { Counter, Gap, Reservation, Sequence } from './sequence.ts'
 import type { Sequences } from './sequences.ts'
 import type { BlockRow } from './settlements.ts'
@@ -80,6 +81,7 @@ const counterShape = rowOf({
   freeChangedMs: optional(ms),
   jumpGapsFrom: optional(count),
   rollbacks: optional(rollbacksField),
+  failing: optional(failingField),
   failures: optional(failuresField),
   isStartSuspect: optional(flag),
   seeds: optional(seedsField),
@@ -112,6 +114,8 @@ export const counterTable: Table<'c', CounterRow> = {
       counter.rollbacks = value.rollbacks && new Rollbacks(value.rollbacks)
       if (counter.rollbacks !== undefined) sequences.withRollbacks.add(counter)
       counter.failures = value.failures && new Failures(counter, value.failures)
+      counter.failing = value.failing
+      if (counter.failing !== undefined) sequences.withFailing.add(counter)
       sequences.linkCounter(counter)
       sequences.heldCounters.update(counter)
     }
@@ -269,6 +273,7 @@ const reservationShape = rowOf({
   prefix: optional(text),
   binding,
   failures: optional(count),
+  isInUse: optional(flag),
 })
 export type ReservationRow = TypeOf<typeof reservationShape>
 
@@ -287,6 +292,7 @@ export const reservationTable: Table<'r', ReservationRow> = {
       reservation.prefix = value.prefix
       reservation.binding = value.binding
       reservation.failures = value.failures
+      reservation.isInUse = value.isInUse ?? false
       link(order, () => sequences.addReservation(reservation))
     }
   },

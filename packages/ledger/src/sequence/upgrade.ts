@@ -1,3 +1,4 @@
+import { endTrials } from '../frozen/failure-rule.ts'
 import type { Step } from '../job/step.ts'
 import { CAPACITY_LEVEL } from '../levels.ts'
 import type { State } from '../state.ts'
@@ -14,7 +15,7 @@ export function upgradeCounters(state: State, before: number): void {
   if (core.level < CAPACITY_LEVEL) {
     for (const counter of sequences.counters.values()) dateFreeNumbers(sequences, counter)
   } else if (before < CAPACITY_LEVEL) {
-    sequences.endTrials()
+    endTrials(sequences)
     const rest = upgradeStep(state, { kind: 'upgrade', after: '' })
     if (rest !== undefined) core.jobs.add(rest)
   }

@@ -6,8 +6,9 @@ import { hasLeaseEnded } from '../license/site-leases.ts'
 import { nameOf, namespaceOf } from '../names.ts'
 import { endOfPeriodMs } from '../sequence/period.ts'
 import type { Counter } from '../sequence/sequence.ts'
-import { scopeOf } from '../sequence/sequences.ts'
+import { nextFree, scopeOf } from '../sequence/sequences.ts'
 import type { State } from '../state.ts'
+import { isStuck } from './failing-counters.ts'
 import { isForTests, NAMED_MAX, type RefusedRequest } from './refused-requests.ts'
 
 export type Stop = NonNullable<ResultOf<'node.examine'>['examination']['stops']>[number]
@@ -22,6 +23,7 @@ export function stopsOf(state: State, refused: readonly RefusedRequest[], wallMs
     ...leaseStops(state),
     ...heldStops(state, wallMs),
     ...unsettledStops(state),
+    ...failingStops(state, wallMs),
     ...limitStops(state),
     ...refused.flatMap((one) => refusalStops(state, one, wallMs)),
   ]) {
@@ -118,6 +120,25 @@ function unsettledStops(state: State): Stop[] {
     .slice(0, NAMED_MAX)
     .map(({ namespace, name, company, branch }) => ({ namespace, name, company, branch, period: '' }))
   return [{ service: 'numbers', cause: 'unsettled', isTotal: false, count: all.length, counters }]
+}
+
+function failingStops(state: State, wallMs: number): Stop[] {
+  return [...state.sequences.withFailing]
+    .filter((counter) => isStuck(counter, wallMs) && isNeeded(state, counter, wallMs))
+    .map((counter) => {
+      const { value, sinceMs } = counter.failing!
+      // Of a block of numbers, only the last one is counted.
+      const next = nextFree(counter) ?? value
+      const counters = [{ ...counterNameOf(counter), value: next < value ? next : value }]
+      return {
+        service: 'numbers',
+        cause: 'numberFails',
+        isTotal: false,
+        count: 1,
+        ...since(sinceMs),
+        counters,
+      }
+    })
 }
 
 function limitStops({ codes, core, licenses, locks, semaphores, sessions }: State): Stop[] {

@@ -38,7 +38,7 @@ const summary = struct({
     struct({ count, value, id: count }),
     'How many numbers are set aside, and the smallest one with its id: see `sequence.inDoubt`.',
   ),
-  isFailing: optional(boolean, 'Many numbers in a row were rolled back, and none was confirmed since.'),
+  isFailing: optional(boolean, 'Its next number is rolled back again and again.'),
   passedOver: optional(
     struct({ count, value }),
     'How many free numbers keep failing and are offered only now and then, and the smallest one.',

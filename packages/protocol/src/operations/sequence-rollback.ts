@@ -1,6 +1,6 @@
 import { operation } from '../operation.ts'
-import { boolean, name } from '../schema/scalars.ts'
-import { optional, since } from '../schema/schema.ts'
+import { boolean, name, oneOf } from '../schema/scalars.ts'
+import { hintSince, optional, since } from '../schema/schema.ts'
 import { databaseId } from './database-shapes.ts'
 import { owner, reason, reservationId, settledScope, value } from './shapes.ts'
 
@@ -20,13 +20,20 @@ export const sequenceRollback = operation({
     id: reservationId,
     evidence: optional(
       reason,
-      'For a number in doubt: what proves that no document has it, for example the answer of the tax authority. For a reserved number, `duplicateKey` says that it has violated a unique key, so it is passed over sooner.',
+      'For a number in doubt: what proves that no document has it, for example the answer of the tax authority. For a reserved number, `duplicateKey` says that it has violated a unique key of the number, so it is passed over if that is repeated.',
     ),
     database: since(
       4,
       optional(
         databaseId,
         'Id of the database that has recorded this reservation as aborted. For a number that was reserved with this `database` and has not departed, that is the evidence.',
+      ),
+    ),
+    cause: hintSince(
+      8,
+      optional(
+        oneOf('other', 'keyViolated', 'numberStored'),
+        'Why the document has failed. `numberStored`: the holder has found a stored document with this number, so it is set aside. `keyViolated`: a unique key, perhaps by this number. `other`: not the number.',
       ),
     ),
   },

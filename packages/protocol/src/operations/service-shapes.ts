@@ -8,7 +8,7 @@ const stopFields = {
   service: told(word, '`numbers`, `locks` or `licenses`.'),
   cause: told(
     word,
-    'The cause with which requests are refused, `diskFull`, `leaseEnded` at a site, or `counterMissing`: the restored data lacks the counter.',
+    'The cause with which requests are refused, `diskFull`, `leaseEnded` at a site, `numberFails` if the next number keeps coming back, or `counterMissing`: the restored data lacks the counter.',
   ),
   isTotal: told(boolean, 'It stops the service for everybody.'),
   sinceMs: optional(count, 'Wall clock of its beginning, or of the first refusal that this leader saw.'),
@@ -33,7 +33,19 @@ export const serviceReport = optional(
 export const namedStop = map({
   ...stopFields,
   counters: optional(
-    many(owned(map({ namespace: word, name: word, company: word, branch: word, period: word }), ofSequence)),
+    many(
+      owned(
+        map({
+          namespace: word,
+          name: word,
+          company: word,
+          branch: word,
+          period: word,
+          value: optional(word, 'With `numberFails`: the number.'),
+        }),
+        ofSequence,
+      ),
+    ),
   ),
   products: optional(many(word)),
   clients: optional(clusterOnly(many(word)), 'Programs that were refused.'),

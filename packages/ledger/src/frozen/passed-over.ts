@@ -1,6 +1,6 @@
 import { count, flag, record, type TypeOf, text } from '../row-shape.ts'
-import { successor } from './digits.ts'
-import type { FreeNumbers } from './free-numbers.ts'
+import { successor } from '../sequence/digits.ts'
+import type { FreeNumbers } from '../sequence/free-numbers.ts'
 
 /** More runs are merged, so that no number is forgotten and stops its counter again. */
 const RUNS_MAX = 8

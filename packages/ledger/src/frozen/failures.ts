@@ -1,8 +1,8 @@
 import { count, flag, list, optional, record, type TypeOf, text } from '../row-shape.ts'
-import { countBetween } from './digits.ts'
+import { countBetween } from '../sequence/digits.ts'
+import { FAILURES_MAX } from '../sequence/suspects.ts'
 import { type OpenNumbers, PassedOver, runField } from './passed-over.ts'
 import { FAILING_AFTER, NUMBERS_MAX, type Rollbacks } from './rollbacks.ts'
-import { FAILURES_MAX } from './suspects.ts'
 
 /** After so many failures, a number below a used one is passed over. */
 const FAILURES = 5
