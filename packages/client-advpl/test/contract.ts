@@ -22,6 +22,9 @@ const unused = [
   'useMany',
   'listRows',
   'deleteRows',
+  'keyValues',
+  'keySeparator',
+  'uniqueKeys',
   'largest',
 ]
 

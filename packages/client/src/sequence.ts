@@ -25,6 +25,8 @@ export interface SequenceOptions {
 /** {@link SequenceOptions} whose `spec` may leave fields out. By default a sequence is gapless, has 9 decimal digits, and begins with 1. */
 export interface SequenceTerms extends Omit<SequenceOptions, 'spec'> {
   readonly spec?: Partial<SequenceSpec>
+  /** Looks whether a stored document has this number. `numbers` asks when one comes back, and sets it aside if so. */
+  readonly hasDocument?: (number: SequenceNumber) => boolean | PromiseLike<boolean>
 }
 
 /** A number that was issued permanently. `text` is the printed form: prefix and value. */
@@ -205,6 +207,8 @@ export class Sequence {
   readonly owner: string
   readonly name: string
   readonly scope: { readonly company: string; readonly branch: string; readonly period?: string }
+  /** @internal */
+  readonly hasDocument: SequenceTerms['hasDocument']
   readonly #caller: Caller
   /** The counter, as commands and as reads name it. */
   readonly #own: Pick<Sequence, 'owner' | 'name' | 'scope'>
@@ -216,6 +220,7 @@ export class Sequence {
     this.#caller = caller
     this.owner = owner
     this.name = name
+    this.hasDocument = options.hasDocument
     this.scope = period === undefined ? { company, branch } : { company, branch, period }
     this.#own = { owner, name, scope: this.scope }
     this.#read = { namespace: caller.namespace, name, scope: this.scope }

@@ -1,5 +1,7 @@
 import t from 'tap'
-import { isDuplicateOf, isWriteRefused } from '../src/database/driver-errors.ts'
+import { dialects } from '../src/database/dialects.ts'
+import { isWriteRefused } from '../src/database/driver-errors.ts'
+import { causeOf } from '../src/database/rollback-cause.ts'
 
 t.test('only an answer of the database is a refusal', async (t) => {
   const refused = [
@@ -22,18 +24,41 @@ t.test('only an answer of the database is a refusal', async (t) => {
   t.strictSame(unknown.filter(isWriteRefused), [])
 })
 
-t.test('a violated key is evidence only if it has the number as a whole value', async (t) => {
-  const postgres = (key: string, code = '23505') => ({ code, detail: `Key (a, b)=(${key}) already exists.` })
-  const mysql = (key: string) => ({
-    cause: { errno: 1062, sqlMessage: `Duplicate entry '${key}' for key 'k'` },
-  })
-  const isEvidence = (error: unknown) => isDuplicateOf(error, 'A.0042')
-  const named = [postgres('A.0042'), postgres('01, A.0042   '), mysql('A.0042'), mysql('01-A.0042')]
-  t.strictSame(named.filter(isEvidence), named)
-  t.strictSame(
-    [postgres('A.00421'), postgres('AX0042'), postgres('A.0042', '23514'), mysql('BA.0042')].filter(
-      isEvidence,
-    ),
-    [],
-  )
-})
+t.test(
+  'without a look, only a key of the number, company and branch counts against the number',
+  async (t) => {
+    const number = {
+      value: '0042',
+      text: 'A-0042',
+      companions: [],
+      sequence: { scope: { company: '01', branch: '02' } },
+    }
+    const refusing = { run: () => Promise.reject(new Error('permission denied')) }
+    const errors = {
+      postgresql: (key: string[]) => ({
+        code: '23505',
+        detail: `Key (a, b)=(${key.join(', ')}) already exists.`,
+      }),
+      mariadb: (key: string[]) => ({
+        cause: { errno: 1062, sqlMessage: `Duplicate entry '${key.join('-')}' for key 'k'` },
+      }),
+      sqlserver: (key: string[]) => ({
+        number: 2627,
+        message: `The duplicate key value is (${key.join(', ')}).`,
+      }),
+    }
+    const keys = {
+      numberKey: [['A-0042'], ['0042'], ['01', '02', 'A-0042  ']],
+      keyViolated: [['42'], ['2027/A-0042'], ['A-0042', 'bolt']],
+      other: [['order'], ['A-0041']],
+    }
+    for (const [name, errorOf] of Object.entries(errors)) {
+      const dialect = dialects.find((one) => one.name === name)!
+      for (const [cause, all] of Object.entries(keys))
+        for (const key of all)
+          t.equal(await causeOf(errorOf(key), number, dialect, refusing), cause, `${name} ${key}`)
+      t.equal(await causeOf({ code: 'P2002' }, number, dialect, refusing), 'keyViolated')
+      t.equal(await causeOf({ code: '23514', detail: '(a)=(A-0042)' }, number, dialect, refusing), 'other')
+    }
+  },
+)

@@ -96,6 +96,11 @@ export interface Dialect {
    * The key has `:reservation`, so no transaction waits for another.
    */
   readonly adoptServer: string
+  /** A regular expression for the error of a violated unique key. Its group has the key's values, with `keySeparator` between them. */
+  readonly keyValues: string
+  readonly keySeparator: string
+  /** For each unique key with `{count}` columns and one of the `{names}`: a SELECT that lacks only `= (values)`. */
+  readonly uniqueKeys: string
   /** An expression: the largest `serial_no` by its bytes, whatever the collation. */
   readonly largest: string
 }
@@ -201,6 +206,9 @@ function dialect(engine: Engine, own: Pick<Dialect, 'name' | 'detect' | 'use'> &
     adoptServer: own.isReplica
       ? `${INSERT} VALUES ('#server', ${server}, :reservation, :reservation, 0)`
       : '',
+    keyValues: '',
+    keySeparator: ',',
+    uniqueKeys: '',
     largest,
     ...own,
   }
@@ -248,6 +256,11 @@ function postgresql(name: string, condition: string, server: string): Dialect {
           (time) => `CAST(date_part('epoch', ${time}) * 1000000 AS bigint)`,
         ),
       ),
+      keyValues: '[)]=[(](.*)[)]',
+      uniqueKeys:
+        "SELECT 'SELECT 1 FROM ' || CAST(CAST(indrelid AS regclass) AS text) || ' WHERE (' || " +
+        "(SELECT string_agg(pg_get_indexdef(indexrelid, n, true), ', ' ORDER BY n) FROM generate_series(1, {count}) n) || ')' AS found " +
+        'FROM pg_index JOIN pg_class c ON c.oid = indexrelid WHERE indisunique AND indnkeyatts = {count} AND relname IN ({names}) LIMIT 100',
       timeline: ofPrimary('LEFT(pg_walfile_name(pg_current_wal_lsn()), 8)'),
       started: ofPrimary(`UPPER(RIGHT(to_hex(${startedMs}), 8))`),
       // A standby refuses each write by itself. Only the subscriber of a logical replication takes one.
@@ -277,6 +290,13 @@ function innodb(
       server: `${serverOf(isReadOnly, "CONCAT(@@hostname, '/', @@port)", catalog)} FROM DUAL FOR UPDATE`,
       createTable: `CREATE TABLE tranca_numbers (${COLUMNS}) ENGINE = InnoDB`,
       isUnsafe: `SELECT COUNT(*) AS found FROM information_schema.tables WHERE ${table} AND engine <> 'InnoDB'`,
+      keyValues: "'([^']*)' [^']*'[^']*'",
+      keySeparator: '-',
+      uniqueKeys:
+        "SELECT CONCAT('SELECT 1 FROM `', REPLACE(table_name, '`', '``'), '` WHERE (', " +
+        "GROUP_CONCAT('`', REPLACE(column_name, '`', '``'), '`' ORDER BY seq_in_index), ')') AS found " +
+        "FROM information_schema.statistics WHERE table_schema = DATABASE() AND table_name <> 'tranca_numbers' AND non_unique = 0 " +
+        'AND index_name IN ({names}) GROUP BY table_name, index_name HAVING COUNT(*) = {count} LIMIT 100',
       readAutocommit: 'SELECT @@autocommit AS found',
       autocommitOff: 'SET autocommit = 0',
       autocommitOn: 'SET autocommit = 1',
@@ -389,6 +409,7 @@ const sqlserver = withTypes(
     },
     {
       name: 'sqlserver',
+      keyValues: '[(]([^()]*)[)][.]',
       detect: isTrue("SERVERPROPERTY('ServerName') IS NOT NULL AND CURRENT_TRANSACTION_ID() >= 0"),
       // With implicit transactions it would open two levels, and COMMIT would end only one.
       begin: 'IF (2 & @@OPTIONS) = 0 BEGIN TRANSACTION',

@@ -7,8 +7,9 @@ const NO_TABLE = ['42P01', '42S02', '1146', 'ER_NO_SUCH_TABLE']
 const NO_TABLE_TEXTS = /no such table|Invalid object name|ORA-00942/
 const READ_ONLY = ['25006', '1290', '1792', '1836', 'SQLITE_READONLY', 'MSSQL-3906', 'ORA-16000']
 const NO_RIGHT = ['42501', '1142', 'MSSQL-229', 'ORA-01031', 'ORA-41900']
-/** SQLite and Oracle do not name the value. */
-const DUPLICATE_KEY = ['23505', '1062', 'MSSQL-2601', 'MSSQL-2627']
+const DUPLICATE_KEY = ['23505', '1062', 'MSSQL-2601', 'MSSQL-2627', 'ORA-00001', 'P2002']
+/** The drivers of SQLite agree only on the text. */
+const DUPLICATE_KEY_TEXT = /UNIQUE constraint failed/
 /** InnoDB's deadlock, and MariaDB's conflict with a snapshot. */
 const ROLLED_BACK = ['1213', '1020']
 
@@ -34,12 +35,13 @@ export function isWriteRefused(error: Foreign): boolean {
   return isTableMissing(error) || layersOf(error).some((one) => hasCode(one, [...READ_ONLY, ...NO_RIGHT]))
 }
 
-/** Whether a unique key was violated, and the database names this text as one of the key's values. */
-export function isDuplicateOf(error: Foreign, text: string): boolean {
-  const value = new RegExp(`[(' -]${text.replace(/\W/g, '\\$&')} *[)',-]`)
-  return layersOf(error).some(
-    (one) => hasCode(one, DUPLICATE_KEY) && value.test(one.detail ?? one.sqlMessage ?? one.message),
+/** What the database says about a violated unique key. Undefined: the error is another one. */
+export function violationOf(error: Foreign): string | undefined {
+  const found = layersOf(error).findLast(
+    (one) => hasCode(one, DUPLICATE_KEY) || DUPLICATE_KEY_TEXT.test(one.message),
   )
+  // Knex puts the whole statement into the message.
+  return found && String(found.sqlMessage ?? `${found.constraint ?? found.message} ${found.detail ?? ''}`)
 }
 
 /** Whether the server has ended the whole transaction, and commits each further statement by itself. */

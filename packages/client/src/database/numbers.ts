@@ -10,7 +10,7 @@ import { gatherAborted } from './blocks.ts'
 import { committedNumbers } from './committed-numbers.ts'
 import { isFile } from './dialects.ts'
 import { type Block, drawMany, SKIPS_MAX, TTL_MS } from './draw-many.ts'
-import { isDuplicateOf, isTableMissing, isTableTooNew, isWriteRefused } from './driver-errors.ts'
+import { isTableMissing, isTableTooNew, isWriteRefused } from './driver-errors.ts'
 import type { EmergencyDraws } from './emergency-draws.ts'
 import { mistake, mustBeSequence, tableMissing, transactionFailed, transactionLost } from './mistakes.ts'
 import { openTable } from './open-table.ts'
@@ -37,6 +37,8 @@ export interface SettleOptions {
    * database may have lost a COMMIT: with true the number is then never issued again, and with false it returns.
    */
   readonly committed?: boolean | undefined
+  /** The error that has ended the transaction. With it, the library can find a stored document that has the number. */
+  readonly error?: unknown
 }
 
 /** A number whose row is in the application's open transaction. */
@@ -341,6 +343,7 @@ export class Numbers<Handle = unknown> {
     }
     const settle = async (seen: SettleOptions | undefined): Promise<Settlement> => {
       if (isLost) return 'pending'
+      for (const { number } of blocks) this.#queue.noteError(number, seen?.error)
       const [first = seen?.committed ? 'confirmed' : 'returned', ...others] = await Promise.all(
         blocks.map(({ number }) => settleBlock(number, seen?.committed)),
       )
@@ -442,6 +445,7 @@ export class Numbers<Handle = unknown> {
     // The caller may still have its connection, and that may be the last one of the pool: nothing waits for another one.
     const leave = (): void => void (isLost || this.#queue.add(number, !isCommitted))
     if (committed.has(number.id)) return confirm()
+    this.#queue.noteError(number, error)
     // Without an answer the COMMIT counts. The next server may have lost the row, and the number must not return.
     if (isCommitted && (connection === undefined || (await table.hasRow(connection, row).catch(() => true))))
       return confirm()
@@ -452,11 +456,7 @@ export class Numbers<Handle = unknown> {
       if (outcome === 'aborted' && isLost) return
       // A savepoint has taken the row back, unless a proxy has changed the server since the COMMIT.
       if (outcome === 'aborted' && isCommitted) await this.#check.run(table, connection)
-      const isDuplicate =
-        number.companions.length === 0 &&
-        [number.text, number.value].some((text) => isDuplicateOf(error, text))
-      const evidence = isDuplicate ? 'duplicateKey' : 'notCommitted'
-      later(this.#queue.report(number, outcome === 'aborted' && !isCommitted ? evidence : outcome))
+      later(this.#queue.report(number, outcome === 'aborted' && !isCommitted ? 'notCommitted' : outcome))
       // The tombstone shuts out the holder, and that is this call.
       if (outcome !== 'used' && !isFile(table.dialect))
         await table.deleteRow(connection, row).catch(this.#onError)

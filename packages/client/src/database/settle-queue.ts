@@ -2,10 +2,12 @@ import { limits } from '@tranca/protocol'
 import { beforeClose } from '../before-close.ts'
 import type { Caller } from '../caller.ts'
 import type { Clock } from '../clock.ts'
+import { TrancaError } from '../errors.ts'
 import type { Reservation } from '../sequence.ts'
 import { isWriteRefused } from './driver-errors.ts'
 import type { Lease } from './drivers.ts'
 import { type Observation, ReportedCommit } from './reported-commit.ts'
+import { causeOf, type RollbackCause } from './rollback-cause.ts'
 import { mustBeWritable } from './server.ts'
 import { type Result, report, rowOf, type Settlement } from './settle.ts'
 import type { Source } from './source.ts'
@@ -27,6 +29,8 @@ const LEASE_MS = 100
 const STATEMENT_MS = 15_000
 /** The rounds of the settler find what does not fit. */
 const QUEUE_MAX = 10_000
+/** A number returns without its cause if a look for its document takes longer. */
+const LOOK_MS = 2_000
 
 interface Job {
   readonly number: Reservation
@@ -61,6 +65,7 @@ export class SettleQueue {
   readonly #doubts: Job[] = []
   /** Numbers of this process for which the database has not answered. */
   readonly #unanswered: Job[] = []
+  readonly #errors = new WeakMap<Reservation, unknown>()
   /** Those who wait for the next check of the table. */
   readonly #checks: Check[] = []
   #mustGuard = false
@@ -156,11 +161,46 @@ export class SettleQueue {
   /** Reports what became of a number. Never rejects. */
   async report(number: Reservation, result: Result, onError = this.#parts.onError): Promise<Settlement> {
     try {
-      return await report(this.#parts.caller, number, result, this.#parts.table.id)
+      const canLook =
+        (result === 'aborted' || result === 'notCommitted') &&
+        (this.#errors.has(number) || number.sequence.hasDocument)
+      const cause = canLook ? await this.#causeOf(number) : undefined
+      return await report(this.#parts.caller, number, result, this.#parts.table.id, cause)
     } catch (error) {
       onError(error)
       return 'pending'
     }
+  }
+
+  /** Takes note of the error that has ended the number's transaction. */
+  noteError(number: Reservation, error: unknown): void {
+    if (error !== undefined) this.#errors.set(number, error)
+  }
+
+  async #causeOf(number: Reservation): Promise<RollbackCause | undefined> {
+    const { caller, source, table, onError } = this.#parts
+    const { value, text, period, companions, sequence } = number
+    const briefly = <T>(what: string, answer: Promise<T>): Promise<T> =>
+      caller.within(answer, what, { deadlineMs: LOOK_MS })
+    if (sequence.hasDocument !== undefined && companions.length === 0) {
+      try {
+        const answer: unknown = await briefly(
+          'hasDocument',
+          Promise.resolve(sequence.hasDocument({ value, text, period })),
+        )
+        if (typeof answer === 'boolean') return answer ? 'numberStored' : 'other'
+        // An empty list of rows would otherwise count as a yes.
+        throw new TrancaError(
+          'invalid',
+          `hasDocument: its result is of the type ${typeof answer}: expected true or false`,
+        )
+      } catch (error) {
+        onError(error)
+      }
+    }
+    if (!this.#errors.has(number)) return undefined
+    const connection: Connection = { run: (sql) => briefly('query', source.statements.run(sql)) }
+    return causeOf(this.#errors.get(number), number, table.dialect, connection)
   }
 
   #push(jobs: Job[], job: Omit<Job, 'resolve'>): Promise<Settlement> {

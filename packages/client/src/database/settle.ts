@@ -3,6 +3,7 @@ import { RefusedError } from '../errors.ts'
 import type { RequestOf } from '../operations.ts'
 import type { Reservation } from '../sequence.ts'
 import { committedNumbers } from './committed-numbers.ts'
+import type { RollbackCause } from './rollback-cause.ts'
 import type { NumberRow, Outcome } from './table.ts'
 
 /** How long a caller waits for the cluster's answer. The request goes on after that. */
@@ -27,9 +28,9 @@ export function rowOf({ row, value, id }: Reservation): NumberRow {
 
 /**
  * Why the holder knows that no COMMIT has succeeded. With that, a number returns also after its table has gone back in time.
- * `writeRefused`: the database takes no writes. `duplicateKey`: it has named the number in a violated unique key.
+ * `writeRefused`: the database takes no writes.
  */
-export type Evidence = 'notCommitted' | 'writeRefused' | 'duplicateKey'
+export type Evidence = 'notCommitted' | 'writeRefused'
 export type Result = Outcome | Evidence
 
 /** Reports to the cluster what became of a number and its companions. */
@@ -38,6 +39,7 @@ export async function report(
   number: Reservation,
   result: Result,
   database: number,
+  cause?: RollbackCause,
 ): Promise<Settlement> {
   // Another document has that number, which says nothing about its companions. They go into doubt, and the table decides.
   const companions = result === 'taken' ? [] : number.companions
@@ -52,7 +54,8 @@ export async function report(
     )
   } else {
     const why = { database, ...(result !== 'aborted' && { evidence: result }) }
-    const rollback = (one: Reservation) => one.rollback(why).catch(unlessSettled)
+    const rollback = (one: Reservation) =>
+      one.rollback({ ...why, ...fieldsOf(cause, result) }).catch(unlessSettled)
     await caller.within(
       end(caller, number, companions, { action: 'rollback', ...why }, rollback),
       'sequence.rollback',
@@ -89,6 +92,15 @@ function end(
     .catch(() => undefined)
     .then((answer) => Promise.all(answer?.settled === numbers.length ? [] : companions.map(alone)))
   return Promise.all([together, alone(number)])
+}
+
+/** A cluster below feature level 8 knows only the evidence, which also says that no COMMIT has succeeded. */
+function fieldsOf(cause: RollbackCause | undefined, result: Result): Parameters<Reservation['rollback']>[0] {
+  const isOfNumber = cause === 'numberStored' || cause === 'numberKey'
+  return {
+    ...(isOfNumber && result === 'notCommitted' && { evidence: 'duplicateKey' }),
+    ...(cause !== undefined && cause !== 'numberKey' && { cause }),
+  }
 }
 
 function unlessSettled(error: unknown): void {

@@ -95,17 +95,65 @@ const create = (database: string) =>
   succeed(`createdb ${database}; psql -X ${database} -c 'CREATE TABLE invoice (number TEXT PRIMARY KEY)'`)
 
 await t.test(
-  'imported numbers are passed over, and the advice of doctor works when it is pasted',
+  'imported numbers are set aside, and the advice of doctor works when it is pasted',
   async (t) => {
     create('imported')
     succeed(`psql -X imported -c "INSERT INTO invoice VALUES ('000001'), ('000002')"`)
-    const results = await post('imported', 'shop 1', 80, "Ana's nf", 3)
-    t.ok(results.filter((one) => /duplicate key/.test(one)).length <= 35)
+    const results = await post('imported', 'shop 1', 10, "Ana's nf", 3)
+    t.equal(results.filter((one) => /duplicate key/.test(one)).length, 2)
     const advice = /(tranca sequence reconcile --settle -n 'shop 1')/.exec(shell('tranca doctor').said)
     succeed(`psql -X imported -c "SELECT 'Ana''s nf' AS sequence, number FROM invoice" | ${advice![1]} --yes`)
-    t.notMatch(shell('tranca doctor').said, /rolled back again/)
+    t.notMatch(shell('tranca doctor').said, /set aside/)
   },
 )
+
+for (const [namespace, server] of Object.entries({ 'keys-pg': postgres, 'keys-maria': mariadb })) {
+  await t.test(`${namespace}: only a stored document moves a counter`, async (t) => {
+    type Sql = { query(sql: string): Promise<unknown>; end(): Promise<void> }
+    const first: Sql = server.pool({})
+    await first.query('CREATE DATABASE unique_keys')
+    await first.end()
+    const pool: Sql = server.pool({ database: 'unique_keys' })
+    const session = await connect({ addresses: cluster.addresses, namespace, ttlMs: 120_000 })
+    t.teardown(() => session.close().then(() => pool.end()))
+    const numbers = await session.numbers(pool)
+    const store = async (times: number, table: string, rows: string, options: object = {}) => {
+      const sequence = session.owner('erp').sequence(table, { company: '01', spec, ...options })
+      const stored: number[] = []
+      for (let time = 0; time < times; time++)
+        await numbers
+          .transaction(async (connection, draw) => {
+            const { text } = await draw(sequence)
+            await (connection as Sql).query(
+              `INSERT INTO ${table} VALUES ${rows.replaceAll('#', `'${text}'`)}`,
+            )
+            stored.push(Number(text))
+          })
+          .catch((error: Error) => t.match(error.message, /duplicate/i))
+      return stored
+    }
+    for (const sql of [
+      'CREATE TABLE line (invoice CHAR(9), item VARCHAR(9), PRIMARY KEY (invoice, item))',
+      'CREATE TABLE head (number VARCHAR(9) PRIMARY KEY)',
+      'CREATE TABLE whole (nr INT UNIQUE)',
+      "INSERT INTO head VALUES ('000002'), ('000003')",
+      'INSERT INTO whole VALUES (1), (3)',
+    ])
+      await pool.query(sql)
+    await store(6, 'line', "(#, 'bolt'), (#, 'bolt')")
+    await store(6, 'line', "(#, '01'), (#, '01')")
+    await store(6, 'head', '(#), (#)')
+    t.strictSame(await store(6, 'whole', '(#)'), [])
+    const { said } = shell('tranca doctor')
+    t.match(said, /1 counter stands at a number that keeps failing.{0,20}whole\/01 000001/)
+    t.strictSame(await store(2, 'line', "(#, 'bolt')"), [1, 2])
+    t.strictSame(await store(5, 'head', '(#)'), [1, 4, 5])
+    succeed(/tranca sequence set whole .*?document'/.exec(said)![0].replaceAll(' \\ ', ' '))
+    t.strictSame(await store(3, 'whole', '(#)', { hasDocument: () => [] }), [2], 'a list is no answer')
+    const hasDocument = async ({ value }: { value: string }) => Number(value) === 3
+    t.strictSame(await store(3, 'whole', '(#)', { hasDocument }), [4, 5])
+  })
+}
 
 await t.test('a copy for tests posts at once, two nights in a row', async (t) => {
   const script = /```sh\n(dropdb.*?)```/s.exec(readFileSync(join(root, 'docs/sequences.md'), 'utf8'))![1]!

@@ -1,0 +1,68 @@
+import type { Reservation } from '../sequence.ts'
+import type { Dialect } from './dialects.ts'
+import { violationOf } from './driver-errors.ts'
+import { type Connection, select } from './sql.ts'
+
+// Whether a number has come back because a stored document has it. The text of an error only says where to look.
+
+/** `numberKey`: a key of the number, alone or with company and branch, whose row nobody could look for. */
+export type RollbackCause = 'numberStored' | 'numberKey' | 'keyViolated' | 'other'
+
+/** MariaDB names no table, so several keys may have the name in its error. */
+const KEYS_MAX = 20
+const MESSAGE_MAX = 2_000
+/** Other values would need each engine's and each driver's escapes. */
+const PLAIN_VALUE = /^[\p{L}\p{N}_ ./#-]*$/u
+
+type Drawn = Pick<Reservation, 'value' | 'text'>
+type Failed = Drawn & {
+  readonly companions: readonly Drawn[]
+  readonly sequence: { readonly scope: { readonly company: string; readonly branch: string } }
+}
+
+/** Call it after the rollback, with the error that has ended the transaction. */
+export async function causeOf(
+  error: unknown,
+  number: Failed,
+  dialect: Dialect,
+  connection: Connection,
+): Promise<RollbackCause> {
+  const message = violationOf(error)?.slice(0, MESSAGE_MAX)
+  if (message === undefined) return 'other'
+  const key = dialect.keyValues && new RegExp(dialect.keyValues).exec(message)?.[1]
+  if (!key) return 'keyViolated'
+  const { text, value, companions, sequence } = number
+  if (![number, ...companions].some((one) => key.includes(one.value.replace(/^0+/, '')))) return 'other'
+  // A prefix may have the separator.
+  const parts = key.replaceAll(text, '\0').split(dialect.keySeparator)
+  const values = parts.map((part) => part.replaceAll('\0', () => text).trim())
+  const found = await lookUp(connection, dialect, message, values).catch((): boolean[] => [])
+  if (found.length > 0 && !found.includes(true)) return 'other'
+  const others = values.filter((one) => one !== text && one !== value)
+  if (others.length === values.length || companions.length > 0) return 'keyViolated'
+  if (found.length === 1) return 'numberStored'
+  const scope = [sequence.scope.company.trim(), sequence.scope.branch.trim()]
+  return others.length <= scope.length && others.every((one) => scope.includes(one))
+    ? 'numberKey'
+    : 'keyViolated'
+}
+
+/** For each unique key that the message may name: whether a row has these values. */
+async function lookUp(
+  connection: Connection,
+  { uniqueKeys }: Dialect,
+  message: string,
+  values: readonly string[],
+): Promise<boolean[]> {
+  if (uniqueKeys === '' || !values.every((one) => PLAIN_VALUE.test(one))) return []
+  const list = (texts: readonly string[]): string => texts.map((one) => `'${one}'`).join(', ')
+  const names = list(message.match(/\w+/g) ?? [])
+  const keys = await select(
+    connection,
+    uniqueKeys.replaceAll('{count}', String(values.length)).replace('{names}', names),
+  )
+  const found: boolean[] = []
+  for (const [start] of keys.length > KEYS_MAX ? [] : keys)
+    found.push((await select(connection, `${start} = (${list(values)}) LIMIT 1`)).length > 0)
+  return found
+}
