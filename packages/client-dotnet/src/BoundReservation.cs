@@ -19,8 +19,11 @@ namespace Tranca
 
         internal Row Row { get; }
 
-        /// <summary>Why no COMMIT has succeeded, if the database has said so: <c>writeRefused</c> or <c>duplicateKey</c>.</summary>
+        /// <summary>Why no COMMIT has succeeded, if the database has said so: <c>writeRefused</c>.</summary>
         internal string Evidence { get; set; }
+
+        /// <summary>Null: this process has not drawn the number.</summary>
+        internal RollbackCause Cause { get; set; }
 
         /// <summary>The cluster has heard that the number is uncommitted, although the table has not decided yet.</summary>
         internal bool IsAnnounced { get; set; }
@@ -97,7 +100,7 @@ namespace Tranca
         private async Task<bool> ReportAloneAsync(Outcome outcome, JObject why)
         {
             var report = outcome == Outcome.Aborted
-                ? Request.Command(path + "/rollback", owner, why, HttpMethod.Put)
+                ? Request.Command(path + "/rollback", owner, Cause?.AddTo(why) ?? why, HttpMethod.Put)
                 : Request.Command(path + "/confirm", owner, null, HttpMethod.Put);
             try
             {

@@ -20,6 +20,8 @@ namespace Tranca
         internal string IsReplica;
         internal string IsUnsafe;
         internal string KeepsRow;
+        internal string KeySeparator;
+        internal string KeyValues;
         internal string ListCounters;
         internal string ListRows;
         internal string Mark;
@@ -36,6 +38,7 @@ namespace Tranca
         internal string Started;
         internal string Timeline;
         internal string Tombstone;
+        internal string UniqueKeys;
         internal string Use;
         internal string UseAndPlace;
         internal string UseMany;
@@ -62,6 +65,8 @@ namespace Tranca
                 IsReplica = "SELECT CASE WHEN EXISTS (SELECT 1 FROM pg_subscription_rel JOIN pg_stat_subscription ON subid = srsubid WHERE srrelid = to_regclass('tranca_numbers') AND received_lsn IS NOT NULL) AND NOT EXISTS (SELECT 1 FROM pg_replication_slots WHERE active AND database = current_database()) THEN 1 ELSE 0 END AS found",
                 IsUnsafe = "SELECT COUNT(*) AS found FROM pg_class WHERE oid = to_regclass('tranca_numbers') AND relpersistence <> 'p'",
                 KeepsRow = "SELECT CASE current_setting('transaction_isolation') WHEN 'serializable' THEN -1 ELSE (SELECT COUNT(*) AS found FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation AND aborted = 0) END AS found, COALESCE(CAST(txid_current_if_assigned() AS text), 'none') AS place_transaction",
+                KeySeparator = ",",
+                KeyValues = "[)]=[(](.*)[)]",
                 ListCounters = "SELECT counter, MAX(serial_no COLLATE \"C\") AS largest FROM tranca_numbers WHERE aborted = 0 AND reservation > 0 AND reserved_ms < :reservedMs GROUP BY counter",
                 ListRows = "SELECT serial_no, CAST(reservation AS VARCHAR(20)) AS reservation, CAST(aborted AS VARCHAR(20)) AS aborted FROM tranca_numbers WHERE counter = {counter} AND serial_no IN ({values})",
                 Mark = "",
@@ -78,6 +83,7 @@ namespace Tranca
                 Started = "SELECT CASE WHEN pg_is_in_recovery() THEN '-' ELSE (SELECT CAST(system_identifier AS text) FROM pg_control_system()) || '/' || UPPER(RIGHT(to_hex(CAST(date_part('epoch', pg_postmaster_start_time()) * 1000 AS bigint)), 8)) END AS timeline",
                 Timeline = "SELECT CASE WHEN pg_is_in_recovery() THEN '-' ELSE (SELECT CAST(system_identifier AS text) FROM pg_control_system()) || '/' || LEFT(pg_walfile_name(pg_current_wal_lsn()), 8) END AS timeline",
                 Tombstone = "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) SELECT CAST(:counter AS VARCHAR(100)), CAST(:value AS VARCHAR(64)), CAST(:reservation AS NUMERIC(19)), CAST(:reservation AS NUMERIC(19)), CAST(:reservedMs AS NUMERIC(19)) FROM (SELECT set_config('lock_timeout', '10', true)) AS waiting ON CONFLICT DO NOTHING",
+                UniqueKeys = "SELECT 'SELECT 1 FROM ' || CAST(CAST(indrelid AS regclass) AS text) || ' WHERE (' || (SELECT string_agg(pg_get_indexdef(indexrelid, n, true), ', ' ORDER BY n) FROM generate_series(1, {count}) n) || ')' AS found FROM pg_index JOIN pg_class c ON c.oid = indexrelid WHERE indisunique AND indnkeyatts = {count} AND relname IN ({names}) LIMIT 100",
                 Use = "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES (:counter, :value, :reservation, 0, :reservedMs) ON CONFLICT DO NOTHING",
                 UseAndPlace = "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES (:counter, :value, :reservation, 0, :reservedMs) ON CONFLICT DO NOTHING RETURNING (SELECT CAST(system_identifier AS text) FROM pg_control_system()) AS place_server, CAST(current_database() AS text) AS place_catalog, COALESCE(LEFT((pg_identify_object(CAST('pg_class' AS regclass), to_regclass('tranca_numbers'), 0)).schema, 64), '#') AS place_schema, COALESCE(CAST(txid_current_if_assigned() AS text), 'none') AS place_transaction",
                 UseMany = "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES {rows} ON CONFLICT DO NOTHING",
@@ -102,6 +108,8 @@ namespace Tranca
                 IsReplica = "SELECT CASE WHEN EXISTS (SELECT 1 FROM pg_subscription_rel JOIN pg_stat_subscription ON subid = srsubid WHERE srrelid = to_regclass('tranca_numbers') AND received_lsn IS NOT NULL) AND NOT EXISTS (SELECT 1 FROM pg_replication_slots WHERE active AND database = current_database()) THEN 1 ELSE 0 END AS found",
                 IsUnsafe = "SELECT COUNT(*) AS found FROM pg_class WHERE oid = to_regclass('tranca_numbers') AND relpersistence <> 'p'",
                 KeepsRow = "SELECT CASE current_setting('transaction_isolation') WHEN 'serializable' THEN -1 ELSE (SELECT COUNT(*) AS found FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation AND aborted = 0) END AS found, COALESCE(CAST(txid_current_if_assigned() AS text), 'none') AS place_transaction",
+                KeySeparator = ",",
+                KeyValues = "[)]=[(](.*)[)]",
                 ListCounters = "SELECT counter, MAX(serial_no COLLATE \"C\") AS largest FROM tranca_numbers WHERE aborted = 0 AND reservation > 0 AND reserved_ms < :reservedMs GROUP BY counter",
                 ListRows = "SELECT serial_no, CAST(reservation AS VARCHAR(20)) AS reservation, CAST(aborted AS VARCHAR(20)) AS aborted FROM tranca_numbers WHERE counter = {counter} AND serial_no IN ({values})",
                 Mark = "",
@@ -118,6 +126,7 @@ namespace Tranca
                 Started = "SELECT CASE WHEN pg_is_in_recovery() THEN '-' ELSE '-' || '/' || UPPER(RIGHT(to_hex(CAST(date_part('epoch', pg_postmaster_start_time()) * 1000 AS bigint)), 8)) END AS timeline",
                 Timeline = "SELECT CASE WHEN pg_is_in_recovery() THEN '-' ELSE '-' || '/' || LEFT(pg_walfile_name(pg_current_wal_lsn()), 8) END AS timeline",
                 Tombstone = "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) SELECT CAST(:counter AS VARCHAR(100)), CAST(:value AS VARCHAR(64)), CAST(:reservation AS NUMERIC(19)), CAST(:reservation AS NUMERIC(19)), CAST(:reservedMs AS NUMERIC(19)) FROM (SELECT set_config('lock_timeout', '10', true)) AS waiting ON CONFLICT DO NOTHING",
+                UniqueKeys = "SELECT 'SELECT 1 FROM ' || CAST(CAST(indrelid AS regclass) AS text) || ' WHERE (' || (SELECT string_agg(pg_get_indexdef(indexrelid, n, true), ', ' ORDER BY n) FROM generate_series(1, {count}) n) || ')' AS found FROM pg_index JOIN pg_class c ON c.oid = indexrelid WHERE indisunique AND indnkeyatts = {count} AND relname IN ({names}) LIMIT 100",
                 Use = "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES (:counter, :value, :reservation, 0, :reservedMs) ON CONFLICT DO NOTHING",
                 UseAndPlace = "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES (:counter, :value, :reservation, 0, :reservedMs) ON CONFLICT DO NOTHING RETURNING '-' AS place_server, CAST(current_database() AS text) AS place_catalog, COALESCE(LEFT((pg_identify_object(CAST('pg_class' AS regclass), to_regclass('tranca_numbers'), 0)).schema, 64), '#') AS place_schema, COALESCE(CAST(txid_current_if_assigned() AS text), 'none') AS place_transaction",
                 UseMany = "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES {rows} ON CONFLICT DO NOTHING",
@@ -142,6 +151,8 @@ namespace Tranca
                 IsReplica = "SELECT CASE WHEN (SELECT variable_value FROM information_schema.global_status WHERE variable_name = 'SLAVE_RUNNING') = 'ON' AND (SELECT variable_value FROM information_schema.global_status WHERE variable_name = 'SLAVES_CONNECTED') = 0 THEN 1 ELSE 0 END AS found",
                 IsUnsafe = "SELECT COUNT(*) AS found FROM information_schema.tables WHERE table_schema = DATABASE() AND table_name = 'tranca_numbers' AND engine <> 'InnoDB'",
                 KeepsRow = "SELECT COUNT(*) AS found FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation AND aborted = 0",
+                KeySeparator = "-",
+                KeyValues = "'([^']*)' [^']*'[^']*'",
                 ListCounters = "SELECT counter, CAST(MAX(CAST(CONVERT(serial_no USING ascii) AS BINARY)) AS CHAR) AS largest FROM tranca_numbers WHERE aborted = 0 AND reservation > 0 AND reserved_ms < :reservedMs GROUP BY counter",
                 ListRows = "SELECT serial_no, CAST(reservation AS CHAR(20)) AS reservation, CAST(aborted AS CHAR(20)) AS aborted FROM tranca_numbers WHERE counter = {counter} AND serial_no IN ({values})",
                 Mark = "SAVEPOINT tranca_mark",
@@ -158,6 +169,7 @@ namespace Tranca
                 Started = "",
                 Timeline = "SELECT RIGHT(CONCAT(@@hostname, '/', @@port), 64) AS timeline",
                 Tombstone = "SET STATEMENT innodb_lock_wait_timeout = 0 FOR INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES (:counter, :value, :reservation, :reservation, :reservedMs)",
+                UniqueKeys = "SELECT CONCAT('SELECT 1 FROM `', REPLACE(table_name, '`', '``'), '` WHERE (', GROUP_CONCAT('`', REPLACE(column_name, '`', '``'), '`' ORDER BY seq_in_index), ')') AS found FROM information_schema.statistics WHERE table_schema = DATABASE() AND table_name <> 'tranca_numbers' AND non_unique = 0 AND index_name IN ({names}) GROUP BY table_name, index_name HAVING COUNT(*) = {count} LIMIT 100",
                 Use = "INSERT IGNORE INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES (:counter, :value, :reservation, 0, :reservedMs)",
                 UseAndPlace = "INSERT IGNORE INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES (:counter, :value, :reservation, 0, :reservedMs) /*M!100500 RETURNING RIGHT(CONCAT(@@hostname, '/', @@port), 64) AS place_server, COALESCE(DATABASE(), '#') AS place_catalog, '-' AS place_schema, CASE WHEN @@in_transaction = 1 THEN 'open' ELSE 'none' END AS place_transaction */",
                 UseMany = "INSERT IGNORE INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES {rows}",
@@ -182,6 +194,8 @@ namespace Tranca
                 IsReplica = "SELECT CASE WHEN EXISTS (SELECT 1 FROM performance_schema.replication_connection_status WHERE service_state = 'ON' AND group_name = '') AND NOT EXISTS (SELECT 1 FROM performance_schema.threads WHERE LEFT(processlist_command, 11) = 'Binlog Dump') THEN 1 ELSE 0 END AS found",
                 IsUnsafe = "SELECT COUNT(*) AS found FROM information_schema.tables WHERE table_schema = DATABASE() AND table_name = 'tranca_numbers' AND engine <> 'InnoDB'",
                 KeepsRow = "SELECT COUNT(*) AS found FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation AND aborted = 0",
+                KeySeparator = "-",
+                KeyValues = "'([^']*)' [^']*'[^']*'",
                 ListCounters = "SELECT counter, CAST(MAX(CAST(CONVERT(serial_no USING ascii) AS BINARY)) AS CHAR) AS largest FROM tranca_numbers WHERE aborted = 0 AND reservation > 0 AND reserved_ms < :reservedMs GROUP BY counter",
                 ListRows = "SELECT serial_no, CAST(reservation AS CHAR(20)) AS reservation, CAST(aborted AS CHAR(20)) AS aborted FROM tranca_numbers WHERE counter = {counter} AND serial_no IN ({values})",
                 Mark = "SAVEPOINT tranca_mark",
@@ -198,6 +212,7 @@ namespace Tranca
                 Started = "",
                 Timeline = "SELECT @@server_uuid AS timeline",
                 Tombstone = "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES (:counter, :value, :reservation, :reservation, :reservedMs)",
+                UniqueKeys = "SELECT CONCAT('SELECT 1 FROM `', REPLACE(table_name, '`', '``'), '` WHERE (', GROUP_CONCAT('`', REPLACE(column_name, '`', '``'), '`' ORDER BY seq_in_index), ')') AS found FROM information_schema.statistics WHERE table_schema = DATABASE() AND table_name <> 'tranca_numbers' AND non_unique = 0 AND index_name IN ({names}) GROUP BY table_name, index_name HAVING COUNT(*) = {count} LIMIT 100",
                 Use = "INSERT IGNORE INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES (:counter, :value, :reservation, 0, :reservedMs)",
                 UseAndPlace = "",
                 UseMany = "INSERT IGNORE INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES {rows}",
@@ -222,6 +237,8 @@ namespace Tranca
                 IsReplica = "SELECT CASE WHEN EXISTS (SELECT 1 FROM performance_schema.replication_connection_status WHERE service_state = 'ON' AND group_name = '') AND NOT EXISTS (SELECT 1 FROM performance_schema.threads WHERE LEFT(processlist_command, 11) = 'Binlog Dump') THEN 1 ELSE 0 END AS found",
                 IsUnsafe = "SELECT COUNT(*) AS found FROM information_schema.tables WHERE table_schema = DATABASE() AND table_name = 'tranca_numbers' AND engine <> 'InnoDB'",
                 KeepsRow = "SELECT COUNT(*) AS found FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation AND aborted = 0",
+                KeySeparator = "-",
+                KeyValues = "'([^']*)' [^']*'[^']*'",
                 ListCounters = "SELECT counter, CAST(MAX(CAST(CONVERT(serial_no USING ascii) AS BINARY)) AS CHAR) AS largest FROM tranca_numbers WHERE aborted = 0 AND reservation > 0 AND reserved_ms < :reservedMs GROUP BY counter",
                 ListRows = "SELECT serial_no, CAST(reservation AS CHAR(20)) AS reservation, CAST(aborted AS CHAR(20)) AS aborted FROM tranca_numbers WHERE counter = {counter} AND serial_no IN ({values})",
                 Mark = "SAVEPOINT tranca_mark",
@@ -238,6 +255,7 @@ namespace Tranca
                 Started = "",
                 Timeline = "SELECT @@server_uuid AS timeline",
                 Tombstone = "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES (:counter, :value, :reservation, :reservation, :reservedMs)",
+                UniqueKeys = "SELECT CONCAT('SELECT 1 FROM `', REPLACE(table_name, '`', '``'), '` WHERE (', GROUP_CONCAT('`', REPLACE(column_name, '`', '``'), '`' ORDER BY seq_in_index), ')') AS found FROM information_schema.statistics WHERE table_schema = DATABASE() AND table_name <> 'tranca_numbers' AND non_unique = 0 AND index_name IN ({names}) GROUP BY table_name, index_name HAVING COUNT(*) = {count} LIMIT 100",
                 Use = "INSERT IGNORE INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES (:counter, :value, :reservation, 0, :reservedMs)",
                 UseAndPlace = "",
                 UseMany = "INSERT IGNORE INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES {rows}",
@@ -262,6 +280,8 @@ namespace Tranca
                 IsReplica = "",
                 IsUnsafe = "",
                 KeepsRow = "SELECT COUNT(*) AS found FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation AND aborted = 0",
+                KeySeparator = ",",
+                KeyValues = "",
                 ListCounters = "SELECT counter, MAX(serial_no) AS largest FROM tranca_numbers WHERE aborted = 0 AND reservation > 0 AND reserved_ms < :reservedMs GROUP BY counter",
                 ListRows = "SELECT serial_no, CAST(reservation AS TEXT) AS reservation, CAST(aborted AS TEXT) AS aborted FROM tranca_numbers WHERE counter = {counter} AND serial_no IN ({values})",
                 Mark = "SAVEPOINT tranca_mark",
@@ -278,6 +298,7 @@ namespace Tranca
                 Started = "",
                 Timeline = "",
                 Tombstone = "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES (:counter, :value, :reservation, :reservation, :reservedMs)",
+                UniqueKeys = "",
                 Use = "INSERT OR IGNORE INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES (:counter, :value, :reservation, 0, :reservedMs)",
                 UseAndPlace = "",
                 UseMany = "INSERT OR IGNORE INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES {rows}",
@@ -302,6 +323,8 @@ namespace Tranca
                 IsReplica = "",
                 IsUnsafe = "",
                 KeepsRow = "SELECT COUNT(*) AS found FROM tranca_numbers WHERE counter = CAST(:counter AS VARCHAR(100)) AND serial_no = CAST(:value AS VARCHAR(64)) AND reservation = CAST(:reservation AS NUMERIC(19)) AND aborted = 0",
+                KeySeparator = ",",
+                KeyValues = "[(]([^()]*)[)][.]",
                 ListCounters = "SELECT counter, MAX(serial_no COLLATE Latin1_General_BIN2) AS largest FROM tranca_numbers WITH (NOLOCK) WHERE aborted = 0 AND reservation > 0 AND reserved_ms < CAST(:reservedMs AS NUMERIC(19)) GROUP BY counter",
                 ListRows = "SELECT serial_no, CAST(reservation AS VARCHAR(20)) AS reservation, CAST(aborted AS VARCHAR(20)) AS aborted FROM tranca_numbers WITH (READCOMMITTEDLOCK, NOWAIT) WHERE counter = {counter} AND serial_no IN ({values})",
                 Mark = "",
@@ -318,6 +341,7 @@ namespace Tranca
                 Started = "",
                 Timeline = "SELECT CAST(SERVERPROPERTY('ServerName') AS VARCHAR(64)) AS timeline",
                 Tombstone = "INSERT INTO tranca_numbers WITH (NOWAIT) (counter, serial_no, reservation, aborted, reserved_ms) VALUES (CAST(:counter AS VARCHAR(100)), CAST(:value AS VARCHAR(64)), CAST(:reservation AS NUMERIC(19)), CAST(:reservation AS NUMERIC(19)), CAST(:reservedMs AS NUMERIC(19)))",
+                UniqueKeys = "",
                 Use = "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) SELECT CAST(:counter AS VARCHAR(100)), CAST(:value AS VARCHAR(64)), CAST(:reservation AS NUMERIC(19)), 0, CAST(:reservedMs AS NUMERIC(19)) WHERE NOT EXISTS (SELECT 1 FROM tranca_numbers WITH (READCOMMITTEDLOCK) WHERE counter = CAST(:counter AS VARCHAR(100)) AND serial_no = CAST(:value AS VARCHAR(64)) AND aborted IN (0, CAST(:reservation AS NUMERIC(19))))",
                 UseAndPlace = "",
                 UseMany = "",
@@ -342,6 +366,8 @@ namespace Tranca
                 IsReplica = "",
                 IsUnsafe = "",
                 KeepsRow = "SELECT COUNT(*) AS found FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation AND aborted = 0",
+                KeySeparator = ",",
+                KeyValues = "",
                 ListCounters = "SELECT counter, MAX(serial_no) KEEP (DENSE_RANK LAST ORDER BY NLSSORT(serial_no, 'NLS_SORT=BINARY')) AS largest FROM tranca_numbers WHERE aborted = 0 AND reservation > 0 AND reserved_ms < :reservedMs GROUP BY counter",
                 ListRows = "SELECT serial_no, CAST(reservation AS VARCHAR(20)) AS reservation, CAST(aborted AS VARCHAR(20)) AS aborted FROM tranca_numbers WHERE counter = {counter} AND serial_no IN ({values})",
                 Mark = "",
@@ -358,6 +384,7 @@ namespace Tranca
                 Started = "",
                 Timeline = "SELECT SYS_CONTEXT('USERENV', 'DB_UNIQUE_NAME') AS timeline FROM dual",
                 Tombstone = "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES (:counter, :value, :reservation, :reservation, :reservedMs)",
+                UniqueKeys = "",
                 Use = "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) SELECT CAST(:counter AS VARCHAR(100)), CAST(:value AS VARCHAR(64)), CAST(:reservation AS NUMERIC(19)), 0, CAST(:reservedMs AS NUMERIC(19)) FROM dual WHERE NOT EXISTS (SELECT 1 FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND aborted IN (0, :reservation))",
                 UseAndPlace = "",
                 UseMany = "",
@@ -382,6 +409,8 @@ namespace Tranca
                 IsReplica = "",
                 IsUnsafe = "",
                 KeepsRow = "SELECT COUNT(*) AS found FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND reservation = :reservation AND aborted = 0",
+                KeySeparator = ",",
+                KeyValues = "",
                 ListCounters = "SELECT counter, MAX(serial_no) AS largest FROM tranca_numbers WHERE aborted = 0 AND reservation > 0 AND reserved_ms < :reservedMs GROUP BY counter",
                 ListRows = "SELECT serial_no, reservation, aborted FROM tranca_numbers WHERE counter = {counter} AND serial_no IN ({values})",
                 Mark = "",
@@ -398,6 +427,7 @@ namespace Tranca
                 Started = "",
                 Timeline = "",
                 Tombstone = "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES (:counter, :value, :reservation, :reservation, :reservedMs)",
+                UniqueKeys = "",
                 Use = "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) SELECT CAST(:counter AS VARCHAR(100)), CAST(:value AS VARCHAR(64)), CAST(:reservation AS NUMERIC(19)), 0, CAST(:reservedMs AS NUMERIC(19)) FROM tranca_numbers WHERE counter = '#database' AND NOT EXISTS (SELECT 1 FROM tranca_numbers WHERE counter = :counter AND serial_no = :value AND aborted IN (0, :reservation))",
                 UseAndPlace = "",
                 UseMany = "",
@@ -408,7 +438,7 @@ namespace Tranca
 
     internal static class ErrorCodes
     {
-        internal static readonly string[] DuplicateKey = new string[] { "23505", "1062", "MSSQL-2601", "MSSQL-2627" };
+        internal static readonly string[] DuplicateKey = new string[] { "23505", "1062", "MSSQL-2601", "MSSQL-2627", "ORA-00001", "P2002" };
         internal static readonly string[] TableTooNew = new string[] { "1412" };
         internal static readonly string[] WriteRefused = new string[] { "42P01", "42S02", "1146", "ER_NO_SUCH_TABLE", "25006", "1290", "1792", "1836", "SQLITE_READONLY", "MSSQL-3906", "ORA-16000", "42501", "1142", "MSSQL-229", "ORA-01031", "ORA-41900" };
     }

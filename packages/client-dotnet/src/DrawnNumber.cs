@@ -66,7 +66,7 @@ namespace Tranca
             set { isUncommitted = value; }
         }
 
-        internal DrawnNumber(Settler settler, NumberTable table, BoundReservation reservation, JObject result)
+        internal DrawnNumber(Settler settler, NumberTable table, BoundReservation reservation, JObject result, Sequence sequence)
         {
             this.settler = settler;
             this.table = table;
@@ -74,6 +74,8 @@ namespace Tranca
             Text = (string)result["prefix"] + Value;
             Period = (string)result["period"];
             IsReissued = (bool)result["reissued"];
+            // A copy, because the application may change its sequence for the next draw.
+            reservation.Cause = new RollbackCause(this, sequence.In(Period), table.Dialect);
         }
 
         /// <summary>
@@ -161,13 +163,6 @@ namespace Tranca
         internal async Task LookAtRowAsync()
         {
             IsKept = await table.KeepsRowAsync(sql, Reservation.Row).ConfigureAwait(false);
-        }
-
-        /// <summary>Takes note of the error that has ended the transaction.</summary>
-        internal void NoteCause(Exception error)
-        {
-            var isDuplicate = DriverErrors.IsDuplicateOf(error, table.Dialect, Text) || DriverErrors.IsDuplicateOf(error, table.Dialect, Value);
-            if (isDuplicate && Reservation.Companions.Count == 0) Reservation.Evidence = "duplicateKey";
         }
 
         internal void Decided(Outcome outcome)

@@ -14,6 +14,8 @@ namespace Tranca
         private const string SqliteReadOnly = "8";
         /// <summary>SQLite has no code for a missing table, and some wrappers keep only the message.</summary>
         private const string NoTable = "42P01|42S02|tranca_numbers' doesn't exist|no such table|Invalid object name|ORA-00942";
+        /// <summary>The providers of SQLite agree only on the text.</summary>
+        private const string DuplicateKey = "UNIQUE constraint failed";
         private const string Credentials = @"(?i)(?<=//)\S*@|(password|pwd)\s*=.*";
 
         /// <summary>Whether the database has answered that it takes no such write. It then has no row of it, and holds no lock.</summary>
@@ -29,11 +31,12 @@ namespace Tranca
             return LayersOf(error).OfType<DbException>().Any(one => CodesOf(one, dialect).Intersect(ErrorCodes.TableTooNew).Any());
         }
 
-        /// <summary>Whether a unique key was violated, and the database names this text as one of the key's values.</summary>
-        internal static bool IsDuplicateOf(Exception error, Dialect dialect, string text)
+        /// <summary>What the database says about a violated unique key. Empty: the error is another one.</summary>
+        internal static string ViolationOf(Exception error, Dialect dialect)
         {
-            var violation = LayersOf(error).OfType<DbException>().LastOrDefault(one => CodesOf(one, dialect).Intersect(ErrorCodes.DuplicateKey).Any());
-            return violation != null && Regex.IsMatch(violation.Message, "[(' -]" + Regex.Escape(text) + " *[)',-]");
+            var violation = LayersOf(error).OfType<DbException>()
+                .LastOrDefault(one => CodesOf(one, dialect).Intersect(ErrorCodes.DuplicateKey).Any() || one.Message.Contains(DuplicateKey));
+            return violation?.Message ?? "";
         }
 
         /// <summary>The provider's message in one line, without the credentials of a URL or a connection string.</summary>

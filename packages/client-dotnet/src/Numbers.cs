@@ -178,7 +178,7 @@ namespace Tranca
             }
             catch (Exception error)
             {
-                foreach (var number in draws.Drawn) number.NoteCause(error);
+                foreach (var number in draws.Drawn) number.Reservation.Cause.Note(error);
                 throw;
             }
             finally

@@ -178,7 +178,7 @@ namespace Tranca
                 number["period"] = result["period"];
             }
             return new[] { result }.Concat(more)
-                .Select(number => new DrawnNumber(settler, table, new BoundReservation(AnySession, Name, number, counter), number))
+                .Select(number => new DrawnNumber(settler, table, new BoundReservation(AnySession, Name, number, counter), number, sequence))
                 .ToList();
         }
 

@@ -51,6 +51,7 @@ namespace Tranca
         {
             var field = (string)refusal.Problem["field"];
             var isHint = Path == "/v1/ops/lock.acquire" ? field == "scoped"
+                : Path.EndsWith("/rollback", StringComparison.Ordinal) ? field == "cause"
                 : field == "mode" && (Path == "/v1/ops/lock.release" || Path == "/v1/ops/lock.downgrade");
             var fields = isHint ? Json.Parse(Encoding.UTF8.GetString(Body)) : null;
             if (fields == null || !fields.Remove(field)) return false;

@@ -1,4 +1,6 @@
 using System;
+using System.Data.Common;
+using System.Threading.Tasks;
 
 namespace Tranca
 {
@@ -40,6 +42,12 @@ namespace Tranca
 
         /// <summary>After this time a reserved number returns. Null: as the definition says. A draw has its own time.</summary>
         public TimeSpan? ReservationTime { get; set; }
+
+        /// <summary>
+        /// Looks whether a stored document has a number that comes back from a transaction, which is then set aside. The function
+        /// may run in the background. It must use the connection that it gets, and leave it open.
+        /// </summary>
+        public Func<DbConnection, DrawnNumber, Task<bool>> HasDocument { get; set; }
 
         internal Sequence In(string period)
         {

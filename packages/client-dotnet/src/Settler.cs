@@ -178,6 +178,7 @@ namespace Tranca
                     foreach (var job in jobs.Where(one => !isCommitted || one.Drawn.IsKept != true))
                     {
                         job.Decide(await table.DecideEndedAsync(sql, job.Number.Row, isCommitted).ConfigureAwait(false));
+                        await FindCauseAsync(sql, job).ConfigureAwait(false);
                     }
                 }, error => jobs.ForEach(job => job.NoteFailure(error, table.Dialect))).ConfigureAwait(false);
                 // Another connection may lead to a standby without these rows.
@@ -257,8 +258,7 @@ namespace Tranca
         /// <summary>Makes companions of the single numbers whose rows the table lacks, and takes them out of the list.</summary>
         private async Task GatherAbortedAsync(Sql sql, List<Job> jobs)
         {
-            // A block has one evidence for all its numbers.
-            var singles = jobs.Where(job => job.IsUncommitted && job.Number.Companions.Count == 0 && job.Number.Evidence == null);
+            var singles = jobs.Where(job => job.IsUncommitted && job.Number.Companions.Count == 0 && !job.Number.Cause.IsSuspect);
             foreach (var ofCounter in singles.GroupBy(job => job.Number.Row.Counter).Select(group => group.ToList()).ToList())
             {
                 for (var at = 0; at + BlockMin <= ofCounter.Count; at += BoundReservation.BlockMax)
@@ -397,6 +397,7 @@ namespace Tranca
                     await TryAsync(
                         async () => job.Decide(await table.DecideAsync(sql, job.Number.Row, job.IsUncommitted)),
                         error => job.NoteFailure(error, table.Dialect));
+                    await FindCauseAsync(sql, job);
                 }
                 while (clock.ElapsedMilliseconds < endMs);
                 if (batch.Any(job => job.NeedsCheck)) await table.CheckAsync(check, sql);
@@ -413,6 +414,11 @@ namespace Tranca
                 if (!job.Drawn.IsOfEpoch(epoch) || !job.Commit.TryDecide()) job.Decide(null);
             }
             return batch;
+        }
+
+        private Task FindCauseAsync(Sql sql, Job job)
+        {
+            return job.Outcome == Outcome.Aborted && job.Drawn != null ? job.Number.Cause.FindAsync(sql, Fail) : Task.CompletedTask;
         }
 
         /// <summary>Most reported commits have their rows, so one statement for each counter decides them.</summary>
@@ -531,7 +537,7 @@ namespace Tranca
             internal void NoteFailure(Exception error, Dialect dialect)
             {
                 if (Outcome != null || !IsUncommitted || !DriverErrors.IsWriteRefused(error, dialect)) return;
-                Number.Evidence = Number.Evidence ?? "writeRefused";
+                Number.Evidence = "writeRefused";
                 Decide(Tranca.Outcome.Aborted);
             }
 

@@ -26,11 +26,13 @@ namespace Tranca
     {
         /// <summary>The same size for each value: SQL Server makes a plan for each size.</summary>
         private const int TextSize = 100;
-        private static readonly Regex Placeholder = new Regex(@":(\w+)");
+        private static readonly Regex Placeholder = new Regex(@"(?<!:):(\w+)");
         private static readonly Regex Plain = new Regex(@"\A[A-Za-z0-9_./#-]*\z");
 
         private readonly DbConnection connection;
         private readonly DbTransaction transaction;
+
+        internal DbConnection Connection => connection;
 
         /// <summary>Null: the provider's default. ADO.NET counts in seconds.</summary>
         internal int? TimeoutS { get; set; }

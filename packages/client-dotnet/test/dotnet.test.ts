@@ -81,6 +81,7 @@ for (const { name, missing, compile } of compilers) {
       'Morning.cs',
       'Invoices.cs',
       'Mistakes.cs',
+      'Stored.cs',
       'Rush.cs',
       'Holders.cs',
       'Handles.cs',
@@ -148,6 +149,16 @@ for (const { name, missing, compile } of compilers) {
     })
 
     for (const [engine, server] of Object.entries({ PostgreSQL: postgres, MariaDB: mariadb })) {
+      t.test(`only a stored document moves a counter, on ${engine}`, async (t) => {
+        const printed = await say(
+          'Stored',
+          gateway.url,
+          `stored-${randomUUID()}`,
+          await createDatabase(server),
+        )
+        t.strictSame(printed.trim().split('\n'), ['01 01 01 01 stored', '02 03 stored', '04 04 05 stored'])
+      })
+
       t.test(`a mistake of the application gets an error, on ${engine}`, async (t) => {
         const databases = [await createDatabase(server), await createDatabase(server)]
         const printed = await say('Mistakes', gateway.url, `mistakes-${randomUUID()}`, ...databases)

@@ -185,6 +185,27 @@ class Cases(unittest.TestCase):
             self.assertLess(time.monotonic(), deadline, "the condition never became true")
             time.sleep(0.05)
 
+    def type_in(self, text: str) -> None:
+        query(self.db, f"INSERT INTO invoice VALUES ('{text}')")
+        self.db.commit()
+
+    def test_has_document_finds_a_stored_number_with_a_pool_of_one(self) -> None:
+        numbers = self.client.numbers(Pool(self.connect, 1))
+        self.type_in("A/1")
+
+        def fail_with(has_document: Callable[[Any, Any], Any]) -> None:
+            with self.assertRaisesRegex(Exception, "(?i)duplicate|unique"), numbers.transaction() as tx:
+                number = tx.draw(self.client.owner("ana").sequence("nf", "01", spec=SPEC, has_document=has_document))
+                query(tx.connection, f"INSERT INTO invoice VALUES ('A/{int(number.value)}')")
+
+        with self.assertLogs("tranca") as logs:
+            fail_with(lambda connection, _: query(connection, "SELECT misspelled"))
+            fail_with(lambda connection, _: connection.cursor())
+        self.assertRegex("".join(logs.output), "has_document.*misspelled.*expected True or False")
+        fail_with(lambda *_: False)
+        fail_with(lambda connection, one: bool(query(connection, f"SELECT 1 FROM invoice WHERE number = 'A/{int(one.value)}'")))
+        self.assertEqual(self.post(), "000002")
+
     def test_the_first_way_needs_one_connection_in_any_mode(self) -> None:
         numbers = self.client.numbers(Pool(lambda: self.connect(autocommit=True), 1))
         for value in ("000001", "000002"):
@@ -754,20 +775,48 @@ class Server(Cases):
             other.commit()
         self.assertIs(slow.settle(), True)
 
-    def test_django_reports_a_number_that_violates_a_key(self) -> None:
+    def test_django_sets_aside_only_a_number_that_is_stored(self) -> None:
         alias = self.open_django()
-        with self.assertRaises(django.db.IntegrityError), transaction.atomic(alias):
-            _, second = (tranca.django.draw(self.client, self.nf, using=alias).text for _ in range(2))
-            query(connections[alias], f"INSERT INTO invoice VALUES ('{second}'), ('{second}')")
-        self.assertEqual([self.evidence("000001"), self.evidence("000002")], ["notCommitted", "duplicateKey"])
 
-    def test_sqlalchemy_reports_only_the_number_that_violates_a_key(self) -> None:
+        def post() -> None:
+            with self.assertRaises(django.db.IntegrityError), transaction.atomic(alias):
+                _, second = (tranca.django.draw(self.client, self.nf, using=alias).text for _ in range(2))
+                query(connections[alias], f"INSERT INTO invoice VALUES ('{second}'), ('{second}')")
+
+        self.must_set_aside_second(post)
+
+    def test_sqlalchemy_sets_aside_only_a_number_that_is_stored(self) -> None:
         engine = sqlalchemy.create_engine(self.url, creator=self.connect, future=True)
         self.addCleanup(engine.dispose)
-        with self.assertRaises(sqlalchemy.exc.IntegrityError), Session(engine) as session, session.begin():
-            first, second = (tranca.sqlalchemy.draw(self.client, session, self.nf).text for _ in range(2))
-            session.execute(sqlalchemy.text(f"INSERT INTO invoice VALUES ('{first}'), ('{second}'), ('{second}')"))
-        self.assertEqual([self.evidence("000001"), self.evidence("000002")], ["notCommitted", "duplicateKey"])
+
+        def post() -> None:
+            with self.assertRaises(sqlalchemy.exc.IntegrityError), Session(engine) as session, session.begin():
+                first, second = (tranca.sqlalchemy.draw(self.client, session, self.nf).text for _ in range(2))
+                session.execute(sqlalchemy.text(f"INSERT INTO invoice VALUES ('{first}'), ('{second}'), ('{second}')"))
+
+        self.must_set_aside_second(post)
+
+    def test_a_stored_number_is_found_among_many_single_draws(self) -> None:
+        def post() -> None:
+            with self.assertRaisesRegex(Exception, "(?i)duplicate"), self.numbers.transaction() as tx:
+                _, second, *_ = (tx.draw(self.nf).text for _ in range(12))
+                query(tx.connection, f"INSERT INTO invoice VALUES ('{second}'), ('{second}')")
+
+        self.must_set_aside_second(post)
+
+    def test_a_key_of_the_number_is_evidence_where_nobody_can_look(self) -> None:
+        self.numbers._table.dialect = self.numbers._table.dialect._replace(unique_keys="SELECT refused")
+        self.type_in("000001")
+        self.assertRaisesRegex(Exception, "(?i)duplicate", self.post)
+        self.assertEqual(self.evidence("000001"), "duplicateKey")
+
+    def must_set_aside_second(self, post_it_twice: Callable[[], None]) -> None:
+        post_it_twice()
+        self.assertEqual([self.evidence("000001"), self.evidence("000002")], ["notCommitted", "notCommitted"])
+        self.type_in("000002")
+        post_it_twice()
+        self.until(lambda: "reserved" not in self.states(2))
+        self.assertEqual([self.post(), self.post()], ["000001", "000003"])
 
     def test_a_long_transaction_delays_no_other_number_and_takes_one_connection(self) -> None:
         self.client.close()

@@ -83,8 +83,8 @@ def members_of(block: DrawnNumber) -> list[DrawnNumber]:
 def gather_aborted(table: Table, connection: Connection, numbers: list[DrawnNumber]) -> list[DrawnNumber]:
     """After the end of a transaction: makes blocks of its single numbers whose rows the table lacks. Gives what is left to settle."""
     undecided = [one for one in numbers if one._is_uncommitted and one.committed is None]
-    # A block has one evidence for all its numbers.
-    singles = {one._row: one for one in undecided if not one._companions and one._evidence == "notCommitted"}
+    # A block has one cause for all its numbers.
+    singles = {one._row: one for one in undecided if not one._companions and not one._is_suspect()}
     gathered: set[DrawnNumber] = set()
     with suppress(Exception):  # The error comes again when a number is settled alone.
         for rows in groups_of(singles):

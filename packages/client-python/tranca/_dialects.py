@@ -39,6 +39,9 @@ class Dialect(NamedTuple):
     server: str
     is_replica: str
     adopt_server: str
+    key_values: str
+    key_separator: str
+    unique_keys: str
     largest: str
     name: str
     detect: str
@@ -82,6 +85,9 @@ DIALECTS = [
         server="SELECT 0 AS is_read_only, COALESCE(host(inet_server_addr()), 'local') || '/' || current_setting('port') AS server_address, current_database() || '/' || COALESCE(LEFT((pg_identify_object(CAST('pg_class' AS regclass), to_regclass('tranca_numbers'), 0)).schema, 64), '#') AS server_catalog",
         is_replica="SELECT CASE WHEN EXISTS (SELECT 1 FROM pg_subscription_rel JOIN pg_stat_subscription ON subid = srsubid WHERE srrelid = to_regclass('tranca_numbers') AND received_lsn IS NOT NULL) AND NOT EXISTS (SELECT 1 FROM pg_replication_slots WHERE active AND database = current_database()) THEN 1 ELSE 0 END AS found",
         adopt_server="INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES ('#server', (SELECT CAST(system_identifier AS text) FROM pg_control_system()), :reservation, :reservation, 0)",
+        key_values="[)]=[(](.*)[)]",
+        key_separator=",",
+        unique_keys="SELECT 'SELECT 1 FROM ' || CAST(CAST(indrelid AS regclass) AS text) || ' WHERE (' || (SELECT string_agg(pg_get_indexdef(indexrelid, n, true), ', ' ORDER BY n) FROM generate_series(1, {count}) n) || ')' AS found FROM pg_index JOIN pg_class c ON c.oid = indexrelid WHERE indisunique AND indnkeyatts = {count} AND relname IN ({names}) LIMIT 100",
         largest="MAX(serial_no COLLATE \"C\")",
         name="postgresql",
         detect="SELECT CASE WHEN has_function_privilege('pg_control_system()', 'execute') AND COALESCE(CAST(txid_current_if_assigned() AS text), 'none') <> '' THEN 1 ELSE 0 END AS found",
@@ -123,6 +129,9 @@ DIALECTS = [
         server="SELECT 0 AS is_read_only, COALESCE(host(inet_server_addr()), 'local') || '/' || current_setting('port') AS server_address, current_database() || '/' || COALESCE(LEFT((pg_identify_object(CAST('pg_class' AS regclass), to_regclass('tranca_numbers'), 0)).schema, 64), '#') AS server_catalog",
         is_replica="SELECT CASE WHEN EXISTS (SELECT 1 FROM pg_subscription_rel JOIN pg_stat_subscription ON subid = srsubid WHERE srrelid = to_regclass('tranca_numbers') AND received_lsn IS NOT NULL) AND NOT EXISTS (SELECT 1 FROM pg_replication_slots WHERE active AND database = current_database()) THEN 1 ELSE 0 END AS found",
         adopt_server="INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES ('#server', '-', :reservation, :reservation, 0)",
+        key_values="[)]=[(](.*)[)]",
+        key_separator=",",
+        unique_keys="SELECT 'SELECT 1 FROM ' || CAST(CAST(indrelid AS regclass) AS text) || ' WHERE (' || (SELECT string_agg(pg_get_indexdef(indexrelid, n, true), ', ' ORDER BY n) FROM generate_series(1, {count}) n) || ')' AS found FROM pg_index JOIN pg_class c ON c.oid = indexrelid WHERE indisunique AND indnkeyatts = {count} AND relname IN ({names}) LIMIT 100",
         largest="MAX(serial_no COLLATE \"C\")",
         name="postgresql-restricted",
         detect="SELECT CASE WHEN true AND COALESCE(CAST(txid_current_if_assigned() AS text), 'none') <> '' THEN 1 ELSE 0 END AS found",
@@ -164,6 +173,9 @@ DIALECTS = [
         server="SELECT CASE WHEN CONCAT(@@read_only) IN ('0', 'OFF') AND CONCAT(@@innodb_read_only) IN ('0', 'OFF') THEN 0 ELSE 1 END AS is_read_only, CONCAT(@@hostname, '/', @@port) AS server_address, COALESCE(DATABASE(), '#') AS server_catalog FROM DUAL FOR UPDATE",
         is_replica="SELECT CASE WHEN (SELECT variable_value FROM information_schema.global_status WHERE variable_name = 'SLAVE_RUNNING') = 'ON' AND (SELECT variable_value FROM information_schema.global_status WHERE variable_name = 'SLAVES_CONNECTED') = 0 THEN 1 ELSE 0 END AS found",
         adopt_server="INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES ('#server', RIGHT(CONCAT(@@hostname, '/', @@port), 64), :reservation, :reservation, 0)",
+        key_values="'([^']*)' [^']*'[^']*'",
+        key_separator="-",
+        unique_keys="SELECT CONCAT('SELECT 1 FROM `', REPLACE(table_name, '`', '``'), '` WHERE (', GROUP_CONCAT('`', REPLACE(column_name, '`', '``'), '`' ORDER BY seq_in_index), ')') AS found FROM information_schema.statistics WHERE table_schema = DATABASE() AND table_name <> 'tranca_numbers' AND non_unique = 0 AND index_name IN ({names}) GROUP BY table_name, index_name HAVING COUNT(*) = {count} LIMIT 100",
         largest="CAST(MAX(CAST(CONVERT(serial_no USING ascii) AS BINARY)) AS CHAR)",
         name="mariadb",
         detect="SELECT CASE WHEN INSTR(version(), 'MariaDB') > 0 THEN 1 ELSE 0 END AS found FROM DUAL LOCK IN SHARE MODE NOWAIT",
@@ -205,6 +217,9 @@ DIALECTS = [
         server="SELECT CASE WHEN CONCAT(@@read_only) IN ('0', 'OFF') AND CONCAT(@@innodb_read_only) IN ('0', 'OFF') THEN 0 ELSE 1 END AS is_read_only, CONCAT(@@hostname, '/', @@port) AS server_address, COALESCE(DATABASE(), '#') AS server_catalog FROM DUAL FOR UPDATE",
         is_replica="SELECT CASE WHEN EXISTS (SELECT 1 FROM performance_schema.replication_connection_status WHERE service_state = 'ON' AND group_name = '') AND NOT EXISTS (SELECT 1 FROM performance_schema.threads WHERE LEFT(processlist_command, 11) = 'Binlog Dump') THEN 1 ELSE 0 END AS found",
         adopt_server="INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES ('#server', @@server_uuid, :reservation, :reservation, 0)",
+        key_values="'([^']*)' [^']*'[^']*'",
+        key_separator="-",
+        unique_keys="SELECT CONCAT('SELECT 1 FROM `', REPLACE(table_name, '`', '``'), '` WHERE (', GROUP_CONCAT('`', REPLACE(column_name, '`', '``'), '`' ORDER BY seq_in_index), ')') AS found FROM information_schema.statistics WHERE table_schema = DATABASE() AND table_name <> 'tranca_numbers' AND non_unique = 0 AND index_name IN ({names}) GROUP BY table_name, index_name HAVING COUNT(*) = {count} LIMIT 100",
         largest="CAST(MAX(CAST(CONVERT(serial_no USING ascii) AS BINARY)) AS CHAR)",
         name="mysql",
         detect="SELECT CASE WHEN @@server_uuid <> '' THEN 1 ELSE 0 END AS found FROM DUAL FOR SHARE NOWAIT",
@@ -246,6 +261,9 @@ DIALECTS = [
         server="SELECT CASE WHEN CONCAT(@@read_only) IN ('0', 'OFF') AND CONCAT(@@innodb_read_only) IN ('0', 'OFF') THEN 0 ELSE 1 END AS is_read_only, CONCAT(@@hostname, '/', @@port) AS server_address, COALESCE(DATABASE(), '#') AS server_catalog FROM DUAL FOR UPDATE",
         is_replica="SELECT CASE WHEN EXISTS (SELECT 1 FROM performance_schema.replication_connection_status WHERE service_state = 'ON' AND group_name = '') AND NOT EXISTS (SELECT 1 FROM performance_schema.threads WHERE LEFT(processlist_command, 11) = 'Binlog Dump') THEN 1 ELSE 0 END AS found",
         adopt_server="INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES ('#server', @@server_uuid, :reservation, :reservation, 0)",
+        key_values="'([^']*)' [^']*'[^']*'",
+        key_separator="-",
+        unique_keys="SELECT CONCAT('SELECT 1 FROM `', REPLACE(table_name, '`', '``'), '` WHERE (', GROUP_CONCAT('`', REPLACE(column_name, '`', '``'), '`' ORDER BY seq_in_index), ')') AS found FROM information_schema.statistics WHERE table_schema = DATABASE() AND table_name <> 'tranca_numbers' AND non_unique = 0 AND index_name IN ({names}) GROUP BY table_name, index_name HAVING COUNT(*) = {count} LIMIT 100",
         largest="CAST(MAX(CAST(CONVERT(serial_no USING ascii) AS BINARY)) AS CHAR)",
         name="mysql-5",
         detect="SELECT CASE WHEN @@server_uuid <> '' THEN 1 ELSE 0 END AS found FROM DUAL LOCK IN SHARE MODE",
@@ -287,6 +305,9 @@ DIALECTS = [
         server="",
         is_replica="",
         adopt_server="",
+        key_values="",
+        key_separator=",",
+        unique_keys="",
         largest="MAX(serial_no)",
         name="sqlite",
         detect="SELECT CASE WHEN sqlite_version() <> '' THEN 1 ELSE 0 END AS found",
@@ -328,6 +349,9 @@ DIALECTS = [
         server="SELECT 0 AS is_read_only, CAST(SERVERPROPERTY('ServerName') AS VARCHAR(64)) AS server_address, CONCAT(CONCAT(CAST(DB_NAME() AS VARCHAR(64)), '/'), COALESCE(CAST(OBJECT_SCHEMA_NAME(OBJECT_ID('tranca_numbers')) AS VARCHAR(64)), '#')) AS server_catalog",
         is_replica="",
         adopt_server="",
+        key_values="[(]([^()]*)[)][.]",
+        key_separator=",",
+        unique_keys="",
         largest="MAX(serial_no COLLATE Latin1_General_BIN2)",
         name="sqlserver",
         detect="SELECT CASE WHEN SERVERPROPERTY('ServerName') IS NOT NULL AND CURRENT_TRANSACTION_ID() >= 0 THEN 1 ELSE 0 END AS found",
@@ -369,6 +393,9 @@ DIALECTS = [
         server="SELECT 0 AS is_read_only, SYS_CONTEXT('USERENV', 'DB_UNIQUE_NAME') AS server_address, CONCAT(CONCAT(SUBSTR(SYS_CONTEXT('USERENV', 'CON_NAME'), 1, 64), '/'), SUBSTR(SYS_CONTEXT('USERENV', 'CURRENT_SCHEMA'), 1, 64)) AS server_catalog FROM dual",
         is_replica="",
         adopt_server="",
+        key_values="",
+        key_separator=",",
+        unique_keys="",
         largest="MAX(serial_no) KEEP (DENSE_RANK LAST ORDER BY NLSSORT(serial_no, 'NLS_SORT=BINARY'))",
         name="oracle",
         detect="SELECT CASE WHEN SYS_CONTEXT('USERENV', 'CON_NAME') IS NOT NULL THEN 1 ELSE 0 END AS found FROM dual",
@@ -410,6 +437,9 @@ DIALECTS = [
         server="",
         is_replica="",
         adopt_server="",
+        key_values="",
+        key_separator=",",
+        unique_keys="",
         largest="MAX(serial_no)",
         name="generic",
         detect="",
@@ -422,7 +452,7 @@ IS_PLAIN = "SELECT COUNT(*) AS found FROM pg_class WHERE oid = to_regclass('tran
 USE_WITH_SERVER = "INSERT INTO tranca_numbers (counter, serial_no, reservation, aborted, reserved_ms) VALUES (:counter, :value, :reservation, 0, :reservedMs) ON CONFLICT DO NOTHING RETURNING CAST(txid_current() AS text) AS id, current_database() || ' ' || tableoid AS place, CAST(xmin AS text) AS writer, CAST(date_part('epoch', pg_postmaster_start_time()) AS text) AS started"
 TRANSACTION_ID = "SELECT COALESCE(CAST(txid_current_if_assigned() AS text), 'none') AS id"
 
-ERROR_CODES = {"writeRefused":["42P01","42S02","1146","ER_NO_SUCH_TABLE","25006","1290","1792","1836","SQLITE_READONLY","MSSQL-3906","ORA-16000","42501","1142","MSSQL-229","ORA-01031","ORA-41900"],"duplicateKey":["23505","1062","MSSQL-2601","MSSQL-2627"],"tableTooNew":["1412"]}
+ERROR_CODES = {"writeRefused":["42P01","42S02","1146","ER_NO_SUCH_TABLE","25006","1290","1792","1836","SQLITE_READONLY","MSSQL-3906","ORA-16000","42501","1142","MSSQL-229","ORA-01031","ORA-41900"],"duplicateKey":["23505","1062","MSSQL-2601","MSSQL-2627","ORA-00001","P2002"],"tableTooNew":["1412"]}
 
 MISTAKES = {
     "notInTransaction": ("notInTransaction", "the connection of the draw is in no transaction, so the number would not roll back with its document: draw on the connection of the transaction, not on its pool or with autocommit"),

@@ -11,6 +11,8 @@ CAUSES_MAX = 8
 
 # SQLite has no code for a missing table, and some drivers of SQL Server and Oracle keep only the message.
 _NO_TABLE = re.compile(r"no such table|Invalid object name|ORA-00942")
+# The drivers of SQLite agree only on the text.
+_DUPLICATE_KEY = "UNIQUE constraint failed"
 # pyodbc appends the engine's code and the name of the call.
 _ODBC_CODE = re.compile(r"\((\d+)\) \(SQL\w+\)")
 
@@ -25,10 +27,10 @@ def is_table_too_new(error: BaseException, dialect: Dialect) -> bool:
     return any(_has_code(one, dialect, "tableTooNew") for one in _layers_of(error))
 
 
-def is_duplicate_of(error: BaseException | None, dialect: Dialect, text: str) -> bool:
-    """Whether a unique key was violated, and the database names this text as one of the key's values."""
-    messages = [_message_of(one) for one in _layers_of(error) if _has_code(one, dialect, "duplicateKey")]
-    return bool(messages and re.search(rf"[(' -]{re.escape(text)} *[)',-]", _ODBC_CODE.sub("", messages[-1])))
+def violation_of(error: BaseException, dialect: Dialect) -> str:
+    """What the database says about a violated unique key. Empty: the error is another one."""
+    found = [one for one in _layers_of(error) if _has_code(one, dialect, "duplicateKey") or _DUPLICATE_KEY in _message_of(one)]
+    return _ODBC_CODE.sub("", _message_of(found[-1])) if found else ""
 
 
 def summary_of(error: BaseException) -> str:

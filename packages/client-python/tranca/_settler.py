@@ -6,7 +6,7 @@ import sys
 import threading
 import time
 from collections import Counter, deque
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import suppress
 from functools import partial
 from itertools import islice
@@ -15,8 +15,9 @@ from typing import Any, Literal, Optional
 from ._caller import Caller
 from ._committed import committed_numbers
 from ._dbapi import Connection, short_transaction, time_limit
-from ._driver_errors import is_duplicate_of, is_table_too_new, is_write_refused
+from ._driver_errors import is_table_too_new, is_write_refused
 from ._mistakes import TransactionEnded, transaction_failed, transaction_lost
+from ._rollback_cause import Cause, Failure, ask
 from ._source import Source
 from ._steps import Future, Steps
 from ._table import BLOCK_MAX, KEEP_MS, Epoch, Outcome, Row, Table, groups_of
@@ -52,7 +53,7 @@ LOST = "transactionLost"
 UNPROVEN = "commitUnproven"
 
 # Why the holder knows that no COMMIT has succeeded. With that, a number returns also after its table has gone back in time.
-Evidence = Literal["notCommitted", "writeRefused", "duplicateKey"]
+Evidence = Literal["notCommitted", "writeRefused"]
 
 
 class DrawnNumber:
@@ -87,6 +88,9 @@ class DrawnNumber:
         # This process holds the number, and knows that no COMMIT of it has succeeded.
         self._is_uncommitted = False
         self._evidence: Evidence = "notCommitted"
+        self._has_document: Callable[[Connection, DrawnNumber], bool] | None = None
+        self._failure: Failure | None = None
+        self._cause: Cause | None = None
         # The cluster has heard that, although the table has not decided yet.
         self._is_announced = False
         # Numbers that end as this one does: see `_blocks`.
@@ -155,14 +159,25 @@ class DrawnNumber:
     def _note_end(self, is_uncommitted: bool) -> None:
         """Frameworks roll back while they handle the error that has ended the transaction, so that error can be seen here."""
         self._is_uncommitted = is_uncommitted
-        error, dialect = sys.exc_info()[1], self._settler.table.dialect
-        if not self._companions and any(is_duplicate_of(error, dialect, text) for text in {self.text, self.value}):
-            self._evidence = "duplicateKey"
+        error = sys.exc_info()[1]
+        if error is not None and not self._is_suspect():
+            self._failure = Failure(error, self._settler.table.dialect)
+
+    def _is_suspect(self) -> bool:
+        return self._failure is not None and self._failure.suspects(self.value, self._has_document is not None)
+
+    def _find_cause(self, connection: Connection) -> None:
+        """Call it when the table has said `aborted`. It raises no error."""
+        if self._has_document is not None and not self._companions:
+            self._cause = ask(connection, partial(self._has_document, connection, self))
+        if self._cause is None and self._failure is not None:
+            scope = [str(self._counter["scope"][name]).strip() for name in ("company", "branch")]
+            self._cause = self._failure.cause(connection, self.text, self.value, [one.value for one in self._companions], scope)
 
     def _note_refusal(self, error: Exception) -> bool:
         """After a failure of the table. True: the number returns without a tombstone, because the database takes no writes."""
         is_refused = self._is_uncommitted and is_write_refused(error, self._settler.table.dialect)
-        if is_refused and self._evidence == "notCommitted":
+        if is_refused:
             self._evidence = "writeRefused"
         return is_refused
 
@@ -289,8 +304,11 @@ class Settler:
             number._is_lost = True
             answer = self._session.send("sequence.depart", {**fields, "document": _document_of(number)})
         elif outcome == "aborted":
-            evidence = number._evidence if number._is_uncommitted else None
-            answer = self._session.send("sequence.rollback", {**fields, "database": self.table.database, "evidence": evidence})
+            # A cluster below feature level 8 knows only the evidence.
+            evidence = "duplicateKey" if number._cause in ("numberStored", "numberKey") else number._evidence
+            cause = None if number._cause == "numberKey" else number._cause
+            why = {"evidence": evidence if number._is_uncommitted else None, "cause": cause}
+            answer = self._session.send("sequence.rollback", {**fields, "database": self.table.database, **why})
         else:
             committed_numbers.note(self.table.database, number._row.counter, number.value)
             riding = self._session.confirm_soon(fields) if may_ride else None
@@ -506,6 +524,8 @@ class Settler:
         """Raises the driver's error while the number's transaction is open."""
         self._step_since = time.monotonic()
         outcome = self.table.decide(connection, number._row, has_ended=number._is_uncommitted)
+        if outcome == "aborted":
+            number._find_cause(connection)
         if outcome == "aborted" and not number._is_uncommitted:
             missing.append((number, job))
         else:

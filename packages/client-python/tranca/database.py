@@ -217,6 +217,8 @@ class Numbers:
             for number in transaction._drawn if attempt.has_ended else ():
                 if number.committed is None:
                     outcome = attempt.outcome(connection, number._row)
+                    if outcome == "aborted":
+                        number._find_cause(connection)
                     if outcome == "aborted" and not number._is_uncommitted:
                         self._settler.check_table(connection)
                     answers.append(self._settler.report(number, outcome))
@@ -333,7 +335,10 @@ class Numbers:
         if "row" not in result:
             self._session.request("sequence.rollback", {**counter, "value": result["value"], "id": result["id"]})
             raise TrancaError(*describe("levelTooLow"))
-        return [DrawnNumber(self._settler, counter, {**one, "row": result["row"]}) for one in [result, *result.get("more", ())]]
+        numbers = [DrawnNumber(self._settler, counter, {**one, "row": result["row"]}) for one in [result, *result.get("more", ())]]
+        for number in numbers:
+            number._has_document = sequence.has_document
+        return numbers
 
     def _settle_after(self, sequence: Sequence, after: str) -> None:
         """The caller has the application's lock, so the holders of larger numbers have lost theirs. Their numbers come first."""

@@ -3,6 +3,7 @@
 With a client of `tranca.aio`, each call is awaited.
 """
 
+from collections.abc import Callable
 from typing import Any, Optional
 
 from ._holdings import Holding
@@ -141,9 +142,13 @@ class Owner(Block):
         spec: Optional[dict[str, Any]] = None,
         seed: Optional[str] = None,
         period: Optional[str] = None,
+        has_document: Optional[Callable[[Any, Any], bool]] = None,
     ) -> Sequence:
-        """Names a counter for `Numbers`, which draws inside a transaction. The arguments are those of `reserve`."""
-        return Sequence(self.name, name, company, branch, period, spec, seed)
+        """Names a counter for `Numbers`, which draws inside a transaction. The arguments are those of `reserve`.
+
+        `has_document(connection, number)` looks whether a stored document has a number that comes back, which is then set aside.
+        It may run on a thread of the library, and must use this connection."""
+        return Sequence(self.name, name, company, branch, period, spec, seed, has_document)
 
     @call
     def reserve(self, name, company="", branch="", spec=None, seed=None, ttl_ms=None, period=None):

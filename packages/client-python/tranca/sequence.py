@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any
 
@@ -17,6 +18,7 @@ class Sequence:
     period: str | None = None
     spec: dict[str, Any] | None = None
     seed: str | None = None
+    has_document: Callable[[Any, Any], bool] | None = None
 
     @property
     def fields(self) -> dict[str, Any]:

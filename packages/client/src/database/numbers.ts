@@ -14,6 +14,7 @@ import { isTableMissing, isTableTooNew, isWriteRefused } from './driver-errors.t
 import type { EmergencyDraws } from './emergency-draws.ts'
 import { mistake, mustBeSequence, tableMissing, transactionFailed, transactionLost } from './mistakes.ts'
 import { openTable } from './open-table.ts'
+import { isSuspect } from './rollback-cause.ts'
 import { keepInDoubt, rowOf, type Settlement } from './settle.ts'
 import { SettleQueue } from './settle-queue.ts'
 import { Settler } from './settler.ts'
@@ -422,9 +423,11 @@ export class Numbers<Handle = unknown> {
     this.#reserved.set(transaction, reserved)
     transaction.afterEnd(async (end) => {
       const { connection, isAborted, isLost } = end
-      if (isAborted && !isLost && connection !== undefined)
-        for (const companion of await gatherAborted(this.#table, connection, [...reserved.keys()]))
+      if (isAborted && !isLost && connection !== undefined) {
+        const others = [...reserved.keys()].filter((one) => !isSuspect(end.error, one, this.#table.dialect))
+        for (const companion of await gatherAborted(this.#table, connection, others))
           reserved.delete(companion)
+      }
       for (const [one, isGiven] of reserved)
         await this.#settleEnded(one, isGiven ? end : { ...end, isLost: false, isCommitted: false })
     })

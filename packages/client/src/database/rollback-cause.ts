@@ -27,12 +27,11 @@ export async function causeOf(
   dialect: Dialect,
   connection: Connection,
 ): Promise<RollbackCause> {
-  const message = violationOf(error)?.slice(0, MESSAGE_MAX)
+  const { message, key } = readViolation(error, dialect)
   if (message === undefined) return 'other'
-  const key = dialect.keyValues && new RegExp(dialect.keyValues).exec(message)?.[1]
   if (!key) return 'keyViolated'
   const { text, value, companions, sequence } = number
-  if (![number, ...companions].some((one) => key.includes(one.value.replace(/^0+/, '')))) return 'other'
+  if (![number, ...companions].some((one) => isInKey(one, key))) return 'other'
   // A prefix may have the separator.
   const parts = key.replaceAll(text, '\0').split(dialect.keySeparator)
   const values = parts.map((part) => part.replaceAll('\0', () => text).trim())
@@ -45,6 +44,24 @@ export async function causeOf(
   return others.length <= scope.length && others.every((one) => scope.includes(one))
     ? 'numberKey'
     : 'keyViolated'
+}
+
+/** Whether a look may find this number stored. It then joins no block, which has one cause for all its numbers. */
+export function isSuspect(error: unknown, number: Reservation, dialect: Dialect): boolean {
+  const { message, key } = readViolation(error, dialect)
+  return key ? isInKey(number, key) : message !== undefined && number.sequence.hasDocument !== undefined
+}
+
+function readViolation(
+  error: unknown,
+  { keyValues }: Dialect,
+): Record<'message' | 'key', string | undefined> {
+  const message = violationOf(error)?.slice(0, MESSAGE_MAX)
+  return { message, key: message && new RegExp(keyValues).exec(message)?.[1] }
+}
+
+function isInKey({ value }: Drawn, key: string): boolean {
+  return key.includes(value.replace(/^0+/, ''))
 }
 
 /** For each unique key that the message may name: whether a row has these values. */

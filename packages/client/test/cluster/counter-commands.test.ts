@@ -152,6 +152,14 @@ for (const [namespace, server] of Object.entries({ 'keys-pg': postgres, 'keys-ma
     t.strictSame(await store(3, 'whole', '(#)', { hasDocument: () => [] }), [2], 'a list is no answer')
     const hasDocument = async ({ value }: { value: string }) => Number(value) === 3
     t.strictSame(await store(3, 'whole', '(#)', { hasDocument }), [4, 5])
+    await pool.query("INSERT INTO head VALUES ('000006')")
+    const ofMany = numbers.transaction(async (connection, draw) => {
+      for (let count = 0; count < 12; count++)
+        await draw(session.owner('erp').sequence('head', { company: '01' }))
+      await (connection as Sql).query("INSERT INTO head VALUES ('000006')")
+    })
+    await t.rejects(ofMany, /duplicate/i)
+    t.strictSame(await store(1, 'head', '(#)'), [7], 'also among many single draws')
   })
 }
 

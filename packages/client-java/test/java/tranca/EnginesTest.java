@@ -120,6 +120,39 @@ public final class EnginesTest {
   }
 
   @Test
+  public void onlyAStoredNumberIsSetAsideAlsoAmongManyDraws() throws SQLException {
+    if (isGeneric()) return;
+    new JdbcTemplate(pool).execute("CREATE UNIQUE INDEX of_" + pool.getPoolName() + " ON invoice (serial)");
+    for (int tries = 0; tries < 3; tries++) {
+      assertThrows(SQLException.class, () -> numbers.transaction((connection, draw) -> insert(connection, post(connection, draw))));
+    }
+    new JdbcTemplate(pool).execute("INSERT INTO invoice VALUES ('02')");
+    assertEquals("01", numbers.transaction(this::post));
+    assertThrows(SQLException.class, () -> numbers.transaction((connection, draw) -> {
+      for (int count = 0; count < 12; count++) draw.next(tranca.owner("ana"), INVOICES);
+      return insert(connection, "02");
+    }));
+    assertEquals("03", numbers.transaction(this::post));
+  }
+
+  @Test
+  public void hasDocumentFindsAStoredNumberAndItsErrorKeepsNone() throws SQLException {
+    new JdbcTemplate(pool).execute("INSERT INTO invoice VALUES ('01')");
+    List<String> drawn = new ArrayList<>();
+    for (String table : List.of("misspelled", "invoice", "invoice")) {
+      Sequence sequence = INVOICES.hasDocument((connection, number) ->
+          connection.createStatement().executeQuery("SELECT 1 FROM " + table + " WHERE serial = '" + number.text() + "'").next());
+      assertThrows(Canceled.class, () -> inSpring(() -> {
+        drawn.add(drawInSpring(tranca.owner("ana"), sequence.branch("")).text());
+        throw new Canceled();
+      }));
+      numbers.settleDoubts();
+    }
+    assertEquals(List.of("01", "01", "02"), drawn);
+    assertEquals("02", numbers.transaction(this::post));
+  }
+
+  @Test
   public void aTransactionInsideAnotherIsRefused() throws SQLException {
     assertThrows(Canceled.class, () -> numbers.transaction((connection, draw) -> {
       post(connection, draw);

@@ -15,7 +15,6 @@ import java.util.function.Supplier;
 final class BoundReservation {
   /** With these refusals, somebody else has settled the number before. */
   private static final Set<String> SETTLED_BEFORE = Set.of("notReserved", "reservationLost");
-  private static final String NOT_COMMITTED = "notCommitted";
   /** How many numbers one request or statement has. */
   static final int BLOCK_MAX = 500;
 
@@ -29,9 +28,11 @@ final class BoundReservation {
   volatile List<BoundReservation> companions = List.of();
   /** Null: no caller has reported a COMMIT. */
   volatile ReportedCommit commit;
+  /** Null: this process has not drawn the number. */
+  volatile RollbackCause cause;
   private volatile boolean hasNoCommit;
   /** Why the holder knows that no COMMIT has succeeded. With that, a number returns also after its table has gone back in time. */
-  private volatile String evidence = NOT_COMMITTED;
+  private volatile String evidence = "notCommitted";
   private volatile boolean isAnnounced;
   private volatile boolean mayHaveDocument;
   private final Caller session;
@@ -59,20 +60,10 @@ final class BoundReservation {
     return hasNoCommit && !mayHaveDocument;
   }
 
-  /** The database has named this number in a violated unique key. */
-  void noteDuplicate() {
-    if (companions.isEmpty()) evidence = "duplicateKey";
-  }
-
-  /** Such a number joins no block, because a block has one evidence for all its numbers. */
-  boolean hasOwnEvidence() {
-    return !evidence.equals(NOT_COMMITTED);
-  }
-
   /** After a failure of the table. If the database takes no writes, an uncommitted number returns without a tombstone. */
   void noteFailure(Exception error, Dialect dialect) {
     if (outcome != null || !isUncommitted() || !DriverErrors.isWriteRefused(error, dialect)) return;
-    if (!hasOwnEvidence()) evidence = "writeRefused";
+    evidence = "writeRefused";
     outcome = NumberTable.Outcome.ABORTED;
   }
 
@@ -124,7 +115,7 @@ final class BoundReservation {
 
   /** The result waits for the answers, and says whether the cluster keeps the number in doubt. */
   private BooleanSupplier start(String action, Map<String, Object> why, List<BoundReservation> others) {
-    Pending sent = startAlone(action, why);
+    Pending sent = startAlone(action, cause != null && action.equals("rollback") ? cause.addTo(why) : why);
     Supplier<List<Pending>> ofOthers = startTogether(action, why, others);
     return () -> {
       boolean isHeld = Boolean.TRUE.equals(await(sent).get("held"));

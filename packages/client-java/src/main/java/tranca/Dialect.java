@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
  * TypeScript: their source says what each one does. A line is a key and a statement, and the key `name` begins a dialect.
  */
 final class Dialect {
-  private static final Pattern PARAMETER = Pattern.compile(":(\\w+)");
+  private static final Pattern PARAMETER = Pattern.compile("(?<!:):(\\w+)");
   private static final Pattern LIST = Pattern.compile("\\{(\\w+)\\}");
   private static final Pattern PLAIN = Pattern.compile("[\\w./#-]*");
   /** In the order in which they are tried. */

@@ -114,13 +114,6 @@ public final class DrawnNumber {
     if (isOpen()) numbers.settler.settleLater(reservation);
   }
 
-  /** Takes note of the error that has ended the transaction. */
-  void noteCause(Throwable error) {
-    for (String one : List.of(text(), value())) {
-      if (DriverErrors.isDuplicateOf(error, numbers.table.dialect, one)) reservation.noteDuplicate();
-    }
-  }
-
   /** Makes the others the companions of the last number, and gives that one. Only that one stays in `reserved`. */
   static DrawnNumber blockOf(List<DrawnNumber> numbers, List<DrawnNumber> reserved) {
     List<DrawnNumber> others = numbers.subList(0, numbers.size() - 1);

@@ -12,6 +12,8 @@ final class DriverErrors {
   private static final int SQLITE_READONLY = 8;
   /** SQLite has no code for a missing table, and some drivers of SQL Server and Oracle keep only the message. */
   private static final Pattern NO_TABLE = Pattern.compile("no such table|Invalid object name|ORA-00942");
+  /** The drivers of SQLite agree only on the text. */
+  private static final String DUPLICATE_KEY = "UNIQUE constraint failed";
   private static final Pattern CREDENTIALS = Pattern.compile("(?i)(?<=//)\\S*@|(?<=jdbc:)\\S+|(password|pwd)\\s*=.*");
 
   private DriverErrors() {}
@@ -26,14 +28,14 @@ final class DriverErrors {
     return layersOf(error).stream().anyMatch(one -> hasCode(one, dialect, "tableTooNew"));
   }
 
-  /** Whether a unique key was violated, and the database names this text as one of the key's values. */
-  static boolean isDuplicateOf(Throwable error, Dialect dialect, String text) {
+  /** What the database says about a violated unique key. Empty: the error is another one. */
+  static String violationOf(Throwable error, Dialect dialect) {
     // The error of a batch also quotes the statement with its values, so only the innermost one counts.
     return layersOf(error).stream()
-        .filter(one -> hasCode(one, dialect, "duplicateKey"))
+        .filter(one -> hasCode(one, dialect, "duplicateKey") || messageOf(one).contains(DUPLICATE_KEY))
         .reduce((outer, inner) -> inner)
-        .filter(one -> Pattern.compile("[(' -]" + Pattern.quote(text) + " *[)',-]").matcher(messageOf(one)).find())
-        .isPresent();
+        .map(DriverErrors::messageOf)
+        .orElse("");
   }
 
   /** The driver's message in one line, without the credentials of a URL or a connection string. */

@@ -69,7 +69,7 @@ final class NumberTransaction implements Numbers.Draw {
     } catch (Throwable error) {
       close();
       rollback(error);
-      for (DrawnNumber number : reserved) number.noteCause(error);
+      for (DrawnNumber number : reserved) number.reservation.cause.note(error, table.dialect);
       throw error;
     } finally {
       for (DrawnNumber number : reserved) {
@@ -253,7 +253,7 @@ final class NumberTransaction implements Numbers.Draw {
     Map<Object, List<DrawnNumber>> singles = new HashMap<>();
     for (DrawnNumber number : reserved) {
       BoundReservation one = number.reservation;
-      if (one.outcome != null || !one.isUncommitted() || !one.companions.isEmpty() || one.hasOwnEvidence()) continue;
+      if (one.outcome != null || !one.isUncommitted() || !one.companions.isEmpty() || one.cause.isSuspect()) continue;
       singles.computeIfAbsent(one.row.get("counter"), counter -> new ArrayList<>()).add(number);
     }
     for (List<DrawnNumber> same : singles.values()) {
@@ -285,6 +285,7 @@ final class NumberTransaction implements Numbers.Draw {
     table.guarded(connection, () -> {}, sql -> {
       for (BoundReservation number : missing) {
         number.outcome = table.decide(sql, number.row, true);
+        if (number.outcome == NumberTable.Outcome.ABORTED) number.cause.find(sql, settler::log);
         // We are the holder, so no late row can come, and the tombstone is not needed.
         if (number.outcome != NumberTable.Outcome.USED && !table.dialect.isFile()) sql.execute("deleteRow", number.row);
       }

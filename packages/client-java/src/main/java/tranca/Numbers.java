@@ -327,6 +327,7 @@ public final class Numbers implements AutoCloseable {
       }
       numbers.add(new DrawnNumber(this, connection, new BoundReservation(owner.session, fields, Fields.of(result.get("row"))), one));
     }
+    for (DrawnNumber number : numbers) number.reservation.cause = new RollbackCause(number, sequence);
     return numbers;
   }
 }

@@ -1,5 +1,7 @@
 package tranca;
 
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -11,14 +13,23 @@ import java.util.Map;
  * }</pre>
  */
 public final class Sequence {
-  final Map<String, Object> fields;
+  /** See {@link Sequence#hasDocument}. */
+  @FunctionalInterface
+  public interface DocumentLookup {
+    boolean hasDocument(Connection connection, DrawnNumber number) throws SQLException;
+  }
 
-  private Sequence(Map<String, Object> fields) {
+  final Map<String, Object> fields;
+  /** Null: the application has given none. */
+  final DocumentLookup lookup;
+
+  private Sequence(Map<String, Object> fields, DocumentLookup lookup) {
     this.fields = fields;
+    this.lookup = lookup;
   }
 
   public static Sequence named(String name) {
-    return new Sequence(Map.of("name", name, "scope", Map.of("company", "", "branch", "")));
+    return new Sequence(Map.of("name", name, "scope", Map.of("company", "", "branch", "")), null);
   }
 
   /** Each company has numbers of its own. */
@@ -56,6 +67,14 @@ public final class Sequence {
     return with("seedIfAbsent", last);
   }
 
+  /**
+   * Looks whether a stored document has a number that comes back from a transaction, which is then set aside. The function may
+   * run on a thread of the library. It must use the connection that it gets, and leave it open.
+   */
+  public Sequence hasDocument(DocumentLookup lookup) {
+    return new Sequence(fields, lookup);
+  }
+
   /** The scope of a number that was issued in this period. */
   Map<String, Object> scopeIn(Object period) {
     Map<String, Object> scope = new HashMap<>(Fields.of(fields.get("scope")));
@@ -72,7 +91,7 @@ public final class Sequence {
   private Sequence with(String field, Object value) {
     Map<String, Object> more = new HashMap<>(fields);
     more.put(field, value);
-    return new Sequence(more);
+    return new Sequence(more, lookup);
   }
 
   private static String first(int width) {

@@ -398,6 +398,7 @@ final class Settler {
     try {
       if (attempt.number.outcome != null) return;
       NumberTable.Outcome outcome = table.decide(sql, attempt.number.row, attempt.number.isUncommitted());
+      if (outcome == NumberTable.Outcome.ABORTED && attempt.number.cause != null) attempt.number.cause.find(sql, this::log);
       attempt.isMissing = outcome == NumberTable.Outcome.ABORTED && !attempt.number.isUncommitted();
       if (!attempt.isMissing) attempt.number.outcome = outcome;
     } catch (SQLException | RuntimeException error) {

@@ -228,10 +228,10 @@ export const cases = {
     fault: 'readOnlyLater',
     outcome: { ...returnedWith('writeRefused'), error: 'failed' },
   },
-  /** Only the number that the database names is suspected to be on another document. */
+  /** A document that repeats its own row is no evidence against its number. */
   duplicateKey: {
     steps: [...STORE, DRAW, ...violateKey('{number}')],
-    outcome: returnedWith('notCommitted', 'duplicateKey'),
+    outcome: returnedWith('notCommitted', 'notCommitted'),
     forms: ['transaction', 'borrowed'],
     runsAlone: true,
   },

@@ -107,7 +107,6 @@ export const differences: readonly Difference[] = [
     client: 'AdvPL',
     cases: {
       readOnly: { ...cases.readOnly.outcome, error: 'database' },
-      duplicateKey: { ...cases.duplicateKey.outcome, evidence: ['notCommitted', 'notCommitted'] },
     },
     en: 'DBAccess gives no error codes. So a violated unique key counts as an ordinary rollback, and a number whose row the database has refused returns with `U_TrSettle`.',
     pt: 'O DBAccess não informa códigos de erro. Por isso, uma chave única violada conta como um rollback comum, e um número cuja linha o banco recusou volta com `U_TrSettle`.',
