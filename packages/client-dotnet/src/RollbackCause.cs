@@ -81,14 +81,16 @@ namespace Tranca
             if (key == "") return violation == "" ? Other : Violated;
             var companions = number.Reservation.Companions;
             if (!IsInKey(number.Reservation) && !companions.Any(IsInKey)) return Other;
-            // A prefix may have the separator.
-            var parts = key.Replace(number.Text, "\0").Split(dialect.KeySeparator.ToCharArray());
-            var values = parts.Select(part => part.Replace("\0", number.Text).Trim()).ToList();
+            var scope = new[] { (sequence.Company ?? "").Trim(), (sequence.Branch ?? "").Trim() };
+            // A prefix or a company may have the separator.
+            var separator = dialect.KeySeparator[0];
+            var known = new[] { number.Text }.Concat(scope).Where(one => one != "");
+            var masked = known.Aggregate(key, (all, one) => all.Replace(one, one.Replace(separator, '\0')));
+            var values = masked.Split(separator).Select(part => part.Replace('\0', separator).Trim()).ToList();
             var found = await LookUpAsync(sql, values).ConfigureAwait(false);
             if (found.Count > 0 && !found.Contains(true)) return Other;
             if (values.RemoveAll(one => one == number.Text || one == number.Value) == 0 || companions.Count > 0) return Violated;
             if (found.Count == 1) return Stored;
-            var scope = new[] { (sequence.Company ?? "").Trim(), (sequence.Branch ?? "").Trim() };
             return values.Count <= scope.Length && !values.Except(scope).Any() ? NumberKey : Violated;
         }
 

@@ -40,8 +40,11 @@ class Failure:
             return "keyViolated" if self.violation else "other"
         if not any(map(self.suspects, [value, *companions])):
             return "other"
-        # A prefix may have the separator.
-        values = [part.replace("\0", text).strip() for part in self._key.replace(text, "\0").split(self._dialect.key_separator)]
+        # A prefix or a company may have the separator.
+        key, separator = self._key, self._dialect.key_separator
+        for known in (text, *scope):
+            key = key.replace(known, known.replace(separator, "\0"))
+        values = [part.replace("\0", separator).strip() for part in key.split(separator)]
         found = self._look_up(connection, values)
         if found and not any(found):
             return "other"

@@ -31,7 +31,7 @@ t.test(
       value: '0042',
       text: 'A-0042',
       companions: [],
-      sequence: { scope: { company: '01', branch: '02' } },
+      sequence: { scope: { company: '0001-90', branch: '02' } },
     }
     const refusing = { run: () => Promise.reject(new Error('permission denied')) }
     const errors = {
@@ -48,7 +48,7 @@ t.test(
       }),
     }
     const keys = {
-      numberKey: [['A-0042'], ['0042'], ['01', '02', 'A-0042  ']],
+      numberKey: [['A-0042'], ['0042'], ['0001-90', '02', 'A-0042  ']],
       keyViolated: [['42'], ['2027/A-0042'], ['A-0042', 'bolt']],
       other: [['order'], ['A-0041']],
     }

@@ -32,15 +32,13 @@ export async function causeOf(
   if (!key) return 'keyViolated'
   const { text, value, companions, sequence } = number
   if (![number, ...companions].some((one) => isInKey(one, key))) return 'other'
-  // A prefix may have the separator.
-  const parts = key.replaceAll(text, '\0').split(dialect.keySeparator)
-  const values = parts.map((part) => part.replaceAll('\0', () => text).trim())
+  const scope = [sequence.scope.company.trim(), sequence.scope.branch.trim()]
+  const values = split(key, dialect.keySeparator, [text, ...scope])
   const found = await lookUp(connection, dialect, message, values).catch((): boolean[] => [])
   if (found.length > 0 && !found.includes(true)) return 'other'
   const others = values.filter((one) => one !== text && one !== value)
   if (others.length === values.length || companions.length > 0) return 'keyViolated'
   if (found.length === 1) return 'numberStored'
-  const scope = [sequence.scope.company.trim(), sequence.scope.branch.trim()]
   return others.length <= scope.length && others.every((one) => scope.includes(one))
     ? 'numberKey'
     : 'keyViolated'
@@ -58,6 +56,14 @@ function readViolation(
 ): Record<'message' | 'key', string | undefined> {
   const message = violationOf(error)?.slice(0, MESSAGE_MAX)
   return { message, key: message && new RegExp(keyValues).exec(message)?.[1] }
+}
+
+/** The known texts stay whole: a prefix or a company may have the separator. */
+function split(key: string, separator: string, known: readonly string[]): string[] {
+  return known
+    .reduce((all, one) => all.replaceAll(one, () => one.replaceAll(separator, '\0')), key)
+    .split(separator)
+    .map((part) => part.replaceAll('\0', separator).trim())
 }
 
 function isInKey({ value }: Drawn, key: string): boolean {

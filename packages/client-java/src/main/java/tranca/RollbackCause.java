@@ -91,18 +91,20 @@ final class RollbackCause {
     if (key.isEmpty()) return violation.isEmpty() ? OTHER : VIOLATED;
     List<BoundReservation> companions = number.reservation.companions;
     if (!isInKey(number.reservation) && companions.stream().noneMatch(this::isInKey)) return OTHER;
+    Map<String, Object> scope = Fields.of(sequence.fields.get("scope"));
+    String company = String.valueOf(scope.get("company")).strip();
+    String branch = String.valueOf(scope.get("branch")).strip();
+    // A prefix or a company may have the separator.
+    String separator = sql.dialect.get("keySeparator").text;
+    String masked = key;
+    for (String known : List.of(number.text(), company, branch)) masked = masked.replace(known, known.replace(separator, "\0"));
     List<String> values = new ArrayList<>();
-    // A prefix may have the separator.
-    for (String part : key.replace(number.text(), "\0").split(sql.dialect.get("keySeparator").text, -1)) {
-      values.add(part.replace("\0", number.text()).strip());
-    }
+    for (String part : masked.split(separator, -1)) values.add(part.replace("\0", separator).strip());
     List<Boolean> found = lookUp(sql, values);
     if (!found.isEmpty() && !found.contains(true)) return OTHER;
     if (!values.removeAll(List.of(number.text(), number.value())) || !companions.isEmpty()) return VIOLATED;
     if (found.size() == 1) return STORED;
-    Map<String, Object> scope = Fields.of(sequence.fields.get("scope"));
-    List<String> names = List.of(String.valueOf(scope.get("company")).strip(), String.valueOf(scope.get("branch")).strip());
-    return values.size() <= names.size() && names.containsAll(values) ? NUMBER_KEY : VIOLATED;
+    return values.size() <= 2 && List.of(company, branch).containsAll(values) ? NUMBER_KEY : VIOLATED;
   }
 
   /** For each unique key that the message may name: whether a row has these values. Empty: nobody can look. */
