@@ -126,7 +126,8 @@ class Cases(unittest.TestCase):
         self.namespace = f"database-{secrets.token_hex(4)}"
         self.db = self.connect()
         self.addCleanup(self.db.close)
-        query(self.db, "CREATE TABLE invoice (number VARCHAR(20) UNIQUE)")
+        # The library finds a key by its name, and the schemas of earlier tests are still there.
+        query(self.db, f"CREATE TABLE invoice (number VARCHAR(20), CONSTRAINT key_{secrets.token_hex(4)} UNIQUE (number))")
         self.db.commit()
         self.client, self.numbers = self.open()
         self.nf = self.client.owner("maria").sequence("nf", company="01", spec=SPEC)
