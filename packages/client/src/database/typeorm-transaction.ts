@@ -1,5 +1,5 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
-import { isRolledBack } from './driver-errors.ts'
+import { isRolledBack, violationOf } from './driver-errors.ts'
 import { transactionEnded, transactionFailed, workEndedEarly } from './mistakes.ts'
 import type { DrawnNumber } from './numbers.ts'
 import { closeConnection } from './rollback.ts'
@@ -80,6 +80,8 @@ export class TypeOrmTransaction {
   #lastTurn: Promise<unknown> = Promise.resolve()
   #status: 'open' | 'committed' | 'failed' = 'open'
   #failure: unknown
+  /** Of a failed statement. A violated key stays, because PostgreSQL also fails each statement after it. */
+  #queryError: unknown
 
   constructor(runner: QueryRunner, send: QueryRunner['query']) {
     this.#runner = runner
@@ -165,6 +167,7 @@ export class TypeOrmTransaction {
       try {
         return await statements()
       } catch (error) {
+        if (this.#queryError === undefined || violationOf(error) !== undefined) this.#queryError = error
         if (this.isOpen && isRolledBack(error)) await this.#fail(error)
         throw error
       } finally {
@@ -207,7 +210,8 @@ export class TypeOrmTransaction {
       if (!this.#runner.isReleased) closeConnection(await this.#runner.connect())
       throw error
     } finally {
-      this.returned ??= Promise.all(this.#drawn.splice(0).map((drawn) => drawn.settle({ committed: false })))
+      const seen = { committed: false, error: this.#queryError ?? this.#failure }
+      this.returned ??= Promise.all(this.#drawn.splice(0).map((drawn) => drawn.settle(seen)))
     }
   }
 }

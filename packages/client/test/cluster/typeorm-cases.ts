@@ -5,6 +5,7 @@ import { drawInTypeOrm, drawManyInTypeOrm } from '@tranca/client'
 import type { Fault } from '@tranca/drills/erp/careless/cases'
 import type { MariaDb } from '@tranca/drills/mariadb'
 import { Postgres } from '@tranca/drills/postgres'
+import { until } from '@tranca/tool/until'
 import type { Test } from 'tap'
 import { fail, openErp } from './stack-site.ts'
 
@@ -57,6 +58,14 @@ async function testEngine(
 ): Promise<void> {
   const test = (name: string, work: (t: Test, shop: Awaited<ReturnType<typeof openShop>>) => Promise<void>) =>
     t.test(`TypeORM on ${engine}: ${name}`, async (t) => work(t, await openShop(t, server, cluster)))
+
+  await test('a number that is on a stored document is set aside', async (t, shop) => {
+    const { db, transaction, store, draw, insert, sequence } = shop
+    await insert(db, '01')
+    await t.rejects(transaction(store), /duplicate/i)
+    await until('the number has come back', async () => (await sequence.get()).reserved.length === 0)
+    t.equal(await transaction(draw), '02')
+  })
 
   await test('a number ends as its transaction does', async (t, shop) => {
     const { transaction, store, storeAndFail, settled, numbers, sequence, insert } = shop
