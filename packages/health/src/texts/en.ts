@@ -280,7 +280,7 @@ export const en = {
   copyUsed:
     '{client} has used a copy of this cluster, and came here at {atMs:moment}. The copy ran while this cluster served, so sessions and counters go on. After a rehearsal, nothing needs to be done. If the copy has numbered real documents, stop it, and set the counters to the largest numbers in the ERP.',
   sequencesHeld:
-    "{count:number} {count:counter gives|counters give} no numbers since the restore. Open the monitor's page Numbers, or run: tranca sequence reconcile --settle",
+    "{count:number} {count:counter gives|counters give} no numbers since the restore. If you have a zip of the invoices, give it to the page or the command. Open the monitor's page Numbers, or run: tranca sequence reconcile --settle",
   unsettled:
     '{count:number} {count:counter gives|counters give} no numbers since an emergency. Find the largest number in the ERP, and set the counter to it. To see which counter, run: tranca health',
   issuedTwice:

@@ -284,7 +284,7 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
   copyUsed:
     '{client} usou uma cópia deste cluster e chegou aqui em {atMs:moment}. A cópia rodou enquanto este cluster atendia, por isso as sessões e os contadores continuam. Depois de um ensaio, não é preciso fazer nada. Se a cópia numerou documentos reais, pare-a e ajuste os contadores para os maiores números do ERP.',
   sequencesHeld:
-    '{count:number} {count:contador não emite|contadores não emitem} números desde a restauração. Abra a página Números do monitor ou execute: tranca sequence reconcile --settle',
+    '{count:number} {count:contador não emite|contadores não emitem} números desde a restauração. Se você tem um zip das notas, entregue-o à página ou ao comando. Abra a página Números do monitor ou execute: tranca sequence reconcile --settle',
   unsettled:
     '{count:number} {count:contador não emite|contadores não emitem} números desde uma emergência. Procure o maior número no ERP e ajuste o contador para ele. Para ver qual é o contador, execute: tranca health',
   issuedTwice:

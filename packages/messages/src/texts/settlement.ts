@@ -56,6 +56,7 @@ const { say } = catalog(
       "{counter} issues no numbers: an emergency issued '{value}', which does not fit. Find the largest number in the ERP, and give it to 'tranca sequence set'.",
     lost: '{counter}: a database lacks {numbers}.',
     unknownUse: '{counter}: nobody knows whether documents have {numbers}.',
+    noInvoice: '{counter}: the files lack invoices within {numbers}, so no gap was made.',
     doubt: '{counter}: {value} is in doubt.',
     sent: "{counter}: {value} was sent as '{document}', and no answer is known. Ask its receiver.",
     claimed: '{counter}: the ERP has stored {value}, and Tranca had lost it.',
@@ -84,6 +85,8 @@ const { say } = catalog(
 
     mayHaveLost:
       '{counter} was not compared, and may have lost documents too when the database went back. Only a list with this sequence shows that.',
+    invoicesOnly:
+      "These files do not show what the ERP's database has. If it has lost invoices, enter them in the ERP again.",
     noRows: 'The list has no rows.',
     removed: 'Documents of closed periods and removed sequences, which were not compared: {count}.',
     leftOut: '{counter}: the list lacks the oldest numbers, {numbers}. They count as archived.',
@@ -120,7 +123,7 @@ const { say } = catalog(
     noDocument: '{counter}: no document has {numbers}',
     lastNumber: '{counter}: the largest known number is {value}',
     noEvidence: '{counter}: nothing shows what came after {value}',
-    noNumber: '{counter}: no number is known',
+    noNumber: '{counter}: no number is known, so it would begin with its first one',
     sequence: 'known: {counter}',
   },
   {
@@ -175,6 +178,8 @@ const { say } = catalog(
       "{counter} não emite números: uma emergência emitiu '{value}', que não serve para ele. Procure o maior número no ERP e informe-o a 'tranca sequence set'.",
     lost: '{counter}: um banco não tem {numbers}.',
     unknownUse: '{counter}: ninguém sabe se há documentos com {numbers}.',
+    noInvoice:
+      '{counter}: faltam notas nos arquivos, na faixa {numbers}; por isso, nenhuma lacuna foi criada.',
     doubt: '{counter}: {value} está em dúvida.',
     sent: "{counter}: {value} foi enviado como '{document}', e a resposta não é conhecida. Consulte o destinatário.",
     claimed: '{counter}: o ERP gravou {value}, que o Tranca tinha perdido.',
@@ -202,6 +207,8 @@ const { say } = catalog(
 
     mayHaveLost:
       '{counter} não foi comparada e também pode ter perdido documentos quando o banco voltou no tempo. Só uma lista com esta sequência mostra isso.',
+    invoicesOnly:
+      'Estes arquivos não mostram o que o banco do ERP tem. Se ele perdeu notas, lance-as de novo no ERP.',
     noRows: 'A lista não tem nenhuma linha.',
     removed: 'Documentos de períodos fechados e de sequências removidas, que não foram comparados: {count}.',
     leftOut: '{counter}: faltam na lista os números mais antigos, {numbers}. Eles contam como arquivados.',
@@ -238,7 +245,7 @@ const { say } = catalog(
     noDocument: '{counter}: nenhum documento tem {numbers}',
     lastNumber: '{counter}: o maior número conhecido é {value}',
     noEvidence: '{counter}: nada mostra o que veio depois de {value}',
-    noNumber: '{counter}: nenhum número é conhecido',
+    noNumber: '{counter}: nenhum número é conhecido; por isso, ele começaria pelo primeiro',
     sequence: 'conhecido: {counter}',
   },
 )

@@ -111,6 +111,19 @@ t.test('invoices that were zipped before the restore are a lower bound', async (
   })
 })
 
+t.test('incomplete invoices release a counter, and make no gap', async (t) => {
+  for (const how of [{}, TABLE]) {
+    for (const count of [2, 8]) {
+      const erp = afterRestore(how)
+      const answers = { ...SURE, complete: 'no', 'last:erp/nf/01': '12' }
+      const { done, left } = await erp.settle(erp.documents.slice(0, count), answers, { isInvoices: true })
+      t.notMatch(done.join(), /gap|record/)
+      t.match(left.join(), /unknownUse nf \d+-12/)
+      t.equal(erp.post('nf', 1, how), 13)
+    }
+  }
+})
+
 t.test('a list from after the restore stays new when a table is checked later', async (t) => {
   for (const behindMs of [0, 86_400_000]) {
     const erp = new Company()

@@ -4,7 +4,7 @@ import { refusal, say } from './texts.ts'
 
 const GROUPS_MAX = 500
 const COUNTERS_MAX = 2_000
-const NAMED_MAX = 20
+export const NAMED_MAX = 20
 
 /** All periods of one sequence, company and branch. */
 export type InvoiceCounter = Readonly<Record<'label' | 'sequence' | 'company' | 'branch', string>>

@@ -1,5 +1,5 @@
 import type { Sentence } from '../sentences.ts'
-import { type Assignment, assign, GROUP_PREFIX, type InvoiceCounter } from './assignment.ts'
+import { type Assignment, assign, GROUP_PREFIX, type InvoiceCounter, NAMED_MAX } from './assignment.ts'
 import { type Ask, choose, type DocumentChoices, excerpt } from './choice.ts'
 import type { InvoiceRecord } from './invoice-xml.ts'
 import { checkCount, limits } from './limits.ts'
@@ -86,6 +86,10 @@ export class InvoiceIndex {
         ? say('takenFor', { counter: one.counter.label, series: describe(one) })
         : say('taken', { series: describe(one) }),
     )
+    const companies = new Set(chosen.flatMap((one) => (one.counter ? companyOf(one.issuer) : [])))
+    const taken = new Set(chosen.map((one) => one.numbers))
+    const forgotten = used.filter((one) => companies.has(companyOf(one.issuer)) && !taken.has(one.numbers))
+    for (const one of forgotten.slice(0, NAMED_MAX)) notes.push(say('notTaken', { series: describe(one) }))
     if (others + homologation + rejected > 0) notes.push(say('leftOut', { others, homologation, rejected }))
     if (unanswered.length > 0)
       notes.push(say('unanswered', { count: unanswered.length, example: unanswered[0] }))

@@ -36,6 +36,7 @@ export function checkList(draft: Draft, documents: SortedDocuments): void {
     if (totals !== undefined && rows > Number(value))
       draft.refusals.push({ code: 'totals', value: totals.label, count: totals.line })
   }
+  if (documents.isInvoices) draft.notes.push({ code: 'invoicesOnly' })
   if (rows === 0) draft.notes.push({ code: 'noRows' })
   if (removed !== undefined) draft.notes.push({ code: 'removed', count: removed })
   if (readMs < draft.incidentMs) draft.refusals.push({ code: 'madeBefore', atMs: draft.incidentMs })
@@ -50,10 +51,18 @@ export function checkAbsences(draft: Draft): void {
   if (about.length > 0 && !draft.ask({ code: 'absent', about })) draft.refusals.push({ code: 'uncounted' })
 }
 
-/** @param listed the counters of the same sequence that have documents */
-export function coverageOf(draft: Draft, view: CounterView, listed: readonly CounterView[]): Coverage {
+/**
+ * Undefined: invoices are missing, so they show only which numbers are used. Nobody can make them again, as one can a list.
+ *
+ * @param listed the counters of the same sequence that have documents
+ */
+export function coverageOf(
+  draft: Draft,
+  view: CounterView,
+  listed: readonly CounterView[],
+): Coverage | undefined {
   const { facts, values, digits } = view
-  const { since = '', sequences } = draft.facts.documents!
+  const { since = '', sequences, isInvoices } = draft.facts.documents!
   if (facts.scope.period !== '' && facts.scope.period < since) return { from: END, gone: [] }
   const { from = '' } = sequences.get(facts.name)!
   const inUse = [...view.faults('lost'), ...view.onNoDocument(view.rows)]
@@ -66,6 +75,15 @@ export function coverageOf(draft: Draft, view: CounterView, listed: readonly Cou
   const rest = without(absent, named, digits)
   const smallest = values[0] ?? END
   const oldest = rest.filter(({ to }) => to < smallest)
+  if (
+    isInvoices &&
+    (values.length === 0 || rest.length > oldest.length || draft.answerTo('complete') === 'no')
+  ) {
+    draft.open.push(...view.summary('noInvoice', rest.slice(oldest.length)))
+    const result = draft.resultOf(facts)
+    result.count = Math.max(result.count, result.recorded)
+    return undefined
+  }
   // Nobody has archived the very last document, if it is from after the backup.
   const isRecent =
     values.length === 0 &&

@@ -55,7 +55,10 @@ export class CounterView {
       tables.every(({ isCounted }) => isCounted) &&
       without(anchors, this.rows, spec.digits).length === 0 &&
       (this.rows.length > 0 || evidence.uses.some((one) => one.name === name))
-    this.hasEvidence = this.values.length > 0 || this.isCounted || (file ?? facts.claim) !== undefined
+    // Invoices of a new counter may be among those that the person has left out.
+    const isEmptyNew = documents?.isInvoices && facts.last === undefined && this.rows.length === 0
+    this.hasEvidence =
+      this.values.length > 0 || (this.isCounted && !isEmptyNew) || (file ?? facts.claim) !== undefined
     const isAnswered = draft.answerTo(draft.idOf('last', facts)) !== undefined
     this.isListed = piles !== undefined && (!facts.isHeld || this.hasEvidence || isAnswered)
     this.lacked = (draft.lacked.get(keyOf(facts)) ?? []).filter(({ inDoubt }) => !inDoubt)

@@ -22,7 +22,7 @@ export function planCounter(
   const move = planLast(draft, view, neighbors)
   planDoubts(draft, view, coverage)
   add(draft, view.lines('usedFree', view.faults('free')))
-  add(draft, view.lines('gapFree', startingAt(view.faults('missing'), coverage?.from ?? '')))
+  add(draft, view.lines('gapFree', startingAt(view.faults('missing'), coverage?.from ?? END)))
   add(draft, move.before)
   if (!move.staysHeld) planUnknown(draft, view, move, coverage)
   if (coverage === undefined) {
@@ -61,6 +61,8 @@ function planUnknown(
   const used = [...view.onDocuments([...unknown, ...jumps]), ...inTables]
   add(draft, view.lines('used', without(used, view.faults('inGap'), digits)))
   const unused = startingAt(without(unknown, used, digits), coverage?.from ?? '')
+  if (draft.facts.documents?.isInvoices)
+    draft.open.push(...view.summary('unknownUse', without(unknown, [...used, ...unused], digits)))
   if (draft.facts.evidence.level < EVIDENCE_LEVEL) draft.notes.push(...view.summary('exportLost', unused))
   else if (coverage === undefined || draft.answerTo('complete') === 'no')
     draft.open.push(...view.summary('unknownUse', unused))

@@ -78,7 +78,7 @@ function fateOf(
   }
   const shown = view.lines('numbers', [single(value)])
   if (view.has(value)) {
-    if (document === DATABASE_BEHIND) draft.relyOnList(shown)
+    if (document === DATABASE_BEHIND && !documents?.isInvoices) draft.relyOnList(shown)
     return 'confirm'
   }
   const hasLoss =

@@ -154,6 +154,7 @@ export type OpenItem = Line<
   | 'unsettled'
   | 'lost'
   | 'unknownUse'
+  | 'noInvoice'
   | 'doubt'
   | 'sent'
   | 'claimed'
@@ -176,7 +177,15 @@ export type OpenItem = Line<
 
 /** It does not keep the numbers from being settled. */
 export type Note = Line<
-  'leftOut' | 'tooNew' | 'notCompared' | 'expected' | 'exportLost' | 'mayHaveLost' | 'noRows' | 'removed'
+  | 'leftOut'
+  | 'tooNew'
+  | 'notCompared'
+  | 'expected'
+  | 'exportLost'
+  | 'mayHaveLost'
+  | 'noRows'
+  | 'removed'
+  | 'invoicesOnly'
 >
 
 /** What only a person can know. */
