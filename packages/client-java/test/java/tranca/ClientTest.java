@@ -10,6 +10,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.ObjectInputStream;
 import java.io.ObjectOutputStream;
+import java.lang.reflect.Field;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
@@ -53,6 +54,21 @@ public final class ClientTest {
     RefusedException refusal = assertThrows(RefusedException.class, call);
     assertEquals(refusal.getMessage(), cause, refusal.code());
     return refusal.detail();
+  }
+
+  @Test(timeout = 60_000)
+  public void theFirstRequestAfterAPauseBeyondTheSessionFails() throws ReflectiveOperationException {
+    Owner owner = tranca.owner("paused");
+    owner.lock("before the pause").close();
+    Field deadline = Guarantee.class.getDeclaredField("deadlineNs");
+    deadline.setAccessible(true);
+    // The session's thread learns of it from the request that wakes it. An answer that is under way renews the time.
+    assertThrows(SessionLostException.class, () -> {
+      while (true) {
+        deadline.setLong(((Session) owner.session).guarantee, System.nanoTime());
+        owner.session.request("status", Map.of());
+      }
+    });
   }
 
   @Test

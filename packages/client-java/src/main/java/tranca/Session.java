@@ -382,13 +382,14 @@ final class Session implements Caller, Line.Receiver {
   // -- the session's thread ------------------------------------------------------------------------------------
 
   private void run() {
+    Runnable late = null;
     try {
       seek();
       while (end == null) {
         Runnable event = inbox.poll(nextDueNs() - System.nanoTime(), TimeUnit.NANOSECONDS);
         // First of all: what comes too late is not believed, whatever it grants.
-        if (!isInTime()) break;
-        if (event != null) event.run();
+        if (!isInTime()) late = event;
+        else if (event != null) event.run();
         if (end == null) tick();
       }
     } catch (RuntimeException | InterruptedException | Error error) {
@@ -399,6 +400,7 @@ final class Session implements Caller, Line.Receiver {
       use(null);
       standbys.close();
       // Adds to the table what callers have asked for meanwhile.
+      if (late != null) late.run();
       for (Runnable left = inbox.poll(); left != null; left = inbox.poll()) left.run();
       holdings.loseAll(endReason(), end.get());
       opened.answer.completeExceptionally(end.get());
