@@ -198,6 +198,14 @@ class ModuleTest(unittest.TestCase):
                 sequence.write(tranca_enabled=False)
             self.assertEqual(sequence.draw(), "3")
 
+    def test_an_import_waits_only_once_for_a_silent_cluster(self) -> None:
+        sequence = Sequence()
+        with silent_cluster(), transaction() as env, patch.object(drawing, "_draw", wraps=drawing._draw) as draw:
+            for _ in range(3):
+                with self.assertRaisesRegex(UserError, "does not answer"), env.cr.savepoint():
+                    sequence.of(env).next_by_id()
+        self.assertEqual((draw.call_count, sequence.draw()), (1, "1"))
+
     def test_the_way_out_needs_no_cluster(self) -> None:
         sequence = Sequence()
         sequence.draw(2)
