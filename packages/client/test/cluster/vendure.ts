@@ -195,6 +195,7 @@ for (const [engine, server] of Object.entries({ PostgreSQL: postgres, MariaDB: m
     const [kept, merged, ofSeller] = [1, 2, 3].map((step) => codeOf(count + step))
     t.strictSame([await customer(ADD), await guest(ADD), await guest(login)], [kept, merged, undefined])
     await withoutCluster(async () => {
+      t.equal(await visit(urls[0])(ADD), 'Please try again later', 'a shopper sees no address')
       t.equal(await customer(`mutation { setOrderShippingMethod(shippingMethodId: [1]) ${CODE} }`), kept)
       t.equal(await customer(`mutation { transitionOrderToState(state: "ArrangingPayment") ${CODE} }`), kept)
     })
