@@ -10,7 +10,7 @@ const DOUBTS = 100
 
 function numberOf(counter: string, id: number): Reservation {
   const row = { counter, reservedMs: 0 }
-  return { id, value: String(id), row, companions: [], confirm: async () => undefined } as never
+  return { id, value: String(id), row, sequence: {}, companions: [], confirm: async () => undefined } as never
 }
 
 t.test('each batch settles numbers of both kinds', async (t) => {
