@@ -44,6 +44,7 @@ export class Activation implements Part {
   readonly #hour: number
   #lookMs = Number.NEGATIVE_INFINITY
   #isRefreshing = false
+  #openRequests = 0
 
   constructor(context: NodeContext, vendor: Vendor | undefined, ports: ActivationPorts) {
     this.#context = context
@@ -74,7 +75,7 @@ export class Activation implements Part {
   }
 
   async handle(request: ActivationAdminRequest, by: string): Promise<Result> {
-    const outcome = await this.#desk.handle(request, by)
+    const outcome = await this.#beforeRefresh(() => this.#desk.handle(request, by))
     if (request.op !== 'activation.refresh') return outcome
     if (outcome.ok) return { ok: true, value: { ...outcome.value, nextMs: this.#nextMs() } }
     if (!request.dryRun) await this.#keepRefusal(outcome)
@@ -90,13 +91,23 @@ export class Activation implements Part {
   }
 
   installAnswer(file: string, options: { dryRun: boolean; by: string }): Promise<Result> {
-    return this.#desk.installAnswer(file, options)
+    return this.#beforeRefresh(() => this.#desk.installAnswer(file, options))
+  }
+
+  /** An activation takes several entries. Between them the daily refresh would seem due, and fetch a second key. */
+  async #beforeRefresh<T>(request: () => T | Promise<T>): Promise<T> {
+    this.#openRequests += 1
+    try {
+      return await request()
+    } finally {
+      this.#openRequests -= 1
+    }
   }
 
   tick(): void {
     const { environment, ledger, logger, replica } = this.#context
     const now = environment.clock.nowMs()
-    if (this.#isRefreshing || now - this.#lookMs < LOOK_MS) return
+    if (this.#isRefreshing || this.#openRequests > 0 || now - this.#lookMs < LOOK_MS) return
     this.#lookMs = now
     const [first, ...others] = urlsInForce(this.#configured, ledger())
     if (first === undefined || replica()?.isServing !== true || !this.#ports.isCalendarTold()) return
