@@ -22,6 +22,7 @@ const lines = JSON.parse(process.argv[2]!) as string[]
 const cluster = process.env.TRANCA_ADDRESSES!
 const NAMESPACE = 'namespace-of-the-test'
 let sent = ''
+let onNamespaceSent: (() => void) | undefined
 
 const refuse = (): never => {
   throw new Error('not in this test')
@@ -34,6 +35,7 @@ Socket.prototype.connect = function (this: Socket, ...given: unknown[]) {
 }
 Socket.prototype.write = function (this: Socket, ...given: unknown[]) {
   sent += Buffer.from(given[0] as Uint8Array).toString('latin1')
+  if (onNamespaceSent !== undefined && sent.includes(NAMESPACE)) setImmediate(onNamespaceSent)
   return Reflect.apply(write, this, given)
 }
 Server.prototype.listen = refuse
@@ -80,8 +82,14 @@ const io = {
   // Ends the commands that run until they are stopped.
   onSignal(_signals: unknown, listener: (signal: NodeJS.Signals) => void) {
     const endsByItself = ['run', 'reconcile'].includes(last?.name() ?? '')
-    const timer = setTimeout(listener, endsByItself ? 60_000 : 50, 'SIGINT')
-    return () => clearTimeout(timer)
+    // A watch that is stopped before its request would seem to ignore its namespace.
+    const isWatch = last?.name() === 'watch'
+    if (isWatch) onNamespaceSent = () => listener('SIGINT')
+    const timer = setTimeout(listener, endsByItself || isWatch ? 60_000 : 50, 'SIGINT')
+    return () => {
+      clearTimeout(timer)
+      onNamespaceSent = undefined
+    }
   },
 }
 const program = createProgram(io, { afterDashes: ['true'] })
