@@ -183,7 +183,7 @@ namespace Tranca
         /// <summary>For an engine without ids of transactions: whether the one that has read this epoch is proven to be still open.</summary>
         internal async Task<bool> HasLastedAsync(Sql sql, string[] epoch)
         {
-            if (epoch == null || epoch[1] == "-" || !epoch.SequenceEqual(await EpochAsync(sql).ConfigureAwait(false))) return false;
+            if (epoch == null || epoch[1] == "-" || !Enumerable.SequenceEqual(epoch, await EpochAsync(sql).ConfigureAwait(false))) return false;
             var place = await Place.ReadAsync(sql, Dialect).ConfigureAwait(false);
             return await place.IsInsideAsync(sql, Dialect).ConfigureAwait(false) == true;
         }
