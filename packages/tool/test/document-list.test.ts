@@ -192,7 +192,7 @@ await t.test('one run serves each counter to which a person gives a group', asyn
   const rowsWith = async (answers: Record<string, string>, picked: string[] = []) => {
     const found: string[] = []
     for await (const rows of listOf(files, {
-      assignment: { counters, answers, ask: async () => picked },
+      assignment: { namespace: 'shop', counters, answers, ask: async () => picked },
     }).read())
       found.push(...rows.map(({ branch, number }) => branch + number))
     return found.join()

@@ -193,6 +193,7 @@ async function gather(
       ...choicesOf(options),
       hasSequences: true,
       assignment: {
+        namespace: session.namespace,
         counters: () => invoiceCounters(session, selection),
         answers: answersOf(context, options),
         ask: options.yes ? undefined : (...asked) => pickEach(context, ...asked),

@@ -42,6 +42,8 @@ const { say } = catalog(
       '{counter}: the list lacks {numbers}, and seems to be from only one of two databases. Add the documents of database {database}.',
     neverIssued:
       '{counter}: the list has {numbers}, which this counter never issued. It may be that of another company or sequence.',
+    swapped:
+      '{counter}: its invoices end below a number that it has issued, and those of {value} would fit. If you have swapped the two counters, answer no, and begin again.',
     farAhead:
       '{counter}: the list has {numbers}, far beyond all other numbers. If that is a test record or another numbering, leave it out of the query.',
     lostZeros:
@@ -164,6 +166,8 @@ const { say } = catalog(
       '{counter}: a lista não tem {numbers} e parece vir de só um de dois bancos. Acrescente os documentos do banco {database}.',
     neverIssued:
       '{counter}: a lista tem {numbers}, que este contador nunca emitiu. Ela pode ser de outra empresa ou sequência.',
+    swapped:
+      '{counter}: as notas terminam antes de um número que ele já emitiu, e as de {value} serviriam. Se você trocou os dois contadores, responda não e comece de novo.',
     farAhead:
       '{counter}: a lista tem {numbers}, muito além de todos os outros números. Se for um registro de teste ou outra numeração, tire-o da consulta.',
     lostZeros:

@@ -111,6 +111,26 @@ t.test('invoices that were zipped before the restore are a lower bound', async (
   })
 })
 
+t.test('invoices that fit only the other way round need a second look', async (t) => {
+  const zip = { isInvoices: true }
+  const restored = () =>
+    afterRestore({}, { before: (one) => one.post('cte', 2), lost: (one) => one.post('cte', 2) })
+  const erp = restored()
+  const swapped = erp.documents.map((one) => ({ ...one, sequence: one.sequence === 'nf' ? 'cte' : 'nf' }))
+  t.match(await erp.settle(swapped, SURE, zip), { ...refused('swapped nf.*'), asks: ['ours'] })
+  await erp.settle(erp.documents, SURE, zip)
+  t.strictSame([erp.post('nf'), erp.post('cte')], [11, 5])
+
+  const innocent = restored()
+  const old = innocent.documents.filter(({ sequence, number }) => sequence === 'cte' || Number(number) < 5)
+  await innocent.settle(old, { ...SURE, 'last:erp/nf/01': '10' }, zip)
+  t.strictSame([innocent.post('nf'), innocent.post('cte')], [11, 5], 'the newest invoices are missing')
+
+  const alike = restored()
+  await alike.settle(swapped, { ...SURE, ours: 'yes', 'last:erp/nf/01': '10' }, zip)
+  t.equal(alike.post('nf'), 11, 'a person has the last word')
+})
+
 t.test('incomplete invoices release a counter, and make no gap', async (t) => {
   for (const how of [{}, TABLE]) {
     for (const count of [2, 8]) {

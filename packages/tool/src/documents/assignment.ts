@@ -18,6 +18,7 @@ interface Group {
 
 /** How one run serves several counters. */
 export interface Assignment {
+  readonly namespace: string
   /** Undefined: the person has named the only one. */
   counters(): Promise<readonly InvoiceCounter[] | undefined>
   /** The label of a counter by the id of its group, as said beforehand. */
@@ -38,7 +39,7 @@ export const GROUP_PREFIX = 'invoices:'
 export async function assign<Own extends Group>(
   groups: readonly Own[],
   counters: readonly InvoiceCounter[],
-  { answers, ask }: Assignment,
+  { namespace, answers, ask }: Assignment,
 ): Promise<(Own & { counter: InvoiceCounter })[]> {
   if (groups.length > GROUPS_MAX || counters.length > COUNTERS_MAX)
     throw refusal('tooManyChoices', { groups: GROUPS_MAX, counters: COUNTERS_MAX })
@@ -46,7 +47,7 @@ export async function assign<Own extends Group>(
   const ids = groups.map(({ id }) => id)
   const answered = Object.keys(answers).filter((id) => id.startsWith(GROUP_PREFIX))
   for (const id of answered) positionOf(id, ids)
-  const question = say('counters')
+  const question = say('counters', { namespace })
   const given =
     answered.length > 0
       ? ids.map((id) => answers[id])

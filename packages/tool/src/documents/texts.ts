@@ -23,7 +23,7 @@ const sentences = catalog(
     sheet: 'Which sheet has the documents?',
     series: 'Which CNPJ, model and series belong to this counter?',
     unclear: '{question} Found: {options:clauses}. Say it with {flags}.',
-    counters: 'Which counter numbers each group of invoices?',
+    counters: 'Which counter of namespace {namespace} numbers each group of invoices?',
     unassigned:
       '{question} Found: {found:clauses}. Counters: {counters:clauses}. Say it for each of your groups, as in --answer {id}=COUNTER',
     counterTwice:
@@ -68,7 +68,7 @@ const sentences = catalog(
     sheet: 'Qual aba tem os documentos?',
     series: 'Qual CNPJ, modelo e série pertencem a este contador?',
     unclear: '{question} Opções: {options:clauses}. Informe com {flags}.',
-    counters: 'Qual contador numera cada grupo de notas?',
+    counters: 'Qual contador do namespace {namespace} numera cada grupo de notas?',
     unassigned:
       '{question} Grupos: {found:clauses}. Contadores: {counters:clauses}. Informe para cada grupo seu, como em --answer {id}=CONTADOR',
     counterTwice:

@@ -14,6 +14,7 @@ import {
   planUnknownSequences,
   planUnsettled,
 } from './plan-namespace.ts'
+import { checkSwapped } from './swapped-counters.ts'
 import type { Answers, Line, Question, Refusal, SettlementFacts, SettlementPlan } from './types.ts'
 
 /** Signs against a list come before the question that trusts it. */
@@ -106,6 +107,7 @@ function planAll(draft: Draft): void {
     if (isHeld && !isSelected({ name, scope }, selection))
       draft.open.push({ code: last === undefined ? 'heldNew' : 'held', name, scope })
   }
+  checkSwapped(draft, views)
   planUnsettled(draft)
   planUnknownSequences(draft)
   planResults(draft)

@@ -140,6 +140,7 @@ export type Refusal = Line<
   | 'lacksDatabase'
   | 'neverIssued'
   | 'farAhead'
+  | 'swapped'
   | 'lostZeros'
   | 'unproven'
   | 'overlaps'

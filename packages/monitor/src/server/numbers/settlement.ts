@@ -151,6 +151,7 @@ export class Settlement {
       hasSequences: true,
       ask: async (question, offered) => (await pick(question, offered))[0],
       assignment: {
+        namespace: this.#cluster.namespace,
         counters: () => invoiceCounters(this.#cluster, options),
         answers,
         ask: async (question, groups, labels) =>
