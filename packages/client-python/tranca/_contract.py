@@ -2341,6 +2341,7 @@ OPERATIONS = {
                             "lateLeases",
                         ),
                     ),
+                    ("findings", Keyed(("worst", Keyed("code", "severity", "needsPerson")))),
                 ),
             ),
         ),

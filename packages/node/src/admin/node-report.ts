@@ -130,7 +130,7 @@ export class NodeReport {
       reasons: reasons.map(({ text }) => text),
       warnings: warnings.map(({ text }) => text),
       problems: [...reasons, ...warnings],
-      ...Object.assign({}, ...parts.with('health').map((part) => part.health())),
+      ...Object.assign({}, ...parts.with('health').map((part) => part.health(restriction))),
     }
   }
 

@@ -1,5 +1,6 @@
 import { Ledger } from '@tranca/ledger'
 import { EmergencyNumbers } from '../admin/emergency-numbers.ts'
+import { FindingRounds } from '../admin/finding-rounds.ts'
 import { GapsToDeclare } from '../admin/gaps-to-declare.ts'
 import { LedgerMemory } from '../admin/ledger-memory.ts'
 import { Machine } from '../admin/machine.ts'
@@ -57,12 +58,12 @@ export function assemble(context: NodeContext, node: NodeControl, options: Servi
   const handlers = peerHandlersOf(context, node, built)
   return {
     ...built,
-    parts: partsOf(context, options.security, built),
+    parts: partsOf(context, node, options.security, built),
     replicaPorts: replicaPortsOf(context, node, built),
   }
 }
 
-function partsOf(context: NodeContext, security: Security, built: Built): Parts {
+function partsOf(context: NodeContext, node: NodeControl, security: Security, built: Built): Parts {
   const { hub, membership, comparison, snapshots, waiting, replicaReport, storing, failover } = built
   const { history, sessions, clocks, licenses, backups, address, admin, activation, hardlocks } = built
   const { alarms, lostSessions, refusedClients, clients, adminPort } = built
@@ -118,6 +119,7 @@ function partsOf(context: NodeContext, security: Security, built: Built): Parts 
     new TargetProbe(context, security),
     new Machine(context, security),
     new ServiceProbe(context, security, adminPort),
+    new FindingRounds(context, security, node.parts),
     lostSessions,
     refusedClients,
     built.credentialList,

@@ -6,6 +6,7 @@ import { type Clock, systemClock } from './clock.ts'
 import type { Collector } from './collector.ts'
 import { convertEntry } from './convert-entry.ts'
 import { deliver } from './deliver-history.ts'
+import type { Evaluator } from './evaluator.ts'
 import type { Fetch } from './fetch.ts'
 import { httpFetch } from './http-fetch.ts'
 import { type OpenHardlock, openHardlock } from './open-hardlock.ts'
@@ -29,6 +30,8 @@ export interface Environment {
   readonly openHardlock: OpenHardlock
   /** Does what an ERP does. Absent: the member does not probe its service, as in a simulator. */
   readonly probeEndpoint?: ProbeEndpoint
+  /** Absent: the member evaluates no findings, as in a simulator. */
+  readonly evaluator?: Evaluator
   /** Sends lines of the history. Absent: they wait, as in a simulator. */
   readonly deliver?: typeof deliver
   /** What the gateway of this process has last found out about the servers of the company's directory. */

@@ -3,6 +3,7 @@ import type { LockMiss } from '@tranca/ledger/internal'
 import type { DutyRequest } from '@tranca/protocol'
 import type { Sentence } from '@tranca/tool/sentences'
 import type { Config } from '../config/schema.ts'
+import type { FindingRound } from '../environment/evaluator.ts'
 import type { Leadership, Replica } from '../replica/replica.ts'
 import type { Restriction } from '../security/rights.ts'
 
@@ -91,6 +92,8 @@ export interface Part {
   membersChanged?(): void
   /** A member was removed, this one perhaps. Its id is never used again. */
   memberRemoved?(id: number): void
+  /** This leader has evaluated the findings, or has failed to: see `mayRemain`. */
+  evaluated?(round: FindingRound): void
   /** All answers of this turn of the event loop have been given. */
   turnEnded?(): void
 
@@ -114,7 +117,7 @@ export interface Part {
   warnings?(restriction?: Restriction): readonly Sentence[]
   /** Its fields of `status`, and of `health`. */
   status?(): object
-  health?(): object
+  health?(restriction?: Restriction): object
   /** Its fields of `node.examine`: what takes a while to find out. */
   examine?(): object | Promise<object>
 }

@@ -1,4 +1,4 @@
-import { createHash, timingSafeEqual } from 'node:crypto'
+import { createHash, randomBytes, timingSafeEqual } from 'node:crypto'
 import type { CredentialsView } from '@tranca/ledger'
 import type { Behalf, RequestOf, Role } from '@tranca/protocol'
 import type { Config } from '../config/schema.ts'
@@ -34,6 +34,7 @@ export interface Shown {
 }
 
 const anybody: Principal = { role: 'admin', name: '' }
+const ownProcess: Principal = { role: 'admin', name: PROBE_NAME }
 
 /**
  * Decides who may connect, and with which role. With TLS or tokens in the configuration, everybody must prove
@@ -49,6 +50,7 @@ export class Access {
   authorityKeys: () => ReadonlyMap<string, string> = () => new Map()
   readonly #cluster: string
   #tokens: readonly { readonly principal: Principal; readonly digest: Buffer }[] = []
+  #ownToken: { readonly text: string; readonly digest: Buffer } | undefined
   #revoked: ReadonlySet<string> = new Set()
   #installations: ReadonlyMap<string, Installation> = new Map()
 
@@ -67,6 +69,15 @@ export class Access {
       principal: { name, role, credential: tokenCredential(sha256) },
       digest: Buffer.from(sha256, 'hex'),
     }))
+  }
+
+  /** Lets this process sign in to its own member. It is made when it is first needed, and is never stored. */
+  ownToken(): string {
+    if (this.#ownToken === undefined) {
+      const text = randomBytes(32).toString('hex')
+      this.#ownToken = { text, digest: createHash('sha256').update(text).digest() }
+    }
+    return this.#ownToken.text
   }
 
   /** The tokens of the configuration. */
@@ -158,7 +169,7 @@ export class Access {
   /** All are compared, each in constant time: how long it takes tells nothing of the tokens. */
   #byToken(token: string): Principal | undefined {
     const digest = createHash('sha256').update(token).digest()
-    let found: Principal | undefined
+    let found = this.#ownToken && timingSafeEqual(this.#ownToken.digest, digest) ? ownProcess : undefined
     for (const known of this.#tokens) {
       if (timingSafeEqual(known.digest, digest)) found = known.principal
     }

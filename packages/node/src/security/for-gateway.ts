@@ -12,6 +12,8 @@ import type { Arrival, RefusalReason } from './refused-clients.ts'
 
 // What a gateway beside a node takes from the node's configuration. It is loaded in a thread without the node itself.
 
+export { PROBE_NAME }
+
 export interface GatewayRefusal {
   readonly arrival: Arrival
   readonly reason: RefusalReason

@@ -24,6 +24,15 @@ const report = map({
     'The reasons and warnings as data, for programs. Absent: the node is of a release that sends only words.',
   ),
   service: serviceReport,
+  findings: optional(
+    map({
+      worst: optional(
+        map({ code: word, severity: word, needsPerson: boolean }),
+        'The worst finding of `tranca doctor` that the caller may see. Absent: none needs work.',
+      ),
+    }),
+    'From the last evaluation. Absent at a follower, just after an election, and up to release 0.4.0.',
+  ),
 })
 
 /** Whether a node can do its work: a meaning, not an open port. */
