@@ -57,7 +57,9 @@ await t.test('works only while the license key in force allows it', async (t) =>
 
 await t.test('a file that others may read is refused', async (t) => {
   const { folder, file, token } = await makeFolder(t)
-  await chmod(file, 0o640)
+  await chmod(file, 0o660)
+  await (await softDriver({ folder, permission: allowed }).open(token.serial)).close()
+  await chmod(file, 0o644)
   await failsWith(t, softDriver({ folder, permission: allowed }).open(token.serial), 'NO_PERMISSION')
 })
 

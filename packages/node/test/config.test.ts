@@ -178,11 +178,11 @@ t.test('the key that signs borrow tokens is for its owner only', async (t) => {
   const directory = t.testdir({ 'private.pem': privateKeyPem, 'public.pem': publicKeyPem })
   const read = (name: string) =>
     readBorrowKey({ vendorPublicKey: 'v.pem', borrowKey: `${directory}/${name}` })
-  chmodSync(`${directory}/private.pem`, 0o640)
+  chmodSync(`${directory}/private.pem`, 0o644)
   if (process.platform !== 'win32') {
     t.throws(() => read('private.pem'), {
       code: 'CONFIG_INVALID',
-      message: /^license\.borrowKey: .*private\.pem: mode 0640; expected 0600/,
+      message: /^license\.borrowKey: .*private\.pem: mode 0644; expected 0600/,
     })
   }
   for (const name of ['private.pem', 'public.pem']) chmodSync(`${directory}/${name}`, 0o600)

@@ -1,14 +1,14 @@
 // Needs: time
 
 import { execFileSync } from 'node:child_process'
-import { writeFileSync } from 'node:fs'
+import { chmodSync, chownSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
 import { stringify } from 'yaml'
 import { z } from 'zod'
 import { Random, testSeeds } from '../src/random.ts'
 import { readList, readTable } from '../src/read-table.ts'
-import { FileError, readPem, readSecret, readText } from '../src/saved/file.ts'
+import { FileError, isExposed, readPem, readSecret, readText } from '../src/saved/file.ts'
 import { readSettings, readYaml } from '../src/saved/settings.ts'
 import { decodeSaved, readUpload, TABLE_LIMITS } from '../src/saved/text.ts'
 
@@ -255,3 +255,22 @@ t.test('files that would fill the memory are refused with a heap of 256 MB', asy
     cases.map(([code]) => code),
   )
 })
+
+t.test(
+  'a secret may be open to a group of the process only',
+  { skip: process.platform === 'win32' },
+  async (t) => {
+    const file = join(t.testdir({ secret: 'word\n' }), 'secret')
+    chownSync(file, process.geteuid!(), process.getegid!())
+    const read = (mode: number): string => {
+      chmodSync(file, mode)
+      return readSecret(file, { ownerOnly: true })
+    }
+    for (const mode of [0o400, 0o600, 0o440, 0o660]) t.equal(read(mode), 'word')
+    for (const mode of [0o644, 0o604, 0o602]) t.throws(() => read(mode), /expected 0600/)
+    t.capture(process as { getgroups(): number[] }, 'getgroups', () => [1_000, 5_555])
+    t.equal(isExposed({ mode: 0o440, gid: 5_555 }), false, 'a supplementary group, as fsGroup gives')
+    for (const mode of [0o640, 0o620]) t.equal(isExposed({ mode, gid: 54_321 }), true, 'a foreign group')
+    t.equal(isExposed({ mode: 0o600, gid: 54_321 }), false)
+  },
+)

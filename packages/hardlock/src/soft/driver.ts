@@ -1,6 +1,7 @@
 import { readdir, realpath, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
+import { isExposed } from '@tranca/tool/saved-file'
 import { checkChallenge, expectedAnswer } from '../challenge.ts'
 import { HardlockError } from '../errors.ts'
 import { type Hold, holdDevice } from '../exclusive.ts'
@@ -100,10 +101,10 @@ async function filesIn(folder: string): Promise<string[]> {
 }
 
 async function readToken(file: string): Promise<SoftToken> {
-  const { mode, size } = await stat(file).catch((cause: unknown) => {
+  const { mode, gid, size } = await stat(file).catch((cause: unknown) => {
     throw new HardlockError('LOST', say('gone', { file }), { cause })
   })
-  if (process.platform !== 'win32' && (mode & 0o077) !== 0) {
+  if (isExposed({ mode, gid })) {
     throw new HardlockError('NO_PERMISSION', say('exposed', { file }))
   }
   if (size > limits.fileSizeMax) {

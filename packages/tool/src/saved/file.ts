@@ -1,12 +1,13 @@
 /** Reads files that people save. Each function limits the size, and throws only `FileError`. */
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
+import { isExposed } from './exposure.ts'
 import { FileError, type FileProblem } from './file-error.ts'
 import { checkSize, decodeSaved, KIB, SIZE_MAX, type TextOptions } from './text.ts'
 
-export { FileError }
+export { FileError, isExposed }
 
 export interface FileOptions extends TextOptions {
-  /** Refuses a file that others than its owner may read. Windows has no such modes. */
+  /** Refuses a file that is too open for a secret: see `isExposed`. */
   readonly ownerOnly?: boolean
 }
 
@@ -48,9 +49,9 @@ export function readBytes(file: string, { sizeMax = SIZE_MAX, ownerOnly }: FileO
   let descriptor: number | undefined
   try {
     descriptor = openSync(file, 'r')
-    const { mode, size } = fstatSync(descriptor)
+    const { mode, gid, size } = fstatSync(descriptor)
     checkSize(size, file, sizeMax)
-    if (ownerOnly && process.platform !== 'win32' && (mode & 0o077) !== 0) {
+    if (ownerOnly && isExposed({ mode, gid })) {
       const octal = (mode & 0o777).toString(8).padStart(4, '0')
       throw new FileError(file, [{ code: 'exposed', values: { mode: octal } }])
     }

@@ -10,7 +10,7 @@ const en = {
   unreadable: 'cannot be read: {reason}',
   tooLarge: 'the file is too large; expected at most {limit}',
   tooManyLines: 'the file has too many lines; expected at most {limit}',
-  exposed: 'mode {mode}; expected 0600, because only its owner may read a secret',
+  exposed: 'mode {mode}; expected 0600, because only its owner and a group of this process may read a secret',
   // Its text
   damagedText: 'this is not valid {encoding}; save the file as UTF-8',
   otherEncoding: 'the encoding seems to be {encoding}; save the file as UTF-8',
@@ -62,7 +62,7 @@ const ptBr: Record<keyof typeof en, string> = {
   unreadable: 'não foi possível ler: {reason}',
   tooLarge: 'o arquivo é grande demais; esperava-se no máximo {limit}',
   tooManyLines: 'o arquivo tem linhas demais; esperava-se no máximo {limit}',
-  exposed: 'modo {mode}; esperava-se 0600, porque só o dono pode ler um segredo',
+  exposed: 'modo {mode}; esperava-se 0600, porque só o dono e um grupo deste processo podem ler um segredo',
   damagedText: 'isto não é {encoding} válido; salve o arquivo como UTF-8',
   otherEncoding: 'a codificação parece ser {encoding}; salve o arquivo como UTF-8',
   mixedEncodings: 'esta linha mistura UTF-8 e Windows-1252; digite-a de novo e salve o arquivo como UTF-8',

@@ -1,0 +1,25 @@
+import { readFileSync, type Stats } from 'node:fs'
+
+/**
+ * Whether a file is too open for a secret. It may be open to a group of this process, because Kubernetes (`fsGroup`) gives
+ * files to a service in that way. It may never be open to other users. Windows has no such modes.
+ */
+export function isExposed({ mode, gid }: Pick<Stats, 'mode' | 'gid'>): boolean {
+  if (process.platform === 'win32') return false
+  return (mode & 0o007) !== 0 || ((mode & 0o070) !== 0 && !isOwnGroup(gid))
+}
+
+/** The commands of root read the files of the member, so they accept the member's group too. */
+function isOwnGroup(gid: number): boolean {
+  return process.getgroups!().includes(gid) || (process.geteuid!() === 0 && gid === memberGroup())
+}
+
+function memberGroup(): number | undefined {
+  try {
+    const [, gid] = /^tranca:[^:]*:(\d+):/m.exec(readFileSync('/etc/group', 'utf8')) ?? []
+    return gid === undefined ? undefined : Number(gid)
+  } catch {
+    // A container may have no such file.
+    return undefined
+  }
+}
