@@ -3205,6 +3205,7 @@ OPERATIONS = {
             "returns",
             ("units", ListOf(Row("product", "unit", "issuedMs", "leftMs", "returned"))),
             ("refused", ListOf(Row("product", "units"))),
+            ("demand", ListOf(Row("products", "units"))),
         ),
     ),
     "site.add": Operation(152, "command", Row("site", "replace"), Row("added")),

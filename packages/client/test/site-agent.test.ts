@@ -13,6 +13,7 @@ interface World {
   readonly units?: readonly { product: number; unit: number; leftMs: number; returned: boolean }[]
   readonly endMs?: number
   readonly refused?: readonly { product: number; units: number }[]
+  readonly demand?: readonly { products: number[]; units: number }[]
   readonly max?: number
   /** Throws what the center answers. */
   readonly borrow?: (product: number, count: number) => void
@@ -25,6 +26,7 @@ function agentIn({
   endMs = calendarMs + 365 * 24 * hourMs,
   borrow,
   refused,
+  demand,
   max,
 }: World) {
   const done = { lent: [] as string[], until: [] as number[], returned: 0, givenUp: 0, sessions: 0 }
@@ -38,6 +40,7 @@ function agentIn({
       cluster: '1-9f3c',
       returns: 0,
       refused,
+      demand,
       units: units.map((unit) => ({ ...unit, issuedMs: 1 })),
     }),
     'license.list': () => ({
@@ -156,4 +159,21 @@ await t.test('one look fetches a unit for each refused user, up to the maximum',
     agentIn({ shares: { 4000: 0 }, max: 12, refused: [{ product: 4000, units }] })
   t.match(await morning(7).agent.look(), { lent: 8 })
   t.match(await morning(500).agent.look(), { lent: 12 })
+})
+
+await t.test('refused users get units of the products of their feature that can grow', async (t) => {
+  const morning = async (units: number, more: Partial<World> = {}): Promise<number[]> => {
+    const demand = [{ products: [4001, 4000], units }]
+    const { agent, done } = agentIn({ shares: { 4000: 0, 4001: 0 }, max: 8, demand, ...more })
+    await agent.look()
+    return ['4001/', '4000/'].map((product) => done.lent.filter((token) => token.startsWith(product)).length)
+  }
+  t.strictSame(await morning(5), [6, 1], 'the first product is enough; each has one spare unit')
+  t.strictSame(await morning(12), [8, 5], 'the first product reaches its maximum')
+  t.strictSame(await morning(5, { shares: { 4000: 0 } }), [0, 6], 'the first product is not delegated')
+  let free = 2
+  const borrow = (product: number): void => {
+    if (product === 4001 && free-- <= 0) throw new RefusedError('license.borrow', 'exhausted', {})
+  }
+  t.strictSame(await morning(7, { borrow }), [2, 6], 'the center runs out of the first product')
 })

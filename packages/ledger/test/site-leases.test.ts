@@ -160,6 +160,21 @@ t.test('each refused user counts once as demand, until they get in or give up', 
   t.notOk(center.events.some(({ kind }) => kind === 'site.short'))
 })
 
+t.test('demand names each product that would serve the user, and ends with any of them', async (t) => {
+  const { site } = places()
+  const { delegation } = JSON.parse(siteKey('curitiba', {})) as { delegation: object }
+  const products = [1, 2].map((id) => ({ id, quantity: id - 1, consumerKey: ['user'] }))
+  site.install(keyBody(products, { backoffice: [2, 1] }, { delegation, serial: 2 }))
+  for (const user of ['ana', 'bia', 'caio', 'bia']) checkout(site.admin, 'backoffice', { user })
+  checkout(site.admin, 2, { user: 'duda' })
+  const demand = () => site.units().demand?.map(({ products, units }) => `${products}: ${units}`)
+  t.strictSame(demand(), ['2: 1', '2,1: 2'])
+  site.lease(1)
+  checkout(site.admin, 'backoffice', { user: 'bia' })
+  t.strictSame(demand(), ['2: 1', '2,1: 1'])
+  t.strictSame(site.units().refused, [{ product: 2, units: 2 }])
+})
+
 t.test('no unit counts at the center and at a site', async (t) => {
   const user = fc.constantFrom('ana', 'bia', 'caio', 'duda')
   const hours = fc.constantFrom(1, 7, 24, 100)

@@ -1,6 +1,6 @@
 import { join, resolve } from 'node:path'
 import { writeWhole } from '@tranca/certificates'
-import { isRefusedAs, readText } from '@tranca/tool/saved-file'
+import { isRefusedAs, readPem, readText } from '@tranca/tool/saved-file'
 import { Context } from '../context.ts'
 import { parseDuration } from '../durations.ts'
 import { CliError, complaint, failed } from '../errors.ts'
@@ -10,7 +10,7 @@ import { INSTALLED } from '../installed.ts'
 export interface SiteSettings {
   readonly version: 1
   readonly center: string
-  /** Files with absolute paths. */
+  /** Absolute paths of the copies beside this file. Release 0.4.0 and earlier stored the paths of the originals. */
   readonly ca?: string
   readonly cert?: string
   readonly key?: string
@@ -65,9 +65,19 @@ export function readSettings(file = SITE_FILE): SiteSettings {
   throw complaint('notSiteFile', { file })
 }
 
+const COPY_SUFFIXES = { ca: '-ca.crt', cert: '.crt', key: '.key', tokenFile: '.token' } as const
+
+/** Also copies the credentials, because the service cannot read files of another user, and people tidy up the originals. */
 export function writeSettings(settings: SiteSettings, file = SITE_FILE): void {
   try {
-    writeWhole(file, `${JSON.stringify(settings, null, 2)}\n`, 0o600)
+    const copies = Object.entries(COPY_SUFFIXES).flatMap(([field, suffix]) => {
+      const original = settings[field as keyof typeof COPY_SUFFIXES]
+      if (original === undefined) return []
+      return [{ field, path: resolve(`${file}.center${suffix}`), text: readPem(original) }]
+    })
+    for (const { path, text } of copies) writeWhole(path, text, 0o600)
+    const stored = { ...settings, ...Object.fromEntries(copies.map(({ field, path }) => [field, path])) }
+    writeWhole(file, `${JSON.stringify(stored, null, 2)}\n`, 0o600)
   } catch (error) {
     throw failed(`--config: ${file}`, error)
   }

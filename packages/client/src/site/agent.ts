@@ -7,6 +7,7 @@ import {
   type Session,
   wireLimits,
 } from '../index.ts'
+import { divideDemand } from './demand.ts'
 import { type SiteCluster, type TakenNumbers, takeNumbers } from './numbers.ts'
 import { type Issued, StoredTerms, type Terms } from './terms.ts'
 
@@ -91,9 +92,7 @@ export class SiteAgent {
     try {
       const { shares, numbers, sequences = [] } = await this.#report(center, own)
       const lease = await this.#leaseAt(center)
-      const plans = shares.map((share) => this.#planFor(share, own, lease))
-      const due = plans.flatMap((plan) => plan.due)
-      const fetched = await this.#fetch(center, own.lent, due, lease)
+      const { plans, fetched } = await this.#supply(center, shares, own, lease)
       // What the center does not count for this site any more may be in use elsewhere.
       const lost = plans.flatMap((plan) => plan.unknown).filter((one) => !has(fetched.units, one))
       const returned = await this.#giveBack(center, [...plans.flatMap(({ surplus }) => surplus), ...lost])
@@ -190,11 +189,38 @@ export class SiteAgent {
     return { askedMs, durationMs, until: new Date(calendarMs + durationMs) }
   }
 
-  #planFor(share: Share, { lent, pools }: Own, { durationMs }: Lease) {
+  /** Plans and fetches. If the center runs out of a product, it plans again, because another product may serve the same users. */
+  async #supply(center: Session, shares: readonly Share[], own: Own, lease: Lease) {
+    const ceilings = new Map(shares.map(({ product, max }) => [product, max]))
+    const roomOf = (product: number): number => {
+      const { total = 0, used = 0 } = own.pools.find((each) => each.product === product) ?? {}
+      return total - aliveOf(own.lent, product).length + (ceilings.get(product) ?? 0) - used
+    }
+    let fetched: Fetched = { units: [], short: [], mistake: undefined }
+    // Each further round has one product less to ask for.
+    for (;;) {
+      const demand = divideDemand(own.lent, roomOf)
+      const plans = shares.map((share) => this.#planFor(share, own, lease, demand.get(share.product) ?? 0))
+      const due = plans
+        .flatMap((plan) => plan.due)
+        .filter((one) => !fetched.short.includes(one.product) && !has(fetched.units, one))
+      const { units, short, mistake } = await this.#fetch(center, own.lent, due, lease)
+      fetched = { units: [...fetched.units, ...units], short: [...fetched.short, ...short], mistake }
+      if (short.length === 0) return { plans, fetched }
+      for (const product of short) {
+        const held = [
+          ...aliveOf(own.lent, product),
+          ...fetched.units.filter((one) => one.product === product),
+        ]
+        ceilings.set(product, new Set(held.map(({ unit }) => unit)).size)
+      }
+    }
+  }
+
+  #planFor(share: Share, { lent, pools }: Own, { durationMs }: Lease, refused: number) {
     const { product } = share
     const alive = aliveOf(lent, product)
     const pool = pools.find((each) => each.product === product)
-    const refused = lent.refused?.find((each) => each.product === product)?.units ?? 0
     const count = this.#countFor(share, pool, alive.length, refused)
     const wanted = Array.from({ length: count }, (_, at) => ({ product, unit: at + 1 }))
     const left = new Map(alive.map(({ unit, leftMs }) => [unit, leftMs]))

@@ -1,5 +1,5 @@
 import type { Duty, Read } from '../operation.ts'
-import { refusedUnits } from './site-demand.ts'
+import { unmetDemand } from './site-demand.ts'
 
 /** The center has lent units to this cluster: its license key says who may. */
 export const siteLent: Duty<'site.lent'> = ({ core, licenses: { delegated, validity } }, { units }) => {
@@ -17,7 +17,7 @@ export const siteUnits: Read<'site.units'> = ({ core, licenses }, _request, _nam
     return { product, unit, issuedMs, leftMs: delegated.leftMs(each), returned: endMs === 0 }
   })
   const site = validity.key?.delegation?.site ?? ''
-  const refused = refusedUnits(licenses, wallMs)
+  const { refused, demand } = unmetDemand(licenses, wallMs)
   return {
     ok: true,
     value: {
@@ -25,7 +25,7 @@ export const siteUnits: Read<'site.units'> = ({ core, licenses }, _request, _nam
       cluster: core.incarnation,
       returns: delegated.returns,
       units,
-      ...(refused.length > 0 && { refused }),
+      ...(refused.length > 0 && { refused, demand }),
     },
   }
 }

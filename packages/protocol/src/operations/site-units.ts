@@ -32,6 +32,10 @@ export const siteUnits = operation({
       many(struct({ product, units: count })),
       'Units for the users who were refused in the last minute for lack of one, and have got none since.',
     ),
+    demand: optional(
+      many(struct({ products: many(product), units: count })),
+      'The same units, with all products that would serve these users, in the order of their feature.',
+    ),
   },
   example: {},
   exampleResult: {

@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { connect, type Session } from '@tranca/client'
@@ -127,6 +127,8 @@ export class Places {
     if (code !== 0) throw new DrillError('COMMAND_FAILED', `${line}: exit code ${code}: ${text}`)
     const [, out] = /^tranca cert client .* --out (\S+)/.exec(line) ?? []
     if (out !== undefined) cpSync(join(center.folder, out), site.folder, { recursive: true })
+    // An administrator tidies up, and the service must not need these files.
+    for (const [, file] of line.matchAll(/--center-(?:ca|cert|key) (\S+)/g)) rmSync(join(site.folder, file!))
     return text
   }
 
