@@ -91,7 +91,7 @@ function refuseShellPath(option: Option, value: unknown): void {
   throw complaint('shellPath', { flag: option.long, value: JSON.stringify(value) })
 }
 
-const PATH_OPTION = /[<[](?:file|folder|dir|directory|path)[>\]]/
+export const PATH_OPTION = /[<[](?:file|folder|dir|directory|path)[>\]]/
 
 function addShared(kit: Kit, command: Command, shared: LeafSpec['shared']): void {
   const { texts } = kit

@@ -85,6 +85,12 @@ export class Context {
     return new Context(this.io, this.texts, this.#options, namespace)
   }
 
+  /** The same call, which asks nothing. */
+  withoutTerminal(): Context {
+    const { ask: _ask, askSecret: _askSecret, ...io } = this.io
+    return new Context(io, this.texts, this.#options, this.namespace)
+  }
+
   /** Only the commands that use it look for it: not every user has a home directory. */
   get sessionFile(): string {
     return sessionFilePath(this.#options.sessionFile, this.io.env)

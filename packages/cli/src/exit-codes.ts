@@ -33,6 +33,7 @@ const byErrorCode: Readonly<Record<string, ExitCode>> = {
   transferFailed: exitCodes.timeout,
   DEV_NOT_READY: exitCodes.timeout,
   AUTHORITY_WAITING: exitCodes.timeout,
+  setupTimeout: exitCodes.timeout,
   // nobody there
   noLeader: exitCodes.unreachable,
   notLeader: exitCodes.unreachable,
@@ -83,6 +84,7 @@ const byErrorCode: Readonly<Record<string, ExitCode>> = {
   FILE_EXISTS: exitCodes.usage,
   NO_PROGRAM: exitCodes.usage,
   INIT_EXISTS: exitCodes.usage,
+  setupDiffers: exitCodes.usage,
   CERT_UNUSABLE: exitCodes.usage,
   HOST_NOT_PERMITTED: exitCodes.usage,
   CERT_NOT_ACCEPTED: exitCodes.usage,

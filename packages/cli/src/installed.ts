@@ -14,6 +14,9 @@ export const INSTALLED =
         alarmState: '/var/lib/tranca-alarm/state.json',
       }
 
+/** Of a declared set-up, in the folder of the configuration. Each service of the set-up runs while its file exists. */
+export const SETUP_FILES = { identity: 'setup.json', pending: 'unfinished-setup.json' } as const
+
 function placesIn(folder: string) {
   return {
     config: folder,

@@ -46,9 +46,9 @@ t.test('each machine gets a folder that works as it is, and its next command', a
     t.equal(connection.tls.key, join(dir, 'admin.key'), 'where the file lies after it was copied')
   }
   for (const host of ['10.0.0.1', '10.0.0.3']) t.match(err, new RegExp(`root@${host}`))
-  const again = await init(...three, '--id', '1', '--dir', dir)
-  t.match(again, { code: 2, err: /already exists.*tranca init --add/ }, 'nothing is written over')
-  t.notMatch(again.err, /--force/, 'it has none')
+  const again = await init(...three, '--id', '2', '--permit', 'erp5.example.com', '--dir', dir)
+  t.match(again, { code: 0, err: /^n2 is a member of cluster 'erp'. Nothing was changed.\n$/ })
+  t.match(await init(...three, '--id', '1', '--dir', dir), { code: 2, err: /--id: given: 1; in force: 2\n/ })
 
   const added = await init('--add', '10.0.0.9', '--dir', dir)
   t.equal(added.code, 0, added.err)
@@ -65,10 +65,21 @@ t.test('each machine gets a folder that works as it is, and its next command', a
   }
   t.equal(statSync(join(dir, 'others')).mode & 0o777, 0o700)
 
+  for (const args of [
+    ['10.0.0.9'],
+    ['10.0.0.9', '--id', '4'],
+    ['erp5.example.com', '--id', '5'],
+    ['10.0.0.3'],
+  ])
+    t.match(
+      await init('--add', ...args, '--dir', dir),
+      { code: 0, err: /was prepared already/ },
+      args.join(' '),
+    )
+
   const slips: [string[], RegExp][] = [
-    [['--add', '10.0.0.9'], /10\.0\.0\.9 was prepared already/],
+    [['--add', '10.0.0.9', '--data', '/srv/other'], /--data: given: .srv.other/],
     [['--add', 'erp.example.org'], /authority cannot sign for erp\.example\.org/],
-    [['--add', '10.0.0.3'], /10\.0\.0\.3 was prepared already/],
     [['--add', '10.0.0.10', '--cluster', 'other'], /--cluster: does not fit the cluster/],
     [['--add', '10.0.0.10', '--insecure'], /--insecure: does not fit the cluster/],
     [['--add', '10.0.0.10', '--id', '1'], /--id: 1 belongs to a member/],

@@ -1,14 +1,18 @@
 // Needs: cluster
 // `init` and `join` are killed after one step, then after the next, until the same line gets to its end.
-// By default that is one step in twelve. For all of them: TRANCA_EVERY_STEP=1 npm test -- cli/interrupted
+// By default that is one step in twelve. For all of them, and for the declared set-up: TRANCA_EVERY_STEP=1 npm test -- cli/interrupted
+
 import { execFile } from 'node:child_process'
+import { randomBytes } from 'node:crypto'
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { generateKeyPair } from '@tranca/license-key'
 import { exampleLicense } from '@tranca/license-key/example'
 import { loadConfig } from '@tranca/node'
+import { takeProcessLock } from '@tranca/tool'
 import t, { type Test } from 'tap'
+import { tomorrow } from '../src/machine/setup/permission.ts'
 import { Machines, onlyLinux } from './machines-kit.ts'
 import { writeKeyFile } from './write-key-file.ts'
 
@@ -70,7 +74,7 @@ await t.test('init --start and join', onlyLinux(), async (t) => {
     values.map((_, at) => at + 1),
     'a member that has run keeps its data',
   )
-  t.match(await machines.run(1, ...init), { code: 2, stderr: /this machine is a member/ })
+  t.match(await machines.run(1, ...init), { code: 0, stderr: /Nothing was changed/ })
 
   const token = /tranca join (\S+)/.exec(printed)![1]!
   let isTried = false
@@ -85,6 +89,9 @@ await t.test('init --start and join', onlyLinux(), async (t) => {
     },
   )
   t.ok(isTried, 'another machine has tried the token')
+  const again = ['join', token, ...machines.place(2)]
+  t.match(await machines.json(2, ...again), { changed: false, name: 'n2' })
+  t.match(await machines.run(2, ...again, '--place', 'b'), { code: 2, stderr: /given: n2=b.*\n.*member set/ })
   t.match(await machines.json(2, 'key', 'show'), { serial: 1 })
   t.match(await machines.json(2, 'user', 'list'), [{ name: 'ti' }])
   t.match(loadConfig(join(machines.folder(2), 'node.yml')), {
@@ -121,3 +128,23 @@ await t.test('init without --start, and --add', onlyLinux(), async (t) => {
   t.equal(new Set(authorities).size, 1)
   t.strictSame(leftIn(machines), [])
 })
+
+if (process.env.TRANCA_EVERY_STEP)
+  await t.test('init with a secret', onlyLinux(), async (t) => {
+    const machines = new Machines(t)
+    writeFileSync(machines.file('secret'), randomBytes(32).toString('hex'), { mode: 0o600 })
+    const declared = ['--secret-file', machines.file('secret'), '--create-until', tomorrow(Date.now())]
+    for (const n of [2, 1, 2]) {
+      // Otherwise the service would finish the work after the first kill.
+      takeProcessLock(join(machines.folder(n), 'setup-task.lock'))
+      await finish(t, machines, [
+        ...machines.initArgs(2),
+        ...declared,
+        '--id',
+        String(n),
+        ...machines.place(n),
+      ])
+    }
+    t.equal((await machines.run(2, 'sequence', 'next', 'invoice', '--kind', 'fast')).stdout.trim(), '1')
+    t.strictSame(leftIn(machines), [])
+  })

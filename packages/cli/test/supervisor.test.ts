@@ -5,7 +5,7 @@ import { isOnVolume } from '../src/supervisor/volume.ts'
 
 /** A supervisor with a clock and children that the test moves. `advance` returns what has happened since its last call. */
 function lab(isConfigured = true) {
-  const state = { isConfigured, isWanted: true }
+  const state = { isConfigured, isWanted: true, isDeclared: false }
   const events: string[] = []
   const running = new Map<string, (ending: Ending) => void>()
   const timers = new Map<() => void, number>()
@@ -24,6 +24,7 @@ function lab(isConfigured = true) {
         succeeded: () => events.push('stamp'),
       },
     ],
+    services: [{ args: ['setup'], isWanted: () => state.isDeclared }],
     isConfigured: () => state.isConfigured,
     start([name = '']) {
       events.push(`start ${name}`)
@@ -60,6 +61,22 @@ t.test('it waits for a configuration, and can be stopped meanwhile', async (t) =
   stopped.supervisor.stop()
   t.equal(await stopped.result, true)
 })
+
+t.test(
+  'a service runs before there is a member, without a time limit, and again after a failure',
+  async (t) => {
+    const { advance, end, result, state, supervisor } = lab(false)
+    state.isDeclared = true
+    t.strictSame(await advance(200), ['waiting', 'start setup'])
+    t.strictSame(await advance(36_000_000), [])
+    end('setup', 2)
+    t.strictSame(await advance(2_000), ['jobFailed 2 setup'])
+    t.strictSame(await advance(200), ['start setup'])
+    supervisor.stop()
+    t.strictSame(await advance(0), ['SIGKILL setup'])
+    t.equal(await result, true)
+  },
+)
 
 t.test('a member that ends starts again, later if it needs a person; its jobs go on', async (t) => {
   const { advance, end } = lab()

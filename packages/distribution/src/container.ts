@@ -87,6 +87,6 @@ async function writeTree(root: string, release: Release): Promise<void> {
   put(join(root, 'etc/nsswitch.conf'), 'passwd: files\ngroup: files\nhosts: files dns\n')
   // Engines mount their own over these.
   for (const name of ['hosts', 'resolv.conf']) put(join(root, 'etc', name), '')
-  for (const name of ['dev', 'proc', 'sys']) mkdirSync(join(root, name))
+  for (const name of ['dev', 'proc', 'setup', 'sys']) mkdirSync(join(root, name))
   symlinkSync(`${VOLUME}/config`, join(root, 'etc/tranca'))
 }

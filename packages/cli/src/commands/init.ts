@@ -2,8 +2,15 @@ import type { Command } from 'commander'
 import { type Kit, type LeafSpec, leaf } from '../command-kit.ts'
 import type { Context } from '../context.ts'
 import { Exit, usage } from '../errors.ts'
+import { refuseGiven } from '../given-options.ts'
 import { INSTALLED } from '../installed.ts'
-import { HTTP_PORT, type StartOptions } from '../machine/options.ts'
+import { HTTP_PORT, listOptions, type SetupOptions } from '../machine/options.ts'
+
+interface Options extends SetupOptions {
+  readonly config?: string
+  readonly wait?: string
+  readonly task?: 'join' | 'setup'
+}
 
 const startOptions: NonNullable<LeafSpec['options']> = [
   ['--recovery-file <file>', 'option.initRecovery'],
@@ -34,6 +41,10 @@ export function addInit(kit: Kit, program: Command): void {
       help: 'help.init',
       options: [
         ['--start', 'option.initStart'],
+        ['--config <file>', 'option.initConfig'],
+        ['--secret-file <file>', 'option.initSecret'],
+        ['--create-until <date>', 'option.initCreateUntil'],
+        ['--wait <duration>', 'option.initWait'],
         ['--cluster <name>', 'option.initCluster'],
         ['--members <list>', 'option.initMembers'],
         ['--places <list>', 'option.initPlaces'],
@@ -55,20 +66,37 @@ export function addInit(kit: Kit, program: Command): void {
         'tranca init',
         'tranca init --start --cluster erp --members n1=10.0.0.1,n2=10.0.0.2,n3=10.0.0.3 --address 10.0.0.10/24',
         'tranca init --start --cluster erp --members n1=10.0.0.1 --vendor-key vendor-public.pem --user ti',
+        'tranca init --config cluster.yml',
         'tranca init --cluster erp --members n1=10.0.0.1,n2=10.0.0.2,n3=10.0.0.3',
       ],
-      exits: ['ok', 'refused', 'usage'],
+      exits: ['ok', 'refused', 'usage', 'timeout'],
     },
-    (context, options: StartOptions) => run(context, options, init),
+    (context, options: Options) => run(context, options, init),
+  )
+  // The services of a declared set-up run the command with this option.
+  init.addOption(
+    init
+      .createOption('--task <name>', kit.texts.get('option.initTask'))
+      .choices(['join', 'setup'])
+      .hideHelp(),
   )
   // `--members n1=10.0.0.1 --members n2=10.0.0.2` means both of them, and `--add` twice is refused.
   const joined = (value: string, before?: string) => (before === undefined ? value : `${before},${value}`)
-  for (const flag of ['--members', '--places', '--witness', '--add', '--balancer', '--client', '--mail'])
-    init.options.find((option) => option.long === flag)!.argParser(joined)
+  for (const name of [...listOptions, 'add'])
+    init.options.find((option) => option.name() === name)!.argParser(joined)
 }
 
-async function run(context: Context, options: StartOptions, command: Command): Promise<void> {
-  const { add, cluster, insecure, members, start } = options
+async function run(context: Context, options: Options, command: Command): Promise<void> {
+  const { add, cluster, config, insecure, members, secretFile, start, task } = options
+  if (task !== undefined)
+    return (await import('../machine/setup/tasks.ts')).runTask(context, task, options.dir)
+  if ((config ?? secretFile) !== undefined) {
+    refuseGiven(options, ['add', 'insecure'], 'notWith', '--config, --secret-file')
+    const { declaredOptions } = await import('../machine/setup/file.ts')
+    const { applySetup } = await import('../machine/setup/apply.ts')
+    return applySetup(context, declaredOptions(command.options, options), options)
+  }
+  refuseGiven(options, ['createUntil', 'wait'], 'onlyWith', '--config')
   const isOpen = start ? cluster === undefined || members === undefined : (cluster ?? members) === undefined
   const isAsked = isOpen && add === undefined && context.io.ask !== undefined
   if (start || isAsked) {

@@ -37,7 +37,10 @@ export function addJoin(kit: Kit, program: Command): void {
       )
         return
       const { joinCluster } = await import('../machine/join/join.ts')
-      await joinCluster(context, options, words.length === 0 ? undefined : words.join(''))
+      const { SetupStore } = await import('../machine/setup/store.ts')
+      const setup = new SetupStore(options.dir ?? INSTALLED.config)
+      const join = () => joinCluster(context, options, words.length === 0 ? undefined : words.join(''))
+      await (setup.has('pending') ? setup.locked(join) : join())
     },
   )
 }

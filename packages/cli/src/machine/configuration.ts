@@ -1,4 +1,5 @@
 import { parseAddress, readAddress } from '@tranca/client'
+import type { Config } from '@tranca/node'
 import { formatAddress } from '@tranca/protocol/internal'
 import { type Document, isSeq, parse, parseDocument } from 'yaml'
 
@@ -97,6 +98,18 @@ export function memberAt({ host, id, name, ...rest }: Place & Declared): Member 
     client: addressOf(host, PORTS.client),
     ...declaredOf(rest),
   }
+}
+
+/** A member that was added without a token is not in its own list. */
+export function ownMemberOf({ id, listen, members }: Config): Member {
+  return (
+    members.find((member) => member.id === id) ?? {
+      id,
+      name: `n${id}`,
+      peer: listen.peer!,
+      client: listen.client!,
+    }
+  )
 }
 
 /** The same member on another machine, with the same ports. */

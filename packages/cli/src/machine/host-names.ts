@@ -1,11 +1,11 @@
 import dns from 'node:dns/promises'
 import { isIP, isIPv6 } from 'node:net'
-import { networkInterfaces } from 'node:os'
+import { hostname, networkInterfaces } from 'node:os'
 import { isLoopback } from '@tranca/client'
 import type { Context } from '../context.ts'
 import { usage } from '../errors.ts'
 import { addressOf, type Place, PORTS } from './configuration.ts'
-import { isOwn } from './network.ts'
+import { type Interfaces, isOwn } from './network.ts'
 
 // Debian's installer writes the machine's name into /etc/hosts as 127.0.1.1. A member that listened at that name would be
 // reached by nobody, so it listens at all addresses. The name stays in node.yml and in the certificate.
@@ -30,6 +30,41 @@ export async function findOwn(context: Context, places: readonly Place[]): Promi
     else context.out.warn('say.nameIs', { ...place, addresses: addresses.join(', ') })
   }
   return undefined
+}
+
+/**
+ * The same where nobody watches: the machine's addresses and its host name must leave exactly one member.
+ *
+ * @throws CliError `USAGE` with what each of them says
+ */
+export async function onlyOwn<T extends Place>(
+  { texts }: Pick<Context, 'texts'>,
+  places: readonly T[],
+  machine: { name: string; interfaces: Interfaces } = { name: hostname(), interfaces: networkInterfaces() },
+): Promise<T> {
+  const all = await resolved(places)
+  const byAddress = places.filter((_, at) =>
+    all[at]!.addresses.some((each) => isOwn(machine.interfaces, each)),
+  )
+  const label = (name: string) => name.toLowerCase().split('.')[0]
+  const byName = places.filter(({ host, name }) =>
+    [name, ...(isName(host) ? [host] : [])].map(label).includes(label(machine.name)),
+  )
+  const signs = [byAddress, byName].filter((found) => found.length > 0)
+  const [own, second] = signs[0]?.filter((place) => signs.at(-1)!.includes(place)) ?? []
+  if (own !== undefined && second === undefined) return own
+  const names = (found: readonly Place[]) => found.map(({ name }) => name).join(', ') || '-'
+  const members = all
+    .map(({ addresses, place }) => `${place.name} (${addresses.join(', ') || `${place.host}: ENOTFOUND`})`)
+    .join(', ')
+  const values = {
+    host: machine.name,
+    byAddress: names(byAddress),
+    byName: names(byName),
+    members,
+    count: places.length,
+  }
+  throw usage(texts.get(signs.length === 0 ? 'setup.noMatch' : 'setup.ambiguous', values))
 }
 
 /**

@@ -56,3 +56,12 @@ export const machineOptions = [
   ['--interface <name>', 'option.initInterface'],
   ['--data <folder>', 'option.machineData'],
 ] as const
+
+/** The options of a set-up that is the same on all machines. */
+export interface SetupOptions extends StartOptions {
+  readonly secretFile?: string
+  readonly createUntil?: string
+}
+
+/** These take several items, with commas. */
+export const listOptions = ['members', 'places', 'witness', 'balancer', 'permit', 'client', 'mail'] as const

@@ -29,6 +29,10 @@ const recordSchema = z.object({
 
 type Saved<Notes> = Omit<z.infer<typeof recordSchema>, 'notes'> & { notes: Notes }
 
+export function progressFile(folder: string, command: keyof typeof commands): string {
+  return join(folder, `unfinished-${command}.json`)
+}
+
 export function digestOf(value: unknown): string {
   return createHash('sha256').update(JSON.stringify(value)).digest('hex')
 }
@@ -49,7 +53,7 @@ export class Progress<Notes> {
     this.#context = context
     this.#folder = folder
     this.#command = command
-    this.#file = join(folder, `unfinished-${command}.json`)
+    this.#file = progressFile(folder, command)
     if (!existsSync(this.#file)) return
     const text = readFileSync(this.#file, 'utf8')
     try {
@@ -71,6 +75,16 @@ export class Progress<Notes> {
   /** The member may have run, so its configuration and its data stay as they are. */
   get isWritten(): boolean {
     return existsSync(join(this.#folder, 'node.yml'))
+  }
+
+  /** The machine is a member, and no run of `init` or `join` is left to finish. */
+  get isFinished(): boolean {
+    return (
+      this.isWritten &&
+      ([this.#command, 'start', 'join'] as const).every(
+        (each) => !existsSync(progressFile(this.#folder, each)),
+      )
+    )
   }
 
   /** Whether the interrupted run was for this. */

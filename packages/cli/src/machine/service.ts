@@ -127,10 +127,11 @@ export function connectedTo(
   { io, out, owner, texts, timeoutMs }: Context,
   folder: string,
   config: Config,
+  members: readonly string[] = clientAddresses(config),
 ): Context {
   const { admin, ca } = memberFiles(folder)
   const tls = config.tls && { ca, ...admin }
-  const addresses = clientAddresses(config).join(',')
+  const addresses = members.join(',')
   const options = { ...tls, addresses, output: out.form, timeout: `${timeoutMs}ms` }
   return new Context({ ...io, env: { USER: owner } }, texts, options)
 }

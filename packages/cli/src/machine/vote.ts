@@ -19,6 +19,10 @@ interface Started {
   hasEnded(): boolean
 }
 
+export function votes({ leader, role }: NodeStatus): boolean {
+  return leader !== undefined && (role === 'leader' || role === 'follower')
+}
+
 /** Returns when the member votes in a cluster that has a leader. If that takes long, it says what `doctor` knows of the member. */
 export async function waitForVote(
   context: Context,
@@ -26,13 +30,11 @@ export async function waitForVote(
   { hasEnded, id, log }: Started,
   nowMs = () => performance.now(),
 ): Promise<void> {
-  const votes = ({ leader, node, role }: NodeStatus) =>
-    node === id && leader !== undefined && (role === 'leader' || role === 'follower')
   const startMs = nowMs()
   const said = new Set<string>()
   for (let looks = 0; ; await delay(POLL_MS)) {
     const reports = await admin.statusOfAll({ deadlineMs: LOOK_MS })
-    if (reports.some((report) => report.ok && votes(report.status))) return
+    if (reports.some((report) => report.ok && report.status.node === id && votes(report.status))) return
     if (hasEnded()) throw new CliError('memberEnded', 'the member has ended', { log })
     const waitedMs = nowMs() - startMs
     if (waitedMs >= (looks + 1) * EXPLAIN_MS) {

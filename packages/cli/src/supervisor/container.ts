@@ -1,5 +1,14 @@
 import { spawn } from 'node:child_process'
-import { accessSync, constants, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import {
+  accessSync,
+  constants,
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { certificateFiles, memberFiles } from '@tranca/certificates'
@@ -7,12 +16,14 @@ import { type ContainerFiles, containerFiles } from '@tranca/tool/container'
 import type { Context } from '../context.ts'
 import { Exit, usage } from '../errors.ts'
 import { exitCodes } from '../exit-codes.ts'
-import { INSTALLED } from '../installed.ts'
+import { INSTALLED, SETUP_FILES } from '../installed.ts'
 import { nodeProcess } from '../node-process.ts'
-import { type Child, type Job, Supervisor } from './supervisor.ts'
+import { type Child, type Job, type Service, Supervisor } from './supervisor.ts'
 import { isOnVolume } from './volume.ts'
 
 const NODE_FILE = join(INSTALLED.config, 'node.yml')
+/** compose.yml mounts its folder. */
+const DECLARATION = '/setup/cluster.yml'
 
 /** The command of the container image. Its first process is tini, which passes signals on and collects orphans. */
 export async function supervise(context: Context): Promise<void> {
@@ -24,6 +35,7 @@ export async function supervise(context: Context): Promise<void> {
   const supervisor = new Supervisor({
     member: ['node', 'start', '--config', NODE_FILE, '--wait-for-room'],
     jobs: jobsOf(files),
+    services: setupServices(),
     isConfigured: () => existsSync(NODE_FILE),
     start: (args) => startTranca(args, env),
     pause: (ms, signal) => delay(ms, undefined, { signal }).catch(() => {}),
@@ -84,6 +96,32 @@ function jobsOf({ renewed }: ContainerFiles): Job[] {
       isWanted: () => existsSync(join(INSTALLED.config, 'alarm.yml')),
     },
   ]
+}
+
+/** A mounted declaration is applied at each start of the container, until that succeeds. */
+function setupServices(): Service[] {
+  const has = (name: string) => () => existsSync(join(INSTALLED.config, name))
+  let isApplied = false
+  return [
+    {
+      args: ['init', '--config', DECLARATION],
+      isWanted: () => !isApplied && mayExist(DECLARATION),
+      succeeded: () => {
+        isApplied = true
+      },
+    },
+    { args: ['init', '--task', 'join'], isWanted: has(SETUP_FILES.identity) },
+    { args: ['init', '--task', 'setup'], isWanted: has(SETUP_FILES.pending) },
+  ]
+}
+
+/** Also true in a folder that this user may not read, so that the command reports it. */
+function mayExist(file: string): boolean {
+  try {
+    return statSync(file, { throwIfNoEntry: false }) !== undefined
+  } catch {
+    return true
+  }
 }
 
 function startTranca(args: readonly string[], env: NodeJS.ProcessEnv): Child {

@@ -1,3 +1,4 @@
+import { once } from 'node:events'
 import { exitCodes } from '../exit-codes.ts'
 
 // What systemd and its timers do for the package. The times are those of the units.
@@ -28,6 +29,9 @@ export interface Job {
   succeeded?(): void
 }
 
+/** Runs without a time limit whenever it is wanted, also before there is a member. */
+export type Service = Omit<Job, 'firstMs'>
+
 export type SupervisorEvent =
   | { readonly kind: 'waiting' }
   | { readonly kind: 'memberEnded'; readonly ending: Ending; readonly pauseMs: number }
@@ -36,6 +40,7 @@ export type SupervisorEvent =
 export interface SupervisorOptions {
   readonly member: readonly string[]
   readonly jobs: readonly Job[]
+  readonly services: readonly Service[]
   isConfigured(): boolean
   /** Starts `tranca` with these arguments. */
   start(args: readonly string[]): Child
@@ -56,8 +61,17 @@ export class Supervisor {
 
   /** Resolves after `stop`, when all children have ended. Returns whether the member has stopped cleanly. */
   async run(): Promise<boolean> {
-    const { isConfigured, jobs, report } = this.#options
-    if (!isConfigured()) report({ kind: 'waiting' })
+    const { isConfigured, report, services } = this.#options
+    if (!isConfigured() && !services.some((service) => service.isWanted())) report({ kind: 'waiting' })
+    const [isClean] = await Promise.all([
+      this.#runMember(),
+      ...services.map((service) => this.#keep(service)),
+    ])
+    return isClean
+  }
+
+  async #runMember(): Promise<boolean> {
+    const { isConfigured, jobs } = this.#options
     while (!isConfigured()) if (!(await this.#pause(LOOK_MS))) return true
     const [isClean] = await Promise.all([this.#keepMember(), ...jobs.map((job) => this.#repeat(job))])
     return isClean
@@ -92,20 +106,33 @@ export class Supervisor {
     let isDue = await this.#pause(job.firstMs)
     while (isDue) {
       const [, isNextDue] = await Promise.all([
-        job.isWanted() && this.#runOnce(job),
+        job.isWanted() && this.#runOnce(job, JOB_MS),
         this.#pause(JOB_PAUSE_MS),
       ])
       isDue = isNextDue && !this.#stopped.signal.aborted
     }
   }
 
-  async #runOnce({ args, succeeded }: Job): Promise<void> {
+  /** The first failures are often a name that does not resolve yet, so the pause begins short. */
+  async #keep(service: Service): Promise<void> {
+    for (let pauseMs = RESTART_MS; await this.#pause(LOOK_MS); ) {
+      if (!service.isWanted()) continue
+      await this.#runOnce(service)
+      await this.#pause(pauseMs)
+      pauseMs = Math.min(2 * pauseMs, JOB_PAUSE_MS)
+    }
+  }
+
+  async #runOnce({ args, succeeded }: Service, limitMs?: number): Promise<void> {
     const { pause, report, start } = this.#options
     const child = start(args)
     const done = new AbortController()
     const cancel = () => done.abort()
     this.#stopped.signal.addEventListener('abort', cancel)
-    await Promise.race([child.ended, pause(JOB_MS, done.signal)])
+    await Promise.race([
+      child.ended,
+      limitMs === undefined ? once(done.signal, 'abort') : pause(limitMs, done.signal),
+    ])
     this.#stopped.signal.removeEventListener('abort', cancel)
     cancel()
     // Jobs replace their files in one step, so they can end at any moment.

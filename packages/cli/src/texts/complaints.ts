@@ -52,8 +52,6 @@ const en = {
   addNoHost: '--add: expected the host name or IP address of the new machine',
   addOneHost: '--add: expected one machine; run the command once for each',
   idTaken: '--id: {id} belongs to a member; expected a number that none has had',
-  addedAlready:
-    '--add: {host} was prepared already: look into {folder}; expected another machine, or a new --id',
   noConnectionFile: '{file}: absent; expected the file that tranca init has written',
   noCertificate: '{cert}: no certificate in it (PEM)',
   notSiteFile: "--config: {file} was not written by 'tranca site join'",
@@ -202,8 +200,6 @@ const ptBr = {
   addNoHost: '--add: esperava-se o nome ou o endereço IP da nova máquina',
   addOneHost: '--add: esperava-se uma máquina só; execute o comando uma vez para cada uma',
   idTaken: '--id: {id} é de um membro; esperava-se um número que nenhum membro já teve',
-  addedAlready:
-    '--add: {host} já foi preparada: veja em {folder}; esperava-se outra máquina, ou um --id novo',
   noConnectionFile: '{file}: falta; esperava-se o arquivo que tranca init gravou',
   noCertificate: '{cert}: não há nenhum certificado nele (PEM)',
   notSiteFile: "--config: {file} não foi gravado por 'tranca site join'",

@@ -16,7 +16,7 @@ export const containerEn = {
   'container.notWritable':
     'User {owner} cannot write to the volume at {folder} ({code}). Mount it for writing, and run on the host: chown -R {owner} FOLDER',
   'container.waiting':
-    'This volume has no member yet. In this container, run tranca init for a new cluster, or tranca join. If it had a member, mount its old volume.',
+    'This volume has no member yet. Mount a folder with cluster.yml at /setup, or run tranca init or tranca join in this container. If it had a member, mount its old volume.',
   'container.memberEnded': 'The member has ended ({ending}). It starts again in {seconds} s.',
   'container.jobFailed': 'tranca {command} has failed ({ending}). It runs again within a minute.',
   'container.noMember': 'This machine has no member yet: {file} is absent. Run tranca init or tranca join.',
@@ -39,7 +39,7 @@ export const containerPtBr: Record<keyof typeof containerEn, string> = {
   'container.notWritable':
     'O usuário {owner} não pode gravar no volume em {folder} ({code}). Monte-o para gravação e execute no host: chown -R {owner} PASTA',
   'container.waiting':
-    'Este volume ainda não tem um membro. Neste contêiner, execute tranca init para um cluster novo, ou tranca join. Se ele já tinha um membro, monte o volume antigo.',
+    'Este volume ainda não tem um membro. Monte em /setup uma pasta com cluster.yml, ou execute tranca init ou tranca join neste contêiner. Se ele já tinha um membro, monte o volume antigo.',
   'container.memberEnded': 'O membro terminou ({ending}). Ele inicia de novo em {seconds} s.',
   'container.jobFailed': 'tranca {command} falhou ({ending}). Será executado de novo em até um minuto.',
   'container.noMember':

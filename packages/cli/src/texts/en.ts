@@ -4,6 +4,7 @@ import { certificatesEn } from './certificates.ts'
 import { containerEn } from './container.ts'
 import { databasesEn } from './databases.ts'
 import { declarationsEn } from './declarations.ts'
+import { declaredSetupEn } from './declared-setup.ts'
 import { hardlockEn } from './hardlock.ts'
 import { healthEn } from './health.ts'
 import { keyScheduleEn } from './key-schedule.ts'
@@ -20,6 +21,7 @@ export const en = {
   ...activationEn,
   ...certificatesEn,
   ...containerEn,
+  ...declaredSetupEn,
   ...revocationEn,
   ...hardlockEn,
   ...healthEn,

@@ -4,6 +4,7 @@ import { certificatesPtBr } from './certificates.ts'
 import { containerPtBr } from './container.ts'
 import { databasesPtBr } from './databases.ts'
 import { declarationsPtBr } from './declarations.ts'
+import { declaredSetupPtBr } from './declared-setup.ts'
 import type { TextKey } from './en.ts'
 import { hardlockPtBr } from './hardlock.ts'
 import { healthPtBr } from './health.ts'
@@ -21,6 +22,7 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   ...activationPtBr,
   ...certificatesPtBr,
   ...containerPtBr,
+  ...declaredSetupPtBr,
   ...revocationPtBr,
   ...hardlockPtBr,
   ...healthPtBr,

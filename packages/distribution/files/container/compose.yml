@@ -12,6 +12,8 @@ services:
     network_mode: host
     volumes:
       - data:/var/lib/tranca
+      # cluster.yml, and the files that it names. User 5555 must be able to read them.
+      - ./setup:/setup:ro
     read_only: true
     tmpfs: [/tmp]
     cap_drop: [ALL]

@@ -1,14 +1,17 @@
 import assert from 'node:assert/strict'
-import { X509Certificate } from 'node:crypto'
+import { randomBytes, X509Certificate } from 'node:crypto'
 import { readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { type Step, stepsOf } from '@tranca/drills/transcript'
+import { put } from '../../src/image.ts'
 import { runStep } from '../package/follow.ts'
 import { members, type Site } from '../production/site.ts'
 import { type Drill, mailFromNow } from './act.ts'
 import type { Engine } from './engine.ts'
 
 const VOLUME = '/var/lib/engine/volume'
-const WEEK_MS = 7 * 86_400_000
+const DAY_MS = 86_400_000
+const WEEK_MS = 7 * DAY_MS
 /** With this clock, a certificate for one day is due at once. */
 const EARLIER = "NODE_OPTIONS='--import=data:text/javascript,Date.now=(now=>()=>now()-72e6)(Date.now)'"
 
@@ -21,17 +24,35 @@ export function containerDrill(site: Site, engine: Engine, page: string): Drill 
   const leader = async () =>
     (JSON.parse(await site.tranca('status -o json')) as { leader: { name: string } }).leader.name
 
+  const logged = (name: string, words: string) =>
+    site.until(`${name} logs "${words}"`, async () => (await docker(name, 'logs tranca')).includes(words))
+
   async function install(): Promise<void> {
     await site.vendor.run('issue', '--order', 'order.json', '--out', 'erp.key.json')
-    const files = [...engine.files, site.vendor.path('vendor-public.pem'), site.vendor.path('erp.key.json')]
+    const { files } = engine
     await Promise.all([site.outside.install(), ...members.map((name) => machines.create(name, { files }))])
     for (const name of members) engine.install(machines, name)
     const mailed = mailFromNow(site)
-    // The name of n3 resolves only when it joins.
+    const [, example] = /```yaml\n(.*?)```/s.exec(readFileSync(join(page, '../install.md'), 'utf8'))!
+    const setup = {
+      'cluster.yml': example!.replace('YYYY-MM-DD', new Date(Date.now() + DAY_MS).toISOString().slice(0, 10)),
+      'cluster.secret': randomBytes(32).toString('hex'),
+      'ti.password': randomBytes(12).toString('hex'),
+      'vendor-public.pem': readFileSync(site.vendor.path('vendor-public.pem')),
+      'erp.key.json': readFileSync(site.vendor.path('erp.key.json')),
+    }
+    for (const name of members)
+      for (const [file, content] of Object.entries(setup))
+        put(machines.path(name, `/root/setup/${file}`), content, 0o600)
     containers.setNames({ n1: '10.0.0.1', n2: '10.0.0.2' })
-    await containers.follow('Start', ({ machine, command }) => {
-      if (machine === 'n3' && command.includes('join')) containers.setNames({ n3: '10.0.0.3' })
+    await containers.follow('Start', async ({ command }) => {
+      if (!command.includes('--wait')) return
+      // The name of n3 resolves only after its start. The cluster then forms before any command is typed.
+      await logged('n3', 'none of the members')
+      containers.setNames({ n3: '10.0.0.3' })
+      for (const name of ['n2', 'n3']) await logged(name, 'has joined cluster')
     })
+    for (const name of members) await machines.succeed(name, 'sed -i /^create-until/d setup/cluster.yml')
     await mailed(/test/i)
     assert.doesNotMatch(readFileSync(config('n3', 'node.yml'), 'utf8'), /insecure/)
     assert.match(await docker('n1', 'exec tranca cat /proc/1/status'), /^Uid:(\t5555){4}$/m)
@@ -103,19 +124,25 @@ export function containerDrill(site: Site, engine: Engine, page: string): Drill 
     await containers.killProcess('n3', 'node start')
     await mailed(/No member answers/)
     assert.equal((await machines.run('n3', 'docker health')).code, 3)
-    await site.until('the log names the end', async () =>
-      (await docker('n3', 'logs tranca')).includes('has ended (5)'),
-    )
+    await logged('n3', 'has ended (5)')
     await docker('n3', "exec tranca sed -i 's/^afterMinutes: 0 #/afterMinutes: /' /etc/tranca/alarm.yml")
     for (const name of ['n1', 'n2']) await docker(name, 'compose up -d')
     await containers.follow('Repair')
     await containers.untilHealthy()
   }
 
+  async function replace(): Promise<void> {
+    await docker('n1', 'compose down -v && docker compose up -d')
+    await containers.untilHealthy()
+  }
+
   async function restore(): Promise<void> {
-    for (const name of members) await docker(name, 'compose down -v && docker compose up -d')
+    for (const name of members) await docker(name, 'compose down -v && rm /var/lib/engine/log')
+    for (const name of members) await docker(name, 'compose up -d')
+    await logged('n1', 'tranca restore')
     assert.match((await machines.run('n1', 'docker health')).text, /no member yet/)
     await containers.follow('Restore')
+    for (const name of ['n2', 'n3']) await logged(name, 'has joined cluster')
     assert.match(await site.tranca('user list'), /^ti /m)
   }
 
@@ -126,6 +153,7 @@ export function containerDrill(site: Site, engine: Engine, page: string): Drill 
       { name: 'kill processes and containers', run: kill },
       { name: 'no volume, a wrong owner, no supervisor', run: mistakes },
       { name: 'an alarm while all members are down, and a repair', run: alarm },
+      { name: 'the first member on a new volume', run: replace },
       { name: 'restore on new volumes', run: restore },
     ],
     async report() {
@@ -143,7 +171,6 @@ class Containers {
   readonly #site: Site
   readonly #page: string
   readonly #addresses: Record<string, string> = {}
-  readonly #tokens = new Map<string, string>()
   #lastNumber = 0
 
   constructor(site: Site, page: string) {
@@ -162,19 +189,17 @@ class Containers {
     for (const name of members) writeFileSync(this.#site.machines.path(name, '/etc/hosts'), lines.join('\n'))
   }
 
-  async follow(heading: string, before?: (step: Step) => void): Promise<void> {
+  async follow(heading: string, before?: (step: Step) => Promise<void>): Promise<void> {
     const { machines } = this.#site
     for (const step of stepsOf(this.#page, heading)) {
-      before?.(step)
-      let command = step.command.replace('TOKEN', this.#tokens.get(step.machine) ?? '')
+      await before?.(step)
+      let { command } = step
       // The drill knows that a look may be repeated only by the plain command.
       if (command.endsWith('doctor')) command = 'tranca doctor'
       // Without a terminal, the command names the index instead of asking for it.
       if (command.includes('tranca restore'))
         command += ` ${/--index \d+/.exec((await machines.run(step.machine, command)).text)}`
-      const printed = await runStep(machines, { ...step, command })
-      for (const [, name, token] of printed.matchAll(/^(\w+), \S+:\s+tranca join (\S+)/gm))
-        this.#tokens.set(name!, token!)
+      await runStep(machines, { ...step, command })
     }
   }
 

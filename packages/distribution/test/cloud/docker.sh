@@ -60,6 +60,7 @@ case "$*" in
     for device in null urandom; do touch $root/dev/$device && mount --bind /dev/$device $root/dev/$device; done
     mkdir -m 1777 $root/dev/shm
     [ "$2" = none ] || mount --bind $volume "$root$mountpoint"
+    [ "$2" = none ] || mount --bind -o ro "/root/${setup[0]}" "$root${setup[1]}"
     [ $# = 2 ] || command=("${@:3}")
     exec "${kept[@]}" "${entrypoint[@]}" "${command[@]}"
     ;;

@@ -39,6 +39,7 @@ export async function engineFor(release: string): Promise<Engine> {
     command: config.Cmd,
     healthcheck: config.Healthcheck.Test.slice(1),
     mountpoint: service.volumes[0].split(':')[1],
+    setup: service.volumes[1].split(':'),
     descriptors: service.ulimits.nofile,
     grace: service.stop_grace_period,
   }

@@ -4,6 +4,7 @@ import { certificateFiles, memberFiles, writePair, writeWhole } from '@tranca/ce
 import type { Authority, Scope } from '@tranca/certificates/authority'
 import { isLoopback, parseAddress, wireLimits } from '@tranca/client'
 import type { Config } from '@tranca/node'
+import { isWildcard } from '@tranca/protocol'
 import { readText } from '@tranca/tool/saved-file'
 import { z } from 'zod'
 import { type CertifiedMember, checkNewClusterName, hostList } from '../../certified-members.ts'
@@ -15,12 +16,21 @@ import { INSTALLED, installedConnection } from '../../installed.ts'
 import { wholeNumber } from '../../numbers.ts'
 import { AUTHORITY_DAYS, authorityRoom, DAYS, openAuthority, permitOf } from '../authority-folder.ts'
 import { hasData, mustLast } from '../checks.ts'
-import { addressOf, memberAt, newConfiguration, type Place, PORTS, withMember } from '../configuration.ts'
+import {
+  addressOf,
+  memberAt,
+  newConfiguration,
+  ownMemberOf,
+  type Place,
+  PORTS,
+  withMember,
+} from '../configuration.ts'
 import { anyHostThere, isName } from '../host-names.ts'
 import { outsideOf } from '../network.ts'
 import type { InitOptions } from '../options.ts'
 import { certifiedHosts, clusterHosts, type Machine, mustNotBeReserved, planMember } from '../plan.ts'
 import { Progress } from '../progress.ts'
+import { mustBeAsGiven } from '../repeat.ts'
 import { connectionText, writeMember } from '../writer.ts'
 import { ownPlace, placesOf, virtualAddressOf } from './places.ts'
 
@@ -80,6 +90,12 @@ async function begin(context: Context, options: InitOptions, folders: Folders): 
   const progress = new Progress(context, folders.config, 'folders', z.null())
   const file = join(folders.config, 'node.yml')
   const isResumed = progress.isFor(identity)
+  if (progress.isFinished) {
+    const { name } = await mustBeAsGiven(context, folders.config, { ...options, tls: isSecure }, 'folders')
+    return out.data({ changed: false, cluster, folder: folders.config, others }, () =>
+      out.say('setup.unchanged', { name, cluster }),
+    )
+  }
   if (!isResumed) mustBeNew([file], 'INIT_EXISTS')
   if (!progress.isWritten) {
     const pair = isSecure
@@ -93,7 +109,7 @@ async function begin(context: Context, options: InitOptions, folders: Folders): 
       await write(context, folders, { authority, machine, target })
     }
   }
-  out.data({ cluster, folder: folders.config, others }, () => {
+  out.data({ changed: true, cluster, folder: folders.config, others }, () => {
     out.say('say.initDone', { cluster, folder: folders.config })
     sayData(context, folders.data)
     out.say(isWindows ? 'say.initHereWindows' : 'say.initHere', { name: self.name, file })
@@ -130,14 +146,20 @@ async function add(context: Context, options: InitOptions, folders: Folders): Pr
   const member = { id, name: `n${id}`, host }
   const { client, peer } = memberAt(member)
   const target = folderFor(folders, member.name)
+  mustFitCluster(context, options, { config, file })
   if (resumedId === undefined) {
+    const prepared = await preparedFor(folders, host)
+    const isItsId = prepared === target || founders.some((each) => each.id === id && each.host === host)
+    // A new id makes another member of the same machine.
+    if (before.includes(client) && (options.id === undefined || isItsId)) {
+      if (prepared !== undefined) await mustBeAsGiven(context, prepared, options, 'add')
+      return context.out.data({ changed: false, host, folder: prepared }, () =>
+        context.out.say('setup.addedAlready', { host, folder: join(folders.config, 'others') }),
+      )
+    }
     if (founders.some((each) => each.id === id)) throw complaint('idTaken', { id })
-    // The same command again would make one more member of the same machine.
-    if (options.id === undefined && before.includes(client))
-      throw complaint('addedAlready', { host, folder: join(folders.config, 'others') })
     mustBeNew([join(target, 'node.yml')])
   }
-  mustFitCluster(context, options, { config, file })
   const { balancer, cluster, tls, virtualAddress } = config
   // As on this machine, where somebody may have chosen another disk.
   const data =
@@ -162,12 +184,28 @@ async function add(context: Context, options: InitOptions, folders: Folders): Pr
   if (own !== undefined) rewriteFile(file, own)
   // So that this machine's commands find the cluster when its own member is down.
   writeWhole(connection, connectionText(addresses, tls && folders.config), 0o644)
-  context.out.data({ ...member, folder: target }, () => {
+  context.out.data({ changed: true, ...member, folder: target }, () => {
     sayData(context, data)
     sayCopy(context, folders, member)
     context.out.say('say.initAddMember', { id, name: member.name, peer, client })
   })
   progress.end()
+}
+
+/** The newest folder that was written for this machine, unless it was deleted. */
+async function preparedFor({ config }: Folders, host: string): Promise<string | undefined> {
+  const { loadConfig } = await import('@tranca/node')
+  const others = join(config, 'others')
+  const client = addressOf(host, PORTS.client)
+  return (existsSync(others) ? readdirSync(others) : [])
+    .sort((a, b) => a.localeCompare(b, 'en', { numeric: true }))
+    .map((name) => join(others, name))
+    .filter((folder) => existsSync(join(folder, 'node.yml')))
+    .findLast((folder) => {
+      const own = ownMemberOf(loadConfig(join(folder, 'node.yml'))).client
+      // An added member that listens at all addresses is the last one that its commands know.
+      return (isWildcard(own) ? knownAddresses(join(folder, 'connection.json'), []).at(-1) : own) === client
+    })
 }
 
 /** The cluster has decided these options. */

@@ -29,6 +29,7 @@ import { HTTP_PORT, listOf, type StartOptions } from '../options.ts'
 import { clusterHosts, planMachine } from '../plan.ts'
 import { Progress, removeDraftsOf } from '../progress.ts'
 import { recordRecoveryFile, writeRecoveryFile } from '../recovery-file.ts'
+import { mustBeAsGiven } from '../repeat.ts'
 import { connectedTo, startMember } from '../service.ts'
 import { writeClusterFiles } from '../writer.ts'
 import { alarmFilesOf, tryAlarms } from './alarms.ts'
@@ -69,19 +70,45 @@ export function interruptedOptions(context: Context, { dir }: StartOptions): Sta
  * options finish a run that was interrupted.
  */
 export async function startCluster(context: Context, options: StartOptions): Promise<void> {
-  const { io, out } = context
+  const { out } = context
+  const { cluster, folder, places } = checkedOptions(context, options)
+  if (new Progress(context, folder, 'start', notesSchema).isFinished) {
+    const { name } = await mustBeAsGiven(context, folder, options)
+    return out.data({ changed: false, cluster, folder, clients: [], invitations: [] }, () => {
+      out.say('setup.unchanged', { name, cluster })
+      if (places.length > 1) out.say('setup.tokenHint')
+    })
+  }
+  const { connected, isLicenseRefused, progress, result, self } = await createCluster(context, options, {
+    invites: places.length > 1,
+  })
+  // A machine may have joined with a token of the interrupted run.
+  const { members } = await connected.ask({ op: 'member.list' })
+  const others = members
+    .filter(({ id, starts }) => id !== self.id && starts === 0)
+    .map(({ name }) => ({ name }))
+  const invitations = others.length === 0 ? [] : await invite(context, folder, others)
+  out.data({ changed: true, ...result, invitations }, () => showInvitations(context, invitations))
+  if (places.length === 1) out.say('say.initAlone')
+  progress.end()
+  if (isLicenseRefused) throw new Exit(exitCodes.refused)
+}
+
+/** The checks that need neither a file nor this machine. */
+export function checkedOptions(context: Context, options: StartOptions) {
   if (options.cluster === undefined || options.members === undefined)
     throw usage(context.texts.get('say.initNeedsMembers'))
   mustBeComplete(context, options)
-  if (options.address === undefined) warnGiven(context, options, ['interface'], 'unusedWithout', '--address')
-  const cluster = checkNewClusterName(options.cluster)
-  const folder = resolve(options.dir ?? INSTALLED.config)
-  const places = placesOf(options.members, options)
-  const self = await ownPlace(context, options, places)
-  if (places.some(({ id, witness }) => id === self.id && witness))
-    throw complaint('witnessFirst', { name: self.name })
-  const progress = new Progress(context, folder, 'start', notesSchema)
-  progress.mustBeOpen()
+  return {
+    cluster: checkNewClusterName(options.cluster),
+    folder: resolve(options.dir ?? INSTALLED.config),
+    places: placesOf(options.members, options),
+  }
+}
+
+/** The member that these options make of this machine. Nothing is written. */
+export async function planOwnMember(context: Context, options: StartOptions, self: Place) {
+  const { cluster, folder, places } = checkedOptions(context, options)
   const { template, monitor } = templateOf(context, options, { cluster, self })
   const place = { folder, data: options.data ?? INSTALLED.data, id: self.id }
   const machine = await planMachine(context, {
@@ -90,18 +117,45 @@ export async function startCluster(context: Context, options: StartOptions): Pro
     template,
     members: places.map(memberAt),
   })
-  const vendorKey = vendorKeyOf(context, options)
-  const scope = { hosts: clusterHosts(machine), permit: permitOf(options) }
-  // A dongle may be missing after a restart.
-  const identity = [{ ...machine.config, hardlock: undefined }, vendorKey, scope]
-  progress.mustOwn(machine, identity)
-  if (!progress.isWritten) await checkMachine(context, machine, { invites: places.length > 1, isFirst: true })
-  const recoveryFile = resolve(options.recoveryFile ?? `${cluster}.recovery`)
+  return { machine, monitor, vendorKey: vendorKeyOf(context, options) }
+}
+
+/** Where the files that the administrator takes away are written. */
+export function outputsOf({ texts }: Context, options: StartOptions) {
+  const recoveryFile = resolve(options.recoveryFile ?? `${options.cluster}.recovery`)
   const clients = listOf(options.client).map((name) => ({
     name: checkName('--client', name),
     folder: join(dirname(recoveryFile), name),
   }))
-  if (clients.some(({ name }) => name === 'ca')) throw usage(context.texts.get('say.certNamedCa'))
+  if (clients.some(({ name }) => name === 'ca')) throw usage(texts.get('say.certNamedCa'))
+  return { clients, recoveryFile }
+}
+
+/**
+ * Makes this machine the first member. The caller ends `progress`.
+ *
+ * @param invites the port of the join endpoint must be free
+ */
+export async function createCluster(
+  context: Context,
+  options: StartOptions,
+  { invites }: { invites: boolean },
+) {
+  const { io, out } = context
+  const { cluster, folder, places } = checkedOptions(context, options)
+  if (options.address === undefined) warnGiven(context, options, ['interface'], 'unusedWithout', '--address')
+  const self = await ownPlace(context, options, places)
+  if (places.some(({ id, witness }) => id === self.id && witness))
+    throw complaint('witnessFirst', { name: self.name })
+  const progress = new Progress(context, folder, 'start', notesSchema)
+  progress.mustBeOpen()
+  const { machine, monitor, vendorKey } = await planOwnMember(context, options, self)
+  const scope = { hosts: clusterHosts(machine), permit: permitOf(options) }
+  // A dongle may be missing after a restart.
+  const identity = [{ ...machine.config, hardlock: undefined }, vendorKey, scope]
+  progress.mustOwn(machine, identity)
+  if (!progress.isWritten) await checkMachine(context, machine, { invites, isFirst: true })
+  const { clients, recoveryFile } = outputsOf(context, options)
   checkWritable('--recovery-file', recoveryFile)
   const before = progress.notes?.outputs ?? []
   const outputs = [recoveryFile, ...clients.map((client) => client.folder)].filter(
@@ -150,17 +204,8 @@ export async function startCluster(context: Context, options: StartOptions): Pro
   if (alarms === undefined) out.say('say.initNoAlarms')
   else await tryAlarms(connected, folder, machine.config)
   out.warn('say.keepRecovery', { file: recoveryFile })
-  // A machine may have joined with a token of the interrupted run.
-  const { members } = await connected.ask({ op: 'member.list' })
-  const others = members
-    .filter(({ id, starts }) => id !== self.id && starts === 0)
-    .map(({ name }) => ({ name }))
-  const invitations = others.length === 0 ? [] : await invite(context, folder, others)
-  const data = { cluster, folder, recoveryFile, monitor, password: user?.password, clients, invitations }
-  out.data(data, () => showInvitations(context, invitations))
-  if (places.length === 1) out.say('say.initAlone')
-  progress.end()
-  if (isLicenseRefused) throw new Exit(exitCodes.refused)
+  const result = { cluster, folder, recoveryFile, monitor, password: user?.password, clients }
+  return { connected, isLicenseRefused, progress, result, self }
 }
 
 function mustBeComplete({ texts }: Context, options: StartOptions): void {
@@ -211,7 +256,7 @@ function isPublicKey(text: string): boolean {
 }
 
 /** Without a file or a terminal the password is made here, and shown once. */
-async function userOf(context: Context, { passwordFile, user }: StartOptions) {
+export async function userOf(context: Context, { passwordFile, user }: StartOptions) {
   if (user === undefined) return undefined
   const name = checkName('--user', user)
   const isMade = passwordFile === undefined && context.io.askSecret === undefined
@@ -241,7 +286,7 @@ async function writeClient(
 }
 
 /** A key that the cluster refuses, such as one for a hardlock of a machine that has not joined, does not stop the rest. */
-async function installLicense(context: Context, file: string): Promise<boolean> {
+export async function installLicense(context: Context, file: string): Promise<boolean> {
   const { out, texts } = context
   try {
     const { serial, validity } = await context.ask({ op: 'key.install', file, force: false })

@@ -8,6 +8,9 @@ import { signerOf } from '../authority-folder.ts'
 import { readClusterSettings } from '../cluster-settings.ts'
 import { PORTS } from '../configuration.ts'
 import { digestOf } from '../progress.ts'
+import { admit } from '../setup/admission.ts'
+import { hasProvedKey, PSK_IDENTITY, type SetupRequest, setupRequestSchema } from '../setup/exchange.ts'
+import { SetupStore } from '../setup/store.ts'
 import { Invitations } from './invitations.ts'
 import { type JoinAnswer, type JoinRequest, joinLimits, readMessage, requestSchema } from './messages.ts'
 
@@ -16,13 +19,14 @@ const LOOK_MS = 500
 type Settings = Awaited<ReturnType<typeof readClusterSettings>>
 
 /**
- * Answers machines that join, until the last invitation of this member has ended or was deleted. It is a process of its
+ * Answers machines that join with a token, and those that have the secret of a declared set-up. It is a process of its
  * own, because it hands out the authority's key, which the node's user cannot read.
  */
 export class JoinEndpoint {
   readonly #context: Context
   readonly #folder: string
   readonly #invitations: Invitations
+  readonly #setup: SetupStore
   /** Unknown tokens by the address that showed them. */
   readonly #failures = new Map<string, number>()
   /** The end of the last invitation, when the failures were last forgotten. */
@@ -32,13 +36,18 @@ export class JoinEndpoint {
     this.#context = context
     this.#folder = folder
     this.#invitations = new Invitations(folder)
+    this.#setup = new SetupStore(folder)
   }
 
-  async serve(host: string): Promise<void> {
+  /** @param isWanted by default, until the last invitation of this member has ended or was deleted */
+  async serve(
+    host: string,
+    isWanted = () => this.#context.io.now() < this.#invitations.endsMs,
+  ): Promise<void> {
     const server = createServer({ pauseOnConnect: true }, (socket) => void this.#accept(socket))
     server.maxConnections = joinLimits.connectionsMax
     await once(server.listen(PORTS.join, host), 'listening')
-    while (this.#context.io.now() < this.#invitations.endsMs) await delay(LOOK_MS)
+    while (isWanted()) await delay(LOOK_MS)
     server.close()
   }
 
@@ -46,25 +55,54 @@ export class JoinEndpoint {
     const from = plain.remoteAddress ?? '?'
     const timer = setTimeout(() => plain.destroy(), joinLimits.connectionMs)
     plain.on('error', () => plain.destroy()).once('close', () => clearTimeout(timer))
+    let isProbe = () => false
     try {
       // Read for each connection: certificates and settings may have changed since the start.
-      const settings = await readClusterSettings(this.#context, this.#folder)
-      const { cert, key } = settings.config.tls!
-      const secureContext = createSecureContext({
-        cert: `${readFileSync(cert, 'utf8')}\n${signerOf(settings.secrets.authority).cert}`,
-        key: readFileSync(key),
-        minVersion: 'TLSv1.3',
+      const key = this.#setup.read('identity')?.key
+      const member = await this.#member().catch((error: unknown) => {
+        // A machine that can give no token still reports its state.
+        if (key === undefined) throw error
       })
-      const socket = new TLSSocket(plain, { isServer: true, secureContext })
+      const options = {
+        isServer: true,
+        secureContext: createSecureContext({ ...member?.pair, minVersion: 'TLSv1.3' }),
+        pskCallback: (_: unknown, identity: string) =>
+          key !== undefined && identity === PSK_IDENTITY ? Buffer.from(key, 'hex') : null,
+      }
+      const socket = new TLSSocket(plain, options)
+      isProbe = () => plain.bytesRead === 0
       socket.on('error', () => socket.destroy())
-      const request = requestSchema.safeParse(await readMessage(socket, joinLimits.requestSizeMax))
-      const answer = request.success ? this.#answer(request.data, from, settings) : this.#unknown(from)
-      this.#log(from, 'refused' in answer ? answer.refused : request.data!.action)
+      const message = await readMessage(socket, joinLimits.requestSizeMax)
+      const answer = hasProvedKey(socket)
+        ? await this.#handleSetup(setupRequestSchema.parse(message), from)
+        : this.#handleToken(message, from, member!.settings)
       socket.resume().end(`${JSON.stringify(answer)}\n`)
     } catch (error) {
-      this.#log(from, (error as Error).message)
+      // A probe only opens the port.
+      if (!isProbe()) this.#log(from, (error as Error).message)
       plain.destroy()
     }
+  }
+
+  async #member() {
+    const settings = await readClusterSettings(this.#context, this.#folder)
+    const { cert, key } = settings.config.tls!
+    const chain = `${readFileSync(cert, 'utf8')}\n${signerOf(settings.secrets.authority).cert}`
+    return { settings, pair: { cert: chain, key: readFileSync(key) } }
+  }
+
+  async #handleSetup(request: SetupRequest, from: string): Promise<object> {
+    if (request.action === 'report') return this.#setup.report(this.#context.io.now())
+    const answer = await admit(this.#context, this.#setup, request)
+    this.#log(from, 'refused' in answer ? answer.refused : request.action)
+    return answer
+  }
+
+  #handleToken(message: unknown, from: string, settings: Settings): JoinAnswer {
+    const request = requestSchema.safeParse(message)
+    const answer = request.success ? this.#answer(request.data, from, settings) : this.#unknown(from)
+    this.#log(from, 'refused' in answer ? answer.refused : request.data!.action)
+    return answer
   }
 
   /** Nothing here waits, so two machines cannot both redeem one token. */

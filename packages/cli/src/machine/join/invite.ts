@@ -4,6 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { fingerprintOf } from '@tranca/certificates'
 import { type Admin, parseAddress } from '@tranca/client'
 import { factsOf } from '@tranca/health'
+import type { Config } from '@tranca/node'
 import { isWildcard } from '@tranca/protocol'
 import { readText } from '@tranca/tool/saved-file'
 import { parseDocument } from 'yaml'
@@ -64,14 +65,14 @@ export async function invite(
     invitations.add(token.secret, { id, members, generation: generations.get(id), endsMs, isUsed: false })
     return { name, host: parseAddress(peer).host, token }
   })
-  const { peer } = config.listen
-  await openEndpoint(
-    folder,
-    given[0]!.token,
-    peer !== undefined && isWildcard(peer) ? listenerOf(peer).host : host,
-  )
+  await openEndpoint(folder, given[0]!.token, endpointHost(config, host))
   for (const { name } of given) await noteInHistory(context, folder, { kind: 'member.invited', name })
   return given.map(({ token, ...member }) => ({ ...member, token: formatToken(token), endsMs }))
+}
+
+/** Where the join endpoint of a member with this host listens. */
+export function endpointHost({ listen: { peer } }: Config, host: string): string {
+  return peer !== undefined && isWildcard(peer) ? listenerOf(peer).host : host
 }
 
 export function showInvitations({ out }: Context, invitations: readonly Invited[]): void {

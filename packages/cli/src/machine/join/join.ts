@@ -1,12 +1,13 @@
 import { randomBytes } from 'node:crypto'
 import { join, resolve } from 'node:path'
+import type { Config } from '@tranca/node'
 import { z } from 'zod'
 import type { Context } from '../../context.ts'
 import { formatMoment } from '../../durations.ts'
 import { CliError, usage } from '../../errors.ts'
 import { INSTALLED } from '../../installed.ts'
 import { checkMachine } from '../checks.ts'
-import { type Declared, declaredOf } from '../configuration.ts'
+import { type Declared, declaredOf, ownMemberOf } from '../configuration.ts'
 import { tellDevices } from '../hardlocks.ts'
 import type { MachineOptions } from '../options.ts'
 import { planMachine } from '../plan.ts'
@@ -15,6 +16,7 @@ import { startMember } from '../service.ts'
 import { askEndpoint } from './client.ts'
 import { declareOwn } from './declare-own.ts'
 import { memberSchema } from './messages.ts'
+import { repeatedJoin } from './repeat.ts'
 import { type JoinToken, parseToken } from './token.ts'
 
 const CLAIM_BYTES = 16
@@ -36,8 +38,26 @@ const notesSchema = z.object({
 
 type Notes = z.infer<typeof notesSchema>
 
-/** Makes this machine the member that the token is for, or finishes a join that was interrupted. */
+/** `tranca join`. On a member, the same line changes nothing. */
 export async function joinCluster(context: Context, options: JoinOptions, given?: string): Promise<void> {
+  const { out } = context
+  const folder = resolve(options.dir ?? INSTALLED.config)
+  const isRepeated = given !== undefined && new Progress(context, folder, 'join', notesSchema).isFinished
+  const config = isRepeated
+    ? await repeatedJoin(context, folder, tokenOf(context, given), options)
+    : await becomeMember(context, options, given)
+  const { client, id, name, peer } = ownMemberOf(config)
+  const { cluster, hardlock } = config
+  out.data(
+    { changed: !isRepeated, cluster, id, name, peer, client, folder, hardlocks: hardlock.devices },
+    () => {
+      if (isRepeated) out.say('setup.unchanged', { name, cluster })
+    },
+  )
+}
+
+/** Makes this machine the member that the token is for, or finishes a join that was interrupted. */
+export async function becomeMember(context: Context, options: JoinOptions, given?: string): Promise<Config> {
   const { io, out, texts } = context
   const folder = resolve(options.dir ?? INSTALLED.config)
   const progress = new Progress(context, folder, 'join', notesSchema)
@@ -46,10 +66,7 @@ export async function joinCluster(context: Context, options: JoinOptions, given?
   const declared = { ...notes?.declared, ...declaredOf(options) }
   const own = digestOf([options.data, options.interface, options.tpm])
   if (given !== undefined || !isWritten) {
-    const text = given ?? (await io.askSecret?.(texts.get('say.ask.token')))
-    // Terminals and mail programs break long lines.
-    const token = parseToken(text?.replace(/\s/g, '') ?? '')
-    if (token === undefined) throw usage(texts.get('say.tokenDamaged'))
+    const token = tokenOf(context, given ?? (await io.askSecret?.(texts.get('say.ask.token'))))
     const line = { token: digestOf(token.secret), options: own }
     if (!isWritten) await install(context, { ...options, declared, folder, line, progress, token })
     else if (line.token !== notes?.line.token) throw progress.otherLine()
@@ -60,14 +77,19 @@ export async function joinCluster(context: Context, options: JoinOptions, given?
   await startMember(context, folder)
   const { loadConfig } = await import('@tranca/node')
   const config = loadConfig(join(folder, 'node.yml'))
-  const { client, id, name, peer } = config.members.find((member) => member.id === config.id)!
-  const { cluster, hardlock } = config
+  const { name } = ownMemberOf(config)
   await declareOwn(context, folder, config, declared)
-  out.data({ cluster, id, name, peer, client, folder, hardlocks: hardlock.devices }, () => {
-    out.say('say.joinedCluster', { name, cluster })
-    tellDevices(context, name, config)
-  })
+  out.say('say.joinedCluster', { name, cluster: config.cluster })
+  if (out.form !== 'json') tellDevices(context, name, config)
   progress.end()
+  return config
+}
+
+function tokenOf({ texts }: Context, text = ''): JoinToken {
+  // Terminals and mail programs break long lines.
+  const token = parseToken(text.replace(/\s/g, ''))
+  if (token === undefined) throw usage(texts.get('say.tokenDamaged'))
+  return token
 }
 
 interface Installation extends MachineOptions {

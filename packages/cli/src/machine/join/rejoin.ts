@@ -45,7 +45,7 @@ export async function rejoin(
   }
   await startMember(context, folder)
   await declareOwn(context, folder, config, declared)
-  out.data({ cluster, id, name, peer, client, folder, hardlocks: hardlock.devices }, () =>
+  out.data({ changed: true, cluster, id, name, peer, client, folder, hardlocks: hardlock.devices }, () =>
     out.say('say.joinedCluster', { name, cluster }),
   )
   return true

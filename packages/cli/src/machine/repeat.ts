@@ -1,0 +1,87 @@
+import { join } from 'node:path'
+import { type Admin, TrancaError } from '@tranca/client'
+import type { Context } from '../context.ts'
+import { CliError, usage } from '../errors.ts'
+import { flagOf } from '../given-options.ts'
+import { readKeptAuthority } from './authority-folder.ts'
+import { hasData, mustBeBare } from './checks.ts'
+import { type ClusterFacts, comparisons } from './comparisons.ts'
+import { ownMemberOf } from './configuration.ts'
+import type { StartOptions } from './options.ts'
+import { connectedTo } from './service.ts'
+
+/**
+ * A command that makes a member, on a machine that is one. It compares the options with what is in force, so it needs no
+ * record of the first run. What is in force and was not given stays, with a warning: it may have been added since.
+ *
+ * @param form `folders` and `add` start nothing, `join` and `add` name few options, and `declared` installs a first license
+ * @throws CliError `setupDiffers` with each difference, and the step that changes it
+ */
+export async function mustBeAsGiven(
+  context: Context,
+  folder: string,
+  options: StartOptions,
+  form: 'start' | 'declared' | 'join' | 'folders' | 'add' = 'start',
+): Promise<{ name: string; cluster: ClusterFacts | undefined }> {
+  const { out, texts } = context
+  const { loadConfig } = await import('@tranca/node')
+  const config = loadConfig(join(folder, 'node.yml'))
+  const { name } = ownMemberOf(config)
+  const isStarted = form !== 'folders' && form !== 'add'
+  if (isStarted && readKeptAuthority(folder) === undefined) throw usage(texts.get('setup.notKept', { name }))
+  if (isStarted && !hasData(config.data)) mustBeBare(context, folder)
+  const cluster = isStarted ? await clusterFacts(connectedTo(context, folder, config)) : undefined
+  if (
+    cluster?.members.every(
+      ({ generation = 0, id }) => id !== config.id || generation > (config.generation ?? 0),
+    )
+  )
+    throw usage(texts.get('setup.retired', { name }))
+  const differences = new Map<string, string>()
+  for (const { actual, isSecret, option, step, wanted } of await comparisons({
+    cluster,
+    config,
+    folder,
+    options,
+  })) {
+    if (form === 'declared' && option === 'license' && cluster?.serial === 0) continue
+    const shown = (items: readonly string[]) =>
+      items.length === 0 ? '-' : isSecret ? '***' : items.join(',')
+    const values = { flag: flagOf(option), step: texts.get(`setup.step.${step}`, { folder }) }
+    const more = actual.filter((item) => !wanted.includes(item))
+    if (wanted.some((item) => !actual.includes(item)))
+      differences.set(
+        values.flag,
+        texts.get('setup.difference', { ...values, wanted: shown(wanted), actual: shown(actual) }),
+      )
+    else if (more.length > 0 && form !== 'join' && form !== 'add')
+      out.warn('setup.notGiven', { ...values, more: shown(more) })
+  }
+  if (differences.size === 0) return { name, cluster }
+  const detail = { name, options: [...differences.keys()], lines: [...differences.values()].join('\n') }
+  throw new CliError('setupDiffers', 'the member has other options', detail)
+}
+
+/** Undefined, with a warning, if the cluster does not answer. */
+async function clusterFacts(connected: Context): Promise<ClusterFacts | undefined> {
+  try {
+    return await connected.withAdmin(async (admin) => ({
+      members: (await admin.request({ op: 'member.list' })).members,
+      users: (await admin.request({ op: 'user.list' })).users.map(({ name }) => name),
+      serial: (await admin.request({ op: 'key.show' })).serial,
+      clients: await clientNames(admin),
+    }))
+  } catch (error) {
+    if (!(error instanceof TrancaError || error instanceof CliError)) throw error
+    connected.out.warn('setup.notCompared', { reason: error.code })
+    return undefined
+  }
+}
+
+async function clientNames(admin: Admin, after?: string): Promise<string[]> {
+  const { clients, next } = await admin.request({
+    op: 'credential.list',
+    ...(after !== undefined && { after }),
+  })
+  return [...clients.map(({ name }) => name), ...(next === undefined ? [] : await clientNames(admin, next))]
+}
