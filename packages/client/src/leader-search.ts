@@ -267,8 +267,9 @@ export class LeaderSearch implements LinkOwner {
     }
   }
 
+  /** A second connection to the leader falls silent with the first, and cannot name the next leader. */
   #isStoodBy(): boolean {
-    return this.#options.standby && this.#book.ready().length > 0
+    return this.#options.standby && this.#book.ready().some(({ link }) => link.node !== this.#leader?.node)
   }
 
   #onMembers(link: Link, addresses: readonly string[]): void {

@@ -292,6 +292,30 @@ await t.test('an address that moves is found within one step, whenever it arrive
   }
 })
 
+await t.test('a second connection to a slow leader does not delay the search for its address', async (t) => {
+  for (const pauses of [1, 2, 3, 4]) {
+    const kit = fakeCluster()
+    const leader = kit.cluster.leader!
+    kit.network.listen('virtual:5555', leader)
+    for (const address of kit.cluster.addresses) kit.network.blackholes.add(address)
+    const session = await open(kit, { addresses: 'virtual:5555' })
+    for (let pause = 0; pause < pauses; pause++) {
+      leader.isFrozen = true
+      const answered = answerMs(kit, session)
+      await kit.world.pass(defaultLimits.probeMs + defaultLimits.silenceMs * 2 ** pause + 10)
+      leader.thaw()
+      await answered
+      await kit.world.pass(200)
+    }
+    t.equal(leader.connections.size, 2)
+    kit.cluster.freeze(150)
+    kit.world.setTimer(() => kit.network.listen('virtual:5555', kit.cluster.leader!), 700)
+    const tookMs = await answerMs(kit, session)
+    t.ok(tookMs < defaultLimits.scoutMs + 1_000, `answered after ${tookMs} ms and ${pauses} pauses`)
+    await kit.world.until(session.close())
+  }
+})
+
 await t.test(
   'an idle session lets the others resume first, unless it gets a request or has little time',
   async (t) => {
