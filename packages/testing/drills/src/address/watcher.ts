@@ -39,7 +39,12 @@ export class Watcher {
   readonly #owners: { readonly atMs: number; readonly hardware: string }[] = []
   readonly whenReady: Promise<void>
 
-  constructor(lab: Lab, ports: { readonly client: string; readonly admin: string }) {
+  /** @param preload options of Node for the TypeScript client */
+  constructor(
+    lab: Lab,
+    ports: { readonly client: string; readonly admin: string },
+    preload: readonly string[] = [],
+  ) {
     const own = lab.ownOf('app')
     this.#run(lab, ['python3', OBSERVER, 'eth0', own, lab.address], ([atMs, hardware]) => {
       this.#owners.push({ atMs: Number(atMs), hardware: hardware! })
@@ -55,7 +60,7 @@ export class Watcher {
       this.#moments.python.push(Number(atMs))
     })
     this.whenReady = new Promise((resolve) => {
-      const client = [process.execPath, CLIENT, lab.atMoving(ports.client), ports.admin]
+      const client = [process.execPath, ...preload, CLIENT, lab.atMoving(ports.client), ports.admin]
       this.#run(lab, client, ([kind, atMs]) => {
         if (kind === 'ready') resolve()
         else this.#moments[kind as Client].push(Number(atMs))
@@ -88,6 +93,15 @@ export class Watcher {
       silentMs: { fresh: gapOf(fresh), standing: gapOf(standing), python: gapOf(python) },
       twoOwnersMs,
     }
+  }
+
+  /** The longest time without an answer for the TypeScript session. */
+  longestSilence(sinceMs: number): { readonly fromMs: number; readonly toMs: number } {
+    const edges = [sinceMs, ...this.#moments.standing.filter((atMs) => atMs > sinceMs), monotonicMs()]
+    return edges
+      .slice(1)
+      .map((toMs, at) => ({ fromMs: edges[at]!, toMs }))
+      .reduce((longest, one) => (one.toMs - one.fromMs > longest.toMs - longest.fromMs ? one : longest))
   }
 
   async close(): Promise<void> {

@@ -2,21 +2,26 @@ import { spawn } from 'node:child_process'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { Random } from '@tranca/tool'
-import { binOf, buildRelease, releases } from '../earlier-build.ts'
+import { buildRelease, releases } from '../earlier-build.ts'
 import { limits } from '../limits.ts'
 import { defineDrill } from '../runner.ts'
 import { end, type Price, Side } from './side.ts'
 
 const BETWEEN_MS = [500, 1_500] as const
 const LEADER_SHARE = 0.6
+/** The last release comes first. */
+const BASELINES = releases.rolling
+  .slice(0, releases.rolling.indexOf(releases.last) + 1)
+  .slice(-2)
+  .reverse()
 const REPORT_MS = 60_000
 /** It keeps one core busy, and ends with the drill, however that ends. */
 const BUSY = 'while kill -0 $PPID; do :; done'
 
 export const calm = defineDrill({
   name: 'calm',
-  summary: 'false alarms on a busy machine, beside the last release',
-  about: `Runs this build and release ${releases.last} side by side, each with three members and a virtual address, on a
+  summary: 'false alarms and silences on a busy machine',
+  about: `Runs this build and the releases ${BASELINES.join(' and ')} side by side, each with three members and a virtual address, on a
     busy machine and a network that loses packets. About once a second, a member of each pauses: mostly the leader, and
     half of the time with its helper. Nothing fails, so each election and each drop of the address is a false alarm.`,
   needs: ['network', 'release'],
@@ -29,10 +34,12 @@ export const calm = defineDrill({
   },
   async run({ minutes, load, pause: pauseMs, loss }, context) {
     const { directory, seed, signal, say, defer } = context
-    const earlier = binOf(await buildRelease(releases.last))
-    const sides = [new Side(context), new Side(context)] as const
-    await sides[0].open({ directory: join(directory, 'this'), suffix: '-a', bin: undefined })
-    await sides[1].open({ directory: join(directory, releases.last), suffix: '-b', bin: earlier })
+    const names = ['this', ...BASELINES]
+    const checkouts: (string | undefined)[] = [undefined]
+    for (const commit of BASELINES) checkouts.push(await buildRelease(commit))
+    const sides = names.map(() => new Side(context))
+    for (const [at, side] of sides.entries())
+      await side.open({ directory: join(directory, names[at]!), suffix: `-${at}`, checkout: checkouts[at] })
     say(`  ${minutes} min at load ${load}, pauses of ${pauseMs} ms, ${loss} % loss`)
     await Promise.all(sides.map((side) => side.begin(loss)))
     // Each in a session of its own, or the scheduler would give all of them the share of one.
@@ -46,14 +53,16 @@ export const calm = defineDrill({
     for (let minute = 1; ; minute++) {
       for (; performance.now() < startMs + minute * REPORT_MS; pauses++)
         await pause(sides, random, pauseMs, signal)
-      const [now, before] = await Promise.all([sides[0].price(), sides[1].price()])
+      const prices = await Promise.all(sides.map((side) => side.price()))
       say(`  after ${minute} min, ${pauses} pauses`)
-      say(`    this build  ${textOf(now)}`)
-      say(`    ${releases.last}    ${textOf(before)}`)
+      for (const [at, price] of prices.entries()) say(`    ${names[at]!.padEnd(9)} ${textOf(price)}`)
       if (minute < minutes) continue
+      const [now, before] = [prices[0]!, prices[1]!]
+      const isSlower = prices.some(({ silentMs }) => now.silentMs > silentMs)
       const isWorse = now.elections > before.elections || now.addressDrops > before.addressDrops
       return [
         { promise: 'no more elections or drops than the release', violations: isWorse ? [textOf(now)] : [] },
+        { promise: 'no longer silence than either release', violations: isSlower ? [textOf(now)] : [] },
         { promise: 'never two owners', violations: now.twoOwnersMs > 0 ? [textOf(now)] : [] },
       ]
     }
@@ -74,7 +83,7 @@ async function pause(sides: readonly Side[], random: Random, ms: number, signal:
   await delay(random.integer(...BETWEEN_MS), undefined, { signal })
 }
 
-function textOf({ elections, addressDrops, twoOwnersMs, silentMs }: Price): string {
+function textOf({ elections, addressDrops, twoOwnersMs, silentMs, leaderlessMs }: Price): string {
   const owners = twoOwnersMs > 0 ? `; TWO OWNERS for ${Math.round(twoOwnersMs)} ms` : ''
-  return `elections ${elections}, address drops ${addressDrops}, longest silence ${Math.round(silentMs)} ms${owners}`
+  return `elections ${elections}, drops ${addressDrops}, silence ${Math.round(silentMs)} ms (${Math.round(leaderlessMs)} without a leader)${owners}`
 }

@@ -4,6 +4,7 @@ import { createInterface } from 'node:readline'
 import { Lab } from '../address/lab.ts'
 import { openMembers } from '../address/members.ts'
 import { monotonicMs, Watcher } from '../address/watcher.ts'
+import { binOf, clientOf, preloadOf } from '../earlier-build.ts'
 import { DrillError } from '../errors.ts'
 import { limits } from '../limits.ts'
 import { command } from '../network/command.ts'
@@ -18,6 +19,8 @@ export interface Price {
   readonly twoOwnersMs: number
   /** The longest time in which the session of the TypeScript client had no answer. */
   readonly silentMs: number
+  /** The part of that time in which new connections found no leader either. The rest is lost in the client. */
+  readonly leaderlessMs: number
 }
 
 /** Three members of one build with a virtual address, on hosts of their own, and clients that know only this address. */
@@ -28,17 +31,19 @@ export class Side {
   #rig!: Rig
   #watcher!: Watcher
   #firstTerm = 0
+  #beganMs = 0
   #lookedMs = 0
-  #seen = { addressDrops: 0, twoOwnersMs: 0, silentMs: 0 }
+  #seen = { addressDrops: 0, twoOwnersMs: 0 }
 
   constructor({ signal, defer }: DrillContext) {
     this.#defer = defer
     this.#signal = signal
   }
 
-  /** @param bin the command line of another build; undefined: of this one */
-  async open(options: { directory: string; suffix: string; bin: string | undefined }): Promise<void> {
-    const { directory, suffix, bin } = options
+  /** @param checkout another build, for members and TypeScript client; undefined: this one */
+  async open(options: { directory: string; suffix: string; checkout: string | undefined }): Promise<void> {
+    const { directory, suffix, checkout } = options
+    const bin = checkout && binOf(checkout)
     const signal = this.#signal
     const lab = await Lab.make(4, command, process.pid, suffix)
     this.#lab = lab
@@ -52,7 +57,7 @@ export class Side {
       }
       this.#countDrops(name)
     }
-    const watcher = new Watcher(lab, ports)
+    const watcher = new Watcher(lab, ports, checkout ? preloadOf(clientOf(checkout)) : [])
     this.#watcher = watcher
     this.#defer(() => watcher.close())
     await within(watcher.whenReady, 'a session at the virtual address', signal)
@@ -61,7 +66,8 @@ export class Side {
   /** From now on, packets get lost and everything counts. */
   async begin(lossPercent: number): Promise<void> {
     this.#firstTerm = await this.#term()
-    this.#lookedMs = monotonicMs()
+    this.#beganMs = monotonicMs()
+    this.#lookedMs = this.#beganMs
     this.#seen.addressDrops = 0
     await this.#lab.lose(lossPercent)
   }
@@ -78,11 +84,17 @@ export class Side {
 
   async price(): Promise<Price> {
     const nowMs = monotonicMs()
-    const { silentMs, twoOwnersMs } = this.#watcher.between(this.#lookedMs, nowMs)
+    const { twoOwnersMs } = this.#watcher.between(this.#lookedMs, nowMs)
     this.#lookedMs = nowMs
     this.#seen.twoOwnersMs += twoOwnersMs
-    this.#seen.silentMs = Math.max(this.#seen.silentMs, silentMs.standing)
-    return { elections: (await this.#term()) - this.#firstTerm, ...this.#seen }
+    const { fromMs, toMs } = this.#watcher.longestSilence(this.#beganMs)
+    const leaderlessMs = this.#watcher.between(fromMs, toMs).silentMs.fresh
+    return {
+      elections: (await this.#term()) - this.#firstTerm,
+      ...this.#seen,
+      silentMs: toMs - fromMs,
+      leaderlessMs,
+    }
   }
 
   async #term(): Promise<number> {
