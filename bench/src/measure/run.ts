@@ -13,6 +13,7 @@ import { type NodeUsage, NodeWatch } from './nodes.ts'
 import type { BenchResult, ExperimentResults, FailedRow, Ratio, RatioRound, RowResult } from './result.ts'
 import { allRows, httpRows, isWanted, RATIO_CLIENTS, type Row } from './rows.ts'
 import { stageTimes } from './stages.ts'
+import { warmUp } from './warm-up.ts'
 
 export interface RunOptions {
   readonly arguments: BenchArguments
@@ -27,9 +28,6 @@ export interface RunOptions {
 }
 
 const RATIO_ROUNDS = 3
-const WARM_CLIENTS_MAX = 256
-/** Of each work, unless it has to be quick: processor time for an operation falls for tens of thousands of them. */
-const WARM_UP_MS = 5_000
 const RATIO: Pick<Ratio, 'id' | 'title' | 'clients'> = {
   id: 'ratio/license-lock',
   title: 'license checkout : lock acquire',
@@ -154,7 +152,6 @@ class Bench {
     try {
       const version = await watch.version()
       if (version === '') throw new UnreachableError(target.addresses)
-      await this.#warmUp(target, rows)
       for (const row of rows) {
         signal.throwIfAborted()
         if (row.isLicensed && target.unlicensed !== undefined) {
@@ -236,23 +233,6 @@ class Bench {
     }
   }
 
-  /** Does each work once before the first row, so that the rows do not include the work of the compiler. */
-  async #warmUp(target: Target, rows: readonly Row[]): Promise<void> {
-    const seen = new Set<string>()
-    for (const row of rows.toReversed()) {
-      const { work, clients } = row.job
-      if (seen.has(work) || clients > WARM_CLIENTS_MAX) continue
-      if (row.isLicensed && target.unlicensed !== undefined) continue
-      seen.add(work)
-      this.#options.signal.throwIfAborted()
-      await this.#guarded({ ...row, id: `${row.id} (warm-up)` }, async () => {
-        const load = await this.#open(target, row.job)
-        await this.#run(load, () => undefined, this.#options.arguments.quick ? undefined : WARM_UP_MS)
-        await load.close()
-      })
-    }
-  }
-
   async #measure(target: Target, watch: NodeWatch, { id, title, job }: Row): Promise<RowResult> {
     const load = await this.#open(target, job)
     const stagesBefore = await watch.stages()
@@ -303,19 +283,22 @@ class Bench {
     }
   }
 
-  #open(target: Target, job: Job): Promise<Load> {
-    return Load.open(job, {
+  async #open(target: Target, job: Job): Promise<Load> {
+    const { seconds, quick } = this.#options.arguments
+    const load = await Load.open(job, {
       addresses: target.addresses,
       tls: target.tls,
       http: target.http,
       namespace: NAMESPACE,
       pool: this.#pool,
     })
+    if (!quick) await warmUp(seconds, (recordMs) => load.run({ warmMs: 0, recordMs, look: () => undefined }))
+    return load
   }
 
-  async #run(load: Load, look: () => void, warmUpMs?: number): Promise<Measured> {
+  async #run(load: Load, look: () => void): Promise<Measured> {
     const { seconds, warmSeconds } = this.#options.arguments
-    return load.run({ warmMs: warmUpMs ?? warmSeconds * 1_000, recordMs: seconds * 1_000, look })
+    return load.run({ warmMs: warmSeconds * 1_000, recordMs: seconds * 1_000, look })
   }
 }
 

@@ -15,6 +15,7 @@ import { makePeerTls, type TlsFiles, tlsToEnv } from '@tranca/drills/tls'
 import { cpuSecondsOf } from '@tranca/tool'
 import { NAMESPACE, type Target } from '../measure/cluster.ts'
 import { Load, LoadPool } from '../measure/load.ts'
+import { warmUp } from '../measure/warm-up.ts'
 import { peers } from './peers.ts'
 import { documentWorkMs } from './postgres/documents.ts'
 import { languages, type Program } from './postgres/languages.ts'
@@ -22,19 +23,6 @@ import type { PeerResult, PeerRowResult, SideRound } from './result.ts'
 import type { PeerRow } from './rows.ts'
 
 const ROUNDS = 3
-/**
- * The first round is not counted, and in the first row of a work it is longer by these factors. Node and the JVM become faster during
- * tens of thousands of operations, and real servers run for weeks.
- */
-const WARM_UP_ROUNDS = {
-  tranca: 16,
-  zookeeper: 16,
-  postgres: 4,
-  nextval: 4,
-  bare: 4,
-  etcd: 2,
-  redis: 1,
-} as const
 
 export interface CompareOptions {
   /** Tranca. */
@@ -73,12 +61,9 @@ export async function comparePeers(options: CompareOptions): Promise<PeerResult[
         onFailure(`peer/${name}`, name, reasonOf(error))
       }
     }
-    const warm = new Set<string>()
     for (const row of options.rows) {
       if (!rivals.some(({ peer }) => peer.works[row.work] !== undefined)) continue
-      const kind = row.language ?? `${row.work} ${row.shape}`
-      await compareRow(options, { rivals, pool, directory, isWarm: warm.has(kind) }, row)
-      warm.add(kind)
+      await compareRow(options, { rivals, pool, directory }, row)
     }
     return rivals
       .filter(({ peer, results }) => peer.name in peers || results.length > 0)
@@ -140,12 +125,10 @@ async function compareRow(
     rivals,
     pool,
     directory,
-    isWarm,
   }: {
     readonly rivals: readonly Rival[]
     readonly pool: LoadPool
     readonly directory: string
-    readonly isWarm: boolean
   },
   row: PeerRow,
 ): Promise<void> {
@@ -173,14 +156,12 @@ async function compareRow(
       )
     }
     const { seconds, warmSeconds } = options
-    // The first round does not count, because the compilers of several languages work in it.
     for (let round = 0; round <= ROUNDS; round++) {
       for (const side of sides) {
         turn = side.rival?.peer.name ?? 'tranca'
-        const recordMs = (round === 0 && !isWarm ? WARM_UP_ROUNDS[turn] : 1) * seconds * 1_000
         signal.throwIfAborted()
-        const done = await side.run(warmSeconds * 1_000, recordMs)
-        if (round > 0) side.rounds.push(done)
+        if (round === 0) await warmUp(seconds, (ms) => side.run(0, ms))
+        else side.rounds.push(await side.run(warmSeconds * 1_000, seconds * 1_000))
       }
     }
     for (const { rival, rounds } of sides.slice(1)) {

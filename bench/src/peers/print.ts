@@ -62,8 +62,14 @@ function byProcess(name: string, { id, ours, theirs }: PeerRowResult): string[] 
   const us = (side: readonly SideRound[], part: Extract<keyof SideRound, `${string}CpuSeconds`>): string =>
     whole(median(side.map((round) => ((round[part] ?? Number.NaN) / round.latency.count) * 1e6)))
   const tranca = `clients ${us(ours, 'loadCpuSeconds')}, members ${us(ours, 'serverCpuSeconds')}, database ${us(ours, 'databaseCpuSeconds')}`
+  const cost = (round: SideRound, databaseSeconds = Number.NaN): number =>
+    (round.loadCpuSeconds + databaseSeconds) / round.latency.count
+  const ratios = theirs.map(
+    (round, at) => cost(ours[at]!, ours[at]!.databaseCpuSeconds) / cost(round, round.serverCpuSeconds),
+  )
   return [
     `${id}, us each: ${tranca}; ${name}: clients ${us(theirs, 'loadCpuSeconds')}, database ${us(theirs, 'serverCpuSeconds')}.`,
+    `${id}: clients and database together pay ${median(ratios).toFixed(2)} times as much as with ${name}.`,
   ]
 }
 
