@@ -77,7 +77,7 @@ await t.test('the bare command finds the namespace, and prints the query and the
 
 await t.test('one command takes the invoices of several branches', async (t) => {
   const invoice = ([series, number]: string) =>
-    `<NFe><infNFe><ide><mod>55</mod><serie>${series}</serie><nNF>${number}</nNF><tpAmb>1</tpAmb></ide><emit><CNPJ>11222333000181</CNPJ></emit></infNFe></NFe>`
+    `<NFe><infNFe><ide><mod>55</mod><serie>${series}</serie><nNF>${number}</nNF><dhEmi>2026-03-0${number}T10:20:30-03:00</dhEmi><tpAmb>1</tpAmb></ide><emit><CNPJ>11222333000181</CNPJ></emit></infNFe></NFe>`
   const file = join(cluster.directory, 'invoices')
   writeFileSync(file, `<enviNFe>${['11', '12', '13', '21', '22'].map(invoice).join('')}</enviNFe>`)
   const args = [...SETTLE, file, '-n', 'shop', '--answer', 'last:shop/orders=5']
@@ -88,10 +88,25 @@ await t.test('one command takes the invoices of several branches', async (t) => 
   t.notMatch(io.err(), 'Did the query ask', 'invoices say nothing about orders')
   t.match(await ask(...args), { code: exitCodes.usage, stderr: 'invoices:11222333000181/55/1=COUNTER' })
   const answers = ['1=nf/0102', '2=nf/0101'].map((end) => `--answer=invoices:11222333000181/55/${end}`)
+  const shown = async (...more: string[]) => (await ask(...args, ...more)).stdout.replace(/\s+/g, ' ')
   t.match(
-    (await ask(...args, ...answers)).stdout,
-    /nf\/0101: the largest .* 0002\n- nf\/0102: the largest .* 0003/,
+    await shown(...answers),
+    /0101: the largest .* 0002\. .*0181, mod. 55, ser. 2, nº 2, 2026-03-02 10:20 - nf\/0102/,
   )
+  const advice = /without a question:(.*?--yes)/s.exec(io.err())![1]!
+  const pasted = [...advice.matchAll(/--answer '?([^\s']+)/g)].map(([, one]) => `--answer=${one}`)
+  t.match(
+    await shown(...pasted),
+    /Plan:.*0101: issue numbers again, after 0002/,
+    'the advice has the answers',
+  )
+  t.match((await ask(...SETTLE, file)).stderr, /such as\s+-n\s+shop/)
+
+  const sure = ['latest=yes', 'nothingNew=yes', 'last:shop/nf/0101=5'].map((one) => `--answer=${one}`)
+  const withoutOne = await ask(...args, answers[0]!, ...sure, '-o', 'json')
+  const { steps, open } = JSON.parse(withoutOne.stdout).namespaces[0]
+  t.match(steps.map(({ code }: { code: string }) => code).join(), /release(?!.*open)/)
+  t.match(open.slice(-2), [{ code: 'notRead', document: 'ser. 2' }, { code: 'closed' }])
 })
 
 const needsPosix = { skip: process.platform === 'win32' && 'Windows has no sh, and a signal kills there' }

@@ -1,6 +1,7 @@
 import { choose, excerpt } from './documents/choice.ts'
 import type { FileReader, ReaderOptions } from './documents/file-reader.ts'
 import { sniff } from './documents/format.ts'
+import type { InvoiceGroup } from './documents/invoice-index.ts'
 import type { Source } from './documents/source.ts'
 import { refusal } from './documents/texts.ts'
 import { QueryOutput, type QueryRow } from './query-output.ts'
@@ -64,6 +65,7 @@ export class DocumentList {
   /** False: there are invoices or a workbook. No query has counted them. */
   isText = true
   isInvoices = false
+  groups: readonly InvoiceGroup[] = []
   /** Titles of the columns that are not read. */
   readonly unused = new Set<string>()
   /** Which invoices were read, and what was left out. */
@@ -157,7 +159,8 @@ export class DocumentList {
 
   async *#invoiceRows(): AsyncGenerator<readonly DocumentRow[]> {
     this.label = this.#inputs[0]!.label + (this.files > 1 ? ', ...' : '')
-    const { chosen, notes } = await this.#reader!.invoices.select(this.#options)
+    const { chosen, groups, notes } = await this.#reader!.invoices.select(this.#options)
+    this.groups = groups
     this.notes.push(...notes)
     for (const { series, numbers, counter } of chosen) {
       this.rows += numbers.length

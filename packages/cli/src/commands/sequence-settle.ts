@@ -16,7 +16,8 @@ import {
   UNATTENDED,
   whenIdle,
 } from '@tranca/client/internal'
-import { shellWord } from '@tranca/tool/sentences'
+import { printable } from '@tranca/tool'
+import { type Sentence, shellWord } from '@tranca/tool/sentences'
 import { yesOrNo } from '../confirm.ts'
 import type { Context } from '../context.ts'
 import { parseDuration } from '../durations.ts'
@@ -76,7 +77,8 @@ async function settleAll(context: Context, options: ReconcileFlags, args: readon
   const given = { ...answersOf(context, options), ...(yes && UNATTENDED) }
   const dialog = new SettleDialog(context, rowLimit(options.limit), yes === true)
   const outcomes: Outcome[] = []
-  const all = await context.withAdmin((admin) => gather(context, admin, options, args))
+  const picked: string[] = []
+  const all = await context.withAdmin((admin) => gather(context, admin, options, args, picked))
   for (const facts of all) {
     const { namespace } = facts
     if (facts.documents === undefined && isSettled(planSettlement(facts))) continue
@@ -99,7 +101,13 @@ async function settleAll(context: Context, options: ReconcileFlags, args: readon
         dialog.say('settle.declareGaps')
       }
       dialog.section('settle.changed', after.steps)
-    } else if (plan.steps.length > 0) dialog.command('settle.notApplied', [...again, '--yes'])
+    } else if (plan.steps.length > 0) {
+      const typed = Object.entries(answers).filter(([id]) => !Object.hasOwn(given, id))
+      const said = [...picked, ...typed.map((pair) => pair.join('='))].map(
+        (one) => `--answer ${shellWord(one)}`,
+      )
+      dialog.command('settle.notApplied', [...again, ...said, '--yes'])
+    }
     dialog.showRest(outcome, facts, yes ? [...again, '--yes'] : again)
     outcomes.push(outcome)
   }
@@ -155,12 +163,17 @@ function flagsOf({ numberPrefix, namespace, ...options }: ReconcileFlags): strin
   ]
 }
 
-/** A list is that of one namespace. Without a list, all namespaces count unless `--namespace` names one. */
+/**
+ * A list is that of one namespace. Without a list, all namespaces count unless `--namespace` names one.
+ *
+ * @param picked gets the counters that the person gives to invoices, as values of `--answer`
+ */
 async function gather(
   context: Context,
   admin: Reader,
   options: ReconcileFlags,
   args: readonly string[],
+  picked: string[],
 ): Promise<SettlementFacts[]> {
   const { company, branch, period, series, since, from, numberPrefix: prefix, grace } = options
   const namespaces =
@@ -189,14 +202,34 @@ async function gather(
   const selection = { name, company, branch, period }
   if (files.length > 0 || (await context.io.hasInput?.())) {
     const session = readerIn(admin, context.namespace)
+    const counters = async () => {
+      const own = await invoiceCounters(session, selection)
+      if (own !== undefined || name !== undefined) return own
+      for (const other of await listNamespaces(admin, context.namespace)) {
+        if ((await invoiceCounters(readerIn(admin, other), selection)) === undefined) continue
+        const values = { here: context.namespace, other: shellWord(other) }
+        throw usage(printable(context.texts.get('settle.noCounters', values)))
+      }
+      return undefined
+    }
+    const ask = async (
+      question: Sentence,
+      groups: readonly Sentence[],
+      labels: readonly string[],
+      ids: readonly string[],
+    ) => {
+      const chosen = await pickEach(context, question, groups, labels)
+      picked.push(...chosen.flatMap((label, at) => (label === '' ? [] : `${ids[at]}=${label}`)))
+      return chosen
+    }
     const input = new DocumentFiles(context, files, {
       ...choicesOf(options),
       hasSequences: true,
       assignment: {
         namespace: session.namespace,
-        counters: () => invoiceCounters(session, selection),
+        counters,
         answers: answersOf(context, options),
-        ask: options.yes ? undefined : (...asked) => pickEach(context, ...asked),
+        ask: options.yes ? undefined : ask,
       },
       ...(options.yes && { ask: undefined }),
     })

@@ -58,6 +58,8 @@ export const reconcileEn = {
   'settle.invoices':
     'If you have the XML files of the invoices, also the canceled ones, give their zip or folder:',
   'settle.next': 'Save its output as documents.txt (one file for each database), and run:',
+  'settle.noCounters':
+    'Namespace {here} has no counter for these invoices. Repeat the command with their namespace, such as -n {other}',
   'settle.newOnes': 'Add to the query each sequence that the ERP began after the backup.',
   'settle.more': 'More lines: {count}. --limit shows them.',
   'settle.doubts': 'To settle those that stay: tranca sequence reconcile --settle{namespace:options}',
@@ -193,6 +195,8 @@ export const reconcilePtBr: Readonly<Record<keyof typeof reconcileEn, string>> =
   'settle.prompt.counter': '[1-{max}, ou Enter para nenhum] ',
   'settle.invoices': 'Se você tem os XML das notas, inclusive das canceladas, informe o zip ou a pasta:',
   'settle.next': 'Salve a saída como documents.txt (um arquivo por banco) e execute:',
+  'settle.noCounters':
+    'O namespace {here} não tem contador para estas notas. Repita o comando com o namespace delas, como -n {other}',
   'settle.newOnes': 'Acrescente à consulta cada sequência que o ERP iniciou depois do backup.',
   'settle.more': 'Outras linhas: {count}. --limit as mostra.',
   'settle.doubts': 'Para acertar os que ficarem: tranca sequence reconcile --settle{namespace:options}',

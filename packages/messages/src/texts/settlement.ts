@@ -82,6 +82,8 @@ const { say } = catalog(
     undefinedAt6:
       "{counter} is not in the backup. Below feature level 7, create it first with 'tranca sequence configure'.",
     unknownSequence: 'The list names the sequence {counter}, which this namespace does not have.',
+    notRead:
+      'These invoices have no counter: {document}. If Tranca numbers them, let the ERP ask for their next number, and repeat this: their counter is then offered. If it does not, repeat this without files.',
     closed: 'No new sequence, branch or period can begin yet.',
     needsLevel: '{counter}: to make {numbers} a gap needs feature level 7.',
 
@@ -123,6 +125,7 @@ const { say } = catalog(
     numbers: '{counter}: {numbers}',
     onDocument: '{counter}: documents have {numbers}',
     noDocument: '{counter}: no document has {numbers}',
+    lastInvoice: '{counter}: the largest known number is {value}. Its files end with: {document}',
     lastNumber: '{counter}: the largest known number is {value}',
     noEvidence: '{counter}: nothing shows what came after {value}',
     noNumber: '{counter}: no number is known, so it would begin with its first one',
@@ -206,6 +209,8 @@ const { say } = catalog(
     undefinedAt6:
       "{counter} não consta no backup. Abaixo do nível de recursos 7, crie-a antes com 'tranca sequence configure'.",
     unknownSequence: 'A lista cita a sequência {counter}, que este namespace não tem.',
+    notRead:
+      'Estas notas estão sem contador: {document}. Se o Tranca as numera, deixe o ERP pedir o próximo número delas e repita isto: o contador então aparece. Se não, repita isto sem arquivos.',
     closed: 'Ainda não pode começar nenhuma sequência, filial ou período novo.',
     needsLevel: '{counter}: transformar {numbers} em lacuna exige o nível de recursos 7.',
 
@@ -247,6 +252,7 @@ const { say } = catalog(
     numbers: '{counter}: {numbers}',
     onDocument: '{counter}: há documentos com {numbers}',
     noDocument: '{counter}: nenhum documento tem {numbers}',
+    lastInvoice: '{counter}: o maior número conhecido é {value}. Os arquivos dele terminam em: {document}',
     lastNumber: '{counter}: o maior número conhecido é {value}',
     noEvidence: '{counter}: nada mostra o que veio depois de {value}',
     noNumber: '{counter}: nenhum número é conhecido; por isso, ele começaria pelo primeiro',

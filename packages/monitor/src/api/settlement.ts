@@ -71,6 +71,8 @@ export interface LastNumber extends Pick<SettlementPlan['held'][number], 'name' 
   readonly known: string
   /** Otherwise `known` is not proposed. */
   readonly hasEvidence: boolean
+  /** Whose invoices were read for it, and how far they reach. */
+  readonly invoices?: string
 }
 
 export interface PlanView extends Record<'refusals' | 'steps' | 'open' | 'notes', Lines> {

@@ -22,7 +22,8 @@ export const numbersEn: typeof numbersPtBr = {
   last: {
     question: 'Is this the last one, also at the tax authority, and counting canceled documents?',
     hint: 'Each counter goes on after the number in its field. If you know a larger one, type it. A counter with an empty field stays stopped.',
-    known: (value: string) => `The largest known number is ${value}.`,
+    known: (value: string, invoices?: string) =>
+      `The largest known number is ${value}.${invoices ? ` Its files end with: ${invoices}` : ''}`,
     noEvidence: (value: string) =>
       `Nothing shows what came after ${value}. Type the last number, or upload the documents.`,
     given: (count: number) => `Yes, for ${count} ${count === 1 ? 'counter' : 'counters'}`,

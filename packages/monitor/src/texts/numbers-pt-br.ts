@@ -21,7 +21,8 @@ export const numbersPtBr = {
   last: {
     question: 'Este é o último, também na Sefaz, e contando os documentos cancelados?',
     hint: 'Cada contador continua depois do número que está no campo dele. Se você conhece um maior, digite-o. Um contador com o campo vazio continua parado.',
-    known: (value: string) => `O maior número conhecido é ${value}.`,
+    known: (value: string, invoices?: string) =>
+      `O maior número conhecido é ${value}.${invoices ? ` Os arquivos dele terminam em: ${invoices}` : ''}`,
     noEvidence: (value: string) =>
       `Nada mostra o que veio depois de ${value}. Digite o último número ou envie os documentos.`,
     given: (count: number) => `Sim, para ${count} ${count === 1 ? 'contador' : 'contadores'}`,

@@ -131,6 +131,16 @@ t.test('invoices that fit only the other way round need a second look', async (t
   t.equal(alike.post('nf'), 11, 'a person has the last word')
 })
 
+t.test('a branch that the invoices lack needs its number, also if its table was counted', async (t) => {
+  const other = { ...TABLE, company: '02' }
+  const erp = afterRestore(TABLE, { before: (one) => one.post('nf', 2, other) })
+  const invoices = erp.documents.filter(({ company }) => company !== '02')
+  await erp.settle(invoices, SURE, { isInvoices: true })
+  t.strictSame([erp.post('nf', 1, TABLE), erp.post('nf', 1, other)], [11, 'sequenceHeld'])
+  await erp.settle(undefined, LATEST)
+  t.equal(erp.post('nf', 1, other), 3, 'a branch without new invoices')
+})
+
 t.test('incomplete invoices release a counter, and make no gap', async (t) => {
   for (const how of [{}, TABLE]) {
     for (const count of [2, 8]) {

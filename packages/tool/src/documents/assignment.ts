@@ -29,6 +29,7 @@ export interface Assignment {
         question: Sentence,
         groups: readonly Sentence[],
         labels: readonly string[],
+        ids: readonly string[],
       ) => Promise<readonly string[]>)
     | undefined
 }
@@ -55,6 +56,7 @@ export async function assign<Own extends Group>(
           question,
           groups.map(({ text }) => text),
           labels,
+          ids,
         )
   const assigned = groups.flatMap((group, at) => {
     const label = given?.[at]

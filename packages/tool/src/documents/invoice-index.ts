@@ -11,6 +11,8 @@ type State = InvoiceRecord['state']
 interface Series extends Pick<InvoiceRecord, 'issuer' | 'model' | 'series' | 'isProduction'> {
   /** Undefined: the files have only its events or protocols. */
   issuerName: string | undefined
+  /** Of its newest document. */
+  issuedAt?: string
   /** By number and key, with a space between them. */
   readonly states: Map<string, State>
 }
@@ -22,6 +24,14 @@ interface Tally extends Series {
   readonly rejected: number
   /** Absent: the one that the whole run is about. */
   readonly counter?: InvoiceCounter
+}
+
+/** What a person needs to recognize a group of the company's own invoices. */
+export interface InvoiceGroup {
+  /** The same in each language. */
+  readonly label: string
+  readonly isRead: boolean
+  readonly counter?: InvoiceCounter | undefined
 }
 
 type Choosing = DocumentChoices & { readonly ask?: Ask | undefined; readonly assignment?: Assignment }
@@ -46,6 +56,7 @@ export class InvoiceIndex {
     isProduction,
     state,
     issuerName = '',
+    issuedAt = '',
     parties,
   }: InvoiceRecord): void {
     const seriesId = `${issuer} ${model} ${series} ${isProduction}`
@@ -59,6 +70,7 @@ export class InvoiceIndex {
     if (known === undefined) checkCount('documents', ++this.#documents, limits.documentsMax)
     if (known === undefined || ranks[state] > ranks[known]) own.states.set(id, state)
     if (parties === undefined || !isProduction) return
+    if (issuedAt > (own.issuedAt ?? '')) own.issuedAt = copyOf(issuedAt)
     own.issuerName ??= copyOf(excerpt(issuerName))
     const companies = new Set(parties.map(companyOf))
     this.#owners = (this.#owners ?? [...companies]).filter((one) => companies.has(one))
@@ -71,7 +83,9 @@ export class InvoiceIndex {
   }
 
   /** The used numbers of the chosen series, and what a person should know of the rest. @throws SentenceError */
-  async select(choices: Choosing): Promise<{ chosen: readonly Tally[]; notes: Sentence[] }> {
+  async select(
+    choices: Choosing,
+  ): Promise<{ chosen: readonly Tally[]; groups: InvoiceGroup[]; notes: Sentence[] }> {
     const all = [...this.#series.values()].map(tally).sort((a, b) => b.numbers.length - a.numbers.length)
     const homologation = sum(all, (one) => (one.isProduction ? 0 : one.states.size))
     const rejected = sum(all, (one) => (one.isProduction ? one.rejected : 0))
@@ -89,12 +103,16 @@ export class InvoiceIndex {
     const companies = new Set(chosen.flatMap((one) => (one.counter ? companyOf(one.issuer) : [])))
     const taken = new Set(chosen.map((one) => one.numbers))
     const forgotten = used.filter((one) => companies.has(companyOf(one.issuer)) && !taken.has(one.numbers))
-    for (const one of forgotten.slice(0, NAMED_MAX)) notes.push(say('notTaken', { series: describe(one) }))
+    const groups = [...chosen, ...forgotten.slice(0, NAMED_MAX)].map((one) => ({
+      label: labelOf(one),
+      isRead: taken.has(one.numbers),
+      counter: one.counter,
+    }))
     if (others + homologation + rejected > 0) notes.push(say('leftOut', { others, homologation, rejected }))
     if (unanswered.length > 0)
       notes.push(say('unanswered', { count: unanswered.length, example: unanswered[0] }))
     if (this.#skipped !== undefined) notes.push(say('skipped', this.#skipped))
-    return { chosen, notes }
+    return { chosen, groups, notes }
   }
 
   async #choose(
@@ -147,6 +165,11 @@ function describe({ issuer, issuerName, model, series, numbers }: Tally): Senten
     first: numbers[0],
     last: numbers.at(-1),
   })
+}
+
+function labelOf({ issuer, issuerName, model, series, numbers, issuedAt }: Tally): string {
+  const numbering = `CNPJ ${issuer}, mod. ${model}, ser. ${series}, nº ${numbers.at(-1)}`
+  return [issuerName, numbering, issuedAt].filter(Boolean).join(', ')
 }
 
 /** All branches of a company share the first eight characters of the CNPJ. */

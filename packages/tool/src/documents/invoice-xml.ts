@@ -16,7 +16,8 @@ export interface InvoiceRecord {
   readonly isProduction: boolean
   /** `registered`: the authority has it, as authorized, canceled or denied. `taken`: it has the number, under any key. */
   readonly state: 'unanswered' | 'rejected' | 'taken' | 'registered'
-  /** Only the document itself has these two. */
+  /** Only the document itself has these three. */
+  readonly issuedAt?: string | undefined
   readonly issuerName?: string | undefined
   readonly parties?: readonly string[]
 }
@@ -78,6 +79,7 @@ function documentRecord(element: string, fields: Fields): InvoiceRecord {
     number: Number(field(fields, element === 'infNFe' ? 'ide/nNF' : 'ide/nCT', /^\d{1,9}$/, '4711')),
     isProduction: field(fields, 'ide/tpAmb', /^[12]$/, '1') === '1',
     state: 'unanswered',
+    issuedAt: /^\d{4}-\d\d-\d\dT\d\d:\d\d/.exec(fields.get('ide/dhEmi') ?? '')?.[0].replace('T', ' '),
     issuerName: fields.get('emit/xNome'),
     parties: [...fields].filter(([name]) => PARTY.test(name)).map(([, id]) => id.padStart(14, '0')),
   }

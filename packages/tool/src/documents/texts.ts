@@ -31,8 +31,6 @@ const sentences = catalog(
     notAmong: "'{value}' must name exactly one of these: {options:clauses}",
     tooManyChoices:
       'there are more than {groups} groups of invoices or {counters} counters to choose from: name the CNPJ, the sequence or the company',
-    notTaken:
-      'NOT read: {series}. If Tranca numbers these, do not let new counters begin yet. Let the ERP ask for one of their numbers, and repeat this: their counter is then offered.',
     takenFor: 'Read for {counter}: {series}.',
     more: 'and {count} more',
     oneSeries:
@@ -76,8 +74,6 @@ const sentences = catalog(
     notAmong: "'{value}' deve indicar exatamente um destes: {options:clauses}",
     tooManyChoices:
       'há mais de {groups} grupos de notas ou {counters} contadores para escolher: informe o CNPJ, a sequência ou a empresa',
-    notTaken:
-      'NÃO lido: {series}. Se o Tranca numera essas notas, ainda não libere contadores novos. Deixe o ERP pedir um número delas e repita isto: o contador então aparece.',
     takenFor: 'Lido para {counter}: {series}.',
     more: 'e mais {count}',
     oneSeries:

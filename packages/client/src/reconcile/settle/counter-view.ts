@@ -2,7 +2,7 @@ import { type Compared, compare, divider, includes, type Range } from '../compar
 import { joined, single, sizeOf, without } from '../ranges.ts'
 import { scopeKey } from '../sorter.ts'
 import type { Draft, Lacked } from './draft.ts'
-import { type CounterName, keyOf } from './names.ts'
+import { type CounterName, isSelected, keyOf } from './names.ts'
 import type { CounterFacts, SortedDocuments } from './types.ts'
 
 const ALL: Range = { from: '', to: '~' }
@@ -18,6 +18,8 @@ export class CounterView {
   readonly isCounted: boolean
   /** A document, a table or a client tells how far it has come at least. */
   readonly hasEvidence: boolean
+  /** Says whose invoices were read for it, and how far they reach. */
+  readonly invoices: string | undefined
   readonly values: readonly string[]
   /** What clients have found in the tables, and what their files have. */
   readonly rows: readonly Range[]
@@ -55,10 +57,15 @@ export class CounterView {
       tables.every(({ isCounted }) => isCounted) &&
       without(anchors, this.rows, spec.digits).length === 0 &&
       (this.rows.length > 0 || evidence.uses.some((one) => one.name === name))
-    // Invoices of a new counter may be among those that the person has left out.
-    const isEmptyNew = documents?.isInvoices && facts.last === undefined && this.rows.length === 0
+    // Invoices of a new counter, or of one branch, may be among those that the person has left out.
+    const isNew = facts.last === undefined && this.rows.length === 0
+    const mayBeLeftOut = documents?.isInvoices && (isNew || piles !== undefined)
+    this.invoices = documents?.groups?.find(
+      ({ isRead, counter }) =>
+        isRead && this.values.length > 0 && isSelected(facts, { ...counter, name: counter?.sequence }),
+    )?.label
     this.hasEvidence =
-      this.values.length > 0 || (this.isCounted && !isEmptyNew) || (file ?? facts.claim) !== undefined
+      this.values.length > 0 || (this.isCounted && !mayBeLeftOut) || (file ?? facts.claim) !== undefined
     const isAnswered = draft.answerTo(draft.idOf('last', facts)) !== undefined
     this.isListed = piles !== undefined && (!facts.isHeld || this.hasEvidence || isAnswered)
     this.lacked = (draft.lacked.get(keyOf(facts)) ?? []).filter(({ inDoubt }) => !inDoubt)

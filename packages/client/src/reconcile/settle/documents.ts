@@ -15,7 +15,8 @@ import { looseName, NewSpellings } from './spellings.ts'
 import type { Evidence, Selection, SequenceDocuments, SortedDocuments } from './types.ts'
 
 /** The outputs of queries. The counts are known after `read`. */
-export interface DocumentRows extends Pick<SortedDocuments, 'emptyRows' | 'totals' | 'isInvoices'> {
+export interface DocumentRows
+  extends Pick<SortedDocuments, 'emptyRows' | 'totals' | 'isInvoices' | 'groups'> {
   readonly files: number
   readonly rows: number
   readonly isComplete: boolean
@@ -122,6 +123,7 @@ export async function readDocuments(
     totals,
     isCounted,
     isInvoices: list.isInvoices,
+    groups: list.groups,
     readMs,
     graceMs,
   }

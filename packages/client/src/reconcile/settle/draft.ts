@@ -122,10 +122,16 @@ export class Draft {
   askLast(
     counter: CounterName,
     value: string | undefined,
-    { hasEvidence, isListed }: { readonly hasEvidence: boolean; readonly isListed: boolean },
+    {
+      hasEvidence,
+      isListed,
+      invoices,
+    }: Readonly<{ hasEvidence: boolean; isListed: boolean; invoices?: string | undefined }>,
   ): boolean {
     const code = !hasEvidence ? 'noEvidence' : value === undefined ? 'noNumber' : 'lastNumber'
-    const about: About = [{ code, ...counter, value: value ?? '0' }]
+    const about: About = [
+      { code, ...counter, value: value ?? '0', ...(invoices && { code: 'lastInvoice', document: invoices }) },
+    ]
     this.put({ code: 'last', id: this.idOf('last', counter), ...counter, about, isOptional: true }, 'number')
     if (!hasEvidence) return false
     // Scripts of release 0.4.0 answer both questions with `complete`.

@@ -12,6 +12,7 @@ import type { ListedFloor, OpenItem } from './types.ts'
 const STOPPED: ReadonlySet<OpenItem['code']> = new Set([
   'held',
   'heldNew',
+  'notRead',
   'undefined',
   'undefinedAt6',
 ] as const)
@@ -158,6 +159,8 @@ export function planDatabase(draft: Draft, found: Database, views: ReadonlyMap<s
 export function planOpening(draft: Draft): void {
   const { evidence, latest, counters, documents } = draft.facts
   if (!evidence.isClosed) return
+  for (const { isRead, label } of documents?.groups ?? [])
+    if (!isRead) draft.open.push({ code: 'notRead', document: label })
   const all = latestOf([...latest, ...counters, ...evidence.floors, ...(documents?.unknown ?? [])])
   const about = all.map((one) => ({ code: 'sequence', ...one }) as const)
   const isReady = !draft.open.some(({ code }) => STOPPED.has(code))

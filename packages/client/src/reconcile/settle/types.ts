@@ -45,6 +45,14 @@ export interface SortedDocuments {
   readonly isCounted: boolean
   /** Unlike a query, invoice files say nothing about the sequences that they lack. */
   readonly isInvoices?: boolean | undefined
+  /** The company's invoices by CNPJ, model and series. One that is read without a counter is that of the whole run. */
+  readonly groups?:
+    | readonly {
+        readonly label: string
+        readonly isRead: boolean
+        readonly counter?: Readonly<Record<'sequence' | 'company' | 'branch', string>> | undefined
+      }[]
+    | undefined
   /** The list is not newer than this time of the cluster. It may be much older. */
   readonly readMs: number
   readonly graceMs: number
@@ -173,6 +181,7 @@ export type OpenItem = Line<
   | 'holes'
   | 'unknownSequence'
   | 'closed'
+  | 'notRead'
   | 'needsLevel'
 >
 
@@ -219,6 +228,7 @@ export interface Question
     | 'onDocument'
     | 'noDocument'
     | 'lastNumber'
+    | 'lastInvoice'
     | 'noNumber'
     | 'noEvidence'
     | 'sequence'

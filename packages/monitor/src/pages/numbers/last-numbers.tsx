@@ -50,7 +50,7 @@ export function LastNumbers({ rows, onAnswer }: Props) {
             key={row.id}
             name={row.id}
             label={counterName(row, texts.numbering)}
-            hint={(row.hasEvidence ? words.known : words.noEvidence)(row.known)}
+            hint={row.hasEvidence ? words.known(row.known, row.invoices) : words.noEvidence(row.known)}
             autocomplete="off"
             value={numberOf(row)}
             onInput={(event) => setTyped({ ...typed, [row.id]: event.currentTarget.value })}

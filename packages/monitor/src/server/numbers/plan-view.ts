@@ -50,6 +50,7 @@ export function lastNumbersOf({ questions }: SettlementPlan): LastNumber[] {
       name: name!,
       scope: scope!,
       known: line!.value!,
+      ...(line!.document && { invoices: line!.document }),
       hasEvidence: line!.code !== 'noEvidence',
     }))
 }
