@@ -11,8 +11,14 @@ const compiled = join(home, 'packages', 'cli', 'dist')
 const out = join(compiled, 'bundle')
 /** These load native programs from their own folders. */
 const external = ['level', 'node-hid', 'koffi', 'msgpackr-extract']
-/** It starts the worker `thread.js` from its own folder, and so gets the bundled one. */
-const startsWorker = join(compiled, 'src', 'gateway', 'gateway-thread.js')
+/** By the name of a worker: the module that starts it from its own folder, and so gets the bundled one. */
+const starters = {
+  thread: join(compiled, 'src', 'gateway', 'gateway-thread.js'),
+  'evaluator-worker': join(compiled, 'src', 'evaluator', 'evaluator-thread.js'),
+}
+const workers = Object.fromEntries(
+  Object.entries(starters).map(([name, starter]) => [name, join(dirname(starter), `${name}.js`)]),
+)
 
 /** Makes our modules behave in the bundle as they do in their own files. */
 const ownModules = {
@@ -22,7 +28,7 @@ const ownModules = {
       if (relative(home, path).split(sep).includes('node_modules')) return undefined
       // With `{ z }`, all of zod would stay in the bundle, with its fifty languages.
       const code = keepClassNames(await sourceOf(path)).replace('import { z } from', 'import * as z from')
-      return { contents: path === startsWorker ? code : keepLocation(code, path) }
+      return { contents: Object.values(starters).includes(path) ? code : keepLocation(code, path) }
     })
   },
 }
@@ -103,7 +109,7 @@ async function scriptOf(module) {
 export async function bundleCli() {
   const { metafile, outputFiles } = await build({
     absWorkingDir: home,
-    entryPoints: { main: join(compiled, 'src', 'main.js'), thread: join(dirname(startsWorker), 'thread.js') },
+    entryPoints: { main: join(compiled, 'src', 'main.js'), ...workers },
     outdir: out,
     bundle: true,
     // What the program imports only when it needs it stays in a file of its own.
@@ -125,10 +131,11 @@ export async function bundleCli() {
   for (const folder of [out, join(compiled, 'cache')]) rmSync(folder, { recursive: true, force: true })
   mkdirSync(out)
   for (const [at, { path }] of outputFiles.entries()) writeFileSync(path, scripts[at])
-  writeFileSync(
-    join(out, 'thread.js'),
-    "import { runBundle } from '../src/run-bundle.js'\nrunBundle('thread')\n",
-  )
+  for (const name of Object.keys(workers))
+    writeFileSync(
+      join(out, `${name}.js`),
+      `import { runBundle } from '../src/run-bundle.js'\nrunBundle('${name}')\n`,
+    )
   writeFileSync(join(out, 'NOTICES.txt'), notices(Object.keys(metafile.inputs)).join('\n\n---\n\n'))
 }
 

@@ -1,26 +1,28 @@
 import type { NodeReport } from '@tranca/client'
-import { isStopped, type Severity, type Verdict } from '@tranca/health'
-import { needsPersonText, verdictLine } from '@tranca/health/texts'
+import { type Assessment, isStopped } from '@tranca/health'
+import { caveatOf, verdictLine, worstLine } from '@tranca/health/texts'
 import { printable } from '@tranca/tool'
 import type { Context } from './context.ts'
-import { formatMoment } from './durations.ts'
+import { styleOf } from './findings.ts'
 import type { Texts } from './texts/index.ts'
 
 /** The verdict as one line. Clients choose the names in it. It is no plain all-clear above a bad finding. */
-export function verdictText(
-  verdict: Verdict,
-  { language }: Texts,
-  findings: readonly { readonly severity: Severity }[] = [],
-): string {
-  const line = printable(verdictLine(verdict, { language, moment: formatMoment }))
-  const needsPerson = !isStopped(verdict) && findings.some(({ severity }) => severity === 'bad')
-  return needsPerson ? `${line} ${needsPersonText(language)}.` : line
+export function verdictText(assessment: Assessment, texts: Texts): string {
+  const line = printable(verdictLine(assessment.verdict, styleOf(texts)))
+  const caveat = caveatOf(assessment, texts.language)
+  return caveat ? `${line} ${caveat}.` : line
 }
 
-/** The first lines of a command that names no cure itself. */
-export function showVerdict({ out, texts }: Context, verdict: Verdict): void {
-  out.line(verdictText(verdict, texts))
-  if (isStopped(verdict)) out.line(texts.get('say.askDoctor'))
+/** What follows the verdict in a command that lists no findings, and names no cure itself. */
+export function worstLines({ verdict, worstFinding }: Assessment, texts: Texts): string[] {
+  return [
+    ...(worstFinding ? [printable(worstLine(worstFinding, styleOf(texts)))] : []),
+    ...(worstFinding || isStopped(verdict) ? [texts.get('say.askDoctor')] : []),
+  ]
+}
+
+export function showVerdict({ out, texts }: Context, assessment: Assessment): void {
+  for (const line of [verdictText(assessment, texts), ...worstLines(assessment, texts)]) out.line(line)
 }
 
 /** A tenant must not take the trouble of a neighbor for its own. */

@@ -215,7 +215,10 @@ t.test('the end of a stop is the subject, and hides nothing bad', async (t) => {
       { begun, remaining, over: [held, missing, implied], missed: [] },
       new Texts('en'),
       { cluster: 'erp', id: 1, members: [] },
-      verdict,
+      {
+        verdict,
+        worstFinding: { code: 'any', severity: 'bad', needsPerson: [...begun, ...remaining].includes(down) },
+      },
     )
   t.match(letter([], [drained]), {
     subject: '[Tranca erp] Numbers work again (0 new, 1 solved)',

@@ -86,7 +86,7 @@ t.test('an ERP is served at both ports', async (t) => {
   t.equal(code, 0)
   t.match(
     stdout,
-    /^TRANCA OK - Numbers and locks work\. Licenses are not in use\. Served at [^|\n]+ \| time=\d+\.\d{3}s\n$/,
+    /^TRANCA OK - Numbers and locks work\. Licenses are not in use\. Served at [^|\n]+ \| time=\d+\.\d{3}s\n/,
   )
   t.equal(await probe(gateway, ...erp), '0')
   t.equal(await probe(gateway, ...tokenFile(TOKEN)), '0')
@@ -220,6 +220,15 @@ t.test('a client whose packets are dropped is an outage until it is back', async
   t.match(doctor.stdout, /BAD +1 of 1 sessions fell silent at n1 .* erp-1/)
   t.equal(await probe(...erp), '0')
   t.equal((await examine()).lostSessions, undefined)
+})
+
+t.test('the member evaluates its findings with its own certificate', async (t) => {
+  const { worst } = await until(
+    'a round',
+    async () => (await admin.ask(address, 'health')).health.findings ?? false,
+  )
+  t.match(worst?.code, /^(?!findingsUnknown|undefined)/)
+  t.notMatch(cluster.logs(), 'could not be evaluated')
 })
 
 t.test('a member that waits for room says why, and ends when there is some', async (t) => {

@@ -2,7 +2,6 @@
 // Two tenants on one cluster. Each name of B has a marker, and nothing that A or a stranger can get may have it.
 import { collectFacts, diagnose } from '@tranca/health'
 import { catalogs } from '@tranca/health/texts'
-import { readNumbering } from '@tranca/monitor/numbering'
 import { until } from '@tranca/tool/until'
 import t from 'tap'
 import { notPlanted } from './tenants/findings.ts'
@@ -41,9 +40,7 @@ await t.test('B is in each state that doctor knows of a tenant', async (t) => {
     ),
   )
   const facts = await collectFacts(admin, await admin.statusOfAll(), Date.now())
-  const found = new Set<string>(
-    diagnose({ ...facts!, numbering: await readNumbering(admin, Date.now()) }).map(({ code }) => code),
-  )
+  const found = new Set<string>(diagnose(facts!).map(({ code }) => code))
   const codes = Object.keys(catalogs.en)
   t.strictSame(
     codes.filter((code) => !found.has(code) && !notPlanted.includes(code)),

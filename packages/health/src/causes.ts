@@ -1,4 +1,5 @@
 import type { Finding, FindingCode } from './finding.ts'
+import { keepsUsersOut } from './rules/blocked.ts'
 import { urgency } from './rules/worst.ts'
 import { isSurelyDown } from './silence.ts'
 
@@ -58,6 +59,14 @@ const families: readonly Family[] = [
     belongs: ({ values }, head) =>
       values.database === head.values.database && values.namespace === head.values.namespace,
   },
+  {
+    heads: ['productQueued', 'productFull'],
+    details: ['usersRefused', 'usersWaiting'],
+    belongs: (finding, { values: { installation = 'production', product } }) =>
+      keepsUsersOut(finding) &&
+      finding.values.product === product &&
+      finding.values.installation === installation,
+  },
   { heads: ['gateHasUnit'], details: ['moreGateUnits'] },
   { heads: ['sessionsExceeded'], details: ['sessionsNearLimit'] },
   {
@@ -76,7 +85,7 @@ const families: readonly Family[] = [
   { heads: ['counterUsedUp'], details: ['sequenceEnds'], belongs: ({ values }) => values.left === 0 },
 ]
 
-/** Each finding is in exactly one cause. Outages come first, then what is bad, warnings, notes, and what is ok. */
+/** Each finding is in exactly one cause. Outages come first, then what is bad, users who are kept out, warnings, notes, and what is ok. */
 export function byCause<F extends Finding>(findings: readonly F[]): Cause<F>[] {
   const left = new Set(findings)
   const causes: Cause<F>[] = []
@@ -96,7 +105,13 @@ export function byCause<F extends Finding>(findings: readonly F[]): Cause<F>[] {
 }
 
 function rankOf({ finding, details }: Cause): number {
-  return Math.min(...[finding, ...details].map(({ outage, severity }) => (outage ? -1 : urgency[severity])))
+  return Math.min(...[finding, ...details].map(urgencyOf))
+}
+
+/** A lower rank is more urgent. */
+export function urgencyOf(finding: Finding): number {
+  if (finding.outage) return -1
+  return Math.min(urgency[finding.severity], keepsUsersOut(finding) ? urgency.warn - 0.5 : urgency.ok)
 }
 
 /** The members that may only be cut off are too few to have a leader of their own. */

@@ -1,78 +1,64 @@
 import { type Admin, type NodeReport, TrancaError } from '@tranca/client'
-import { type Facts, factsOf, type Patient } from './facts.ts'
-import { readGateUnits } from './gate-units.ts'
-import { outlineOf } from './key-outline.ts'
-import type { Verdict } from './verdict/types.ts'
-import { verdictOf } from './verdict/verdict.ts'
+import { type Facts, factsOf, type MemberFacts } from './facts.ts'
+import type { Reader } from './numbering/lists.ts'
+import {
+  type Details,
+  joinFacts,
+  type LeaderFacts,
+  type SourceName,
+  sourceNames,
+  sources,
+} from './sources.ts'
 
-/** A leader that is just going must not keep the rest from being shown. */
-const LICENSE_TIMEOUT_MS = 2_000
-/** A member gives its own gateway and its disks 2 s each, side by side. */
-const EXAMINE_TIMEOUT_MS = 6_000
-/** The alarm jobs read them every minute. */
-const HISTORY_LINES = 200
+interface Limits {
+  readonly examineMs: number
+  /** For each request to the leader. */
+  readonly requestMs: number
+  /** For each long list. Absent: as long as its source allows. */
+  readonly listMs?: number
+  readonly skipsNumbering?: boolean
+}
 
-/** What members say beyond their status, by their ids. */
-export type MemberFacts = ReadonlyMap<number, Omit<Patient, 'status'>>
+/** A member gives its gateway and its disks 2 s each, side by side. A leader that is just going must not hold up the rest. */
+const THOROUGH: Limits = { examineMs: 6_000, requestMs: 2_000 }
 
-/** Asks every node that answered for all that it knows; undefined if none answered. */
+/** All that the rules look at; undefined if no member answered. */
 export async function collectFacts(
   admin: Admin,
   reports: readonly NodeReport[],
   nowMs: number,
 ): Promise<Facts | undefined> {
-  const facts = factsOf(reports, await examineMembers(admin, reports, { deadlineMs: EXAMINE_TIMEOUT_MS }))
-  if (facts === undefined) return undefined
-  const options = { deadlineMs: LICENSE_TIMEOUT_MS }
-  const [licenses, key, history, denials, sites, gateUnits] = facts.isLed
-    ? await Promise.all([
-        answerOf(admin.request({ op: 'license.list' }, options)),
-        answerOf(admin.request({ op: 'key.show' }, options)),
-        answerOf(admin.request({ op: 'history.list', limit: HISTORY_LINES }, options)),
-        answerOf(admin.request({ op: 'license.denials', limit: 1, blocked: true }, options)),
-        answerOf(admin.request({ op: 'site.check' }, options)),
-        answerOf(readGateUnits(admin, options)),
-      ])
-    : []
-  return {
-    ...facts,
-    license: licenses?.validity,
-    products: licenses?.products,
-    blocked: denials?.blocked,
-    sites,
-    gateUnits,
-    key: key && outlineOf(key.body),
-    past: history && {
-      events: history.lines
-        .filter(({ kind }) => /^(leader|member|cluster)\./.test(kind))
-        .map(({ id, atMs, kind, name, value, reason }) => ({ id, atMs, kind, name, value, reason })),
-      isWhole: history.next === undefined,
-    },
-    unread: [
-      ...(facts.patients.some(({ examination }) => examination) ? [] : (['members'] as const)),
-      ...(facts.isLed && licenses === undefined ? (['license'] as const) : []),
-    ],
-    nowMs,
-  }
+  return joinFacts(reports, await readDetails(admin, reports, nowMs, THOROUGH), nowMs)
 }
 
-/** The verdict alone. While all is well, the reports are enough, and nothing more is asked. */
-export async function collectVerdict(
+export async function readDetails(
   admin: Admin,
   reports: readonly NodeReport[],
   nowMs: number,
-): Promise<Verdict> {
-  const facts = factsOf(reports)
-  if (!facts?.isLed) return verdictOf(facts && { ...facts, nowMs })
-  const { service } = facts.best
-  if (service?.stops.length === 0 && !facts.patients.some(({ status }) => status.hasUnservedClients))
-    return verdictOf({ ...facts, nowMs })
-  const options = { deadlineMs: LICENSE_TIMEOUT_MS }
-  const [members, license] = await Promise.all([
-    examineMembers(admin, reports, options),
-    service ? undefined : answerOf(admin.request({ op: 'license.validity' }, options)),
+  limits: Limits,
+): Promise<Details> {
+  const [members, answers] = await Promise.all([
+    examineMembers(admin, reports, { deadlineMs: limits.examineMs }),
+    factsOf(reports)?.isLed ? askLeader(admin, nowMs, limits) : new Map(),
   ])
-  return verdictOf({ ...factsOf(reports, members)!, license, nowMs })
+  return { members, answers }
+}
+
+async function askLeader(
+  admin: Admin,
+  nowMs: number,
+  { listMs, requestMs, skipsNumbering }: Limits,
+): Promise<Details['answers']> {
+  const hurried: Reader = { request: (request) => admin.request(request, { deadlineMs: requestMs }) }
+  const answers = new Map<SourceName, LeaderFacts | undefined>()
+  const read = async (name: SourceName, leader: Reader): Promise<void> => {
+    answers.set(name, await answerOf(sources[name](leader, nowMs, listMs)))
+  }
+  await Promise.all(sourceNames.filter((name) => name !== 'numbering').map((name) => read(name, hurried)))
+  // A leader that did not answer for its licenses would only make this wait.
+  if (answers.get('license') && !skipsNumbering)
+    await read('numbering', listMs === undefined ? admin : hurried)
+  return answers
 }
 
 export async function examineMembers(

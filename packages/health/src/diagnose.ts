@@ -1,3 +1,4 @@
+import type { TOPICS } from '@tranca/node/internal/evaluator'
 import { counterRules } from './counter-findings.ts'
 import type { Facts } from './facts.ts'
 import type { Finding, FindingCode } from './finding.ts'
@@ -37,14 +38,14 @@ import { checkLimits, checkRefusedCounters } from './rules/stops.ts'
 import { checkUnknown } from './rules/unknown.ts'
 
 /** What a finding is about: the members and their machines, the license key, the use of its units, locks, or numbering. */
-export type Topic = 'cluster' | 'license' | 'products' | 'locks' | 'numbers'
+export type Topic = (typeof TOPICS)[number]
 
 export interface TopicFinding extends Finding {
   readonly topic: Topic
 }
 
 /** Findings that are equally urgent are shown in this order. */
-const checks: readonly (readonly [Topic, (facts: Facts) => Finding[]])[] = [
+export const checks: (readonly [Topic, (facts: Facts) => Finding[]])[] = [
   ['cluster', checkService],
   ['cluster', checkLines],
   ['cluster', cluster.checkVotes],

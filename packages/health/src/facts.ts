@@ -16,6 +16,9 @@ export interface Patient {
   readonly certificates?: ResultOf<'node.certificates'>['certificates'] | undefined
 }
 
+/** What members say beyond their status, by their ids. */
+export type MemberFacts = ReadonlyMap<number, Omit<Patient, 'status'>>
+
 /** Everything that the checks look at. */
 export interface Facts {
   /** In the order of their numbers. */
@@ -31,6 +34,8 @@ export interface Facts {
   /** The report of the leader, else the newest one. */
   readonly best: NodeStatus
   readonly isLed: boolean
+  /** Only one member could be asked, so its word about the others counts. */
+  readonly isOneAsked?: boolean
   /** Of the license key. Absent: nobody leads, or could say it. */
   readonly license?: ResultOf<'license.validity'> | undefined
   readonly products?: ResultOf<'license.list'>['products'] | undefined
@@ -78,7 +83,7 @@ export interface Numbering {
 /** What the members' reports tell, with what else is known of each member; undefined if none answered. */
 export function factsOf(
   reports: readonly NodeReport[],
-  more?: ReadonlyMap<number, Omit<Patient, 'status'>>,
+  more?: MemberFacts,
 ): Omit<Facts, 'nowMs'> | undefined {
   const answered = reports.flatMap((report) => (report.ok ? [report.status] : []))
   const newest = answered.toSorted((one, other) => other.term - one.term)

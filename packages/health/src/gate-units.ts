@@ -13,14 +13,16 @@ function isOfGate({ assigned, user, by }: NamedUnit): boolean {
   return assigned && (REQUEST.test(user) || (THREAD.test(user) && (by === undefined || GATE.test(by))))
 }
 
-/** The named units that the gate's invented users still have. */
+/** The named units that the gate's invented users still have. Undefined: the time ran out. */
 export async function readGateUnits(
-  admin: Admin,
-  options?: { readonly deadlineMs: number },
-): Promise<NamedUnit[]> {
+  reader: Pick<Admin, 'request'>,
+  budgetMs = Number.POSITIVE_INFINITY,
+): Promise<NamedUnit[] | undefined> {
+  const endMs = performance.now() + budgetMs
   const units: NamedUnit[] = []
-  const reader: Pick<Admin, 'request'> = { request: (request) => admin.request(request, options) }
-  for await (const { named } of pagesOf(reader, { op: 'license.named' }))
+  for await (const { named, next } of pagesOf(reader, { op: 'license.named' })) {
+    if (next !== undefined && performance.now() > endMs) return undefined
     units.push(...named.filter(isOfGate))
+  }
   return units
 }

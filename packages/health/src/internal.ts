@@ -1,20 +1,30 @@
 // Only for the other packages of this project.
 export { mayTakeOver, outlookOf } from '@tranca/node/internal/survival'
-export { hasFindings } from './counter-findings.ts'
 export { cutLines, isLeaderBehindCut, reportOn } from './cut-lines.ts'
-export { isServing, obstaclesOf } from './diagnose.ts'
-export { readGateUnits } from './gate-units.ts'
+export { checks, isServing, obstaclesOf } from './diagnose.ts'
+export {
+  BLOCKED,
+  headOf,
+  keyOf,
+  MEMORY_FULL,
+  MEMORY_TIGHT,
+  withoutCauses,
+  withoutFigures,
+} from './finding-key.ts'
+export { type Gap, gapBatches, namespacesOf } from './numbering/lists.ts'
+export { surveyNumbering } from './numbering/survey.ts'
 export { problemCatalogs } from './problems/catalogs.ts'
 export { identityOf, type Problem, problemsOf } from './problems/problem.ts'
+export { evaluate } from './round.ts'
 export { deliveryFailure } from './rules/alarms.ts'
-export { MEMORY_CODES } from './rules/capacity.ts'
 export { checkBackups } from './rules/cluster.ts'
 export { directoryFindings } from './rules/directory.ts'
 export { undelivered } from './rules/history.ts'
 export { stuckLocksIn } from './rules/locks.ts'
-export { isReconciledLongAgo } from './rules/numbers.ts'
 export { occasionOf } from './rules/past.ts'
 export { silenceProblem } from './silence.ts'
 export { isLeaderSlow, slowMembers } from './slow.ts'
+export { joinFacts, type LeaderFacts, type SourceName, sourceNames, sources } from './sources.ts'
 export { bridgeIn, hungVoters, lossesIn, votersOf } from './survival.ts'
-export { verdictOfProbe } from './verdict/verdict.ts'
+export { assessProbe } from './verdict/assess.ts'
+export { QuickAssessor } from './verdict/quick.ts'

@@ -1,8 +1,8 @@
 import t from 'tap'
 import { byCause, diagnose, type Facts, sessionsMayLive, verdictOf, withoutNames } from '../src/index.ts'
-import { verdictOfProbe } from '../src/internal.ts'
 import { silenceProblem } from '../src/silence.ts'
 import { type Language, verdictLine } from '../src/texts/index.ts'
+import { verdictOfProbe } from '../src/verdict/verdict.ts'
 import { cluster, nowMs } from './kit.ts'
 
 const service = { hasKey: true, stops: [] }

@@ -31,9 +31,7 @@ t.test('while no member answers, the pages still name them', async (t) => {
     today: nothing,
     refusedToday: nothing,
     shortages: nothing,
-    blocked: nothing,
-    key: nothing,
-    numbering: { ...nothing, isDeniedTo: () => false },
+    facts: new Map(),
   }
   const watch = new Watch(readings as unknown as Readings)
   const look = () => watch.look(undefined as never)
@@ -90,9 +88,7 @@ t.test('a late answer is a slow cluster, unless a member says that nobody leads'
     today: nothing,
     refusedToday: old({ refused: 0, refusedBy: {} }),
     shortages: nothing,
-    blocked: nothing,
-    key: nothing,
-    numbering: { ...nothing, isDeniedTo: () => false },
+    facts: new Map(),
   } as unknown as Readings)
   const look = async (...now: object[]) => {
     reports = now

@@ -1,7 +1,7 @@
 import type { Admin } from '@tranca/client'
+import { gapsDue } from '@tranca/health/internal/gap-filing'
 import t from 'tap'
 import { missingIn, type Rule, without } from '../src/pages/rule-difference.ts'
-import { gapsDue } from '../src/server/gap-filing.ts'
 import type { Gap } from '../src/server/names.ts'
 import type { Now } from '../src/server/now.ts'
 import type { Readings } from '../src/server/readings.ts'

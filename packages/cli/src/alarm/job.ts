@@ -1,9 +1,9 @@
-import { factsOf, type Verdict } from '@tranca/health'
+import { type Assessment, collectFacts, factsOf } from '@tranca/health'
 import { deliveryFailure, silenceProblem } from '@tranca/health/internal'
 import type { Config } from '@tranca/node'
 import type { Context } from '../context.ts'
 import { explain } from '../explain.ts'
-import { findingText, gatherFacts } from '../findings.ts'
+import { findingText } from '../findings.ts'
 import { retirementOf } from '../machine/retired.ts'
 import { Texts } from '../texts/index.ts'
 import { deliver, sendSignOfLife } from './deliver.ts'
@@ -68,7 +68,7 @@ export function runAlarms(context: Context, job: Job): Promise<boolean> {
     }
     const accepted = await Promise.all([
       look.isServing ? run.signOfLife() : true,
-      run.sendNews(now, look.verdict, nowMs),
+      run.sendNews(now, look, nowMs),
     ])
     await memory.publish()
     const { error } = file.write(memory.own)
@@ -132,7 +132,7 @@ class Run {
     try {
       if (this.#nodes instanceof Error) throw this.#nodes
       const { admin, reports } = this.#nodes
-      const facts = await gatherFacts(admin, reports, this.#context.io.now())
+      const facts = await collectFacts(admin, reports, this.#context.io.now())
       if (facts !== undefined) return lookOf(facts, texts)
       const lines = reports.flatMap((report) =>
         report.ok ? [] : [`${report.address}: ${texts.problem(silenceProblem(report.error))}`],
@@ -158,7 +158,7 @@ class Run {
     return this.#attempt(receiver, () => deliver(target, letter, this.settings))
   }
 
-  async sendNews(looked: Now, verdict: Verdict, nowMs: number): Promise<boolean> {
+  async sendNews(looked: Now, assessment: Assessment, nowMs: number): Promise<boolean> {
     const { memory, settings } = this
     if (settings.targets.every((target) => isEmpty(this.#newsFor(target, looked)))) return true
     const closed = () => memory.own.receipts.filter(({ state }) => state === 'closed')
@@ -171,7 +171,7 @@ class Run {
     const sending = settings.targets.map(async (target) => {
       const news = this.#newsFor(target, now)
       if (isEmpty(news)) return true
-      const isAccepted = await this.send(target, letterOf(news, this.texts, this.#own, verdict))
+      const isAccepted = await this.send(target, letterOf(news, this.texts, this.#own, assessment))
       const attempt = { target: targetId(target), member: this.#own.id, nowMs, isAccepted }
       const receipts = receiptsOf(news, this.#receiptsOf(target, now), attempt)
       memory.update({ receipts: merged([...memory.own.receipts, ...receipts]) })

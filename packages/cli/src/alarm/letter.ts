@@ -1,6 +1,6 @@
 import { hostname } from 'node:os'
-import { isStopped, type Verdict } from '@tranca/health'
-import { needsPersonText, worksAgainText } from '@tranca/health/texts'
+import { type Assessment, isStopped } from '@tranca/health'
+import { caveatOf, worksAgainText } from '@tranca/health/texts'
 import type { Config } from '@tranca/node'
 import type { Texts } from '../texts/index.ts'
 import { verdictText } from '../verdict.ts'
@@ -27,9 +27,10 @@ export function letterOf(
   { begun, missed, over, remaining }: News,
   texts: Texts,
   sender: Sender,
-  verdict?: Verdict,
+  assessment?: Assessment,
 ): Letter {
   const { cluster } = sender
+  const { verdict, worstFinding } = assessment ?? {}
   const name = sender.members.find(({ id }) => id === sender.id)?.name ?? hostname()
   const part = (title: Heading, troubles: readonly Trouble[]) => {
     const lines = causesOf(worstFirst(troubles)).flat()
@@ -49,8 +50,8 @@ export function letterOf(
   const fresh = begun.filter(({ nature }) => nature !== 'past')
   const others = remaining.filter(({ text }) => !fresh.some((one) => one.text === text))
   const wrong = [part('alarm.begun', fresh), part('alarm.remaining', others)]
-  const opening = verdict && verdictText(verdict, texts, [...fresh, ...remaining])
-  const allClear = verdict && allClearOf({ begun, missed, over, remaining }, verdict, texts)
+  const opening = assessment && verdictText(assessment, texts)
+  const allClear = assessment && allClearOf({ begun, missed, over, remaining }, assessment, texts)
   // The subject of an alarm must not say that all works. Nor has it room for the names.
   const headline =
     verdict && isStopped(verdict)
@@ -72,6 +73,7 @@ export function letterOf(
     data: {
       cluster,
       ...(verdict && { verdict }),
+      ...(worstFinding && { worstFinding }),
       begun: begun.map(brief),
       over: over.map(brief),
       ...(missed.length > 0 && { missed: missed.map(brief) }),
@@ -81,17 +83,14 @@ export function letterOf(
 }
 
 /** The subject for the end of a stop, unless something bad has begun. */
-function allClearOf(
-  { begun, over, remaining }: News,
-  verdict: Verdict,
-  { language }: Texts,
-): string | undefined {
+function allClearOf({ begun, over }: News, assessment: Assessment, { language }: Texts): string | undefined {
   const isBad = ({ severity }: Trouble) => severity === 'bad'
   const before = new Set(over.flatMap(({ nature, stopped = [] }) => (nature === 'outage' ? stopped : [])))
-  const services = [...before].filter((service) => verdict[service].state === 'works')
+  const services = [...before].filter((service) => assessment.verdict[service].state === 'works')
   if (services.length === 0 || begun.some(isBad)) return undefined
   const text = worksAgainText(services, language)
-  return remaining.some(isBad) ? `${text}. ${needsPersonText(language)}` : text
+  const caveat = caveatOf(assessment, language)
+  return caveat ? `${text}. ${caveat}` : text
 }
 
 /** It has every part of a real alarm, so a receiver that takes the test takes those too. */

@@ -1,23 +1,29 @@
 import {
+  type Assessment,
+  assess,
   byCause,
   diagnose,
   type Facts,
-  type Finding,
   type FindingCode,
   stoppedServices,
   type TopicFinding,
   type Verdict,
-  verdictOf,
 } from '@tranca/health'
-import { isServing, MEMORY_CODES, occasionOf, stuckLocksIn } from '@tranca/health/internal'
+import {
+  BLOCKED,
+  isServing,
+  keyOf,
+  MEMORY_FULL,
+  MEMORY_TIGHT,
+  occasionOf,
+  stuckLocksIn,
+} from '@tranca/health/internal'
 import { findingText } from '../findings.ts'
 import type { Texts } from '../texts/index.ts'
-import { problemKey, withoutCauses } from './keys.ts'
 import type { Trouble } from './memory.ts'
 
 /** What one look at the cluster has found. */
-export interface Look {
-  readonly verdict: Verdict
+export interface Look extends Assessment {
   readonly troubles: readonly Trouble[]
   /** Whether a trouble that is not among them may still be there: this look could not see it, or it has become worse. */
   isUndecided(trouble: Pick<Trouble, 'key' | 'topic'>): boolean
@@ -25,10 +31,6 @@ export interface Look {
 }
 
 const SILENCE = 'silence'
-/** The keys of all findings about memory. What takes most of it may change, and the trouble stays the same. */
-const MEMORY_TIGHT = 'memoryTight'
-const MEMORY_FULL = 'memoryFull'
-const BLOCKED = ['usersWaiting', 'usersRefused']
 const GATE_UNITS = ['gateHasUnit', 'moreGateUnits']
 const STUCK_LOCKS: FindingCode[] = ['lockRefuses', 'lockStuck', 'locksStuck', 'manyLocksStuck']
 
@@ -56,7 +58,7 @@ const WORSE: Readonly<Record<string, FindingCode | FindingCode[] | typeof MEMORY
 /** No member answers, so nothing else is known. */
 export function lookOfSilence(text: string): Look {
   return {
-    verdict: verdictOf(undefined),
+    ...assess(undefined),
     troubles: [{ key: SILENCE, severity: 'bad', text, nature: 'outage' }],
     isUndecided: () => true,
     isServing: false,
@@ -64,8 +66,9 @@ export function lookOfSilence(text: string): Look {
 }
 
 export function lookOf(facts: Facts, texts: Texts): Look {
-  const findings = diagnose(facts).filter(({ severity }) => severity === 'warn' || severity === 'bad')
-  const verdict = verdictOf(facts)
+  const all = diagnose(facts)
+  const findings = all.filter(({ severity }) => severity === 'warn' || severity === 'bad')
+  const { verdict, worstFinding } = assess(facts, all)
   const stopped = stoppedServices(verdict)
   const causes = byCause(findings)
   const troubles = findings.map((finding): Trouble => {
@@ -96,7 +99,7 @@ export function lookOf(facts: Facts, texts: Texts): Look {
       .map((other) => key.replace(code, other).replace(/#noHardlock$/, '#noHardlockOver'))
     return troubles.some((now) => worse.includes(now.key))
   }
-  return { verdict, troubles, isUndecided, isServing: isServing(facts) }
+  return { verdict, worstFinding, troubles, isUndecided, isServing: isServing(facts) }
 }
 
 /** All members hear of numbers from the leader. So the end of their stop need not wait for the member that has reported it. */
@@ -116,14 +119,4 @@ export function troubleOf(finding: TopicFinding, texts: Texts): Trouble {
     topic,
     text: findingText(finding, texts),
   }
-}
-
-/** The same for the same trouble, although its figures or the errors of the network change. */
-function keyOf({ code, severity, values, problem }: Finding): string {
-  if (MEMORY_CODES.includes(code)) return severity === 'bad' ? MEMORY_FULL : MEMORY_TIGHT
-  const { address, from, name, reason, to, unit, use } = values
-  if (problem && (code === 'complaint' || code === 'warning')) return `${code} ${name} ${problemKey(problem)}`
-  if (BLOCKED.includes(code)) return [code, values.product, values.installation, values.cause].join(' ')
-  const why = code === 'licenseRestricted' ? reason : ''
-  return withoutCauses([code, name, from, to, address, use, unit, why].filter(Boolean).join(' '))
 }

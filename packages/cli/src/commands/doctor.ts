@@ -1,18 +1,19 @@
 import {
+  type Assessment,
+  assess,
   byCause,
   checkBeforeStop,
+  collectFacts,
   diagnose,
   type Facts,
   type Finding,
-  type Verdict,
-  verdictOf,
 } from '@tranca/health'
 import type { Command } from 'commander'
 import { type Kit, leaf } from '../command-kit.ts'
 import type { Context } from '../context.ts'
 import { Exit, unknownMember } from '../errors.ts'
 import { exitCodes } from '../exit-codes.ts'
-import { findingText, gatherFacts } from '../findings.ts'
+import { findingText } from '../findings.ts'
 import { sayIfLimited, verdictText } from '../verdict.ts'
 
 export function addDoctor(kit: Kit, program: Command): void {
@@ -39,7 +40,7 @@ export function addDoctor(kit: Kit, program: Command): void {
         options.beforeStop === undefined
           ? [...(retired ? [retired] : []), ...diagnose(facts)]
           : checkBeforeStop(facts, memberNamed(facts, options.beforeStop))
-      show(context, findings, options.beforeStop === undefined ? verdictOf(facts) : undefined)
+      show(context, findings, options.beforeStop === undefined ? assess(facts, findings) : undefined)
       if (findings.some(({ severity }) => severity === 'bad')) throw new Exit(exitCodes.refused)
     },
   )
@@ -50,7 +51,7 @@ export async function examine(context: Context): Promise<Facts> {
   return context.withAdmin(async (admin) => {
     const reports = await admin.statusOfAll()
     sayIfLimited(context, reports)
-    const facts = await gatherFacts(admin, reports, context.io.now())
+    const facts = await collectFacts(admin, reports, context.io.now())
     if (facts !== undefined) return facts
     throw context.nobodyAnswered(reports)
   })
@@ -65,19 +66,19 @@ function memberNamed({ best }: Facts, node: string): { readonly id: number; read
 }
 
 /** With a verdict, the findings are grouped by their causes, the worst first. Otherwise they keep their order. */
-export function show({ out, texts }: Context, findings: readonly Finding[], verdict?: Verdict): void {
+export function show({ out, texts }: Context, findings: readonly Finding[], assessment?: Assessment): void {
   const all = findings.map((finding) => ({ ...finding, text: findingText(finding, texts) }))
   const lines = all
     .filter(({ text }, at) => all.findIndex((other) => other.text === text) === at)
     // Several members may say the same, and only the leader's trouble stops the service.
     .map((line) => all.find(({ outage, text }) => outage && text === line.text) ?? line)
-  const causes = verdict ? byCause(lines) : lines.map((finding) => ({ finding, details: [], implied: [] }))
+  const causes = assessment ? byCause(lines) : lines.map((finding) => ({ finding, details: [], implied: [] }))
   const forPrograms = causes.flatMap(({ finding, details, implied }) => [
     dataOf(finding),
     ...[...details, ...implied].map((part) => ({ ...dataOf(part), partOf: finding.code })),
   ])
-  out.data({ verdict, findings: forPrograms }, () => {
-    if (verdict) out.line(verdictText(verdict, texts, findings))
+  out.data({ ...assessment, findings: forPrograms }, () => {
+    if (assessment) out.line(verdictText(assessment, texts))
     const words = causes.map(({ finding }) => out.word(`severity.${finding.severity}`))
     const width = Math.max(...words.map((word) => word.length))
     for (const [at, { finding, details }] of causes.entries()) {

@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { TrancaError } from '@tranca/client'
-import { collectVerdict, type Verdict } from '@tranca/health'
-import { type Problem, problemsOf, silenceProblem } from '@tranca/health/internal'
+import type { Assessment } from '@tranca/health'
+import { type Problem, problemsOf, QuickAssessor, silenceProblem } from '@tranca/health/internal'
 import type { Command } from 'commander'
 import { type Kit, leaf } from '../command-kit.ts'
 import type { Context } from '../context.ts'
@@ -82,9 +82,9 @@ export function addHealth(kit: Kit, program: Command): void {
       const textsOf = ({ problems }: NodeAnswer, wanted: Problem['severity']) =>
         problems.filter(({ severity }) => severity === wanted).map((problem) => problemText(context, problem))
       if (!options.quiet) {
-        const verdict = await verdictFor(context)
-        out.data({ verdict, healthy, nodes }, () => {
-          showVerdict(context, verdict)
+        const assessment = await verdictFor(context)
+        out.data({ ...assessment, healthy, nodes }, () => {
+          showVerdict(context, assessment)
           out.table(
             ['node', 'health', 'role', 'reason'],
             nodes.map((node) => [
@@ -113,13 +113,13 @@ function problemText({ texts }: Context, problem: Problem): string {
   return findingText({ severity: problem.severity, code: 'sequencesHeld', values }, texts)
 }
 
-function verdictFor(context: Context): Promise<Verdict> {
+function verdictFor(context: Context): Promise<Assessment> {
   // Another member that is silent must not make the check of this one late.
   const deadlineMs = Math.ceil(context.timeoutMs / 5)
   return context.withAdmin(async (admin) => {
     const reports = await admin.statusOfAll({ deadlineMs })
     sayIfLimited(context, reports)
-    return collectVerdict(admin, reports, context.io.now())
+    return new QuickAssessor(admin, deadlineMs).assess(reports, context.io.now())
   })
 }
 

@@ -4,6 +4,7 @@ import type { Command } from 'commander'
 import { group, type Kit, leaf } from '../command-kit.ts'
 import { confirm } from '../confirm.ts'
 import { Exit } from '../errors.ts'
+import { EvaluatorThread } from '../evaluator/evaluator-thread.ts'
 import { exitCodes } from '../exit-codes.ts'
 import { GatewayThread } from '../gateway/gateway-thread.ts'
 import { INSTALLED, installedConfigFile } from '../installed.ts'
@@ -61,6 +62,7 @@ export function addNode(kit: Kit, program: Command): void {
         const directoryServers = () => gateway?.directoryServers
         const environment = {
           probeEndpoint,
+          evaluator: new EvaluatorThread(config),
           directoryServers,
           ...(machine && { openAddressMachine: () => machine }),
         }

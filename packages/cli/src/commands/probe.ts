@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { type ConnectionOptions, createSecureContext } from 'node:tls'
 import { parseAddress } from '@tranca/client'
 import { isStopped } from '@tranca/health'
-import { verdictOfProbe } from '@tranca/health/internal'
+import { assessProbe } from '@tranca/health/internal'
 import {
   type ProbeOptions,
   type ProbeResult,
@@ -16,7 +16,7 @@ import type { Context } from '../context.ts'
 import { usage } from '../errors.ts'
 import { findingText } from '../findings.ts'
 import { endAsPlugin, type PluginState } from '../monitoring-plugin.ts'
-import { verdictText } from '../verdict.ts'
+import { verdictText, worstLines } from '../verdict.ts'
 
 interface Options {
   readonly feature?: string
@@ -69,14 +69,16 @@ async function probe(context: Context, { feature, user }: Options, url: string |
       texts,
     )
   const { address, failure, license, member, passed, tookMs } = result
-  const verdict = verdictOfProbe(result)
+  const assessment = assessProbe(result)
+  const { verdict, worstFinding } = assessment
+  const isUrgent = isStopped(verdict) || worstFinding?.needsPerson
   const isKeyAtRisk = license === 'contingency' || license === 'emergency'
   const warnings = failure
     ? []
     : [
         ...(isRelayed ? [texts.get('probe.relayed')] : []),
         ...(isKeyAtRisk ? [texts.get('probe.keyAtRisk')] : []),
-        ...(isStopped(verdict) ? [texts.get('say.askDoctor')] : []),
+        ...(isUrgent ? worstLines(assessment, texts) : []),
         ...unreached.map(said),
       ]
   const isUnserved = failure !== undefined || verdict.locks.state === 'stopped'
@@ -84,10 +86,10 @@ async function probe(context: Context, { feature, user }: Options, url: string |
   const served = texts.get(isStopped(verdict) ? 'probe.reached' : 'probe.served', { address })
   endAsPlugin(context, {
     state,
-    text: [verdictText(verdict, texts), failure ? said(result) : served, ...warnings].join(' '),
+    text: [verdictText(assessment, texts), failure ? said(result) : served, ...warnings].join(' '),
     tookMs,
-    more: failure ? unreached.map(said) : [],
-    data: { address, member, passed, step: failure?.step, reason: failure?.reason, license, verdict },
+    more: failure ? unreached.map(said) : isUrgent ? [] : worstLines(assessment, texts),
+    data: { address, member, passed, step: failure?.step, reason: failure?.reason, license, ...assessment },
   })
 }
 

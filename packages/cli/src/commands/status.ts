@@ -1,11 +1,12 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { type Admin, type NodeReport, type NodeStatus, TrancaError } from '@tranca/client'
-import { collectVerdict, factsOf, type Verdict, type Votes, votesOf } from '@tranca/health'
+import { type Assessment, factsOf, type Votes, votesOf } from '@tranca/health'
 import {
   bridgeIn,
   cutLines,
   isLeaderBehindCut,
   isLeaderSlow,
+  QuickAssessor,
   reportOn,
   slowMembers,
 } from '@tranca/health/internal'
@@ -107,7 +108,7 @@ interface ClusterStatus extends Faults {
   }[]
 }
 
-type JudgedStatus = ClusterStatus & { readonly verdict: Verdict }
+type JudgedStatus = ClusterStatus & Assessment
 
 export function addStatus(kit: Kit, program: Command): void {
   leaf(
@@ -152,9 +153,10 @@ export function addStatus(kit: Kit, program: Command): void {
 async function watch(context: Context, admin: Admin, intervalMs: number, stop: AbortSignal): Promise<void> {
   const { io, out } = context
   const clear = io.stdout.isTTY === true ? '\u001b[H\u001b[2J' : ''
+  const assessor = new QuickAssessor(admin)
   while (!stop.aborted) {
     // A cluster that is away for a while is what someone watches for.
-    const status = await look(context, admin).catch((error: unknown) => {
+    const status = await look(context, admin, assessor).catch((error: unknown) => {
       if (error instanceof CliError && error.code === 'unreachable') return error
       throw error
     })
@@ -170,16 +172,20 @@ async function watch(context: Context, admin: Admin, intervalMs: number, stop: A
   }
 }
 
-async function look(context: Context, admin: Admin): Promise<JudgedStatus> {
+async function look(
+  context: Context,
+  admin: Admin,
+  assessor = new QuickAssessor(admin),
+): Promise<JudgedStatus> {
   const reports = await admin.statusOfAll()
   sayIfLimited(context, reports)
   const status = combine(reports)
   if (status === undefined) throw context.nobodyAnswered(reports)
-  const [verdict, license] = await Promise.all([
-    collectVerdict(admin, reports, context.io.now()),
+  const [assessment, license] = await Promise.all([
+    assessor.assess(reports, context.io.now()),
     status.leader !== undefined && !status.isSlow ? lookAtLicense(admin) : undefined,
   ])
-  return { verdict, ...status, license }
+  return { ...assessment, ...status, license }
 }
 
 /** A leader that is just going must not keep the rest from being shown. */
@@ -314,7 +320,7 @@ function show(context: Context, status: JudgedStatus): void {
   out.data(status, () => {
     const { cluster, term, commit, revision, upgrade } = status
     const leader = status.leader?.name ?? texts.get('say.nobody')
-    showVerdict(context, status.verdict)
+    showVerdict(context, status)
     io.stdout.write(`${votesLine(context, status)}\n`)
     const facts = { cluster, leader, term, commit, revision, level: upgrade.level }
     io.stdout.write(`${texts.get('say.clusterLine', facts)}\n`)

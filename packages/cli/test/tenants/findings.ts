@@ -49,7 +49,7 @@ const byReason = {
     notServed notServedFrom balancerSilent balancerSkips balancerAsksNobody balancerNotCertified
     addressNotCertified probeFailed memberAdminRevoked memberSlow memberDiskFull membersUnknown
     nothingExamined diskUnknown containerUnsupervised containerRenewalIdle containerAlarmIdle timerIdle
-    unitDisabled heapTight`,
+    unitDisabled heapTight findingsUnknown`,
 }
 
 export const notPlanted: readonly string[] = Object.values(byReason).flatMap((codes) =>

@@ -128,7 +128,7 @@ export async function startProvider(home: string) {
   }
 }
 
-function keyFile(privateKeyPem: string): string {
+export function keyFile(privateKeyPem: string): string {
   const today = dayOf(Date.now(), 0)
   const key: LicenseKey = {
     ...{

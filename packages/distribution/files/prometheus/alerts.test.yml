@@ -3,6 +3,28 @@
 rule_files: [alerts.yml]
 evaluation_interval: 1m
 tests:
+  # In a, the leader changes in the fifth minute. In b, the evaluation keeps failing.
+  - interval: 15s
+    input_series:
+      - { series: 'tranca_findings{cluster="a",instance="n1",code="numbersLost",severity="bad"}', values: '1x18 stale' }
+      - { series: 'tranca_findings{cluster="a",instance="n2",code="findingsUnknown",severity="warn"}', values: '_x19 1 1 stale' }
+      - { series: 'tranca_findings{cluster="a",instance="n2",code="numbersLost",severity="bad"}', values: '_x21 1x20' }
+      - { series: 'tranca_findings{cluster="a",instance="n1",code="inDoubt",severity="info"}', values: '1x40' }
+      - { series: 'tranca_findings{cluster="a",instance="n1",code="clocks",severity="ok"}', values: '1x40' }
+      - { series: 'tranca_findings{cluster="b",instance="m1",code="findingsUnknown",severity="warn"}', values: '1x40' }
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: TrancaFinding
+        exp_alerts: &findings
+          - exp_labels: { severity: critical, cluster: a, code: numbersLost }
+            exp_annotations:
+              summary: "The cluster has the finding numbersLost: run tranca doctor."
+              resumo: "O cluster tem o problema numbersLost: execute tranca doctor."
+          - exp_labels: { severity: warning, cluster: b, code: findingsUnknown }
+            exp_annotations:
+              summary: "The cluster has the finding findingsUnknown: run tranca doctor."
+              resumo: "O cluster tem o problema findingsUnknown: execute tranca doctor."
+      - { eval_time: 7m, alertname: TrancaFinding, exp_alerts: *findings }
   - interval: 1m
     input_series:
       - { series: 'tranca_service_stopped{instance="n1",service="numbers"}', values: '1x10' }

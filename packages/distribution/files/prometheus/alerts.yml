@@ -37,6 +37,14 @@ groups:
         annotations:
           summary: "The service {{ $labels.service }} is stopped, for some or for all: run tranca doctor."
           resumo: "O serviço {{ $labels.service }} parou, para alguns ou para todos: execute tranca doctor."
+      # All that tranca doctor finds. The last minute counts, so that a change of the leader ends no alert.
+      - alert: TrancaFinding
+        expr: max by (job, cluster, code, severity) (max_over_time(tranca_findings{severity=~"bad|warn"}[1m])) > 0
+        for: 2m
+        labels: { severity: '{{ if eq $labels.severity "bad" }}critical{{ else }}warning{{ end }}' }
+        annotations:
+          summary: "The cluster has the finding {{ $labels.code }}: run tranca doctor."
+          resumo: "O cluster tem o problema {{ $labels.code }}: execute tranca doctor."
       - alert: TrancaMemberDown
         expr: tranca:member_up == 0
         for: 1m

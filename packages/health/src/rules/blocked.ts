@@ -42,6 +42,12 @@ export function checkBlocked({ blocked = [], products = [], sites }: Facts): Fin
   return worst(found, 'moreBlocked')
 }
 
+/** People cannot work, and nobody has decided that. Beside a full product, which has the alarm, this is only a note. */
+export function keepsUsersOut({ code, values: { cause, installation } }: Finding): boolean {
+  const isBlocked = code === 'usersRefused' || code === 'usersWaiting'
+  return isBlocked && installation !== 'homologation' && UNINTENDED.includes(String(cause))
+}
+
 /** The arguments with which `license explain` repeats a request. */
 function requestOf({ product, example }: Blocked): Values {
   const { module, feature, units, ...who } = example

@@ -35,7 +35,7 @@ export function checkMembers(facts: Facts): Finding[] {
   const { best, patients, silent } = facts
   const slow = slowMembers(facts)
   const answered = new Set(patients.map(({ status }) => status.node))
-  const missing = best.members.filter(({ id }) => !answered.has(id))
+  const missing = best.members.filter(({ alive, id }) => !answered.has(id) && !(facts.isOneAsked && alive))
   if (missing.length === 0) return [ok('members', { count: best.members.length })]
   // A member behind a cut line runs, and has a finding of its own.
   const unexplained = missing.filter(({ id }) => !isAtCutLine(facts, id))

@@ -25,13 +25,22 @@ export function checkStoppedNumbers({
 }
 
 export function checkCounters({ numbering }: Pick<Facts, 'numbering'>): Finding[] {
-  const found = (numbering?.counters ?? []).flatMap(({ name: sequence, scope, left, capacity }) => {
-    if (left === undefined || !capacity) return []
-    const share = 1 - left / capacity
-    if (share < NEARLY_USED_UP) return []
-    const name = nameOf(sequence, scope.company, scope.branch)
-    return [(left === 0 ? bad : warn)('sequenceEnds', { left, name, percent: Math.floor(share * 100) })]
-  })
+  const found = (numbering?.counters ?? []).flatMap(
+    ({ name: sequence, namespace, scope, left, capacity }) => {
+      if (left === undefined || !capacity) return []
+      const share = 1 - left / capacity
+      if (share < NEARLY_USED_UP) return []
+      const name = nameOf(sequence, scope.company, scope.branch)
+      return [
+        (left === 0 ? bad : warn)('sequenceEnds', {
+          left,
+          name,
+          percent: Math.floor(share * 100),
+          ...(namespace && { namespace }),
+        }),
+      ]
+    },
+  )
   return worst(found, 'moreSequences')
 }
 

@@ -29,8 +29,13 @@ export function isSeenServing(facts: Facts): boolean {
 }
 
 /** It leads, so others vote for it. But their client ports are silent, as they are behind a firewall that also stops the ERPs. */
-function isLeaderAlone({ best, isLed, patients }: Facts): boolean {
-  return isLed && patients.length === 1 && best.members.filter(({ role }) => role === 'voter').length > 1
+function isLeaderAlone({ best, isLed, isOneAsked, patients }: Facts): boolean {
+  return (
+    isLed &&
+    !isOneAsked &&
+    patients.length === 1 &&
+    best.members.filter(({ role }) => role === 'voter').length > 1
+  )
 }
 
 /** The members that count have tried, and none of them got through. */

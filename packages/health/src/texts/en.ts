@@ -441,6 +441,8 @@ export const en = {
     'Disks, settings and certificates of {names} are unknown. So there is no ok for what concerns all members.',
   nothingExamined:
     'It is not known whether ERPs are served: no member has reported in time. Check the load and the disks of the members, and run: tranca probe',
+  findingsUnknown:
+    'Not everything could be checked. If this lasts, look at the log of the leader. To check now, run: tranca doctor',
   licenseUnknown:
     'The state of the licenses is unknown. The leader did not answer in time: try tranca key show.',
   numbersUnknown:

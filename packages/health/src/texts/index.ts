@@ -1,11 +1,14 @@
 import { forSystem } from '@tranca/tool/internal/system-advice'
 import { fill, type SentenceData } from '@tranca/tool/sentences'
 import type { Finding, FindingCode } from '../finding.ts'
+import type { WorstFinding } from '../verdict/types.ts'
 import { type AdvicePart, splitAdvice } from './commands.ts'
 import { en, wordsEn } from './en.ts'
 import { ptBr, wordsPtBr } from './pt-br.ts'
+import { worstLabel } from './verdict.ts'
 
 export {
+  caveatOf,
   describeVerdict,
   needsPersonText,
   type VerdictDescription,
@@ -58,6 +61,12 @@ export function describe(finding: Shown, style: Style): Description {
     title: write(first.replace(/\.$/, ''), finding, style),
     advice: write(rest.join('. '), finding, style),
   }
+}
+
+/** One sentence that names the worst finding. One that came without its values is named by its code. */
+export function worstLine({ code, values, ...more }: WorstFinding, style: Style): string {
+  const title = values ? describe({ ...more, code: code as FindingCode, values }, style).title : code
+  return `${worstLabel(style.language)}: ${title}.`
 }
 
 /** The advice of {@link describe}, with its commands apart. */

@@ -448,6 +448,8 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
     'Não há dados sobre discos, configurações e certificados de {names}. Por isso, o que vale para todos os membros fica sem ok.',
   nothingExamined:
     'Não se sabe se os ERPs são atendidos: nenhum membro respondeu a tempo. Verifique a carga e os discos dos membros e execute: tranca probe',
+  findingsUnknown:
+    'Nem tudo pôde ser verificado. Se isso continuar, veja o log do líder. Para verificar agora, execute: tranca doctor',
   licenseUnknown:
     'O estado das licenças é desconhecido. O líder não respondeu a tempo: tente tranca key show.',
   numbersUnknown:

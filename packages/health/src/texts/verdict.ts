@@ -1,6 +1,6 @@
 import { fill } from '@tranca/tool/sentences'
 import { counterNames, listOf } from '../verdict/names.ts'
-import type { Reason, Service, ServiceVerdict, Verdict } from '../verdict/types.ts'
+import type { Assessment, Reason, Service, ServiceVerdict, Verdict } from '../verdict/types.ts'
 
 const en = {
   services: { numbers: 'numbers', locks: 'locks', licenses: 'licenses' },
@@ -14,6 +14,7 @@ const en = {
   },
   again: '{services} work again',
   needsPerson: 'But something needs a person now',
+  worst: 'Worst finding',
   and: ' and ',
   since: ' since {moment}',
   refused: 'refused: {clients}',
@@ -68,6 +69,7 @@ const ptBr: typeof en = {
   },
   again: '{services} voltaram a funcionar',
   needsPerson: 'Mas algo precisa de alguém agora',
+  worst: 'Pior problema',
   and: ' e ',
   since: ' desde {moment}',
   refused: 'recusados: {clients}',
@@ -160,6 +162,19 @@ export function verdictLine(verdict: Verdict, style: VerdictStyle): string {
 /** Follows a verdict without a stop while something is urgent. It has no period. */
 export function needsPersonText(language: VerdictStyle['language']): string {
   return texts[language].needsPerson
+}
+
+/** What follows the verdict, so that it is no plain all-clear. It has no period. A stop needs no such words. */
+export function caveatOf(
+  { verdict, worstFinding }: Assessment,
+  language: VerdictStyle['language'],
+): string | undefined {
+  const isStopped = Object.values(verdict).some(({ state }) => state === 'stopped' || state === 'partly')
+  return worstFinding?.needsPerson && !isStopped ? needsPersonText(language) : undefined
+}
+
+export function worstLabel(language: VerdictStyle['language']): string {
+  return texts[language].worst
 }
 
 export function worksAgainText(services: readonly Service[], language: VerdictStyle['language']): string {

@@ -1,5 +1,6 @@
 import type { ResultOf } from '@tranca/client'
 import type { Service } from '@tranca/node/internal/service-state'
+import type { Finding } from '../finding.ts'
 
 export type { Service }
 export type Stop = NonNullable<ResultOf<'node.examine'>['examination']['stops']>[number]
@@ -21,3 +22,18 @@ export interface ServiceVerdict {
 }
 
 export type Verdict = Readonly<Record<Service, ServiceVerdict>>
+
+/** Without `values`, it comes from the leader's last evaluation, and a newer leader may send a code that this release does not know. */
+export interface WorstFinding extends Partial<Pick<Finding, 'values' | 'problem' | 'platform'>> {
+  readonly code: string
+  readonly severity: string
+  /** It is bad, or users are kept out. Otherwise it is a warning that can wait. */
+  readonly needsPerson: boolean
+}
+
+/** What every command, page and alarm begins with. Programs walk through `verdict`, so the finding stands beside it. */
+export interface Assessment {
+  readonly verdict: Verdict
+  /** Absent: no finding needs work. */
+  readonly worstFinding?: WorstFinding | undefined
+}

@@ -37,6 +37,11 @@ const SESSIONS_LIVE_MS = 15_000
  * @param facts undefined: no member has answered
  */
 export function verdictOf(facts: Facts | undefined): Verdict {
+  return verdictWith(facts, facts?.isLed ? diagnose(facts) : [])
+}
+
+/** The same, for a caller that has the findings already. */
+export function verdictWith(facts: Facts | undefined, findings: readonly Finding[]): Verdict {
   if (facts === undefined) return judge([{ code: 'nobodyAnswers' }])
   if (!facts.isLed) return judge([withoutLeader(facts)])
   const { best, license, patients } = facts
@@ -45,7 +50,7 @@ export function verdictOf(facts: Facts | undefined): Verdict {
   const isUnexamined = patients.some(({ status, examination }) => status.hasUnservedClients && !examination)
   const evidence = [
     ...ofLeader(service, health, license?.state),
-    ...diagnose(facts).flatMap((finding) => ofFinding(finding, facts)),
+    ...findings.flatMap((finding) => ofFinding(finding, facts)),
     ...(votesOf(best, true, new Set()).spare < 0 ? [{ code: 'leaderUnconfirmed' }] : []),
     ...(isUnexamined ? [{ code: 'accessInDoubt' }] : []),
   ]

@@ -1,6 +1,7 @@
-import { describeVerdict, needsPersonText } from '@tranca/health/texts'
+import { caveatOf, describeVerdict, worstLine } from '@tranca/health/texts'
 import { Icon, useLive, useSeconds } from '@tranca/web'
 import { useMonitor } from './context.ts'
+import { styleOf } from './finding-style.ts'
 
 const VERDICT_AGE_MAX_MS = 10_000
 const tones = { works: 'ok', partly: 'bad', stopped: 'bad', unknown: 'warn', unused: 'off' } as const
@@ -22,20 +23,23 @@ export function Verdict({ only }: { only?: 'numbers' }) {
   const lines = describeVerdict(now.verdict, style).filter(
     ({ services }) => only === undefined || services.includes(only),
   )
-  const isUrgent =
-    now.attention.some(({ level, topic }) => level === 'bad' && (only === undefined || topic === only)) ||
-    (only === undefined && Boolean(now.shortages?.people))
+  const { worstFinding } = now
+  const caveat = caveatOf(now, format.language)
+  const entry = now.attention.find(
+    ({ code, values }) => code === worstFinding?.code && values.reason === worstFinding.values?.reason,
+  )
   return (
     <ul class="verdict" aria-label={texts.header.facts}>
       {lines.map(({ services, state, title, detail }, at) => {
-        const needsPerson = isUrgent && at === 0 && state === 'works'
-        const tone = needsPerson ? 'warn' : tones[state]
+        const worst = at === 0 ? worstFinding : undefined
+        const tone = worst?.needsPerson && state === 'works' ? 'warn' : tones[state]
         return (
           <li key={services[0]} class={tone}>
             <Icon name={tone} />
             <div>
-              <h2>{needsPerson ? `${title}. ${needsPersonText(format.language)}.` : title}</h2>
+              <h2>{worst && caveat ? `${title}. ${caveat}.` : title}</h2>
               {detail !== '' && <p>{detail}</p>}
+              {worst && <p>{worstLine(worst, styleOf(format, entry))}</p>}
             </div>
           </li>
         )

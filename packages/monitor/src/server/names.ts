@@ -1,6 +1,9 @@
 import { type Admin, RefusedError, type RequestOf, type ResultOf } from '@tranca/client'
 import { collect, pagesOf, prefixOf } from '@tranca/client/internal'
+import { type Gap, gapBatches, namespacesOf } from '@tranca/health/internal'
 import { rowId } from './row-id.ts'
+
+export { type Gap, namespacesOf }
 
 // What has a name in a namespace. Pages show all namespaces together, and each list is read to its end.
 
@@ -66,19 +69,6 @@ export type Reconciliation = ResultOf<'sequence.reconciliations'>['reconciliatio
 /** A counter with the last comparison of its company and branch. */
 export type ShownCounter = Counter & { readonly reconciled?: Reconciliation | undefined }
 
-type GapRecord = ResultOf<'sequence.gaps'>['gaps'][number]
-export type Gap = Omit<GapRecord, 'kind'> & {
-  /** `free`: no document will get these numbers, and they have no record yet. Then the id is below zero. */
-  readonly kind: GapRecord['kind'] | 'free'
-  readonly namespace: string
-  readonly prefix: string
-  /** Time zone of the sequence. */
-  readonly utcOffsetMinutes: number
-  /** A tax authority must hear of it. */
-  readonly mustFile: boolean
-  /** A person has said that its sequence needs no declarations. */
-  readonly isExempt?: boolean
-}
 export type Doubt = ResultOf<'sequence.inDoubt'>['numbers'][number] & { readonly namespace: string }
 
 interface Named {
@@ -86,9 +76,6 @@ interface Named {
   readonly id: string
   readonly namespace: string
 }
-
-export const namespacesOf = async (admin: Admin) =>
-  (await collect(admin, { op: 'namespace.list' }, 'namespaces')).rows
 
 async function ofAll<Row>(
   admin: Admin,
@@ -232,7 +219,7 @@ export function withReconciliations(
   })
 }
 
-/** Sequences whose gaps, and locks whose holders, are asked for together. */
+/** Locks whose holders are asked for together. */
 const readsAtOnce = 16
 
 /** The gap records and the stranded numbers of the counters that have some. */
@@ -243,40 +230,6 @@ export async function allGaps(admin: Admin, counters: readonly Counter[]): Promi
     for (const gap of gaps) all.push(gap.kind === 'free' ? { ...gap, id: -++runs } : gap)
   }
   return all
-}
-
-/** The same for a few sequences at a time. Stranded numbers have no id yet. */
-export async function* gapBatches(
-  admin: Admin,
-  counters: readonly Counter[],
-): AsyncGenerator<readonly Gap[]> {
-  const sequences = new Map(
-    counters
-      .filter(({ gaps, stranded }) => gaps > 0 || stranded !== undefined)
-      .map((one) => [`${one.namespace}\0${one.name}`, one]),
-  )
-  const read = async ({ namespace, name, spec, mustFile }: Counter) => {
-    const { utcOffsetMinutes } = spec
-    const about = (period: string) => ({
-      namespace,
-      prefix: prefixOf(spec, period),
-      utcOffsetMinutes,
-      mustFile: mustFile === true,
-      isExempt: mustFile === false,
-    })
-    const nobody = { name, kind: 'free', reason: '', session: 0, client: '', owner: '' } as const
-    const found: Gap[] = []
-    for await (const { gaps, stranded = [] } of pagesOf(admin, { op: 'sequence.gaps', namespace, name })) {
-      for (const gap of gaps) found.push({ ...gap, ...about(gap.scope.period) })
-      for (const run of stranded) found.push({ ...run, ...nobody, ...about(run.scope.period), id: 0 })
-    }
-    return found
-  }
-  const left = [...sequences.values()]
-  for (let at = 0; at < left.length; at += readsAtOnce) {
-    const found = await Promise.all(left.slice(at, at + readsAtOnce).map(read))
-    yield found.flat()
-  }
 }
 
 export const allDoubts = (admin: Admin): Promise<readonly Doubt[]> =>

@@ -1,13 +1,13 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import type { Admin, NodeReport, NodeStatus } from '@tranca/client'
-import { type Finding, factsOf, sessionsMayLive, type Verdict, verdictOf } from '@tranca/health'
+import { type Assessment, assess, type Finding, factsOf, sessionsMayLive } from '@tranca/health'
 import {
   checkBackups,
   isLeaderBehindCut,
   isLeaderSlow,
+  joinFacts,
   mayTakeOver,
   outlookOf,
-  readGateUnits,
   slowMembers,
   votersOf,
 } from '@tranca/health/internal'
@@ -22,7 +22,7 @@ import {
 } from './attention.ts'
 import { areAllLate } from './late-members.ts'
 import { placesOf } from './places.ts'
-import { type Aged, Reading } from './reading.ts'
+import type { Aged, Reading } from './reading.ts'
 import type { Product, Readings } from './readings.ts'
 import type { Shortages } from './shortages.ts'
 import { hasUnits } from './supply.ts'
@@ -67,7 +67,7 @@ export interface Member {
 }
 
 /** The state of the service, for the header, the overview and the page of the cluster. */
-export interface Now {
+export interface Now extends Assessment {
   /** The time of the server. */
   readonly atMs: number
   /** When the licenses were read; older than `atMs` if no leader answers. Undefined: never. */
@@ -97,7 +97,6 @@ export interface Now {
   readonly numbering: { readonly counters: number | undefined; readonly gapsDue: number | undefined }
   readonly attention: readonly Attention[]
   readonly cards: readonly Card[]
-  readonly verdict: Verdict
   /** What `tranca doctor` says of the last backup. */
   readonly backup: Finding | undefined
 }
@@ -128,7 +127,6 @@ export interface Figures {
 export class Watch {
   readonly #readings: Readings
   readonly #translate: Translate | undefined
-  readonly #gateUnits = new Reading((admin) => readGateUnits(admin), { freshMs: 10_000 })
   /** Since when, on a clock that only grows, and in which term. */
   #lost: { readonly sinceMs: number; readonly term: number } | undefined
   #leader: string | undefined
@@ -154,24 +152,25 @@ export class Watch {
       const read = reading.get(admin).catch(() => undefined)
       return isLed ? read : Promise.race([read, pause(UNLED_WAIT_MS, reading.last, { ref: false })])
     }
-    const [machines, licenses, today, refused, shortages, blocked, gateUnits, key, numbering] =
-      await Promise.all([
-        readings.machines.get(admin),
-        ifLed(readings.licenses),
-        ifLed(readings.today),
-        readings.isTenant ? undefined : ifLed(readings.refusedToday),
-        ifLed(readings.shortages),
-        ifLed(readings.blocked),
-        ifLed(this.#gateUnits),
-        ifLed(readings.key),
-        ifLed(readings.numbering),
-      ])
+    const [machines, licenses, today, refused, shortages, read] = await Promise.all([
+      readings.machines.get(admin),
+      ifLed(readings.licenses),
+      ifLed(readings.today),
+      readings.isTenant ? undefined : ifLed(readings.refusedToday),
+      ifLed(readings.shortages),
+      Promise.all(
+        [...readings.facts].map(async ([name, reading]) => ({ name, reading, aged: await ifLed(reading) })),
+      ),
+    ])
     const reports = nodes.value.flatMap((report) => (report.ok ? [report.status] : []))
     const best = reports.toSorted(
       (a, b) => b.term - a.term || Number(b.role === 'leader') - Number(a.role === 'leader'),
     )[0]
     const leading = reports.find(({ role, term }) => role === 'leader' && term === best?.term)
-    const counters = numbering && (best?.counters ?? (await ifLed(readings.counterCount))?.value)
+    const hasNumbering = read.some(({ aged }) => aged?.value.numbering)
+    const counters = !hasNumbering
+      ? undefined
+      : (best?.counters ?? (await ifLed(readings.counterCount))?.value)
     const atMs = Date.now()
     const facts = factsOf(nodes.value, machines.value)
     const isSlow =
@@ -201,33 +200,20 @@ export class Watch {
     if (leading !== undefined || isSlow) this.#lost = undefined
     // Perhaps nobody looked while the next member led: a later term is another outage.
     else if (this.#lost === undefined || term > this.#lost.term) this.#lost = { sinceMs: nowMs, term }
-    const products = licenses?.value.products
     // Without a leader, the page says that its figures are the last known ones.
     const known = <T>(aged: Aged<T> | undefined) =>
       aged?.isOutdated && this.#lost === undefined ? undefined : aged?.value
     const counted = known(licenses)?.products
-    const unread = [
-      ...(known(licenses) === undefined ? (['license'] as const) : []),
-      ...(!readings.numbering.isDeniedTo(admin) && known(numbering) === undefined
-        ? (['numbers'] as const)
-        : []),
-    ]
     // They are read at different times, and "nobody was refused" must not stand beside refused people.
     const isBehind = refused?.value.refused === 0 && (known(shortages)?.people ?? 0) > 0
-    const shown = facts && {
-      ...facts,
-      license: licenses?.value.validity,
-      products,
-      blocked: known(blocked),
-      gateUnits: known(gateUnits),
-      key: key?.value.outline,
-      numbering: numbering?.value,
-      unread: this.#lost === undefined ? unread : [],
-      nowMs: atMs,
-    }
+    const answers = new Map(
+      read.filter(({ reading }) => !reading.isDeniedTo(admin)).map(({ aged, name }) => [name, known(aged)]),
+    )
+    const shown = joinFacts(nodes.value, { members: machines.value, answers }, atMs)
+    const numbering = answers.get('numbering')?.numbering
     const attention =
       shown === undefined ? attentionToSilence(members, isSlow) : attentionTo(shown, this.#translate)
-    const verdict = verdictOf(shown)
+    const { verdict, worstFinding } = assess(shown)
     // The members also know the time in which nobody looked at a page.
     const withoutLeaderMs =
       this.#lost === undefined
@@ -246,10 +232,11 @@ export class Watch {
       validity: licenses?.value.validity,
       figures: counted && { ...figuresOf(counted, today?.value), ...(!isBehind && known(refused)) },
       shortages: known(shortages),
-      numbering: { counters: known(numbering) && counters, gapsDue: known(numbering)?.gapsDue.count },
+      numbering: { counters: numbering && counters, gapsDue: numbering?.gapsDue?.count },
       attention,
       cards: cardsOf(attention),
       verdict,
+      worstFinding,
       backup: shown && checkBackups(shown)[0],
     }
   }

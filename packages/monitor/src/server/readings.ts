@@ -1,7 +1,8 @@
 import type { Admin, NodeReport, RequestOf, ResultOf } from '@tranca/client'
 import { collect, pagesOf } from '@tranca/client/internal'
 import type { Rights } from '@tranca/gateway'
-import { examineMembers, type KeyOutline, type MemberFacts, outlineOf } from '@tranca/health'
+import { examineMembers, type MemberFacts } from '@tranca/health'
+import { type LeaderFacts, type SourceName, sourceNames, sources } from '@tranca/health/internal'
 import type { LicenseKey } from '@tranca/license-key'
 import { graceMs, LateMembers } from './late-members.ts'
 import { type Metric, metricRows } from './lists/named.ts'
@@ -17,7 +18,6 @@ import {
   queuedLocks,
   withReconciliations,
 } from './names.ts'
-import { numberingOf } from './numbering.ts'
 import { readNumbers } from './numbers/state.ts'
 import { Reading, ReadingFamily, rowsOf } from './reading.ts'
 import { rowId } from './row-id.ts'
@@ -36,6 +36,12 @@ const dayMs = 24 * 3_600_000
 
 /** Each look at the members opens connections, and a limited caller shares its looks with nobody. */
 const limitedSlowdown = 3
+const factsFreshMs: Partial<Record<SourceName, number>> = {
+  license: 1_000,
+  blocked: 2_000,
+  key: 10_000,
+  gateUnits: 10_000,
+}
 
 /** Everything that pages show, each read once for all who share this cache. */
 export class Readings {
@@ -52,10 +58,6 @@ export class Readings {
   })
   readonly sessions = new Reading((admin) => allSessions(admin))
   readonly denials = new Reading((admin) => allDenials(admin))
-  readonly blocked = new Reading(
-    async (admin) => (await admin.request({ op: 'license.denials', limit: 1, blocked: true })).blocked,
-    { freshMs: 2_000 },
-  )
   /** Who cannot work now. */
   readonly shortages = new Reading(
     async (admin) => {
@@ -83,8 +85,13 @@ export class Readings {
   readonly gaps
   readonly numbers
   readonly doubts
-  /** What the overview looks at all the time. The cluster finds the few counters that matter. */
-  readonly numbering = new Reading((admin) => numberingOf(admin, Date.now()), { freshMs: 5_000 })
+  /** What the rules of health need from the leader. */
+  readonly facts: ReadonlyMap<SourceName, Reading<LeaderFacts>> = new Map(
+    sourceNames.map((name) => [
+      name,
+      new Reading((admin) => sources[name](admin, Date.now()), { freshMs: factsFreshMs[name] ?? 5_000 }),
+    ]),
+  )
   readonly counterCount = new Reading(countCounters, { freshMs: 5_000 })
   readonly history = new Reading(allHistory)
   readonly named = new Reading(allNamed)
@@ -177,7 +184,7 @@ export class Readings {
   }
 
   #all() {
-    return Object.values(this).filter(
+    return [...Object.values(this), ...this.facts.values()].filter(
       (one) => one instanceof Reading || one instanceof NamedReading || one instanceof ReadingFamily,
     )
   }
@@ -197,7 +204,6 @@ export class Readings {
 export interface KeyFacts extends KeyNames {
   /** Days are those of the contract. */
   readonly utcOffsetMinutes: number
-  readonly outline: KeyOutline
 }
 
 async function readKey(admin: Admin): Promise<KeyFacts> {
@@ -209,7 +215,6 @@ async function readKey(admin: Admin): Promise<KeyFacts> {
     utcOffsetMinutes,
     features: new Map(features.map(({ id, name }) => [id, name])),
     modules: new Map(modules.map(({ id, name }) => [id, name])),
-    outline: outlineOf(body),
   }
 }
 

@@ -89,7 +89,7 @@ export class FindingRounds implements Part {
     })
     if (worst === undefined) return { findings: {} }
     const { code, needsPerson = false, severity } = worst
-    return { findings: { worst: { code, severity, needsPerson } } }
+    return { findings: { worst: { code, severity: severity === 'bad' ? 'bad' : 'warn', needsPerson } } }
   }
 
   #reset(pauseMs: number): void {

@@ -109,7 +109,11 @@ export class NodeRequests {
         return this.#hub.reception.hello(connection, id, request)
       case 'status': {
         const { restriction } = connection
-        const rights = { isLimited: restriction !== undefined, namespaces: restriction?.namespaces ?? ['*'] }
+        const rights = {
+          isLimited: restriction !== undefined,
+          namespaces: restriction?.namespaces ?? ['*'],
+          ...(restriction?.hasNames && { hasNames: true }),
+        }
         return connection.answer('status', id, { status: { ...this.#statusNow(), rights } })
       }
       case 'health':

@@ -165,6 +165,7 @@ const report = map({
   rights: optional(
     map({
       isLimited: told(boolean, 'It has a limit by namespace or by name.'),
+      hasNames: optional(boolean, 'It has a limit by name.'),
       namespaces: told(many(word), 'Names, or beginnings of names followed by `*`.'),
     }),
     'What `access.rights` of this member allows the caller. Absent up to release 0.4.0.',

@@ -1,11 +1,11 @@
 import type { Session } from '@tranca/client'
 import { collect } from '@tranca/client/internal'
 import { checkIssuer, DeclarationError, declarationsOf, stateCode, xmlOf } from '@tranca/client/inutnfe'
+import { isToFile } from '@tranca/health/internal/gap-filing'
 import { plainCnpj } from '@tranca/license-key/cnpj'
 import { fill } from '@tranca/tool/sentences'
 import type { DeclarationFile } from '../../api/numbers.ts'
 import { textsOf } from '../../texts/index.ts'
-import { isToFile } from '../gap-filing.ts'
 import { objectIn, textIn, wholeIn } from './fields.ts'
 import { PageProblem, say } from './problems.ts'
 

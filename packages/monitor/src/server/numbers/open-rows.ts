@@ -1,7 +1,7 @@
 import { DATABASE_BEHIND, type SettlementPlan } from '@tranca/client/internal'
+import { dueMs, isOpenGap, isToFile } from '@tranca/health/internal/gap-filing'
 import type { Listing } from '@tranca/web/server'
 import type { OpenRow } from '../../api/numbers.ts'
-import { dueMs, isOpenGap, isToFile } from '../gap-filing.ts'
 import type { Doubt, Gap } from '../names.ts'
 import { rowId } from '../row-id.ts'
 import { textOf } from './plan-view.ts'

@@ -1,4 +1,4 @@
-import type { Gap } from './names.ts'
+import type { Gap } from './lists.ts'
 
 // What a tax authority must hear of numbers that were never used. In Brazil: until the 10th of the month after.
 

@@ -1,0 +1,79 @@
+// Needs: cluster
+// One rule that finds what the test plants replaces all rules. From there on, everything is real.
+import type { Assessment, Finding, FindingCode } from '@tranca/health'
+import { checks } from '@tranca/health/internal'
+import { catalogs } from '@tranca/health/texts'
+import type { Evaluator } from '@tranca/node/internal/evaluator'
+import t from 'tap'
+import { evaluatorFor } from '../src/evaluator/as-member.ts'
+import { startWatched } from './watched-cluster.ts'
+
+t.setTimeout(400_000)
+let planted: Finding[] = []
+let broken: Evaluator['run'] | undefined
+checks.splice(0, checks.length, ['cluster', () => planted])
+const cluster = await startWatched(t, 1, (config) => {
+  const run = evaluatorFor(config)
+  return { run: (request) => (broken ?? run)(request), release() {} }
+})
+
+await t.test('before the first round, the metric is not green', async (t) => {
+  t.strictSame(await cluster.metric(1), ['findingsUnknown warn 1'])
+})
+
+await t.test('each finding of the catalog is shown everywhere', async (t) => {
+  const ask = async (name: string): Promise<Assessment> =>
+    JSON.parse((await cluster.command([name, '-o', 'json'])).out)
+  for (const [at, code] of (Object.keys(catalogs.en) as FindingCode[]).entries()) {
+    const severity = at % 2 === 0 ? 'bad' : 'warn'
+    const names = [...catalogs.en[code].matchAll(/\{(\w+)/g)].map(([, name]) => name)
+    planted = [{ code, severity, values: Object.fromEntries(names.map((name) => [name, 1])) }]
+    await cluster.round(1)
+    const [metric, monitor, alarm, ...commands] = await Promise.all([
+      cluster.metric(1),
+      cluster.monitor(),
+      cluster.alarm(),
+      ...['doctor', 'status', 'health', 'probe'].map(ask),
+    ])
+    const shown = [monitor, alarm.data as Assessment, ...commands].map(
+      ({ worstFinding: one }) => `${one?.code} ${one?.severity}`,
+    )
+    t.strictSame(
+      [metric, monitor.cards.map(({ finding }) => finding.code), shown],
+      [[`${code} ${severity} 1`], [code], Array(6).fill(`${code} ${severity}`)],
+      code,
+    )
+  }
+})
+
+await t.test('a round that fails or hangs says so, and ends no finding', async (t) => {
+  planted = ['n1', 'n2'].map((name) => ({ code: 'lagging', severity: 'warn', values: { name } }))
+  const failed = ['findingsUnknown warn 1', 'lagging warn 2']
+  await cluster.round(1)
+  broken = () => Promise.reject(new Error('a defect'))
+  await cluster.round(1)
+  t.strictSame(await cluster.metric(1), failed)
+  t.strictSame(await cluster.metric(1, 'shop'), ['findingsUnknown warn 1'])
+  t.match(await cluster.command(['probe']), { code: 1, out: 'findingsUnknown' })
+  broken = undefined
+  await cluster.round(1)
+  t.strictSame(await cluster.metric(1), ['lagging warn 2'])
+  broken = () => new Promise(() => {})
+  for (const _ of ['pause', 'time limit']) cluster.fireTimer(1)
+  t.strictSame(await cluster.metric(1), failed)
+  broken = undefined
+})
+
+await t.test('what status has no time to read comes from the last round', async (t) => {
+  planted = [{ code: 'gapsOverdue', severity: 'bad', values: {} }]
+  await cluster.round(1)
+  planted = [{ code: 'numbersUnknown', severity: 'warn', values: {} }]
+  t.match((await cluster.command(['status'])).out, 'needs a person now.\nWorst finding: gapsOverdue.')
+})
+
+await t.test('a note changes no verdict', async (t) => {
+  planted = [{ code: 'inDoubt', severity: 'info', values: { count: 1 } }]
+  await cluster.round(1)
+  for (const name of ['status', 'health', 'probe'])
+    t.notMatch((await cluster.command([name])).out, /Worst|person|WARNING/, name)
+})

@@ -1,0 +1,74 @@
+import type { NodeReport } from '@tranca/client'
+import { type Facts, factsOf, type MemberFacts } from './facts.ts'
+import { readGateUnits } from './gate-units.ts'
+import { outlineOf } from './key-outline.ts'
+import type { Reader } from './numbering/lists.ts'
+import { surveyNumbering } from './numbering/survey.ts'
+
+const HISTORY_LINES = 200
+
+export type LeaderFacts = Pick<
+  Facts,
+  'license' | 'products' | 'key' | 'past' | 'blocked' | 'sites' | 'gateUnits' | 'numbering'
+>
+
+/** Each source is named after the fact that shows that it was read. */
+export type SourceName = Exclude<keyof LeaderFacts, 'products'>
+
+/** @param budgetMs after this time, a long list asks for no further page */
+type Source = (leader: Reader, nowMs: number, budgetMs?: number) => Promise<LeaderFacts>
+
+/** All that the rules need from the leader. Callers choose only how often they read, and how long they wait. */
+export const sources: Readonly<Record<SourceName, Source>> = {
+  async license(leader) {
+    const { products, validity } = await leader.request({ op: 'license.list' })
+    return { license: validity, products }
+  },
+  key: async (leader) => ({ key: outlineOf((await leader.request({ op: 'key.show' })).body) }),
+  async past(leader) {
+    const { lines, next } = await leader.request({ op: 'history.list', limit: HISTORY_LINES })
+    const events = lines
+      .filter(({ kind }) => /^(leader|member|cluster)\./.test(kind))
+      .map(({ id, atMs, kind, name, value, reason }) => ({ id, atMs, kind, name, value, reason }))
+    return { past: { events, isWhole: next === undefined } }
+  },
+  blocked: async (leader) => ({
+    blocked: (await leader.request({ op: 'license.denials', limit: 1, blocked: true })).blocked,
+  }),
+  sites: async (leader) => ({ sites: await leader.request({ op: 'site.check' }) }),
+  gateUnits: async (leader, _nowMs, budgetMs) => ({ gateUnits: await readGateUnits(leader, budgetMs) }),
+  numbering: async (leader, nowMs, budgetMs) => ({
+    numbering: await surveyNumbering(leader, nowMs, budgetMs),
+  }),
+}
+
+export const sourceNames = Object.keys(sources) as readonly SourceName[]
+
+/** What was read beyond the members' reports. */
+export interface Details {
+  readonly members: MemberFacts
+  /** The sources that were asked. Undefined: this one gave no answer. */
+  readonly answers: ReadonlyMap<SourceName, LeaderFacts | undefined>
+}
+
+/** Undefined if no member answered. */
+export function joinFacts(
+  reports: readonly NodeReport[],
+  { answers, members }: Details,
+  nowMs: number,
+): Facts | undefined {
+  const facts = factsOf(reports, members)
+  if (facts === undefined) return undefined
+  const lacks = (name: SourceName): boolean => facts.isLed && answers.has(name) && !answers.get(name)
+  const isUnexamined = members.size > 0 && ![...members.values()].some(({ examination }) => examination)
+  return {
+    ...facts,
+    ...(Object.assign({}, ...answers.values()) as LeaderFacts),
+    unread: [
+      ...(isUnexamined ? (['members'] as const) : []),
+      ...(lacks('license') ? (['license'] as const) : []),
+      ...(lacks('numbering') ? (['numbers'] as const) : []),
+    ],
+    nowMs,
+  }
+}
