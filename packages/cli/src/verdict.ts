@@ -4,6 +4,7 @@ import { caveatOf, verdictLine, worstLine } from '@tranca/health/texts'
 import { printable } from '@tranca/tool'
 import type { Context } from './context.ts'
 import { styleOf } from './findings.ts'
+import { wrapped } from './numbering/wrapped.ts'
 import type { Texts } from './texts/index.ts'
 
 /** The verdict as one line. Clients choose the names in it. It is no plain all-clear above a bad finding. */
@@ -22,7 +23,11 @@ export function worstLines({ verdict, worstFinding }: Assessment, texts: Texts):
 }
 
 export function showVerdict({ out, texts }: Context, assessment: Assessment): void {
-  for (const line of [verdictText(assessment, texts), ...worstLines(assessment, texts)]) out.line(line)
+  const first = verdictText(assessment, texts)
+  // Scripts find the cause of a stop in the first line.
+  if (caveatOf(assessment, texts.language)) out.raw(wrapped(first))
+  else out.line(first)
+  for (const line of worstLines(assessment, texts)) out.raw(wrapped(line))
 }
 
 /** A tenant must not take the trouble of a neighbor for its own. */

@@ -1,11 +1,14 @@
 // Needs: cluster
-// One rule that finds what the test plants replaces all rules. From there on, everything is real.
-import type { Assessment, Finding, FindingCode } from '@tranca/health'
-import { checks } from '@tranca/health/internal'
+// One rule that finds what the test plants replaces all rules. Each code goes through the
+// functions behind the commands, and one-verdict.test.ts runs the commands themselves.
+import { type Assessment, assess, collectFacts, type Finding, type FindingCode } from '@tranca/health'
+import { assessProbe, checks, QuickAssessor } from '@tranca/health/internal'
 import { catalogs } from '@tranca/health/texts'
 import type { Evaluator } from '@tranca/node/internal/evaluator'
 import t from 'tap'
 import { evaluatorFor } from '../src/evaluator/as-member.ts'
+import { Texts } from '../src/texts/index.ts'
+import { verdictText, worstLines } from '../src/verdict.ts'
 import { startWatched } from './watched-cluster.ts'
 
 t.setTimeout(400_000)
@@ -22,25 +25,32 @@ await t.test('before the first round, the metric is not green', async (t) => {
 })
 
 await t.test('each finding of the catalog is shown everywhere', async (t) => {
-  const ask = async (name: string): Promise<Assessment> =>
-    JSON.parse((await cluster.command([name, '-o', 'json'])).out)
+  const { addresses, admin } = cluster
+  const reports = await admin.statusOfAll()
+  const facts = (await collectFacts(admin, reports, Date.now()))!
+  const languages = [new Texts('en'), new Texts('pt-BR')]
   for (const [at, code] of (Object.keys(catalogs.en) as FindingCode[]).entries()) {
     const severity = at % 2 === 0 ? 'bad' : 'warn'
     const names = [...catalogs.en[code].matchAll(/\{(\w+)/g)].map(([, name]) => name)
     planted = [{ code, severity, values: Object.fromEntries(names.map((name) => [name, 1])) }]
     await cluster.round(1)
-    const [metric, monitor, alarm, ...commands] = await Promise.all([
+    const [metric, monitor, alarm, status, { health }] = await Promise.all([
       cluster.metric(1),
       cluster.monitor(),
-      cluster.alarm(),
-      ...['doctor', 'status', 'health', 'probe'].map(ask),
+      cluster.alarm(facts),
+      new QuickAssessor(admin).assess(reports, Date.now()),
+      admin.ask(addresses[0]!, 'health'),
     ])
-    const shown = [monitor, alarm.data as Assessment, ...commands].map(
-      ({ worstFinding: one }) => `${one?.code} ${one?.severity}`,
-    )
+    const probe = assessProbe({ address: '', passed: [], tookMs: 0, health })
+    const shown = [assess(facts), status, probe, monitor, alarm.data as Assessment].map((one) => [
+      one.worstFinding?.code,
+      one.worstFinding?.severity,
+      verdictText(one, languages[0]!).includes('needs a person'),
+      languages.every((texts) => /: [^{}]+\.$/.test(worstLines(one, texts)[0]!)),
+    ])
     t.strictSame(
       [metric, monitor.cards.map(({ finding }) => finding.code), shown],
-      [[`${code} ${severity} 1`], [code], Array(6).fill(`${code} ${severity}`)],
+      [[`${code} ${severity} 1`], [code], Array(5).fill([code, severity, severity === 'bad', true])],
       code,
     )
   }

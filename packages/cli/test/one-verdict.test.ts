@@ -113,9 +113,9 @@ await t.test('the database has lost three invoices', async (t) => {
 
 await t.test('only their tenant hears of them', async (t) => {
   const leader = await cluster.leader()
-  for (const [who, namespace] of Object.entries({ shop: 'shop', bakery: 'bakery', till: 'shop' })) {
+  for (const who of ['shop', 'bakery']) {
     const seen = [(await cluster.metric(leader, who)).join()]
-    for (const args of [['status'], ['health'], ['probe', '-n', namespace]])
+    for (const args of [['status'], ['health'], ['probe', '-n', who]])
       seen.push((await cluster.command([...args, '-o', 'json'], who)).out)
     t.strictSame(
       seen.map((text) => text.includes('numbersLost')),
@@ -123,6 +123,8 @@ await t.test('only their tenant hears of them', async (t) => {
       who,
     )
   }
+  t.strictSame(await cluster.metric(leader, 'till'), [], 'it is limited to other names')
+  t.equal((await cluster.command(['status'], 'till')).code, 0)
   const { lines } = await cluster.admin.request({ op: 'history.list' })
   t.strictSame(
     lines.filter(({ kind }) => kind.endsWith('.refused')),

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { openAdmin } from '@tranca/client'
 import { choosePorts } from '@tranca/dev-cluster'
 import { openGateway } from '@tranca/gateway'
-import { type Assessment, collectFacts } from '@tranca/health'
+import { type Assessment, collectFacts, type Facts } from '@tranca/health'
 import { generateKeyPair } from '@tranca/license-key'
 import { monitorOptions, monitorSites, people } from '@tranca/monitor'
 import { type Clock, type Config, openNode, parseConfig } from '@tranca/node'
@@ -126,13 +126,20 @@ export async function startWatched(t: Test, size: number, evaluatorOf: (config: 
       )
       return { code, out: io.out() }
     },
-    monitor: async () =>
-      (await (await get(`${gateway.url}/v1/monitor/now`, 'root')).json()) as Assessment & {
-        cards: { finding: { code: string } }[]
-      },
-    async alarm() {
+    /** The first event of the stream that every page reads. */
+    async monitor(): Promise<Assessment & { cards: { finding: { code: string } }[] }> {
+      const { body } = await get(`${gateway.url}/v1/monitor/now`, 'root')
+      let text = ''
+      for await (const part of body!.pipeThrough(new TextDecoderStream())) {
+        text += part
+        const [, data] = /^data: ?(.+)\n/m.exec(text) ?? []
+        if (data !== undefined) return JSON.parse(data)
+      }
+      throw new Error(`no event: ${text}`)
+    },
+    async alarm(facts?: Facts) {
       const texts = new Texts('en')
-      const look = lookOf((await collectFacts(admin, await admin.statusOfAll(), Date.now()))!, texts)
+      const look = lookOf(facts ?? (await collectFacts(admin, await admin.statusOfAll(), Date.now()))!, texts)
       const news = { begun: look.troubles, missed: [], over: [], remaining: [] }
       return letterOf(news, texts, { cluster: 'host', id: 1, members }, look)
     },
