@@ -63,6 +63,9 @@ export const LONGEST_LEASE_LEVEL = 8
 /** A check-out does not wait for more units than a product has. */
 export const BEYOND_TOTAL_LEVEL = 8
 
+/** Each day's use, contract and unmet demand are kept for 13 months. */
+export const DAILY_USE_LEVEL = 8
+
 /** A request waits for the job that is in its way, and the jobs of different namespaces take turns. */
 export const JOB_WAIT_LEVEL = 8
 

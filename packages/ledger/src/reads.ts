@@ -3,6 +3,7 @@ import { codeList } from './code/reads.ts'
 import { credentialList } from './credential/reads.ts'
 import { sequenceDatabases } from './database/reads.ts'
 import { historyList } from './history/reads.ts'
+import { licenseDays } from './license/day-report.ts'
 import { licenseNamed } from './license/named-list.ts'
 import {
   keyHistory,
@@ -63,6 +64,7 @@ export const reads: Reads = {
   'sequence.reconciliations': sequenceReconciliations,
   'sequence.removal': sequenceRemoval,
   'license.list': licenseList,
+  'license.days': licenseDays,
   'license.metrics': licenseMetrics,
   'license.grants': licenseGrants,
   'license.explain': licenseExplain,

@@ -36,6 +36,7 @@ export type Prefix =
   | 'o'
   | 'b'
   | 'h'
+  | 'N'
   | 'e'
   | 'd'
   | 'w'

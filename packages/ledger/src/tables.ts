@@ -8,6 +8,7 @@ import { jobTable } from './job/tables.ts'
 import {
   borrowTable,
   coolDownTable,
+  dayTable,
   delegatedTable,
   denialTable,
   grantTable,
@@ -167,6 +168,7 @@ export const tables: { readonly [P in Prefix]: Table<P, unknown> } = {
   o: coolDownTable,
   b: borrowTable,
   h: usageTable,
+  N: dayTable,
   e: denialTable,
   d: grantTable,
   w: waiterTable,

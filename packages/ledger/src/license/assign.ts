@@ -1,9 +1,12 @@
+import type { Session } from '../graph.ts'
 import type { SessionCommand } from '../operation.ts'
 import { Asked } from './asked.ts'
 import { deny } from './explain.ts'
 import { judge } from './judge.ts'
 import { countsOf, type NamedPool, namedPool } from './named.ts'
+import type { Pool } from './pool.ts'
 import { subjectOf } from './rules.ts'
+import { noteServed } from './unmet-demand.ts'
 
 // license.assign: a named user's unit before the first check-out, which otherwise does the same while units are free.
 
@@ -15,8 +18,7 @@ export const licenseAssign: SessionCommand<'license.assign', NamedPool> = {
     const { product } = request
     const user = licenses.userOf(request.user)
     if (pool.seats.has(user)) return found
-    const fields = { subject: subjectOf(user), units: 1, priority: 0, feature: '' }
-    const asked = new Asked(session, '', [pool], fields)
+    const asked = askedFor(session, pool, user)
     const isFree = licenses.validity.refusal() === undefined && judge(pool, asked) === 'free'
     return isFree && !pool.queue.isBehind(pool, 0, undefined) ? found : deny(licenses, asked, [product])
   },
@@ -32,6 +34,7 @@ export const licenseAssign: SessionCommand<'license.assign', NamedPool> = {
         ...(rights && { namespace }),
       })
     if (seat === undefined) {
+      noteServed(licenses, askedFor(session, pool, user))
       const fresh = licenses.seats.newSeat(pool, user, subjectOf(user), 1)
       fresh.isUnused = licenses.isStrict
       licenses.seats.assign(fresh, session.who)
@@ -44,4 +47,8 @@ export const licenseAssign: SessionCommand<'license.assign', NamedPool> = {
     if (rights) licenses.seats.addNamespace(pool.seats.get(user)!, namespace)
     return countsOf(pool)
   },
+}
+
+function askedFor(session: Session, pool: Pool, user: string): Asked {
+  return new Asked(session, '', [pool], { subject: subjectOf(user), units: 1, priority: 0, feature: '' })
 }

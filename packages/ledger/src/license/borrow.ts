@@ -18,6 +18,7 @@ import type { Pool } from './pool.ts'
 import { subjectOf } from './rules.ts'
 import type { Seat } from './seat.ts'
 import { namespaceField } from './tenants.ts'
+import { noteServed } from './unmet-demand.ts'
 
 // license.borrow: the unit goes with its user. It stays counted until it is returned or its time is over,
 // also if the session ends. The end is a moment of the calendar, and never after the end of what is in force.
@@ -66,6 +67,7 @@ export const licenseBorrow: SessionCommand<'license.borrow', Asked> = {
     const untilWallMs = isLeased
       ? Math.min(wantedMs, leasedLoanEndMs(licenses, pool, asked.subject.user))
       : wantedMs
+    noteServed(licenses, asked)
     const seat = licenses.seats.seatFor(asked, pool, asked.verdict)
     if (asked.seat !== undefined) licenses.loans.countFor(seat, asked.subject)
     licenses.usage.checkedOut(licenses.tally.accountOf(seat))

@@ -24,6 +24,7 @@ import { Place } from './place.ts'
 import type { LicenseCaller, Pool } from './pool.ts'
 import { requestFieldsOf, subjectIn } from './rules.ts'
 import { noteShortage } from './site-demand.ts'
+import { noteServed, noteUnmet, noteWaitEnded } from './unmet-demand.ts'
 
 // license.checkout: one look-up for each product of the list that the customer has. Refusals tell all;
 // grants tell little and are fast.
@@ -75,6 +76,7 @@ function give(licenses: Licenses, asked: Asked, pool: Pool, request: Checkout): 
   const { mode, lingerMs = 0, idleMs = 0 } = request
   const owner = asked.session.owner(asked.owner)
   const terms = { lingerMs, idleMs }
+  if (mode === 'use') noteServed(licenses, asked)
   return mode === 'query'
     ? licenses.grants.note(asked, owner, pool, terms)
     : licenses.grants.give(asked, owner, pool, asked.verdict, terms)
@@ -112,6 +114,7 @@ function wait(licenses: Licenses, session: Session, id: number, asked: Asked, re
   const { label } = asked.pools[0]!
   core.emitValue('license.queued', session.namespace, label, session.id, owner, request.feature)
   noteShortage(licenses, asked.pools[0], 'exhausted')
+  noteUnmet(licenses, asked, waiter)
   licenses.waiters.start(waiter)
 }
 
@@ -164,6 +167,7 @@ export class CheckoutWaiter extends Waiter implements LicenseCaller {
     }
     this.#places.length = 0
     this.#licenses.sharers.remove(this)
+    noteWaitEnded(this.#licenses, this)
   }
 
   /** The products of its list may have changed. Gives a refusal if the key does not know any more what it waits for. */

@@ -4,6 +4,8 @@ import type { Duty } from '../operation.ts'
 import { DONE, invalid, refuse } from '../result.ts'
 import { borrowedAs, borrowedBy, followCalendar } from './lend.ts'
 import { followSuccessions, successionRefusal } from './successions.ts'
+import { noteDay } from './unmet-demand.ts'
+import { waitingFor } from './waiting.ts'
 
 /**
  * What the clocks of the members say. It comes hourly and at the start of a leader, and decides the validity of keys.
@@ -14,6 +16,7 @@ export const licenseCalendar: Duty<'license.calendar'> = ({ licenses }, { wallMs
   const accepted = validity.tell(wallMs)
   followCalendar(licenses)
   if (accepted) licenses.forgetOld()
+  noteDay(licenses, waitingFor(licenses))
   return { ok: true, value: { accepted, calendarMs: validity.nowMs(), validity: validity.state } }
 }
 

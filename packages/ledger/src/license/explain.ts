@@ -15,6 +15,7 @@ import type { Seat } from './seat.ts'
 import { noteShortage } from './site-demand.ts'
 import { hasLeaseEnded } from './site-leases.ts'
 import { namespaceField } from './tenants.ts'
+import { noteUnmet } from './unmet-demand.ts'
 import type { Verdict } from './verdict.ts'
 
 // Why a check-out is refused: what was tried, who holds it, which rule decided, when it may come free.
@@ -202,6 +203,7 @@ export function deny(
     ...requestFieldsOf(subject),
     ...(isOwn && namespaceField(licenses.core, session)),
   })
+  if (self === undefined) noteUnmet(licenses, asked)
   noteShortage(licenses, pool, cause)
   const { publicUrl } = licenses.users.policy.value
   return refuse(cause, {

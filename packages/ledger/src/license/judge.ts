@@ -81,7 +81,7 @@ export function isHeld(pool: Pool, { rules, bound, need }: Hold): boolean {
 }
 
 /** Units that the consumer has already. */
-function unitsHad(pool: Pool, asked: Asked): number {
+export function unitsHad(pool: Pool, asked: Asked): number {
   const seat = ownSeat(pool, asked)
   return seat === undefined || seat.state === 'resting' ? 0 : seat.units
 }

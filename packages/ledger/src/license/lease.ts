@@ -10,6 +10,7 @@ import { deny } from './explain.ts'
 import { roomFor } from './judge.ts'
 import type { Pool } from './pool.ts'
 import { subjectOf } from './rules.ts'
+import { noteServed } from './unmet-demand.ts'
 
 // license.lease: the lease of the DBAccess master: all that is free, at most `max`, with
 // one check-out. Who gets one of them is the lease owner's own business; the ledger only keeps count.
@@ -51,6 +52,7 @@ export const licenseLease: SessionCommand<'license.lease', Looked> = {
 
   take({ licenses, core }, session, { owner }, { pool, asked }) {
     const { units } = asked
+    noteServed(licenses, asked)
     const seat = licenses.seats.newSeat(pool, undefined, asked.subject, units)
     seat.isLease = true
     const grant = licenses.grants.lease(asked, session.owner(owner), pool, seat)

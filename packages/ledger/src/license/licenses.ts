@@ -10,6 +10,7 @@ import type { Asked } from './asked.ts'
 import type { Borrow } from './borrowed.ts'
 import { Catalog } from './catalog.ts'
 import type { CoolDown } from './cool-down.ts'
+import { DayLog } from './day-log.ts'
 import { Deadline } from './deadline.ts'
 import { Delegated } from './delegated.ts'
 import { DenialLog } from './denials.ts'
@@ -43,6 +44,7 @@ export class Licenses {
   readonly validity: Validity
   readonly book: RuleBook
   readonly usage: UsageLog
+  readonly days: DayLog
   readonly denials: DenialLog
   readonly catalog = new Catalog()
   readonly tally: Tally
@@ -70,7 +72,8 @@ export class Licenses {
     )
     this.sites = new Sites(core, this.borrows)
     const table = new GrantTable()
-    this.tally = new Tally(core, waiters, sessions, this.usage, table)
+    this.days = new DayLog(core, this.book, this.validity)
+    this.tally = new Tally(core, waiters, sessions, this.usage, table, this.days)
     this.seats = new Seats(core, this.tally)
     this.loans = new Loans(core, waiters, this.seats, this.catalog)
     this.grants = new Grants(core, waiters, {
@@ -207,6 +210,7 @@ export class Licenses {
   forgetOld(): void {
     this.usage.forgetOld()
     this.denials.forgetOld()
+    this.days.forgetUnwanted()
   }
 
   armCoolDown(coolDown: CoolDown): void {

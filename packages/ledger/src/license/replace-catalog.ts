@@ -4,7 +4,8 @@ import type { Licenses } from './licenses.ts'
 import { followMetric } from './metric.ts'
 import { INSTALLATIONS, type Pool } from './pool.ts'
 import { type ProductSpec, specOf } from './product-spec.ts'
-import { joinQueues, leaveQueues } from './waiting.ts'
+import { noteDay } from './unmet-demand.ts'
+import { joinQueues, leaveQueues, waitingFor } from './waiting.ts'
 
 export type Changes = Pick<
   ResultOf<'key.installed'>,
@@ -55,6 +56,7 @@ export function replaceCatalog(licenses: Licenses, key: LicenseKey): Changes {
     reducedBelowUse.push({ product, installation, used, total: pool.listed ? pool.total : 0 })
   }
   joinQueues(licenses, waiting)
+  noteDay(licenses, waitingFor(licenses))
   return {
     added: added.sort(byNumber),
     removed: removed.sort(byNumber),

@@ -4,6 +4,7 @@ import type { DenialView } from '../contract.ts'
 import { byKey, type Table } from '../table.ts'
 import { Borrow } from './borrowed.ts'
 import { CoolDown } from './cool-down.ts'
+import { type DayValue, dayShape } from './day-row.ts'
 import { Grant } from './grant.ts'
 import { KeyRecord } from './key-record.ts'
 import { lend } from './lend.ts'
@@ -254,6 +255,14 @@ export const usageTable: Table<'h', UsageRowValue> = {
   rows: ({ licenses }) => licenses.usage.all(),
   restore({ licenses: { usage } }, rows) {
     for (const { key, value } of rows) usage.restore(key, value)
+  },
+}
+
+export const dayTable: Table<'N', DayValue> = {
+  shape: dayShape,
+  rows: ({ licenses }) => licenses.days.all(),
+  restore({ licenses: { days } }, rows) {
+    for (const { value } of rows) days.add(value).stored = true
   },
 }
 

@@ -2,6 +2,7 @@ import type { Core } from '../core.ts'
 import type { Row, RowKey } from '../rows.ts'
 import type { Sessions } from '../session/sessions.ts'
 import type { Waiters } from '../wait/waiters.ts'
+import type { DayLog } from './day-log.ts'
 import type { GrantTable } from './grant-table.ts'
 import { PeakMeter } from './peak-meter.ts'
 import type { Pool } from './pool.ts'
@@ -42,16 +43,25 @@ export class Tally {
   readonly #sessions: Sessions
   readonly #usage: UsageLog
   readonly #grants: GrantTable
+  readonly #days: DayLog
   readonly overall = new Overall()
   /** Over all pools. */
   units = 0
 
-  constructor(core: Core, waiters: Waiters, sessions: Sessions, usage: UsageLog, grants: GrantTable) {
+  constructor(
+    core: Core,
+    waiters: Waiters,
+    sessions: Sessions,
+    usage: UsageLog,
+    grants: GrantTable,
+    days: DayLog,
+  ) {
     this.#core = core
     this.#waiters = waiters
     this.#sessions = sessions
     this.#usage = usage
     this.#grants = grants
+    this.#days = days
   }
 
   accountOf(seat: Seat): Account {
@@ -149,6 +159,7 @@ export class Tally {
     const { overall } = this
     const core = this.#core
     const usage = this.#usage
+    this.#days.measure(pool)
     const hourBefore = pool.peaks.hour
     if (usage.measure(pool.peaks, pool.consumption, pool.connections)) core.rows.mark(pool)
     if (pool.peaks.hour !== hourBefore) {

@@ -32,6 +32,7 @@ import { licenseBorrowToken } from './license-borrow-token.ts'
 import { licenseBorrowed } from './license-borrowed.ts'
 import { licenseCheckin } from './license-checkin.ts'
 import { licenseCheckout } from './license-checkout.ts'
+import { licenseDays } from './license-days.ts'
 import { licenseDenials } from './license-denials.ts'
 import { licenseEmergencyUse } from './license-emergency-use.ts'
 import { licenseExplain } from './license-explain.ts'
@@ -298,6 +299,7 @@ export const operationList = [
   policyGet,
   namespaceList,
   licenseMetrics,
+  licenseDays,
   keyInstall,
   keyShow,
   keyHistory,
