@@ -129,10 +129,12 @@ function wrongLine({ message }: CommanderError, phrase: (english: string) => str
 
 /** Runs the program of this process. */
 export async function runMain(run: (args: readonly string[]) => Promise<number>): Promise<void> {
-  // It is not an error if the reader has gone away (`tranca lock list | head`).
+  // It is not an error if the reader has gone away (`tranca doctor | head`), and the command keeps its exit code. A command
+  // that runs until Ctrl-C is asked to stop, once.
+  let isStopping = false
   process.stdout.on('error', (error: NodeJS.ErrnoException) => {
-    if (error.code === 'EPIPE') process.exit(0)
-    throw error
+    if (error.code !== 'EPIPE') throw error
+    isStopping ||= process.emit('SIGINT', 'SIGINT')
   })
   // Nobody reads the words for people any more: the work goes on, such as a command that runs under a lock.
   process.stderr.on('error', () => {})

@@ -1,5 +1,6 @@
 // Needs: time
-import { spawnSync } from 'node:child_process'
+import { spawn, spawnSync } from 'node:child_process'
+import { once } from 'node:events'
 import fs, { readdirSync } from 'node:fs'
 import { syncBuiltinESMExports } from 'node:module'
 import { join } from 'node:path'
@@ -171,4 +172,20 @@ t.test('a question without an answer ends the program, and is no defect', (t) =>
   t.equal(String(stderr), 'Sure? ')
   t.equal(status, 130)
   t.end()
+})
+
+t.test('without a reader, a command keeps its exit code, and an endless one stops', async (t) => {
+  const exitOf = async (work: string) => {
+    const code = `import { runMain } from '${new URL('../src/program.js', import.meta.url)}'
+      await runMain(() => new Promise((end) => {
+        const timer = setInterval(() => process.stdout.write('line'), 1)
+        const stop = (code) => end(clearInterval(timer) ?? code)
+        ${work}
+      }))`
+    const child = spawn(process.execPath, ['--input-type=module', '-e', code])
+    child.stdout.destroy()
+    return (await once(child, 'exit'))[0]
+  }
+  t.equal(await exitOf("process.stdout.on('error', () => setImmediate(stop, 3))"), 3)
+  t.equal(await exitOf("process.on('SIGINT', () => stop(0))"), 0)
 })
