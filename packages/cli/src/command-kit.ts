@@ -66,7 +66,7 @@ export function leaf<Options extends object, Args extends readonly unknown[]>(
   addShared(kit, command, spec.shared)
   examplesOf.set(command, spec.examples)
   command.exitOverride((error) => {
-    throw withExample(error, texts, forSystem(spec.examples[0]))
+    throw withExample(error, texts, forSystem(spec.examples[0]), command)
   })
   command.addHelpText('after', () => pageEnd(kit, spec.examples, spec.exits))
   command.action(async (...all: unknown[]) => {

@@ -61,6 +61,7 @@ export class Output {
   readonly form: OutputForm
   readonly #io: Io
   readonly #texts: Texts
+  #isEmptyExplained = false
 
   constructor(io: Io, texts: Texts, form: OutputForm) {
     this.#io = io
@@ -89,7 +90,7 @@ export class Output {
 
   table(names: readonly ColumnName[], rows: readonly (readonly (string | number | undefined)[])[]): void {
     if (rows.length === 0) {
-      this.say('say.none')
+      if (!this.#isEmptyExplained) this.say('say.none')
       return
     }
     const columns: Column[] = names.map((name) => ({
@@ -105,6 +106,12 @@ export class Output {
   say(key: TextKey, values?: TextValues): void {
     if (this.form === 'json') return
     this.warn(key, values)
+  }
+
+  /** Says why a list is empty, in place of the words of its table. */
+  sayEmpty(key: TextKey, values: TextValues): void {
+    this.#isEmptyExplained = true
+    this.say(key, values)
   }
 
   /** Printed in every output format: people must know this. */

@@ -107,6 +107,7 @@ export function addCommands(kit: Kit, program: Command): void {
       'brief.status',
       'brief.doctor',
       'brief.sequence',
+      'brief.lock',
       'brief.license',
       'brief.backup',
       'brief.restore',

@@ -4,7 +4,18 @@ import { join } from 'node:path'
 import { startDevCluster } from '@tranca/dev-cluster'
 import { isAlive } from '@tranca/tool'
 import t from 'tap'
-import { calmTiming, logsOf, type Ran, start, startTestCluster, tranca, trancaJson, until } from './kit.ts'
+import { run } from '../src/run.ts'
+import {
+  calmTiming,
+  logsOf,
+  memoryIo,
+  type Ran,
+  start,
+  startTestCluster,
+  tranca,
+  trancaJson,
+  until,
+} from './kit.ts'
 
 const state = t.testdir()
 // Real processes on a machine that may be busy: the deadlines within are what bounds a test.
@@ -116,9 +127,24 @@ await t.test('a killed leader is replaced, calls go on, and it comes back as a f
   )
 })
 
+/** Drains at a terminal, and ends the drain again. */
+async function drainAtTerminal(name: string, answer: string, ...flags: string[]) {
+  const io = memoryIo({ TRANCA_ADDRESSES: cluster.addresses.join() }, Date.now)
+  let questions = 0
+  const ask = async () => {
+    questions += 1
+    return answer
+  }
+  const code = await run(['drain', name, ...flags], { ...io, ask })
+  const { drained } = (await statusOf()).members.find((member) => member.name === name)!
+  await tranca(['undrain', name], here)
+  return { code, questions, drained, said: io.err() }
+}
+
 await t.test('the doctor sees a member that is gone, and keeps others from going', async (t) => {
   t.match((await whenWell('doctor')).stdout, /ok +All 6 connections between members work/)
   const gone = await other()
+  t.match(await drainAtTerminal(gone.name, 'n'), { code: 0, questions: 0, said: /may stop: 2 of 3/ })
   await cluster.kill(gone.name)
   await until(
     'it is missed',
@@ -131,6 +157,15 @@ await t.test('the doctor sees a member that is gone, and keeps others from going
     ({ name }) => name !== gone.name && !ill.stdout.includes(`and ${name} leads`),
   )!
   t.equal((await tranca(['doctor', '--before-stop', third.name], here)).code, 1)
+  t.match(await drainAtTerminal(third.name, ''), {
+    code: 2,
+    questions: 1,
+    drained: false,
+    said: /Do not stop/,
+  })
+  t.match(await tranca(['drain', third.name], here), { code: 0, stderr: /Do not stop/ }, 'a script')
+  t.match(await drainAtTerminal(third.name, '', '--yes'), { code: 0, questions: 0 })
+  t.match(await drainAtTerminal(third.name, 'y'), { code: 0, questions: 1, drained: true })
   const refused = await tranca(['member', 'remove', third.name, '--yes'], here)
   t.equal(refused.code, 1, 'the cluster would have no majority')
   t.match(

@@ -4,6 +4,8 @@ import { collectFacts, diagnose } from '@tranca/health'
 import { catalogs } from '@tranca/health/texts'
 import { until } from '@tranca/tool/until'
 import t from 'tap'
+import { run } from '../src/run.ts'
+import { memoryIo } from './kit.ts'
 import { notPlanted } from './tenants/findings.ts'
 import { A, B, products, roles, startProvider } from './tenants/provider.ts'
 import { namesOf, plant } from './tenants/scene.ts'
@@ -102,6 +104,28 @@ await t.test('A sees its own things, and works with them', async (t) => {
   const taken = await monitor('root', 'numbers/start', { namespace: B })
   t.equal(taken.status, 200, 'a tenant keeps no administrator from settling numbers')
   await monitor('root', 'numbers/discard', { id: taken.value.id })
+})
+
+await t.test('an empty list names the other namespaces with entries, but not to a tenant', async (t) => {
+  const list = async (who: string, line: string) => {
+    const io = memoryIo({}, Date.now)
+    return [await run([...line.split(' '), ...provider.flagsOf(who)], io), io.out(), io.err()]
+  }
+  for (const command of [
+    'lock list',
+    'code list',
+    'semaphore list',
+    'sequence list',
+    'sequence list --in-doubt',
+  ]) {
+    const line = `${command} -n ${A} --prefix ${B}`
+    const [code, out, hint] = await list('root', line)
+    t.strictSame([code, out], [0, ''])
+    t.match(hint, new RegExp(`^Nothing to show in namespace ${A}\\. .*\n.* -n ${B}\n$`), command)
+    t.strictSame(await list('root', `${line} -o json`), [0, '[]\n', ''])
+    t.strictSame(await list('root', `${line}-nowhere`), [0, '', 'Nothing to show.\n'])
+    t.strictSame(await list(`${A}-monitor`, line), [0, '', 'Nothing to show.\n'])
+  }
 })
 
 await t.test('A and strangers get nothing of B, and change nothing of it', async (t) => {

@@ -61,6 +61,16 @@ await t.test(
         "tranca: opção desconhecida: '--usr'. Você quis dizer --user?\n",
       ],
       [
+        ['version'],
+        "tranca: unknown command 'version'\nDid you mean: tranca --version?\n",
+        "tranca: comando desconhecido: 'version'\nVocê quis dizer tranca --version?\n",
+      ],
+      [
+        ['status', '--json'],
+        "tranca: unknown option '--json'\nDid you mean: -o json?\n",
+        "tranca: opção desconhecida: '--json'\nVocê quis dizer -o json?\n",
+      ],
+      [
         ['license', 'unasign'],
         "tranca: unknown command 'unasign'\n(Did you mean unassign?)\n",
         "tranca: comando desconhecido: 'unasign'. Você quis dizer unassign?\n",

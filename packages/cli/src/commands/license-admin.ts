@@ -1,11 +1,11 @@
 import { type RequestOf, wireLimits } from '@tranca/client'
-import { collect } from '@tranca/client/internal'
 import type { Command } from 'commander'
 import { type Kit, leaf } from '../command-kit.ts'
 import { confirm } from '../confirm.ts'
 import type { Context } from '../context.ts'
 import { formatDuration, formatMoment, parseDuration } from '../durations.ts'
 import { CliError, complaint } from '../errors.ts'
+import { collectFor } from '../lists.ts'
 import { wholeNumber } from '../numbers.ts'
 import { rowLimit, warnOfMore } from '../pages.ts'
 import { type HolderOptions, holdersWanted, installationOf, productOf } from './license-options.ts'
@@ -148,7 +148,7 @@ async function named(context: Context, options: HolderOptions): Promise<void> {
   const limit = rowLimit(options.limit)
   const wanted = holdersWanted(options)
   const { rows, total } = await context.withAdmin((admin) =>
-    collect(admin, { op: 'license.named', ...wanted }, 'named', { limit }),
+    collectFor(context)(admin, { op: 'license.named', ...wanted }, 'named', { limit }),
   )
   out.data(rows, () => {
     out.table(

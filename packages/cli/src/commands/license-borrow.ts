@@ -1,6 +1,5 @@
 import { unlinkSync, writeFileSync } from 'node:fs'
 import { RefusedError, type Session, wireLimits } from '@tranca/client'
-import { collect } from '@tranca/client/internal'
 import { verifyBorrowToken } from '@tranca/license-key'
 import { MODE_SECRET, writeNewFile } from '@tranca/tool/internal/secret-file'
 import type { SentenceData } from '@tranca/tool/sentences'
@@ -10,6 +9,7 @@ import type { Context } from '../context.ts'
 import { formatMoment } from '../durations.ts'
 import { CliError, complaint, failed } from '../errors.ts'
 import { readGiven } from '../given-files.ts'
+import { collectFor } from '../lists.ts'
 import { parseEnd, parseMoment } from '../moments.ts'
 import { rowLimit, warnOfMore } from '../pages.ts'
 import { type HolderOptions, holdersWanted, installationOf, productOf } from './license-options.ts'
@@ -210,7 +210,7 @@ async function borrowed(context: Context, options: HolderOptions): Promise<void>
   const limit = rowLimit(options.limit)
   const wanted = holdersWanted(options)
   const { rows, total } = await context.withAdmin((admin) =>
-    collect(admin, { op: 'license.borrowed', ...wanted }, 'borrows', { limit }),
+    collectFor(context)(admin, { op: 'license.borrowed', ...wanted }, 'borrows', { limit }),
   )
   out.data(rows, () => {
     out.table(

@@ -1,11 +1,11 @@
 import type { ResultOf } from '@tranca/client'
-import { collect } from '@tranca/client/internal'
 import { formatCsv } from '@tranca/tool'
 import type { Command } from 'commander'
 import { type Kit, type LeafSpec, leaf } from '../command-kit.ts'
 import type { Context } from '../context.ts'
 import { formatMoment } from '../durations.ts'
 import { complaint } from '../errors.ts'
+import { collectFor } from '../lists.ts'
 import { wholeNumber } from '../numbers.ts'
 import { rowLimit, warnOfMore } from '../pages.ts'
 import {
@@ -229,7 +229,7 @@ async function denials(context: Context, options: { limit?: string }): Promise<v
   const { out } = context
   const limit = rowLimit(options.limit)
   const { rows, total } = await context.withAdmin((admin) =>
-    collect(admin, { op: 'license.denials' }, 'denials', { limit }),
+    collectFor(context)(admin, { op: 'license.denials' }, 'denials', { limit }),
   )
   out.data(rows, () => {
     out.table(

@@ -1,4 +1,3 @@
-import { collect } from '@tranca/client/internal'
 import { licenseFields, ruleText, variantOf } from '@tranca/messages'
 import type { Command } from 'commander'
 import { group, type Kit, leaf } from '../command-kit.ts'
@@ -6,6 +5,7 @@ import type { Context } from '../context.ts'
 import { formatDuration, formatMoment } from '../durations.ts'
 import { Exit } from '../errors.ts'
 import { exitCodes } from '../exit-codes.ts'
+import { collectFor } from '../lists.ts'
 import { wholeNumber } from '../numbers.ts'
 import type { ColumnName } from '../output.ts'
 import { rowLimit, warnOfCut, warnOfMore } from '../pages.ts'
@@ -145,7 +145,7 @@ async function grants(context: Context, options: HolderOptions): Promise<void> {
   const limit = rowLimit(options.limit)
   const wanted = holdersWanted(options)
   const { rows, total } = await context.withAdmin((admin) =>
-    collect(admin, { op: 'license.grants', ...wanted }, 'grants', { limit }),
+    collectFor(context)(admin, { op: 'license.grants', ...wanted }, 'grants', { limit }),
   )
   out.data(rows, () => {
     out.table(

@@ -1,4 +1,3 @@
-import { collect } from '@tranca/client/internal'
 import { holdersText } from '@tranca/messages'
 import type { Command } from 'commander'
 import { group, type Kit, leaf } from '../command-kit.ts'
@@ -7,6 +6,7 @@ import { DetachableSession } from '../detached.ts'
 import { formatDuration, formatMoment, parseDuration } from '../durations.ts'
 import { CliError, complaint, usage } from '../errors.ts'
 import { refuseGiven } from '../given-options.ts'
+import { collectFor } from '../lists.ts'
 import { wholeNumber } from '../numbers.ts'
 import { rowLimit, warnOfCut, warnOfMore } from '../pages.ts'
 import { type DetachedSession, forget, type HeldThing, mustRemember, readSessions } from '../state-file.ts'
@@ -169,7 +169,7 @@ export function addLock(kit: Kit, program: Command): void {
 async function listLocks(context: Context, prefix: string, limit: number, queued: boolean): Promise<void> {
   const { out, namespace } = context
   const { rows, total } = await context.withAdmin((admin) =>
-    collect(admin, { op: 'lock.list', namespace, prefix, ...(queued && { queued }) }, 'locks', {
+    collectFor(context)(admin, { op: 'lock.list', namespace, prefix, ...(queued && { queued }) }, 'locks', {
       limit,
       where: (lock) => !queued || lock.queued > 0,
     }),
@@ -193,7 +193,7 @@ async function listLocks(context: Context, prefix: string, limit: number, queued
 async function listCodes(context: Context, prefix: string, limit: number): Promise<void> {
   const { out, namespace } = context
   const { rows, total } = await context.withAdmin((admin) =>
-    collect(admin, { op: 'code.list', namespace, prefix }, 'codes', { limit }),
+    collectFor(context)(admin, { op: 'code.list', namespace, prefix }, 'codes', { limit }),
   )
   out.data(rows, () => {
     out.table(

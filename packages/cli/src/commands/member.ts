@@ -12,6 +12,7 @@ import { cutLines } from '@tranca/health/internal'
 import type { Command } from 'commander'
 import { checkName } from '../certified-members.ts'
 import { group, type Kit, leaf } from '../command-kit.ts'
+import { confirm } from '../confirm.ts'
 import type { Context } from '../context.ts'
 import { formatDuration, formatMoment, parseDuration } from '../durations.ts'
 import { CliError, complaint, Exit, unknownMember, usage } from '../errors.ts'
@@ -102,26 +103,32 @@ export function addLeadership(kit: Kit, program: Command): void {
       name: 'drain',
       help: 'help.drain',
       args: [['<node>', 'argument.node']],
-      options: [['--for <duration>', 'option.drainFor']],
+      options: [
+        ['--for <duration>', 'option.drainFor'],
+        ['-y, --yes', 'option.yes'],
+      ],
       shared: 'nodes',
       examples: [
         'tranca drain n1',
         'tranca drain n1 --for 2h',
-        'tranca drain n1 && systemctl restart tranca',
+        'tranca drain n1 && tranca doctor --before-stop n1 && systemctl stop tranca',
       ],
       exits: ['ok', 'refused', 'usage', 'unreachable', 'timeout'],
     },
-    async (context, options: { for?: string }, node: string) => {
+    async (context, options: { for?: string; yes?: boolean }, node: string) => {
       const forMs = options.for === undefined ? 0 : parseDuration(options.for)
       if (options.for !== undefined && forMs === 0) throw usage(context.texts.get('say.drainForNothing'))
       await context.withAdmin(async (admin) => {
         const member = await findMember(admin, node)
+        const mayAsk = context.io.ask !== undefined && context.out.form === 'table' && !options.yes
+        if (mayAsk && !(await mayStop(context, admin, member)))
+          await confirm(context, context.texts.get('say.drainAnyway', { node: member.name }), false)
         await drain(context, admin, member, forMs)
         const leader = await awaitLeader(context, admin, member, (id) => id !== member.id)
         const said = { id: member.id, name: member.name, drained: true, forMs, leader }
         const words = { node: member.name, duration: formatDuration(forMs) }
         context.out.data(said, () => context.out.say(forMs === 0 ? 'say.drained' : 'say.drainedFor', words))
-        await mayStop(context, admin, member)
+        await mayStop(context, admin, member, { saysAll: true })
       })
     },
   )
@@ -375,13 +382,16 @@ async function mayStop(
   { out, texts }: Context,
   admin: Admin,
   member: Pick<Member, 'id' | 'name'>,
-  options: { readonly isForever?: boolean } = {},
+  options: { readonly isForever?: boolean; readonly saysAll?: boolean } = {},
 ): Promise<boolean> {
   const facts = factsOf(await admin.statusOfAll())
   const findings = facts === undefined ? [] : checkBeforeStop(facts, member, options)
   const troubles = findings.filter(({ severity }) => severity === 'bad')
   for (const trouble of troubles) out.warn('say.finding', { text: findingText(trouble, texts) })
-  return troubles.length === 0
+  if (troubles.length > 0) return false
+  if (options.saysAll)
+    for (const finding of findings) out.say('say.finding', { text: findingText(finding, texts) })
+  return true
 }
 
 /** By name, else by number. */

@@ -1,7 +1,7 @@
-import { collect } from '@tranca/client/internal'
 import type { Command } from 'commander'
 import { group, type Kit, leaf } from '../command-kit.ts'
 import { formatMoment } from '../durations.ts'
+import { collectFor } from '../lists.ts'
 import { rowLimit, warnOfCut, warnOfMore } from '../pages.ts'
 import { addTakeAway } from './force.ts'
 import { queueTable } from './queue-table.ts'
@@ -31,7 +31,7 @@ export function addSemaphore(kit: Kit, program: Command): void {
       const limit = rowLimit(options.limit)
       const prefix = options.prefix ?? ''
       const { rows, total } = await context.withAdmin((admin) =>
-        collect(admin, { op: 'semaphore.list', namespace, prefix }, 'semaphores', { limit }),
+        collectFor(context)(admin, { op: 'semaphore.list', namespace, prefix }, 'semaphores', { limit }),
       )
       out.data(rows, () => {
         out.table(

@@ -1,8 +1,8 @@
-import { collect } from '@tranca/client/internal'
 import type { Command } from 'commander'
 import { type Kit, leaf } from '../command-kit.ts'
 import type { Context } from '../context.ts'
 import { formatMoment } from '../durations.ts'
+import { collectFor } from '../lists.ts'
 import { wholeNumber } from '../numbers.ts'
 import { warnOfMore } from '../pages.ts'
 import { type ScopeOptions, scopeOf, scopeOptions } from './sequence-options.ts'
@@ -12,7 +12,7 @@ import { valueMeant } from './sequence-value.ts'
 export async function listInDoubt(context: Context, prefix: string, limit: number): Promise<void> {
   const { out, namespace } = context
   const { rows, total } = await context.withAdmin((admin) =>
-    collect(admin, { op: 'sequence.inDoubt', namespace, prefix }, 'numbers', { limit }),
+    collectFor(context)(admin, { op: 'sequence.inDoubt', namespace, prefix }, 'numbers', { limit }),
   )
   out.data(rows, () => {
     out.table(

@@ -1,4 +1,3 @@
-import { collect } from '@tranca/client/internal'
 import { prefixOf } from '@tranca/protocol/internal'
 import { formatCsv } from '@tranca/tool'
 import type { Command } from 'commander'
@@ -6,6 +5,7 @@ import { group, type Kit, leaf } from '../command-kit.ts'
 import type { Context } from '../context.ts'
 import { formatDuration } from '../durations.ts'
 import { complaint } from '../errors.ts'
+import { collectFor } from '../lists.ts'
 import { wholeNumber } from '../numbers.ts'
 import { rowLimit, warnOfCut, warnOfMore } from '../pages.ts'
 import { addConfigure } from './sequence-configure.ts'
@@ -169,7 +169,7 @@ async function list(context: Context, options: ListOptions): Promise<void> {
   if (held && !isCsv && out.form === 'table')
     return listHeld(context, { namespace: options.namespace, prefix, limit })
   const { rows, total } = await context.withAdmin((admin) =>
-    collect(
+    collectFor(context)(
       admin,
       { op: 'sequence.list', namespace, prefix, ...(held && { only: 'held' as const }) },
       'sequences',

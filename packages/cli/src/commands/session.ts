@@ -1,7 +1,7 @@
-import { collect } from '@tranca/client/internal'
 import type { Command } from 'commander'
 import { group, type Kit, leaf } from '../command-kit.ts'
 import { formatMoment } from '../durations.ts'
+import { collectFor } from '../lists.ts'
 import { rowLimit, warnOfMore } from '../pages.ts'
 import { addSessionEnd } from './force.ts'
 
@@ -22,7 +22,7 @@ export function addSession(kit: Kit, program: Command): void {
       const { out } = context
       const limit = rowLimit(options.limit)
       const { rows, total } = await context.withAdmin((admin) =>
-        collect(admin, { op: 'session.list' }, 'sessions', { limit }),
+        collectFor(context)(admin, { op: 'session.list' }, 'sessions', { limit }),
       )
       out.data(rows, () => {
         out.table(

@@ -1,8 +1,8 @@
 import type { RequestOf, ResultOf } from '@tranca/client'
-import { collect } from '@tranca/client/internal'
 import type { Context } from '../context.ts'
 import { formatMoment } from '../durations.ts'
 import { complaint } from '../errors.ts'
+import { collectFor } from '../lists.ts'
 import { parseEnd, parseMoment } from '../moments.ts'
 
 // The period and the part of the use that `license usage`, `top` and `report` show.
@@ -19,7 +19,7 @@ export type UsageQuery = Pick<RequestOf<'license.usage'>, 'fromMs' | 'toMs' | 'b
   readonly part: 'counted' | 'homologation'
 }
 export type Usage = ResultOf<'license.usage'> & {
-  readonly total: Awaited<ReturnType<typeof collect>>['total']
+  readonly total: number
 }
 
 /** Usage is stored in whole hours: the hour in which the period begins is included. */
@@ -40,7 +40,7 @@ export async function readUsage(
   limit = Number.MAX_SAFE_INTEGER,
 ): Promise<Usage> {
   const { rows, total, last } = await context.withAdmin((admin) =>
-    collect(admin, { op: 'license.usage', ...query }, 'rows', { limit }),
+    collectFor(context)(admin, { op: 'license.usage', ...query }, 'rows', { limit }),
   )
   return { ...last, rows, total }
 }

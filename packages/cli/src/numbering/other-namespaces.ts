@@ -15,7 +15,7 @@ export async function withOtherNamespaces(context: Context, error: unknown): Pro
   if (!(error instanceof RefusedError) || error.code !== 'unknownSequence') return error
   const { name } = error.detail
   if (typeof name !== 'string') return error
-  const elsewhere = await search(
+  const elsewhere = await otherNamespacesWith(
     context,
     async (reader, one) => (await findSequence(reader, one, name)) !== undefined,
   )
@@ -27,14 +27,14 @@ export async function withOtherNamespaces(context: Context, error: unknown): Pro
 /** The other namespaces that have this database, or any. */
 export function namespacesWithDatabase(context: Context, database?: number): Promise<string[]> {
   const asked = { op: 'sequence.databases', limit: 1, ...(database !== undefined && { database }) } as const
-  return search(
+  return otherNamespacesWith(
     context,
     async (reader, namespace) => (await reader.request({ ...asked, namespace })).databases.length > 0,
   )
 }
 
 /** Only those that the user may see. It is a hint, so a search that fails has found nothing. */
-async function search(
+export async function otherNamespacesWith(
   context: Context,
   has: (reader: Reader, namespace: string) => Promise<boolean>,
 ): Promise<string[]> {

@@ -762,6 +762,9 @@ export const en = {
   'say.setMany': 'Set: {set}. Continued without a change: {accepted}.',
   'say.warning': 'Warning of {node}: {warning}',
   'say.none': 'Nothing to show.',
+  'say.noneHere':
+    'Nothing to show in namespace {here}. There are entries in: {others}.\nTo see them, add: -n {other:arg}',
+  'say.rowsRead': '{count} rows read…',
   'say.more': 'There are more rows: {limit} of {total} are shown. For all: --limit {total}',
   'say.cut': 'A list is cut: the first {shown} of {total} are shown.',
   'say.perhapsCut':
@@ -816,6 +819,7 @@ export const en = {
   'say.drained': '{node} is drained: it replicates and votes, and leads only if no other member can.',
   'say.drainedFor':
     '{node} is drained for {duration}: it replicates and votes, and leads only if no other member can.',
+  'say.drainAnyway': 'Drain {node} anyway?',
   'say.drainForNothing': '--for needs a time above 0, such as 2h',
   'say.silent': 'No answer from {address}: {reason}',
   'say.staysDrained':

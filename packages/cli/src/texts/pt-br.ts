@@ -776,6 +776,9 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'say.setMany': 'Definidos: {set}. Liberados sem alteração: {accepted}.',
   'say.warning': 'Aviso de {node}: {warning}',
   'say.none': 'Nada a mostrar.',
+  'say.noneHere':
+    'Nada a mostrar no namespace {here}. Há registros em: {others}.\nPara vê-los, acrescente: -n {other:arg}',
+  'say.rowsRead': '{count} linhas lidas…',
   'say.more': 'Há mais linhas: aparecem {limit} de {total}. Para todas: --limit {total}',
   'say.cut': 'Uma lista foi cortada: aparecem os primeiros {shown} de {total}.',
   'say.perhapsCut':
@@ -831,6 +834,7 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'say.drained': '{node} está drenado: replica e vota, e só lidera se nenhum outro membro puder.',
   'say.drainedFor':
     '{node} está drenado por {duration}: replica e vota, e só lidera se nenhum outro membro puder.',
+  'say.drainAnyway': 'Drenar {node} mesmo assim?',
   'say.drainForNothing': '--for precisa de um tempo maior que 0, como 2h',
   'say.silent': 'Sem resposta de {address}: {reason}',
   'say.staysDrained':

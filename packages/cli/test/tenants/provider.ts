@@ -103,6 +103,11 @@ export async function startProvider(home: string) {
     calendar,
     gateway,
     dial,
+    /** Options of the command line. */
+    flagsOf(who: string): string[] {
+      writeFileSync(join(home, who), who, { mode: 0o600 })
+      return ['-a', nodes[0]!, '--ca', join(home, 'ca'), '--token-file', join(home, who), '--timeout', '60s']
+    },
     async connect(who: string, more?: object): Promise<Wire> {
       const wire = dial(more)
       await wire.hello(`${who}-software`, who)
