@@ -34,6 +34,14 @@ function rangeOf(times: readonly number[], isDaily: boolean): [number, number] {
   return [Math.min(first, last - (isDaily ? 6 * dayS : shortestS)), last]
 }
 
+/** A value between two unknown ones has no line, so it gets a point. */
+function lonePoints({ data }: uPlot, series: number, showsAll: boolean): number[] | null {
+  const isKnown = (at: number) => typeof data[series]![at] === 'number'
+  return showsAll
+    ? null
+    : [...data[0].keys()].filter((at) => isKnown(at) && !isKnown(at - 1) && !isKnown(at + 1))
+}
+
 function drawMarks(plot: uPlot, marks: readonly number[], color: string): void {
   const { ctx, bbox } = plot
   ctx.save()
@@ -131,7 +139,10 @@ export function Curve({
             stroke: token(strokes[at]!.color),
             dash: [...strokes[at]!.dash],
             width: 2,
-            points: { show: (_plot: uPlot, _series: number, from: number, to: number) => to - from < 2 },
+            points: {
+              show: (_plot: uPlot, _series: number, from: number, to: number) => to - from < 2,
+              filter: lonePoints,
+            },
           })),
         ],
       },

@@ -19,7 +19,7 @@ export interface TableColumn<Row> {
   /** A field in the head: text, or one of some values. */
   readonly filter?: 'text' | readonly (readonly [value: string, title: string])[]
   readonly hint?: string
-  /** Classes of kit.css: `num`, `low`, `clip`, `lead`, `line`, `half`, `corner`, `skip-narrow`, `wrap`, `meter-cell`. */
+  /** Classes of kit.css: `num`, `low`, `lowest`, `clip`, `lead`, `line`, `half`, `corner`, `skip-narrow`, `wrap`, `meter-cell`. */
   readonly look?: string
 }
 
@@ -128,7 +128,7 @@ export function Table<Row>(props: TableProps<Row>) {
             {filters.length > 0 && !isBare && (
               <tr role="row" class="filters">
                 {columns.map((column) => (
-                  <td role="cell" key={column.name} class={column.look?.includes('low') ? 'low' : ''}>
+                  <td role="cell" key={column.name} class={column.look?.match(/\blow\w*/)?.[0]}>
                     {column.filter && <Filter column={column} query={query} words={words} />}
                   </td>
                 ))}

@@ -7,6 +7,7 @@ import { AttentionList } from './attention.tsx'
 import { chosenText } from './chosen-text.ts'
 import { useMonitor } from './context.ts'
 import { changesOf } from './key-changes.ts'
+import { Loading } from './loading.tsx'
 import { PageHead } from './page-head.tsx'
 import type { PageProps } from './page-props.ts'
 import { RefreshButton } from './refresh.tsx'
@@ -20,7 +21,11 @@ const FAILURES: readonly string[] = ['vendorRefuses', 'vendorKeyUnknown', 'valid
 /** The license key in force, those before it, and the place to install the next one. */
 export function AuthorizationPage({ query }: PageProps) {
   const { texts, format, server, me, now } = useMonitor()
-  const { value: shown, reload: reloadKey } = useAnswer<ResultOf<'key.show'>>(server, '/v1/ops/key.show')
+  const {
+    value: shown,
+    trouble,
+    reload: reloadKey,
+  } = useAnswer<ResultOf<'key.show'>>(server, '/v1/ops/key.show')
   const { value: past, reload } = useAnswer<ResultOf<'key.history'>>(server, '/v1/ops/key.history')
   const { value: identity, reload: reloadIdentity } = useAnswer<ResultOf<'activation.get'>>(
     server,
@@ -109,6 +114,7 @@ export function AuthorizationPage({ query }: PageProps) {
           onChange={(event) => void take(event.currentTarget.files)}
         />
       </PageHead>
+      {shown === undefined && <Loading trouble={trouble} />}
       <div class={`stack ${isOver ? 'drop' : ''}`}>
         {failures.length > 0 && <AttentionList cards={failures} />}
         <div class="cols-2">

@@ -1,20 +1,10 @@
-import {
-  Badge,
-  Dialog,
-  type DialogProps,
-  Figure,
-  type Page,
-  Pairs,
-  Panel,
-  Two,
-  toast,
-  useAnswer,
-  useLive,
-} from '@tranca/web'
+import { Badge, Dialog, Figure, type Page, Pairs, Panel, Two, toast, useAnswer, useLive } from '@tranca/web'
 import { useEffect, useState } from 'preact/hooks'
 import type { Deed as Line } from '../server/lists/history.ts'
 import type { Member, Now } from '../server/now.ts'
 import { to, useMonitor } from './context.ts'
+import { DrainDialog } from './drain-dialog.tsx'
+import { Loading } from './loading.tsx'
 import { PageHead } from './page-head.tsx'
 import { Places } from './places.tsx'
 
@@ -24,7 +14,13 @@ export function ClusterPage() {
   const { texts, now } = useMonitor()
   const [asked, setAsked] = useState<{ readonly deed: Deed; readonly member: Member }>()
   const words = texts.cluster
-  if (now === undefined) return <PageHead title={texts.pages.cluster} />
+  if (now === undefined)
+    return (
+      <>
+        <PageHead title={texts.pages.cluster} />
+        <Loading />
+      </>
+    )
   return (
     <>
       <PageHead title={words.title(now.cluster)} />
@@ -40,7 +36,10 @@ export function ClusterPage() {
           </div>
         </div>
       </div>
-      {asked && <DeedDialog {...asked} now={now} onClose={() => setAsked(undefined)} />}
+      {asked?.deed === 'drain' && <DrainDialog member={asked.member} onClose={() => setAsked(undefined)} />}
+      {asked?.deed === 'promote' && (
+        <PromoteDialog member={asked.member} now={now} onClose={() => setAsked(undefined)} />
+      )}
     </>
   )
 }
@@ -299,51 +298,29 @@ function Address({ now }: { now: Now }) {
   )
 }
 
-function DeedDialog({
-  deed,
-  member,
-  now,
-  onClose,
-}: {
-  deed: Deed
-  member: Member
-  now: Now
-  onClose: () => void
-}) {
+function PromoteDialog({ member, now, onClose }: { member: Member; now: Now; onClose: () => void }) {
   const { texts, format, server } = useMonitor()
   const words = texts.cluster
   const { id, name } = member
   const { sessions = 0, locks = 0 } = now.counts ?? {}
-  const act = async () => {
-    if (deed === 'promote') await server.ask('/v1/ops/leader.transfer', { method: 'POST', body: { to: id } })
-    else await server.ask('/v1/ops/member.drain', { method: 'POST', body: { id } })
+  const promote = async () => {
+    await server.ask('/v1/ops/leader.transfer', { method: 'POST', body: { to: id } })
     onClose()
-    toast(deed === 'promote' ? words.promoted(name) : words.drained(name))
+    toast(words.promoted(name))
   }
-  const shared = { sub: words.promoteSub, back: words.keep, onDeed: act, onClose }
-  const isLeader = name === now.leader
-  const stay = {
-    tone: 'info',
-    text: words.promoteStay(format.number(sessions), format.number(locks)),
-  } as const
-  const pause = { tone: 'warn', text: words.promotePause } as const
-  const dialog: DialogProps =
-    deed === 'promote'
-      ? {
-          ...shared,
-          title: words.promoteTitle(name),
-          will: [{ tone: 'ok', text: words.promoteWill(name) }, stay, pause],
-          deed: `${words.promote} ${name}`,
-        }
-      : {
-          ...shared,
-          title: words.drainTitle(name),
-          will: [
-            { tone: 'warn', text: words.drainWill(name) },
-            ...(isLeader ? [pause] : []),
-            { tone: 'info', text: words.drainVotes },
-          ],
-          deed: `${words.drain} ${name}`,
-        }
-  return <Dialog {...dialog} />
+  return (
+    <Dialog
+      title={words.promoteTitle(name)}
+      sub={words.promoteSub}
+      will={[
+        { tone: 'ok', text: words.promoteWill(name) },
+        { tone: 'info', text: words.promoteStay(format.number(sessions), format.number(locks)) },
+        { tone: 'warn', text: words.promotePause },
+      ]}
+      back={words.keep}
+      deed={`${words.promote} ${name}`}
+      onDeed={promote}
+      onClose={onClose}
+    />
+  )
 }

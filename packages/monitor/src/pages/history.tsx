@@ -2,9 +2,11 @@ import { Curve, changeQuery, Empty, type Line, Panel } from '@tranca/web'
 import { useMemo } from 'preact/hooks'
 import type { UseHistory } from '../server/history.ts'
 import { useMonitor } from './context.ts'
+import { ContractUse } from './contract-use.tsx'
 import { Count } from './count.tsx'
 import { ExportLink } from './export-link.tsx'
 import { halfHourMs, useHistory } from './history-data.ts'
+import { Loading } from './loading.tsx'
 import { PageHead } from './page-head.tsx'
 import type { PageProps } from './page-props.ts'
 import { Report } from './report.tsx'
@@ -14,7 +16,41 @@ const rowsShown = 48
 
 /** Use over days, for the talk about the contract. */
 export function HistoryPage({ query }: PageProps) {
-  return query.get('report') ? <Report /> : <Curved query={query} />
+  const { texts } = useMonitor()
+  if (query.get('report')) return <Report />
+  if (query.get('hours')) return <Curved query={query} />
+  return (
+    <>
+      <PageHead title={texts.pages.history}>
+        <Choices />
+      </PageHead>
+      <ContractUse query={query} />
+    </>
+  )
+}
+
+/** @param hours absent: thirteen months */
+function Choices({ hours }: { hours?: number }) {
+  const { history: words, contractUse } = useMonitor().texts
+  return (
+    <>
+      <fieldset class="segments" aria-label={words.period}>
+        {[...periods, undefined].map((one) => (
+          <button
+            key={one}
+            type="button"
+            aria-pressed={one === hours}
+            onClick={() => changeQuery({ hours: String(one ?? '') }, true)}
+          >
+            {one === undefined ? contractUse.period : words.periods(one / 24)}
+          </button>
+        ))}
+      </fieldset>
+      <button class="button" type="button" onClick={() => changeQuery({ report: '1' }, true)}>
+        {words.report}
+      </button>
+    </>
+  )
 }
 
 function Curved({ query }: PageProps) {
@@ -41,23 +77,10 @@ function Curved({ query }: PageProps) {
             ))}
           </select>
         </label>
-        <fieldset class="segments" aria-label={words.period}>
-          {periods.map((one) => (
-            <button
-              key={one}
-              type="button"
-              aria-pressed={one === hours}
-              onClick={() => changeQuery({ hours: String(one) }, true)}
-            >
-              {words.periods(one / 24)}
-            </button>
-          ))}
-        </fieldset>
-        <button class="button" type="button" onClick={() => changeQuery({ report: '1' }, true)}>
-          {words.report}
-        </button>
+        <Choices hours={hours} />
         <ExportLink list="hours" query={new URLSearchParams()} />
       </PageHead>
+      {history === undefined && <Loading />}
       {history !== undefined &&
         (history.units.every((value) => value === 0) ? (
           <Empty title={texts.overview.noCurve}>{texts.overview.noCurveHint}</Empty>

@@ -112,7 +112,7 @@ export function LicensesPage({ query }: PageProps) {
       name: 'query',
       title: words.query,
       sorted: true,
-      look: 'num low',
+      look: 'num lowest',
       cell: (row) => units(row, row.query),
     },
     {
@@ -139,7 +139,7 @@ export function LicensesPage({ query }: PageProps) {
         <span title={words.peakOf(format.number(row.peakConnections))}>
           {units(row, row.peakToday)}
           {row.peakHourMs !== undefined && row.peakToday > 0 && (
-            <span class="quiet hide-small"> {format.hour(row.peakHourMs)}</span>
+            <span class="quiet hide-small"> ({format.hour(row.peakHourMs)})</span>
           )}
         </span>
       ),
@@ -148,7 +148,7 @@ export function LicensesPage({ query }: PageProps) {
       name: 'validUntil',
       title: words.validUntil,
       sorted: true,
-      look: 'num low',
+      look: 'num lowest',
       cell: ({ validUntil }) => format.columnDay(validUntil),
     },
   ]

@@ -24,7 +24,7 @@ export function LocksPage({ query }: PageProps) {
       title: words.name,
       sorted: true,
       filter: 'text',
-      look: 'lead clip',
+      look: 'lead',
       cell: ({ name, kind }) => (
         <span title={name}>
           <Two first={name} second={words.kinds[kind]} />

@@ -2,6 +2,7 @@ import { Icon } from '@tranca/web'
 import { to, useMonitor } from './context.ts'
 import { mayOpen } from './page-scopes.ts'
 import { type MonitorPage, pages } from './pages.ts'
+import { useUnusedPages } from './unused-pages.ts'
 
 /** The topic of the findings that an entry counts. */
 const topics: Partial<Record<MonitorPage['group'], string>> = {
@@ -48,7 +49,10 @@ export function Menu({ page }: { page: MonitorPage | undefined }) {
 /** The pages that share an entry of the menu. */
 export function Tabs({ page }: { page: MonitorPage }) {
   const { texts, format, now, me } = useMonitor()
-  const tabs = pages.filter(({ name, group }) => group === page.group && mayOpen(me, name))
+  const unused = useUnusedPages(page.group).filter((name) => name !== page.name)
+  const tabs = pages.filter(
+    ({ name, group }) => group === page.group && mayOpen(me, name) && !unused.includes(name),
+  )
   const refused = now?.figures?.refused ?? 0
   if (tabs.length === 1) return null
   return (

@@ -1,20 +1,10 @@
 import type { ResultOf } from '@tranca/client'
 import { personRoles } from '@tranca/client/contract'
-import {
-  Dialog,
-  Empty,
-  Notice,
-  Panel,
-  Rows,
-  SelectField,
-  TextField,
-  toast,
-  useAnswer,
-  useLive,
-} from '@tranca/web'
+import { Dialog, Empty, Panel, Rows, SelectField, TextField, toast, useAnswer, useLive } from '@tranca/web'
 import { useState } from 'preact/hooks'
 import { tellIfChanged } from './changed-meanwhile.ts'
 import { useMonitor } from './context.ts'
+import { Loading } from './loading.tsx'
 import { PageHead } from './page-head.tsx'
 import { passwordMin } from './password.tsx'
 import { SignedInPanel } from './signed-in.tsx'
@@ -48,7 +38,7 @@ export function PeoplePage() {
           {words.add}
         </button>
       </PageHead>
-      {trouble !== '' && <Notice tone="bad" title={trouble} />}
+      {(value === undefined || trouble !== '') && <Loading trouble={trouble} />}
       <div class="stack">
         {value && (
           <Panel title={words.title} foot={isAdmin ? words.foot : words.onlyAdmin}>

@@ -3,6 +3,7 @@ import { forSystem } from '@tranca/tool/internal/system-advice'
 import { Dialog, Notice, Panel, Problem, SelectField, TextField, toast, useAnswer } from '@tranca/web'
 import { useEffect, useRef, useState } from 'preact/hooks'
 import { useMonitor } from './context.ts'
+import { Loading } from './loading.tsx'
 import { PageHead } from './page-head.tsx'
 
 type Policy = ResultOf<'policy.get'>
@@ -14,7 +15,7 @@ export function PolicyPage() {
   return (
     <>
       <PageHead title={texts.pages.policy} />
-      {trouble !== '' && <Notice tone="bad" title={trouble} />}
+      {(policy === undefined || trouble !== '') && <Loading trouble={trouble} />}
       <div class="cols-2">
         {policy && <PolicyForm policy={policy} onSaved={reload} />}
         <div class="stack">

@@ -3,6 +3,7 @@ import { changeQuery, Pairs, Panel, Rows, useAnswer, useLive } from '@tranca/web
 import type { ProductUse } from '../server/lists/products.ts'
 import type { UsageRow } from '../server/lists/usage.ts'
 import { useMonitor } from './context.ts'
+import { ContractUse } from './contract-use.tsx'
 import { PageHead } from './page-head.tsx'
 import { UsageCoverage } from './usage-coverage.tsx'
 import { useWholeList } from './whole-list.ts'
@@ -94,6 +95,7 @@ export function Report() {
             />
           </Panel>
         )}
+        <ContractUse />
       </div>
     </>
   )

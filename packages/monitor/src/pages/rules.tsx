@@ -1,19 +1,9 @@
 import type { ResultOf } from '@tranca/client'
-import {
-  Dialog,
-  Empty,
-  Notice,
-  Panel,
-  Rows,
-  SelectField,
-  TextField,
-  toast,
-  useAnswer,
-  useLive,
-} from '@tranca/web'
+import { Dialog, Empty, Panel, Rows, SelectField, TextField, toast, useAnswer, useLive } from '@tranca/web'
 import { useEffect, useState } from 'preact/hooks'
 import type { RuleOrigins } from '../server/rule-origins.ts'
 import { useMonitor } from './context.ts'
+import { Loading } from './loading.tsx'
 import { PageHead } from './page-head.tsx'
 import { usePreview } from './preview.ts'
 import { type Rule, without } from './rule-difference.ts'
@@ -67,7 +57,7 @@ export function RulesPage() {
           {words.add}
         </button>
       </PageHead>
-      {trouble !== '' && <Notice tone="bad" title={trouble} />}
+      {(found === undefined || trouble !== '') && <Loading trouble={trouble} />}
       {found && (
         <div class="stack">
           <Panel title={words.version(found.version)} foot={isAdmin ? words.foot : words.onlyAdmin}>

@@ -17,6 +17,7 @@ import type { OwnSite } from '../server/own-site.ts'
 import { tellIfChanged } from './changed-meanwhile.ts'
 import { useMonitor } from './context.ts'
 import { ExportLink } from './export-link.tsx'
+import { Loading } from './loading.tsx'
 import { PageHead } from './page-head.tsx'
 import type { PageProps } from './page-props.ts'
 import { usePreview } from './preview.ts'
@@ -28,7 +29,7 @@ export function SitesPage(props: PageProps) {
   return (
     <>
       <PageHead title={texts.pages.sites} />
-      {own && <LentUnits own={own} />}
+      {own ? <LentUnits own={own} /> : <Loading />}
     </>
   )
 }

@@ -3,6 +3,7 @@ import { useEffect, useMemo, useRef, useState } from 'preact/hooks'
 import type { LeaderChange, RecentUse } from '../server/recent.ts'
 import { to, useMonitor } from './context.ts'
 import { halfHourMs, useHistory } from './history-data.ts'
+import { Loading } from './loading.tsx'
 
 const modes = ['recent', 'day'] as const
 type Mode = (typeof modes)[number]
@@ -16,7 +17,7 @@ export function UseCurve() {
   const { overview } = texts
   const day = useHistory('hours=24')
   const [chosen, setChosen] = useState<Mode>()
-  if (day === undefined) return null
+  if (day === undefined) return <Loading />
   const used = day.units.filter((units) => units > 0).length
   const mode = chosen ?? (used < hoursForDay ? 'recent' : 'day')
   const choice = (
@@ -121,7 +122,7 @@ function Foot({ leaders: [last], children }: { leaders: readonly LeaderChange[];
           ? children
           : texts.overview.leaderMark(format.moment(last.atMs, nowMs()), last.name, silent)}
       </span>
-      <a href={to('history')}>{texts.pages.history}</a>
+      <a href={to('history', { hours: 24 })}>{texts.pages.history}</a>
     </p>
   )
 }

@@ -3,6 +3,7 @@ import { expect, historyText } from '@tranca/messages'
 import { ticketEn } from '../texts/ticket-en.ts'
 import { ticketPtBr } from '../texts/ticket-pt-br.ts'
 import type { Translate } from './attention.ts'
+import { beforeStopRoute } from './before-stop.ts'
 import { Caches } from './caches.ts'
 import { deedRoutes } from './deeds.ts'
 import { HistoryReader, hoursMax } from './history.ts'
@@ -171,6 +172,7 @@ function monitorRoutes(caches: Caches<ReturnType<typeof cacheOf>>): readonly Ext
         visit.send(200, { isAsked })
       },
     },
+    beforeStopRoute,
     ...deedRoutes,
     ...settlementRoutes(),
     ...caches.shared.routes.map(

@@ -8,7 +8,7 @@ export const accessEn: typeof accessPtBr = {
     address: 'Address',
     notConnected: 'not connected now',
     software: 'Library',
-    namespace: 'Environment',
+    namespace: 'Namespace',
     grants: 'Licenses',
     locks: 'Locks',
     codes: 'Codes',

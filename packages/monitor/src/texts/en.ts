@@ -1,6 +1,7 @@
 import { causeWords } from '@tranca/web/causes'
 import { accessEn } from './access-en.ts'
 import { activationEn } from './activation-en.ts'
+import { contractUseEn } from './contract-use-en.ts'
 import { numbersEn } from './numbers-en.ts'
 import type { Texts } from './pt-br.ts'
 import { shortageEn } from './shortage-en.ts'
@@ -184,6 +185,8 @@ export const en: Texts = {
   installations: { production: 'production', homologation: 'homologation', development: 'development' },
   causes: causeWords.en,
   shortage: shortageEn,
+  contractUse: contractUseEn,
+  loading: 'Loading…',
   changedMeanwhile: 'Somebody else has just changed this. Look at the new values, and save again.',
   overview: {
     why: 'Why was this user refused?',
@@ -461,7 +464,12 @@ export const en: Texts = {
     promoted: (name) => `${name} is the leader.`,
     drain: 'Drain',
     drainTitle: (name) => `Drain ${name}?`,
-    drainWill: (name) => `${name} stops leading, and cannot lead until it returns to service.`,
+    drainWill: (name) => `While it is drained, ${name} leads only if no other member can.`,
+    drainLeader: (name) => `${name} hands leadership over.`,
+    drainFor: 'Duration',
+    untilUndrained: 'until somebody returns it to service',
+    drainAnyway: (name) => `Drain anyway. I know that stopping ${name} can stop the cluster.`,
+    stopUnknown: (name) => `It is not known whether the cluster continues without ${name}.`,
     drainVotes: 'It still votes and keeps the data.',
     drained: (name) => `${name} is drained.`,
     undrain: 'Return to service',

@@ -1,6 +1,7 @@
 import { causeWords } from '@tranca/web/causes'
 import { accessPtBr } from './access-pt-br.ts'
 import { activationPtBr } from './activation-pt-br.ts'
+import { contractUsePtBr } from './contract-use-pt-br.ts'
 import { numbersPtBr } from './numbers-pt-br.ts'
 
 /** A space that does not break. */ import { shortagePtBr } from './shortage-pt-br.ts'
@@ -192,6 +193,8 @@ export const ptBr = {
   } as Readonly<Record<string, string>>,
   causes: causeWords['pt-BR'],
   shortage: shortagePtBr,
+  contractUse: contractUsePtBr,
+  loading: 'Carregando…',
   changedMeanwhile: 'Outra pessoa acabou de mudar isto. Confira os novos valores e salve de novo.',
   overview: {
     why: 'Por que este usuário foi recusado?',
@@ -481,8 +484,12 @@ export const ptBr = {
     promoted: (name: string) => `${name} é o líder.`,
     drain: 'Drenar',
     drainTitle: (name: string) => `Drenar ${name}?`,
-    drainWill: (name: string) =>
-      `${name} deixa de liderar e não volta a liderar até ser devolvido ao serviço.`,
+    drainWill: (name: string) => `Enquanto estiver drenado, ${name} só lidera se nenhum outro membro puder.`,
+    drainLeader: (name: string) => `${name} passa a liderança.`,
+    drainFor: 'Duração',
+    untilUndrained: 'até que alguém o devolva ao serviço',
+    drainAnyway: (name: string) => `Drenar mesmo assim. Sei que parar ${name} pode parar o cluster.`,
+    stopUnknown: (name: string) => `Não se sabe se o cluster continua sem ${name}.`,
     drainVotes: 'Ele continua a votar e a guardar os dados.',
     drained: (name: string) => `${name} está drenado.`,
     undrain: 'Devolver ao serviço',

@@ -6,6 +6,7 @@ export const pageNames = [
   'refusals',
   'companies',
   'history',
+  'history?hours=24',
   'history?report=1',
   'named',
   'demand',

@@ -56,6 +56,7 @@ async function enter(page: Page, url: string, name: string): Promise<Page> {
 const signs: Readonly<Record<string, string>> = {
   overview: '.verdict',
   history: '.u-wrap',
+  'history?hours=24': '.u-wrap',
   policy: 'form',
 }
 
@@ -102,6 +103,66 @@ await t.test('every page, at each width, in both languages, light and dark', asy
       await checkTables(t, page, what)
     }
   }
+})
+
+/** Opens a page as a link does, which is faster than loading it. */
+async function follow(page: Page, path: string): Promise<void> {
+  await page.evaluate(async (address) => {
+    history.pushState(null, '', address)
+    dispatchEvent(new PopStateEvent('popstate'))
+    await new Promise(requestAnimationFrame)
+  }, `/monitor/${path}`)
+}
+
+await t.test('no table or button is cut at 1280 px with a wide font', async (t) => {
+  for (const locale of ['pt-BR', 'en']) {
+    const page = await signIn(t, 'admin', { locale, viewport: { width: 1280, height: 720 } })
+    // DejaVu Sans is wider still.
+    await page.evaluate(() =>
+      document.documentElement.style.setProperty('--font', '"Noto Sans", "DejaVu Sans"'),
+    )
+    for (const path of pageNames) {
+      await follow(page, path)
+      await page.waitForSelector(signs[path] ?? 'tbody th')
+      await page.locator('.bone').first().waitFor({ state: 'detached' })
+      await checkWidth(t, page, `${path}, ${locale}`)
+      await checkTables(t, page, `${path}, ${locale}`)
+    }
+  }
+})
+
+await t.test('no page is blank while it loads', async (t) => {
+  const page = await signIn(t, 'admin')
+  await page.route(/\/v1\/(monitor|ops)\//, () => {})
+  await page.reload()
+  await page.waitForSelector('main h1')
+  for (const path of pageNames) {
+    await follow(page, path)
+    t.not(await page.locator('main .bone').count(), 0, path)
+  }
+})
+
+await t.test('the history says how much to buy, and tabs follow the key', async (t) => {
+  const page = await signIn(t, 'admin', { locale: 'en' })
+  await go(page, 'history')
+  const answer = page.locator('.panel-body > .strong')
+  t.match(await answer.innerText(), /^Full on \d days?; \d+ more units? would have served everybody\.$/)
+  await page.getByText(/unknown: 39[56] days of the 13 months/).waitFor()
+  await page.route('**/v1/ops/license.list', async (route) => {
+    const { products } = (await (await route.fetch({ timeout: 0 })).json()) as {
+      products: { nature: string }[]
+    }
+    const larger = products
+      .filter(({ nature }) => nature !== 'onDemand')
+      .map((one) => ({ ...one, total: 9_000 }))
+    await route.fulfill({ json: { products: larger } })
+  })
+  await go(page, 'history')
+  t.match(await page.locator('tbody').innerText(), /everybody\. Today's contract would have been enough/)
+  await follow(page, 'licenses')
+  await page.locator('.tabs').getByText('Named users').waitFor()
+  t.equal(await page.locator('.tabs').getByText('On demand').count(), 0)
+  await page.unrouteAll({ behavior: 'ignoreErrors' })
 })
 
 await t.test('what began yesterday takes more room, and tables still fit', async (t) => {
@@ -744,11 +805,30 @@ await t.test('the leader is killed while somebody looks: the page says so, and g
   const outlooks = (text: string) => page.locator('.places .badge', { hasText: text })
   await outlooks('continua').nth(2).waitFor()
   const before = await scene.cluster.leader()
+  const follower = scene.cluster.members.find(({ name }) => name !== before.name)!.name
+  const rowOf = (name: string) => page.locator('tbody tr', { hasText: name })
+  const dialog = page.getByRole('dialog')
+  const drain = dialog.getByRole('button', { name: /^Drenar/ })
+  await rowOf(follower).getByRole('button', { name: 'Drenar' }).click()
+  await dialog.getByText(`${follower} pode parar`).waitFor()
+  t.notMatch(await dialog.innerText(), /passa a liderança|mesmo assim/)
+  await dialog.getByLabel('Duração').selectOption('7200000')
+  const [sent] = await Promise.all([page.waitForRequest('**/member.drain'), drain.click()])
+  t.equal(sent.postDataJSON().forMs, 7_200_000)
+  await rowOf(follower).getByRole('button', { name: 'Devolver ao serviço' }).click()
+  await rowOf(follower).getByRole('button', { name: 'Drenar' }).waitFor()
   await scene.cluster.kill(before.name)
   await page.locator('tbody tr', { hasText: before.name }).getByText('não responde').waitFor()
   const after = await scene.cluster.leader()
   await page.locator('.facts b', { hasText: after.name }).waitFor()
   await outlooks('para').nth(1).waitFor()
+  await rowOf(after.name).getByRole('button', { name: 'Drenar' }).click()
+  await dialog.getByText(`Não pare ${after.name}`).waitFor()
+  t.equal(await drain.isDisabled(), true)
+  await dialog.getByRole('checkbox').check()
+  await drain.click({ trial: true })
+  await checkAccess(t, page, 'the dialog of a drain')
+  await page.keyboard.press('Escape')
   // Without a majority nobody leads: the last state is shown, with its age.
   await scene.cluster.kill(after.name)
   await page.getByText(/^O cluster está sem líder há/).waitFor()

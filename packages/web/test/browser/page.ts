@@ -66,9 +66,12 @@ export async function checkTables(t: Test, page: Page, what: string): Promise<vo
   const cut = await page.evaluate(() =>
     innerWidth < 1_000
       ? []
-      : [...document.querySelectorAll('.table-scroll')]
+      : [...document.querySelectorAll('.table-scroll, td:has(.row-actions)')]
           .filter((box) => box.scrollWidth > box.clientWidth)
-          .map((box) => `${box.getAttribute('aria-label')}: ${box.scrollWidth - box.clientWidth}`),
+          .map(
+            (box) =>
+              `${box.getAttribute('aria-label') ?? box.textContent}: ${box.scrollWidth - box.clientWidth}`,
+          ),
   )
   t.same(cut, [], `${what}: tables fit`)
 }
