@@ -30,7 +30,7 @@ export async function upgrade(site: Site, deb: string): Promise<void> {
   for (const machine of ['n3', other, leader]) {
     cpSync(deb, machines.path(machine, basename(deb)))
     for (const step of steps) {
-      const command = step.command.replace(/\bn1\b/, machine).replace(/tranca_\S+\.deb/, basename(deb))
+      const command = step.command.replace(/\bn1\b/g, machine).replace(/tranca_\S+\.deb/, basename(deb))
       await runStep(machines, { ...step, machine, command })
     }
     await site.untilHealthy()
