@@ -2429,6 +2429,31 @@ OPERATIONS = {
         Row("product", ("installation", OneOf("production", "homologation", "development"))),
         Row(("metrics", ListOf(Row("company", "value", "atMs", "by")))),
     ),
+    "license.days": Operation(
+        290,
+        "read",
+        Row("product", ("installation", OneOf("production", "homologation", "development"))),
+        Row(
+            "from",
+            "to",
+            (
+                "products",
+                ListOf(
+                    Row(
+                        "product",
+                        ("installation", OneOf("production", "homologation", "development")),
+                        "peak",
+                        "needed",
+                        "missing",
+                        "knownDays",
+                        "fullDays",
+                        "isCut",
+                    ),
+                ),
+            ),
+            ("days", ListOf(Row("day", "total", "peak", "needed", "missing", "refused"))),
+        ),
+    ),
     "key.install": Operation(
         160,
         "admin",
