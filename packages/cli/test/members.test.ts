@@ -135,7 +135,7 @@ async function drainAtTerminal(name: string, answer: string, ...flags: string[])
     questions += 1
     return answer
   }
-  const code = await run(['drain', name, ...flags], { ...io, ask })
+  const code = await run(['drain', name, '--for', '2h', ...flags], { ...io, ask })
   const { drained } = (await statusOf()).members.find((member) => member.name === name)!
   await tranca(['undrain', name], here)
   return { code, questions, drained, said: io.err() }

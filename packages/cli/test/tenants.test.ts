@@ -113,7 +113,7 @@ await t.test('an empty list names the other namespaces with entries, but not to 
   }
   for (const command of [
     'lock list',
-    'code list',
+    'lock list --codes',
     'semaphore list',
     'sequence list',
     'sequence list --in-doubt',
