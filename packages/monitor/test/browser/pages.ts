@@ -192,11 +192,12 @@ await t.test('a held counter proposes no number, and its old one needs a stateme
   // A restore would end the sessions that the other tests need.
   await page.route(/\/v1\/monitor\/numbers\/counters/, async (route) => {
     const response = await route.fetch({ timeout: 0 })
-    const list = (await response.json()) as { rows: { name: string; last: string }[] }
+    const list = (await response.json()) as { rows: { name: string; last: string }[]; kept: object[] }
+    const held = (row: object) => ({ ...row, heldFrom: 9, isHeld: true })
     last = list.rows.find(({ name }) => name === 'NFE-1')!.last
     await route.fulfill({
       response,
-      json: { ...list, rows: list.rows.map((row) => ({ ...row, heldFrom: 9, isHeld: true })) },
+      json: { ...list, rows: list.rows.map(held), kept: list.kept.map(held) },
     })
   })
   await go(page, 'numbers')
