@@ -2430,7 +2430,7 @@ OPERATIONS = {
         Row(("metrics", ListOf(Row("company", "value", "atMs", "by")))),
     ),
     "license.days": Operation(
-        290,
+        106,
         "read",
         Row("product", ("installation", OneOf("production", "homologation", "development"))),
         Row(

@@ -134,7 +134,7 @@ export async function runMain(run: (args: readonly string[]) => Promise<number>)
   let isStopping = false
   process.stdout.on('error', (error: NodeJS.ErrnoException) => {
     if (error.code !== 'EPIPE') throw error
-    isStopping ||= process.emit('SIGINT', 'SIGINT')
+    if (!isStopping) isStopping = process.emit('SIGINT', 'SIGINT')
   })
   // Nobody reads the words for people any more: the work goes on, such as a command that runs under a lock.
   process.stderr.on('error', () => {})

@@ -29,7 +29,7 @@ const day = struct({
 
 /** Whether the contract was large enough. */
 export const licenseDays = operation({
-  code: 290,
+  code: 106,
   name: 'license.days',
   kind: 'read',
   role: 'monitor',
