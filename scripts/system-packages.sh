@@ -14,6 +14,7 @@
 #   erp-table, tryton, odoo, production the drills erp-table, erp, odoo and production
 #   hardware, browser, install, package npm run test:hardware, ...
 #   container, cloud                    the container image of a release; the drill cloud
+#   ansible                             the syntax check of the playbook
 #   windows                             npm run test:windows, and the package for Windows
 #   keepalived, etcd, zookeeper, redis
 #                                       servers to measure against, and what their load programs are built with
@@ -128,6 +129,7 @@ for group in $(expand "$@"); do
       needed+=(busybox:busybox-static tini:tini strip:binutils
         "$(ls /usr/lib/*/libusb-1.0.so.0 2>/dev/null || echo /none)":libusb-1.0-0)
       ;;
+    ansible) needed+=(ansible-playbook:ansible-core) ;;
     cloud) needed+=(skopeo:skopeo) ;;
     package) needed+=(lintian:lintian promtool:prometheus) ;;
     windows)
@@ -146,7 +148,7 @@ for group in $(expand "$@"); do
     postgres) needed+=("$postgres") ;;
     vendor) needed+=("$postgres" openssl:openssl nginx:nginx-light) ;;
     *)
-      echo "system packages: no group is called $group; there are base, hardware, browser, windows, package, production, container, cloud, cluster, clients, databases, vendor, system, drills, erp-table, tryton, odoo, install, python, curl, openssl, nginx, rsyslog, slapd, java, dotnet, network, tpm, systemd, xmllint, keepalived, postgres, etcd, zookeeper and redis" >&2
+      echo "system packages: no group is called $group; there are base, hardware, browser, windows, package, production, container, cloud, ansible, cluster, clients, databases, vendor, system, drills, erp-table, tryton, odoo, install, python, curl, openssl, nginx, rsyslog, slapd, java, dotnet, network, tpm, systemd, xmllint, keepalived, postgres, etcd, zookeeper and redis" >&2
       exit 2
       ;;
   esac

@@ -75,6 +75,7 @@ export const areas = {
   ],
   calm: [...consensus, ...packages('virtual-address/src'), ...drills('calm')],
   'production-year': [...installation, ...packages('distribution/test/production')],
+  playbook: [...installation, ...packages('distribution/test/production'), 'cluster-configs/ansible'],
   alarms: packages('health/src cli/src/alarm'),
   cloud: [...installation, ...packages('distribution/test/cloud'), 'docs/balancer.md', 'docs/containers.md'],
   rooms: [...packages('node/src/members distribution/test/rooms'), 'docs/two-rooms.md'],

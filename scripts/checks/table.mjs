@@ -97,6 +97,13 @@ const ofEachChange = [
     seconds: 3,
     needs: ['conda:ruff', 'conda:mypy'],
   },
+  {
+    name: 'lint-playbook',
+    short:
+      'ansible-playbook --syntax-check -i cluster-configs/ansible/inventory.example.yml cluster-configs/ansible/tranca.yml',
+    seconds: 2,
+    needs: ['ansible'],
+  },
   { name: 'unused', short: 'npm run -s unused', seconds: 6 },
   {
     name: 'outside',
@@ -369,6 +376,11 @@ const ofReleases = [
     name: 'production-year',
     full: drill('production key certificates lose-one lose-all upgrade'),
     long: drill('production'),
+    ...installedPackage,
+  },
+  {
+    name: 'playbook',
+    full: drill('production playbook-repeat playbook-replace playbook-restore playbook-upgrade'),
     ...installedPackage,
   },
   {

@@ -13,8 +13,8 @@ import { BIN, type Started, start, startProcess, tranca, trancaJson, until } fro
 t.setTimeout(800_000)
 
 const folder = fileURLToPath(new URL('../../../../cluster-configs', import.meta.url))
-const files = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((name) =>
-  name.endsWith('.yml'),
+const files = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter(
+  (name) => name.endsWith('.yml') && !name.startsWith('ansible'),
 )
 
 await t.test('every configuration that is shipped loads as it is', (t) => {

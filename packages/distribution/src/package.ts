@@ -4,12 +4,23 @@ import { output } from './command.ts'
 import { makeDebianPackage } from './debian.ts'
 import { makeImage, put, writeDocumentation, writePrograms } from './image.ts'
 import type { Job } from './job.ts'
-import { findRelease, type Release } from './release.ts'
+import { epochOf, findRelease, type Release } from './release.ts'
+import { versionOf } from './version.ts'
 import { makeWindowsPackage, whyNoWindows } from './windows.ts'
 
 const files = join(import.meta.dirname, '../../files')
+/** Named one by one, because a run in a checkout leaves secrets beside them. */
+const PLAYBOOK_FILES = [
+  'README.md',
+  'README.pt-BR.md',
+  'ansible.cfg',
+  'inventory.example.yml',
+  'tasks',
+  'tranca.yml',
+  'vars.yml',
+]
 
-/** The .deb, the archives for other Linux systems and for Windows, and their bill of materials. */
+/** The .deb, the archives for other Linux systems and for Windows, their bill of materials, and the playbook. */
 export async function makeServerPackages({ home, target, work }: Job): Promise<string[]> {
   const release = findRelease(home, { name: 'tranca', workspace: 'tranca' })
   const usr = join(work, 'root/usr')
@@ -23,7 +34,17 @@ export async function makeServerPackages({ home, target, work }: Job): Promise<s
   else console.error(reason)
   const bom = `tranca-${release.version}.cdx.json`
   put(join(target, bom), release.sbom)
-  return [...names, bom]
+  return [...names, bom, makePlaybookArchive({ home, target, work })]
+}
+
+/** Its folder has no version, so a new archive unpacks over the old one and leaves the user's inventory alone. */
+export function makePlaybookArchive({ home, target, work }: Job): string {
+  const folder = 'tranca-ansible'
+  for (const file of PLAYBOOK_FILES)
+    cpSync(join(home, 'cluster-configs/ansible', file), join(work, folder, file), { recursive: true })
+  const name = `${folder}-${versionOf(home)}.tar.gz`
+  pack(work, folder, join(target, name), epochOf(home))
+  return name
 }
 
 /** The archive for the vendor's machine: `tranca-vendor` and `tranca-portal`, with their units. */
@@ -57,8 +78,12 @@ function makeArchive(work: string, target: string, release: Release): string {
     const list = join(folder, `${release.name}.conf`)
     put(join(work, name, 'lib', list), readFileSync(join(files, list)))
   }
-  const owner = ['--owner=0', '--group=0', '--numeric-owner', '--mode=u=rwX,go=rX,g-s']
-  const same = ['--sort=name', `--mtime=@${release.epoch}`, ...owner]
-  output('tar', [...same, '-C', work, '-I', 'gzip -6', '-cf', join(target, `${name}.tar.gz`), name])
+  pack(work, name, join(target, `${name}.tar.gz`), release.epoch)
   return `${name}.tar.gz`
+}
+
+function pack(work: string, folder: string, archive: string, epoch: number): void {
+  const owner = ['--owner=0', '--group=0', '--numeric-owner', '--mode=u=rwX,go=rX,g-s']
+  const same = ['--sort=name', `--mtime=@${epoch}`, ...owner]
+  output('tar', [...same, '-C', work, '-I', 'gzip -6', '-cf', archive, folder])
 }

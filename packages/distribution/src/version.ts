@@ -24,6 +24,7 @@ const declarations: readonly Place[] = [
   { files: ['*.csproj'], after: /<Version>/ },
   { files: ['packages/node/src/version.ts'], after: /VERSION = '/ },
   { files: ['compose.yml'], after: /image: localhost\/tranca:/ },
+  { files: ['inventory.example.yml'], after: /\/tranca_/ },
   // What the clients tell the cluster about themselves.
   { files: ['packages/client*/src/*', 'packages/client-python/tranca/*'], after: /["']tranca-\w+\// },
 ]

@@ -68,6 +68,8 @@ export interface Equipment {
 export class Machines {
   readonly #folder: string
   readonly #root: string
+  /** The systems of machines that need more packages, by their names. */
+  systems: Readonly<Record<string, string>> = {}
   readonly #bridge = bridgeOf(process.pid)
   readonly #running = new Map<string, { readonly ended: Promise<unknown>; pid?: string; stop(): void }>()
   #removed: Promise<void> | undefined
@@ -97,7 +99,7 @@ export class Machines {
   async create(name: string, { files, hasTpm = false, address, gateway }: Equipment): Promise<void> {
     const at = (part: string) => join(this.#folder, name, part)
     for (const part of ['upper', 'work', 'root']) mkdirSync(at(part), { recursive: true })
-    const system = /^n\d+$/.test(name) ? this.#root : equippedRoot(this.#root)
+    const system = this.systems[name] ?? (/^n\d+$/.test(name) ? this.#root : equippedRoot(this.#root))
     // `volatile` leaves out all syncs. Four machines share one disk, and its speed must not decide what `doctor` says.
     const layers = `lowerdir=${system},upperdir=${at('upper')},workdir=${at('work')},volatile`
     output('mount', ['-t', 'overlay', 'overlay', '-o', layers, at('root')])
@@ -178,7 +180,7 @@ export class Machines {
   }
 
   /** A line in a shell of root. */
-  run(name: string, command: string, language = 'C.UTF-8'): Promise<Result> {
+  run(name: string, command: string, language = 'C.UTF-8', timeoutMs = COMMAND_MS): Promise<Result> {
     const pid = this.#running.get(name)?.pid
     if (pid === undefined) return Promise.resolve({ code: -1, stdout: '', text: `${name} is off` })
     const env = {
@@ -188,7 +190,7 @@ export class Machines {
       TERM: 'dumb',
     }
     const args = ['--target', pid, '--all', 'bash', '-c', `cd && { ${command}\n}`]
-    return execute('nsenter', args, { env, timeout: COMMAND_MS })
+    return execute('nsenter', args, { env, timeout: timeoutMs })
   }
 
   /** Returns what the line printed. @throws Error with its output if it fails */

@@ -1,6 +1,6 @@
 /** The systems that machines start from. */
 import { createHash } from 'node:crypto'
-import { copyFileSync, existsSync, mkdirSync, renameSync, rmSync } from 'node:fs'
+import { copyFileSync, existsSync, mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { put } from '../../src/image.ts'
 import { succeed } from './shell.ts'
@@ -57,6 +57,23 @@ export async function freshRoot(folder: string): Promise<string> {
   await succeed('sh', ['-c', HARDWARE, 'sh', equipped, draft])
   renameSync(draft, root)
   return root
+}
+
+/** A copy of a system with more packages. It is made once for each list. */
+export async function rootWith(root: string, packages: readonly string[]): Promise<string> {
+  const wider = [root, ...packages].join('+')
+  if (existsSync(wider)) return wider
+  const draft = `${wider}.new`
+  rmSync(draft, { recursive: true, force: true })
+  await succeed('cp', ['-a', root, draft])
+  // No service may start on this computer while its package is installed.
+  const policy = join(draft, 'usr/sbin/policy-rc.d')
+  writeFileSync(policy, '#!/bin/sh\nexit 101\n', { mode: 0o755 })
+  await withApt(draft, ['update'])
+  await withApt(draft, ['install', '--yes', '--no-install-recommends', ...packages])
+  rmSync(policy)
+  renameSync(draft, wider)
+  return wider
 }
 
 async function withApt(root: string, args: readonly string[]): Promise<void> {

@@ -3,6 +3,7 @@ import type { Administrator } from './administrator.ts'
 import { type AlarmOptions, playAlarms } from './alarms.ts'
 import { cutAllPower, cutLeaderPower, drain, kill, promote, pullHardlocks } from './faults.ts'
 import { loseAll, loseOne, loseTwo } from './losses.ts'
+import { repeatPlaybook, replaceByPlaybook, restoreByPlaybook, upgradeByPlaybook } from './playbook.ts'
 import { changeAuthority, renewCertificates, renewKey } from './renewals.ts'
 import { revoke } from './revoke.ts'
 import type { Site } from './site.ts'
@@ -12,6 +13,8 @@ export interface Act {
   readonly about: string
   /** It gets an installation of its own. */
   readonly startsFromLastRelease?: boolean
+  /** These acts share an installation whose machines Ansible can reach. */
+  readonly usesPlaybook?: boolean
   /** The lines that it must leave in the audit trail: see `Played`. */
   readonly explains: readonly string[] | ((options: AlarmOptions) => readonly string[])
   /** Starts with a healthy cluster, and repairs what it breaks. It may return a text for the report. */
@@ -79,6 +82,31 @@ export const acts: Readonly<Record<string, Act>> = {
     startsFromLastRelease: true,
     explains: restarted,
     run: (site, { deb }) => upgrade(site, deb),
+  },
+  'playbook-repeat': {
+    about: 'Ansible installs, and then changes nothing',
+    usesPlaybook: true,
+    explains: [],
+    run: repeatPlaybook,
+  },
+  'playbook-replace': {
+    about: "Ansible replaces the leader's machine",
+    usesPlaybook: true,
+    explains: ['license.key by', ...restarted],
+    run: replaceByPlaybook,
+  },
+  'playbook-restore': {
+    about: 'all machines are lost: Ansible creates no new cluster',
+    usesPlaybook: true,
+    explains: ['cluster.restored', 'sequence.set by'],
+    run: restoreByPlaybook,
+  },
+  'playbook-upgrade': {
+    about: `Ansible upgrades from release ${releases.last}, unless a member is off`,
+    startsFromLastRelease: true,
+    usesPlaybook: true,
+    explains: restarted,
+    run: upgradeByPlaybook,
   },
 }
 

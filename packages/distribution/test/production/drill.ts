@@ -7,9 +7,11 @@ import { freshRoot } from '../package/root.ts'
 import { type Act, acts, shortActs, shortFaults } from './acts.ts'
 import { Administrator } from './administrator.ts'
 import { type AlarmOptions, drawRounds } from './alarms.ts'
+import { ansibleSystems } from './controller.ts'
 import { faults } from './fault-list.ts'
 import { buildLastRelease, buildPackage } from './packages.ts'
 import { play } from './play.ts'
+import { installByPlaybook } from './playbook.ts'
 import { withSite } from './site.ts'
 import { checkTrail, startTrail } from './trail.ts'
 import type { Played } from './trail-rules.ts'
@@ -37,10 +39,12 @@ async function playSite(
       checks.push(await play(name, part, { ...surroundings, report: () => site.report() }))
       return checks.at(-1)!.violations.length === 0
     }
+    const usesPlaybook = chosen.some(([, act]) => act.usesPlaybook)
+    if (usesPlaybook) site.machines.systems = await ansibleSystems(root)
     const administrator = new Administrator(site, deb)
     const isInstalled = earlier
       ? await holds(`install ${releases.last}`, () => installLastRelease(site, earlier))
-      : await holds('install', () => administrator.install())
+      : await holds('install', () => (usesPlaybook ? installByPlaybook(site, deb) : administrator.install()))
     if (!isInstalled) return false
     const sendTrail = () => holds('send the audit trail', () => startTrail(site))
     if (!isOld && !(await sendTrail())) return false
@@ -112,8 +116,13 @@ export const drill = defineDrill({
     const wanted = short ? shortActs : names.length > 0 ? names : Object.keys(acts)
     const chosen = wanted.map((name): [string, Act] => [name, acts[name]!])
     for (const isOld of [false, true]) {
-      const these = chosen.filter(([, { startsFromLastRelease = false }]) => startsFromLastRelease === isOld)
-      if (!(await playSite(root, deb, these, { ...context, isOld, options, checks }))) break
+      const ofRelease = chosen.filter(
+        ([, { startsFromLastRelease = false }]) => startsFromLastRelease === isOld,
+      )
+      for (const byPlaybook of [false, true]) {
+        const these = ofRelease.filter(([, { usesPlaybook = false }]) => usesPlaybook === byPlaybook)
+        if (!(await playSite(root, deb, these, { ...context, isOld, options, checks }))) return checks
+      }
     }
     return checks
   },

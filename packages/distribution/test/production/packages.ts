@@ -1,5 +1,5 @@
 /** The .deb of this checkout, and the one of the last release. */
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync } from 'node:fs'
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, realpathSync, renameSync, rmSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { releases } from '@tranca/drills/earlier-build'
 import { makeDebianPackage } from '../../src/debian.ts'
@@ -35,7 +35,8 @@ export async function buildLastRelease(home: string, root: string): Promise<Earl
   const folder = join(home, '.tranca/releases', `${releases.last}-packages`)
   if (!existsSync(folder)) {
     mkdirSync(dirname(folder), { recursive: true })
-    const draft = mkdtempSync(`${folder}-`)
+    // The packaging code finds no modules below a symbolic link.
+    const draft = realpathSync(mkdtempSync(`${folder}-`))
     try {
       await buildInto(home, draft)
       renameSync(draft, folder)

@@ -48,6 +48,10 @@ export class Site {
     return this.machines.succeed(this.#adminMachine, `tranca ${args}`)
   }
 
+  async featureLevel(): Promise<number> {
+    return (JSON.parse(await this.tranca('status -o json')) as { upgrade: { level: number } }).upgrade.level
+  }
+
   /** The exit code of `tranca doctor`, and the codes of what is BAD. */
   async doctor(): Promise<{ code: number; bad: string[] }> {
     const { code, stdout } = await this.machines.run(this.#adminMachine, 'tranca doctor -o json')

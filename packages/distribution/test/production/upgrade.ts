@@ -21,9 +21,7 @@ export async function upgrade(site: Site, deb: string): Promise<void> {
   const page = join(import.meta.dirname, '../../../../../docs/upgrading.md')
   const { machines } = site
   const { leader, other } = await site.leaders()
-  const level = async () =>
-    (JSON.parse(await site.tranca('status -o json')) as { upgrade: { level: number } }).upgrade.level
-  const before = await level()
+  const before = await site.featureLevel()
   const steps = commandsOf(page, 'One member at a time').filter(
     ({ command }) => !command.includes('upgrade check'),
   )
@@ -37,7 +35,7 @@ export async function upgrade(site: Site, deb: string): Promise<void> {
     // Among members of both releases, and with the state file of the older one.
     await machines.succeed(machine, 'systemctl start tranca-alarm')
   }
-  await site.until(`the feature level is above ${before}`, async () => (await level()) > before)
+  await site.until(`the feature level is above ${before}`, async () => (await site.featureLevel()) > before)
   for (const name of members) {
     await machines.powerOff(name)
     await site.untilServed()

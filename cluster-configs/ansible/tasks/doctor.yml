@@ -1,0 +1,24 @@
+- vars:
+    problems: "{{ (tranca_doctor.stdout | from_json).findings | rejectattr('severity', 'eq', 'ok') | list }}"
+    # Without a license in the inventory, its absence is expected.
+    failures: "{{ problems | selectattr('severity', 'eq', 'bad') | rejectattr('code', 'in', [] if 'license' in tranca_given else ['licenseMissing']) | list }}"
+  block:
+    - name: Wait until tranca doctor finds the cluster ready
+      ansible.builtin.command: tranca doctor -o json
+      register: tranca_doctor
+      # New members prove their hardlocks within seconds, and write their first backup after a minute.
+      until: >-
+        tranca_doctor is failed or tranca_doctor.attempts > (3 if failures else 18)
+        or not (failures or 'neverBackedUp' in problems | map(attribute='code'))
+      retries: 20
+      delay: 5
+      failed_when: tranca_doctor.rc not in [0, 1]
+      check_mode: false
+      changed_when: false
+
+    - name: Show the result
+      ansible.builtin.debug:
+        msg:
+          doctor: "{{ problems | map(attribute='text') | list or 'No problem was found.' }}"
+          files: "{{ tranca_folder }}"
+      failed_when: failures | length > 0

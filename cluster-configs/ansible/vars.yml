@@ -1,0 +1,27 @@
+# Values that follow from the inventory. There is nothing to edit here.
+
+# On the controller.
+tranca_folder: "{{ inventory_dir }}/{{ tranca_options.cluster }}"
+tranca_marker: "{{ tranca_folder }}/cluster-exists.txt"
+tranca_given: "{{ tranca_options | combine(tranca_host_options | default({})) | dict2items | rejectattr('value', 'none') | items2dict }}"
+tranca_file_options: [secret-file, password-file, smtp-password-file, vendor-key, license, alarm-ca]
+tranca_given_files: "{{ tranca_given | dict2items | selectattr('key', 'in', tranca_file_options) | items2dict }}"
+tranca_generated_files: >-
+  {{ {'secret-file': tranca_folder ~ '/cluster.secret'}
+     | combine({'password-file': tranca_folder ~ '/' ~ tranca_given.user ~ '.password'} if 'user' in tranca_given else {})
+     | dict2items | rejectattr('key', 'in', tranca_given) | items2dict }}
+tranca_files: "{{ tranca_generated_files | combine(tranca_given_files) }}"
+
+# On the machines. Each file has the name of its option there.
+tranca_cache: /var/cache/tranca
+tranca_setup: /etc/tranca/setup
+tranca_export: /etc/tranca/export
+tranca_members: >-
+  {% for name in groups.tranca %}{{ name }}={{ hostvars[name].ansible_host | default(name) }}{{ '' if loop.last else ',' }}{% endfor %}
+# The license has its own step, which also installs renewed keys.
+tranca_config: >-
+  {{ {'members': tranca_members} | combine(tranca_given, dict(tranca_files | zip(tranca_files)))
+     | dict2items | rejectattr('key', 'eq', 'license') | items2dict }}
+
+tranca_empty_hosts: "{{ ansible_play_hosts | map('extract', hostvars) | rejectattr('tranca_is_member') | map(attribute='inventory_hostname') | list }}"
+tranca_may_create: "{{ tranca_create | default(false) | bool and tranca_marker is not exists }}"
