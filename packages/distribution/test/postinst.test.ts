@@ -44,6 +44,7 @@ t.test('an upgrade restarts what runs, also a member that still waits for its ad
   const states = { 'tranca.service': 'activating', 'tranca-gateway.service': 'active' }
   t.equal(restartedBy(t.testdir(), states), 'restart tranca.service\nrestart tranca-gateway.service\n')
   t.equal(restartedBy(t.testdir(), { 'tranca.service': 'failed' }), '')
+  t.equal(restartedBy(t.testdir(), { 'tranca-invite.service': 'active' }), 'restart tranca-invite.service\n')
   t.end()
 })
 

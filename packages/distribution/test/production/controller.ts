@@ -72,7 +72,7 @@ export class Controller {
   /** Runs the command under a heading of the README, and returns the machines that have changed. */
   async succeed(heading: string, options = ''): Promise<string[]> {
     const { code, stdout } = await this.#run(heading, options)
-    if (code !== 0) throw new Error(`${heading} ${options}: exit code ${code}\n${withoutDebugLines(stdout)}`)
+    if (code !== 0) throw new Error(`${heading} ${options}: exit code ${code}\n${failuresIn(stdout)}`)
     return [...stdout.matchAll(/^(\w+) +: ok=\d+ +changed=[1-9]/gm)].map(([, name]) => name!)
   }
 
@@ -81,9 +81,7 @@ export class Controller {
     const { code, stdout } = await this.#run(heading, options)
     const fatal = stdout.slice(stdout.lastIndexOf('\nfatal: ')).replace(/\s+/g, ' ')
     if (code > 0 && reason.test(fatal)) return
-    throw new Error(
-      `${heading} ${options}: exit code ${code}; expected ${reason}\n${withoutDebugLines(stdout)}`,
-    )
+    throw new Error(`${heading} ${options}: exit code ${code}; expected ${reason}\n${failuresIn(stdout)}`)
   }
 
   /** Even the most detailed output must have no secret, neither as text nor in the base64 that Ansible transfers. */
@@ -103,10 +101,7 @@ export class Controller {
   }
 }
 
-function withoutDebugLines(text: string): string {
-  return text
-    .split('\n')
-    .filter((line) => !/^(<|Read vars|Using module|Pipelining)/.test(line))
-    .slice(-120)
-    .join('\n')
+/** Other machines go on after one has failed, so the failures may be far from the end. */
+function failuresIn(output: string): string {
+  return [...(output.match(/^(fatal|failed): .*\n( .*\n)*/gm) ?? []), output.slice(-1_000)].join('\n')
 }
