@@ -15,6 +15,7 @@ import { type Invited, invite, showInvitations } from '../machine/join/invite.ts
 import { keepingOwner } from '../machine/keep-owner.ts'
 import { type RecoveryOptions, recoveredMachine } from '../machine/recovery-file.ts'
 import { startMember } from '../machine/service.ts'
+import { SetupStore } from '../machine/setup/store.ts'
 import { withStrandedMemberStopped } from '../machine/stranded-member.ts'
 import { installMachine } from '../machine/writer.ts'
 import { sourceData, tellNumbers, tellSources } from './restore-report.ts'
@@ -105,6 +106,11 @@ async function planAndRestore(context: Context, options: RestoreOptions): Promis
 async function start(context: Context, folder: string, others: readonly string[]): Promise<Invited[]> {
   await startMember(context, folder)
   if (others.length === 0) return []
+  // Waiting machines ask for their own tokens, which would cancel these.
+  if (new SetupStore(folder).has('identity')) {
+    context.out.say('setup.othersJoin', { others: others.join(', ') })
+    return []
+  }
   if (authorityOf(folder) !== undefined)
     return invite(
       context,

@@ -20,6 +20,8 @@ export const declaredSetupEn = {
   'setup.waiting': '{name} is ready, and continues in the background.\n{reason}',
   'setup.member': "{name} is a member of cluster '{cluster}'.",
   'setup.unchanged': "{name} is a member of cluster '{cluster}'. Nothing was changed.",
+  'setup.othersJoin':
+    'Still to join: {others}. An empty machine does so with tranca init --config.\nOne with old data needs a token: tranca member invite NAME',
   'setup.tokenHint': 'If another machine needs a token: tranca member invite NAME',
   'setup.secretStored': 'This member now accepts this secret, and no other.',
   'setup.addedAlready':
@@ -94,6 +96,8 @@ export const declaredSetupPtBr: Record<keyof typeof declaredSetupEn, string> = {
   'setup.waiting': '{name} está pronta e continua em segundo plano.\n{reason}',
   'setup.member': "{name} é membro do cluster '{cluster}'.",
   'setup.unchanged': "{name} é membro do cluster '{cluster}'. Nada foi alterado.",
+  'setup.othersJoin':
+    'Ainda faltam: {others}. Uma máquina vazia entra com tranca init --config.\nUma com dados antigos precisa de um token: tranca member invite NOME',
   'setup.tokenHint': 'Se outra máquina precisar de um token: tranca member invite NOME',
   'setup.secretStored': 'Este membro agora aceita este segredo, e nenhum outro.',
   'setup.addedAlready':

@@ -144,6 +144,9 @@ async function openEndpoint(folder: string, token: JoinToken, host: string): Pro
     try {
       return void (await askEndpoint(token, 'preview'))
     } catch (error) {
+      // A waiting machine with the secret has got a newer token meanwhile.
+      const isUnknown = error instanceof CliError && error.code === 'joinTokenUnknown'
+      if (isUnknown && new Invitations(folder).find(token.secret) === undefined) return
       const isClosed = error instanceof CliError && error.detail.reason === 'ECONNREFUSED'
       if (!isClosed || performance.now() >= untilMs) throw error
     }

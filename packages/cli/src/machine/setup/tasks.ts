@@ -65,8 +65,12 @@ async function memberHost({ folder }: SetupStore): Promise<string> {
 async function finish({ io }: Context, store: SetupStore): Promise<void> {
   const context = new Context(io, new Texts(store.read('pending')?.language ?? 'en'), {})
   let logged = ''
+  let tried = ''
   for (let pauseMs = STEP_MS, nextMs = 0; store.has('pending'); await delay(STEP_MS)) {
-    if (performance.now() < nextMs) continue
+    // New options are tried at once.
+    const pending = JSON.stringify(store.read('pending'))
+    if (pending === tried && performance.now() < nextMs) continue
+    tried = pending
     const obstacle = await store
       .locked(() => takeStep(context, store))
       .catch((error: unknown) => {
