@@ -198,7 +198,7 @@ await t.test('the history tells who led, why that changed, and who asked for wha
   t.match(of('leader.handedOver', 'asked')[0]?.by, /tranca@/)
   t.match(of('member.drained')[0], { value: String(2 * 3_600_000), by: /tranca@/ })
   t.equal(of('member.started').length, 5)
-  const shown = await tranca(['history'], here)
+  const shown = await tranca(['history', '--from', '1h'], here)
   t.match(shown.stdout, /^WHEN +WHAT +WHO\n/)
   t.match(shown.stdout, /was drained for 2h/)
   t.match(shown.stdout, /leads; nobody led for .+: the leader before was silent/)

@@ -118,7 +118,7 @@ await t.test('configure changes only what is named, and the history has it', asy
   t.strictSame(await configured('--chained', 'yes', '--kind', 'gapless', '--width', '9'), spec)
   t.strictSame(await configured('--number-prefix', 'X'), { ...spec, prefix: 'X' })
   t.strictSame(await configured('--utc-offset', '-04:30'), { ...spec, prefix: 'X', utcOffsetMinutes: -270 })
-  const { stdout } = await ask('history', '--limit', '3')
+  const { stdout } = await ask('history')
   t.match(
     stdout,
     /'ft' was configured: minutes from UTC: 60 → -270.*prefix: "FT A\/" → "X".*chained: no → yes/s,

@@ -174,9 +174,11 @@ await t.test('a person answers, sees the plan and agrees; then nothing is refuse
     unused: 0,
   })
   t.match(await talk('yes', 'sim', 'y'), { code: 0, said: /Plan:.*after 0005.*Nothing is left/s, unused: 0 })
-  const history = (await ask('history')).stdout
+  const changes = async () =>
+    (await ask('history', '--format', 'json')).stdout.replace(/.*"code":"finding\..*\n/g, '')
+  const history = await changes()
   t.match(await talk(), { code: 0 })
-  t.equal((await ask('history')).stdout, history)
+  t.equal(await changes(), history)
   t.notMatch((await ask('doctor')).stdout, /--settle|never\s+been\s+compared/)
   t.strictSame(await post(counters, 1), ['0006', '0006', '0006', '0004'])
   t.strictSame(await post(['nf|'], 1, 'later'), ['0001'])

@@ -136,7 +136,8 @@ await t.test('A and strangers get nothing of B, and change nothing of it', async
     for (const wire of watchers) await wire.ask('watch.start', { namespace })
   await sendAsB('license.checkout', { product: products.concurrent, user: `${B}-watched` })
   await sendAsB('code.reserve', { code: `${B}-watched` })
-  const before = await provider.rows()
+  // The leader closes open incidents when their time has come.
+  const before = (await provider.rows()).filter(({ key }) => !key.startsWith('O/'))
   const changed = async (rows: typeof before) => {
     const now = new Set(markedParts(await provider.rows()))
     return markedParts(rows).filter((part) => !now.has(part))
@@ -165,7 +166,11 @@ await t.test('A and strangers get nothing of B, and change nothing of it', async
   for (const given of [withIds, own]) await sweep(given, true)
   // The refusals are in the history now.
   for (const who of callers)
-    search.search('history', (await http(who, { path: '/v1/ops/history.list?limit=1000' })).text, withNames)
+    search.search(
+      'history',
+      (await http(who, { path: '/v1/ops/history.list?limit=1000&timeline=true' })).text,
+      withNames,
+    )
   search.search('events', watchers[0]!.events.join('\n'))
   t.strictSame(await changed(before), [], 'the rows of B')
   await sweep(withNames, true)

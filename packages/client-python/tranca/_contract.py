@@ -2667,7 +2667,7 @@ OPERATIONS = {
     "history.list": Operation(
         188,
         "read",
-        Row("after", "limit"),
+        Row("after", "limit", "timeline", "withoutIncidents"),
         Row(
             (
                 "lines",
@@ -2684,6 +2684,9 @@ OPERATIONS = {
                         "count",
                         "sinceMs",
                         "incarnation",
+                        "incident",
+                        "untilMs",
+                        "detail",
                     ),
                 ),
             ),
@@ -2700,6 +2703,28 @@ OPERATIONS = {
                     ("hole", Keyed("atMs", "reason", "lines")),
                 ),
             ),
+            (
+                "open",
+                ListOf(
+                    Row(
+                        "id",
+                        "atMs",
+                        "kind",
+                        "name",
+                        "by",
+                        "value",
+                        "reason",
+                        "namespace",
+                        "count",
+                        "sinceMs",
+                        "incarnation",
+                        "incident",
+                        "untilMs",
+                        "detail",
+                    ),
+                ),
+            ),
+            "wholeFrom",
         ),
     ),
     "history.note": Operation(

@@ -26,7 +26,11 @@ export const sources: Readonly<Record<SourceName, Source>> = {
   },
   key: async (leader) => ({ key: outlineOf((await leader.request({ op: 'key.show' })).body) }),
   async past(leader) {
-    const { lines, next } = await leader.request({ op: 'history.list', limit: HISTORY_LINES })
+    const { lines, next } = await leader.request({
+      op: 'history.list',
+      limit: HISTORY_LINES,
+      withoutIncidents: true,
+    })
     const events = lines
       .filter(({ kind }) => /^(leader|member|cluster)\./.test(kind))
       .map(({ id, atMs, kind, name, value, reason }) => ({ id, atMs, kind, name, value, reason }))

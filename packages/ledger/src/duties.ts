@@ -15,7 +15,7 @@ import {
   hardlockStruck,
   hardlockVerifier,
 } from './hardlock/duties.ts'
-import { historyNoted, historySent, historyWritten, sessionNamed } from './history/duties.ts'
+import { historyNoted, historySent, historyWritten, incidentChanged, sessionNamed } from './history/duties.ts'
 import {
   licenseCalendar,
   licenseNotValidated,
@@ -87,6 +87,7 @@ export const duties: Duties = {
   'history.written': historyWritten,
   'history.noted': historyNoted,
   'history.sent': historySent,
+  'incident.changed': incidentChanged,
   'member.set': memberSet,
   'member.removed': memberRemoved,
   'member.drained': memberDrained,

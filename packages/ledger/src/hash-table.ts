@@ -87,8 +87,8 @@ function isOf<V>(entry: Entry<V>, hash: number, key: string): boolean {
 
 const BUCKETS_MIN = 4
 
-/** FNV-1a over code units, with the upper bits mixed into the lower ones, which choose the bucket. */
-function hashOf(key: string): number {
+/** FNV-1a over code units, with the upper bits mixed into the lower ones, which choose the bucket. Rows store it, so it never changes. */
+export function hashOf(key: string): number {
   let hash = 0x811c9dc5
   for (let at = 0; at < key.length; at += 1) hash = Math.imul(hash ^ key.charCodeAt(at), 0x01000193)
   return hash ^ (hash >>> 15)

@@ -22,6 +22,7 @@ import { UNKNOWN_BODY } from './format1.ts'
 import type { Session, Waiter } from './graph.ts'
 import { gives, type HardlocksView } from './hardlock/duties.ts'
 import type { HistoryView } from './history/history.ts'
+import type { IncidentsView } from './history/incidents.ts'
 import { BLOCK_SIZE } from './id-map.ts'
 import { checkState } from './invariants.ts'
 import { checkIdle, runStep } from './job/run.ts'
@@ -540,6 +541,10 @@ export class Ledger {
 
   get history(): HistoryView {
     return this.#state.history
+  }
+
+  get incidents(): IncidentsView {
+    return this.#state.incidents
   }
 
   /** By what members judge each other's hardlocks. */

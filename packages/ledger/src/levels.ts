@@ -170,3 +170,6 @@ export const REMOVED_SITE_LEVEL = 8
 
 /** A holder says whether a stored document has its number. Before, rollbacks were counted: see `frozen/failure-rule.ts`. */
 export const STORED_NUMBER_LEVEL = 8
+
+/** The history records incidents and whom they hit, and keeps each class of lines apart. A forced release names the owner. */
+export const INCIDENT_LEVEL = 8

@@ -13,6 +13,7 @@ export type Prefix =
   | 'n'
   | 'j'
   | 'J'
+  | 'O'
   | 's'
   | 'a'
   | 'q'

@@ -5,6 +5,7 @@ import type { Core } from './core.ts'
 import { Credentials } from './credential/credentials.ts'
 import { Hardlocks } from './hardlock/hardlocks.ts'
 import { History } from './history/history.ts'
+import { Incidents } from './history/incidents.ts'
 import { JobWaits } from './job/waits.ts'
 import { Licenses } from './license/licenses.ts'
 import { Locks } from './lock/locks.ts'
@@ -51,6 +52,7 @@ export class State {
   readonly licenses: Licenses
   readonly members: Members
   readonly history: History
+  readonly incidents: Incidents
   readonly users: Users
   readonly credentials: Credentials
 
@@ -71,6 +73,9 @@ export class State {
     this.credentials = new Credentials(core)
     this.licenses = new Licenses(core, this.waiters, this.sessions, this.hardlocks, this.users)
     this.history = new History(core)
+    this.incidents = new Incidents(core, this.history, () => this.licenses.book.usageDays > 0)
+    this.licenses.denials.onShortage = (session, product, user) =>
+      this.incidents.hit('users.unserved', session, product, [user])
     this.licenses.validity.onTakeOver = (key) => takeOver(this.licenses, this.history, key)
     this.members = new Members(core, this.history)
   }

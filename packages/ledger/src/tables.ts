@@ -3,7 +3,7 @@ import { codeTable } from './code/tables.ts'
 import { credentialTable } from './credential/tables.ts'
 import { claimedTable, confirmedTable, databaseTable } from './database/tables.ts'
 import { hardlockTable } from './hardlock/tables.ts'
-import { historyTable, trailTable } from './history/tables.ts'
+import { historyTable, incidentTable, trailTable } from './history/tables.ts'
 import { jobTable } from './job/tables.ts'
 import {
   borrowTable,
@@ -131,6 +131,7 @@ export const tables: { readonly [P in Prefix]: Table<P, unknown> } = {
   n: memberTable,
   j: historyTable,
   J: trailTable,
+  O: incidentTable,
   U: userTable,
   K: credentialTable,
   P: policyTable,

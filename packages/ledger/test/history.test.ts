@@ -3,9 +3,12 @@ import t from 'tap'
 import type { HistoryLine } from '../src/contract.ts'
 import { HISTORY_LEVEL } from '../src/history/history.ts'
 import { restored } from '../src/index.ts'
-import { keyBody, LicenseWorld, rules, take } from './license-kit.ts'
+import { checkout, keyBody, LicenseWorld, rules, take } from './license-kit.ts'
 
-function lines(world: LicenseWorld, asked: { after?: number; limit?: number } = {}): readonly HistoryLine[] {
+function lines(
+  world: LicenseWorld,
+  asked: { after?: number; limit?: number; timeline?: boolean } = {},
+): readonly HistoryLine[] {
   const result = world.query({ op: 'history.list', limit: 100, ...asked })
   if (!result.ok) throw new Error(result.cause)
   return result.value.lines as HistoryLine[]
@@ -94,4 +97,46 @@ await t.test('no row is written that members of an older version cannot read', a
   world.ledger.applyDuty(member)
   t.same(lines(world), [])
   t.notOk(world.rows().some(([key]) => key.startsWith('j/')))
+})
+
+await t.test('neither incidents nor a member that keeps crashing push other lines out', async (t) => {
+  const world = new LicenseWorld({ historyMax: 4 })
+  world.ledger.applyDuty(member)
+  for (let at = 0; at < 20; at++) {
+    for (const step of ['began', 'began', 'ended', 'closed', 'closed'] as const)
+      world.ledger.applyDuty({ op: 'incident.changed', step, incident: 'x', kind: 'finding.ended' })
+    world.failOver()
+  }
+  for (let at = 0; at < 20; at++)
+    world.ledger.applyDuty({
+      op: 'history.written',
+      kind: 'member.started',
+      name: 'n2',
+      value: '',
+      reason: '',
+    })
+  world.failOver()
+  const ids = (asked: object) => lines(world, asked).map(({ id }) => id)
+  t.strictSame(ids({ timeline: true }), [61, 60, 59, 58, 41, 40, 39, 38, 1])
+  t.strictSame(ids({ timeline: true, after: 40, limit: 2 }), [39, 38])
+  t.strictSame(ids({}), [61, 60, 59, 58], 'a released reader meets no gap')
+})
+
+await t.test('each refused user counts once, and the names are bounded', async (t) => {
+  const world = new LicenseWorld()
+  world.install(keyBody([{ id: 3, quantity: 1 }]))
+  const erp = world.open('erp')
+  take(erp, 3, { user: 'ana' })
+  for (let at = 0; at < 400; at++) checkout(erp, 3, { owner: 'w', user: `user-${100 + (at % 200)}` })
+  world.failOver()
+  const answer = () => world.query({ op: 'history.list', limit: 1, timeline: true })
+  t.match(answer(), {
+    value: { open: [{ kind: 'users.unserved', value: '200', reason: /^user-100, .*user-148 \(\+151\)$/ }] },
+  })
+  erp.do({ op: 'license.rules', version: 1, rules: [], usageDays: 0 })
+  t.match(
+    answer(),
+    { value: { open: [{ value: '200', reason: /^$/ }] } },
+    'no usage is kept, so nobody is named',
+  )
 })

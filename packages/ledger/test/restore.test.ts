@@ -127,6 +127,7 @@ function fullWorld(): LicenseWorld {
   world.ledger.applyDuty({ op: 'activation.asked', nonce: 'second', wallMs: world.wallMs })
   world.ledger.applyDuty({ op: 'hardlock.verifier', challenge: 'one', publicKey: 'its' })
   world.ledger.applyDuty({ op: 'hardlock.struck', serial: '17', isStruck: true, by: 'ana' })
+  world.ledger.applyDuty({ op: 'incident.changed', step: 'began', incident: 'member 2' })
   a.do({ op: 'history.export', target: 'tls://logs', format: 'syslog', ca: '', insecure: false })
   world.pass(1_000)
   return world

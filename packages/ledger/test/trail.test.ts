@@ -196,7 +196,7 @@ const cases: Readonly<Record<string, Case>> = {
       return { op: 'holding.forceRelease', kind: 'lock', name: 'A', reason: 'hangs' }
     },
     'holding.taken',
-    'lock erp',
+    'lock erp [u]',
   ],
   'license.assign': [after(assign), 'license.assigned', 'eva'],
   'license.unassign': [after({ ...assign, op: 'license.unassign' }, assign), 'license.unassigned', 'eva'],

@@ -1,5 +1,6 @@
 // The words that ledger, node, gateway, monitor and command line share.
 export { type Actor, fitted, formatActor, parseActor } from './history/actor.ts'
+export { isMemberChurn } from './history/churn.ts'
 export { jsonLine, syslogLine } from './history/exported-line.ts'
 export { isRefusalKind, type Note, NoteQueue, noteKey, summed, withoutDetails } from './history/note-queue.ts'
 export { isRecorded } from './history/recorded.ts'

@@ -8,6 +8,13 @@ export interface HistoryContents {
 const counter = { name: 'the sequence', reason: 'the text in the request' } as const
 const named = { name: 'the number of the product', value: 'the user' } as const
 const member = { name: 'the member' } as const
+const absence = { ...member, reason: '`drained`, if it was' } as const
+const finding = {
+  name: 'the code of the finding',
+  value: 'what it is about',
+  reason: 'its severity',
+} as const
+const users = { value: 'how many users; `5000+`: at least so many', reason: 'the first of them' } as const
 
 /**
  * What the history of the cluster tells: each thing that an administrator may ask about later. `by` is always the
@@ -20,10 +27,11 @@ const contents = {
   'leader.changed': {
     name: 'the member that leads from now on',
     value: 'how many milliseconds nobody led, as the new leader saw it',
-    reason: '`handedOver`, `silent` (it heard nothing more from the leader before) or `started`',
+    reason:
+      '`handedOver`, `silent` (it heard nothing more from the leader before), `noMajority` or `started`',
   },
   'leader.handedOver': {
-    name: 'the member that is to lead',
+    name: 'the member that has taken over',
     reason: '`asked`, `drained`, `stopping`, `hardlock`, `address`, `disk`, `witness` or `preferred`',
   },
   'leader.planned': {
@@ -34,6 +42,18 @@ const contents = {
     name: 'the member that was planned to lead',
     reason: '`late` (nobody led at that time), or why the leader refused',
   },
+  'service.interrupted': {
+    name: 'the member that saw it',
+    value: 'the voters that it did not reach',
+    reason:
+      '`noMajority`, `noLeader` (despite a majority), `stopped` (all or most members) or `paused` (the leader)',
+  },
+  'absence.began': absence,
+  'absence.ended': absence,
+  'finding.began': finding,
+  'finding.ended': finding,
+  'sessions.lost': { name: 'the first of their clients', ...users },
+  'users.unserved': { name: 'the product that had no unit for them', ...users },
   'member.added': { ...member, value: 'its address for the other members' },
   'member.moved': { ...member, value: 'its address for the other members' },
   'member.promoted': member,
@@ -119,7 +139,7 @@ const contents = {
   },
   'holding.taken': {
     name: 'the lock, code or semaphore',
-    value: 'its kind, and the client that had it',
+    value: 'its kind, the client that had it, and the owner in brackets',
     reason: 'the text in the request',
   },
   'sequence.authorized': {

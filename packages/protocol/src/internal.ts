@@ -5,6 +5,7 @@ export { advance, countAfter, countBetween, reaches, valueWithAfter } from './di
 export { encodeMark, markIn } from './frames/mark.ts'
 export { isNearEnd } from './near-end.ts'
 export { hasShortYear, namesPeriod, periodPartsIn, prefixOf, splitPeriodPrefix } from './number-prefix.ts'
+export { DETAIL_SIZE_MAX } from './operations/history-shapes.ts'
 export { endsBefore, fitsPattern } from './removal.ts'
 export {
   fitsRight,

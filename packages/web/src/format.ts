@@ -66,16 +66,16 @@ export class Format {
     return ms < secondMs ? now : ago(this.duration(ms))
   }
 
-  /** As short as it stays clear: `09:14` (today also with seconds), `ontem, 22:05`, `25 nov., 14:20`, `31 mar. 2027`. */
+  /** As short as it stays clear: `09:14` or `09:14:07`, `ontem, 22:05`, `25 nov., 14:20`, `31 mar. 2027, 14:20`. */
   moment(atMs: number, nowMs: number, seconds = false): string {
     const { yesterday, tomorrow } = words[this.language]
     const days = this.#dayNumber(atMs) - this.#dayNumber(nowMs)
-    const time = this.time(atMs)
-    if (days === 0) return seconds ? this.time(atMs, true) : time
+    const time = this.time(atMs, seconds)
+    if (days === 0) return time
     if (days === -1) return `${yesterday}, ${time}`
     if (days === 1) return `${tomorrow}, ${time}`
     const sameYear = this.#part(atMs, { year: 'numeric' }) === this.#part(nowMs, { year: 'numeric' })
-    return sameYear ? `${this.#shortDay(atMs)}, ${time}` : this.day(atMs)
+    return `${sameYear ? this.#shortDay(atMs) : this.day(atMs)}, ${time}`
   }
 
   time(atMs: number, seconds = false): string {

@@ -39,5 +39,6 @@ t.test('a day begins at midnight of the zone, not of the machine', async (t) => 
   const midnight = Date.UTC(2026, 11, 1, 3)
   const format = new Format('pt-BR', zone)
   t.match(format.moment(midnight - 1, midnight), /^ontem, 23:59/)
+  t.match(format.moment(midnight - 1, midnight + 400 * day, true), /\d{4}, 23:59:59$/)
   t.equal(format.moment(midnight, midnight), '00:00')
 })

@@ -1,14 +1,14 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import type { Admin } from '@tranca/client'
 import { collect } from '@tranca/client/internal'
-import { historyText, jsonLine, syslogLine } from '@tranca/messages'
+import { jsonLine, syslogLine } from '@tranca/messages'
 import { readPem } from '@tranca/tool/saved-file'
 import type { Command } from 'commander'
 import { type Kit, leaf } from '../command-kit.ts'
 import type { Context } from '../context.ts'
-import { formatMoment } from '../durations.ts'
 import { Exit, usage } from '../errors.ts'
 import { exitCodes } from '../exit-codes.ts'
+import { parseEnd, parseMoment } from '../moments.ts'
 import { wholeNumber } from '../numbers.ts'
 import { warnOfMore } from '../pages.ts'
 
@@ -21,6 +21,9 @@ const VERDICT_MS = 20_000
 
 interface Options {
   readonly limit?: string
+  readonly from?: string
+  readonly to?: string
+  readonly faults?: boolean
   readonly format?: string
   readonly after?: string
   readonly sendTo?: string
@@ -39,6 +42,9 @@ export function addHistory(kit: Kit, program: Command): void {
       name: 'history',
       help: 'help.history',
       options: [
+        ['--from <moment>', 'option.fromMoment'],
+        ['--to <moment>', 'option.historyTo'],
+        ['--faults', 'option.historyFaults'],
         ['--limit <count>', 'option.limit', String(DEFAULT_LIMIT)],
         ['--format <json|syslog>', 'option.historyFormat'],
         ['--after <seq>', 'option.historyAfter'],
@@ -49,6 +55,7 @@ export function addHistory(kit: Kit, program: Command): void {
       shared: 'nodes',
       examples: [
         'tranca history',
+        'tranca history --faults --from 24h',
         'tranca history --limit 5 -o json',
         'tranca history --format json --after 120',
         'tranca history --send-to tls://logs.example.com --send-ca logs-ca.crt',
@@ -58,16 +65,21 @@ export function addHistory(kit: Kit, program: Command): void {
     async (context, options: Options) => {
       const { limit, after, sendTo, sendCa, insecure } = options
       const format = formatOf(context, options.format)
-      const refuseAny = (given: object, key: 'say.historyNeedsTarget' | 'say.historyOnlyTarget') => {
+      const refuseAny = (
+        given: object,
+        key: 'say.historyNeedsTarget' | 'say.historyOnlyTarget' | 'say.historyNoRange',
+      ) => {
         const [flag] = Object.entries(given).find(([, value]) => value !== undefined) ?? []
         if (flag !== undefined) throw usage(context.texts.get(key, { flag }))
       }
+      const range = { '--from': options.from, '--to': options.to, '--faults': options.faults }
       if (sendTo !== undefined) {
-        refuseAny({ '--limit': limit, '--after': after }, 'say.historyOnlyTarget')
+        refuseAny({ '--limit': limit, '--after': after, ...range }, 'say.historyOnlyTarget')
         return setTarget(context, sendTo, format ?? 'syslog', options)
       }
       refuseAny({ '--send-ca': sendCa, '--insecure': insecure }, 'say.historyNeedsTarget')
       if (format === undefined && after === undefined) return showLatest(context, options)
+      refuseAny(range, 'say.historyNoRange')
       return printLines(context, format ?? 'json', options)
     },
   )
@@ -80,20 +92,30 @@ function formatOf({ texts }: Context, text: string | undefined): Format | undefi
 
 async function showLatest(context: Context, options: Options): Promise<void> {
   const { out, texts } = context
-  const limit = wholeNumber('--limit', options.limit, 1, LIMIT_MAX) ?? DEFAULT_LIMIT
-  const { rows, total, last } = await context.withAdmin((admin) =>
-    collect(admin, { op: 'history.list' }, 'lines', { limit }),
+  const { from, to, faults: onlyFaults } = options
+  const limit =
+    wholeNumber('--limit', options.limit, 1, LIMIT_MAX) ?? (from === undefined ? DEFAULT_LIMIT : LIMIT_MAX)
+  const fromMs = from === undefined ? 0 : parseMoment('--from', from, context.io.now())
+  const toMs = to === undefined ? Number.POSITIVE_INFINITY : parseEnd('--to', to, context.io.now())
+  if (toMs <= fromMs) throw usage(texts.get('say.historyBackwards', { to }))
+  const [{ readHistory, timelineOf }, { printTimeline }] = await Promise.all([
+    import('@tranca/health/internal'),
+    import('../timeline.ts'),
+  ])
+  const history = await context.withAdmin((admin) => readHistory(admin))
+  const { delivery } = history
+  const entries = timelineOf(history, { fromMs, toMs, onlyFaults })
+  const ids = new Set(entries.map(({ id }) => id))
+  const lines = history.lines.filter(
+    ({ id, atMs }) => ids.has(id) || (!onlyFaults && fromMs <= atMs && atMs < toMs),
   )
-  const { delivery } = last
-  out.data({ lines: rows, delivery }, () => {
-    out.table(
-      ['when', 'what', 'by'],
-      rows.map((line) => [formatMoment(line.atMs), historyText(texts, line), line.by]),
-    )
-    if (total > limit) out.say('say.more', { limit, total })
+  const timeline = entries.slice(0, limit)
+  out.data({ lines: lines.slice(0, limit), timeline, delivery }, () => {
+    printTimeline(context, timeline)
+    if (entries.length > limit) out.say('say.more', { limit, total: entries.length })
     if (delivery) out.say('say.historyGoes', { target: delivery.target, count: delivery.waiting })
   })
-  if (out.form === 'json') warnOfMore(out, limit, total)
+  if (out.form === 'json') warnOfMore(out, limit, lines.length)
 }
 
 /** The oldest first, as a target would get them. A reader that has missed lines gets the rest, and exit code 1. */
@@ -102,11 +124,15 @@ async function printLines(context: Context, format: Format, options: Options): P
   const [seq, incarnation] = options.after?.split(/:(?=[^:]*$)/).reverse() ?? []
   const after = wholeNumber('--after', seq, 0, Number.MAX_SAFE_INTEGER)
   const limit = wholeNumber('--limit', options.limit, 1, LIMIT_MAX)
-  const [{ status }, { rows }] = await context.withAdmin((admin) =>
-    Promise.all([admin.request({ op: 'status' }), collect(admin, { op: 'history.list' }, 'lines')]),
+  const [{ status }, { rows, last }] = await context.withAdmin((admin) =>
+    Promise.all([
+      admin.request({ op: 'status' }),
+      collect(admin, { op: 'history.list', timeline: true }, 'lines'),
+    ]),
   )
-  const all = rows.toReversed()
-  const [oldest, latest] = [all[0]?.id ?? 1, all.at(-1)?.id ?? 0]
+  // Older lines have gaps between them, so a reader that follows the numbers does not get them.
+  const all = rows.filter(({ id }) => after === undefined || id >= (last.wholeFrom ?? 0)).reverse()
+  const [oldest, latest] = [last.wholeFrom ?? all[0]?.id ?? 1, all.at(-1)?.id ?? 0]
   // A restore gives the numbers of the lines that it has lost to other lines.
   const isOther = (line: (typeof all)[number]) =>
     incarnation !== undefined && line.incarnation !== incarnation

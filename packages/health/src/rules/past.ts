@@ -30,7 +30,7 @@ export function checkPast({ best, nowMs, past, patients }: Facts): Finding[] {
   const coldStart = changes.find(
     (change) => change.reason === 'started' && change !== first && !isAlone && !isPlanned(change, events),
   )
-  const elections = burstOf(changes.filter(({ reason }) => reason === 'silent'))
+  const elections = burstOf(changes.filter(({ reason }) => reason === 'silent' || reason === 'noMajority'))
   const starts = best.members.flatMap(({ name }) => {
     const burst = burstOf(recent.filter((event) => event.name === name && isUnplannedStart(event, events)))
     return burst ? [warn('startsRepeated', { ...burst, name })] : []

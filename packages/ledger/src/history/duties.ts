@@ -16,6 +16,11 @@ export const historySent: Duty<'history.sent'> = ({ history }, request) => {
   return DONE
 }
 
+export const incidentChanged: Duty<'incident.changed'> = ({ incidents }, request) => {
+  incidents.change(request)
+  return DONE
+}
+
 /** The session may have ended meanwhile. */
 export const sessionNamed: Duty<'session.named'> = ({ core, sessions }, { session: id, by, namespaces }) => {
   const session = sessions.table.get(id)

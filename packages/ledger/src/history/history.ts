@@ -1,9 +1,9 @@
-import { fitted, isRefusalKind } from '@tranca/messages'
+import { fitted, isMemberChurn, isRefusalKind } from '@tranca/messages'
 import type { HistoryKind, RequestOf, ResultOf } from '@tranca/protocol'
 import type { HistoryLine } from '../contract.ts'
 import type { Core } from '../core.ts'
 import type { Session } from '../graph.ts'
-import { RECOVERY_FILE_LEVEL, TRAIL_LEVEL } from '../levels.ts'
+import { INCIDENT_LEVEL, RECOVERY_FILE_LEVEL, TRAIL_LEVEL } from '../levels.ts'
 import type { Row, RowKey } from '../rows.ts'
 import { type Target, Trail, type TrailRow } from './trail.ts'
 
@@ -21,9 +21,13 @@ const LATE_MS = 1_000
 /** Characters of a page: at three bytes each it still fits into a frame. */
 const PAGE_LENGTH_MAX = 250_000
 
+export type LineRow = HistoryLine & { readonly isOlder?: boolean }
+
 /** One line. Row `j/<id>`. */
 class Line implements Row {
   readonly view: HistoryLine
+  /** It is kept although it is not among the last lines. */
+  isOlder = false
   dirtyAt = -1
   stored = false
   gone = false
@@ -36,8 +40,8 @@ class Line implements Row {
     return `j/${this.view.id}`
   }
 
-  rowValue(): HistoryLine {
-    return this.view
+  rowValue(): LineRow {
+    return this.isOlder ? { ...this.view, isOlder: true } : this.view
   }
 }
 
@@ -51,16 +55,26 @@ export interface HistoryNote {
   readonly namespace?: string
   readonly count?: number
   readonly sinceMs?: number
+  readonly incident?: string
+  readonly untilMs?: number
+  readonly detail?: string
+}
+
+/** The lines of one class: how many there are, and those that are older than the last lines, the oldest first. */
+interface LineClass {
+  count: number
+  readonly older: Line[]
 }
 
 type Delivery = NonNullable<ResultOf<'history.list'>['delivery']>
 
-/** What the leader needs to send the history. */
-export type HistoryView = Pick<History, 'target' | 'delivery' | 'after' | 'recoveryFile'>
+/** What the leader needs to send the history, and to notice repetitions. */
+export type HistoryView = Pick<History, 'target' | 'delivery' | 'after' | 'list' | 'recoveryFile'>
 
 /**
  * What happened to the cluster, and who did it: the last `historyMax` lines, and up to `unsentMax` that their target has
- * not taken. Each command writes its own line, when it has been done:
+ * not taken. Incidents, the churn of members and all other lines also keep `historyMax` each, so that none of these classes
+ * pushes another one out. Each command writes its own line, when it has been done:
  *
  * @example
  * take({ history }, session, { reason }) {
@@ -71,6 +85,11 @@ export class History {
   readonly trail = new Trail()
   readonly #core: Core
   readonly #lines = new Map<number, Line>()
+  readonly #classes: Readonly<Record<'incident' | 'churn' | 'audit', LineClass>> = {
+    incident: { count: 0, older: [] },
+    churn: { count: 0, older: [] },
+    audit: { count: 0, older: [] },
+  }
   #oldest = 1
   #last = 0
   /** Lines of refusals that are kept, and not sent. */
@@ -82,6 +101,11 @@ export class History {
 
   get target(): Target | undefined {
     return this.trail.value?.target
+  }
+
+  /** No line is missing from this id on. */
+  get wholeFrom(): number {
+    return this.#oldest
   }
 
   get recoveryFile(): TrailRow['recoveryFile'] {
@@ -99,6 +123,7 @@ export class History {
     const fit = () => ({ name: fitted(name), value: fitted(value), reason: fitted(reason) })
     const line = new Line(level < TRAIL_LEVEL ? view : { ...view, ...fit(), ...more })
     this.#lines.set(this.#last, line)
+    this.#classOf(line).count += 1
     if (isRefusalKind(kind)) this.#refusals += 1
     rows.mark(line)
     this.#forgetOld()
@@ -169,7 +194,8 @@ export class History {
     const last = this.#last
     this.write('cluster.restored', { by, value: String(index) })
     if (this.#core.level < TRAIL_LEVEL) return
-    const earlier = (this.trail.value?.earlier ?? []).filter((one) => one.last >= this.#oldest)
+    const oldest = this.#older().at(-1)?.view.id ?? this.#oldest
+    const earlier = (this.trail.value?.earlier ?? []).filter((one) => one.last >= oldest)
     this.#change({ earlier: [...earlier, { last, incarnation: before }] })
     this.#writeHole('restored', `${last + 1}..`)
     if (isCopy === true && this.target !== undefined) this.sendTo(undefined, by)
@@ -199,40 +225,46 @@ export class History {
     }
   }
 
-  /** The latest first. */
-  list(after: number | undefined, limit: number): { lines: HistoryLine[]; next?: number } {
+  /** The latest first. `beside` are other lines of the same answer. */
+  list(
+    after: number | undefined,
+    limit: number,
+    { withOlder = false, withoutIncidents = false, beside = [] as readonly HistoryLine[] } = {},
+  ): { lines: HistoryLine[]; next?: number } {
     const lines: HistoryLine[] = []
-    let id = after === undefined ? this.#last : Math.min(after - 1, this.#last)
-    for (let length = 0; id >= this.#oldest && lines.length < limit && length < PAGE_LENGTH_MAX; id -= 1) {
-      const line = this.#view(id)
-      lines.push(line)
-      length +=
-        line.name.length +
-        line.by.length +
-        line.value.length +
-        line.reason.length +
-        (line.namespace?.length ?? 0)
+    let length = beside.reduce((sum, line) => sum + lengthOf(line), 0)
+    for (const { view } of this.#before(after ?? this.#last + 1, withOlder)) {
+      if (lines.length >= limit || length >= PAGE_LENGTH_MAX) return { lines, next: view.id + 1 }
+      if (withoutIncidents && view.incident !== undefined) continue
+      lines.push(this.#withIncarnation(view))
+      length += lengthOf(view)
     }
-    return id >= this.#oldest ? { lines, next: id + 1 } : { lines }
+    return { lines }
   }
 
   /** The lines after this one that are still kept, the oldest first. */
   after(known: number, limit: number): HistoryLine[] {
     const lines: HistoryLine[] = []
     for (let id = Math.max(known + 1, this.#oldest); id <= this.#last && lines.length < limit; id++) {
-      lines.push(this.#view(id))
+      lines.push(this.#withIncarnation(this.#lines.get(id)!.view))
     }
     return lines
   }
 
-  all(): Iterable<Row<'j', HistoryLine>> {
-    return this.#lines.values()
+  all(): Iterable<Row<'j', LineRow>> {
+    return [...this.#older().reverse(), ...this.#lines.values()]
   }
 
   /** In the order of ids. */
-  restore(view: HistoryLine): void {
+  restore({ isOlder = false, ...view }: LineRow): void {
     const line = new Line(view)
     line.stored = true
+    line.isOlder = isOlder
+    this.#classOf(line).count += 1
+    if (isOlder) {
+      this.#classOf(line).older.push(line)
+      return
+    }
     if (this.#lines.size === 0) this.#oldest = line.view.id
     this.#lines.set(line.view.id, line)
     this.#last = line.view.id
@@ -246,10 +278,25 @@ export class History {
     this.#countRefusals()
   }
 
-  #view(id: number): HistoryLine {
-    const { view } = this.#lines.get(id)!
+  *#before(end: number, withOlder: boolean): Generator<Line> {
+    for (let id = Math.min(end - 1, this.#last); id >= this.#oldest; id -= 1) yield this.#lines.get(id)!
+    if (withOlder) yield* this.#older().filter(({ view }) => view.id < end)
+  }
+
+  /** The latest first. */
+  #older(): Line[] {
+    return Object.values(this.#classes)
+      .flatMap(({ older }) => older)
+      .sort((a, b) => b.view.id - a.view.id)
+  }
+
+  #classOf({ view }: Line): LineClass {
+    return this.#classes[view.incident !== undefined ? 'incident' : isMemberChurn(view) ? 'churn' : 'audit']
+  }
+
+  #withIncarnation(view: HistoryLine): HistoryLine {
     if (this.#core.level < TRAIL_LEVEL) return view
-    const { incarnation } = this.trail.value?.earlier.find(({ last }) => id <= last) ?? this.#core
+    const { incarnation } = this.trail.value?.earlier.find(({ last }) => view.id <= last) ?? this.#core
     return { ...view, incarnation }
   }
 
@@ -297,18 +344,36 @@ export class History {
   }
 
   #forgetOld(): void {
-    const { limits, rows } = this.#core
+    const { level, limits, rows } = this.#core
     const { target } = this
     while (this.#lines.size > limits.historyMax) {
       const isUnsent = this.#oldest > (target?.sent ?? 0)
-      if (target !== undefined && isUnsent && this.#lines.size <= limits.unsentMax) return
+      if (target !== undefined && isUnsent && this.#lines.size <= limits.unsentMax) break
       const oldest = this.#lines.get(this.#oldest)!
       if (isUnsent && isRefusalKind(oldest.view.kind)) this.#refusals -= 1
       this.#lines.delete(this.#oldest)
-      rows.remove(oldest)
       this.#oldest += 1
+      if (level >= INCIDENT_LEVEL && !isRefusalKind(oldest.view.kind)) {
+        oldest.isOlder = true
+        this.#classOf(oldest).older.push(oldest)
+        rows.mark(oldest)
+      } else this.#remove(oldest)
     }
+    for (const one of Object.values(this.#classes))
+      while (one.count > limits.historyMax && one.older.length > 0) this.#remove(one.older.shift()!)
   }
+
+  #remove(line: Line): void {
+    this.#classOf(line).count -= 1
+    this.#core.rows.remove(line)
+  }
+}
+
+function lengthOf({ name, by, value, reason, namespace, incident, detail }: HistoryLine): number {
+  return [name, by, value, reason, namespace, incident, detail].reduce(
+    (sum, text = '') => sum + text.length,
+    0,
+  )
 }
 
 function inOrder({ setting, url, format, ca, sent, failure, hole }: Target): Target {

@@ -1,8 +1,30 @@
+import type { HistoryLine } from '../contract.ts'
+import { keptFromMs } from '../license/keeping.ts'
 import { pageSize } from '../names.ts'
 import type { Read } from '../operation.ts'
 
-export const historyList: Read<'history.list'> = ({ core, history }, { after, limit }) => {
-  const page = history.list(after, pageSize(limit, core.limits.listMax))
+export const historyList: Read<'history.list'> = ({ core, history, incidents, licenses }, request) => {
+  const { after, limit, timeline = false, withoutIncidents = false } = request
+  const open = timeline && after === undefined ? incidents.lines() : []
+  const page = history.list(after, pageSize(limit, core.limits.listMax), {
+    withOlder: timeline,
+    withoutIncidents,
+    beside: open,
+  })
   const delivery = history.delivery()
-  return { ok: true, value: { ...page, ...(delivery && { delivery }) } }
+  // Users are named for as long as the administrator keeps their usage.
+  const namedFromMs = keptFromMs(core, licenses.book)
+  const shown = (line: HistoryLine): HistoryLine =>
+    line.atMs < namedFromMs && ['sessions.lost', 'users.unserved'].includes(line.kind)
+      ? { ...line, reason: '' }
+      : line
+  return {
+    ok: true,
+    value: {
+      ...page,
+      lines: page.lines.map(shown),
+      ...(delivery && { delivery }),
+      ...(timeline && { open: open.map(shown), wholeFrom: history.wholeFrom }),
+    },
+  }
 }

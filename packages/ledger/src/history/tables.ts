@@ -1,9 +1,10 @@
-import type { HistoryLine } from '../contract.ts'
-import { count, ms, numbered, optional, rowOf, text, word } from '../row-shape.ts'
+import { count, flag, ms, numbered, optional, rowOf, text, word } from '../row-shape.ts'
 import { byKey, type Table } from '../table.ts'
+import type { LineRow } from './history.ts'
+import { type IncidentRow, incidentShape } from './incidents.ts'
 import { type TrailRow, trailShape } from './trail.ts'
 
-export const historyTable: Table<'j', HistoryLine> = {
+export const historyTable: Table<'j', LineRow> = {
   shape: numbered(
     rowOf({
       id: count,
@@ -16,6 +17,10 @@ export const historyTable: Table<'j', HistoryLine> = {
       namespace: optional(text),
       count: optional(count),
       sinceMs: optional(ms),
+      incident: optional(text),
+      untilMs: optional(ms),
+      detail: optional(text),
+      isOlder: optional(flag),
     }),
   ),
   order: byKey,
@@ -31,5 +36,13 @@ export const trailTable: Table<'J', TrailRow> = {
   rows: ({ history: { trail } }) => (trail.value === undefined ? [] : [trail]),
   restore({ history }, rows) {
     for (const { value } of rows) history.restoreTrail(value)
+  },
+}
+
+export const incidentTable: Table<'O', IncidentRow> = {
+  shape: incidentShape,
+  rows: ({ incidents }) => incidents.all(),
+  restore({ incidents }, rows) {
+    for (const { value } of rows) incidents.restore(value)
   },
 }

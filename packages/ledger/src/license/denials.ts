@@ -29,6 +29,8 @@ const ticketLevel = 3
 
 /** The latest refusals, at most `denialsMax`, as many days as usage is kept. */
 export class DenialLog {
+  /** A user was refused because a product had no unit. */
+  onShortage: (session: Session, product: string, user: string) => void = () => {}
   readonly #core: Core
   readonly #keeping: Keeping
   readonly #ring = new Map<number, Denial>()

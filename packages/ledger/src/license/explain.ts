@@ -205,6 +205,12 @@ export function deny(
   })
   if (self === undefined) noteUnmet(licenses, asked)
   noteShortage(licenses, pool, cause)
+  if (pool && isShortage(cause))
+    licenses.denials.onShortage(
+      session,
+      `${pool.spec.name} (${product})`,
+      subject.user || owner || session.client,
+    )
   const { publicUrl } = licenses.users.policy.value
   return refuse(cause, {
     ...detail,

@@ -1,6 +1,7 @@
 import type { Duty } from '../operation.ts'
 import { refuse } from '../result.ts'
 import { endSession } from './give-up.ts'
+import { isInUse, recordLoss } from './lost.ts'
 
 /** Ignored if the session was resumed since then, or if another leader leads now (O1). */
 export const sessionExpire: Duty<'session.expire'> = (state, operation) => {
@@ -8,6 +9,7 @@ export const sessionExpire: Duty<'session.expire'> = (state, operation) => {
   const isCurrent = session?.generation === operation.generation && operation.term === state.core.term
   if (session === undefined || !isCurrent) return { ok: true, value: { expired: false } }
   const waits = refuse('sessionUnknown', { session: session.id })
+  if (operation.isSilent || isInUse(session)) recordLoss(state, session)
   endSession(state, session, { delayMs: session.lockDelayMs, reason: 'sessionExpired', waits })
   state.core.emit('session.expired', session.namespace, session.client, session.id, '')
   return { ok: true, value: { expired: true } }

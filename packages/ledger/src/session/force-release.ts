@@ -1,5 +1,6 @@
 import type { RequestOf } from '@tranca/protocol'
 import type { Holding, Resource } from '../graph.ts'
+import { INCIDENT_LEVEL } from '../levels.ts'
 import { nameKey } from '../names.ts'
 import type { SessionCommand } from '../operation.ts'
 import { type Found, refuse } from '../result.ts'
@@ -31,10 +32,11 @@ export const holdingForceRelease: SessionCommand<'holding.forceRelease', Looked>
       // Another thread of the owner may wait for it, from now on behind others.
       if (holding.isWaitedFor) state.waiters.suspect(owner)
       state.core.emitReason('holding.taken', namespace, name, id, owner.name, kind, reason)
+      const user = state.core.level >= INCIDENT_LEVEL && owner.name !== '' ? ` [${owner.name}]` : ''
       state.history.write('holding.taken', {
         name,
         by: session.who,
-        value: `${kind} ${client}`,
+        value: `${kind} ${client}${user}`,
         reason,
         namespace,
       })

@@ -10,6 +10,7 @@ import type { PermitHold } from '../semaphore/semaphore.ts'
 import type { Reservation } from '../sequence/sequence.ts'
 import type { State } from '../state.ts'
 import { endLease } from './leases.ts'
+import { isInUse, recordLoss } from './lost.ts'
 
 // How more than one thing is given up at once. First the waits end, so that nothing is granted to who is going; then
 // what is held goes back, in the order in which it was taken; what others get of it is settled at the end of the
@@ -38,6 +39,7 @@ export function endAllSessions(state: State, onEnded: (session: Session) => void
   for (const session of [...state.sessions.table.values()]) {
     const waits = refuse('sessionUnknown', { session: session.id })
     const ending = { delayMs: session.lockDelayMs, reason: 'sessionExpired', waits } as const
+    if (isInUse(session)) recordLoss(state, session)
     const count = countHoldings(session)
     if (endWithin(state, session, ending, left)) left -= count
     else upTo = Math.max(upTo, session.id)

@@ -8,6 +8,8 @@ type Line = Parameters<typeof historyText>[1] & {
   readonly atMs: number
   readonly by: string
   readonly sinceMs?: number | undefined
+  readonly untilMs?: number | undefined
+  readonly incident?: string | undefined
   readonly incarnation?: string | undefined
 }
 
@@ -31,7 +33,10 @@ export function jsonLine(cluster: string, line: Line): string {
 /** The same as a message of RFC 5424. Users' texts are only in its JSON, which rsyslog's default files keep. */
 export function syslogLine(cluster: string, line: Line): string {
   const { id, kind, atMs } = line
-  const isTrouble = isRefusalKind(kind) || /^(history\.(hole|undelivered)|refusals\.counted)$/.test(kind)
+  const isTrouble =
+    isRefusalKind(kind) ||
+    (line.incident !== undefined && !kind.endsWith('.ended')) ||
+    /^(history\.(hole|undelivered)|refusals\.counted)$/.test(kind)
   const priority = FACILITY * 8 + (isTrouble ? WARNING : NOTICE)
   const header = `<${priority}>1 ${timeOf(atMs)} ${token(cluster, 255)} tranca - ${token(kind, 32)}`
   return `${header} [meta sequenceId="${((id - 1) % SEQUENCE_ID_MAX) + 1}"] ${jsonLine(cluster, line)}`
@@ -54,6 +59,7 @@ function toJson(cluster: string, line: Line, fit: (text: string) => string): str
     values: { ...shown, namespace: namespace && fit(namespace) },
     count,
     since: sinceMs === undefined ? undefined : timeOf(sinceMs),
+    until: line.untilMs === undefined ? undefined : timeOf(line.untilMs),
     text: fit(historyText(english, line, timeOf)),
   })
   return json.replace(/[^ -~]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`)

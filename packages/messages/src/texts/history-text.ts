@@ -3,14 +3,23 @@ import type { Wording } from './wording.ts'
 
 type HistoryLine = Readonly<Record<'kind' | 'name' | 'value' | 'reason', string>> & {
   readonly namespace?: string | undefined
+  /** The words of its finding, where the reader has them. */
+  readonly title?: string | undefined
   readonly count?: number | undefined
 }
 
 /** A line as a sentence. One of a newer cluster stays as it came. */
 export function historyText(texts: Wording, line: HistoryLine, momentText = formatMoment): string {
-  const text = eventText(texts, line, momentText)
+  const text = line.title ?? eventText(texts, line, momentText) + usersText(texts, line)
   const { count = 1 } = line
   return count > 1 ? texts.get('history.times', { text, count }) : text
+}
+
+/** How many users an incident has hit, and who. */
+function usersText(texts: Wording, { kind, value, reason }: HistoryLine): string {
+  if (value === '0') return ''
+  const count = texts.find(`${value === '1' ? 'hitOne' : 'hitMany'}.${kind}`, { value })
+  return count === undefined ? '' : `; ${count}${reason && `: ${reason}`}`
 }
 
 function eventText(texts: Wording, line: HistoryLine, momentText: (wallMs: number) => string): string {
@@ -26,6 +35,8 @@ function eventText(texts: Wording, line: HistoryLine, momentText: (wallMs: numbe
     duration,
     moment,
   }
+  const [, what, client, owner] = (kind === 'holding.taken' && /^(\w+) (.*?) \[(.+)\]$/s.exec(value)) || []
+  if (owner !== undefined) return texts.get('history.takenFrom', { name, what, client, owner, reason })
   // Where a kind has a text that ends with a dot, it is for lines without a value.
   const variants = [...(reason === '' ? [] : [`.${reason}`]), ...(value === '' ? ['.'] : []), '']
   const keys = variants.map((variant) => `history.${kind}${variant}`)

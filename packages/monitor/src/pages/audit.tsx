@@ -1,17 +1,28 @@
-import { listWords, Table, type TableColumn, useLive } from '@tranca/web'
-import type { Deed } from '../server/lists/history.ts'
+import { Badge, changeQuery, listWords, Table, type TableColumn, useLive } from '@tranca/web'
+import { useEffect, useRef, useState } from 'preact/hooks'
+import type { TimelineRow } from '../server/lists/history.ts'
 import { useMonitor } from './context.ts'
 import { ExportLink } from './export-link.tsx'
 import { PageHead } from './page-head.tsx'
 import type { PageProps } from './page-props.ts'
 import { Who } from './who.tsx'
 
-/** What happened to the cluster, and who did it. */
+const MINUTE_MS = 60_000
+const DAY_MS = 86_400_000
+
+/** What happened to the cluster, whom it hit, and who did it. */
 export function AuditPage({ query }: PageProps) {
   const { texts, format, server } = useMonitor()
   const { nowMs } = useLive()
   const words = texts.audit
-  const columns: readonly TableColumn<Deed>[] = [
+  const show = query.get('show') === 'faults' ? 'faults' : 'all'
+  // A link names no moment, so that it is right tomorrow too.
+  const [dayAgoMs] = useState(() => Math.floor((nowMs() - DAY_MS) / MINUTE_MS) * MINUTE_MS)
+  const asked = new URLSearchParams(query)
+  if (query.get('from') === '24h') asked.set('from', String(dayAgoMs))
+  const isBackwards = Number(asked.get('to') || Number.POSITIVE_INFINITY) <= Number(asked.get('from'))
+  const none = isBackwards ? words.backwards : show === 'faults' ? words.noFaults : words.none
+  const columns: readonly TableColumn<TimelineRow>[] = [
     {
       name: 'at',
       title: words.at,
@@ -20,11 +31,32 @@ export function AuditPage({ query }: PageProps) {
       cell: ({ atMs }) => <span title={format.exact(atMs)}>{format.moment(atMs, nowMs(), true)}</span>,
     },
     {
+      name: 'until',
+      title: words.until,
+      look: 'line nowrap',
+      cell: ({ atMs, untilMs = atMs, isLasting }) =>
+        isLasting ? (
+          <strong>{words.lasts}</strong>
+        ) : (
+          untilMs - atMs >= 1_000 && (
+            <span title={format.exact(untilMs)}>
+              {format.moment(untilMs, nowMs(), true)}{' '}
+              <span class="quiet">({format.duration(untilMs - atMs)})</span>
+            </span>
+          )
+        ),
+    },
+    {
       name: 'what',
       title: words.what,
       filter: 'text',
       look: 'lead wrap',
-      cell: ({ what }) => what,
+      cell: ({ what, severity, incident, namespace }) => (
+        <>
+          {severity && <Badge tone={severity}>{words.severities[severity]}</Badge>} {what}
+          {incident && namespace && <span class="quiet"> · {words.inNamespace(namespace)}</span>}
+        </>
+      ),
     },
     {
       name: 'by',
@@ -32,25 +64,61 @@ export function AuditPage({ query }: PageProps) {
       sorted: true,
       filter: 'text',
       look: 'line',
-      cell: ({ by }) => <Who by={by} />,
+      cell: ({ by, incident }) => incident === undefined && <Who by={by} />,
     },
   ]
   return (
     <>
       <PageHead title={texts.pages.audit}>
-        <ExportLink list="audit" query={query} />
+        <fieldset class="segments" aria-label={words.show}>
+          {(['faults', 'all'] as const).map((one) => (
+            <button
+              key={one}
+              type="button"
+              aria-pressed={one === show}
+              onClick={() => changeQuery({ show: one, page: '' }, true)}
+            >
+              {words.shows[one]}
+            </button>
+          ))}
+        </fieldset>
+        <TimeField name="from" label={words.from} query={asked} />
+        <TimeField name="to" label={words.to} query={asked} />
+        <ExportLink list="timeline" query={asked} />
       </PageHead>
       <Table
         server={server}
-        path="/v1/monitor/audit"
+        path="/v1/monitor/timeline"
         title={texts.pages.audit}
-        query={query}
-        fixed={{ sort: query.get('sort') ?? '-at' }}
-        columns={columns}
-        rowKey={({ id }) => id}
+        query={asked}
+        choices={['show', 'from', 'to']}
+        fixed={{ sort: query.get('sort') ?? '-at', zone: Intl.DateTimeFormat().resolvedOptions().timeZone }}
+        columns={columns.filter(({ name }) => show === 'all' || name !== 'by')}
+        rowKey={({ key }) => key}
         rowLook={() => 'two'}
-        words={listWords(format, words)}
+        words={listWords(format, { ...words, none })}
       />
     </>
+  )
+}
+
+/** The address has milliseconds since 1970, and the field has the browser's local time. */
+function TimeField({ name, label, query }: { name: string; label: string; query: URLSearchParams }) {
+  const at = new Date(Number(query.get(name) || Number.NaN))
+  const local = new Date(at.getTime() - at.getTimezoneOffset() * MINUTE_MS).toJSON()?.slice(0, 16) ?? ''
+  const field = useRef<HTMLInputElement>(null)
+  // The page is drawn each second, which must not undo what is half typed.
+  useEffect(() => {
+    if (field.current && field.current !== document.activeElement) field.current.value = local
+  }, [local])
+  const change = (): void => {
+    const ms = Date.parse(field.current!.value)
+    changeQuery({ [name]: ms > 0 ? String(ms) : '', page: '' }, true)
+  }
+  return (
+    <label class="check">
+      {label}{' '}
+      <input ref={field} class="input auto" type="datetime-local" max="9999-12-31T23:59" onChange={change} />
+    </label>
   )
 }

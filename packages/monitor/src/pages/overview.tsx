@@ -28,6 +28,11 @@ export function OverviewPage() {
         <button class="button quiet" type="button" onClick={() => setAsking(true)}>
           {texts.overview.why}
         </button>
+        {mayOpen(me, 'audit') && (
+          <a class="button" href={to('audit', { show: 'faults', from: '24h' })}>
+            {texts.audit.link}
+          </a>
+        )}
         {mayOpen(me, 'history') && (
           <a class="button" href={to('history', { report: 1 })}>
             {texts.history.report}

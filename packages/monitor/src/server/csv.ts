@@ -40,6 +40,7 @@ function titlesOf(list: string, language: Language): Readonly<Record<string, str
     'usage-days': { ...usage, ...usage.by },
     holdings,
     audit,
+    timeline: audit,
     named: texts.named,
     sites: texts.sites,
     sessions: texts.sessions,

@@ -25,6 +25,10 @@ export interface Wish<Choice extends string> {
   /** The filter of this name; '' without one. */
   readonly namespace: string
   readonly choices: Readonly<Record<Choice, string>>
+  /** `from` and `to` of the address, for a list that has a range. */
+  readonly range: { readonly fromMs?: number | undefined; readonly toMs?: number | undefined }
+  /** IANA name. */
+  readonly zone: string
 }
 
 export interface List<Row, Choice extends string> {
@@ -38,6 +42,7 @@ export interface List<Row, Choice extends string> {
   readonly detail?: (admin: Admin, rows: readonly Row[]) => Promise<readonly Row[]>
   /** Parameters of the address that `read` needs, with their values. The first one is the default. */
   readonly choices?: Readonly<Record<Choice, readonly string[]>>
+  readonly hasRange?: true
 }
 
 /** An export of older rows reads them again. A page of older rows says how old they are. */
@@ -74,10 +79,14 @@ function listRoute<Row, Choice extends string>(list: List<Row, Choice>, renew: (
         if (!values.includes(value)) throw wrongField(choice, value, expect('anyOf', { options: values }))
         choices[choice] = value
       }
+      const range = list.hasRange
+        ? { fromMs: timeOf('from', take('from')), toMs: timeOf('to', take('to')) }
+        : {}
       const asked = checked(() => readAsked(query, listing))
       const quick = isCsv ? undefined : await list.quick?.(admin, asked)
       if (quick !== undefined) return visit.send(200, { ...quick.value, ...ageOf(quick) })
-      const get = () => read(admin, { language, choices, namespace: asked.filters.get('namespace') ?? '' })
+      const get = () =>
+        read(admin, { language, choices, range, zone, namespace: asked.filters.get('namespace') ?? '' })
       const found = await get()
       if (!isCsv) {
         const page = pageOf(found.value, listing, asked)
@@ -95,6 +104,12 @@ function listRoute<Row, Choice extends string>(list: List<Row, Choice>, renew: (
       sendCsv(visit.response, name, csvOf(select(value, listing, asked), listing, options))
     },
   }
+}
+
+/** Milliseconds since 1970. */
+function timeOf(field: string, text = ''): number | undefined {
+  if (!/^\d{0,15}$/.test(text)) throw wrongField(field, text.slice(0, 48), expect('wholeNumber'))
+  return text === '' ? undefined : Number(text)
 }
 
 function ageOf({ atMs }: Aged<unknown>): { readonly atMs: number; readonly ageMs?: number } {

@@ -2,7 +2,7 @@ import type { Admin, NodeReport, RequestOf, ResultOf } from '@tranca/client'
 import { collect, pagesOf } from '@tranca/client/internal'
 import type { Rights } from '@tranca/gateway'
 import { examineMembers, type MemberFacts } from '@tranca/health'
-import { type LeaderFacts, type SourceName, sourceNames, sources } from '@tranca/health/internal'
+import { type LeaderFacts, readHistory, type SourceName, sourceNames, sources } from '@tranca/health/internal'
 import type { LicenseKey } from '@tranca/license-key'
 import { graceMs, LateMembers } from './late-members.ts'
 import { type Metric, metricRows } from './lists/named.ts'
@@ -94,6 +94,8 @@ export class Readings {
   )
   readonly counterCount = new Reading(countCounters, { freshMs: 5_000 })
   readonly history = new Reading(allHistory)
+  /** All lines that are kept, unless many wait for their target. */
+  readonly timeline = new Reading((admin) => readHistory(admin, 4_000))
   readonly named = new Reading(allNamed)
   readonly sites = new Reading(async (admin) =>
     (await admin.request({ op: 'site.list' })).sites.flatMap(siteRows),

@@ -1,4 +1,5 @@
 import type { ExtraRoute, GatewayOptions } from '@tranca/gateway'
+import { timelineOf } from '@tranca/health/internal'
 import { expect, historyText } from '@tranca/messages'
 import { ticketEn } from '../texts/ticket-en.ts'
 import { ticketPtBr } from '../texts/ticket-pt-br.ts'
@@ -11,7 +12,7 @@ import { latestConnections } from './latest-connections.ts'
 import { listRoutes, wrongField } from './list-route.ts'
 import { connections, connectionsOf } from './lists/connections.ts'
 import { database } from './lists/database.ts'
-import { deeds, type TellHistory } from './lists/history.ts'
+import { deeds, type TellHistory, timeline, timelineRows } from './lists/history.ts'
 import { holdings, withQueues } from './lists/holdings.ts'
 import { hours, hoursOf } from './lists/hours.ts'
 import { metrics, named } from './lists/named.ts'
@@ -367,6 +368,18 @@ function lists(
       read: async (admin, { language }) => {
         const { value, atMs } = await readings.history.get(admin)
         return { value: value.map((line) => ({ ...line, what: tellHistory(line, language) })), atMs }
+      },
+    }),
+    listRoute({
+      name: 'timeline',
+      scope: 'namespace',
+      listing: timeline,
+      choices: { show: ['all', 'faults'] },
+      hasRange: true,
+      read: async (admin, wish) => {
+        const { value, atMs } = await readings.timeline.get(admin)
+        const entries = timelineOf(value, { ...wish.range, onlyFaults: wish.choices.show === 'faults' })
+        return { value: timelineRows(entries, wish, tellHistory), atMs }
       },
     }),
   ]

@@ -50,6 +50,11 @@ export class LostSessions implements Part {
     this.#heardFrom(hostOf(line))
   }
 
+  /** Its client has not closed the connection to this member. */
+  isSilent(session: number): boolean {
+    return this.#lines.get(session)?.isSilent === true
+  }
+
   serving(): void {
     this.#lines.clear()
     this.#awaited.clear()

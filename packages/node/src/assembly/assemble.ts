@@ -9,7 +9,10 @@ import { ServiceProbe } from '../admin/service-probe.ts'
 import { ServiceReport } from '../admin/service-report.ts'
 import { StuckLocks } from '../admin/stuck-locks.ts'
 import { LeaderProbes } from '../duties/leader-probes.ts'
+import { Absences } from '../history/absences.ts'
+import { FindingHistory } from '../history/finding-history.ts'
 import { HistorySender } from '../history/history-sender.ts'
+import { IncidentCloser } from '../history/incident-closer.ts'
 import { TargetProbe } from '../history/target-probe.ts'
 import { MetricConflicts } from '../licenses/metric-conflicts.ts'
 import { Drain } from '../members/drain.ts'
@@ -51,6 +54,7 @@ export function assemble(context: NodeContext, node: NodeControl, options: Servi
   })
   const replication: ReplicationParts = buildReplication(context, node, peers, (request) => {
     services.history.preVoted(request.from)
+    services.outages.preVoted(request.from)
     services.failover.preVoted(request)
   })
   const services = buildServices(context, node, { ...peers, ...replication }, options)
@@ -68,6 +72,7 @@ function partsOf(context: NodeContext, node: NodeControl, security: Security, bu
   const { history, sessions, clocks, licenses, backups, address, admin, activation, hardlocks } = built
   const { alarms, lostSessions, refusedClients, clients, adminPort } = built
   const heapReports = new HeapReports(context, (id, body) => hub.send(id, FrameKind.heap, [[body]]))
+  const absences = new Absences(context, hub)
   const memoryGuard = new MemoryGuard(context, heapReports)
   return new Parts([
     watchedBy(context.probe),
@@ -114,6 +119,11 @@ function partsOf(context: NodeContext, node: NodeControl, security: Security, bu
     },
     new LeaderProbes(context, hub, (leader) => failover.gone(leader, 'machine')),
     history,
+    built.outages,
+    built.handOverLines,
+    absences,
+    new FindingHistory(context, (name) => absences.isAway(name)),
+    new IncidentCloser(context),
     built.notes,
     new HistorySender(context, security),
     new TargetProbe(context, security),
@@ -186,7 +196,9 @@ function replicaPortsOf({ fail }: NodeContext, node: NodeControl, built: Built):
     },
     isRestart: () => membership.isRestart((id) => built.hub.isConnected(id)),
     firstDuties: () =>
-      [membership, built.setBack, hardlocks, licenses, history].flatMap((part) => part.firstDuties()),
+      [membership, built.setBack, hardlocks, licenses, built.handOverLines, history].flatMap((part) =>
+        part.firstDuties(),
+      ),
     serving: () => {
       for (const part of node.parts().with('serving')) part.serving()
     },

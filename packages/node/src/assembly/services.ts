@@ -8,11 +8,13 @@ import { WallClocks } from '../admin/wall-clocks.ts'
 import { Clients } from '../clients/clients.ts'
 import { CredentialList } from '../clients/credential-list.ts'
 import { Failover } from '../duties/failover.ts'
-import { LeaderHistory } from '../duties/leader-history.ts'
 import { LicenseDuties } from '../duties/license-duties.ts'
 import { Sessions } from '../duties/sessions.ts'
 import { Hardlocks } from '../hardlock/hardlocks.ts'
+import { HandOverLines } from '../history/hand-over-lines.ts'
 import { HistoryNotes } from '../history/history-notes.ts'
+import { LeaderHistory } from '../history/leader-history.ts'
+import { Outages } from '../history/outages.ts'
 import type { BorrowKey } from '../licenses/borrow-key.ts'
 import type { Vendor } from '../licenses/vendor-key.ts'
 import { ClusterAdmin } from '../members/cluster-admin.ts'
@@ -36,6 +38,8 @@ export interface ServiceOptions {
 export interface ServiceParts {
   readonly failover: Failover
   readonly history: LeaderHistory
+  readonly outages: Outages
+  readonly handOverLines: HandOverLines
   readonly notes: HistoryNotes
   readonly sessions: Sessions
   readonly clocks: WallClocks
@@ -73,9 +77,15 @@ export function buildServices(
     (id) => hardlocks.cannotLead(id),
     (request) => traffic.sendTail(request),
   )
-  const history = new LeaderHistory(context, (member) => void hub.send(member, FrameKind.leaderHeard, [[]]))
+  const outages = new Outages(context, hub)
+  const handOverLines = new HandOverLines(context, hub)
+  const history = new LeaderHistory(
+    context,
+    (member) => void hub.send(member, FrameKind.leaderHeard, [[]]),
+    outages,
+  )
   const notes = new HistoryNotes(context, hub)
-  const sessions = new Sessions(context)
+  const sessions = new Sessions(context, (session) => lostSessions.isSilent(session))
   const clocks = new WallClocks(context, (member, words) => void hub.send(member, FrameKind.clock, [[words]]))
   const disks = new HungDisks(
     context,
@@ -107,6 +117,7 @@ export function buildServices(
     },
     vendor,
     borrowKey: borrowKey,
+    lines: handOverLines,
     successors: address,
     announce: (to) => clients.announce(to),
     activation: {
@@ -156,6 +167,8 @@ export function buildServices(
   return {
     failover,
     history,
+    outages,
+    handOverLines,
     notes,
     sessions,
     clocks,

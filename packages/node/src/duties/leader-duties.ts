@@ -14,6 +14,7 @@ export class LeaderDuties {
   readonly #clock: Clock
   readonly #logger: Logger
   readonly #tickMs: number
+  readonly #isSilent: ((session: number) => boolean) | undefined
   #lastTickMs: number
   /** The deadline, and the term, for which an empty entry is on its way. */
   #proposedFor = { deadlineMs: -1, term: -1 }
@@ -24,7 +25,9 @@ export class LeaderDuties {
     clock: Clock
     logger: Logger
     tickMs: number
+    isSilent?: (session: number) => boolean
   }) {
+    this.#isSilent = options.isSilent
     this.#replica = options.replica
     this.#keeper = options.keeper
     this.#clock = options.clock
@@ -54,7 +57,13 @@ export class LeaderDuties {
     const term = this.#replica.leadership.term
     for (const { session, generation } of this.#keeper.expired()) {
       this.#logger.info({ session, generation }, 'session expired')
-      this.#replica.proposeDuty({ op: 'session.expire', session, generation, term })
+      this.#replica.proposeDuty({
+        op: 'session.expire',
+        session,
+        generation,
+        term,
+        ...(this.#isSilent?.(session) && { isSilent: true }),
+      })
     }
   }
 

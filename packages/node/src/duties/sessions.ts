@@ -10,9 +10,11 @@ export class Sessions implements Part {
   readonly #context: NodeContext
   readonly #keeper: SessionKeeper
   readonly #expired
+  readonly #isSilent: (session: number) => boolean
   #duties: LeaderDuties | undefined
 
-  constructor(context: NodeContext) {
+  constructor(context: NodeContext, isSilent: (session: number) => boolean) {
+    this.#isSilent = isSilent
     this.#context = context
     this.#keeper = new SessionKeeper(context.environment.clock)
     const { metrics, ledger } = context
@@ -36,6 +38,7 @@ export class Sessions implements Part {
       keeper: this.#keeper,
       clock: environment.clock,
       logger,
+      isSilent: this.#isSilent,
       tickMs: config.timing.heartbeatMs,
     })
   }

@@ -10,7 +10,7 @@ import type { MemberEntry } from '../parts/address-book.ts'
 import type { Part } from '../parts/part.ts'
 import { addChange, promoteChange, removeChange } from '../replica/changes.ts'
 import type { Replica } from '../replica/replica.ts'
-import { type HandOverReason, HandOvers, type Successors } from './hand-overs.ts'
+import { type HandOverReason, HandOvers, type SuccessorLines, type Successors } from './hand-overs.ts'
 import { type ActivationAdmin, type HardlocksOfMembers, LicenseAdmin } from './license-admin.ts'
 import { DONE, Outcomes, refuse } from './outcomes.ts'
 
@@ -50,6 +50,7 @@ export class ClusterAdmin implements Part {
     vendor: Vendor | undefined
     /** What tokens of borrowed units are signed with. */
     borrowKey: BorrowKey | undefined
+    lines?: SuccessorLines
     successors?: Successors | undefined
     /** Tells clients who will lead. Gives the time in ms that they need to connect there. */
     announce?: (to: number) => number

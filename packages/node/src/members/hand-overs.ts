@@ -28,6 +28,12 @@ export type HandOverReason =
   | 'witness'
   | 'preferred'
 
+/** Lets the successor write the line of the history. */
+export interface SuccessorLines {
+  readonly isKnown: boolean
+  offer(to: number, line: DutyRequest): void
+}
+
 interface Why {
   readonly reason: HandOverReason
   /** The administrator who asked for it; '': nobody did. */
@@ -45,6 +51,7 @@ export class HandOvers {
   readonly #mayLead: (id: number) => boolean
   readonly #outcomes: Outcomes
   readonly #successors: Successors | undefined
+  readonly #lines: SuccessorLines | undefined
   readonly #announce: (to: number) => number
   /** Members that did not take over when they were asked in this term; the one that was asked last comes last. */
   #refusers: { readonly term: number; readonly ids: readonly number[] } = { term: 0, ids: [] }
@@ -63,6 +70,7 @@ export class HandOvers {
     /** Whether the member has proved its hardlock lately, if one is asked for. */
     mayLead: (id: number) => boolean
     outcomes: Outcomes
+    lines?: SuccessorLines | undefined
     successors?: Successors | undefined
     /** Tells clients who will lead. Gives the time in ms that they need to connect there. */
     announce?: ((to: number) => number) | undefined
@@ -76,6 +84,7 @@ export class HandOvers {
     this.#mayLead = options.mayLead
     this.#outcomes = options.outcomes
     this.#successors = options.successors
+    this.#lines = options.lines
     this.#announce = options.announce ?? (() => 0)
   }
 
@@ -186,10 +195,18 @@ export class HandOvers {
     const { term } = replica.leadership
     const noticeMs = this.#announce(to)
     if (noticeMs > 0) await new Promise<void>((resolve) => this.#clock.after(noticeMs, resolve))
-    if (replica.isServing && this.#isNews(to, why.reason)) {
-      await this.#writeHandOver(to, member?.name ?? '', why)
+    const line: DutyRequest = {
+      op: 'history.written',
+      kind: 'leader.handedOver',
+      name: member?.name ?? '',
+      value: '',
+      ...why,
     }
+    const lines = this.#lines?.isKnown ? this.#lines : undefined
+    if (lines === undefined && replica.isServing && this.#isNews(to, why.reason))
+      await this.#writeHandOver(to, line)
     await this.#successors?.leave()
+    lines?.offer(to, line)
     const result = await this.#transferTo(to, term, wanted === undefined)
     if (!result.ok && this.#replica()!.leadership.term === term) this.#noteRefusal(to, term)
     this.#successors?.stay()
@@ -209,16 +226,8 @@ export class HandOvers {
     return true
   }
 
-  /** Before it begins: nothing can be proposed during a transfer. If all stop at once, nobody is left to store it. */
-  async #writeHandOver(to: number, name: string, { reason, by }: Why): Promise<void> {
-    const line: DutyRequest = {
-      op: 'history.written',
-      kind: 'leader.handedOver',
-      name,
-      by,
-      value: '',
-      reason,
-    }
+  /** Among older members, and before it begins: nothing can be proposed during a transfer. If all stop at once, nobody is left to store it. */
+  async #writeHandOver(to: number, line: DutyRequest): Promise<void> {
     if (!this.#replica()!.proposeDuty(line)) return
     await this.#outcomes.until(() => {
       return this.#outcomes.of(line) ?? (this.#isConnected(to) ? undefined : refuse('transferFailed', { to }))

@@ -31,6 +31,8 @@ export const FrameKind = {
   diskHangs: 23,
   leaderHeard: 24,
   heap: 25,
+  outage: 27,
+  handOver: 28,
   logTail: 30,
 } as const
 

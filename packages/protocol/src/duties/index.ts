@@ -17,6 +17,7 @@ import { hardlockVerifier } from './hardlock-verifier.ts'
 import { historyNoted } from './history-noted.ts'
 import { historySent } from './history-sent.ts'
 import { historyWritten } from './history-written.ts'
+import { incidentChanged } from './incident-changed.ts'
 import { keyInstalled } from './key-installed.ts'
 import { leaderPlanned } from './leader-planned.ts'
 import { leaderStart } from './leader-start.ts'
@@ -49,6 +50,7 @@ const dutyList = [
   historyWritten,
   historyNoted,
   historySent,
+  incidentChanged,
   sessionNamed,
   credentialSeen,
   leaderStart,

@@ -1,9 +1,9 @@
 import { operation } from '../operation.ts'
 import { struct } from '../schema/containers.ts'
 import { type Ownership, owned, ownershipOfEvent, PUBLIC, WHOLE_CLUSTER } from '../schema/ownership.ts'
-import { count, word } from '../schema/scalars.ts'
+import { boolean, count, word } from '../schema/scalars.ts'
 import { optional, told } from '../schema/schema.ts'
-import { delivery } from './history-shapes.ts'
+import { delivery, findingDetail, incidentKey } from './history-shapes.ts'
 import { limit, many, wallMs } from './shapes.ts'
 
 const line = struct({
@@ -18,15 +18,21 @@ const line = struct({
   count: optional(count, 'The line stands for so many equal events. Absent: one.'),
   sinceMs: optional(count, 'When the first of them happened, if that was earlier than `atMs`.'),
   incarnation: optional(word, 'Each restore changes it. With `id` it names the line for ever.'),
+  incident: optional(incidentKey, 'Equal in the lines about the same fault.'),
+  untilMs: optional(count, 'When the incident ended. It began at `sinceMs`.'),
+  detail: optional(findingDetail, 'The finding as JSON, with its `topic` and `values`.'),
 })
 
 /** Lines about the members and the contract. They name no client and no user. */
 const PUBLIC_KINDS =
-  /^((leader|member|hardlock|policy)\..*|cluster\.restored|license\.(key|keyInForce|activated|extraUnits|vendorKey|released|rules|requested))$/
+  /^((leader|member|absence|service|hardlock|policy)\..*|cluster\.restored|license\.(key|keyInForce|activated|extraUnits|vendorKey|released|rules|requested))$/
 /** Lines that name clients, users or sites, but no lock, code, semaphore or sequence. */
 const CLUSTER_KINDS = /^(cluster|license|site)\./
 
 function ownershipOfLine(view: ReturnType<typeof line.read>): Ownership {
+  // A finding may name any lock or sequence of its namespace.
+  if (view.namespace !== undefined && view.kind.startsWith('finding.'))
+    return { namespace: view.namespace, kind: /lock/i.test(view.name) ? 'lock' : 'sequence' }
   if (view.namespace !== undefined) return ownershipOfEvent(view)
   if (PUBLIC_KINDS.test(view.kind)) return PUBLIC
   return CLUSTER_KINDS.test(view.kind) ? WHOLE_CLUSTER : { hasAnyName: true }
@@ -40,11 +46,21 @@ export const historyList = operation({
   role: 'monitor',
   scope: 'namespace',
   doc: 'What happened to the cluster and what administrators did, the latest first. The last thousand lines are kept, and those that wait for their target. A client that `access.rights` limits gets only the lines that it may read, so a page may be empty and still have a `next`.',
-  fields: { after: optional(count, "The last page's `next`."), limit },
+  fields: {
+    after: optional(count, "The last page's `next`."),
+    limit,
+    timeline: optional(boolean, 'Also answer `open`, and the older lines that are kept.'),
+    withoutIncidents: optional(boolean, 'Leave out the lines that have an `incident`.'),
+  },
   result: {
     lines: many(owned(line, ownershipOfLine)),
     next: optional(count),
     delivery: optional(delivery, 'Absent: there is no target.'),
+    open: optional(
+      many(owned(line, ownershipOfLine)),
+      'On the first page: the incidents whose last line is not written yet, with id 0.',
+    ),
+    wholeFrom: optional(count, 'With `timeline`: no line is missing from this id on.'),
   },
   example: { limit: 20 },
   exampleResult: {

@@ -1,5 +1,5 @@
 import { map } from '../schema/containers.ts'
-import { count, word } from '../schema/scalars.ts'
+import { count, text, word } from '../schema/scalars.ts'
 import { optional, told } from '../schema/schema.ts'
 import { wallMs } from './shapes.ts'
 
@@ -16,3 +16,9 @@ export const delivery = map({
     'The last time that lines were lost, as its line `history.hole` says it.',
   ),
 })
+
+/** It may contain a namespace. */
+export const incidentKey = text({ min: 1, max: 600 })
+
+export const DETAIL_SIZE_MAX = 3_000
+export const findingDetail = text({ max: DETAIL_SIZE_MAX })

@@ -5,6 +5,7 @@ import { FrameKind } from '../peers/frames.ts'
 import { probeAfterMs } from '../peers/probe-after.ts'
 import type { Leadership } from '../replica/replica.ts'
 import { ticksOf } from '../replica/ticks.ts'
+import { type Outage, type Outages, outageDuty } from './outages.ts'
 
 /** In election time-outs. A follower that keeps its leader for so long has heard it meanwhile. */
 const HEARD_ELECTIONS = 2
@@ -14,6 +15,7 @@ const GAP_ELECTIONS = 10
 /** Writes into the history of the cluster that this member leads, why, and how long nobody did. */
 export class LeaderHistory implements Part {
   readonly messages = new Map([[FrameKind.leaderHeard, () => this.#leaderHeard()]])
+  readonly #outages: Pick<Outages, 'beforeElection'>
   readonly #context: NodeContext
   readonly #sendLeaderHeard: (member: number) => void
   /** When each member has asked for pre-votes under the present leader. */
@@ -24,7 +26,12 @@ export class LeaderHistory implements Part {
   #isHandedOver = false
   #isWritten = false
 
-  constructor(context: NodeContext, sendLeaderHeard: (member: number) => void) {
+  constructor(
+    context: NodeContext,
+    sendLeaderHeard: (member: number) => void,
+    outages: Pick<Outages, 'beforeElection'>,
+  ) {
+    this.#outages = outages
     this.#context = context
     this.#sendLeaderHeard = sendLeaderHeard
   }
@@ -53,9 +60,13 @@ export class LeaderHistory implements Part {
 
   /** In the first entry of the term: the first requests would have to wait for an entry of its own. */
   firstDuties(): readonly DutyRequest[] {
-    const duty = this.#duty()
-    this.#isWritten = levelOf(duty) <= this.#context.ledger().level
-    return this.#isWritten ? [duty] : []
+    const { level } = this.#context.ledger()
+    const found = this.#outages.beforeElection()
+    // A hand-over has no pre-votes, and so no reports.
+    const outage = this.#isHandedOver && found?.reason === 'stopped' ? undefined : found
+    const duty = this.#duty(outage)
+    this.#isWritten = levelOf(duty) <= level
+    return [...(outage ? [outageDuty(outage)] : []), duty].filter((one) => levelOf(one) <= level)
   }
 
   /** The first entry may have raised the feature level. */
@@ -78,7 +89,7 @@ export class LeaderHistory implements Part {
     return silentMs >= (probeAfterMs(config) ?? Number.POSITIVE_INFINITY) ? silentMs : 0
   }
 
-  #duty(): DutyRequest {
+  #duty(outage?: Outage): DutyRequest {
     const { environment, name } = this.#context
     const lostMs = this.#lostMs
     const why = this.#isHandedOver ? 'handedOver' : 'silent'
@@ -88,6 +99,7 @@ export class LeaderHistory implements Part {
       name,
       value: lostMs === undefined ? '' : String(Math.max(0, Math.round(environment.clock.nowMs() - lostMs))),
       reason: lostMs === undefined ? 'started' : why,
+      ...(outage?.reason === 'noMajority' && { value: String(outage.ageMs), reason: outage.reason }),
     }
   }
 }

@@ -1,0 +1,43 @@
+import { findingTitle, type TimelineEntry } from '@tranca/health/internal'
+import { historyText } from '@tranca/messages'
+import { printable } from '@tranca/tool'
+import type { Context } from './context.ts'
+import { formatDuration, formatMoment } from './durations.ts'
+import { styleOf } from './findings.ts'
+import { wrapped } from './numbering/wrapped.ts'
+import type { Texts } from './texts/index.ts'
+
+const INDENT = ' '.repeat('2026-11-22 00:13:05  '.length)
+const TEXT_WIDTH_MIN = 30
+
+/** A terminal gets the text wrapped beside its time. A pipe gets one line for each entry. */
+export function printTimeline({ io, out, texts }: Context, entries: readonly TimelineEntry[]): void {
+  const style = styleOf(texts)
+  const rows = entries.map((entry) => ({
+    when: formatMoment(entry.atMs),
+    what: [historyText(texts, { ...entry, title: findingTitle(entry, style) }), ...endOf(entry, texts)],
+    by: entry.by,
+  }))
+  const { columns, isTTY } = io.stdout
+  if (!isTTY || !columns || rows.length === 0) {
+    out.table(
+      ['when', 'what', 'by'],
+      rows.map(({ when, what, by }) => [when, what.join('; '), by]),
+    )
+    return
+  }
+  const width = Math.max(TEXT_WIDTH_MIN, columns - INDENT.length)
+  for (const { when, what, by } of rows) {
+    const parts = by === '' ? what : [...what, texts.get('say.historyBy', { by })]
+    const text = parts.map((part) => wrapped(printable(part), width)).join('')
+    out.raw(`${when}  ${text.trimEnd().replaceAll('\n', `\n${INDENT}`)}\n`)
+  }
+}
+
+function endOf({ atMs, untilMs = atMs, isLasting }: TimelineEntry, texts: Texts): string[] {
+  if (isLasting) return [texts.get('say.historyLasts')]
+  if (untilMs - atMs < 1_000) return []
+  return [
+    texts.get('say.historyUntil', { until: formatMoment(untilMs), duration: formatDuration(untilMs - atMs) }),
+  ]
+}

@@ -1,0 +1,97 @@
+import type { Admin, ResultOf } from '@tranca/client'
+import { pagesOf } from '@tranca/client/internal'
+import { isMemberChurn } from '@tranca/messages'
+import type { Finding } from './finding.ts'
+import { catalogs, describe, type Style } from './texts/index.ts'
+
+type Page = ResultOf<'history.list'>
+type Line = Page['lines'][number]
+
+/** More equal starts or elections than this, each soon after the last, are one entry. */
+const REPEATED = { count: 5, withinMs: 600_000 }
+
+/** One line of the history, or one incident from its beginning (`atMs`) to its end (`untilMs`). */
+export interface TimelineEntry extends Line {
+  /** Absent: it is no fault. */
+  readonly severity?: 'warn' | 'bad'
+  readonly isLasting?: true
+}
+
+export interface TimelineRange {
+  readonly fromMs?: number | undefined
+  readonly toMs?: number | undefined
+  readonly onlyFaults?: boolean | undefined
+}
+
+/** The history as one page, the latest line first. */
+export async function readHistory(admin: Admin, linesMax = Number.POSITIVE_INFINITY): Promise<Page> {
+  let all: Page | undefined
+  for await (const page of pagesOf(admin, { op: 'history.list', timeline: true })) {
+    all = { ...page, open: (all ?? page).open ?? [], lines: [...(all?.lines ?? []), ...page.lines] }
+    if (all.lines.length >= linesMax) break
+  }
+  return all!
+}
+
+/** The latest first. */
+export function timelineOf({ lines, open = [] }: Page, range: TimelineRange = {}): TimelineEntry[] {
+  const { fromMs = Number.NEGATIVE_INFINITY, toMs = Number.POSITIVE_INFINITY, onlyFaults } = range
+  const isWithin = (ms: number): boolean => fromMs <= ms && ms < toMs
+  const entries = [...open, ...lines]
+    // The last line of an incident also has its beginning.
+    .filter(({ incident, kind }) => incident === undefined || !kind.endsWith('.began'))
+    .map(entryOf)
+    .filter(({ atMs, kind, severity, isLasting, untilMs = isLasting ? Number.POSITIVE_INFINITY : atMs }) => {
+      if (onlyFaults && severity === undefined) return false
+      // A warning that only stood all the time is nothing that happened.
+      if (kind.startsWith('finding.') && severity === 'warn') return isWithin(atMs) || isWithin(untilMs)
+      return atMs < toMs && untilMs >= fromMs
+    })
+  return folded(entries).sort((a, b) => b.atMs - a.atMs)
+}
+
+/** What the finding of this line said; undefined if it has none, or one that this version does not know. */
+export function findingTitle({ name, detail }: Line, style: Style): string | undefined {
+  if (detail === undefined || !Object.hasOwn(catalogs.en, name)) return undefined
+  const finding = { ...JSON.parse(detail), code: name } as Finding
+  return finding.values && describe(finding, style).title
+}
+
+function entryOf(line: Line): TimelineEntry {
+  const severity = severityOf(line)
+  const entry = { ...line, ...(severity && { severity }) }
+  if (line.incident === undefined) return entry
+  const atMs = line.sinceMs ?? line.atMs
+  if (line.untilMs !== undefined) return { ...entry, atMs }
+  return { ...entry, atMs, kind: line.kind.replace(/ended$/, 'began'), isLasting: true }
+}
+
+function severityOf({ kind, reason, incident }: Line): TimelineEntry['severity'] {
+  if (kind.startsWith('finding.')) return reason === 'bad' ? 'bad' : 'warn'
+  if (kind.startsWith('absence.')) return 'warn'
+  if (incident !== undefined || kind === 'cluster.setBack' || kind === 'sequences.held') return 'bad'
+  const isFault =
+    kind.startsWith('cluster.') ||
+    (kind === 'member.started' && reason !== 'new') ||
+    (kind === 'leader.changed' && reason === 'silent') ||
+    (kind === 'leader.handedOver' && ['hardlock', 'address', 'disk'].includes(reason))
+  return isFault ? 'warn' : undefined
+}
+
+function folded(entries: readonly TimelineEntry[]): TimelineEntry[] {
+  const runs = new Map<string, TimelineEntry[]>()
+  const runOf = new Map<TimelineEntry, TimelineEntry[]>()
+  for (const entry of entries.filter(isMemberChurn)) {
+    const key = [entry.kind, entry.reason, entry.name].join(' ')
+    const later = runs.get(key)
+    const run = later && later.at(-1)!.atMs - entry.atMs < REPEATED.withinMs ? later : []
+    run.push(entry)
+    runs.set(key, run)
+    runOf.set(entry, run)
+  }
+  return entries.flatMap((entry) => {
+    const run = runOf.get(entry) ?? []
+    if (run.length <= REPEATED.count) return [entry]
+    return entry === run.at(-1) ? [{ ...entry, untilMs: run[0]!.atMs, count: run.length }] : []
+  })
+}

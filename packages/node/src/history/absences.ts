@@ -1,0 +1,78 @@
+import type { NodeContext } from '../parts/context.ts'
+import type { Part } from '../parts/part.ts'
+import type { PeerHub } from '../peers/peer-hub.ts'
+
+/** A connection that is back sooner was only opened again. A restart has its own line. */
+const AWAY_MS = 3_000
+const LOOK_MS = 500
+const KIND = 'absence.ended'
+
+/** Records when the leader did not reach a member. All members watch, because any of them may lead next. */
+export class Absences implements Part {
+  readonly #context: NodeContext
+  readonly #peers: Pick<PeerHub, 'isConnected'>
+  readonly #awaySinceMs = new Map<number, number>()
+  #lookedMs = Number.NEGATIVE_INFINITY
+  #servingMs = 0
+
+  constructor(context: NodeContext, peers: Pick<PeerHub, 'isConnected'>) {
+    this.#context = context
+    this.#peers = peers
+  }
+
+  isAway(name: string): boolean {
+    return [...this.#awaySinceMs.keys()].some((id) => this.#context.members.find(id)?.name === name)
+  }
+
+  serving(): void {
+    this.#servingMs = this.#context.environment.clock.nowMs()
+  }
+
+  memberRemoved(id: number): void {
+    this.#awaySinceMs.delete(id)
+  }
+
+  tick(): void {
+    const { config, environment, members, replica } = this.#context
+    const nowMs = environment.clock.nowMs()
+    if (nowMs - this.#lookedMs < LOOK_MS) return
+    this.#lookedMs = nowMs
+    const { isServing, leadership } = replica()!
+    // Another leader has recorded what is older, unless only this member was cut off.
+    const oldestMs = [0, config.id].includes(leadership.leader) ? Number.NEGATIVE_INFINITY : nowMs - AWAY_MS
+    for (const { id, starts } of members.all()) {
+      if (id === config.id || starts === 0 || this.#peers.isConnected(id)) this.#awaySinceMs.delete(id)
+      else this.#awaySinceMs.set(id, Math.max(oldestMs, this.#awaySinceMs.get(id) ?? nowMs))
+    }
+    if (isServing) this.#record(nowMs)
+  }
+
+  #record(nowMs: number): void {
+    const { ledger, members } = this.#context
+    const replica = this.#context.replica()!
+    const lasting = new Set(
+      ledger()
+        .incidents.open()
+        .flatMap(({ about, end }) => (about.kind === KIND && !end ? [about.incident] : [])),
+    )
+    for (const [id, sinceMs] of this.#awaySinceMs) {
+      const incident = `member ${id}`
+      const member = members.find(id)
+      if (
+        member === undefined ||
+        lasting.delete(incident) ||
+        nowMs - Math.max(sinceMs, this.#servingMs) < AWAY_MS
+      )
+        continue
+      const about = { kind: KIND, name: member.name, reason: member.drained ? 'drained' : '' }
+      replica.proposeDuty({
+        op: 'incident.changed',
+        step: 'began',
+        incident,
+        ageMs: Math.round(nowMs - sinceMs),
+        ...about,
+      })
+    }
+    for (const incident of lasting) replica.proposeDuty({ op: 'incident.changed', step: 'ended', incident })
+  }
+}

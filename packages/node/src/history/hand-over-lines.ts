@@ -1,0 +1,53 @@
+import { type DutyRequest, decodeOperation, duties, type RequestOf } from '@tranca/protocol'
+import type { NodeContext } from '../parts/context.ts'
+import type { Part } from '../parts/part.ts'
+import { FrameKind } from '../peers/frames.ts'
+import type { PeerHub } from '../peers/peer-hub.ts'
+import { dutyBytes } from '../replica/duty-bytes.ts'
+import type { Leadership } from '../replica/replica.ts'
+
+type Line = RequestOf<'history.written'>
+
+/** In election time-outs. A later election is not the result of that hand-over. */
+const VALID_ELECTIONS = 4
+
+/** The successor writes the line of a hand-over into its first entry. So an attempt that fails leaves no line. */
+export class HandOverLines implements Part {
+  readonly messages = new Map([[FrameKind.handOver, (_: number, bytes: Buffer) => this.#hear(bytes)]])
+  readonly #context: NodeContext
+  readonly #peers: Pick<PeerHub, 'send'>
+  #offered: { readonly line: Line; readonly untilMs: number } | undefined
+
+  constructor(context: NodeContext, peers: Pick<PeerHub, 'send'>) {
+    this.#context = context
+    this.#peers = peers
+  }
+
+  /** False: the successor may be of a release that does not write it. */
+  get isKnown(): boolean {
+    return this.#context.ledger().level >= duties['incident.changed'].level
+  }
+
+  offer(to: number, line: DutyRequest): void {
+    this.#peers.send(to, FrameKind.handOver, [[dutyBytes(line)]])
+  }
+
+  leadershipChanged({ leader, role }: Leadership): void {
+    if (leader !== 0 && role !== 'leader') this.#offered = undefined
+  }
+
+  firstDuties(): readonly DutyRequest[] {
+    const offered = this.#offered
+    this.#offered = undefined
+    return offered && this.#context.environment.clock.nowMs() < offered.untilMs ? [offered.line] : []
+  }
+
+  /** @throws on what is no such line */
+  #hear(bytes: Buffer): void {
+    const { operation: line } = decodeOperation(bytes)
+    if (line.op !== 'history.written' || line.kind !== 'leader.handedOver')
+      throw new RangeError(`${line.op} in place of the line of a hand-over`)
+    const { config, environment } = this.#context
+    this.#offered = { line, untilMs: environment.clock.nowMs() + VALID_ELECTIONS * config.timing.electionMs }
+  }
+}

@@ -1,0 +1,54 @@
+import type { NodeContext } from '../parts/context.ts'
+import type { Part } from '../parts/part.ts'
+import { LATE_REPORT_MS } from './outages.ts'
+
+const LOOK_MS = 1_000
+const HOUR_MS = 3_600_000
+/** What follows within this time belongs to the same incident. */
+const TOGETHER_MS: Readonly<Record<string, number>> = {
+  'sessions.lost': 60_000,
+  'users.unserved': 600_000,
+  'service.interrupted': LATE_REPORT_MS,
+}
+/** A fault that has ended so often within this time is flapping. Its next incident takes all repetitions, until an hour is calm. */
+const FLAPPING = { count: 5, withinMs: 6 * HOUR_MS }
+const LINES_MAX = 1_000
+
+/** At the leader: decides when an incident that has ended gets its last line. */
+export class IncidentCloser implements Part {
+  readonly #context: Pick<NodeContext, 'environment' | 'ledger' | 'replica'>
+  #lookedMs = Number.NEGATIVE_INFINITY
+
+  constructor(context: Pick<NodeContext, 'environment' | 'ledger' | 'replica'>) {
+    this.#context = context
+  }
+
+  tick(): void {
+    const replica = this.#context.replica()
+    const nowMs = this.#context.environment.clock.nowMs()
+    if (!replica?.isServing || nowMs - this.#lookedMs < LOOK_MS) return
+    this.#lookedMs = nowMs
+    const { history, incidents } = this.#context.ledger()
+    let lines: ReturnType<typeof history.after> | undefined
+    for (const {
+      about: { incident, kind },
+      sinceMs,
+      end,
+      hit,
+    } of incidents.open()) {
+      if (end === undefined) continue
+      const calmMs = replica.clusterClock.nowMs() - end.timeMs
+      // A shortage may never end, and its users still get a line each hour.
+      if (calmMs < HOUR_MS && !(hit && end.wallMs - sinceMs >= HOUR_MS)) {
+        if (calmMs < (TOGETHER_MS[kind] ?? 0)) continue
+        lines ??= history.list(undefined, LINES_MAX).lines
+        const earlier = lines.filter(
+          (line) =>
+            line.incident === incident && line.kind === kind && sinceMs - line.atMs < FLAPPING.withinMs,
+        )
+        if (earlier.length >= FLAPPING.count) continue
+      }
+      replica.proposeDuty({ op: 'incident.changed', step: 'closed', incident })
+    }
+  }
+}
