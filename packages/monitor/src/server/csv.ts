@@ -52,6 +52,8 @@ function titlesOf(list: string, language: Language): Readonly<Record<string, str
   }
   const titles = Object.entries(known[list] ?? {}).filter(([, title]) => typeof title === 'string')
   // Within a line of a page, these two are no titles.
-  const { company, branch } = exportTitles[language]
-  return { ...exportTitles[language], ...Object.fromEntries(titles), company, branch }
+  const { company, branch, namespace } = exportTitles[language]
+  // Programs find this column by its released title, which the English pages no longer use.
+  const released = language === 'en' && { namespace }
+  return { ...exportTitles[language], ...Object.fromEntries(titles), company, branch, ...released }
 }
