@@ -2313,7 +2313,7 @@ OPERATIONS = {
                     ),
                     "leaderlessMs",
                     "hasUnservedClients",
-                    ("rights", Keyed("isLimited", "namespaces")),
+                    ("rights", Keyed("isLimited", "hasNames", "namespaces")),
                 ),
             ),
         ),
