@@ -80,10 +80,11 @@ export class Administrator {
       ['sequence|number', ...rows, `(${rows.length} rows)`, ''].join('\n'),
     )
     const step = commandsOf(join(this.#docs, 'recovery.md'), 'Correct the numbers').find(({ command }) =>
-      command.startsWith('tranca sequence reconcile documents.txt'),
+      command.startsWith('tranca sequence reconcile invoices.zip'),
     )!
     const answers = ['complete', 'nothingNew', 'gone'].map((id) => `--answer ${id}=yes`).join(' ')
-    await runStep(machines, { ...step, machine, command: `${step.command} --yes ${answers}` })
+    const command = `${step.command.replace('invoices.zip', 'documents.txt')} --yes ${answers}`
+    await runStep(machines, { ...step, machine, command })
   }
 
   async #type(step: Step): Promise<void> {
