@@ -19,7 +19,7 @@ t.test('the Compose file has the health check of the image, and a volume for its
     start_period: seconds(check.StartPeriod),
     retries: check.Retries,
   })
-  t.strictSame(volumes, [`data:${WorkingDir}`])
+  t.strictSame(volumes, [`data:${WorkingDir}`, './setup:/setup:ro'])
 })
 
 t.test("OCI's index and Docker's list lead to the same configuration and layer", async (t) => {
