@@ -482,9 +482,12 @@ export interface SessionSql {
     readonly use: string
     /** Gives 1 if `useWithWriter` works: a partitioned table does not show its system columns. */
     readonly isPlain: string
-    /** Also gives the low 32 bits of the id that has written the row. Inside a savepoint, that is not the transaction's. */
+    /**
+     * The same as one text, `id/writer table`, because drivers are slow at columns. The writer is the low 32 bits of the id that has
+     * written the row. Inside a savepoint, that is not the transaction's.
+     */
     readonly useWithWriter: string
-    /** Also gives the start of the server, for a client that cannot tell the connections of a pool apart. */
+    /** `use`, with columns for the writer and the start of the server, for a client that cannot tell the connections of a pool apart. */
     readonly useWithServer: string
     readonly transactionId: string
     /** Commits the transaction `:transaction`. In any other one, it fails with an error that quotes {@link OTHER_TRANSACTION}. */
@@ -505,7 +508,7 @@ export function sessionSqlOf({ name, use }: Dialect): SessionSql | undefined {
         use: returning,
         isPlain:
           "SELECT COUNT(*) AS found FROM pg_class WHERE oid = to_regclass('tranca_numbers') AND relkind = 'r'",
-        useWithWriter: `${returning}, CAST(xmin AS text) AS writer`,
+        useWithWriter: `${use} RETURNING CONCAT(txid_current(), '/', xmin, ' ', current_database(), ' ', tableoid) AS found`,
         useWithServer: `${returning}, CAST(xmin AS text) AS writer, CAST(date_part('epoch', pg_postmaster_start_time()) AS text) AS started`,
         transactionId: `SELECT ${POSTGRESQL_TRANSACTION} AS id`,
         commit: `SELECT CAST(CASE txid_current_if_assigned() WHEN :transaction THEN '1' ELSE '${OTHER_TRANSACTION}' END AS int); COMMIT`,

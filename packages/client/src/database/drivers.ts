@@ -4,7 +4,8 @@ import { frameworks, type TransactionOf } from './frameworks.ts'
 import { guarded } from './guarded-connection.ts'
 import { nestedTransaction, notInTransaction } from './mistakes.ts'
 import { withOracleLimit } from './oracle-limit.ts'
-import { runPrepared } from './prepared.ts'
+import { countControlCommands } from './pg-commands.ts'
+import { placeholder, runPrepared } from './prepared.ts'
 import { chainAfterDeadlock, closeConnection, rollBackMssql } from './rollback.ts'
 import { type Foreign, has } from './shape.ts'
 import { bind, type Connection, connectionOf, MYSQL_READING, PG_READING, type Query } from './sql.ts'
@@ -113,8 +114,9 @@ function adapted(adapter: Adapter, isHandle: (handle: unknown) => boolean): Driv
 }
 
 function pg(pool: Foreign): Driver {
-  const placeholder = (position: number): string => `$${position}`
   const run: (client: Foreign) => Connection['run'] = (client) => async (sql, given) => {
+    // pg copies the options of a statement slowly, and these have no result to read.
+    if (sql === 'BEGIN' || sql === 'COMMIT') return client.query(sql)
     const [text, values] = bind(sql, given, placeholder)
     return client.query({ ...PG_READING, text, values })
   }
@@ -135,7 +137,8 @@ function pg(pool: Foreign): Driver {
       }
       return {
         run: run(client),
-        runOften: (sql, values) => runPrepared(client, ...bind(sql, values, placeholder)),
+        runOften: (sql, values) => runPrepared(client, sql, values),
+        controlCommands: countControlCommands(client),
         // While a statement of the application runs, the script would commit before the next one is known.
         takesScripts: () => !hasFailed && client.readyForQuery !== false,
         handle: client,

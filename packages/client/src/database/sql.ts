@@ -16,6 +16,8 @@ export interface Connection {
   runOften?(sql: string, values: Values): Promise<unknown>
   /** Whether `run` now takes several statements in one text, and fails with PostgreSQL's own code. */
   takesScripts?(): boolean
+  /** How many statements of this lease have failed, or may have begun, ended or undone a transaction. */
+  readonly controlCommands?: (() => number) | undefined
 }
 
 /** Options of a statement for mysql2. Only a function overrides the application's `typeCast`. */

@@ -182,9 +182,8 @@ export class NumberTable {
       return this.#checkUse(connection, (count ?? 0) > 0 || (await this.hasRow(connection, row)) ? [row] : [])
     }
     const { use } = this.#quick
-    const [[id = '', table, writer] = []] = rowsOf(
-      await (connection.runOften?.(use, row) ?? connection.run(use, row)),
-    )
+    const [found = []] = rowsOf(await (connection.runOften?.(use, row) ?? connection.run(use, row)))
+    const [, id = '', writer, table] = /^(\d+)(?:\/(\d+))? (.*)$/s.exec(found.join(' ')) ?? []
     if (table !== undefined && this.#checked.get(pooled) === table)
       return { id, isOutermost: writer === String(BigInt.asUintN(32, BigInt(id))) }
     const checked = await this.#checkUse(connection, table === undefined ? [] : [row])

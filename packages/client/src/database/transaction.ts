@@ -125,6 +125,10 @@ export class Transaction {
     }
     if (this.#lost !== undefined) throw this.#lost
     const takesScript = commits && this.#refused === undefined && this.connection.takesScripts?.()
+    if (takesScript && this.connection.controlCommands?.() === 1) {
+      await this.#commitPlainly()
+      return result
+    }
     const script = takesScript && this.#id !== undefined && this.table.commitOf(this.#id)
     if (script) await this.#verifyAndCommit(script)
     else {
@@ -141,7 +145,7 @@ export class Transaction {
     if (this.#key !== undefined) open.delete(this.#key)
     const committed = end.isCommitted ? this.#committed : new Set<number>()
     for (const handler of this.#handlers)
-      await handler({ ...end, isLost: this.#lost !== undefined, committed })
+      await handler({ isLost: this.#lost !== undefined, committed, ...end })
   }
 
   /**
@@ -154,6 +158,14 @@ export class Transaction {
       if ((await selectNumber(this.connection, this.table.dialect.keepsRow, row)) > 0)
         kept.add(row.reservation)
     return kept
+  }
+
+  /** Since its BEGIN, the server has reported nothing that could end this transaction or take a row back. */
+  async #commitPlainly(): Promise<void> {
+    await this.connection.run('COMMIT')
+    // A wrapper around the driver may have held a statement of the application back until now.
+    if (this.#hasSteps && this.connection.controlCommands?.() !== 2) this.#lose()
+    this.#committed = new Set(this.#rows.map(({ reservation }) => reservation))
   }
 
   /** No statement of the application can come between the two. So a success proves that this transaction has committed. */
@@ -231,11 +243,11 @@ interface Plan<T> extends TransactionParts {
 export async function inTransaction<T>(first: unknown, second: object, parts: TransactionParts): Promise<T> {
   if (typeof first !== 'function')
     throw new TrancaError('invalid', `transaction: ${typeof first}: expected a function`)
-  const { source, toolsOf } = parts
+  const { source, tableOf, toolsOf } = parts
   const query = typeof second === 'function' ? (first as Query) : undefined
   const work: Plan<T>['work'] = async (handle, transaction) =>
     typeof second === 'function' ? second(...toolsOf(transaction)) : first(handle, ...toolsOf(transaction))
-  const plan = { ...parts, query, options: second, work }
+  const plan = { source, tableOf, toolsOf, query, options: second, work }
   const waits: Promise<unknown>[] = []
   try {
     if (query === undefined) {
@@ -255,7 +267,7 @@ export async function inTransaction<T>(first: unknown, second: object, parts: Tr
     if ((await table.state(connection)).isInside) throw nestedTransaction()
     return await transact(plan, table, { ...connection, release: () => undefined }, waits)
   } finally {
-    await Promise.all(waits)
+    if (waits.length > 0) await Promise.all(waits)
   }
 }
 

@@ -457,6 +457,42 @@ await t.test('a connection that breaks before the COMMIT is no mistake of the pr
   t.equal(await erp.post(), '000001')
 })
 
+await t.test(
+  'pg: the COMMIT goes without a check only while the server reports plain commands',
+  async (t) => {
+    const erp = await openErp(t, postgres, 1)
+    const client = await erp.take()
+    const query = client.query.bind(client)
+    let sent: unknown[] = []
+    let heldBack: string | undefined
+    client.query = async (sql) => {
+      sent.push(sql)
+      if (sql === 'COMMIT' && heldBack) await query(heldBack).catch(() => undefined)
+      return query(sql)
+    }
+    client.release()
+    const play = (before: string, after: string) =>
+      erp.numbers.transaction(async (connection, draw) => {
+        await connection.query(before)
+        await connection.query(insert((await draw(erp.sequence)).text))
+        await connection.query(after).catch(() => undefined)
+        sent = []
+      })
+    await play("SET LOCAL lock_timeout = '1s'", "SELECT 'ROLLBACK'")
+    t.strictSame(sent, ['COMMIT'])
+    await play('SAVEPOINT own', 'SELECT 1; ROLLBACK TO own; SELECT 2')
+    t.strictSame(await erp.unsettled(), { ...NOTHING, free: 1 })
+    await play('SAVEPOINT own', 'RELEASE own')
+    t.strictSame(await erp.unsettled(), NOTHING)
+    const lost = { code: 'transactionLost' }
+    for (const sql of ['SELECT 1 / 0', 'DO $$ BEGIN COMMIT; END $$', 'SELECT 1; ABORT AND CHAIN; SELECT 2'])
+      await t.rejects(play('SELECT 1', sql), lost, sql)
+    for (heldBack of ['ROLLBACK', 'SELECT 1 / 0'])
+      await t.rejects(play('SELECT 1', 'SELECT 2'), lost, heldBack)
+    t.strictSame(await erp.invoices(), ['000001', '000002'])
+  },
+)
+
 await t.test("a draw in another tenant's schema is refused", async (t) => {
   const erp = await openErp(t, postgres)
   await postgres.query(

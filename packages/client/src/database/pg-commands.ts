@@ -1,0 +1,28 @@
+/** What this file needs of a client of `pg`. */
+interface PgClient {
+  readonly pipeline?: boolean
+  readonly connection?: { on?(event: string, listener: (message: { text?: string }) => void): unknown }
+}
+
+/** Inside a transaction block, PostgreSQL lets none of these commands end the transaction or undo an earlier statement. */
+const PLAIN_TAG = /^(?:SELECT|INSERT|UPDATE|DELETE|MERGE|SET)\b/
+
+const counters = new WeakMap<PgClient, { count: number }>()
+
+/**
+ * Counts from now on the errors of a connection, and its commands that are not plain. The server names each command that it has
+ * completed, so no SQL is parsed. Undefined: this client does not show them, or may have statements on their way while it seems idle.
+ */
+export function countControlCommands(client: PgClient): (() => number) | undefined {
+  if (client.pipeline || client.connection?.on === undefined) return undefined
+  const counter = counters.get(client) ?? { count: 0 }
+  if (!counters.has(client)) {
+    counters.set(client, counter)
+    client.connection.on('errorMessage', () => counter.count++)
+    client.connection.on('commandComplete', ({ text = '' }) => {
+      if (!PLAIN_TAG.test(text)) counter.count++
+    })
+  }
+  const before = counter.count
+  return () => counter.count - before
+}
