@@ -60,10 +60,13 @@ await t.test('an outage of a minute', async (t) => {
   t.notMatch((await cluster.metric(survivor)).join(), / bad |findingsUnknown/)
   await Promise.all(others.map(cluster.stop))
   await until('no leader', async () => (await cluster.metric(survivor)).join() === 'findingsUnknown warn 1')
-  cluster.time.aheadMs += 61_000
+  await cluster.passTime(61_000)
   await cluster.round(survivor)
   t.match((await cluster.metric(survivor)).join(), 'noLeader bad 1')
-  await Promise.all(others.map(cluster.start))
+  // The survivor must take part in the election, because only it has seen the outage begin.
+  await cluster.start(others[0]!)
+  await cluster.admin.request({ op: 'history.list' })
+  await cluster.start(others[1]!)
   await cluster.leader()
   await expectEverywhere(t, {
     code: 'outageOver',

@@ -91,7 +91,7 @@ const moreLines = [
   'site run --once --center 127.0.0.1:1',
 ]
 
-/** Options that are read only beyond what is here (a device, a vendor, a backup, a database, Windows), or from a copy. */
+/** Options that are read only beyond what is here (a device, a vendor, a backup, a database, a terminal, Windows), or from a copy. */
 const unreached: Readonly<Record<string, readonly string[]>> = {
   'hardlock probe': ['tpm', 'ownerPasswordFile', 'cloneFile', 'soft', 'license'],
   'hardlock enroll': ['config', 'tpm', 'ownerPasswordFile', 'cloneFile', 'soft'],
@@ -104,6 +104,7 @@ const unreached: Readonly<Record<string, readonly string[]>> = {
   'license borrow': ['out'],
   'license token': ['out'],
   'key release': ['yes'],
+  drain: ['yes'],
   activate: ['code', 'out', 'ca', 'cert', 'key', 'tokenFile', 'serverName'],
   request: ['out'],
   'site join': ['config'],

@@ -43,7 +43,7 @@ export async function startWatched(t: Test, size: number, evaluatorOf: (config: 
     ...['shop', 'bakery'].map((client) => ({ client, namespaces: [client] })),
     { client: 'till', namespaces: ['shop'], names: { sequence: ['receipt'] } },
   ]
-  const time = { aheadMs: 0 }
+  const time = { aheadMs: 0, goalMs: 0 }
   /** A member has one timer for its rounds: the pause, or the time limit. */
   const timers = new Map<number, () => void>()
   let onTimer = (): void => {}
@@ -52,6 +52,8 @@ export async function startWatched(t: Test, size: number, evaluatorOf: (config: 
     wallMs: () => Date.now() + time.aheadMs,
     endOfTurn: setImmediate,
     after(ms, callback) {
+      if (time.aheadMs < time.goalMs && new Error().stack!.split('\n')[2]!.includes('ticker'))
+        time.aheadMs += 500
       if (ms < 3_000 || !new Error().stack!.split('\n')[2]!.includes('finding-rounds'))
         return clearTimeout.bind(undefined, setTimeout(callback, ms))
       timers.set(id, callback)
@@ -92,7 +94,11 @@ export async function startWatched(t: Test, size: number, evaluatorOf: (config: 
     admin,
     gateway,
     page,
-    time,
+    /** In small steps between ticks, because a member takes a jump for a pause of its own. */
+    passTime(ms: number) {
+      time.goalMs += ms
+      return until(`${ms} ms`, () => time.aheadMs >= time.goalMs)
+    },
     stop: (id: number) => nodes[id - 1]!.close(),
     async start(id: number): Promise<void> {
       nodes[id - 1] = await open(id)
