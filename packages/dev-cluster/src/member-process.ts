@@ -1,6 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { closeSync, openSync, readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
+import { V8_POOL_OPTION } from '@tranca/tool/internal/garbage-collector'
 
 export interface ProcessEnd {
   readonly code: number | null
@@ -35,7 +36,9 @@ export class MemberProcess {
     this.#logFile = logFile
     const log = openSync(logFile, 'a')
     try {
-      const own = [process.execPath, bin, 'node', 'start', '--config', configFile, '--until-stdin-ends']
+      // Another build runs as it was released.
+      const node = options.bin === undefined ? [process.execPath, V8_POOL_OPTION] : [process.execPath]
+      const own = [...node, bin, 'node', 'start', '--config', configFile, '--until-stdin-ends']
       const [program, ...args] = [...behind, ...own]
       this.#child = spawn(program!, args, { detached: true, stdio: ['pipe', log, log] })
     } finally {

@@ -10,6 +10,7 @@ import {
 } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { gzipSync } from 'node:zlib'
+import { V8_POOL_OPTION } from '@tranca/tool/internal/garbage-collector'
 import { output } from './command.ts'
 import { writeManual } from './manual.ts'
 import { copyModules } from './modules.ts'
@@ -65,7 +66,7 @@ export function writePrograms(usr: string, release: Release, commands: Record<st
 function launcher(name: string, script: string): string {
   return `#!/bin/sh
 lib=$(dirname "$(dirname "$(readlink -f "$0")")")/lib/${name}
-exec "$lib/bin/node" "$lib/node_modules/${script}" "$@"
+exec "$lib/bin/node" ${V8_POOL_OPTION} "$lib/node_modules/${script}" "$@"
 `
 }
 

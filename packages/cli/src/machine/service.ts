@@ -7,6 +7,7 @@ import { promisify } from 'node:util'
 import { memberFiles, writeWhole } from '@tranca/certificates'
 import type { Config } from '@tranca/node'
 import { clientAddresses } from '@tranca/node/for-gateway'
+import { V8_POOL_OPTION } from '@tranca/tool/internal/garbage-collector'
 import { Context } from '../context.ts'
 import { CliError, usage } from '../errors.ts'
 import { INSTALLED } from '../installed.ts'
@@ -160,7 +161,7 @@ export function succeeds(command: readonly [string, ...string[]]): Promise<boole
 async function inBackground(args: readonly string[], log: string) {
   const output = openSync(log, 'a', 0o600)
   try {
-    const child = spawn(process.execPath, [BIN, ...args], {
+    const child = spawn(process.execPath, [V8_POOL_OPTION, BIN, ...args], {
       detached: true,
       stdio: ['ignore', output, output],
       windowsHide: true,

@@ -13,6 +13,7 @@ import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { certificateFiles, memberFiles } from '@tranca/certificates'
 import { type ContainerFiles, containerFiles } from '@tranca/tool/container'
+import { V8_POOL_OPTION } from '@tranca/tool/internal/garbage-collector'
 import type { Context } from '../context.ts'
 import { Exit, usage } from '../errors.ts'
 import { exitCodes } from '../exit-codes.ts'
@@ -126,7 +127,7 @@ function mayExist(file: string): boolean {
 
 function startTranca(args: readonly string[], env: NodeJS.ProcessEnv): Child {
   // Detached, because Ctrl-C at a terminal would reach the member twice, and it would not hand over.
-  const child = spawn(process.execPath, [process.argv[1]!, ...args], {
+  const child = spawn(process.execPath, [V8_POOL_OPTION, process.argv[1]!, ...args], {
     env,
     detached: true,
     stdio: ['ignore', 'inherit', 'inherit'],
