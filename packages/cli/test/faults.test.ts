@@ -4,6 +4,7 @@ import { faultLines } from '../src/commands/faults.ts'
 import { drain, explainHardlock } from '../src/commands/member.ts'
 import { combine, votesLine } from '../src/commands/status.ts'
 import type { Context } from '../src/context.ts'
+import { explain } from '../src/explain.ts'
 import { Texts } from '../src/texts/index.ts'
 
 const texts = new Texts('en')
@@ -72,5 +73,7 @@ await t.test('a leader without a successor is drained once, and the cause is nam
     code: 'transferFailed',
   })
   t.equal(requests, 1)
+  const said = (to: number) => explain(new RefusedError('member.drain', 'transferFailed', { to }), texts).text
+  t.match([said(0), said(2)], [/no other member can take over/, /did not change in time/])
   t.match(warnings, [/disk of n2 hangs/, /^n1 stays drained.+tranca undrain n1$/])
 })

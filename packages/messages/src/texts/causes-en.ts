@@ -339,6 +339,8 @@ export const causesEn = {
     'Nobody else could lead then: the other members have no vote, are witnesses, or are drained. First: tranca undrain NAME, or add a member.',
   'cause.changePending': 'Another change of members is in progress. Try again when it is done.',
   'cause.transferFailed': 'The leader did not change in time. Check whether the member is up: tranca status.',
+  'cause.transferFailed.noSuccessor':
+    'The leader stays, because no other member can take over. A successor must work, have a vote and any required hardlock, and be neither drained nor a witness: tranca status.',
   'cause.sessionLost': 'The session can no longer be guaranteed. Treat everything that it held as lost.',
   'cause.aborted': 'Stopped.',
   'cause.deadline':

@@ -337,6 +337,8 @@ export const causesPtBr: Readonly<Record<keyof typeof causesEn, string>> = {
     'Ninguém mais poderia liderar: os outros membros não têm voto, são testemunhas ou estão drenados. Antes: tranca undrain NOME, ou acrescente um membro.',
   'cause.changePending': 'Outra mudança de membros está em andamento. Tente de novo quando ela terminar.',
   'cause.transferFailed': 'O líder não mudou a tempo. Veja se o membro está no ar: tranca status.',
+  'cause.transferFailed.noSuccessor':
+    'O líder continua, porque nenhum outro membro pode assumir. O sucessor precisa estar funcionando, ter voto e o hardlock exigido, e não pode estar drenado nem ser testemunha: tranca status.',
   'cause.sessionLost': 'A sessão não pode mais ser garantida. Considere perdido tudo o que ela tinha.',
   'cause.aborted': 'Interrompido.',
   'cause.deadline':
