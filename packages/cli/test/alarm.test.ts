@@ -207,6 +207,12 @@ t.test('a restore is one alarm, also if a new leader forgets a part of it for a 
   t.strictSame(later(missing), ['+held', '+missing'], 'a new fact is sent')
 })
 
+t.test('the subject names what is solved', async (t) => {
+  const news = { begun: [], remaining: [], over: [down], missed: [] }
+  const { subject } = letterOf(news, new Texts('en'), { cluster: 'erp', id: 1, members: [] })
+  t.equal(subject, '[Tranca erp] Solved: n2 does not answer (0 new, 1 solved)')
+})
+
 t.test('the end of a stop is the subject, and hides nothing bad', async (t) => {
   const works = { state: 'works', reasons: [] } as const
   const verdict = { numbers: works, locks: works, licenses: works }

@@ -52,11 +52,13 @@ export function letterOf(
   const wrong = [part('alarm.begun', fresh), part('alarm.remaining', others)]
   const opening = assessment && verdictText(assessment, texts)
   const allClear = assessment && allClearOf({ begun, missed, over, remaining }, assessment, texts)
+  const [ended] = worstFirst([...over, ...missed])
+  const solved = ended && `${texts.get('alarm.over')} ${headlineOf(ended.text)}`
   // The subject of an alarm must not say that all works. Nor has it room for the names.
   const headline =
     verdict && isStopped(verdict)
       ? headlineOf(opening!.split(' (')[0]!)
-      : (allClear ?? (worst && headlineOf(worst.text)))
+      : (allClear ?? (worst ? headlineOf(worst.text) : solved))
   return {
     subject: `[Tranca ${cluster}] ${headline ? `${headline} (${counts})` : counts}`,
     text: [
