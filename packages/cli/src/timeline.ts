@@ -12,18 +12,27 @@ const TEXT_WIDTH_MIN = 30
 
 /** A terminal gets the text wrapped beside its time. A pipe gets one line for each entry. */
 export function printTimeline({ io, out, texts }: Context, entries: readonly TimelineEntry[]): void {
+  if (entries.length === 0) {
+    out.table([], [])
+    return
+  }
   const style = styleOf(texts)
   const rows = entries.map((entry) => ({
     when: formatMoment(entry.atMs),
-    what: [historyText(texts, { ...entry, title: findingTitle(entry, style) }), ...endOf(entry, texts)],
+    what: [
+      historyText(texts, { ...entry, title: findingTitle(entry, style) }),
+      ...(entry.incident && entry.namespace
+        ? [texts.get('say.historyNamespace', { namespace: entry.namespace })]
+        : []),
+      ...endOf(entry, texts),
+    ],
     by: entry.by,
   }))
   const { columns, isTTY } = io.stdout
-  if (!isTTY || !columns || rows.length === 0) {
-    out.table(
-      ['when', 'what', 'by'],
-      rows.map(({ when, what, by }) => [when, what.join('; '), by]),
-    )
+  if (!isTTY || !columns) {
+    // Columns would be as wide as the longest list of users.
+    out.line((['column.when', 'column.what', 'column.by'] as const).map((key) => texts.get(key)).join('  '))
+    for (const { when, what, by } of rows) out.line(printable([when, what.join('; '), by || '-'].join('  ')))
     return
   }
   const width = Math.max(TEXT_WIDTH_MIN, columns - INDENT.length)

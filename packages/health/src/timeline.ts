@@ -1,8 +1,9 @@
 import type { Admin, ResultOf } from '@tranca/client'
 import { pagesOf } from '@tranca/client/internal'
 import { isMemberChurn } from '@tranca/messages'
-import type { Finding } from './finding.ts'
-import { catalogs, describe, type Style } from './texts/index.ts'
+import type { FindingCode } from './finding.ts'
+import { parseDetail } from './finding-detail.ts'
+import { describe, type Style } from './texts/index.ts'
 
 type Page = ResultOf<'history.list'>
 type Line = Page['lines'][number]
@@ -37,10 +38,11 @@ export async function readHistory(admin: Admin, linesMax = Number.POSITIVE_INFIN
 export function timelineOf({ lines, open = [] }: Page, range: TimelineRange = {}): TimelineEntry[] {
   const { fromMs = Number.NEGATIVE_INFINITY, toMs = Number.POSITIVE_INFINITY, onlyFaults } = range
   const isWithin = (ms: number): boolean => fromMs <= ms && ms < toMs
+  const firstStarts = firstStartsOf(lines)
   const entries = [...open, ...lines]
     // The last line of an incident also has its beginning.
     .filter(({ incident, kind }) => incident === undefined || !kind.endsWith('.began'))
-    .map(entryOf)
+    .map((line): TimelineEntry => (firstStarts.has(line) ? line : entryOf(withDrainTimes(line, lines))))
     .filter(({ atMs, kind, severity, isLasting, untilMs = isLasting ? Number.POSITIVE_INFINITY : atMs }) => {
       if (onlyFaults && severity === undefined) return false
       // A warning that only stood all the time is nothing that happened.
@@ -52,9 +54,28 @@ export function timelineOf({ lines, open = [] }: Page, range: TimelineRange = {}
 
 /** What the finding of this line said; undefined if it has none, or one that this version does not know. */
 export function findingTitle({ name, detail }: Line, style: Style): string | undefined {
-  if (detail === undefined || !Object.hasOwn(catalogs.en, name)) return undefined
-  const finding = { ...JSON.parse(detail), code: name } as Finding
-  return finding.values && describe(finding, style).title
+  const { values, ...more } = parseDetail(name, detail)
+  return values && describe({ ...more, code: name as FindingCode, values }, style).title
+}
+
+/** They are no faults. Only a history that lacks no line tells them from restarts. */
+function firstStartsOf(lines: readonly Line[]): ReadonlySet<Line> {
+  const starts = lines[0]?.id === lines.length ? lines.filter(({ kind }) => kind === 'member.started') : []
+  return new Set(new Map(starts.map((line) => [line.name, line])).values())
+}
+
+/** A finding is noticed only at the next check. A drain has lines with the exact times. */
+function withDrainTimes(line: Line, lines: readonly Line[]): Line {
+  if (line.kind !== 'finding.ended' || line.name !== 'drained') return line
+  const { sinceMs = line.atMs, untilMs = Number.POSITIVE_INFINITY } = line
+  const steps = lines.filter(({ kind, name }) => name === line.value && /^member\.(un)?drained$/.test(kind))
+  const first = steps.find(({ kind, atMs }) => kind === 'member.drained' && atMs <= sinceMs)
+  const last = steps.find(({ atMs }) => atMs <= untilMs)
+  return {
+    ...line,
+    ...(first && { sinceMs: first.atMs }),
+    ...(last?.kind === 'member.undrained' && { untilMs: last.atMs }),
+  }
 }
 
 function entryOf(line: Line): TimelineEntry {

@@ -28,6 +28,7 @@ import { checkState } from './invariants.ts'
 import { checkIdle, runStep } from './job/run.ts'
 import { heavyStepMax } from './job/step.ts'
 import { isWork, noteWork } from './license/activity.ts'
+import { shortNamespaces } from './license/blocked.ts'
 import type { Deadline } from './license/deadline.ts'
 import { type HourlyUse, hourlyUse } from './license/hourly-use.ts'
 import type { KeyFile } from './license/key-record.ts'
@@ -541,6 +542,10 @@ export class Ledger {
 
   get history(): HistoryView {
     return this.#state.history
+  }
+
+  shortNamespaces(wallMs: number): ReadonlySet<string> {
+    return shortNamespaces(this.#state.licenses, wallMs)
   }
 
   get incidents(): IncidentsView {

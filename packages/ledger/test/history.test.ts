@@ -3,6 +3,7 @@ import t from 'tap'
 import type { HistoryLine } from '../src/contract.ts'
 import { HISTORY_LEVEL } from '../src/history/history.ts'
 import { restored } from '../src/index.ts'
+import { Ledger } from '../src/ledger.ts'
 import { checkout, keyBody, LicenseWorld, rules, take } from './license-kit.ts'
 
 function lines(
@@ -139,4 +140,31 @@ await t.test('each refused user counts once, and the names are bounded', async (
     { value: { open: [{ value: '200', reason: /^$/ }] } },
     'no usage is kept, so nobody is named',
   )
+})
+
+await t.test('the first entry of a cluster ends no outage', async (t) => {
+  const ledger = new Ledger({ sink: { answer: () => {}, event: () => {} } })
+  const starts = [1, 2].map((index) => {
+    ledger.begin({ index, term: index, timeMs: index, wallMs: index * 9_000 })
+    ledger.applyDuty({ op: 'level.raised', level: 8 })
+    ledger.applyDuty({ op: 'incident.changed', step: 'interrupted', incident: 'service stopped' })
+    return ledger.incidents.open().map(({ sinceMs }) => sinceMs)
+  })
+  t.strictSame(starts, [[], [9_000]])
+})
+
+await t.test('the silence of a client lasts until that client is back', async (t) => {
+  const world = new LicenseWorld()
+  const { session, generation } = world.open('erp-1')
+  world.ledger.applyDuty({ op: 'session.expire', session, generation, term: world.term, isSilent: true })
+  const lengths = () => {
+    const answer = world.ledger.query({ op: 'history.list', limit: 1, timeline: true })
+    return answer.ok && answer.value.open!.map(({ kind, atMs, untilMs }) => [kind, untilMs && untilMs - atMs])
+  }
+  world.failOver()
+  world.pass(90_000)
+  world.open('erp-2')
+  t.strictSame(lengths(), [['sessions.silent', undefined]])
+  world.open('erp-1')
+  t.strictSame(lengths(), [['sessions.silent', 90_000]])
 })

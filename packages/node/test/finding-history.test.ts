@@ -104,4 +104,7 @@ await t.test('a tenant gets only the findings of its namespace', async (t) => {
     [...lines, ...open].map(({ namespace }) => namespace),
     ['a', 'a'],
   )
+  const till = new Restriction({ namespaces: ['a'], names: { sequence: ['receipt', 'n*'] } })
+  const shown = visible(answer.value, operations['history.list'].result.fields, (one) => till.maySee(one))
+  t.strictSame([shown.lines, shown.open], [[], []], 'a finding may be about other names')
 })

@@ -306,6 +306,7 @@ export const en = {
   'option.historyFaults': 'only what went wrong, and whom it hit',
   'say.historyNoRange': '{flag}: expected no --format or --after with it; use -o json',
   'say.historyBackwards': '--to {to}: expected a time after --from',
+  'say.historyNamespace': 'namespace {namespace}',
   'say.historyBy': 'by {by}',
   'say.historyLasts': 'not over yet',
   'say.historyUntil': 'until {until} ({duration})',

@@ -314,6 +314,7 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'option.historyFaults': 'só o que deu errado, e quem foi afetado',
   'say.historyNoRange': '{flag}: não combina com --format nem --after; use -o json',
   'say.historyBackwards': '--to {to}: informe um momento posterior a --from',
+  'say.historyNamespace': 'namespace {namespace}',
   'say.historyBy': 'por {by}',
   'say.historyLasts': 'ainda não terminou',
   'say.historyUntil': 'até {until} ({duration})',

@@ -2,8 +2,9 @@ import type { RequestOf } from '@tranca/protocol'
 import type { HistoryLine } from '../contract.ts'
 import type { Core } from '../core.ts'
 import type { Session } from '../graph.ts'
+import { hashOf } from '../hash-table.ts'
 import { INCIDENT_LEVEL } from '../levels.ts'
-import { count, ms, optional, record, rowOf, type TypeOf, text } from '../row-shape.ts'
+import { count, list, ms, optional, record, rowOf, type TypeOf, text, whole } from '../row-shape.ts'
 import type { Row, RowKey } from '../rows.ts'
 import type { History } from './history.ts'
 import { countText, NO_NAMES, nameSetShape, namesText, withNames } from './name-set.ts'
@@ -12,6 +13,7 @@ import { countText, NO_NAMES, nameSetShape, namesText, withNames } from './name-
 const OPEN_MAX = 250
 /** Beyond this, the users of further namespaces are counted together. */
 const APART_MAX = 150
+const AWAITED_MAX = 100
 
 export const incidentShape = rowOf({
   about: record({
@@ -30,7 +32,21 @@ export const incidentShape = rowOf({
   end: optional(record({ wallMs: ms, timeMs: ms })),
   /** `subjects` are clients or products. */
   hit: optional(record({ subjects: nameSetShape, users: nameSetShape })),
+  /** The hashes of the clients that fell silent, and have opened no session since. */
+  awaited: optional(list(whole)),
 })
+
+export const HIT_KINDS = [
+  'sessions.lost',
+  'sessions.silent',
+  'sessions.interrupted',
+  'users.unserved',
+] as const
+
+export interface Period {
+  readonly sinceMs: number
+  readonly untilMs: number
+}
 
 export type IncidentRow = TypeOf<typeof incidentShape>
 export type IncidentsView = Pick<Incidents, 'get' | 'open'>
@@ -81,7 +97,23 @@ export class Incidents {
 
   /** The lines that would close them now. */
   lines(): HistoryLine[] {
-    return this.open().map((row) => ({ id: 0, atMs: row.sinceMs, by: '', ...noteOf(row) }))
+    return this.open().map(({ end, ...row }) => ({
+      id: 0,
+      atMs: row.sinceMs,
+      by: '',
+      ...noteOf(end && !row.awaited?.length ? { ...row, end } : row),
+    }))
+  }
+
+  /** The times without service that have ended since then. */
+  outages(fromMs: number): Period[] {
+    const kind = 'service.interrupted'
+    const open = [...this.#open.values()].filter(({ value }) => value.about.kind === kind)
+    return [...open.map(({ value }) => noteOf(value)), ...this.#history.recent(kind, fromMs)]
+      .flatMap(({ sinceMs, untilMs }) =>
+        sinceMs && untilMs && untilMs >= fromMs ? [{ sinceMs, untilMs }] : [],
+      )
+      .sort((a, b) => a.sinceMs - b.sinceMs || a.untilMs - b.untilMs)
   }
 
   change(request: RequestOf<'incident.changed'>): void {
@@ -94,7 +126,8 @@ export class Incidents {
       const known = this.get(incident)
       if (known)
         this.#store({ ...known, about: aboutOf(request), ...(ageMs !== undefined && { sinceMs: atMs }) })
-    } else {
+    } else if (this.#core.wallMsBefore > 0) {
+      // Before the first entry, there was no service to interrupt.
       const gapMs = this.#core.wallMs - this.#core.wallMsBefore
       // Without a gap, the clock of this leader is behind that of the last one.
       this.#begin(request, gapMs > 0 ? this.#ago(Math.min(gapMs, ageMs ?? gapMs)) : atMs)
@@ -102,12 +135,13 @@ export class Incidents {
     }
   }
 
-  /** Users of production have lost their licenses, or got none. */
+  /** Users of production have lost their licenses, or got none. The leader says when a shortage has ended. */
   hit(
-    kind: 'sessions.lost' | 'users.unserved',
+    kind: (typeof HIT_KINDS)[number],
     session: Session,
     subject: string,
     users: readonly string[],
+    { sinceMs, untilMs }: Period = { sinceMs: this.#ago(0), untilMs: this.#ago(0) },
   ): void {
     if (this.#core.level < INCIDENT_LEVEL || session.installation !== 'production') return
     const { namespace } = session
@@ -117,13 +151,26 @@ export class Incidents {
     const known = this.get(incident)
     this.#store({
       about: { incident, kind, name: '', value: '', reason: '', ...(isApart && { namespace }) },
-      sinceMs: known?.sinceMs ?? this.#ago(0),
+      sinceMs: Math.min(known?.sinceMs ?? sinceMs, sinceMs),
       count: 1,
-      end: { wallMs: this.#ago(0), timeMs: this.#core.timeMs },
       hit: {
         subjects: withNames(known?.hit?.subjects ?? NO_NAMES, subject === '' ? [] : [subject], true),
         users: withNames(known?.hit?.users ?? NO_NAMES, users, this.#keepsUserNames()),
       },
+      ...(kind !== 'users.unserved' && { end: { wallMs: untilMs, timeMs: this.#core.timeMs } }),
+      ...(kind === 'sessions.silent' &&
+        isApart && { awaited: [...new Set(known?.awaited).add(hashOf(subject))].slice(0, AWAITED_MAX) }),
+    })
+  }
+
+  /** The silence of a client ends with its next session. */
+  sessionOpened({ client, namespace }: Session): void {
+    const known = this.get(`sessions.silent ${namespace}`)
+    if (!known?.awaited?.includes(hashOf(client))) return
+    this.#store({
+      ...known,
+      end: { wallMs: this.#ago(0), timeMs: this.#core.timeMs },
+      awaited: known.awaited.filter((hash) => hash !== hashOf(client)),
     })
   }
 

@@ -2,6 +2,7 @@ import type { HistoryLine } from '../contract.ts'
 import { keptFromMs } from '../license/keeping.ts'
 import { pageSize } from '../names.ts'
 import type { Read } from '../operation.ts'
+import { HIT_KINDS } from './incidents.ts'
 
 export const historyList: Read<'history.list'> = ({ core, history, incidents, licenses }, request) => {
   const { after, limit, timeline = false, withoutIncidents = false } = request
@@ -15,9 +16,7 @@ export const historyList: Read<'history.list'> = ({ core, history, incidents, li
   // Users are named for as long as the administrator keeps their usage.
   const namedFromMs = keptFromMs(core, licenses.book)
   const shown = (line: HistoryLine): HistoryLine =>
-    line.atMs < namedFromMs && ['sessions.lost', 'users.unserved'].includes(line.kind)
-      ? { ...line, reason: '' }
-      : line
+    line.atMs < namedFromMs && HIT_KINDS.some((kind) => kind === line.kind) ? { ...line, reason: '' } : line
   return {
     ok: true,
     value: {

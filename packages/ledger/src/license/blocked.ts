@@ -1,3 +1,4 @@
+import { isShortage } from '@tranca/license-key'
 import type { ResultOf } from '@tranca/protocol'
 import type { DenialView, LicenseTried, MayUse } from '../contract.ts'
 import type { Session } from '../graph.ts'
@@ -48,6 +49,18 @@ export function blockedNow(licenses: Licenses, nowMs: number, mayUse: MayUse = (
   }
   for (const [group, { size }] of people) group.refused = size
   return [...groups.values()].filter(({ waiting, refused }) => waiting + refused > 0).slice(0, GROUPS_MAX)
+}
+
+/** Where a user of production found no unit a short time ago, and would find none now. */
+export function shortNamespaces(licenses: Licenses, nowMs: number): ReadonlySet<string> {
+  const short = new Set<string>()
+  for (const denial of lastAttempts(licenses, nowMs - RECENT_MS, () => true)) {
+    const { cause, installation, namespace = '', product } = denial
+    if (short.has(namespace) || installation !== 'production' || !isShortage(cause)) continue
+    const asked = licenses.catalog.pool(product, installation) && askedAgain(licenses, denial)
+    if (asked !== undefined && !licenses.canGive(asked, undefined)) short.add(namespace)
+  }
+  return short
 }
 
 function newGroup(licenses: Licenses, asked: Asked, wanted: number, self: LicenseCaller | undefined): Group {

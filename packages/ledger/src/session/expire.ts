@@ -9,7 +9,7 @@ export const sessionExpire: Duty<'session.expire'> = (state, operation) => {
   const isCurrent = session?.generation === operation.generation && operation.term === state.core.term
   if (session === undefined || !isCurrent) return { ok: true, value: { expired: false } }
   const waits = refuse('sessionUnknown', { session: session.id })
-  if (operation.isSilent || isInUse(session)) recordLoss(state, session)
+  if (operation.isSilent || isInUse(session)) recordLoss(state, session, operation.isSilent)
   endSession(state, session, { delayMs: session.lockDelayMs, reason: 'sessionExpired', waits })
   state.core.emit('session.expired', session.namespace, session.client, session.id, '')
   return { ok: true, value: { expired: true } }

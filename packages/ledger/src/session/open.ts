@@ -28,7 +28,7 @@ type Opening = Omit<RequestOf<'session.open'>, 'op'>
 
 /** @param detached the session belongs to no connection */
 export function findOrOpen(
-  { sessions, licenses }: Pick<State, 'sessions' | 'licenses'>,
+  { sessions, licenses, incidents }: Pick<State, 'sessions' | 'licenses' | 'incidents'>,
   request: Opening,
   detached: boolean,
 ): Session | Refusal {
@@ -65,6 +65,7 @@ export function findOrOpen(
   sessions.add(session)
   core.rows.mark(session)
   noteOpenedSession(core, session)
+  incidents.sessionOpened(session)
   core.emit('session.opened', namespace, client, session.id, '')
   return session
 }

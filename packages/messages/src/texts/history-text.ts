@@ -15,16 +15,21 @@ export function historyText(texts: Wording, line: HistoryLine, momentText = form
   return count > 1 ? texts.get('history.times', { text, count }) : text
 }
 
+/** The kinds of lost sessions differ only in their cause. */
+function familyOf(kind: string): string {
+  return kind.startsWith('sessions.') ? 'sessions' : kind
+}
+
 /** How many users an incident has hit, and who. */
 function usersText(texts: Wording, { kind, value, reason }: HistoryLine): string {
   if (value === '0') return ''
-  const count = texts.find(`${value === '1' ? 'hitOne' : 'hitMany'}.${kind}`, { value })
+  const count = texts.find(`${value === '1' ? 'hitOne' : 'hitMany'}.${familyOf(kind)}`, { value })
   return count === undefined ? '' : `; ${count}${reason && `: ${reason}`}`
 }
 
 function eventText(texts: Wording, line: HistoryLine, momentText: (wallMs: number) => string): string {
   const { kind, value, reason } = line
-  const name = line.name === '' ? (texts.find(`unnamed.${kind}`) ?? '') : line.name
+  const name = line.name === '' ? (texts.find(`unnamed.${familyOf(kind)}`) ?? '') : line.name
   const duration = /^\d+$/.test(value) ? formatDuration(Number(value)) : '?'
   const moment = /^\d{13}$/.test(value) ? momentText(Number(value)) : '?'
   const fields = {

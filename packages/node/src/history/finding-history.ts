@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto'
 import { fitted } from '@tranca/messages'
 import type { RequestOf } from '@tranca/protocol'
-import { DETAIL_SIZE_MAX } from '@tranca/protocol/internal'
 import { type FindingRound, mayRemain, type RoundFinding } from '../environment/evaluator.ts'
 import type { NodeContext } from '../parts/context.ts'
 import type { Part } from '../parts/part.ts'
+import { formatDetail, isDetailForTenant } from './finding-detail.ts'
 
 type Change = RequestOf<'incident.changed'>
 type Detail = Pick<RoundFinding, 'topic' | 'members'> & Partial<Pick<RoundFinding, 'values'>>
@@ -15,7 +15,6 @@ const KIND = 'finding.ended'
 const FOLLOWED_MAX = { warn: 50, bad: 80 }
 /** Some findings rest on what a leader has watched, so a new one needs time to find them again. */
 const NEW_LEADER_MS = 90_000
-const VALUE_SIZE_MAX = 300
 
 /** Records when findings begin and end. A warning and an end count when two rounds agree, with the time of the first. */
 export class FindingHistory implements Part {
@@ -84,11 +83,8 @@ export class FindingHistory implements Part {
   }
 }
 
-function changeOf({ key, code, severity, topic, members, namespace, ...finding }: RoundFinding): Change {
-  const { values, problem } = finding
-  const whole = JSON.stringify({ topic, members, values, problem }, (_, value: unknown) =>
-    typeof value === 'string' ? fitted(value, VALUE_SIZE_MAX) : value,
-  )
+function changeOf(finding: RoundFinding): Change {
+  const { key, code, severity, namespace } = finding
   return {
     op: 'incident.changed',
     step: 'began',
@@ -97,9 +93,8 @@ function changeOf({ key, code, severity, topic, members, namespace, ...finding }
     name: code,
     value: fitted(key.slice(key.search(/ |$/) + 1)),
     reason: severity,
-    // Findings of other topics may compare a tenant with others.
-    ...(namespace !== undefined && (topic === 'locks' || topic === 'numbers') && { namespace }),
-    detail: Buffer.byteLength(whole) <= DETAIL_SIZE_MAX ? whole : JSON.stringify({ topic, members }),
+    ...(namespace !== undefined && isDetailForTenant(finding) && { namespace }),
+    detail: formatDetail(finding),
   }
 }
 

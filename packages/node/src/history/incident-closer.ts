@@ -7,6 +7,8 @@ const HOUR_MS = 3_600_000
 /** What follows within this time belongs to the same incident. */
 const TOGETHER_MS: Readonly<Record<string, number>> = {
   'sessions.lost': 60_000,
+  'sessions.silent': 60_000,
+  'sessions.interrupted': 60_000,
   'users.unserved': 600_000,
   'service.interrupted': LATE_REPORT_MS,
 }
@@ -14,7 +16,7 @@ const TOGETHER_MS: Readonly<Record<string, number>> = {
 const FLAPPING = { count: 5, withinMs: 6 * HOUR_MS }
 const LINES_MAX = 1_000
 
-/** At the leader: decides when an incident that has ended gets its last line. */
+/** At the leader: decides when a shortage has ended, and when an incident that has ended gets its last line. */
 export class IncidentCloser implements Part {
   readonly #context: Pick<NodeContext, 'environment' | 'ledger' | 'replica'>
   #lookedMs = Number.NEGATIVE_INFINITY
@@ -28,6 +30,7 @@ export class IncidentCloser implements Part {
     const nowMs = this.#context.environment.clock.nowMs()
     if (!replica?.isServing || nowMs - this.#lookedMs < LOOK_MS) return
     this.#lookedMs = nowMs
+    this.#endShortages()
     const { history, incidents } = this.#context.ledger()
     let lines: ReturnType<typeof history.after> | undefined
     for (const {
@@ -35,12 +38,12 @@ export class IncidentCloser implements Part {
       sinceMs,
       end,
       hit,
+      awaited = [],
     } of incidents.open()) {
       if (end === undefined) continue
       const calmMs = replica.clusterClock.nowMs() - end.timeMs
-      // A shortage may never end, and its users still get a line each hour.
       if (calmMs < HOUR_MS && !(hit && end.wallMs - sinceMs >= HOUR_MS)) {
-        if (calmMs < (TOGETHER_MS[kind] ?? 0)) continue
+        if (awaited.length > 0 || calmMs < (TOGETHER_MS[kind] ?? 0)) continue
         lines ??= history.list(undefined, LINES_MAX).lines
         const earlier = lines.filter(
           (line) =>
@@ -49,6 +52,22 @@ export class IncidentCloser implements Part {
         if (earlier.length >= FLAPPING.count) continue
       }
       replica.proposeDuty({ op: 'incident.changed', step: 'closed', incident })
+    }
+  }
+
+  #endShortages(): void {
+    const { environment, ledger, replica } = this.#context
+    const lasting = ledger()
+      .incidents.open()
+      .filter(({ about, end }) => about.kind === 'users.unserved' && !end)
+    if (lasting.length === 0) return
+    const wallMs = environment.clock.wallMs()
+    const short = ledger().shortNamespaces(wallMs)
+    for (const { about, sinceMs } of lasting) {
+      const isShort = about.namespace === undefined ? short.size > 0 : short.has(about.namespace)
+      // A shortage may never end, and its users still get a line each hour.
+      if (!isShort || wallMs - sinceMs >= HOUR_MS)
+        replica()!.proposeDuty({ op: 'incident.changed', step: 'ended', incident: about.incident })
     }
   }
 }

@@ -70,7 +70,8 @@ async function scene(seed: number, size = 3) {
 
 type Scene = Awaited<ReturnType<typeof scene>>
 
-const LOST = 'sessions of erp-1 were lost; 3 users lost their licenses: ana, bia, caio'
+const USERS = '3 users lost their licenses: ana, bia, caio'
+const LOST = `sessions of erp-1 were lost because there was no service; ${USERS}`
 
 function takeMajority({ cluster, random }: Scene, take: (member: Member) => void): string[] {
   const survivor = random.pick(cluster.present)
@@ -103,7 +104,7 @@ const faults: Readonly<Record<string, (scene: Scene, ms: number) => string[] | P
   },
   'the ERP is cut off': ({ cut, host }, ms) => {
     cut(host, ms)
-    return [LOST]
+    return [`sessions of erp-1 were lost; ${USERS}`]
   },
   'the licenses run out': async ({ signIn }) => {
     for (const user of ['eva', 'davi', 'eva']) await signIn(user).catch(() => undefined)
@@ -129,6 +130,14 @@ await t.test('the time line says what was done, when, and to whom', async (t) =>
       const [early, late] = [one.startMs - atMs, untilMs! - one.startMs - ms].map(Math.abs)
       const isRight = early! < TOLERANCE_MS + (reason === 'stopped' ? IDLE_MS : 0) && late! < TOLERANCE_MS
       t.ok(isRight, `seed ${seed}: ${kind} is off by ${early} and ${late} ms`)
+    }
+    if (expected.includes(LOST)) {
+      const [loss, outage] = found
+      t.strictSame(
+        [loss!.atMs, loss!.untilMs],
+        [outage!.atMs + TTL_MS, outage!.untilMs],
+        `seed ${seed}: lost in the outage`,
+      )
     }
     if (expected.length === 0) t.strictSame((await one.history()).lines, [])
     t.equal(one.world.violation, undefined)
@@ -180,4 +189,17 @@ await t.test('a single member reports its own pause, and a forced release names 
       "'SC5' was taken away from rui (lock erp-1): at lunch",
     ],
   )
+})
+
+await t.test('a new cluster has no fault, and a shortage lasts until a unit is free', async (t) => {
+  const { world, erp, admin, done, signIn, incidents } = await scene(1, 1)
+  t.strictSame(timelineOf(await done(readHistory(admin)), { onlyFaults: true }), [])
+  const minutes = async () =>
+    (await incidents()).map(({ atMs, untilMs }) => untilMs && Math.round((untilMs - atMs) / 60_000))
+  await t.rejects(signIn('eva'))
+  await pass(world, 120_000)
+  t.strictSame(await minutes(), [undefined])
+  await done(erp.close())
+  await pass(world, 40_000)
+  t.strictSame(await minutes(), [2])
 })
