@@ -9,9 +9,11 @@ import { startDevCluster } from '@tranca/dev-cluster'
 import { addDays, dayOf, formatKeyFile, generateKeyPair, type LicenseKey, signKey } from '@tranca/license-key'
 import { Random } from '@tranca/tool'
 import { testSeed } from '@tranca/tool/random'
+import { until } from '@tranca/tool/until'
 import { checkCatalog, sampleCatalog } from '@tranca/vendor'
 import t from 'tap'
 import { explainAgain } from '../src/server/explain-again.ts'
+import type { TimelineRow } from '../src/server/lists/history.ts'
 import type { Refusal } from '../src/server/lists/refusals.ts'
 import type { Holding } from '../src/server/names.ts'
 import { Watch } from '../src/server/now.ts'
@@ -138,11 +140,31 @@ await t.test('three people are refused in Billing, and one idle holder makes roo
   t.strictSame(idle.signal.reason.detail, { grant: idle.grant, reason: 'forced' })
   t.equal(grants.filter(({ signal }) => signal.aborted).length, 1)
   t.strictSame(await ticket(), ['Billing', 14, 15, true, 14])
-  t.strictSame(await rows(), ['Billing exhausted 3 1 15 2 Light user'], 'one unit is not enough for three')
+  t.strictSame(await rows(), [], 'whoever tries now gets in')
   await enter('ana')
   t.strictSame(await rows(), ['Billing exhausted 2 0 15 2 Light user'])
   await install({ 11: 4, 30: 1, 10: 12, 51: 20 })
   t.strictSame((await look()).shortages, { people: 0, rows: [] }, 'the number that was asked for is enough')
+
+  const faults = async (query = '') =>
+    (await get<{ rows: TimelineRow[] }>(`timeline?show=faults&${query}`)).rows.filter(
+      ({ kind }) => !kind.startsWith('finding.'),
+    )
+  const { atMs, untilMs } = await until('the shortage has ended', async () =>
+    (await faults()).find((row) => row.untilMs),
+  )
+  t.strictSame(
+    (await faults()).map(({ what, namespace }) => [what, namespace]),
+    [['Light user (11) had no free unit; 3 users were refused: ana, bia, caio', 'erp']],
+  )
+  for (const [range, count] of [
+    [`from=${untilMs}`, 1],
+    [`from=${untilMs! + 1}`, 0],
+    [`to=${atMs}`, 0],
+  ] as const)
+    t.equal((await faults(range)).length, count, range)
+  t.ok((await get<{ rows: TimelineRow[] }>('timeline')).rows.some(({ kind }) => kind === 'license.key'))
+  await t.rejects(faults('from=night'), { code: 'invalid', detail: { field: 'from' } })
 })
 
 await t.test('idle units of the other share are offered, and nothing is to be bought for them', async (t) => {

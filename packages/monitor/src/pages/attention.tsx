@@ -64,8 +64,7 @@ function CauseCard({ card }: { card: Card }) {
     .map((service) => overview.services[service])
   const [page, query] = pageOf(finding)
   const hasCommand = adviceOf(finding, styleOf(format)).some(({ runsOn }) => runsOn)
-  const hasButton =
-    mayOpen(me, page) && location.pathname !== to(page) && (topic !== 'cluster' || !hasCommand)
+  const hasButton = mayOpen(me, page) && location.pathname !== to(page) && (page !== 'cluster' || !hasCommand)
   const isMemberAway = now?.members.some(({ isAlive }) => !isAlive)
   return (
     <li class={level}>
@@ -147,9 +146,11 @@ const ofKeyUsers: ReadonlySet<Attention['code']> = new Set([
 /** Where somebody can see more, or act. */
 function pageOf({
   code,
+  isPast,
   topic,
   values,
 }: Attention): [page: keyof Texts['pages'], query?: Record<string, string | number>] {
+  if (isPast) return ['audit', { show: 'faults', from: '24h' }]
   if (topic === 'cluster') return ['cluster']
   if (topic === 'license' || code === 'noUnits') return ['authorization']
   if (code === 'sequenceEnds' || code === 'moreSequences') return ['numbers', { sort: '-share' }]

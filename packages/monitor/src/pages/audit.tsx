@@ -28,7 +28,7 @@ export function AuditPage({ query }: PageProps) {
       title: words.at,
       sorted: true,
       look: 'corner nowrap',
-      cell: ({ atMs }) => <span title={format.exact(atMs)}>{format.moment(atMs, nowMs(), true)}</span>,
+      cell: ({ atMs }) => <time title={format.exact(atMs)}>{format.moment(atMs, nowMs(), true)}</time>,
     },
     {
       name: 'until',
@@ -36,13 +36,13 @@ export function AuditPage({ query }: PageProps) {
       look: 'line nowrap',
       cell: ({ atMs, untilMs = atMs, isLasting }) =>
         isLasting ? (
-          <strong>{words.lasts}</strong>
+          <strong class="nowrap">{words.lasts}</strong>
         ) : (
           untilMs - atMs >= 1_000 && (
-            <span title={format.exact(untilMs)}>
-              {format.moment(untilMs, nowMs(), true)}{' '}
-              <span class="quiet">({format.duration(untilMs - atMs)})</span>
-            </span>
+            <time title={format.exact(untilMs)}>
+              {format.moment(untilMs, nowMs(), true)}
+              <span class="sub">{format.duration(untilMs - atMs)}</span>
+            </time>
           )
         ),
     },

@@ -7,13 +7,15 @@ import {
   type TopicFinding,
   urgency,
 } from '@tranca/health'
-import { identityOf } from '@tranca/health/internal'
+import { identityOf, occasionOf } from '@tranca/health/internal'
 import { wordings } from './wordings.ts'
 
 /** A finding that needs somebody's attention. The page has the words. Its values are also fields of the entry. */
 export interface Attention extends Omit<TopicFinding, 'severity'> {
   readonly level: Exclude<Severity, 'ok'>
   readonly kind: string
+  /** It is over, and the timeline has the details. */
+  readonly isPast?: true
   /** The member that it is about. */
   readonly member?: string
   /** `values.reason` in Portuguese, if a member said it in English. */
@@ -61,6 +63,7 @@ export function attentionTo(facts: Facts, translate: Translate | undefined): Att
         ...finding,
         level,
         kind,
+        ...(occasionOf({ ...finding, severity: level }) !== undefined && { isPast: true }),
         ...(member && { member }),
         ...(reasonPtBr && { reasonPtBr }),
       },

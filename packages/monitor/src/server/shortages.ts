@@ -72,7 +72,7 @@ interface Contract {
 }
 
 /**
- * Who was refused and still cannot work.
+ * Who was refused and would be refused again, as `tranca doctor` counts them.
  *
  * @param denials the recent ones, the latest first
  */
@@ -85,14 +85,8 @@ export async function shortagesOf(
   const attempts = lastAttempts(denials)
   const explained = await explainAll(ask, attempts)
   const unchecked = attempts.length - explained.length
-  const cases = explained.filter((one) => isOutside(one, natures))
-  const groups = [...groupBy(cases, (one) => `${wantedKey(one.denial)} ${causeOf(one)}`)].filter(
-    // One free unit is no relief for three people.
-    ([, group]) =>
-      group.some(({ now }) => now.would !== 'grant') ||
-      unitsOf(group) > supplyOf(group[0]!.now, natures).free,
-  )
-  const outside = groups.flatMap(([, group]) => group).toSorted((a, b) => b.denial.id - a.denial.id)
+  const outside = explained.filter(({ now }) => now.would !== 'grant')
+  const groups = [...groupBy(outside, (one) => `${wantedKey(one.denial)} ${causeOf(one)}`)]
   const parts = groups
     .toSorted(([, a], [, b]) => b.length - a.length)
     .map(([id, group]): Part => {
@@ -204,14 +198,7 @@ async function explainAll(ask: Ask, denials: readonly Denial[]): Promise<readonl
   return Promise.all(cases)
 }
 
-/** The person is refused now, or still needs one of the units that were short. */
-function isOutside({ denial, now }: Case, natures: Natures): boolean {
-  if (now.would !== 'grant') return true
-  const hasUnit = now.status === 'waived' || now.tried.some(({ outcome }) => outcome === 'shared')
-  return !hasUnit && isShortage(denial.cause) && hasUnits(natures.get(now.product))
-}
-
-const causeOf = ({ now }: Case): string => (now.would === 'grant' ? 'exhausted' : now.cause)
+const causeOf = ({ now }: Case): string => now.cause
 
 const unitsOf = (cases: readonly Case[]): number => cases.reduce((sum, { denial }) => sum + denial.units, 0)
 
@@ -247,7 +234,7 @@ function missingFor(latest: Case, outside: readonly Case[], natures: Natures): S
   const isReserved = causeOf(latest) === 'reservedForOthers'
   // The units of one request come from one product, so the rests of the other products do not help.
   const own = Math.max(0, wanted.total + wanted.overdraft - wanted.used)
-  const free = isReserved ? 0 : latest.now.would === 'grant' ? supplyOf(latest.now, natures).free : own
+  const free = isReserved ? 0 : own
   return { product: wanted.product, name: wanted.name, units: Math.max(1, needed - free) }
 }
 

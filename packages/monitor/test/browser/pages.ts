@@ -798,6 +798,10 @@ await t.test('administrators change rules, policy, people and the key', async (t
   await dialog.getByRole('button', { name: 'Fechar' }).click()
   await go(page, 'audit')
   await page.getByText('a chave de licença 2 foi instalada').waitFor()
+  const cut = await page
+    .locator('tbody th')
+    .evaluateAll((cells) => cells.filter((cell) => cell.scrollWidth > cell.clientWidth).length)
+  t.equal(cut, 0, 'the timeline hides no text')
 })
 
 await t.test('the leader is killed while somebody looks: the page says so, and goes on', async (t) => {
