@@ -5,6 +5,7 @@ import { type Assessment, assess, collectFacts, type Finding, type FindingCode }
 import { assessProbe, checks, QuickAssessor } from '@tranca/health/internal'
 import { catalogs } from '@tranca/health/texts'
 import type { Evaluator } from '@tranca/node/internal/evaluator'
+import { until } from '@tranca/tool/until'
 import t from 'tap'
 import { evaluatorFor } from '../src/evaluator/as-member.ts'
 import { Texts } from '../src/texts/index.ts'
@@ -22,6 +23,42 @@ const cluster = await startWatched(t, 1, (config) => {
 
 await t.test('before the first round, the metric is not green', async (t) => {
   t.strictSame(await cluster.metric(1), ['findingsUnknown warn 1'])
+})
+
+await t.test('probe warns of a counter, and only tells of a member that is down', async (t) => {
+  const values = { namespace: 'shop', counter: 'nf', count: 3 }
+  planted = [{ code: 'memberSilent', severity: 'bad', values: { name: 'n2' } }]
+  await cluster.round(1)
+  t.match(await cluster.command(['probe']), { code: 0, out: /^TRANCA OK.*\nWorst finding: n2 / })
+  checks.push(['numbers', () => [{ code: 'numbersLost', severity: 'bad', values }]])
+  await cluster.round(1)
+  checks.pop()
+  for (const who of ['root', 'shop'])
+    t.match(await cluster.command(['probe', '-n', 'shop'], who), { code: 1, out: 'lacks 3 confirmed' }, who)
+  t.match(await cluster.command(['probe', cluster.gateway.url]), { code: 1, out: 'lacks 3 confirmed' })
+  const seen = async (who: string, ...args: string[]) => {
+    const { code, out } = await cluster.command([...args, '-o', 'json'], who)
+    return [code, out.includes('numbersLost')]
+  }
+  await until('the line is written', async () => (await seen('shop', 'history', '--faults'))[1])
+  for (const args of [['probe', '-n', 'shop'], ['history'], ['status']])
+    t.strictSame(await seen('till', ...args), [0, false], `${args[0]} of a credential for other names`)
+})
+
+await t.test('history selects by time and by fault, and pads no line', async (t) => {
+  const history = (...args: string[]) => cluster.command(['history', ...args])
+  const { out } = await history('--faults', '--from', '24h')
+  t.match(out, /lacks 3 confirmed.*; namespace shop/)
+  t.notMatch(out, / {3}|was installed|no service:/)
+  t.match((await history('--from', '24h')).out, 'was installed')
+  t.strictSame(JSON.parse((await history('--to', '2020-01-01', '-o', 'json')).out).timeline, [])
+  t.equal((await history('--from', '1h', '--to', '2020-01-01')).code, 2)
+  t.equal((await history('--faults', '--format', 'json')).code, 2)
+})
+
+await t.test('the card of what is over is marked for its link to the timeline', async (t) => {
+  planted = [{ code: 'outageOver', severity: 'warn', values: { atMs: 1, count: 1, forMs: 60_000 } }]
+  t.match((await cluster.monitor()).cards, [{ finding: { isPast: true } }])
 })
 
 await t.test('each finding of the catalog is shown everywhere', async (t) => {
@@ -46,7 +83,8 @@ await t.test('each finding of the catalog is shown everywhere', async (t) => {
       one.worstFinding?.code,
       one.worstFinding?.severity,
       verdictText(one, languages[0]!).includes('needs a person'),
-      languages.every((texts) => /: [^{}]+\.$/.test(worstLines(one, texts)[0]!)),
+      one.worstFinding?.values !== undefined &&
+        languages.every((texts) => /: [^{}]+\.$/.test(worstLines(one, texts)[0]!)),
     ])
     t.strictSame(
       [metric, monitor.cards.map(({ finding }) => finding.code), shown],
@@ -64,7 +102,10 @@ await t.test('a round that fails or hangs says so, and ends no finding', async (
   await cluster.round(1)
   t.strictSame(await cluster.metric(1), failed)
   t.strictSame(await cluster.metric(1, 'shop'), ['findingsUnknown warn 1'])
-  t.match(await cluster.command(['probe']), { code: 1, out: 'findingsUnknown' })
+  t.match(await cluster.command(['probe']), {
+    code: 0,
+    out: `Worst finding: ${catalogs.en.findingsUnknown.split('.')[0]}`,
+  })
   broken = undefined
   await cluster.round(1)
   t.strictSame(await cluster.metric(1), ['lagging warn 2'])
@@ -75,10 +116,10 @@ await t.test('a round that fails or hangs says so, and ends no finding', async (
 })
 
 await t.test('what status has no time to read comes from the last round', async (t) => {
-  planted = [{ code: 'gapsOverdue', severity: 'bad', values: {} }]
+  planted = [{ code: 'gapsOverdue', severity: 'bad', values: { overdue: 7 } }]
   await cluster.round(1)
   planted = [{ code: 'numbersUnknown', severity: 'warn', values: {} }]
-  t.match((await cluster.command(['status'])).out, 'needs a person now.\nWorst finding: gapsOverdue.')
+  t.match((await cluster.command(['status'])).out, 'needs a person now.\nWorst finding: 7 gaps are overdue.')
 })
 
 await t.test('a note changes no verdict', async (t) => {

@@ -2341,7 +2341,13 @@ OPERATIONS = {
                             "lateLeases",
                         ),
                     ),
-                    ("findings", Keyed(("worst", Keyed("code", "severity", "needsPerson")))),
+                    (
+                        "findings",
+                        Keyed(
+                            ("worst", Keyed("code", "severity", "needsPerson", "detail")),
+                            ("counter", Keyed("code", "severity", "needsPerson", "detail")),
+                        ),
+                    ),
                 ),
             ),
         ),

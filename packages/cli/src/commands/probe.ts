@@ -70,8 +70,8 @@ async function probe(context: Context, { feature, user }: Options, url: string |
     )
   const { address, failure, license, member, passed, tookMs } = result
   const assessment = assessProbe(result)
-  const { verdict, worstFinding } = assessment
-  const isUrgent = isStopped(verdict) || worstFinding?.needsPerson
+  const { verdict } = assessment
+  const isUrgent = isStopped(verdict) || result.health?.findings?.counter !== undefined
   const isKeyAtRisk = license === 'contingency' || license === 'emergency'
   const warnings = failure
     ? []

@@ -2,6 +2,7 @@ import { byCause, urgencyOf } from '../causes.ts'
 import { diagnose } from '../diagnose.ts'
 import type { Facts } from '../facts.ts'
 import type { Finding } from '../finding.ts'
+import { parseDetail } from '../finding-detail.ts'
 import type { ProbeResult } from '../probe/steps.ts'
 import { urgency } from '../rules/worst.ts'
 import type { Assessment, WorstFinding } from './types.ts'
@@ -21,7 +22,16 @@ export function assess(
 
 /** An ERP's machine may reach only the leader, so the finding is that of the leader's last evaluation. */
 export function assessProbe(result: ProbeResult): Assessment {
-  return { verdict: verdictOfProbe(result), worstFinding: result.health?.findings?.worst }
+  const { counter, worst } = result.health?.findings ?? {}
+  return { verdict: verdictOfProbe(result), worstFinding: reportedFinding(counter ?? worst) }
+}
+
+export function reportedFinding(
+  report: (WorstFinding & { readonly detail?: string | undefined }) | undefined,
+): WorstFinding | undefined {
+  if (report === undefined) return undefined
+  const { detail, ...finding } = report
+  return { ...finding, ...parseDetail(finding.code, detail) }
 }
 
 export function needsPerson(finding: Finding): boolean {

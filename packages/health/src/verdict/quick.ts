@@ -4,7 +4,7 @@ import { diagnose } from '../diagnose.ts'
 import { type Facts, factsOf } from '../facts.ts'
 import type { FindingCode } from '../finding.ts'
 import { type Details, joinFacts } from '../sources.ts'
-import { assess } from './assess.ts'
+import { assess, reportedFinding } from './assess.ts'
 import type { Assessment, Verdict, WorstFinding } from './types.ts'
 
 const REQUEST_MS = 2_000
@@ -66,7 +66,9 @@ function assessPartly(facts: Facts): Assessment {
   )
     return own
   const evaluated = facts.patients.find(({ status }) => status.node === facts.best.node)?.health?.findings
-  const candidates = evaluated ? [own.worstFinding, evaluated.worst] : [UNKNOWN, own.worstFinding]
+  const candidates = evaluated
+    ? [own.worstFinding, reportedFinding(evaluated.worst)]
+    : [UNKNOWN, own.worstFinding]
   const rank = ({ needsPerson, severity }: WorstFinding): number =>
     Number(needsPerson) + Number(severity === 'bad')
   return {

@@ -23,7 +23,7 @@ export interface ServiceVerdict {
 
 export type Verdict = Readonly<Record<Service, ServiceVerdict>>
 
-/** Without `values`, it comes from the leader's last evaluation, and a newer leader may send a code that this release does not know. */
+/** It has no `values` if the caller may not see them, or if a newer leader has sent a code that this release does not know. */
 export interface WorstFinding extends Partial<Pick<Finding, 'values' | 'problem' | 'platform'>> {
   readonly code: string
   readonly severity: string

@@ -6,6 +6,7 @@ import {
   type RoundFinding,
   TOPICS,
 } from '../environment/evaluator.ts'
+import { formatDetail, isDetailForTenant } from '../history/finding-detail.ts'
 import type { NodeContext } from '../parts/context.ts'
 import type { Part, Parts } from '../parts/part.ts'
 import type { Leadership } from '../replica/replica.ts'
@@ -81,15 +82,20 @@ export class FindingRounds implements Part {
 
   health(restriction?: Restriction): object {
     if (this.#findings === undefined || restriction?.namespaces.length === 0) return {}
-    const worst = this.#findings.find((finding) => {
+    const visible = this.#findings.filter((finding) => {
       const owner = ownerOf(finding)
       const isVisible =
         !restriction || owner === undefined || (restriction.mayUse(owner) && !restriction.hasNames)
       return isVisible && (finding.severity === 'bad' || finding.severity === 'warn' || finding.needsPerson)
     })
-    if (worst === undefined) return { findings: {} }
-    const { code, needsPerson = false, severity } = worst
-    return { findings: { worst: { code, severity: severity === 'bad' ? 'bad' : 'warn', needsPerson } } }
+    const [worst] = visible
+    const counter = visible.find(({ severity, values }) => severity === 'bad' && values.counter !== undefined)
+    return {
+      findings: {
+        ...(worst && { worst: reportOf(worst, restriction) }),
+        ...(counter && { counter: reportOf(counter, restriction) }),
+      },
+    }
   }
 
   #reset(pauseMs: number): void {
@@ -149,6 +155,17 @@ export class FindingRounds implements Part {
       .slice(0, ROUND_FINDINGS_MAX)
     if (this.#context.replica()?.isServing)
       for (const part of this.#parts().with('evaluated')) part.evaluated(round)
+  }
+}
+
+function reportOf(finding: RoundFinding, restriction: Restriction | undefined): object {
+  const { code, needsPerson = false, severity } = finding
+  const hasDetail = !restriction || ownerOf(finding) === undefined || isDetailForTenant(finding)
+  return {
+    code,
+    severity: severity === 'bad' ? 'bad' : 'warn',
+    needsPerson,
+    ...(hasDetail && { detail: formatDetail(finding) }),
   }
 }
 

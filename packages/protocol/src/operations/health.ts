@@ -3,7 +3,15 @@ import { list, map } from '../schema/containers.ts'
 import { boolean, float, word } from '../schema/scalars.ts'
 import { byDefault, optional, told } from '../schema/schema.ts'
 import { sentenceFields } from '../schema/sentence.ts'
+import { findingDetail } from './history-shapes.ts'
 import { serviceReport } from './service-shapes.ts'
+
+const finding = map({
+  code: word,
+  severity: word,
+  needsPerson: boolean,
+  detail: optional(findingDetail, 'As in `history.list`. Absent: it may name other tenants.'),
+})
 
 const problem = map({
   severity: told(word, '`bad`: it is among the reasons. `warn`: it is among the warnings.'),
@@ -27,9 +35,10 @@ const report = map({
   findings: optional(
     map({
       worst: optional(
-        map({ code: word, severity: word, needsPerson: boolean }),
+        finding,
         'The worst finding of `tranca doctor` that the caller may see. Absent: none needs work.',
       ),
+      counter: optional(finding, 'The worst bad finding about one counter, such as lost numbers.'),
     }),
     'From the last evaluation. Absent at a follower, just after an election, and up to release 0.4.0.',
   ),
