@@ -63,7 +63,7 @@ export function AuditPage({ query }: PageProps) {
       title: words.by,
       sorted: true,
       filter: 'text',
-      look: 'line',
+      look: 'wrap line',
       cell: ({ by, incident }) => incident === undefined && <Who by={by} />,
     },
   ]
