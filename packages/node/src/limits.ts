@@ -223,6 +223,11 @@ export const limits = {
   noticeMsMax: 1_000,
   /** A connection that stands by hears this late that another member leads, or none. */
   standbyNewsMs: 200,
+  /** The failover of many takes longer: so long for each, and at most. */
+  standbyNewsEachMs: 1,
+  standbyNewsMsMax: 1_000,
+  /** So many of them hear in one turn. */
+  standbyNewsPerTurn: 32,
   /** Client connections of one node, where the system gives that many descriptors. */
   connectionsMax: 20_000,
   /** A client's socket that holds more unsent bytes gets no others until it drains: they gather in one piece. */

@@ -97,6 +97,26 @@ t.test('a connection that stands by hears at once only that this node leads', as
   await one.close()
 })
 
+t.test('a crowd that stands by hears in parts, and later if another member leads', async (t) => {
+  const { clock, transport, hub: one } = await hub()
+  const crowd = Array.from({ length: 400 }, () => transport.connect())
+  for (const stream of crowd) stream.onData!(request('hello', { hi }))
+  const told = () => crowd.filter((stream) => stream.read().length > 0).length
+  const toldAfter = (ms: number) => {
+    clock.advance(ms)
+    for (let turn = 0; turn < 20; turn++) clock.endTurn()
+    return told()
+  }
+  toldAfter(0)
+  one.leaderChanged(false)
+  t.equal(toldAfter(399), 0)
+  t.equal(toldAfter(1), 400)
+  one.leaderChanged(true)
+  t.equal(told(), limits.standbyNewsPerTurn)
+  t.equal(toldAfter(0), 400 - limits.standbyNewsPerTurn)
+  await one.close()
+})
+
 t.test('O23: a watch ends with its connection when a snapshot has skipped events', async (t) => {
   const { clock, transport, hub: one, watches } = await hub()
   const [watcher, other] = [transport.connect(), transport.connect()]

@@ -32,17 +32,27 @@ export class LeaderNews {
    * @param isOwn this node has begun to serve, or has ceased to lead
    */
   leaderChanged(isOwn: boolean): void {
-    const mayWait = (one: Connection) =>
-      !isOwn && one.standsBy && !this.#hub.services.isVirtual(one.stream.local)
+    const mayWait = (one: Connection) => one.standsBy && !this.#hub.services.isVirtual(one.stream.local)
     for (const connection of this.#hub.connections) {
       if (mayWait(connection)) this.#untold.add(connection)
       else if (connection.principal) this.#tellLeader(connection)
     }
     if (this.#untold.size === 0) return
-    this.#cancelNews ??= this.#hub.clock.after(limits.standbyNewsMs, () => {
+    if (isOwn) return this.#tellStandbys()
+    const crowdMs = Math.min(this.#untold.size * limits.standbyNewsEachMs, limits.standbyNewsMsMax)
+    this.#cancelNews ??= this.#hub.clock.after(Math.max(limits.standbyNewsMs, crowdMs), () => {
       this.#cancelNews = undefined
-      for (const connection of this.#untold) this.#tellLeader(connection)
+      this.#tellStandbys()
     })
+  }
+
+  /** Some in each turn, so that the first clients are served while the last ones are told. */
+  #tellStandbys(): void {
+    let left = limits.standbyNewsPerTurn
+    for (const connection of this.#untold) {
+      if (left-- === 0) return this.#hub.clock.endOfTurn(() => this.#tellStandbys())
+      this.#tellLeader(connection)
+    }
   }
 
   #tellLeader(connection: Connection): void {
