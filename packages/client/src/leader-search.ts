@@ -34,6 +34,8 @@ export interface SearchOwner {
   isBound(): boolean
   /** The owner will send a request within a moment, but lets other clients go first. Its mark waits for that request. */
   isIdle?(): boolean
+  /** Until then a standby connection is enough to find the next leader: no ping and no dial. `start` asks again. */
+  passiveUntilMs?(): number | undefined
 }
 
 export interface SearchOptions extends DialOptions {
@@ -76,6 +78,7 @@ export class LeaderSearch implements LinkOwner {
   #scoutsUntilMs = Number.POSITIVE_INFINITY
   /** When the search for a leader began. */
   #soughtMs: number
+  #wasPassive = false
   /** When followers are asked to relay, unless a leader is reached before. */
   #relayAtMs: number
   readonly #standbys: Standbys
@@ -100,6 +103,7 @@ export class LeaderSearch implements LinkOwner {
     this.#dialer = new Dialer(this, options)
     this.#standbys = new Standbys({
       spots: this.#spots,
+      clock: options.clock,
       limits: options.limits,
       random: options.random,
       dial: (spot) => this.#dial(spot),
@@ -420,7 +424,7 @@ export class LeaderSearch implements LinkOwner {
     if (this.#leader !== undefined) dueMs = this.#watchLeader(this.#leader, now)
     if (this.#leader === undefined || this.#status === 'suspecting') {
       if (this.#adoptScout()) return this.#pump()
-      dueMs = Math.min(dueMs, this.#pingStandbys(now), this.#seek(now))
+      dueMs = Math.min(dueMs, this.#listenOrSeek(now))
     } else {
       const directMs = this.#tryDirectly(this.#leader, now)
       const othersMs = this.#options.standby
@@ -429,6 +433,17 @@ export class LeaderSearch implements LinkOwner {
       dueMs = Math.min(dueMs, directMs, othersMs)
     }
     this.#timer.set(dueMs)
+  }
+
+  #listenOrSeek(nowMs: number): number {
+    const untilMs = this.#owner.passiveUntilMs?.() ?? nowMs
+    if (nowMs < untilMs && this.#isStoodBy()) {
+      this.#wasPassive = true
+      return untilMs
+    }
+    // Nothing was tried meanwhile, so that time is no reason for a relay.
+    if (this.#wasPassive) this.#beginSearch()
+    return Math.min(this.#pingStandbys(nowMs), this.#seek(nowMs))
   }
 
   /** Another one that reported that it leads while the leader of before still answered. False: there is none. */
@@ -453,6 +468,7 @@ export class LeaderSearch implements LinkOwner {
   }
 
   #beginSearch(afterMs = 0): void {
+    this.#wasPassive = false
     this.#soughtMs = this.#clock.now() + afterMs
     this.#relayAtMs = this.#soughtMs + this.#limits.relayAfterMs
     if (this.#options.standby) this.#pingAtMs = this.#soughtMs + this.#limits.electionMs

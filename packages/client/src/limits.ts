@@ -39,7 +39,7 @@ export interface Limits {
   readonly handOverMs: number
   /** With standby connections, the members get this time to name the next leader before anything is sent to them. */
   readonly electionMs: number
-  /** A session without a request takes up to this time before it resumes over a standby connection. */
+  /** A session without a request resumes over a standby connection up to this time after its turn. */
   readonly idleResumeMs: number
   /** If a named leader cannot be reached for this time, a follower is asked to relay. */
   readonly relayAfterMs: number

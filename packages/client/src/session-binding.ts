@@ -60,7 +60,11 @@ export class SessionBinding {
       this.#openedSettle = { resolve: () => resolve(), reject }
     })
     this.opened.catch(() => undefined)
-    this.#idleResume = new IdleResume(settings, (link) => this.#bind(link))
+    this.#idleResume = new IdleResume(
+      settings,
+      (link) => this.#bind(link),
+      () => this.search.start(),
+    )
     this.search = new LeaderSearch(
       {
         onLeader: (link) =>
@@ -78,6 +82,7 @@ export class SessionBinding {
         isWaiting: () => this.#binding !== undefined || this.requests.size > 0 || this.farewell !== undefined,
         isBound: () => false,
         isIdle: () => this.status === 'uncertain' && this.requests.size === 0,
+        passiveUntilMs: () => this.#idleResume.turnAtMs,
       },
       { ...settings, keepAliveMs: Number.POSITIVE_INFINITY },
     )
@@ -131,6 +136,7 @@ export class SessionBinding {
     this.#binding = undefined
     if (this.status !== 'live') return
     this.status = 'uncertain'
+    if (this.requests.size === 0) this.#idleResume.takeTurn(this.deadline?.remainingMs ?? 0)
     this.#listener.tell('uncertain', error)
   }
 

@@ -1,13 +1,22 @@
+import type { Clock } from './clock.ts'
 import type { Limits } from './limits.ts'
 import type { Link } from './link.ts'
+import { Pacer } from './pacer.ts'
 import type { Random } from './random.ts'
 import { pauseBefore, type Spot } from './spot.ts'
+
+/** A TLS handshake takes the process some milliseconds, in which its requests wait. */
+const dialIntervalMs = 12
+const dials = new Pacer(dialIntervalMs)
 
 /** The connections to the other members that stay open while a leader serves: one of them may lead next. */
 export class Standbys {
   /** The members' addresses, as the leader said last. */
   members: ReadonlySet<string> = new Set()
   readonly #spots: ReadonlyMap<string, Spot>
+  /** Their `standbyMs` is a turn among the dials of this process. */
+  readonly #paced = new WeakSet<Spot>()
+  readonly #clock: Clock
   readonly #limits: Limits
   readonly #random: Random
   readonly #dial: (spot: Spot) => void
@@ -15,12 +24,14 @@ export class Standbys {
 
   constructor(options: {
     readonly spots: ReadonlyMap<string, Spot>
+    readonly clock: Clock
     readonly limits: Limits
     readonly random: Random
     readonly dial: (spot: Spot) => void
     readonly drop: (spot: Spot) => void
   }) {
     this.#spots = options.spots
+    this.#clock = options.clock
     this.#limits = options.limits
     this.#random = options.random
     this.#dial = options.dial
@@ -38,6 +49,7 @@ export class Standbys {
   /** Nobody waits for it, so it may take time: the clients of a member that comes back do not all dial at once. */
   postpone(spot: Spot, nowMs: number): void {
     const { standbyMinMs, standbyMaxMs } = this.#limits
+    this.#paced.delete(spot)
     spot.standbyMs = nowMs + pauseBefore(spot.standbyFailures++ / 2, standbyMinMs, standbyMaxMs, this.#random)
   }
 
@@ -75,6 +87,10 @@ export class Standbys {
       const isWanted = spot.address !== leader.address && !nodes.has(spot.node) && this.#isOfMember(spot)
       if (spot.link !== undefined || count >= standbysMax || !isWanted) continue
       if (spot.standbyMs === undefined) this.postpone(spot, nowMs)
+      if (nowMs >= spot.standbyMs! && !this.#paced.has(spot)) {
+        this.#paced.add(spot)
+        spot.standbyMs = nowMs + dials.reserve(this.#clock, this.#limits.standbyMaxMs)
+      }
       if (nowMs >= spot.standbyMs!) {
         this.#dial(spot)
         count++

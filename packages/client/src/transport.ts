@@ -1,6 +1,7 @@
 import net, { type OnReadOpts, type Socket } from 'node:net'
 import { type Address, isLoopback as isLoopbackAddress, parseAddress as parse } from '@tranca/protocol'
 import { dialHost } from './dial-host.ts'
+import { EndedSockets } from './ended-sockets.ts'
 import type { Wire, WireHandlers } from './wire.ts'
 
 export type { Wire, WireHandlers }
@@ -34,6 +35,10 @@ const lingerMs = 1_000
 /** Shared by all connections: its content is used up before the next read of any of them. */
 const readBuffer = Buffer.allocUnsafeSlow(64 * 1024)
 
+/** Taken now, so that sockets are still freed after the tests of a program have used fake timers. */
+const { setTimeout: setRealTimeout } = globalThis
+const endedSockets = new EndedSockets({ setTimer: (callback, ms) => setRealTimeout(callback, ms).unref() })
+
 /** Plain TCP without Nagle's delay. */
 export const tcpTransport: Transport = {
   isPlain: true,
@@ -60,6 +65,7 @@ export function wireOf(
 ): Wire {
   let failure: Error | undefined
   let live = true
+  let isOpen = false
   const socket = connect({
     buffer: readBuffer,
     callback(size) {
@@ -73,6 +79,7 @@ export function wireOf(
     })
   }
   socket.on(openEvent, () => {
+    isOpen = true
     if (live) handlers.onOpen()
   })
   socket.on('drain', () => {
@@ -81,13 +88,20 @@ export function wireOf(
   socket.on('error', (error) => {
     failure = error
   })
-  // Node would first end its own side, which costs a write to a dead peer and an error.
-  socket.on('end', () => socket.destroy())
-  socket.on('close', () => {
+  const onClose = (): void => {
     if (!live) return
     live = false
     handlers.onClose(failure)
+  }
+  // Node would first end its own side, which costs a write to a dead peer and an error.
+  socket.allowHalfOpen = true
+  socket.on('end', () => {
+    // A failed handshake still has to report its error, and unsent bytes must not leave later.
+    if (!isOpen || socket.writableLength > 0) return void socket.destroy()
+    endedSockets.add(socket.unref())
+    onClose()
   })
+  socket.on('close', onClose)
   return {
     write(bytes) {
       if (live) socket.write(bytes)

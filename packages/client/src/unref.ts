@@ -2,8 +2,15 @@ import type { Clock, Timer } from './clock.ts'
 import { delayMaxMs } from './limits.ts'
 import type { Transport } from './transport.ts'
 
-/** Its timers do not keep the process running. */
+const unrefClocks = new WeakMap<Clock, Clock>()
+
+/** Its timers do not keep the process running. Sessions that share a clock also share this one, which a `Pacer` needs. */
 export function unrefClock(clock: Clock): Clock {
+  if (!unrefClocks.has(clock)) unrefClocks.set(clock, withUnrefTimers(clock))
+  return unrefClocks.get(clock)!
+}
+
+function withUnrefTimers(clock: Clock): Clock {
   return {
     now: () => clock.now(),
     ...(clock.wallNow && { wallNow: clock.wallNow.bind(clock) }),

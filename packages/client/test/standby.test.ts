@@ -351,3 +351,47 @@ await t.test('an idle session shows its mark only when it resumes, and before th
   t.strictSame(sent().slice(0, 2), ['mark.show', 'session.resume'])
   await kit.world.until(session.close())
 })
+
+async function openCrowd(t: Test, kit: Kit, size: number): Promise<Session[]> {
+  const { transport } = slowHandshakes(kit, handshakeMs)
+  const options = { ...kit.reach, transport, namespace: 'test', standby: true }
+  const sessions = await kit.world.until(Promise.all(Array.from({ length: size }, () => connect(options))))
+  t.teardown(() => kit.world.until(Promise.all(sessions.map((session) => session.close()))))
+  await kit.world.pass(12_000)
+  t.strictSame(connections(kit), [size, size, size])
+  return sessions
+}
+
+await t.test('the idle sessions of one process take turns to resume, and to stand by again', async (t) => {
+  const kit = fakeCluster()
+  const sessions = await openCrowd(t, kit, 300)
+  const resumed = () => sessions.filter(({ generation }) => generation === 2).length
+  const dead = kit.cluster.kill(5)
+  await kit.world.pass(defaultLimits.idleResumeMs + 20)
+  t.ok(resumed() >= 16 && resumed() < 110, `${resumed()} have resumed`)
+  const tookMs = await answerMs(kit, sessions.findLast(({ generation }) => generation === 1)!)
+  t.ok(tookMs < handshakeMs / 4, `answered after ${tookMs} ms`)
+  dead.isUp = true
+  await kit.world.pass(3 * defaultLimits.idleResumeMs)
+  t.equal(resumed(), 300)
+  t.ok(dead.connections.size < 110, `${dead.connections.size} stand by`)
+  await kit.world.pass(3_000)
+  t.strictSame(connections(kit), [300, 300, 300])
+})
+
+await t.test(
+  'only the connections of a crowd broke: each dials once, in its turn or for a request',
+  async (t) => {
+    const kit = fakeCluster()
+    const sessions = await openCrowd(t, kit, 300)
+    const before = kit.network.dialed.length
+    kit.cluster.leader!.cutAll()
+    await kit.world.pass(200)
+    t.ok(kit.network.dialed.length - before < 90)
+    const tookMs = await answerMs(kit, sessions.at(-1)!)
+    t.ok(tookMs < 2 * handshakeMs, `answered after ${tookMs} ms`)
+    await kit.world.pass(1_000)
+    t.ok(sessions.every(({ generation }) => generation === 2))
+    t.equal(kit.network.dialed.length - before, 300)
+  },
+)
