@@ -11,6 +11,9 @@ type Line = Page['lines'][number]
 /** More equal starts or elections than this, each soon after the last, are one entry. */
 const REPEATED = { count: 5, withinMs: 600_000 }
 
+/** A client gives up its session in an outage of this length. The cluster learns of it only afterwards, when the session expires. */
+const LOSS = { outageMs: 5_000, noticedMs: 120_000 }
+
 /** One line of the history, or one incident from its beginning (`atMs`) to its end (`untilMs`). */
 export interface TimelineEntry extends Line {
   /** Absent: it is no fault. */
@@ -39,10 +42,12 @@ export function timelineOf({ lines, open = [] }: Page, range: TimelineRange = {}
   const { fromMs = Number.NEGATIVE_INFINITY, toMs = Number.POSITIVE_INFINITY, onlyFaults } = range
   const isWithin = (ms: number): boolean => fromMs <= ms && ms < toMs
   const firstStarts = firstStartsOf(lines)
+  const outages = [...open, ...lines].filter(({ kind }) => kind === 'service.interrupted')
   const entries = [...open, ...lines]
     // The last line of an incident also has its beginning.
     .filter(({ incident, kind }) => incident === undefined || !kind.endsWith('.began'))
     .map((line): TimelineEntry => (firstStarts.has(line) ? line : entryOf(withDrainTimes(line, lines))))
+    .map((entry) => withOutage(entry, outages))
     .filter(({ atMs, kind, severity, isLasting, untilMs = isLasting ? Number.POSITIVE_INFINITY : atMs }) => {
       if (onlyFaults && severity === undefined) return false
       // A warning that only stood all the time is nothing that happened.
@@ -76,6 +81,16 @@ function withDrainTimes(line: Line, lines: readonly Line[]): Line {
     ...(first && { sinceMs: first.atMs }),
     ...(last?.kind === 'member.undrained' && { untilMs: last.atMs }),
   }
+}
+
+/** Sessions that are found lost just after an outage may have been lost from its beginning. */
+function withOutage(entry: TimelineEntry, outages: readonly Line[]): TimelineEntry {
+  if (entry.kind !== 'sessions.lost') return entry
+  const outage = outages.find(
+    ({ sinceMs = 0, untilMs = 0 }) =>
+      untilMs - sinceMs >= LOSS.outageMs && untilMs <= entry.atMs && entry.atMs - untilMs < LOSS.noticedMs,
+  )
+  return outage ? { ...entry, kind: 'sessions.interrupted', atMs: outage.sinceMs! } : entry
 }
 
 function entryOf(line: Line): TimelineEntry {

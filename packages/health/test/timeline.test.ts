@@ -21,3 +21,26 @@ t.test('a drain has the times of its commands, however late the checks come', as
     [10, 30],
   ])
 })
+
+t.test('lost sessions are dated by an outage only if it was long, and has just ended', async (t) => {
+  const line = (kind: string, sinceMs: number, untilMs = sinceMs) => ({
+    id: untilMs,
+    atMs: untilMs,
+    incident: kind,
+    kind,
+    sinceMs,
+    untilMs,
+    name: '',
+    by: '',
+    value: '',
+    reason: '',
+  })
+  const lossAt = (outageFromMs: number, lostMs: number) =>
+    timelineOf({
+      lines: [line('sessions.lost', lostMs), line('service.interrupted', outageFromMs, 100_000)],
+    }).find(({ kind }) => kind.startsWith('sessions.'))!.atMs
+  t.equal(lossAt(10_000, 130_000), 10_000)
+  t.equal(lossAt(10_000, 400_000), 400_000)
+  t.equal(lossAt(97_000, 130_000), 130_000)
+  t.equal(lossAt(10_000, 5_000), 5_000)
+})

@@ -54,7 +54,6 @@ const contents = {
   'finding.ended': finding,
   'sessions.lost': { name: 'the first of their clients', ...users },
   'sessions.silent': { name: 'the first clients that fell silent on an open connection', ...users },
-  'sessions.interrupted': { name: 'the first clients that lost them in an outage', ...users },
   'users.unserved': { name: 'the product that had no unit for them', ...users },
   'member.added': { ...member, value: 'its address for the other members' },
   'member.moved': { ...member, value: 'its address for the other members' },

@@ -242,14 +242,6 @@ export class History {
     return { lines }
   }
 
-  /** The lines of a kind that were written since then, among the last hundred. */
-  *recent(kind: string, fromMs: number): Generator<HistoryLine> {
-    for (const { view } of this.#before(this.#last + 1, false)) {
-      if (view.atMs < fromMs || view.id <= this.#last - 100) return
-      if (view.kind === kind) yield view
-    }
-  }
-
   /** The lines after this one that are still kept, the oldest first. */
   after(known: number, limit: number): HistoryLine[] {
     const lines: HistoryLine[] = []

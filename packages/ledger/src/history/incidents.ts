@@ -36,17 +36,7 @@ export const incidentShape = rowOf({
   awaited: optional(list(whole)),
 })
 
-export const HIT_KINDS = [
-  'sessions.lost',
-  'sessions.silent',
-  'sessions.interrupted',
-  'users.unserved',
-] as const
-
-export interface Period {
-  readonly sinceMs: number
-  readonly untilMs: number
-}
+export const HIT_KINDS = ['sessions.lost', 'sessions.silent', 'users.unserved'] as const
 
 export type IncidentRow = TypeOf<typeof incidentShape>
 export type IncidentsView = Pick<Incidents, 'get' | 'open'>
@@ -105,17 +95,6 @@ export class Incidents {
     }))
   }
 
-  /** The times without service that have ended since then. */
-  outages(fromMs: number): Period[] {
-    const kind = 'service.interrupted'
-    const open = [...this.#open.values()].filter(({ value }) => value.about.kind === kind)
-    return [...open.map(({ value }) => noteOf(value)), ...this.#history.recent(kind, fromMs)]
-      .flatMap(({ sinceMs, untilMs }) =>
-        sinceMs && untilMs && untilMs >= fromMs ? [{ sinceMs, untilMs }] : [],
-      )
-      .sort((a, b) => a.sinceMs - b.sinceMs || a.untilMs - b.untilMs)
-  }
-
   change(request: RequestOf<'incident.changed'>): void {
     const { step, incident, ageMs } = request
     const atMs = this.#ago(ageMs ?? 0)
@@ -136,13 +115,7 @@ export class Incidents {
   }
 
   /** Users of production have lost their licenses, or got none. The leader says when a shortage has ended. */
-  hit(
-    kind: (typeof HIT_KINDS)[number],
-    session: Session,
-    subject: string,
-    users: readonly string[],
-    { sinceMs, untilMs }: Period = { sinceMs: this.#ago(0), untilMs: this.#ago(0) },
-  ): void {
+  hit(kind: (typeof HIT_KINDS)[number], session: Session, subject: string, users: readonly string[]): void {
     if (this.#core.level < INCIDENT_LEVEL || session.installation !== 'production') return
     const { namespace } = session
     const own = `${kind} ${namespace}`
@@ -151,13 +124,13 @@ export class Incidents {
     const known = this.get(incident)
     this.#store({
       about: { incident, kind, name: '', value: '', reason: '', ...(isApart && { namespace }) },
-      sinceMs: Math.min(known?.sinceMs ?? sinceMs, sinceMs),
+      sinceMs: known?.sinceMs ?? this.#ago(0),
       count: 1,
       hit: {
         subjects: withNames(known?.hit?.subjects ?? NO_NAMES, subject === '' ? [] : [subject], true),
         users: withNames(known?.hit?.users ?? NO_NAMES, users, this.#keepsUserNames()),
       },
-      ...(kind !== 'users.unserved' && { end: { wallMs: untilMs, timeMs: this.#core.timeMs } }),
+      ...(kind !== 'users.unserved' && { end: { wallMs: this.#ago(0), timeMs: this.#core.timeMs } }),
       ...(kind === 'sessions.silent' &&
         isApart && { awaited: [...new Set(known?.awaited).add(hashOf(subject))].slice(0, AWAITED_MAX) }),
     })

@@ -35,7 +35,8 @@ export const historyEn = {
   'history.finding.ended.': 'the finding {name} ended',
   'history.sessions.lost': 'sessions of {name} were lost',
   'history.sessions.silent': 'sessions of {name} fell silent and expired (frozen, switched off or cut off)',
-  'history.sessions.interrupted': 'sessions of {name} were lost because there was no service',
+  'history.sessions.interrupted':
+    'sessions of {name} were lost during or just after the time without service',
   'unnamed.sessions': 'unnamed programs',
   'hitOne.sessions': '1 user lost a license',
   'hitMany.sessions': '{value} users lost their licenses',
@@ -222,7 +223,8 @@ export const historyPtBr: Readonly<Record<keyof typeof historyEn, string>> = {
   'history.sessions.lost': 'sessões de {name} foram perdidas',
   'history.sessions.silent':
     'sessões de {name} pararam de responder e expiraram (travamento, máquina desligada ou sem rede)',
-  'history.sessions.interrupted': 'sessões de {name} foram perdidas porque não havia serviço',
+  'history.sessions.interrupted':
+    'sessões de {name} foram perdidas durante o período sem serviço ou logo depois',
   'unnamed.sessions': 'programas sem nome',
   'hitOne.sessions': '1 usuário perdeu a licença',
   'hitMany.sessions': '{value} usuários perderam a licença',

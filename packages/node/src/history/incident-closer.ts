@@ -8,7 +8,6 @@ const HOUR_MS = 3_600_000
 const TOGETHER_MS: Readonly<Record<string, number>> = {
   'sessions.lost': 60_000,
   'sessions.silent': 60_000,
-  'sessions.interrupted': 60_000,
   'users.unserved': 600_000,
   'service.interrupted': LATE_REPORT_MS,
 }

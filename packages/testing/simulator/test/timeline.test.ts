@@ -71,7 +71,7 @@ async function scene(seed: number, size = 3) {
 type Scene = Awaited<ReturnType<typeof scene>>
 
 const USERS = '3 users lost their licenses: ana, bia, caio'
-const LOST = `sessions of erp-1 were lost because there was no service; ${USERS}`
+const LOST = `sessions of erp-1 were lost during or just after the time without service; ${USERS}`
 
 function takeMajority({ cluster, random }: Scene, take: (member: Member) => void): string[] {
   const survivor = random.pick(cluster.present)
@@ -133,11 +133,7 @@ await t.test('the time line says what was done, when, and to whom', async (t) =>
     }
     if (expected.includes(LOST)) {
       const [loss, outage] = found
-      t.strictSame(
-        [loss!.atMs, loss!.untilMs],
-        [outage!.atMs + TTL_MS, outage!.untilMs],
-        `seed ${seed}: lost in the outage`,
-      )
+      t.equal(loss!.atMs, outage!.atMs, `seed ${seed}: lost in the outage`)
     }
     if (expected.length === 0) t.strictSame((await one.history()).lines, [])
     t.equal(one.world.violation, undefined)
