@@ -42,8 +42,8 @@ async function expectEverywhere(
   t.match(await cluster.command(['doctor']), { code: doctor, out: new RegExp(`^${line}\n.*\n?.*${title}`) })
   for (const port of [[], [cluster.gateway.url]])
     t.match(await cluster.command(['probe', ...port]), {
-      code: Number(line === URGENT),
-      out: new RegExp(`${line}.*Worst finding: ${code}`, 's'),
+      code: Number(code === 'numbersLost'),
+      out: new RegExp(`${line}.*Worst finding: .*${title}`, 's'),
     })
   t.match(await cluster.alarm(), { text: `${line}\n`, data: { worstFinding: { code } } })
   for (const path of ['/readyz', '/leader']) {
