@@ -154,7 +154,7 @@ await t.test(
     const rights = /^CapabilityBoundingSet=(.*)$/m.exec(withAddress)![1]!
     const bounds = rights.split(' ').map((name) => `+${name.replace('CAP_', '').toLowerCase()}`)
     const limited = ['setpriv', '--no-new-privs', '--inh-caps=-all', `--bounding-set=-all,${bounds.join()}`]
-    const start = /^ExecStart=\S+ \S+ (.*)$/m.exec(withAddress)![1]!
+    const start = /^ExecStart=.*tranca\.js (.*)$/m.exec(withAddress)![1]!
 
     const tranca = [process.execPath, BIN]
     const nodes = new Map<string, Started>()
