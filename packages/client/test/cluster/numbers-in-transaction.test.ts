@@ -371,7 +371,7 @@ await t.test('on a known connection a number costs one statement, and every guar
   await post()
   sent.length = 0
   await post()
-  t.strictSame(sent, ['BEGIN', 'INSERT', 'SELECT'], 'the last one checks and commits')
+  t.strictSame(sent, ['BEGIN', 'INSERT', 'COMMIT'])
   await numbers.transaction(async (connection, draw) => {
     await connection.query('SAVEPOINT first')
     await draw(sequence)
