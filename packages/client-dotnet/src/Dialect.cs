@@ -456,7 +456,7 @@ namespace Tranca
         internal static TrancaException TransactionFailed(string detail = "", System.Exception cause = null) =>
             new TrancaException("transactionLost", "the transaction cannot commit ({}): its connection broke, or its error was swallowed. Repeat all of it".Replace("{}", detail), cause);
         internal static TrancaException TransactionLost(string detail = "", System.Exception cause = null) =>
-            new TrancaException("transactionLost", "the transaction of the draw has ended early, by a deadlock, DDL, or a COMMIT or ROLLBACK of the program: unless its document is stored, repeat the whole transaction, never one statement. tranca sequence reconcile settles its numbers in doubt{}".Replace("{}", detail), cause);
+            new TrancaException("transactionLost", "the transaction of the draw has ended early, by a deadlock, DDL, or a COMMIT or ROLLBACK of the program: unless its document is stored, repeat the whole transaction, never one statement. tranca sequence reconcile --settle settles its numbers in doubt{}".Replace("{}", detail), cause);
         internal static TrancaException WrongDatabase(string detail = "", System.Exception cause = null) =>
             new TrancaException("wrongDatabase", "{}: open them once for each database and schema. After a move, run: DELETE FROM tranca_numbers WHERE counter IN ('#server', '#catalog', '#schema')".Replace("{}", detail), cause);
         internal static TrancaException DatabaseCopied(string detail = "", System.Exception cause = null) =>

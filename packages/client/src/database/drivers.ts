@@ -117,6 +117,8 @@ function pg(pool: Foreign): Driver {
   const run: (client: Foreign) => Connection['run'] = (client) => async (sql, given) => {
     // pg copies the options of a statement slowly, and these have no result to read.
     if (sql === 'BEGIN' || sql === 'COMMIT') return client.query(sql)
+    // With `binary` and parameters, pg decodes the bytes of an integer as UTF-8, and so damages it.
+    if (given && client.binary) return connectionOf(run(client)).run(sql, given)
     const [text, values] = bind(sql, given, placeholder)
     return client.query({ ...PG_READING, text, values })
   }
@@ -178,6 +180,8 @@ function knex(instance: Foreign): Driver {
   const run =
     (on: Foreign, connection?: unknown): Connection['run'] =>
     async (sql, values) => {
+      if (values && instance.client.connectionSettings?.binary)
+        return connectionOf(run(on, connection)).run(sql, values)
       const raw = on.raw(...bind(sql, values, () => '?'))
       if (reading) raw.options(reading)
       if (instance.client.config?.postProcessResponse)

@@ -25,7 +25,7 @@ export const mistakeTexts = {
   },
   transactionLost: {
     code: 'transactionLost',
-    text: 'the transaction of the draw has ended early, by a deadlock, DDL, or a COMMIT or ROLLBACK of the program: unless its document is stored, repeat the whole transaction, never one statement. tranca sequence reconcile settles its numbers in doubt',
+    text: 'the transaction of the draw has ended early, by a deadlock, DDL, or a COMMIT or ROLLBACK of the program: unless its document is stored, repeat the whole transaction, never one statement. tranca sequence reconcile --settle settles its numbers in doubt',
   },
   wrongDatabase: {
     code: 'wrongDatabase',

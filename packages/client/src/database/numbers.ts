@@ -447,7 +447,7 @@ export class Numbers<Handle = unknown> {
     }
     // The caller may still have its connection, and that may be the last one of the pool: nothing waits for another one.
     const leave = (): void => void (isLost || this.#queue.add(number, !isCommitted))
-    if (committed.has(number.id)) return confirm()
+    if (isCommitted && committed.has(number.id)) return confirm()
     this.#queue.noteError(number, error)
     // Without an answer the COMMIT counts. The next server may have lost the row, and the number must not return.
     if (isCommitted && (connection === undefined || (await table.hasRow(connection, row).catch(() => true))))

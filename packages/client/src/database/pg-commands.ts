@@ -1,7 +1,9 @@
 /** What this file needs of a client of `pg`. */
 interface PgClient {
   readonly pipeline?: boolean
-  readonly connection?: { on?(event: string, listener: (message: { text?: string }) => void): unknown }
+  readonly connection?: {
+    on?(event: string, listener: (message: { text?: string; status?: string }) => void): unknown
+  }
 }
 
 /** Inside a transaction block, PostgreSQL lets none of these commands end the transaction or undo an earlier statement. */
@@ -25,4 +27,16 @@ export function countControlCommands(client: PgClient): (() => number) | undefin
   }
   const before = counter.count
   return () => counter.count - before
+}
+
+const statuses = new WeakMap<PgClient, string | undefined>()
+
+/** Whether the last statement of a client of `pg` may have run outside of a transaction. The first call only begins to listen. */
+export function mayBeOutside(client: PgClient): boolean {
+  if (client.connection?.on === undefined) return false
+  if (!statuses.has(client)) {
+    statuses.set(client, undefined)
+    client.connection.on('readyForQuery', ({ status }) => statuses.set(client, status))
+  }
+  return statuses.get(client) !== 'T'
 }

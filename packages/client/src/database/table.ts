@@ -12,6 +12,7 @@ import {
   stateOf,
 } from './identity.ts'
 import { mistake, notInTransaction, sharedConnection, wrongDatabase } from './mistakes.ts'
+import { mayBeOutside } from './pg-commands.ts'
 import { type Connection, execute, integer, literal, rowsOf, select, selectNumber } from './sql.ts'
 
 /** One reservation, as the table knows it. */
@@ -184,7 +185,7 @@ export class NumberTable {
     const { use } = this.#quick
     const [found = []] = rowsOf(await (connection.runOften?.(use, row) ?? connection.run(use, row)))
     const [, id = '', writer, table] = /^(\d+)(?:\/(\d+))? (.*)$/s.exec(found.join(' ')) ?? []
-    if (table !== undefined && this.#checked.get(pooled) === table)
+    if (table !== undefined && !mayBeOutside(pooled) && this.#checked.get(pooled) === table)
       return { id, isOutermost: writer === String(BigInt.asUintN(32, BigInt(id))) }
     const checked = await this.#checkUse(connection, table === undefined ? [] : [row])
     if (table !== undefined && !this.#hasMoved) this.#checked.set(pooled, table)

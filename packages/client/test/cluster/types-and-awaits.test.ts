@@ -102,6 +102,40 @@ for (const [title, server, names, settings] of converters)
       t.equal(await checkDatabase(pool, () => undefined), true)
     })
 
+for (const name of ['driver', 'Knex'] as const) {
+  await t.test(`${name}: binary results do not damage the id of a reservation`, async (t) => {
+    const { numbers, sequence, raw, invoices } = await openErp(t, postgres, name, { binary: true })
+    // Each id with a byte above 127 would be damaged.
+    for (let count = 0; count < 140; count++) {
+      const work = numbers.transaction((_, draw) => draw(sequence).then(() => Promise.reject('no stock')))
+      await work.catch(() => undefined)
+    }
+    await numbers.transaction(async (own, draw) => raw(own, insert((await draw(sequence)).text)))
+    t.equal(await invoices(), '01')
+  })
+
+  for (const end of ['COMMIT', 'ROLLBACK'])
+    await t.test(`${name}: a draw after the program's own ${end} uses no number`, async (t) => {
+      const { numbers, sequence, raw, post, invoices } = await openErp(t, postgres, name)
+      await post()
+      await post()
+      const work = numbers.transaction(async (own, draw) => {
+        await raw(own, end)
+        await draw(sequence)
+      })
+      await t.rejects(work, { code: 'notInTransaction' })
+      await post()
+      t.equal(await invoices(), '01,02,03')
+    })
+
+  await t.test(`${name}: a COMMIT after a refused block uses none of its numbers`, async (t) => {
+    const { numbers, sequence, post, invoices } = await openErp(t, postgres, name)
+    await numbers.transaction((_, draw) => t.rejects(draw.many(sequence, 120)))
+    await post()
+    t.equal(await invoices(), '01')
+  })
+}
+
 const late = { code: 'invalid', message: /rolled back.*await/ }
 
 for (const [engine, server] of Object.entries({ postgresql: postgres, mariadb })) {
