@@ -838,7 +838,7 @@ export const en = {
   'say.added': '{node} ({id}) is a learner now. It becomes a voter automatically when it has caught up.',
   'say.memberPromoted': '{node} is a voter now.',
   'say.fewRemain':
-    'Members with a vote that remain: {count}. If one fails, the cluster stops. Add a machine: tranca init --add HOST',
+    'Members with a vote that remain: {count}. If one fails, the cluster stops. Add a machine: tranca member invite NAME=HOST',
   'say.removed': '{node} no longer belongs to the cluster. Its process stops; do not start it again.',
   'say.planned':
     '{node} is going to lead from {at} on. The cluster remembers it: your computer may be off. To take it back: tranca promote {node:arg} --cancel',

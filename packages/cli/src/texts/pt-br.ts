@@ -853,7 +853,7 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'say.added': '{node} ({id}) agora é aprendiz. Ele passa a votar automaticamente quando se atualizar.',
   'say.memberPromoted': '{node} agora vota.',
   'say.fewRemain':
-    'Membros com voto que restam: {count}. Se um falhar, o cluster para. Acrescente uma máquina: tranca init --add HOST',
+    'Membros com voto que restam: {count}. Se um falhar, o cluster para. Acrescente uma máquina: tranca member invite NOME=HOST',
   'say.removed': '{node} não pertence mais ao cluster. O processo dele para; não o inicie de novo.',
   'say.planned':
     '{node} vai liderar a partir de {at}. O cluster se lembra: seu computador pode estar desligado. Para cancelar: tranca promote {node:arg} --cancel',

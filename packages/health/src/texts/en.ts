@@ -116,7 +116,8 @@ export const en = {
   upgradeOrder: 'One after the other, the leader last: {names}. Before each: tranca drain NAME --for 1h',
   stopFine: '{name} may stop: {there} of {all} voters remain, and one of these can lead: {names}.',
   stopNoLeader: 'Do not stop {name}: the cluster has no leader now.',
-  stopAlone: 'Do not stop {name}: no other member has a vote. Add machines first: tranca init --add HOST',
+  stopAlone:
+    'Do not stop {name}: no other member has a vote. Add machines first: tranca member invite NAME=HOST',
   stopNoMajority:
     'Do not stop {name}: {there} of {all} voters would remain, and {needed} are needed. Away now: {away}.',
   stopDiskHangs:

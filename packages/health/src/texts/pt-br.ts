@@ -124,7 +124,7 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
   stopFine: '{name} pode parar: restam {there} de {all} membros com voto, e um destes pode liderar: {names}.',
   stopNoLeader: 'Não pare {name}: o cluster está sem líder.',
   stopAlone:
-    'Não pare {name}: nenhum outro membro tem voto. Antes, acrescente máquinas: tranca init --add HOST',
+    'Não pare {name}: nenhum outro membro tem voto. Antes, acrescente máquinas: tranca member invite NOME=HOST',
   stopNoMajority:
     'Não pare {name}: restariam {there} de {all} membros com voto, e são necessários {needed}. Fora do ar agora: {away}.',
   stopDiskHangs:
