@@ -23,6 +23,10 @@ await t.test('a member gets a certificate for its hosts, signed by this authorit
   t.equal(Date.parse(issued.validTo), nowMs + 30 * DAY_MS)
 })
 
+await t.test('the authority can sign only for TLS servers and clients', async (t) => {
+  t.strictSame(new X509Certificate(root.cert).keyUsage, ['1.3.6.1.5.5.7.3.1', '1.3.6.1.5.5.7.3.2'])
+})
+
 await t.test('a renewed certificate keeps its key and names, and ends later', async (t) => {
   const later = { nowMs: nowMs + 20 * DAY_MS, days: 30 }
   const renewed = new X509Certificate(await authority.renew(member.cert, 'n1.crt', later))

@@ -2,7 +2,7 @@
 // `tranca init --config` on real processes: from empty machines to a cluster, a replacement, and a new secret.
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
-import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { connect } from 'node:tls'
 import { generateKeyPair } from '@tranca/license-key'
@@ -158,5 +158,13 @@ await t.test('one file and one secret', onlyLinux(), async (t) => {
     await until('n1 has joined', async () => !store(1).has('pending'))
     t.ok((await next(1)) > 1, 'it is the same cluster')
     t.match(readFileSync(join(machines.folder(1), 'node.yml'), 'utf8'), /^generation: 1$/m)
+  })
+
+  await t.test('without setup.json, a member does not answer to the secret', async (t) => {
+    const { key } = store(2).read('identity')!
+    const ask = () => askReport(key, { name: 'n2', host: machines.host(2) })
+    t.match(await ask(), { state: 'member' })
+    rmSync(join(machines.folder(2), 'setup.json'))
+    t.match(await ask(), { state: /^(silent|otherSecret)$/ })
   })
 })

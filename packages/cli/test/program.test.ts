@@ -190,6 +190,7 @@ await t.test('a wrong command line is refused with code 2 and says why on stderr
     [['audit', '/does/not/exist'], /no such directory/],
     [['completion', 'tcsh'], /bash, zsh or fish/],
     [['dev', '--members', 'many'], /--members/],
+    [['status', '--token', 'secret'], /--token/],
   ]
   for (const [args, said] of cases) {
     // Nobody listens there: what is wrong must be found before anybody is asked.

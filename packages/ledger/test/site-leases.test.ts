@@ -84,6 +84,12 @@ t.test('innocent days are quiet', async (t) => {
   t.strictSame(both(), QUIET, 'the lease was made shorter, so its renewal is not due')
 })
 
+t.test('a request for more units than a site has waits, because the site can fetch more', async (t) => {
+  const { site } = places({ nature: 'processing', consumerKey: ['host'] })
+  site.lease(1)
+  t.equal(outcome(checkout(site.admin, 1, { host: 'db', units: 3, waitMs: -1 })), 'waits')
+})
+
 t.test('a loan at a site ends with the lease, unless the site has a unit of its own for it', async (t) => {
   const { site } = places({}, 1)
   site.lease(1)

@@ -56,6 +56,25 @@ for (const digits of ['decimal', 'soma1']) {
   })
 }
 
+t.test('beyond 20,000 ranges, the report of a loss says that it is incomplete', async (t) => {
+  for (const turns of [100, 20_001]) {
+    const { a, post, view } = open()
+    const table: Table = new Set()
+    post(table, 3)
+    check(a, table)
+    const backup = new Set(table)
+    for (let turn = 0; turn < turns; turn++) {
+      post(table)
+      post(new Set(), 1, DATABASE + 1)
+      // A session keeps only so many answers that are not acknowledged.
+      a.do({ op: 'session.renew' }, [a.id - 3, a.id - 2, a.id - 1, a.id])
+    }
+    check(a, backup)
+    t.not(view().missing.length, 0)
+    t.equal(view().isIncomplete, turns > 20_000)
+  }
+})
+
 t.test('neighbors are one range, and the confirmed numbers come before the doubts', async (t) => {
   const { a, b, draw, settle, post, missing } = open()
   const primary: Table = new Set()

@@ -40,6 +40,18 @@ t.test('who never says hello, or only half of it, is closed in time', async (t) 
   t.equal(one.connectionCount, 0)
 })
 
+t.test('the refusal of a wrong token is delayed', async (t) => {
+  const { clock, transport } = await hub([{ name: 'erp', role: 'client', sha256: '0'.repeat(64) }])
+  const stream = transport.connect()
+  stream.onData!(request('hello', { hi: { ...hi, auth: 'wrong' } }))
+  clock.advance(limits.helloDeniedMs - 1)
+  clock.endTurn()
+  t.strictSame(answers(stream, 'hello'), [])
+  clock.advance(2)
+  clock.endTurn()
+  t.match(answers(stream, 'hello'), [{ cause: 'denied' }])
+})
+
 t.test('a reader that never reads is cut off, and what waits for it is bounded', async (t) => {
   const { clock, transport, hub: one } = await hub()
   const slow = transport.connect()
