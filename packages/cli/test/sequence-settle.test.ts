@@ -73,6 +73,7 @@ await t.test('the bare command finds the namespace, and prints the query and the
     [],
   )
   t.match((await ask(...SETTLE, list())).stderr, 'Repeat the command with -n shop')
+  t.match((await ask(...SETTLE, 'invoices.zip', '-n', 'shop')).stderr, /^tranca: invoices\.zip: /)
 })
 
 await t.test('one command takes the invoices of several branches', async (t) => {
@@ -232,4 +233,27 @@ await t.test('a document whose sender has ended is listed, and an answer settles
     code: 0,
     stdout: 'confirm 0007',
   })
+})
+
+await t.test('a number on a document is no gap, also after its gap was reopened', async (t) => {
+  const counter = ['--branch', '0101', '-n', 'shop']
+  const stateOf = async () => (await ask('sequence', 'lookup', 'nf', '4', ...counter)).stdout
+  t.match(await stateOf(), /0004 +confirmed/)
+  const gaps = async () =>
+    JSON.parse((await ask('sequence', 'gaps', 'nf', ...counter, '-o', 'json')).stdout) as {
+      id: number
+      filing?: { state: string }
+    }[]
+  const states = async () => (await gaps()).map(({ filing }) => filing?.state)
+  const documents = () => list(rows.filter((row) => row.startsWith('nf|01')))
+  for (const repair of [
+    () => ask(...SETTLE, documents(), '-n', 'shop', '--yes', '--answer', 'complete=yes'),
+    () => ask('sequence', 'reconcile', 'nf', documents(), '--repair', '-n', 'shop'),
+  ]) {
+    await ask('sequence', 'file', 'nf', String((await gaps())[0]!.id), '--state', 'reopened', '-n', 'shop')
+    t.strictSame(await states(), ['reopened'])
+    t.match(await stateOf(), /0004 +gap/)
+    await repair()
+    t.strictSame(await states(), ['used'])
+  }
 })

@@ -1,3 +1,6 @@
+import type { ResultOf } from '@tranca/client'
+import { collect } from '@tranca/client/internal'
+import { stateInGap } from '@tranca/health/internal/gap-filing'
 import type { Command } from 'commander'
 import { type Kit, leaf } from '../command-kit.ts'
 import type { Context } from '../context.ts'
@@ -35,6 +38,18 @@ export async function listInDoubt(context: Context, prefix: string, limit: numbe
   if (total > 0) out.say('settle.doubts')
 }
 
+async function stateOfGap(
+  context: Context,
+  { name, scope, value }: ResultOf<'sequence.lookup'>,
+): Promise<ReturnType<typeof stateInGap>> {
+  const { rows } = await context.withAdmin((admin) =>
+    collect(admin, { op: 'sequence.gaps', namespace: context.namespace, name, scope }, 'gaps', {
+      where: ({ from, to }) => from <= value && value <= to,
+    }),
+  )
+  return rows[0] === undefined ? 'gap' : stateInGap(rows[0])
+}
+
 export function addLookup(kit: Kit, sequence: Command): void {
   leaf(
     kit,
@@ -65,8 +80,9 @@ export function addLookup(kit: Kit, sequence: Command): void {
         scope: scopeOf(options),
         value,
       })
+      const state = found.state === 'gap' ? await stateOfGap(context, found) : found.state
       out.data(found, () => {
-        const { state, id, owner, client, atMs, document, reason } = found
+        const { id, owner, client, atMs, document, reason } = found
         out.table(
           ['value', 'state', 'id', 'owner', 'client', 'since', 'document', 'reason'],
           [

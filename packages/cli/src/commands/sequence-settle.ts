@@ -54,6 +54,8 @@ export interface ReconcileFlags extends ScopeOptions {
   readonly namespace?: string
 }
 
+const FILE_NAME = /\.(zip|xml|xlsx|csv|txt)$/i
+
 /** What is left in a namespace, and what this run has changed there. */
 type Outcome = SettlementPlan & { readonly done: readonly Step[] }
 
@@ -86,6 +88,8 @@ async function settleAll(context: Context, options: ReconcileFlags, args: readon
     const { plan, answers } = await dialog.plan(facts, given)
     const again = [...args.map(shellWord), ...flagsOf({ ...options, namespace })]
     dialog.section('settle.plan', plan.steps)
+    const gaps = plan.steps.filter(({ code }) => code.startsWith('gap'))
+    if (gaps.length > 0) dialog.say('settle.gaps')
     let outcome: Outcome = { ...plan, done: [] }
     if (plan.steps.length > 0 && (yes || (await dialog.agrees()))) {
       const session = await context.connect({ ...LONG_WORK, namespace })
@@ -96,10 +100,8 @@ async function settleAll(context: Context, options: ReconcileFlags, args: readon
       ).finally(() => session.close())
       outcome = { ...after, done }
       dialog.say('settle.done', { count: done.length })
-      if (done.some(({ code }) => code.startsWith('gap'))) {
-        dialog.say('settle.gaps')
+      if (facts.counters.some(({ name, mustFile }) => !mustFile && gaps.some((gap) => gap.name === name)))
         dialog.say('settle.declareGaps')
-      }
       dialog.section('settle.changed', after.steps)
     } else if (plan.steps.length > 0) {
       const typed = Object.entries(answers).filter(([id]) => !Object.hasOwn(given, id))
@@ -196,8 +198,9 @@ async function gather(
       scope: { company: '', branch: '' },
     })
   const [first] = args
-  const isFile =
-    first === '-' || (first !== undefined && existsSync(first) && (await homesOf(first)).length === 0)
+  // Advice names files such as `invoices.zip`. If that is absent, the error must be about a file.
+  const mayBeFile = first !== undefined && (existsSync(first) || (args.length === 1 && FILE_NAME.test(first)))
+  const isFile = first === '-' || (mayBeFile && (await homesOf(first)).length === 0)
   const [name, files] = isFile ? [undefined, args] : [first, args.slice(1)]
   const selection = { name, company, branch, period }
   if (files.length > 0 || (await context.io.hasInput?.())) {

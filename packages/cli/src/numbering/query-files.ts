@@ -2,7 +2,7 @@ import { createReadStream, fstatSync, type Stats, statSync } from 'node:fs'
 import { type QueryColumns, QueryOutput, type QueryRow } from '@tranca/tool/internal'
 import { FileError } from '@tranca/tool/saved-text'
 import type { Context } from '../context.ts'
-import { failed, usage } from '../errors.ts'
+import { Exit, failed, usage } from '../errors.ts'
 
 const STDIN = '-'
 
@@ -30,7 +30,7 @@ export function openInput({ texts }: Context, file: string = STDIN): Input {
 }
 
 export function unreadable(label: string, error: unknown): Error {
-  return error instanceof FileError ? error : failed(label, error)
+  return error instanceof FileError || error instanceof Exit ? error : failed(label, error)
 }
 
 /** The output of a query tool. */

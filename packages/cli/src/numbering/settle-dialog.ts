@@ -43,6 +43,7 @@ export class SettleDialog {
       const question = questionsOf(plan, facts).find(({ id }) => !asked.has(id))
       if (question === undefined) break
       asked.add(question.id)
+      if (question.code === 'latest' && facts.documents === undefined) this.#suggestInvoices(plan.namespace)
       const answer = await this.answerTo(
         question,
         plan.refusals.filter(({ code }) => code !== 'unproven'),
@@ -73,7 +74,8 @@ export class SettleDialog {
     const prompt = code === 'latest' ? code : known === undefined ? takes : 'known'
     const typed = (await this.#ask(this.#context.texts.get(`settle.prompt.${prompt}`))).trim()
     if (takes === 'yesNo') return yesOrNo(typed)
-    return (yesOrNo(typed) === 'yes' && known) || typed || undefined
+    if (yesOrNo(typed) === undefined) return typed || undefined
+    return yesOrNo(typed) === 'yes' ? known : undefined
   }
 
   async agrees(): Promise<boolean> {
@@ -136,7 +138,7 @@ export class SettleDialog {
       this.#write(`  tranca sequence set --file last.csv --reason TEXT ${flag}\n`)
     }
     if (needs === undefined || refusals.length > 0) return
-    this.command('settle.invoices', ['invoices.zip', '--settle', `-n ${shellWord(namespace)}`])
+    this.#suggestInvoices(namespace)
     this.#write('\n')
     this.say('settle.query')
     for (const line of needs.query.split('\n')) this.#write(`  ${printable(line)}\n`)
@@ -155,6 +157,10 @@ export class SettleDialog {
       lines[lines.length - 1] += ` ${word}`
     }
     this.#write(`${lines.join(' \\\n')}\n`)
+  }
+
+  #suggestInvoices(namespace: string): void {
+    this.command('settle.invoices', ['invoices.zip', '--settle', `-n ${shellWord(namespace)}`])
   }
 
   #lines(lines: readonly SettlementLine[]): void {

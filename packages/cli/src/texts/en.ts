@@ -660,6 +660,8 @@ export const en = {
   'word.number.issued': 'issued',
   'word.number.free': 'free',
   'word.number.gap': 'gap',
+  'word.number.unknown': 'use unknown',
+  'word.number.twice': 'issued twice',
   'word.unauthorized': 'not authorized',
   'word.jump': 'jump',
   'word.declared': 'unused',

@@ -675,6 +675,8 @@ export const ptBr: Readonly<Record<TextKey, string>> = {
   'word.number.issued': 'emitido',
   'word.number.free': 'livre',
   'word.number.gap': 'lacuna',
+  'word.number.unknown': 'uso desconhecido',
+  'word.number.twice': 'emitido duas vezes',
   'word.unauthorized': 'não autorizado',
   'word.jump': 'salto',
   'word.declared': 'sem uso',

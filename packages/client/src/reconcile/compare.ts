@@ -217,7 +217,7 @@ class Comparison {
       } else if (state === 'used' && gap.filing?.owner === REPAIR_OWNER) {
         // A document had each number at that moment, so every later reading must have it too.
         visitor = gap.filing.wallMs <= readMs ? this.#confirmed() : this.#tooNew()
-      } else if (state === 'used' || (state === 'reopened' && !gap.wasConfirmed)) visitor = foreign
+      } else if (state === 'used') visitor = foreign
       else if (gap.kind === 'unauthorized') {
         visitor = elsewhere.some(({ from, to }) => from <= gap.from && gap.to <= to)
           ? foreign

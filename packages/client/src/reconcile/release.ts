@@ -121,7 +121,8 @@ export class CounterRelease {
       const withdrawn = await reportDocumented(this.#session, { ...this.#about, repair: true }, [fault])
       if (withdrawn !== undefined) return withdrawn === fault.count
     }
-    return gap.count === fault.count && gap.filing === undefined && attempt(this.file([gap], REPAIR_OWNER))
+    const isOpen = gap.filing === undefined || gap.filing.state === 'reopened'
+    return gap.count === fault.count && isOpen && attempt(this.file([gap], REPAIR_OWNER))
   }
 
   async file(gaps: readonly Gap[], owner: string): Promise<void> {

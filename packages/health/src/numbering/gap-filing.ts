@@ -12,6 +12,16 @@ export const isToFile = ({ mustFile, kind, filing }: Pick<Gap, 'mustFile' | 'kin
 export const isOpenGap = (gap: Gap): boolean =>
   isToFile({ ...gap, mustFile: gap.mustFile || (gap.kind === 'declared' && !gap.isExempt) })
 
+/** The cluster says `gap` also of numbers that were recorded as used after a restore. */
+export function stateInGap({
+  kind,
+  filing,
+}: Pick<Gap, 'filing'> & { readonly kind: string }): 'twice' | 'confirmed' | 'unknown' | 'gap' {
+  if (filing?.code === 'twice') return 'twice'
+  if (filing?.state === 'used') return 'confirmed'
+  return kind === 'lost' && filing === undefined ? 'unknown' : 'gap'
+}
+
 type Dated = Pick<Gap, 'wallMs' | 'utcOffsetMinutes'>
 
 /** The last day, at noon. Months are those of the sequence: servers mostly have the time of Greenwich. */

@@ -12,7 +12,7 @@ const { say } = catalog(
     code: "line {line}: '{value}' is no {field}, expected up to {expected} printable characters",
     ambiguous: "line {line}: {field} '{value}' may be any of {expected}",
     field:
-      'The column "{field}" is missing, and the sequence has several: {expected}. Add it to the query, or give --{field}.',
+      'The column "{field}" is missing, and the sequence has several: {expected}. Give a column this title, or give --{field}.',
     series:
       "line {line}: one counter has documents of the series '{expected}' and '{value}'. Choose the series of this sequence with --series. If all series share its numbers, leave the column out.",
     accents:
@@ -39,7 +39,7 @@ const { say } = catalog(
     code: "linha {line}: '{value}' não serve para {field}, esperavam-se até {expected} caracteres imprimíveis",
     ambiguous: "linha {line}: {field} '{value}' pode ser qualquer um de {expected}",
     field:
-      'Falta a coluna "{field}", e a sequência tem mais de um valor: {expected}. Inclua-a na consulta ou informe --{field}.',
+      'Falta a coluna "{field}", e a sequência tem mais de um valor: {expected}. Dê esse título a uma coluna ou informe --{field}.',
     series:
       "linha {line}: um contador tem documentos das séries '{expected}' e '{value}'. Escolha a série desta sequência com --series. Se todas as séries usam os números dela, tire a coluna da consulta.",
     accents:

@@ -66,7 +66,7 @@ const { say } = catalog(
     differs: '{counter}: the last comparison found differences ({count}).',
     twice: '{counter}: two documents have {numbers}. Give one of them a new number in the ERP.',
     declared:
-      '{counter}: documents have {numbers}, whose gap was exported or declared. Settle that with the tax authority, and mark the gap as reopened.',
+      '{counter}: documents have {numbers}, whose gap was exported or declared. Settle that with the tax authority, mark the gap as reopened, and repeat this.',
     notOurs:
       '{counter}: documents have {numbers}, which this counter may not issue. Correct them in the ERP.',
     secondDatabase:
@@ -100,7 +100,8 @@ const { say } = catalog(
     exportLost:
       "{counter}: no document is known for {numbers}. Below feature level 7, these gaps keep the kind 'lost', and are exported only on request.",
 
-    absent: 'Have you looked these numbers up in the ERP, and found no document, not even a canceled one?',
+    absent:
+      'Have you looked these numbers up in the ERP and at the tax authority, and found no document, not even a canceled one?',
     complete: 'Was the list made just now, from all databases of the ERP, and with the canceled documents?',
     latest: 'Is this the last one, also at the tax authority, and counting canceled documents?',
     archived: 'Are the documents with these numbers archived, or left out on purpose?',
@@ -194,7 +195,7 @@ const { say } = catalog(
     differs: '{counter}: a última comparação encontrou diferenças ({count}).',
     twice: '{counter}: dois documentos têm {numbers}. Dê um número novo a um deles no ERP.',
     declared:
-      '{counter}: há documentos com {numbers}, cuja lacuna foi exportada ou inutilizada. Resolva isso com a Sefaz e marque a lacuna como reaberta.',
+      '{counter}: há documentos com {numbers}, cuja lacuna foi exportada ou inutilizada. Resolva isso com a Sefaz, marque a lacuna como reaberta e repita isto.',
     notOurs: '{counter}: há documentos com {numbers}, que este contador não pode emitir. Corrija-os no ERP.',
     secondDatabase:
       '{counter}: {client} obtém números com uma tabela nova (banco {database}). Ou a tabela foi recriada, ou há um segundo banco. Informe os documentos de cada banco que o ERP tem.',
@@ -227,7 +228,7 @@ const { say } = catalog(
     exportLost:
       "{counter}: não se conhece documento com {numbers}. Abaixo do nível de recursos 7, essas lacunas mantêm o tipo 'lost' e só são exportadas a pedido.",
 
-    absent: 'Você procurou estes números no ERP e não achou nenhum documento, nem cancelado?',
+    absent: 'Você procurou estes números no ERP e na Sefaz, e não achou nenhum documento, nem cancelado?',
     complete: 'A lista foi gerada agora, de todos os bancos do ERP, e com os documentos cancelados?',
     latest: 'Este é o último, também na Sefaz, e contando os documentos cancelados?',
     archived: 'Os documentos com estes números foram arquivados, ou deixados de fora de propósito?',

@@ -105,10 +105,10 @@ t.test('invoices that were zipped before the restore are a lower bound', async (
   t.match(await whole.settle(whole.documents, { complete: 'yes' }, zip), refused('unproven'))
   t.strictSame((await whole.settle(whole.documents, LATEST, zip)).done, RELEASED)
   const answers = { ...SURE, 'last:erp/nf/01': '10' }
-  t.match(await old.settle(old.documents.slice(0, 8), answers, zip), {
-    ...refused('uncounted'),
-    asks: ['absent'],
-  })
+  const { done, left } = await old.settle(old.documents.slice(0, 8), { ...answers, absent: 'yes' }, zip)
+  t.notMatch(done.join(), /gap/, 'the person has just named a later invoice')
+  t.match(left.join(), /unknownUse nf 9-10/)
+  t.equal(old.post('nf'), 11)
 })
 
 t.test('invoices that fit only the other way round need a second look', async (t) => {

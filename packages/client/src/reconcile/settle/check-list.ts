@@ -75,10 +75,8 @@ export function coverageOf(
   const rest = without(absent, named, digits)
   const smallest = values[0] ?? END
   const oldest = rest.filter(({ to }) => to < smallest)
-  if (
-    isInvoices &&
-    (values.length === 0 || rest.length > oldest.length || draft.answerTo('complete') === 'no')
-  ) {
+  const endsEarly = values.length === 0 || values.at(-1)! < (view.answered ?? '')
+  if (isInvoices && (endsEarly || rest.length > oldest.length || draft.answerTo('complete') === 'no')) {
     draft.open.push(...view.summary('noInvoice', rest.slice(oldest.length)))
     const result = draft.resultOf(facts)
     result.count = Math.max(result.count, result.recorded)

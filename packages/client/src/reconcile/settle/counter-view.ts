@@ -1,3 +1,4 @@
+import { valueIn } from '../cells.ts'
 import { type Compared, compare, divider, includes, type Range } from '../compare.ts'
 import { joined, single, sizeOf, without } from '../ranges.ts'
 import { scopeKey } from '../sorter.ts'
@@ -20,6 +21,8 @@ export class CounterView {
   readonly hasEvidence: boolean
   /** Says whose invoices were read for it, and how far they reach. */
   readonly invoices: string | undefined
+  /** The last number that a person has given. */
+  readonly answered: string | undefined
   readonly values: readonly string[]
   /** What clients have found in the tables, and what their files have. */
   readonly rows: readonly Range[]
@@ -66,8 +69,9 @@ export class CounterView {
     )?.label
     this.hasEvidence =
       this.values.length > 0 || (this.isCounted && !mayBeLeftOut) || (file ?? facts.claim) !== undefined
-    const isAnswered = draft.answerTo(draft.idOf('last', facts)) !== undefined
-    this.isListed = piles !== undefined && (!facts.isHeld || this.hasEvidence || isAnswered)
+    const answer = draft.answerTo(draft.idOf('last', facts))
+    this.answered = answer === undefined ? undefined : valueIn(answer.trim(), spec, [spec.prefix])
+    this.isListed = piles !== undefined && (!facts.isHeld || this.hasEvidence || answer !== undefined)
     this.lacked = (draft.lacked.get(keyOf(facts)) ?? []).filter(({ inDoubt }) => !inDoubt)
     this.unknown =
       spec.kind === 'fast' ? [] : gaps.filter(({ kind, filing }) => kind === 'lost' && filing === undefined)

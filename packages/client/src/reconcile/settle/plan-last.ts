@@ -1,6 +1,5 @@
 import { successor } from '@tranca/protocol'
 import { reaches } from '@tranca/protocol/internal'
-import { valueIn } from '../cells.ts'
 import type { Range } from '../compare.ts'
 import { beginningOf, largest, sizeOf, without } from '../ranges.ts'
 import type { CounterView } from './counter-view.ts'
@@ -76,9 +75,8 @@ function planRelease(
   known: string | undefined,
   { vouched }: Neighbors,
 ): Move {
-  const { facts, about, rows, digits } = view
+  const { facts, about, rows, digits, answered: told } = view
   const answer = draft.answerTo(draft.idOf('last', facts))
-  const told = answer === undefined ? undefined : valueIn(answer.trim(), facts.spec, [facts.spec.prefix])
   if (answer !== undefined && told === undefined) draft.refusals.push({ code: 'badAnswer', value: answer })
   const value = largest(known, /^0+$/.test(told ?? '') ? undefined : told)
   const first = firstOf(draft, view)

@@ -1,5 +1,6 @@
 import type { Admin } from '@tranca/client'
 import { valueIn } from '@tranca/client/internal'
+import { stateInGap } from '@tranca/health/internal/gap-filing'
 import type { CounterRow, FoundNumber, LookedUp } from '../../api/numbers.ts'
 import type { Gap } from '../names.ts'
 import { counterKey } from './open-rows.ts'
@@ -36,7 +37,6 @@ export async function lookUp(
   }
 }
 
-/** The cluster says `gap` also of numbers that were recorded as used after a restore. */
 function stateOf(found: FoundNumber, gaps: readonly Gap[]): string {
   const { namespace, value, state, isHeld, missingIn, beganAt } = found
   if (isHeld && (state === 'neverIssued' || state === 'free')) return 'unknown'
@@ -46,7 +46,5 @@ function stateOf(found: FoundNumber, gaps: readonly Gap[]): string {
   const gap = gaps.find(
     (one) => one.from <= value && value <= one.to && counterKey(one.namespace, one) === key,
   )
-  if (gap?.filing?.code === 'twice') return 'twice'
-  if (gap?.filing?.state === 'used') return 'confirmed'
-  return gap?.kind === 'lost' && gap.filing === undefined ? 'unknown' : state
+  return gap === undefined ? state : stateInGap(gap)
 }
