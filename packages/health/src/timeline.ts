@@ -43,9 +43,11 @@ export function timelineOf({ lines, open = [] }: Page, range: TimelineRange = {}
   const isWithin = (ms: number): boolean => fromMs <= ms && ms < toMs
   const firstStarts = firstStartsOf(lines)
   const outages = [...open, ...lines].filter(({ kind }) => kind === 'service.interrupted')
+  const silences = [...open, ...lines].filter(({ kind }) => kind === 'sessions.silent')
   const entries = [...open, ...lines]
     // The last line of an incident also has its beginning.
     .filter(({ incident, kind }) => incident === undefined || !kind.endsWith('.began'))
+    .filter((line) => !repeatsSilence(line, silences))
     .map((line): TimelineEntry => (firstStarts.has(line) ? line : entryOf(withDrainTimes(line, lines))))
     .map((entry) => withOutage(entry, outages))
     .filter(({ atMs, kind, severity, isLasting, untilMs = isLasting ? Number.POSITIVE_INFINITY : atMs }) => {
@@ -67,6 +69,15 @@ export function findingTitle({ name, detail }: Line, style: Style): string | und
 function firstStartsOf(lines: readonly Line[]): ReadonlySet<Line> {
   const starts = lines[0]?.id === lines.length ? lines.filter(({ kind }) => kind === 'member.started') : []
   return new Set(new Map(starts.map((line) => [line.name, line])).values())
+}
+
+/** The line of the silent sessions has the exact times, and the users. */
+function repeatsSilence({ kind, name, sinceMs: foundMs = 0 }: Line, silences: readonly Line[]): boolean {
+  return (
+    kind === 'finding.ended' &&
+    name === 'clientsCutOff' &&
+    silences.some(({ sinceMs = 0, untilMs = foundMs }) => sinceMs <= foundMs && foundMs <= untilMs)
+  )
 }
 
 /** A finding is noticed only at the next check. A drain has lines with the exact times. */

@@ -44,3 +44,14 @@ t.test('lost sessions are dated by an outage only if it was long, and has just e
   t.equal(lossAt(97_000, 130_000), 130_000)
   t.equal(lossAt(10_000, 5_000), 5_000)
 })
+
+t.test('clients that fell silent have one entry', async (t) => {
+  const common = { id: 0, atMs: 0, by: '', value: '', reason: '', incident: 'a' }
+  const silence = { ...common, kind: 'sessions.silent', name: 'erp', sinceMs: 10, untilMs: 90 }
+  const kindsWith = (sinceMs: number) =>
+    timelineOf({
+      lines: [{ ...common, kind: 'finding.ended', name: 'clientsCutOff', sinceMs, untilMs: 200 }, silence],
+    }).map(({ kind }) => kind)
+  t.strictSame(kindsWith(50), ['sessions.silent'])
+  t.strictSame(kindsWith(100), ['finding.ended', 'sessions.silent'])
+})

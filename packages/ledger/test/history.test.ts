@@ -153,18 +153,23 @@ await t.test('the first entry of a cluster ends no outage', async (t) => {
   t.strictSame(starts, [[], [9_000]])
 })
 
-await t.test('the silence of a client lasts until that client is back', async (t) => {
-  const world = new LicenseWorld()
-  const { session, generation } = world.open('erp-1')
-  world.ledger.applyDuty({ op: 'session.expire', session, generation, term: world.term, isSilent: true })
-  const lengths = () => {
-    const answer = world.ledger.query({ op: 'history.list', limit: 1, timeline: true })
-    return answer.ok && answer.value.open!.map(({ kind, atMs, untilMs }) => [kind, untilMs && untilMs - atMs])
-  }
-  world.failOver()
-  world.pass(90_000)
-  world.open('erp-2')
-  t.strictSame(lengths(), [['sessions.silent', undefined]])
-  world.open('erp-1')
-  t.strictSame(lengths(), [['sessions.silent', 90_000]])
-})
+await t.test(
+  'the silence of a client lasts from a TTL before its expiry until that client is back',
+  async (t) => {
+    const world = new LicenseWorld()
+    const { session, generation } = world.open('erp-1')
+    world.ledger.applyDuty({ op: 'session.expire', session, generation, term: world.term, isSilent: true })
+    const lengths = () => {
+      const answer = world.ledger.query({ op: 'history.list', limit: 1, timeline: true })
+      return (
+        answer.ok && answer.value.open!.map(({ kind, atMs, untilMs }) => [kind, untilMs && untilMs - atMs])
+      )
+    }
+    world.failOver()
+    world.pass(90_000)
+    world.open('erp-2')
+    t.strictSame(lengths(), [['sessions.silent', undefined]])
+    world.open('erp-1')
+    t.strictSame(lengths(), [['sessions.silent', 120_000]])
+  },
+)

@@ -124,7 +124,7 @@ export class Incidents {
     const known = this.get(incident)
     this.#store({
       about: { incident, kind, name: '', value: '', reason: '', ...(isApart && { namespace }) },
-      sinceMs: known?.sinceMs ?? this.#ago(0),
+      sinceMs: known?.sinceMs ?? this.#ago(kind === 'sessions.silent' ? session.ttlMs : 0),
       count: 1,
       hit: {
         subjects: withNames(known?.hit?.subjects ?? NO_NAMES, subject === '' ? [] : [subject], true),

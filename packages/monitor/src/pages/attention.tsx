@@ -91,7 +91,7 @@ function CauseCard({ card }: { card: Card }) {
                 overview.stops,
                 isOutage
                   ? stopped.join(', ') || overview.someServers
-                  : level === 'info' || topic === 'locks' || stopped.length > 0
+                  : level === 'info' || topic === 'locks' || finding.isPast || stopped.length > 0
                     ? ''
                     : overview.nothingYet,
               ],
