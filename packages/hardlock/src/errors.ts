@@ -20,13 +20,13 @@ export const hardlockAdvice = {
   FAILED: 'Unplug the hardlock and plug it in again',
   CLOSED: 'The hardlock was closed by this program',
   NO_CLONE:
-    'The license key has no clone for this TPM: run tranca hardlock tpm request --all, and send the file to the vendor',
+    'The license key has no clone for this TPM: run tranca hardlock tpm request --all --out FILE, and send the file to the vendor',
   TPM_LOCKED:
-    'The TPM has locked itself after power cuts or wrong passwords. A new clone works at once: run tranca hardlock tpm request --all, and send the file to the vendor',
+    'The TPM has locked itself after power cuts or wrong passwords. A new clone works at once: run tranca hardlock tpm request --all --out FILE, and send the file to the vendor',
   OWNER_PASSWORD:
     'The TPM has an owner password, which is missing or wrong: put it into a file, and name that file as ownerPasswordFile of the device',
   UNSUPPORTED:
-    'This TPM lacks an algorithm, most likely SHA-1: run tranca hardlock tpm request --all, and ask the vendor for an answer with --sha256. If it lacks the curve P-256 or the import of keys, use a dongle on this machine',
+    'This TPM lacks an algorithm, most likely SHA-1: run tranca hardlock tpm request --all --out FILE, and ask the vendor for an answer with --sha256. If it lacks the curve P-256 or the import of keys, use a dongle on this machine',
   BLOCKED:
     'Windows does not allow this account to send the command to the TPM: it needs administrator rights',
 } as const

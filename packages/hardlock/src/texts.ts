@@ -104,13 +104,13 @@ const advicePtBr = {
   FAILED: 'Desconecte o hardlock e conecte-o de novo',
   CLOSED: 'O hardlock foi fechado por este programa',
   NO_CLONE:
-    'A chave de licença não tem um clone para este TPM: execute tranca hardlock tpm request --all e envie o arquivo ao fornecedor',
+    'A chave de licença não tem um clone para este TPM: execute tranca hardlock tpm request --all --out ARQUIVO e envie o arquivo ao fornecedor',
   TPM_LOCKED:
-    'O TPM se bloqueou após quedas de energia ou senhas erradas. Um clone novo funciona de imediato: execute tranca hardlock tpm request --all e envie o arquivo ao fornecedor',
+    'O TPM se bloqueou após quedas de energia ou senhas erradas. Um clone novo funciona de imediato: execute tranca hardlock tpm request --all --out ARQUIVO e envie o arquivo ao fornecedor',
   OWNER_PASSWORD:
     'O TPM tem uma senha de proprietário, que falta ou está errada: grave-a em um arquivo e indique esse arquivo em ownerPasswordFile do dispositivo',
   UNSUPPORTED:
-    'Falta um algoritmo neste TPM, provavelmente o SHA-1: execute tranca hardlock tpm request --all e peça ao fornecedor uma resposta com --sha256. Se faltar a curva P-256 ou a importação de chaves, use um dongle nesta máquina',
+    'Falta um algoritmo neste TPM, provavelmente o SHA-1: execute tranca hardlock tpm request --all --out ARQUIVO e peça ao fornecedor uma resposta com --sha256. Se faltar a curva P-256 ou a importação de chaves, use um dongle nesta máquina',
   BLOCKED:
     'O Windows não permite que esta conta envie o comando ao TPM: ela precisa de direitos de administrador',
 } as const
