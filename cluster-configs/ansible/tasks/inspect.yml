@@ -6,7 +6,7 @@
 
 - name: Check the files that the inventory names
   ansible.builtin.fail:
-    msg: "{{ item.key }}: the controller has no file {{ path | normpath }}"
+    msg: "{{ item.key }}: the controller has no file {{ path }}"
   vars:
     path: "{{ [inventory_dir, item.value | expanduser] | path_join }}"
   when: path is not file

@@ -19,6 +19,9 @@ export async function installByPlaybook(site: Site, deb: string): Promise<void> 
     outside.install(),
   ])
   await Promise.all(members.map((name) => createEmpty(site, name)))
+  controller.editInventory('# license:', 'license:')
+  await controller.expectFailure(/license: the controller has no file \S+erp\.key\.json/, 'Install')
+  controller.editInventory('license:', '# license:')
   assert.deepEqual(await controller.succeed('Install', '--check'), members)
   assert(
     !existsSync(machines.path('n1', '/etc/tranca')) && !existsSync(controller.path('erp')),
