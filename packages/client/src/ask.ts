@@ -2,9 +2,10 @@ import type { OperationName } from '@tranca/protocol'
 import { callTrouble } from './call-options.ts'
 import type { CallOptions } from './caller.ts'
 import { AbortedError, ConnectionError, DeadlineError, RefusedError } from './errors.ts'
-import { Link } from './link.ts'
+import type { Link } from './link.ts'
 import { type AnyRequest, operationNamed, type RequestOf, type ResultOf } from './operations.ts'
 import type { ConnectSettings } from './options.ts'
+import { joinLink } from './shared-link.ts'
 
 /** Who a client is for the nodes: its name is empty where they ask for no credentials. */
 export type Principal = NonNullable<ResultOf<'hello'>['welcome']['principal']>
@@ -12,7 +13,7 @@ export type Principal = NonNullable<ResultOf<'hello'>['welcome']['principal']>
 type AskOptions = CallOptions & { readonly deadlineMs: number }
 
 /**
- * Sends one request to one node over a separate connection. The node need not be the leader.
+ * Sends one request to one node, which need not be the leader. Requests that begin together share a connection.
  *
  * @throws ConnectionError, RefusedError, DeadlineError, AbortedError
  * @throws InvalidRequestError if the request does not fit the protocol
@@ -25,7 +26,9 @@ export function askNode<N extends OperationName>(
 ): Promise<ResultOf<N>> {
   const request = asked as unknown as AnyRequest
   return withNode<ResultOf<N>>(settings, address, request, options, (link) => {
-    link.send(link.nextId(), [], request)
+    const id = link.nextId()
+    link.send(id, [], request)
+    return id
   })
 }
 
@@ -40,9 +43,10 @@ export function greetNode(
   address: string,
   options: AskOptions,
 ): Promise<Principal | undefined> {
-  return withNode(settings, address, { op: 'hello' }, options, (link, resolve) =>
-    resolve(link.welcome?.principal),
-  )
+  return withNode(settings, address, { op: 'hello' }, options, (link, resolve) => {
+    resolve(link.welcome?.principal)
+    return undefined
+  })
 }
 
 function withNode<T>(
@@ -50,9 +54,9 @@ function withNode<T>(
   address: string,
   { op }: Pick<AnyRequest, 'op'>,
   options: AskOptions,
-  begin: (link: Link, resolve: (value: T) => void) => void,
+  begin: (link: Link, resolve: (value: T) => void) => number | undefined,
 ): Promise<T> {
-  const { clock, transport, hello, limits } = settings
+  const { clock } = settings
   const { signal, deadlineMs } = options
   return new Promise((resolve, reject) => {
     const trouble = callTrouble(op, options)
@@ -64,11 +68,11 @@ function withNode<T>(
       reject(new AbortedError(op, signal.reason))
       return
     }
-    let link: Link | undefined
+    let leave: (() => void) | undefined
     const end = (settle: () => void) => {
       clock.clearTimer(timer)
       signal?.removeEventListener('abort', onAbort)
-      link?.close()
+      leave?.()
       settle()
     }
     const fail = (error: Error) => end(() => reject(error))
@@ -76,28 +80,16 @@ function withNode<T>(
     const timer = clock.setTimer(() => fail(new DeadlineError(`${op} at ${address}`, deadlineMs)), deadlineMs)
     signal?.addEventListener('abort', onAbort)
     try {
-      link = new Link(
-        {
-          onReady: (ready) => {
-            try {
-              begin(ready, (value) => end(() => resolve(value)))
-            } catch (error) {
-              fail(error as Error)
-            }
-          },
-          onAnswer: (_link, answer) => {
-            if (answer.kind === 'ok') end(() => resolve(answer.value as T))
-            else if (answer.kind === 'refused') fail(new RefusedError(op, answer.cause, answer.detail))
-            else fail(new ConnectionError(address, `the answer to ${op} cannot be read`))
-          },
-          operationOf: () => operationNamed(op),
-          onNews: () => undefined,
-          onHeard: () => undefined,
-          onEvent: () => undefined,
-          onClosed: (_link, error) => fail(error),
+      leave = joinLink(settings, address, {
+        operation: operationNamed(op),
+        begin: (link) => begin(link, (value) => end(() => resolve(value))),
+        onAnswer: (answer) => {
+          if (answer.kind === 'ok') end(() => resolve(answer.value as T))
+          else if (answer.kind === 'refused') fail(new RefusedError(op, answer.cause, answer.detail))
+          else fail(new ConnectionError(address, `the answer to ${op} cannot be read`))
         },
-        { address, transport, clock, hello, limits },
-      )
+        fail,
+      })
     } catch (error) {
       fail(new ConnectionError(address, `cannot be dialed: ${(error as Error).message}`, error))
     }

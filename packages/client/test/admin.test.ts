@@ -244,3 +244,29 @@ await t.test('a node of another protocol version: the error names both versions'
   t.match(String(!report!.ok && report!.error.message), /speaks version 1 .* speaks version 2-3/)
   await kit.world.until(look.close())
 })
+
+await t.test('requests to one node that begin together share a connection, and end apart', async (t) => {
+  const kit = fakeCluster()
+  const look = admin(kit)
+  await kit.world.until(look.request({ op: 'lock.get', namespace: 'test', name: 'a' }))
+  const dials = () => kit.network.dialed.filter(({ address }) => address === 'n2:5555').length
+  const before = dials()
+  const fates = ['swallow', { refuse: 'denied' }, 'pass'] as const
+  let count = 0
+  kit.cluster.fate = ({ operation }) => (operation.op === 'status' ? (fates[count++] ?? 'pass') : 'pass')
+  const ask = (options = {}) =>
+    look.ask('n2:5555', 'status', options).then(
+      ({ status }) => status.role,
+      ({ code }) => code,
+    )
+  const abort = new AbortController()
+  const asked = [ask({ signal: abort.signal }), ask({ deadlineMs: 500 }), ask(), ask()]
+  abort.abort()
+  t.strictSame(await kit.world.until(Promise.all(asked)), ['aborted', 'deadline', 'denied', 'follower'])
+  t.equal(dials() - before, 1)
+  t.equal(await kit.world.until(ask()), 'follower')
+  t.equal(dials() - before, 2, 'a later request has its own')
+  kit.cluster.nodes[1]!.isUp = false
+  t.strictSame(await kit.world.until(Promise.all([ask(), ask()])), ['unreachable', 'unreachable'])
+  await look.close()
+})
