@@ -188,6 +188,11 @@ export const limits = {
   lateBeats: 3,
   /** The first path of the list is used again after it was good for this time: each change costs a moment. */
   pathTrustMs: 10_000,
+  /**
+   * In election time-outs. A leader that answers again after such a silence counts as slow for some time, and gets extra time.
+   * With the turns of the candidates, the whole wait stays below two time-outs, as `timing.electionMs` promises.
+   */
+  slowLeader: { afterElections: 0.5, forElections: 60, extraElections: 0.8 },
   /** Probes of a silent leader's machine are so many to an election time-out. */
   probeGapsPerElection: 50,
   /** Each has at least so many round trips for its answer. The next one does not wait for that. */

@@ -8,6 +8,7 @@ import { listenAddresses } from './config/load.ts'
 import { fieldsForRestart } from './config/reload.ts'
 import type { Config } from './config/schema.ts'
 import { ticksBeforeStanding } from './duties/failover.ts'
+import { ElectionDelay } from './duties/election-delay.ts'
 import { Ticker } from './duties/ticker.ts'
 import { type Cancel, systemClock } from './environment/clock.ts'
 import { type Environment, randomHex } from './environment/environment.ts'
@@ -150,12 +151,15 @@ export class Node {
     const listen = listenAddresses(config)
     logger.info({ ...listen, starts: storage.starts, index: storage.log.lastIndex() }, 'node starts')
     for (const part of this.#parts.with('start')) part.start()
-    const { tickMs, heartbeatTick } = ticksOf(config.timing)
+    const { tickMs, heartbeatTick, electionTick } = ticksOf(config.timing)
+    const electionDelay = new ElectionDelay(electionTick)
     let ticks = 0
     const tick = (): void => {
       if (!this.#replica) return
-      this.#replica.tick()
-      for (const part of this.#parts.with('raftTick')) part.raftTick()
+      if (!electionDelay.skipsTick(this.#replica.raft)) {
+        this.#replica.tick()
+        for (const part of this.#parts.with('raftTick')) part.raftTick()
+      }
       // What a leader's parts send shares the packets of its heartbeat.
       const { role, ticksUntilDue } = this.#replica.raft
       ticks = role === 'leader' && ticksUntilDue === heartbeatTick ? 0 : (ticks + 1) % heartbeatTick

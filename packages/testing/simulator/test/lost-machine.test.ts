@@ -81,3 +81,48 @@ for (const [name, strike] of Object.entries(scares)) {
     }
   })
 }
+
+/** Its leader has just answered again after a pause of 300 ms. */
+async function slowlyLed() {
+  const stage = await led(1, 3)
+  stage.leader.host.freeze(300)
+  await pass(stage.world, 1_013)
+  return stage
+}
+
+const isReplacedWithin = ({ world, followers }: Stage, ms: number) =>
+  reach(world, () => followers.some(({ isServing }) => isServing), ms)
+
+await t.test('a leader that was slow may pause for longer than the time-out', async (t) => {
+  const stage = await slowlyLed()
+  for (let round = 0; round < 3; round++) {
+    stage.leader.host.freeze(800)
+    await pass(stage.world, 2_013)
+  }
+  const terms = stage.cluster.members.map(({ replica }) => replica!.raft.term)
+  t.strictSame(terms, [stage.term, stage.term, stage.term])
+})
+
+await t.test('a leader that was slow is still replaced', async (t) => {
+  const hanging = await slowlyLed()
+  hanging.leader.host.freeze(5_000)
+  t.ok(await isReplacedWithin(hanging, 1_000), 'if it hangs: within two time-outs')
+  for (const [name, strike] of Object.entries(losses)) {
+    const stage = await slowlyLed()
+    stage.leader.restartMs = Number.POSITIVE_INFINITY
+    strike(stage)
+    t.ok(await isReplacedWithin(stage, 200), `if it ${name}: as early as any other`)
+  }
+})
+
+await t.test('a leader that hangs gets no extra time in a calm cluster', async (t) => {
+  const stage = await slowlyLed()
+  await pass(stage.world, 30_000)
+  stage.leader.host.freeze(2_000)
+  t.ok(await isReplacedWithin(stage, 600), 'half a minute after it was slow')
+  await pass(stage.world, 4_000)
+  const leader = stage.cluster.leader!
+  const followers = stage.cluster.members.filter((member) => member !== leader)
+  leader.host.freeze(2_000)
+  t.ok(await isReplacedWithin({ ...stage, followers }, 600), 'after the leader before it has hung')
+})
