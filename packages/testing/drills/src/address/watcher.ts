@@ -113,7 +113,8 @@ export class Watcher {
 
   #run(lab: Lab, command: readonly string[], onLine: (words: readonly string[]) => void): void {
     const [program, ...args] = [...lab.at('app'), ...command]
-    const child = spawn(program!, args, { stdio: ['ignore', 'pipe', 'inherit'] })
+    // In the drill's session they would all share one part of a busy processor, and record their own waiting as silence.
+    const child = spawn(program!, args, { stdio: ['ignore', 'pipe', 'inherit'], detached: true })
     createInterface({ input: child.stdout! }).on('line', (line) => onLine(line.split(' ')))
     this.#children.push(child)
   }
