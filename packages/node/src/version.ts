@@ -1,2 +1,2 @@
 /** Version of the software, as nodes report it. A test keeps it equal to package.json. */
-export const VERSION = '0.4.0'
+export const VERSION = '0.5.0'
