@@ -7,9 +7,13 @@ import { keyBody } from '../license-kit.ts'
 import { actionsOfLevel7, beginLongWork, type Erp } from './level7.ts'
 import { Recorder } from './recorder.ts'
 import type { Build, Log } from './replay.ts'
+import { rowKindsIn, rowKindsOf } from './row-kinds.ts'
 
 const ENTRIES = 500
 const SEEDS = 16
+const SEEDS_MAX = 400
+/** The first level whose tables have marks. */
+const FIRST_LEVEL = 6
 const DAY_MS = 86_400_000
 const reason = 'compared with the documents'
 const spec = GAPLESS
@@ -27,14 +31,26 @@ type Table = Set<string>
 const counterOf = (name: string) => ({ owner: 'u', name, scope: SCOPE })
 const numberOf = ({ name, value, id }: Drawn) => ({ ...counterOf(name), value, id })
 
-/** Most logs have the level of the build, and two have the levels before it. `rows` are those after the last entry. */
+/**
+ * Most logs have the level of the build, and two have the levels before it. Some kinds of rows are rare, or come only from an earlier
+ * level, so further seeds are tried for those that are missing. `rows` are those after the last entry.
+ */
 export function makeLogs(build: Build): { log: Log; rows: RowEntry[] }[] {
-  return Array.from({ length: SEEDS }, (_, seed) => {
+  const { featureLevel } = build.protocol
+  const missing = new Set(rowKindsOf(featureLevel))
+  const logs: { log: Log; rows: RowEntry[] }[] = []
+  for (let seed = 0; seed < SEEDS || (missing.size > 0 && seed < SEEDS_MAX); seed++) {
+    const level =
+      featureLevel - (seed < SEEDS ? Math.max(0, 2 - seed) : seed % (featureLevel - FIRST_LEVEL + 1))
     const recorder = new Recorder(build)
-    new Workload(build, recorder, seed).run(build.protocol.featureLevel - Math.max(0, 2 - seed))
+    new Workload(build, recorder, seed).run(level)
     const { trace, digest, ledger } = recorder.replay
-    return { log: { seed, entries: recorder.entries, trace, digest }, rows: [...ledger.rows()] }
-  })
+    const rows = [...ledger.rows()]
+    const found = rowKindsIn(rows).filter((kind) => missing.delete(kind))
+    if (seed < SEEDS || found.length > 0)
+      logs.push({ log: { seed, entries: recorder.entries, trace, digest }, rows })
+  }
+  return logs
 }
 
 class Workload {
