@@ -39,6 +39,13 @@ export const releases: readonly Release[] = [
     format: 2,
     tables: 'BCDEGIJKLMPQRSTUVWXYabcdefghijklmnopqrstuvwxyz',
   },
+  {
+    commit: 'a4015259',
+    version: '0.5.0',
+    level: 8,
+    format: 2,
+    tables: 'BCDEGIJKLMNOPQRSTUVWXYabcdefghijklmnopqrstuvwxyz',
+  },
 ]
 
 /** The parts of a release's record, each with the level of the first release that has it. */
