@@ -15,7 +15,7 @@ export function resultLines(result: BenchResult): string[] {
   ]
   if (result.rows.length > 0) {
     lines.push(
-      `${cluster.members} nodes of version ${cluster.version}, ${syncText(result)}; each row ${settings.seconds} s after ${settings.warmSeconds} s of warm-up`,
+      `${cluster.members} nodes of version ${cluster.version}, ${syncText(result)}; each row ${settings.seconds} s after ${settings.quick ? `${settings.warmSeconds} s of warm-up` : 'its rate has stopped rising'}`,
       '',
       ...table(head, result.rows.map(rowCells)),
       '',
