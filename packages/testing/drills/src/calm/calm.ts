@@ -14,8 +14,6 @@ const BASELINES = releases.rolling
   .slice(0, releases.rolling.indexOf(releases.last) + 1)
   .slice(-2)
   .reverse()
-/** Without any election, lost packets and stalls cause silences of over 2 s in every build. A false failover takes more than this. */
-const CHANCE_MS = 3_000
 const REPORT_MS = 60_000
 /** It keeps one core busy, and ends with the drill, however that ends. */
 const BUSY = 'while kill -0 $PPID; do :; done'
@@ -59,12 +57,12 @@ export const calm = defineDrill({
       say(`  after ${minute} min, ${pauses} pauses`)
       for (const [at, price] of prices.entries()) say(`    ${names[at]!.padEnd(9)} ${textOf(price)}`)
       if (minute < minutes) continue
-      const [now, before, older] = [prices[0]!, prices[1]!, prices[2]!]
-      const isSlower = now.silentMs > Math.max(older.silentMs, CHANCE_MS)
+      const [now, before] = [prices[0]!, prices[1]!]
+      const isSlower = prices.some(({ silentMs }) => now.silentMs > silentMs)
       const isWorse = now.elections > before.elections || now.addressDrops > before.addressDrops
       return [
         { promise: 'no more elections or drops than the release', violations: isWorse ? [textOf(now)] : [] },
-        { promise: 'no longer silence than the older release', violations: isSlower ? [textOf(now)] : [] },
+        { promise: 'no longer silence than either release', violations: isSlower ? [textOf(now)] : [] },
         { promise: 'never two owners', violations: now.twoOwnersMs > 0 ? [textOf(now)] : [] },
       ]
     }
