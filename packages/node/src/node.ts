@@ -152,7 +152,7 @@ export class Node {
     logger.info({ ...listen, starts: storage.starts, index: storage.log.lastIndex() }, 'node starts')
     for (const part of this.#parts.with('start')) part.start()
     const { tickMs, heartbeatTick, electionTick } = ticksOf(config.timing)
-    const electionDelay = new ElectionDelay(electionTick)
+    const electionDelay = new ElectionDelay(electionTick, logger)
     let ticks = 0
     const tick = (): void => {
       if (!this.#replica) return

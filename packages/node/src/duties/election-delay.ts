@@ -1,4 +1,5 @@
 import type { RawNode } from '@tranca/raft-ts'
+import type { Logger } from 'pino'
 import { limits } from '../limits.ts'
 
 /**
@@ -9,6 +10,7 @@ import { limits } from '../limits.ts'
  */
 export class ElectionDelay {
   readonly #electionTick: number
+  readonly #logger: Pick<Logger, 'info'>
   /** The term whose leader is late now. */
   #lateTerm: number | undefined
   /** For so many more ticks, the leader counts as slow. */
@@ -16,8 +18,9 @@ export class ElectionDelay {
   /** During this silence. */
   #skippedTicks = 0
 
-  constructor(electionTick: number) {
+  constructor(electionTick: number, logger: Pick<Logger, 'info'>) {
     this.#electionTick = electionTick
+    this.#logger = logger
   }
 
   /** Called once before each tick. Returns whether Raft must not count that tick. */
@@ -32,7 +35,11 @@ export class ElectionDelay {
     if (role !== 'follower' || leader === 0) return false
     if (silentTicks < limits.slowLeader.afterElections * electionTick) {
       // A leader that was replaced may really have hung.
-      if (this.#lateTerm === term) this.#slowTicks = limits.slowLeader.forElections * electionTick
+      if (this.#lateTerm === term) {
+        if (this.#slowTicks === 0)
+          this.#logger.info({ leader }, 'the leader is slow: an election waits longer')
+        this.#slowTicks = limits.slowLeader.forElections * electionTick
+      }
       this.#lateTerm = undefined
       this.#skippedTicks = 0
       return false
