@@ -169,11 +169,13 @@ export const limits = {
   backupOverdue: 2,
   /** Ids that greeted and are in nobody's list of members: what is remembered of them is bounded. */
   strangersMax: 64,
-  /** A member that is silent for two election time-outs is gone; no less than so long, no more than so long. */
+  /** The shortest and the longest silence that a member may ask the others to bear. */
   silenceMsMin: 1_000,
   silenceMsMax: 120_000,
-  /** Beats of one end in the silence that the other end bears. */
-  beatsPerSilence: 4,
+  /** On the only path to a member, there are two beats in an election time-out, but they are at least so far apart. */
+  beatMsMin: 250,
+  /** Such beats of one end in the silence that the other end bears. */
+  beatsPerSilence: 8,
   /** A beat may be late by this share of its interval, to leave together with other frames. */
   beatSlack: 0.25,
   /** On the only path to a member, one in so many beats asks for an echo. */

@@ -94,14 +94,15 @@ export interface Rhythm {
 }
 
 /**
- * Two election time-outs of silence mean that a process is gone.
+ * Four election time-outs of silence mean that a process is gone. A connection must outlast the election that replaces a stalled
+ * leader: that one then reports over it that it has dropped the virtual address, and on a busy machine a new one takes seconds.
  *
  * @param hasPaths members are reached by more than one path: beats must tell in time which of them works
  */
 export function rhythmOf(electionMs: number, hasPaths = false): Rhythm {
-  const silenceMs = Math.max(2 * electionMs, limits.silenceMsMin)
-  const beatMs = hasPaths ? electionMs / limits.beatsPerElection : silenceMs / limits.beatsPerSilence
-  return { beatMs, silenceMs }
+  const usualBeatMs = Math.max(electionMs / 2, limits.beatMsMin)
+  const silenceMs = Math.min(limits.beatsPerSilence * usualBeatMs, limits.silenceMsMax)
+  return { beatMs: hasPaths ? electionMs / limits.beatsPerElection : usualBeatMs, silenceMs }
 }
 
 /** beat = silence in ms(4) */

@@ -114,3 +114,25 @@ for (const [name, mostMs, strike] of troubles) {
     }
   })
 }
+
+await t.test(
+  'an owner that stalls until it is replaced gives the address up over its old connections',
+  async (t) => {
+    for (const seed of testSeeds(3)) {
+      const { world, within, owner } = await addressed(seed)
+      const before = owner()!
+      // After this pause it names no lease, so its successor has to hear from it or to wait for the whole lifetime.
+      before.host.freeze(400)
+      await within(2_000, () => false)
+      t.equal(owner(), before)
+      const connections = [...world.network.connections].filter(({ kind }) => kind === 'peer')
+      before.host.freeze(1_800)
+      const ms = await within(awayMs, () => owner() !== undefined && owner() !== before)
+      t.ok(ms !== undefined && ms > 1_800 && ms < 2_100, `after ${Math.round(ms ?? awayMs)} ms`)
+      await within(2_000, () => false)
+      const closed = connections.filter((connection) => !world.network.connections.has(connection))
+      t.equal(closed.length, 0, 'on a busy machine, a new connection takes seconds')
+      t.equal(world.violation, undefined)
+    }
+  },
+)
