@@ -371,7 +371,8 @@ const ofReleases = [
   },
   { name: 'losses', full: drill('losses'), ...realMembers },
   { name: 'sites', full: drill('sites'), ...realMembers },
-  { name: 'calm', full: drill('calm --minutes 5'), long: drill('calm --minutes 30'), ...realMembers },
+  // It compares single events. In a few minutes no build may have an election, and then chance decides.
+  { name: 'calm', full: drill('calm --minutes 30'), ...realMembers },
   {
     name: 'production-year',
     full: drill('production key certificates lose-one lose-all upgrade'),
