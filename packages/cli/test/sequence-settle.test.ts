@@ -257,3 +257,31 @@ await t.test('a number on a document is no gap, also after its gap was reopened'
     t.strictSame(await states(), ['used'])
   }
 })
+
+await t.test('--yes also applies the next plan, if somebody outdates the first one', async (t) => {
+  await post(['busy|'], 1, 'busy')
+  const session = await connect({ addresses: cluster.addresses, ...credentials, namespace: 'busy' })
+  const about = { owner: 'u', name: 'busy', scope: { company: '', branch: '' } }
+  for (let count = 0; count < 3; count++) await session.request({ op: 'sequence.reserve', ...about })
+  await session.request({ op: 'sequence.confirm', ...about, value: '0004' })
+  for (const value of ['0002', '0003']) await session.request({ op: 'sequence.rollback', ...about, value })
+  t.teardown(() => session.close())
+  const io = memoryIo({ TRANCA_ADDRESSES: cluster.addresses.join(), TRANCA_TIMEOUT: '60s' }, Date.now)
+  let other: Promise<unknown> | undefined
+  const write = (text: string) => {
+    io.stdout.write(text)
+    if (!text.includes('Plan:')) return
+    // The command has yet to connect for its steps, so these requests arrive first.
+    other ??= Promise.all([
+      session.request({ op: 'sequence.reserve', ...about }),
+      session.request({ op: 'sequence.confirm', ...about, value: '0002' }),
+    ])
+  }
+  const documents = list([1, 2, 3, 4].map((number) => `busy||000${number}`))
+  const args = [...SETTLE, documents, '-n', 'busy', '--grace', '0s', '--yes', '--answer', 'complete=yes']
+  const code = await run([...args, ...cluster.adminOptions], { ...io, stdout: { ...io.stdout, write } })
+  await other
+  t.match(io.out(), /Plan:.*0002.*0003.*applied: 0.*Plan:.*0003/s)
+  t.equal(code, 0, io.out())
+  t.match((await ask('sequence', 'lookup', 'busy', '3', '-n', 'busy')).stdout, /0003 +confirmed/)
+})

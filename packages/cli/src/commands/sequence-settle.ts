@@ -55,6 +55,8 @@ export interface ReconcileFlags extends ScopeOptions {
 }
 
 const FILE_NAME = /\.(zip|xml|xlsx|csv|txt)$/i
+/** The ERP works on, and may outdate a plan before it is applied. With `--yes`, the next plan needs nobody's consent either. */
+const ROUNDS_MAX = 3
 
 /** What is left in a namespace, and what this run has changed there. */
 type Outcome = SettlementPlan & { readonly done: readonly Step[] }
@@ -87,22 +89,25 @@ async function settleAll(context: Context, options: ReconcileFlags, args: readon
     dialog.say('settle.namespace', { name: namespace })
     const { plan, answers } = await dialog.plan(facts, given)
     const again = [...args.map(shellWord), ...flagsOf({ ...options, namespace })]
-    dialog.section('settle.plan', plan.steps)
-    const gaps = plan.steps.filter(({ code }) => code.startsWith('gap'))
-    if (gaps.length > 0) dialog.say('settle.gaps')
+    showPlan(dialog, plan)
     let outcome: Outcome = { ...plan, done: [] }
     if (plan.steps.length > 0 && (yes || (await dialog.agrees()))) {
       const session = await context.connect({ ...LONG_WORK, namespace })
-      const { done, after } = await applySettlement(
-        session,
-        { facts, answers, plan },
-        { owner: context.owner, reason },
-      ).finally(() => session.close())
-      outcome = { ...after, done }
-      dialog.say('settle.done', { count: done.length })
+      try {
+        for (let round = 1; round <= (yes ? ROUNDS_MAX : 1) && outcome.steps.length > 0; round++) {
+          if (round > 1) showPlan(dialog, outcome)
+          const shown = { facts, answers, plan: outcome }
+          const { done, after } = await applySettlement(session, shown, { owner: context.owner, reason })
+          outcome = { ...after, done: [...outcome.done, ...done] }
+          dialog.say('settle.done', { count: done.length })
+        }
+      } finally {
+        await session.close()
+      }
+      const gaps = outcome.done.filter(isGap)
       if (facts.counters.some(({ name, mustFile }) => !mustFile && gaps.some((gap) => gap.name === name)))
         dialog.say('settle.declareGaps')
-      dialog.section('settle.changed', after.steps)
+      dialog.section('settle.changed', outcome.steps)
     } else if (plan.steps.length > 0) {
       const typed = Object.entries(answers).filter(([id]) => !Object.hasOwn(given, id))
       const said = [...picked, ...typed.map((pair) => pair.join('='))].map(
@@ -120,6 +125,15 @@ async function settleAll(context: Context, options: ReconcileFlags, args: readon
   context.out.data({ isSettled: isAllSettled, namespaces: outcomes }, () => undefined)
   if (outcomes.some(({ refusals }) => refusals.length > 0)) throw new Exit(exitCodes.usage)
   if (!isAllSettled) throw new Exit(exitCodes.refused)
+}
+
+function showPlan(dialog: SettleDialog, { steps }: SettlementPlan): void {
+  dialog.section('settle.plan', steps)
+  if (steps.some(isGap)) dialog.say('settle.gaps')
+}
+
+function isGap({ code }: Step): boolean {
+  return code.startsWith('gap')
 }
 
 function isSettled({ refusals, steps, open, questions }: SettlementPlan): boolean {
