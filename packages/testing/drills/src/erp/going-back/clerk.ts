@@ -19,7 +19,7 @@ export interface Task {
 export interface Settled {
   /** How many changes were made. */
   readonly steps: number
-  /** The codes of the refusals and open items that are left. */
+  /** The codes of the refusals, steps and open items that are left. */
   readonly open: readonly string[]
 }
 
@@ -54,7 +54,9 @@ export function commandClerk({ addresses, members, build }: Rig): Clerk {
         throw new DrillError('COMMAND_FAILED', `tranca ${args.join(' ')}: ${stderr}${stdout}`)
       return {
         steps: plans.flatMap(({ done }) => done).length,
-        open: plans.flatMap(({ refusals, open }) => [...refusals, ...open]).map(({ code }) => code),
+        open: plans
+          .flatMap(({ refusals, steps, open }) => [...refusals, ...steps, ...open])
+          .map(({ code }) => code),
       }
     },
   }
