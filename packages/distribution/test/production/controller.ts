@@ -79,7 +79,9 @@ export class Controller {
   /** @throws Error unless the run fails, and its last task gives this reason */
   async expectFailure(reason: RegExp, heading: string, options = ''): Promise<void> {
     const { code, stdout } = await this.#run(heading, options)
-    const fatal = stdout.slice(stdout.lastIndexOf('\nfatal: ')).replace(/\s+/g, ' ')
+    // Ansible says `failed` for an item of a loop, and `fatal` for any other task.
+    const lastFailure = Math.max(stdout.lastIndexOf('\nfatal: '), stdout.lastIndexOf('\nfailed: '))
+    const fatal = stdout.slice(lastFailure).replace(/\s+/g, ' ')
     if (code > 0 && reason.test(fatal)) return
     throw new Error(`${heading} ${options}: exit code ${code}; expected ${reason}\n${failuresIn(stdout)}`)
   }
