@@ -17,6 +17,7 @@ export function nodeInBrowser(room) {
   const small = own('small.js')
   const parts = {
     assert: [small],
+    async_hooks: [small],
     buffer: [resolve('buffer/'), small],
     crypto: [own('crypto.js')],
     events: [resolve('events/'), small],

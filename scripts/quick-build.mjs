@@ -37,7 +37,7 @@ const artifacts = [
     owner: 'playground',
     file: 'pages/icon.svg',
     make: buildPlayground,
-    usedBy: /playground\/dist\/src\/server\//,
+    usedBy: /playground\/dist\/(src\/server\/|test\/bundle\.)/,
   },
   { owner: 'cli', file: 'bundle/NOTICES.txt', make: bundleCli, usedBy: /tranca\.js\b|tranca\/bin/ },
 ]

@@ -67,3 +67,14 @@ export const strict = Object.assign(mustBe, {
 
 /** node:timers/promises */
 export const setTimeout = (ms: number) => new Promise((resolve) => globalThis.setTimeout(resolve, ms))
+
+/** node:async_hooks. A module may make a store when it loads, but a browser cannot follow a task. */
+export class AsyncLocalStorage {
+  getStore(): undefined {
+    return undefined
+  }
+
+  run(): never {
+    throw new Error('a browser has no AsyncLocalStorage.run of node:async_hooks')
+  }
+}

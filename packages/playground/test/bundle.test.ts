@@ -1,0 +1,30 @@
+import { readFileSync } from 'node:fs'
+import { runInNewContext } from 'node:vm'
+import t from 'tap'
+
+t.test('all modules of the page load without Node.js, and then the page begins to draw', async (t) => {
+  const script = readFileSync(new URL('../pages/main.js', import.meta.url), 'utf8')
+  const drawing = new Error('the page has begun to draw')
+  const browser = {
+    AbortController,
+    TextDecoder,
+    TextEncoder,
+    URL,
+    clearTimeout,
+    crypto,
+    performance,
+    queueMicrotask,
+    setTimeout,
+    matchMedia: () => ({ matches: false }),
+    MessageChannel: class {
+      port1 = {}
+    },
+    document: {
+      documentElement: { dataset: {} },
+      getElementById() {
+        throw drawing
+      },
+    },
+  }
+  t.throws(() => runInNewContext(script, browser), drawing)
+})
