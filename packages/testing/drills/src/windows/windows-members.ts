@@ -11,15 +11,19 @@ const WINE = '/usr/lib/wine/wine64'
  */
 const SCRIPT = `
 wine=$1 node=$2 main=$3
-shift 5
+shift 4
 for argument; do
   shift
-  [ "$argument" = --until-stdin-ends ] || set -- "$@" "$argument"
+  case $argument in
+    --until-stdin-ends) ;;
+    */tranca.js) set -- "$@" "$main" ;;
+    *) set -- "$@" "$argument" ;;
+  esac
 done
 exec 3<&0 </dev/null
 { cat <&3; kill -9 $$; } >/dev/null 2>&1 &
 exec 3<&-
-exec "$wine" "$node" "$main" "$@"
+exec "$wine" "$node" "$@"
 `
 
 /** What scripts/test-windows.mjs has made: `node.exe`. It has also set up Wine. */
