@@ -145,6 +145,7 @@ if (process.env.TRANCA_EVERY_STEP)
         ...machines.place(n),
       ])
     }
-    t.equal((await machines.run(2, 'sequence', 'next', 'invoice', '--kind', 'fast')).stdout.trim(), '1')
+    const first = await machines.run(2, 'sequence', 'next', 'invoice', '--kind', 'fast')
+    t.equal(first.stdout.trim(), '000000001')
     t.strictSame(leftIn(machines), [])
   })
