@@ -12,7 +12,7 @@ import {
   type Values,
   wrapped,
 } from './drill-options.ts'
-import { buildRelease, releases } from './earlier-build.ts'
+import { buildRelease } from './earlier-build.ts'
 import { DrillError } from './errors.ts'
 import { exitCodes } from './exit-codes.ts'
 import { limits } from './limits.ts'
@@ -48,10 +48,12 @@ export interface Drill<O extends Options = Options> {
   /** The paragraph of its help. */
   readonly about: string
   /**
-   * Groups of scripts/system-packages.sh, `root`, and `release` for a build of the last release. With `network`, the drill
-   * runs in a network namespace of its own, or not at all. A drill that uses private addresses must need it.
+   * Groups of scripts/system-packages.sh, and `root`. With `network`, the drill runs in a network namespace of its own, or
+   * not at all. A drill that uses private addresses must need it.
    */
   readonly needs: readonly string[]
+  /** Commits of releases that are built before the drill enters its network. */
+  readonly releases?: readonly string[]
   /** Further needs that follow from the options. */
   moreNeeds?(values: Values<O>): readonly string[]
   /** The words that it takes beside options, each with its help. */
@@ -90,7 +92,7 @@ export async function runDrill(drill: Drill, args: readonly string[], given: Sur
   }
   for (const name of names) checkChoice(drill.names!.label, name, Object.keys(drill.names!.choices))
   const seed = typeof values.seed === 'number' ? values.seed : defaultSeed()
-  const codeOfRerun = await provide([...drill.needs, ...(drill.moreNeeds?.(values) ?? [])], signal)
+  const codeOfRerun = await provide(drill, [...drill.needs, ...(drill.moreNeeds?.(values) ?? [])], signal)
   if (codeOfRerun !== undefined) return codeOfRerun
   say(`${drill.name}: ${drill.summary}${drill.isSeeded ? ` (seed ${seed})` : ''}`)
   mkdirSync(home, { recursive: true })
@@ -143,16 +145,20 @@ export async function needPackages(groups: readonly string[], signal: AbortSigna
 }
 
 /** @returns the exit code, if the drill has run as another process in a network namespace of its own */
-async function provide(needs: readonly string[], signal: AbortSignal): Promise<number | undefined> {
+async function provide(
+  { releases = [] }: Drill,
+  needs: readonly string[],
+  signal: AbortSignal,
+): Promise<number | undefined> {
   const needsRoot = needs.includes('root') || needs.includes('network')
   if (needsRoot && (process.platform !== 'linux' || process.getuid?.() !== 0))
     throw new DrillError('CANNOT', 'this drill needs root on Linux')
   // Nothing can be fetched from inside the namespace.
   await needPackages(
-    needs.filter((need) => need !== 'root' && need !== 'release'),
+    needs.filter((need) => need !== 'root'),
     signal,
   )
-  if (needs.includes('release')) await buildRelease(releases.last)
+  for (const commit of releases) await buildRelease(commit)
   if (!needs.includes('network')) return undefined
   const code = await rerunInOwnNetwork(signal)
   const reason = code === undefined ? await whyNoNetwork() : undefined

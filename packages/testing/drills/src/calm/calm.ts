@@ -24,7 +24,8 @@ export const calm = defineDrill({
   about: `Runs this build and the releases ${BASELINES.join(' and ')} side by side, each with three members and a virtual address, on a
     busy machine and a network that loses packets. About once a second, a member of each pauses: mostly the leader, and
     half of the time with its helper. Nothing fails, so each election and each drop of the address is a false alarm.`,
-  needs: ['network', 'release'],
+  needs: ['network'],
+  releases: BASELINES,
   isSeeded: true,
   options: {
     minutes: { about: 'how long', range: [1, limits.minutesMax], default: 10 },
