@@ -1,21 +1,12 @@
 import { narrowed } from './hint.ts'
 import type { Model, Question, Step } from './model.ts'
+import { type Path, type PathKey, PathSet } from './paths.ts'
 
 export type Outcome<State, Action> =
   | { readonly kind: 'possible' }
   /** Nothing that was possible before lets this step have its answer by the time of its return. */
   | { readonly kind: 'impossible'; readonly step: Step<Action>; readonly states: readonly State[] }
   | { readonly kind: 'undecided' }
-
-/**
- * One way the object may have come to the present moment: its state; which of the steps that are still open have
- * taken effect (`done`, ascending positions); which of those that may never happen did (`used`, likewise).
- */
-interface Path<State> {
-  readonly state: State
-  readonly done: readonly number[]
-  readonly used: readonly number[]
-}
 
 /** The search gave up. Never leaves this file. */
 class TooManyMoves extends Error {}
@@ -102,7 +93,7 @@ class Search<State, Action> {
       }
       this.#kinds.clear()
       if (!paths.every(({ done }) => done.includes(position))) {
-        const found = paths.flatMap((path) => this.#finish(path, position))
+        const found = this.#finish(paths, position)
         if (found.length === 0)
           return { kind: 'impossible', step: this.#steps[position]!, states: paths.map(({ state }) => state) }
         paths = found
@@ -113,29 +104,29 @@ class Search<State, Action> {
     return { kind: 'possible' }
   }
 
-  /** The paths that go on from this one to where the step has happened. */
-  #finish(path: Path<State>, position: number): Path<State>[] {
-    if (path.done.includes(position)) return [path]
-    if (!this.#forward) return this.#reach(path, position)
-    const rivals = this.#rivalsOf(position)
-    const seen = new Set([this.#key(path)])
-    const queue = [path]
+  /** The paths that go on from these to where the step has happened. */
+  #finish(paths: readonly Path<State>[], position: number): Path<State>[] {
+    const rivals = this.#forward ? this.#rivalsOf(position) : []
+    const tried = new Map([position, ...rivals].map((target) => [target, this.#newSet()]))
+    const seen = this.#newSet()
     const found: Path<State>[] = []
-    for (let next = queue.pop(); next !== undefined; next = queue.pop()) {
-      found.push(...this.#reach(next, position))
-      for (const other of this.#first(rivals.filter((each) => !next.done.includes(each)))) {
-        for (const reached of this.#reach(next, other)) {
-          if (reached.done.includes(position)) {
-            found.push(reached)
-            continue
-          }
-          const key = this.#key(reached)
-          if (seen.has(key)) continue
-          seen.add(key)
-          queue.push(reached)
-        }
+    /** By the number of unknown steps that they used: the thrifty ones go first, and make the others needless. */
+    const queues: Path<State>[][] = []
+    const arrive = (path: Path<State>): void => {
+      if (path.done.includes(position)) found.push(path)
+      else if (rivals.length === 0 || seen.add(path)) {
+        const queue = queues[path.used.length] ?? []
+        queue.push(path)
+        queues[path.used.length] = queue
       }
     }
+    for (const path of paths) arrive(path)
+    for (const queue of queues)
+      for (const next of queue ?? []) {
+        const targets = [position, ...this.#first(rivals.filter((each) => !next.done.includes(each)))]
+        for (const target of targets)
+          for (const reached of this.#reach(next, target, tried.get(target)!)) arrive(reached)
+      }
     return found
   }
 
@@ -165,12 +156,11 @@ class Search<State, Action> {
 
   /**
    * The shortest ways on from this path to where the step has happened: nothing happens that it does not need, for
-   * all else can as well happen after it, unless it narrows what can.
+   * all else can as well happen after it, unless it narrows what can. The ways on from `tried` were found before.
    */
-  #reach(path: Path<State>, position: number): Path<State>[] {
+  #reach(path: Path<State>, position: number, tried: PathSet<State>): Path<State>[] {
     const found: Path<State>[] = []
-    const seen = new Set([this.#key(path)])
-    let level = [path]
+    let level = tried.add(path) ? [path] : []
     while (level.length > 0) {
       const following: Path<State>[] = []
       for (const current of level) {
@@ -183,12 +173,7 @@ class Search<State, Action> {
           found.push(...after)
           if (!(this.#forward && this.#steps[position]!.narrows)) continue
         }
-        for (const next of this.#moves(current, position)) {
-          const key = this.#key(next)
-          if (seen.has(key)) continue
-          seen.add(key)
-          following.push(next)
-        }
+        for (const next of this.#moves(current, position)) if (tried.add(next)) following.push(next)
       }
       level = following
     }
@@ -255,27 +240,27 @@ class Search<State, Action> {
     return done === path.done ? path : { ...path, done }
   }
 
-  /** One of each kind, and none that used more of the unknown than another that came to the same. */
   #distinct(paths: readonly Path<State>[]): Path<State>[] {
     if (paths.length < 2) return [...paths]
-    const groups = new Map<string, { path: Path<State>; used: readonly string[] }[]>()
-    for (const path of paths) {
-      const key = `${path.done.join()}|${this.#model.key(path.state, this.#nowNs)}`
-      const used = path.used.map((at) => this.#kindNow(at)).sort()
-      const group = groups.get(key)
-      if (group === undefined) groups.set(key, [{ path, used }])
-      else if (!group.some((other) => isPartOf(other.used, used)))
-        groups.set(key, [...group.filter((other) => !isPartOf(used, other.used)), { path, used }])
-    }
-    return [...groups.values()].flatMap((group) => group.map(({ path }) => path))
+    const set = new PathSet<State>((path) => this.#key(path))
+    for (const path of paths) set.add(path)
+    return set.list()
   }
 
-  #key({ state, done, used }: Path<State>): string {
-    const kinds = used.map((at) => this.#kindNow(at)).sort()
-    const key = `${done.join()}|${this.#model.key(state, this.#nowNs)}|${kinds.join()}`
-    // Large states cost more.
-    this.moves += key.length >> 7
-    return key
+  /** For paths that the search tries. Large states cost more moves. */
+  #newSet(): PathSet<State> {
+    return new PathSet((path) => {
+      const key = this.#key(path)
+      this.moves += key.used.reduce((length, kind) => length + kind.length, key.place.length) >> 7
+      return key
+    })
+  }
+
+  #key({ state, done, used }: Path<State>): PathKey {
+    return {
+      place: `${done.join()}|${this.#model.key(state, this.#nowNs)}`,
+      used: used.map((at) => this.#kindNow(at)).sort(),
+    }
   }
 
   #kindNow(position: number): string {
@@ -309,15 +294,4 @@ function including(list: readonly number[], added: number): number[] {
 
 function without(list: readonly number[], removed: number): readonly number[] {
   return list.includes(removed) ? list.filter((value) => value !== removed) : list
-}
-
-/** Whether each element of the first sorted list is, as often, in the second one. */
-function isPartOf(part: readonly string[], whole: readonly string[]): boolean {
-  let at = 0
-  for (const value of part) {
-    while (at < whole.length && whole[at]! < value) at++
-    if (whole[at] !== value) return false
-    at++
-  }
-  return true
 }

@@ -23,8 +23,11 @@ await t.test('many clients, one object of each kind, many unknown outcomes', asy
   t.equal(checkHistory(history).verdict, 'ok')
 })
 
+/** In these, very many ways through the unknown checkouts lead to the same state. */
+const crowdedSeeds = [1039, 1073, 1990506727]
+
 await t.test('a pool that is always full, under many clients', async (t) => {
-  for (const seed of testSeeds(seeds)) {
+  for (const seed of [...crowdedSeeds, ...testSeeds(seeds)]) {
     const all = run({ seed, operations: 2500, clients: 38, objects: 1, unknown: 0.02 })
     const history = all.filter(({ op }) => op.startsWith('pool.'))
     const verdict = checkHistory(history)
