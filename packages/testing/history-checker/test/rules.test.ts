@@ -635,6 +635,47 @@ const cases: readonly (readonly [string, boolean, readonly Operation[]])[] = [
       register('read', {}, { value: 2 }, [2, 3]),
     ],
   ],
+  [
+    'of two equal checkouts, the one that is checked in meanwhile came first',
+    true,
+    [
+      resize(2, [0, 0]),
+      checkin('l2', yes, [1, 5]),
+      checkout('l1', [2, 6], { n: 2 }),
+      checkout('l2', [3, 6], { n: 2 }),
+    ],
+  ],
+  [
+    'a lease that nobody saw takes the place of an equal one, and is checked in',
+    true,
+    [
+      resize(2, [0, 0]),
+      checkout('l2', [2, 6], { n: 2, ttl_ms: 0.002 }),
+      unknown('pool.checkout', { pool: 'p', n: 2, ttl_ms: 0 }, 4),
+      checkin('l1', yes, [8, 8]),
+    ],
+  ],
+  [
+    'a lease is counted just before it is missed',
+    true,
+    [
+      resize(3, [0, 0]),
+      unknown('pool.checkout', { pool: 'p' }, 1),
+      checkout('l2', [1, 2], { n: 2, ttl_ms: 0.002 }),
+      pool('get', {}, { used: 3 }, [7, 11]),
+      checkin('l2', no, [8, 8]),
+    ],
+  ],
+  [
+    'a renewal makes a lease shorter, in a pool whose capacity nobody tells',
+    true,
+    [
+      checkout('l2', [2, 4], { n: 2 }),
+      unknown('pool.renew', { pool: 'p', lease: 'l2', ttl_ms: 0 }, 4),
+      checkout(undefined, [4, 5]),
+      checkout('l1', [9, 12]),
+    ],
+  ],
 ]
 
 await t.test('each rule is kept and its breach is seen', async (t) => {

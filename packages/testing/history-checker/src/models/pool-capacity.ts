@@ -43,15 +43,21 @@ export function firstCapacities(steps: readonly PoolStep[]): FirstCapacities {
 
 /** Most units that were certainly out at one moment before `endNs`. */
 function certainlyOut(steps: readonly PoolStep[], endNs: number): number {
-  const returnedNs = new Map<string, number>()
-  for (const { action, callNs } of steps)
-    if (action.verb === 'checkin')
-      returnedNs.set(action.id, Math.min(callNs, returnedNs.get(action.id) ?? callNs))
+  /** Of each lease: the first call of a checkin, the first call of a renewal, and the shortest ttl of a renewal. */
+  const [returnedNs, renewedNs, shortestNs] = [new Least(), new Least(), new Least()]
+  for (const { action, callNs } of steps) {
+    if (action.verb === 'checkin') returnedNs.add(action.id, callNs)
+    if (action.verb !== 'renew') continue
+    renewedNs.add(action.id, callNs)
+    if (action.ttlNs !== undefined) shortestNs.add(action.id, action.ttlNs)
+  }
   const changes: { readonly timeNs: number; readonly units: number }[] = []
   for (const { action, returnNs } of steps) {
     if (action.verb !== 'checkout' || action.lease.id === undefined || returnNs >= endNs) continue
-    const { id, units, untilNs } = action.lease
-    const goneNs = Math.min(untilNs, returnedNs.get(id) ?? Number.POSITIVE_INFINITY)
+    const { id, units, ttlNs, untilNs } = action.lease
+    // A renewal can also make a lease shorter.
+    const renewedUntilNs = renewedNs.of(id) + Math.min(ttlNs, shortestNs.of(id))
+    const goneNs = Math.min(untilNs, renewedUntilNs, returnedNs.of(id))
     if (goneNs <= returnNs) continue
     changes.push({ timeNs: returnNs, units }, { timeNs: goneNs, units: -units })
   }
@@ -88,6 +94,19 @@ function capacityRefused(steps: readonly PoolStep[], endNs: number): number | un
     most = Math.min(most ?? Number.POSITIVE_INFINITY, out + action.units - 1)
   }
   return most
+}
+
+/** The least value of each lease; `Infinity` for one that has none. */
+class Least {
+  readonly #values = new Map<string, number>()
+
+  add(id: string, value: number): void {
+    this.#values.set(id, Math.min(value, this.of(id)))
+  }
+
+  of(id: string): number {
+    return this.#values.get(id) ?? Number.POSITIVE_INFINITY
+  }
 }
 
 /** Sums of units by time. */

@@ -28,12 +28,14 @@ export function poolQuestion(timed: readonly Timed[]): Question<PoolState, PoolA
   /** Units of the leases that somebody saw being given, and how many steps name each lease afterwards. */
   const granted = new Map<string, number>()
   const namings = new Map<string, number>()
+  /** When a step that names the lease was first called. */
+  const firstNamedNs = new Map<string, number>()
   const answered = new Set<string>()
   for (const { operation } of requests) {
     const lease = operation.op === 'pool.checkout' ? textField(answerOf(operation) ?? {}, 'lease') : undefined
     if (lease !== undefined) answered.add(lease)
   }
-  const seen: Seen = { aliveNs: new Map(), namedNs: new Map(), granted: answered }
+  const seen: Seen = { aliveNs: new Map(), namedNs: new Map(), unseenNamedNs: -1, granted: answered }
   for (const { operation, operations, callNs, returnNs } of requests) {
     const action = actionOf(operation, callNs)
     if (action === undefined) continue
@@ -44,7 +46,9 @@ export function poolQuestion(timed: readonly Timed[]): Question<PoolState, PoolA
     }
     if (action.verb === 'checkin' || action.verb === 'renew' || action.verb === 'lost') {
       namings.set(action.id, (namings.get(action.id) ?? 0) + 1)
+      firstNamedNs.set(action.id, Math.min(callNs, firstNamedNs.get(action.id) ?? callNs))
       seen.namedNs.set(action.id, Math.max(returnNs, seen.namedNs.get(action.id) ?? returnNs))
+      if (!answered.has(action.id)) seen.unseenNamedNs = Math.max(returnNs, seen.unseenNamedNs)
       if (action.verb !== 'lost' && returnNs !== Number.POSITIVE_INFINITY)
         seen.aliveNs.set(action.id, Math.max(callNs, seen.aliveNs.get(action.id) ?? callNs))
     }
@@ -65,9 +69,11 @@ export function poolQuestion(timed: readonly Timed[]): Question<PoolState, PoolA
   /** The units, if nothing else can be seen of which lease it is while the step is open. */
   function alike({ action, returnNs }: Step<PoolAction>): string | undefined {
     if (action.verb === 'checkout') {
-      // Of leases that nobody sees, one that may end sooner can do all that another can.
-      const isUnseen = returnNs === Number.POSITIVE_INFINITY
-      return isUnseen || action.lease.untilNs > returnNs ? `checkout ${action.lease.units}` : undefined
+      const { id, units, ttlNs, untilNs } = action.lease
+      // Of leases that nobody sees, one that may end sooner can do all that another can. A renewal may use its ttl.
+      if (id === undefined) return seen.unseenNamedNs < 0 ? `checkout ${units}` : `checkout ${units} ${ttlNs}`
+      const isNamed = (firstNamedNs.get(id) ?? Number.POSITIVE_INFINITY) <= returnNs
+      return untilNs > returnNs && !isNamed ? `checkout ${units}` : undefined
     }
     // An unknown one matters by which lease it is: that may have ended by itself.
     const isCertain = returnNs !== Number.POSITIVE_INFINITY
@@ -86,6 +92,8 @@ interface Seen {
   readonly aliveNs: Map<string, number>
   /** Until when somebody names a lease: afterwards it is like any other of its size. */
   readonly namedNs: Map<string, number>
+  /** Until when somebody names a lease that nobody saw being given; -1 if nobody does. */
+  unseenNamedNs: number
   /** Leases of checkouts that were answered. */
   readonly granted: Set<string>
 }
@@ -181,9 +189,8 @@ class Pool implements Model<PoolState, PoolAction> {
     // On the way to the first, a lease may be given whose name nobody has seen.
     if (second.verb === 'lost' && !this.#seen.granted.has(second.id)) return true
     if (first.verb === 'refused' || first.verb === 'get') return false
-    if (first.verb === 'lost')
-      return (second.verb === 'checkin' || second.verb === 'renew') && first.id === second.id
-    if (first.verb !== 'checkin') return true
+    // A lease ends on the way to a step that misses it, as it does by a checkin.
+    if (first.verb !== 'checkin' && first.verb !== 'lost') return true
     if (second.verb === 'checkin' || second.verb === 'renew') return first.id === second.id
     return second.verb !== 'checkout' && second.verb !== 'resize'
   }
@@ -194,10 +201,10 @@ class Pool implements Model<PoolState, PoolAction> {
 
   /** A lease that nobody will name again is as good as any other with its size and end. */
   #leaseKey({ id, units, ttlNs, untilNs, not }: Lease, nowNs: number): string {
-    const isNamed = id !== undefined && (this.#seen.namedNs.get(id) ?? -1) >= nowNs
+    const namedNs = id === undefined ? this.#seen.unseenNamedNs : (this.#seen.namedNs.get(id) ?? -1)
     const end = Math.max(untilNs, nowNs)
-    if (isNamed) return `${id} ${units} ${ttlNs} ${end}`
-    return not === undefined ? `? ${units} ${end}` : `? ${units} ${end} not ${not.join()}`
+    if (namedNs < nowNs) return `? ${units} ${end}`
+    return `${id ?? `not ${not?.join() ?? ''}`} ${units} ${ttlNs} ${end}`
   }
 
   /** Where the lease may be: one that was answered is known; another may be any that nobody has seen. */
