@@ -50,6 +50,7 @@ export function timelineOf({ lines, open = [] }: Page, range: TimelineRange = {}
     .filter((line) => !repeatsSilence(line, silences))
     .map((line): TimelineEntry => (firstStarts.has(line) ? line : entryOf(withDrainTimes(line, lines))))
     .map((entry) => withOutage(entry, outages))
+    .map((entry): TimelineEntry => (standsForOutage(entry, outages) ? { ...entry, severity: 'bad' } : entry))
     .filter(({ atMs, kind, severity, isLasting, untilMs = isLasting ? Number.POSITIVE_INFINITY : atMs }) => {
       if (onlyFaults && severity === undefined) return false
       // A warning that only stood all the time is nothing that happened.
@@ -102,6 +103,15 @@ function withOutage(entry: TimelineEntry, outages: readonly Line[]): TimelineEnt
       untilMs - sinceMs >= LOSS.outageMs && untilMs <= entry.atMs && entry.atMs - untilMs < LOSS.noticedMs,
   )
   return outage ? { ...entry, kind: 'sessions.interrupted', atMs: outage.sinceMs! } : entry
+}
+
+/** Below feature level 8, as during an upgrade, an outage has no line of its own. The election that ended it tells of it. */
+function standsForOutage({ kind, reason, atMs, value }: Line, outages: readonly Line[]): boolean {
+  return (
+    kind === 'leader.changed' &&
+    reason === 'noMajority' &&
+    !outages.some(({ sinceMs = 0, untilMs = atMs }) => sinceMs <= atMs && atMs - Number(value) <= untilMs)
+  )
 }
 
 function entryOf(line: Line): TimelineEntry {

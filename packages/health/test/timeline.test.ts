@@ -55,3 +55,17 @@ t.test('clients that fell silent have one entry', async (t) => {
   t.strictSame(kindsWith(50), ['sessions.silent'])
   t.strictSame(kindsWith(100), ['finding.ended', 'sessions.silent'])
 })
+
+t.test('an outage is one fault, also where the cluster kept only its election', async (t) => {
+  const common = { by: '', name: 'n1', reason: 'noMajority' }
+  const election = (atMs: number) => ({ ...common, id: atMs, atMs, kind: 'leader.changed', value: '15000' })
+  const outage = { ...election(90_002), kind: 'service.interrupted', incident: 'a', value: 'n2, n3' }
+  const lines = [{ ...outage, sinceMs: 75_000, untilMs: 90_001 }, election(90_000), election(20_000)]
+  t.strictSame(
+    timelineOf({ lines }, { onlyFaults: true }).map(({ kind, atMs, severity }) => [kind, atMs, severity]),
+    [
+      ['service.interrupted', 75_000, 'bad'],
+      ['leader.changed', 20_000, 'bad'],
+    ],
+  )
+})
