@@ -7,6 +7,8 @@ const { say } = catalog(
       'The options leave out every document (documents: {count}). Check --from, --to, --since, --period, --series, --company and --branch.',
     number:
       "line {line}: '{value}' is no number of this sequence, expected one like {expected}. For a prefix of the past, give --number-prefix.",
+    fraction:
+      "line {line}: '{value}' has decimals, or a thousands separator that looks like them. Save the column as whole numbers without separators, such as {expected}.",
     period:
       "line {line}: '{value}' is no period, expected one like {expected}, a day, or a moment whose time zone is an offset",
     code: "line {line}: '{value}' is no {field}, expected up to {expected} printable characters",
@@ -34,6 +36,8 @@ const { say } = catalog(
       'As opções deixam todos os documentos de fora (documentos: {count}). Confira --from, --to, --since, --period, --series, --company e --branch.',
     number:
       "linha {line}: '{value}' não é um número desta sequência, esperava-se algo como {expected}. Para um prefixo do passado, informe --number-prefix.",
+    fraction:
+      "linha {line}: '{value}' tem casas decimais, ou um separador de milhar que se confunde com elas. Salve a coluna como números inteiros sem separadores, como {expected}.",
     period:
       "linha {line}: '{value}' não é um período, esperava-se algo como {expected}, um dia, ou um instante com o fuso em horas, como -03:00",
     code: "linha {line}: '{value}' não serve para {field}, esperavam-se até {expected} caracteres imprimíveis",
@@ -63,5 +67,6 @@ export function reconcileProblem(error: {
   readonly values: Readonly<Record<string, string | number>>
 }): Sentence {
   const { line, value, expected, field, count } = error.values
-  return say(error.problem, { line, value, expected, field, count })
+  const isFraction = error.problem === 'number' && /^\d+[.,]\d+$/.test(String(value))
+  return say(isFraction ? 'fraction' : error.problem, { line, value, expected, field, count })
 }
