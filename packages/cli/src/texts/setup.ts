@@ -39,7 +39,7 @@ export const setupEn = {
   'say.restoreStopsMember':
     'The member of this machine has no leader, and is stopped for the restore.\nIf you interrupt this command, start it again:\n  systemctl start tranca',
   'say.restoredKeepOffUntilReached':
-    'Keep the lost machines switched off until they can reach this one: by themselves they could serve again from their old data.',
+    'Keep the lost machines switched off until they can reach this one: by themselves they could serve again from their old data.\nOn a machine that still has its data, first start its member. That meets this cluster and stops, and then tranca join works there.',
   'say.restoreStartedAgain': 'The member of this machine runs again.',
   'say.restoreLoses':
     'The restore ends all sessions and locks. Counters give no numbers until you have compared them with the ERP. Numbers, users, revocations and license keys that came after this state are lost.',
@@ -177,7 +177,7 @@ export const setupEn = {
   'say.initPortTaken': '--http-port: {port} is another port of Tranca; expected a free one',
   'say.noVendorKey': "--vendor-key: {file}: expected the vendor's public key (Ed25519, PEM)",
   'say.isMemberAlready':
-    "{file} already exists: this machine is a member. 'tranca doctor' shows its state, and 'tranca member invite NAME' gives a token for another machine. If its data is lost or outdated, run 'tranca node repair --config {file:arg}'",
+    "{file} already exists: this machine is a member. 'tranca doctor' shows its state, and 'tranca member invite NAME' gives a token for another machine. If its data is lost or outdated, run 'tranca node repair --config {file:arg}'. To restore the cluster on this machine, leave out --recovery-file.",
   'say.hasDataAlready':
     '{data} has the data of a member: move it away first, or choose another folder with --data',
   'say.noInterface':
@@ -296,7 +296,7 @@ export const setupPtBr: Readonly<Record<keyof typeof setupEn, string>> = {
   'say.restoreStopsMember':
     'O membro desta máquina está sem líder e será parado para a restauração.\nSe você interromper este comando, inicie-o de novo:\n  systemctl start tranca',
   'say.restoredKeepOffUntilReached':
-    'Mantenha as máquinas perdidas desligadas até que possam alcançar esta: sozinhas, elas poderiam voltar a atender com os dados antigos.',
+    'Mantenha as máquinas perdidas desligadas até que possam alcançar esta: sozinhas, elas poderiam voltar a atender com os dados antigos.\nEm uma máquina que ainda tem os dados, inicie primeiro o membro dela. Ele encontra este cluster e para, e então o tranca join funciona nela.',
   'say.restoreStartedAgain': 'O membro desta máquina voltou a rodar.',
   'say.restoreLoses':
     'A restauração encerra todas as sessões e travas. Os contadores não dão números até você compará-los com o ERP. Números, usuários, revogações e chaves de licença posteriores a este estado se perdem.',
@@ -439,7 +439,7 @@ export const setupPtBr: Readonly<Record<keyof typeof setupEn, string>> = {
   'say.initPortTaken': '--http-port: {port} é outra porta do Tranca; esperava-se uma porta livre',
   'say.noVendorKey': '--vendor-key: {file}: esperava-se a chave pública do fornecedor (Ed25519, PEM)',
   'say.isMemberAlready':
-    "{file} já existe: esta máquina é um membro. 'tranca doctor' mostra o estado dela, e 'tranca member invite NOME' dá um token para outra máquina. Se os dados dela se perderam ou estão velhos, execute 'tranca node repair --config {file:arg}'",
+    "{file} já existe: esta máquina é um membro. 'tranca doctor' mostra o estado dela, e 'tranca member invite NOME' dá um token para outra máquina. Se os dados dela se perderam ou estão velhos, execute 'tranca node repair --config {file:arg}'. Para restaurar o cluster nesta máquina, omita --recovery-file.",
   'say.hasDataAlready': '{data} tem os dados de um membro: mova-os antes ou escolha outra pasta com --data',
   'say.noInterface':
     '{name} não está na rede do endereço virtual {address}: ninguém alcançaria o endereço enquanto ele liderasse. Coloque todos os membros nessa rede, ou declare com --witness o que só vota. Com várias sub-redes, como em uma nuvem, use --balancer HOST no lugar de --address (docs/pt-BR/balanceador.md), ou informe aos ERPs os endereços de todos os membros',
