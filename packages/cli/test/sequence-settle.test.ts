@@ -147,6 +147,15 @@ await t.test('neither --yes nor a nightly repair vouches for a list', needsPosix
     code: exitCodes.usage,
     stdout: /may be old.*nf\/0101: the largest known number is 0005.*--answer latest=ANSWER/s,
   })
+  const piped = (feed: string, ...more: string[]) =>
+    startProcess('sh', ['-c', `${feed} | "$@"`, ...args, ...more], cluster.surroundings).ended
+  const advice = (await piped('cat "$0"', '--answer', 'latest=ANSWER')).stdout
+  t.match(advice, /reconcile - --settle -n shop --yes .*latest=ANSWER\nPipe the same list/s)
+  t.equal(advice.match(/--answer latest=/g)?.length, 1, 'advice that was pasted as it is does not grow')
+  t.match(await piped('false', '-', '--answer', 'latest=yes'), {
+    code: exitCodes.usage,
+    stderr: /did the query\s+fail/,
+  })
   await ask(
     'sequence',
     'reconcile',

@@ -26,6 +26,7 @@ import { exitCodes } from '../exit-codes.ts'
 import { refuseGiven } from '../given-options.ts'
 import { LONG_WORK } from '../numbering/batches.ts'
 import { choicesOf, DocumentFiles, pickEach } from '../numbering/documents.ts'
+import { STDIN } from '../numbering/query-files.ts'
 import { readerIn } from '../numbering/reader.ts'
 import { SettleDialog } from '../numbering/settle-dialog.ts'
 import { wholeNumber } from '../numbers.ts'
@@ -54,6 +55,7 @@ export interface ReconcileFlags extends ScopeOptions {
   readonly namespace?: string
 }
 
+const ANSWER = /^(.+)=([^=]+)$/
 const FILE_NAME = /\.(zip|xml|xlsx|csv|txt)$/i
 /** The ERP works on, and may outdate a plan before it is applied. With `--yes`, the next plan needs nobody's consent either. */
 const ROUNDS_MAX = 3
@@ -82,13 +84,18 @@ async function settleAll(context: Context, options: ReconcileFlags, args: readon
   const dialog = new SettleDialog(context, rowLimit(options.limit), yes === true)
   const outcomes: Outcome[] = []
   const picked: string[] = []
-  const all = await context.withAdmin((admin) => gather(context, admin, options, args, picked))
+  const { all, isPiped } = await context.withAdmin((admin) => gather(context, admin, options, args, picked))
+  // A command that names its input fails without it, and cannot be taken for one that has no list.
+  const words = [...args.map(shellWord), ...(isPiped ? [STDIN] : [])]
   for (const facts of all) {
     const { namespace } = facts
     if (facts.documents === undefined && isSettled(planSettlement(facts))) continue
     dialog.say('settle.namespace', { name: namespace })
     const { plan, answers } = await dialog.plan(facts, given)
-    const again = [...args.map(shellWord), ...flagsOf({ ...options, namespace })]
+    const again = (asked: readonly string[] = []): string[] => {
+      const answer = (options.answer ?? []).filter((text) => !asked.includes(ANSWER.exec(text)![1]!))
+      return [...words, ...flagsOf({ ...options, namespace, answer })]
+    }
     showPlan(dialog, plan)
     let outcome: Outcome = { ...plan, done: [] }
     if (plan.steps.length > 0 && (yes || (await dialog.agrees()))) {
@@ -113,9 +120,9 @@ async function settleAll(context: Context, options: ReconcileFlags, args: readon
       const said = [...picked, ...typed.map((pair) => pair.join('='))].map(
         (one) => `--answer ${shellWord(one)}`,
       )
-      dialog.command('settle.notApplied', [...again, ...said, '--yes'])
+      dialog.command('settle.notApplied', [...again(), ...said, '--yes'])
     }
-    dialog.showRest(outcome, facts, yes ? [...again, '--yes'] : again)
+    dialog.showRest(outcome, facts, (asked) => [...again(asked), ...(yes ? ['--yes'] : [])])
     outcomes.push(outcome)
   }
   const isAllSettled = outcomes.every(isSettled)
@@ -142,7 +149,7 @@ function isSettled({ refusals, steps, open, questions }: SettlementPlan): boolea
 
 function answersOf({ texts }: Context, { answer = [], rows }: ReconcileFlags): Answers {
   const pairs = answer.map((text) => {
-    const [, id, value] = /^(.+)=([^=]+)$/.exec(text) ?? []
+    const [, id, value] = ANSWER.exec(text) ?? []
     if (id === undefined || value === undefined) throw usage(texts.get('settle.badAnswer', { text }))
     // A counter may have a name such as `s`.
     return [id, id.startsWith('invoices:') ? value : (yesOrNo(value) ?? value)]
@@ -183,6 +190,7 @@ function flagsOf({ numberPrefix, namespace, ...options }: ReconcileFlags): strin
  * A list is that of one namespace. Without a list, all namespaces count unless `--namespace` names one.
  *
  * @param picked gets the counters that the person gives to invoices, as values of `--answer`
+ * @returns `isPiped`: the list came from standard input, and no argument says so
  */
 async function gather(
   context: Context,
@@ -190,7 +198,7 @@ async function gather(
   options: ReconcileFlags,
   args: readonly string[],
   picked: string[],
-): Promise<SettlementFacts[]> {
+): Promise<{ all: SettlementFacts[]; isPiped: boolean }> {
   const { company, branch, period, series, since, from, numberPrefix: prefix, grace } = options
   const namespaces =
     options.namespace === undefined ? await listNamespaces(admin, context.namespace) : [context.namespace]
@@ -214,7 +222,7 @@ async function gather(
   const [first] = args
   // Advice names files such as `invoices.zip`. If that is absent, the error must be about a file.
   const mayBeFile = first !== undefined && (existsSync(first) || (args.length === 1 && FILE_NAME.test(first)))
-  const isFile = first === '-' || (mayBeFile && (await homesOf(first)).length === 0)
+  const isFile = first === STDIN || (mayBeFile && (await homesOf(first)).length === 0)
   const [name, files] = isFile ? [undefined, args] : [first, args.slice(1)]
   const selection = { name, company, branch, period }
   if (files.length > 0 || (await context.io.hasInput?.())) {
@@ -255,7 +263,8 @@ async function gather(
     const documents = await readDocuments(session, input, settings).catch(input.explain)
     const [unknown] = documents.sequences.size === 0 ? documents.unknown : []
     if (unknown !== undefined && (await homesOf(unknown.name)).length > 0) await mustBeHere(unknown.name)
-    return [await gatherWhenCounted(session, { documents }).catch(input.explain)]
+    const facts = await gatherWhenCounted(session, { documents }).catch(input.explain)
+    return { all: [facts], isPiped: files.length === 0 }
   }
   refuseGiven(
     options,
@@ -267,5 +276,5 @@ async function gather(
   if (wanted.length === 0) await mustBeHere(name!)
   const all: SettlementFacts[] = []
   for (const namespace of wanted) all.push(await gatherWhenCounted(readerIn(admin, namespace), { selection }))
-  return namespacesInUse(all)
+  return { all: namespacesInUse(all), isPiped: false }
 }

@@ -4,7 +4,7 @@ import { FileError } from '@tranca/tool/saved-text'
 import type { Context } from '../context.ts'
 import { Exit, failed, usage } from '../errors.ts'
 
-const STDIN = '-'
+export const STDIN = '-'
 
 /** A file, or a pipe. */
 export interface Input {

@@ -11,6 +11,7 @@ import { shellWord } from '@tranca/tool/sentences'
 import { yesOrNo } from '../confirm.ts'
 import type { Context } from '../context.ts'
 import type { TextKey, TextValues } from '../texts/index.ts'
+import { STDIN } from './query-files.ts'
 import { wrapped } from './wrapped.ts'
 
 /** Without a yes to one of these, the list is not used, so later questions are pointless. */
@@ -97,8 +98,8 @@ export class SettleDialog {
     this.#lines(lines)
   }
 
-  /** @param again the words that repeat this call */
-  showRest(plan: SettlementPlan, facts: SettlementFacts, again: readonly string[]): void {
+  /** @param again gives the words that repeat this call, without its answers to these questions */
+  showRest(plan: SettlementPlan, facts: SettlementFacts, again: (ids: readonly string[]) => string[]): void {
     const { namespace, needs, refusals, open } = plan
     if (refusals.length > 0) this.section('settle.refused', refusals)
     else {
@@ -122,7 +123,7 @@ export class SettleDialog {
       const answers = questions.map(
         ({ id, takes }) => `--answer ${shellWord(`${id}=${takes === 'number' ? 'NUMBER' : 'ANSWER'}`)}`,
       )
-      this.command('settle.answer', [...again, ...answers])
+      this.command('settle.answer', [...again(questions.map(({ id }) => id)), ...answers])
     }
     const lasts = plan.questions.filter(({ code }) => code === 'last')
     const unknown = lasts.filter(({ about }) => about[0]!.code === 'noEvidence')
@@ -157,6 +158,7 @@ export class SettleDialog {
       lines[lines.length - 1] += ` ${word}`
     }
     this.#write(`${lines.join(' \\\n')}\n`)
+    if (words.includes(STDIN)) this.say('settle.pipeAgain')
   }
 
   #suggestInvoices(namespace: string): void {
