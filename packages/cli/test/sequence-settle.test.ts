@@ -294,3 +294,30 @@ await t.test('--yes also applies the next plan, if somebody outdates the first o
   t.equal(code, 0, io.out())
   t.match((await ask('sequence', 'lookup', 'busy', '3', '-n', 'busy')).stdout, /0003 +confirmed/)
 })
+
+await t.test('a printed answer makes gaps only of the numbers that its question showed', async (t) => {
+  const values = await post(['holes|'], 6, 'holes')
+  const settle = (lacking: readonly string[], answers: readonly string[]) => {
+    const file = join(cluster.directory, 'holes.csv')
+    writeFileSync(file, ['number', ...values.filter((value) => !lacking.includes(value)), ''].join('\n'))
+    const given = answers.flatMap((answer) => ['--answer', answer])
+    return ask(...SETTLE, 'holes', file, '-n', 'holes', '--grace', '0s', '--yes', ...given)
+  }
+  const pasted = ({ stdout }: { stdout: string }) =>
+    [...stdout.matchAll(/--answer (\S+)=\w+/g)].map(([, key]) => `${key}=yes`)
+  const gaps = async () =>
+    JSON.parse((await ask('sequence', 'gaps', 'holes', '-n', 'holes', '-o', 'json')).stdout)
+  let answers: string[] = []
+  for (const question of ['gone', 'absent']) {
+    answers = pasted(await settle(['0002'], answers))
+    t.match(answers.join(), new RegExp(`${question}\\.[0-9a-f]{8}=yes`))
+    const other = await settle(['0002', '0005'], answers)
+    t.match(other, { code: exitCodes.usage, stdout: /An answer does not count.*0005/s })
+    t.equal(pasted(other).filter((answer) => answer.startsWith('gone')).length, 1)
+  }
+  t.strictSame(await gaps(), [])
+  t.match(await settle(['0002'], answers), { code: 0 })
+  t.match(await gaps(), { length: 1, 0: { from: '0002', to: '0002' } })
+  t.match(await settle(['0002', '0005'], ['gone=yes', 'absent=yes', 'complete=yes']), { code: 0 })
+  t.equal((await gaps()).length, 2, "a script's answer holds for any numbers")
+})

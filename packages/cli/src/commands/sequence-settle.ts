@@ -25,6 +25,7 @@ import { Exit, usage } from '../errors.ts'
 import { exitCodes } from '../exit-codes.ts'
 import { refuseGiven } from '../given-options.ts'
 import { LONG_WORK } from '../numbering/batches.ts'
+import { questionIdOf } from '../numbering/bound-answers.ts'
 import { choicesOf, DocumentFiles, pickEach } from '../numbering/documents.ts'
 import { STDIN } from '../numbering/query-files.ts'
 import { readerIn } from '../numbering/reader.ts'
@@ -91,9 +92,9 @@ async function settleAll(context: Context, options: ReconcileFlags, args: readon
     const { namespace } = facts
     if (facts.documents === undefined && isSettled(planSettlement(facts))) continue
     dialog.say('settle.namespace', { name: namespace })
-    const { plan, answers } = await dialog.plan(facts, given)
-    const again = (asked: readonly string[] = []): string[] => {
-      const answer = (options.answer ?? []).filter((text) => !asked.includes(ANSWER.exec(text)![1]!))
+    const { plan, answers, typed } = await dialog.plan(facts, given)
+    const again = (asked: readonly string[]): string[] => {
+      const answer = (options.answer ?? []).filter((text) => !asked.includes(idOf(text)))
       return [...words, ...flagsOf({ ...options, namespace, answer })]
     }
     showPlan(dialog, plan)
@@ -116,11 +117,8 @@ async function settleAll(context: Context, options: ReconcileFlags, args: readon
         dialog.say('settle.declareGaps')
       dialog.section('settle.changed', outcome.steps)
     } else if (plan.steps.length > 0) {
-      const typed = Object.entries(answers).filter(([id]) => !Object.hasOwn(given, id))
-      const said = [...picked, ...typed.map((pair) => pair.join('='))].map(
-        (one) => `--answer ${shellWord(one)}`,
-      )
-      dialog.command('settle.notApplied', [...again(), ...said, '--yes'])
+      const said = [...picked, ...typed].map((one) => `--answer ${shellWord(one)}`)
+      dialog.command('settle.notApplied', [...again(typed.map(idOf)), ...said, '--yes'])
     }
     dialog.showRest(outcome, facts, (asked) => [...again(asked), ...(yes ? ['--yes'] : [])])
     outcomes.push(outcome)
@@ -145,6 +143,11 @@ function isGap({ code }: Step): boolean {
 
 function isSettled({ refusals, steps, open, questions }: SettlementPlan): boolean {
   return refusals.length + steps.length + open.length === 0 && questions.every(({ isOptional }) => isOptional)
+}
+
+/** The question of a value of `--answer`. */
+function idOf(text: string): string {
+  return questionIdOf(ANSWER.exec(text)?.[1] ?? text)
 }
 
 function answersOf({ texts }: Context, { answer = [], rows }: ReconcileFlags): Answers {

@@ -11,6 +11,7 @@ import { shellWord } from '@tranca/tool/sentences'
 import { yesOrNo } from '../confirm.ts'
 import type { Context } from '../context.ts'
 import type { TextKey, TextValues } from '../texts/index.ts'
+import { answerKeyOf, questionIdOf } from './bound-answers.ts'
 import { STDIN } from './query-files.ts'
 import { wrapped } from './wrapped.ts'
 
@@ -35,11 +36,31 @@ export class SettleDialog {
     return this.#ask !== undefined
   }
 
-  /** Plans, and asks one question after the other. An empty answer leaves a question open. */
-  async plan(facts: SettlementFacts, given: Answers): Promise<{ plan: SettlementPlan; answers: Answers }> {
+  /**
+   * Plans, and asks one question after the other. An empty answer leaves a question open.
+   *
+   * @returns `typed`: what the person has answered, as values of `--answer`
+   */
+  async plan(
+    facts: SettlementFacts,
+    given: Answers,
+  ): Promise<{ plan: SettlementPlan; answers: Answers; typed: string[] }> {
     const answers = { ...given }
     const asked = new Set<string>()
-    let plan = planSettlement(facts, answers)
+    const typed: string[] = []
+    const replan = (): SettlementPlan => {
+      const made = planSettlement(facts, answers)
+      const bound = made.questions.find(
+        (one) => !Object.hasOwn(answers, one.id) && Object.hasOwn(given, answerKeyOf(one)),
+      )
+      if (bound === undefined) return made
+      answers[bound.id] = given[answerKeyOf(bound)]!
+      return replan()
+    }
+    let plan = replan()
+    const answered = new Set(Object.keys(given).map(questionIdOf))
+    if (plan.questions.some(({ id }) => answered.has(id) && !Object.hasOwn(answers, id)))
+      this.say('settle.otherNumbers')
     while (this.#ask !== undefined && !plan.isListWrong) {
       const question = questionsOf(plan, facts).find(({ id }) => !asked.has(id))
       if (question === undefined) break
@@ -49,8 +70,11 @@ export class SettleDialog {
         question,
         plan.refusals.filter(({ code }) => code !== 'unproven'),
       )
-      if (answer !== undefined) answers[question.id] = answer
-      plan = planSettlement(facts, answers)
+      if (answer !== undefined) {
+        answers[question.id] = answer
+        typed.push(`${answerKeyOf(question)}=${answer}`)
+      }
+      plan = replan()
       if (
         plan.refusals.length > 0 &&
         question.code !== 'last' &&
@@ -58,7 +82,7 @@ export class SettleDialog {
       )
         break
     }
-    return { plan, answers }
+    return { plan, answers, typed }
   }
 
   /** Undefined: the person does not know, or nobody can be asked. */
@@ -121,7 +145,8 @@ export class SettleDialog {
     }
     if (questions.length > 0) {
       const answers = questions.map(
-        ({ id, takes }) => `--answer ${shellWord(`${id}=${takes === 'number' ? 'NUMBER' : 'ANSWER'}`)}`,
+        (one) =>
+          `--answer ${shellWord(`${answerKeyOf(one)}=${one.takes === 'number' ? 'NUMBER' : 'ANSWER'}`)}`,
       )
       this.command('settle.answer', [...again(questions.map(({ id }) => id)), ...answers])
     }

@@ -64,6 +64,8 @@ export const reconcileEn = {
   'settle.more': 'More lines: {count}. --limit shows them.',
   'settle.doubts': 'To settle those that stay: tranca sequence reconcile --settle{namespace:options}',
   'settle.noList': 'No list of documents was given, so none was compared.',
+  'settle.otherNumbers':
+    'An answer does not count, because its question is about other numbers now. If the ERP works on, save the list in a file, and give that file each time.',
   'settle.pipeAgain': 'Pipe the same list into this command.',
   'settle.settled': 'Nothing is left to settle.',
   'settle.badAnswer': "--answer: '{text}', expected a question and its answer, such as complete=yes",
@@ -202,6 +204,8 @@ export const reconcilePtBr: Readonly<Record<keyof typeof reconcileEn, string>> =
   'settle.more': 'Outras linhas: {count}. --limit as mostra.',
   'settle.doubts': 'Para acertar os que ficarem: tranca sequence reconcile --settle{namespace:options}',
   'settle.noList': 'Nenhuma lista de documentos foi informada, por isso nenhuma foi comparada.',
+  'settle.otherNumbers':
+    'Uma resposta não vale, porque a pergunta agora é sobre outros números. Se o ERP continua trabalhando, salve a lista em um arquivo e informe sempre esse arquivo.',
   'settle.pipeAgain': 'Envie a mesma lista a este comando por um pipe.',
   'settle.settled': 'Não há mais nada a acertar.',
   'settle.badAnswer': "--answer: '{text}', esperava-se uma pergunta e sua resposta, como complete=yes",

@@ -178,7 +178,7 @@ const { say } = catalog(
       '{counter}: esta empresa ou filial é nova, e o código é mais curto que os outros. Uma planilha pode ter cortado os zeros.',
     overlaps: '{counter}: os arquivos repetem {numbers}. Eles podem vir do mesmo banco.',
     unproven: 'A lista pode ser antiga, ou podem faltar documentos nela. Só uma pessoa pode saber isso.',
-    badAnswer: "'{value}' não responde à pergunta: esperava-se yes, no ou um número do contador.",
+    badAnswer: "'{value}' não responde à pergunta: esperava-se sim, não ou um número do contador.",
 
     held: '{counter} está retido e não emite números até que se saiba qual foi o último.',
     heldNew: '{counter} está retido. Não consta no backup e pode ter emitido números depois dele.',
