@@ -81,6 +81,7 @@ await t.test(
         ['n1', 'n3'],
       )
       // The machine of n1 returns with its old data, and the printed line brings it back.
+      t.match(await machines.join(1, invitations[0]!.token), { code: 2, stderr: /start this\s+member once/ })
       machines.start(1)
       const log = join(machines.folder(1), 'node.log')
       await until('n1 has met the restored cluster', () =>

@@ -17,6 +17,7 @@ import { formatMoment } from '../durations.ts'
 import { usage } from '../errors.ts'
 import { INSTALLED } from '../installed.ts'
 import { isInMemory, isOnVolume } from '../supervisor/volume.ts'
+import type { TextKey } from '../texts/index.ts'
 import { addressOf, PORTS } from './configuration.ts'
 import { listenFailure } from './network.ts'
 import type { Machine } from './plan.ts'
@@ -29,10 +30,15 @@ const USB_DEVICES = '/sys/bus/usb/devices'
 const MOUNTS = '/proc/self/mounts'
 const YUBICO = '1050'
 
-/** @throws CliError `USAGE` if this machine is a member already */
-export function mustBeBare({ texts }: Context, folder: string): void {
+/**
+ * @param advice what helps with this command
+ * @throws CliError `USAGE` if this machine is a member already
+ */
+export function mustBeBare({ texts }: Context, folder: string, advice?: TextKey): void {
   const file = join(folder, 'node.yml')
-  if (existsSync(file)) throw usage(texts.get('say.isMemberAlready', { file }))
+  if (!existsSync(file)) return
+  const cause = texts.get('say.isMemberAlready', { file })
+  throw usage(advice === undefined ? cause : `${cause}\n${texts.get(advice)}`)
 }
 
 export function hasData(directory: string): boolean {

@@ -91,7 +91,7 @@ export async function recoveredMachine(
     if (flag === undefined) return undefined
     throw usage(texts.get('say.onlyWith', { flag: `--${flag}`, other: '--recovery-file' }))
   }
-  mustBeBare(context, folder)
+  mustBeBare(context, folder, 'say.restoreOnMember')
   const { template, secrets } = readRecoveryFile(context, options.recoveryFile)
   const { furthestOf, readSource } = await import('@tranca/node')
   const sources = []

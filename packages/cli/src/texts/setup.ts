@@ -177,7 +177,10 @@ export const setupEn = {
   'say.initPortTaken': '--http-port: {port} is another port of Tranca; expected a free one',
   'say.noVendorKey': "--vendor-key: {file}: expected the vendor's public key (Ed25519, PEM)",
   'say.isMemberAlready':
-    "{file} already exists: this machine is a member. 'tranca doctor' shows its state, and 'tranca member invite NAME' gives a token for another machine. If its data is lost or outdated, run 'tranca node repair --config {file:arg}'. To restore the cluster on this machine, leave out --recovery-file.",
+    "{file} already exists: this machine is a member. 'tranca doctor' shows its state, and 'tranca member invite NAME' gives a token for another machine. If its data is lost or outdated, run 'tranca node repair --config {file:arg}'",
+  'say.joinAfterRestore':
+    'If the cluster was restored, start this member once. It meets the restored cluster and stops. Then repeat this command.',
+  'say.restoreOnMember': 'To restore the cluster on this machine, leave out --recovery-file.',
   'say.hasDataAlready':
     '{data} has the data of a member: move it away first, or choose another folder with --data',
   'say.noInterface':
@@ -439,7 +442,10 @@ export const setupPtBr: Readonly<Record<keyof typeof setupEn, string>> = {
   'say.initPortTaken': '--http-port: {port} é outra porta do Tranca; esperava-se uma porta livre',
   'say.noVendorKey': '--vendor-key: {file}: esperava-se a chave pública do fornecedor (Ed25519, PEM)',
   'say.isMemberAlready':
-    "{file} já existe: esta máquina é um membro. 'tranca doctor' mostra o estado dela, e 'tranca member invite NOME' dá um token para outra máquina. Se os dados dela se perderam ou estão velhos, execute 'tranca node repair --config {file:arg}'. Para restaurar o cluster nesta máquina, omita --recovery-file.",
+    "{file} já existe: esta máquina é um membro. 'tranca doctor' mostra o estado dela, e 'tranca member invite NOME' dá um token para outra máquina. Se os dados dela se perderam ou estão velhos, execute 'tranca node repair --config {file:arg}'",
+  'say.joinAfterRestore':
+    'Se o cluster foi restaurado, inicie este membro uma vez. Ele encontra o cluster restaurado e para. Depois repita este comando.',
+  'say.restoreOnMember': 'Para restaurar o cluster nesta máquina, omita --recovery-file.',
   'say.hasDataAlready': '{data} tem os dados de um membro: mova-os antes ou escolha outra pasta com --data',
   'say.noInterface':
     '{name} não está na rede do endereço virtual {address}: ninguém alcançaria o endereço enquanto ele liderasse. Coloque todos os membros nessa rede, ou declare com --witness o que só vota. Com várias sub-redes, como em uma nuvem, use --balancer HOST no lugar de --address (docs/pt-BR/balanceador.md), ou informe aos ERPs os endereços de todos os membros',

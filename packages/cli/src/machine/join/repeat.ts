@@ -29,7 +29,7 @@ export async function repeatedJoin(
     throw usage(context.texts.get('setup.otherAuthority', { name, cluster: config.cluster }))
   // A token that still works is not the one that this machine has used.
   const offer = context.io.now() < token.endsMs && (await askEndpoint(token, 'preview').catch(() => false))
-  if (offer) mustBeBare(context, folder)
+  if (offer) mustBeBare(context, folder, 'say.joinAfterRestore')
   const { data, interface: device, place, tpm, witness } = options
   const given = {
     data,
