@@ -156,6 +156,9 @@ export const PERIOD_PREFIX_LEVEL = 6
 /** A binding names the counters that have ended, and an emergency's report about such a counter is kept. */
 export const EMERGENCY_CLOSURE_LEVEL = 8
 
+/** An emergency's record does not reach across one of a value that counting leaves out, as `09..10` would across `0A`. */
+export const LEFT_OUT_LEVEL = 8
+
 /** There are two tables only while both answer. Before, another address was enough: see `frozen/table-rule.ts`. */
 export const LONE_TABLE_LEVEL = 8
 

@@ -1,7 +1,7 @@
 import type { RequestOf } from '@tranca/protocol'
 import { isHeld } from '../database/held-doubts.ts'
 import type { Session } from '../graph.ts'
-import { EMERGENCY_CLOSURE_LEVEL, EVIDENCE_LEVEL } from '../levels.ts'
+import { EMERGENCY_CLOSURE_LEVEL, EVIDENCE_LEVEL, LEFT_OUT_LEVEL } from '../levels.ts'
 import { byCodeUnits, nameKey } from '../names.ts'
 import type { SessionCommand } from '../operation.ts'
 import type { Found } from '../result.ts'
@@ -173,6 +173,9 @@ function recordAll(
   const near = counter.gaps.filter(({ record }) => record.from <= last && first <= record.to)
   const runs: Run[] = []
   const twice: string[] = []
+  const follows = ({ to }: Run, value: string): boolean =>
+    successor(to, digits) === value &&
+    (state.core.level < LEFT_OUT_LEVEL || !near.some(({ record }) => to < record.from && record.from < value))
   for (const value of values) {
     const gap = near.find(({ record }) => record.from <= value && value <= record.to)
     // Counting with letters leaves some values out. The cluster has not issued those.
@@ -181,7 +184,7 @@ function recordAll(
     if (verdict === undefined) continue
     if (verdict === 'twice') twice.push(value)
     const run = runs.at(-1)
-    if (run?.verdict === verdict && run.gap === gap && successor(run.to, digits) === value) run.to = value
+    if (run?.verdict === verdict && run.gap === gap && follows(run, value)) run.to = value
     else runs.push({ from: value, to: value, verdict, gap })
   }
   for (const run of runs) recordRun(state, session, counter, run)
