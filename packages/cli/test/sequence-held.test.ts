@@ -129,6 +129,10 @@ await t.test(
   },
 )
 
+await t.test('the list of faults says that the outage began before the restore', async (t) => {
+  t.match((await ask('history', '--faults')).stdout, 'the outage began earlier, at an unknown time')
+})
+
 await t.test('an output that is cut off or changed releases nothing', async (t) => {
   const cases: [(lines: string[]) => string[], RegExp][] = [
     [(lines) => lines.slice(0, -3), /may be cut off/],

@@ -44,12 +44,13 @@ export function timelineOf({ lines, open = [] }: Page, range: TimelineRange = {}
   const firstStarts = firstStartsOf(lines)
   const outages = [...open, ...lines].filter(({ kind }) => kind === 'service.interrupted')
   const silences = [...open, ...lines].filter(({ kind }) => kind === 'sessions.silent')
+  const restores = lines.filter(({ kind }) => kind === 'cluster.restored')
   const entries = [...open, ...lines]
     // The last line of an incident also has its beginning.
     .filter(({ incident, kind }) => incident === undefined || !kind.endsWith('.began'))
     .filter((line) => !repeatsSilence(line, silences))
     .map((line): TimelineEntry => (firstStarts.has(line) ? line : entryOf(withDrainTimes(line, lines))))
-    .map((entry) => withOutage(entry, outages))
+    .map((entry) => withOutage(withRestore(entry, restores), outages))
     .map((entry): TimelineEntry => (standsForOutage(entry, outages) ? { ...entry, severity: 'bad' } : entry))
     .filter(({ atMs, kind, severity, isLasting, untilMs = isLasting ? Number.POSITIVE_INFINITY : atMs }) => {
       if (onlyFaults && severity === undefined) return false
@@ -93,6 +94,13 @@ function withDrainTimes(line: Line, lines: readonly Line[]): Line {
     ...(first && { sinceMs: first.atMs }),
     ...(last?.kind === 'member.undrained' && { untilMs: last.atMs }),
   }
+}
+
+/** A restore is itself a write, so the outage before it seems to begin there. The restored data does not show its real beginning. */
+function withRestore(entry: TimelineEntry, restores: readonly Line[]): TimelineEntry {
+  const isCutShort =
+    entry.kind === 'service.interrupted' && restores.some(({ atMs }) => atMs === entry.sinceMs)
+  return isCutShort ? { ...entry, reason: 'restored' } : entry
 }
 
 /** Sessions that are found lost just after an outage may have been lost from its beginning. */

@@ -69,3 +69,18 @@ t.test('an outage is one fault, also where the cluster kept only its election', 
     ],
   )
 })
+
+t.test('only the outage that a restore ended says that its beginning is unknown', async (t) => {
+  const common = { id: 1, by: '', name: 'n1', value: '' }
+  const outage = { ...common, kind: 'service.interrupted', incident: 'a', reason: 'stopped' }
+  const lines = [
+    { ...outage, atMs: 900, sinceMs: 700, untilMs: 800 },
+    { ...outage, atMs: 600, sinceMs: 400, untilMs: 500 },
+    { ...common, kind: 'cluster.restored', reason: '', atMs: 400 },
+    { ...outage, atMs: 300, sinceMs: 100, untilMs: 200 },
+  ]
+  t.strictSame(
+    timelineOf({ lines }).map(({ reason }) => reason),
+    ['stopped', 'restored', '', 'stopped'],
+  )
+})

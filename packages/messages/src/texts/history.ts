@@ -23,6 +23,8 @@ export const historyEn = {
     'no service: there was no majority, because {name} did not reach {value}',
   'history.service.interrupted.stopped':
     'no service: all or most members were stopped (counted from the last write)',
+  'history.service.interrupted.restored':
+    'no service until the restored cluster ran (counted from the restore; the outage began earlier, at an unknown time)',
   'history.service.interrupted.paused':
     'no service: the leader {name} was paused, and no other member took over',
   'history.absence.began': '{name} is away',
@@ -210,6 +212,8 @@ export const historyPtBr: Readonly<Record<keyof typeof historyEn, string>> = {
     'sem serviço: não havia maioria, porque {name} não alcançava {value}',
   'history.service.interrupted.stopped':
     'sem serviço: todos os membros, ou a maioria, estavam parados (contado desde a última gravação)',
+  'history.service.interrupted.restored':
+    'sem serviço até o cluster restaurado entrar no ar (contado desde a restauração; a interrupção começou antes, em hora desconhecida)',
   'history.service.interrupted.paused':
     'sem serviço: o líder {name} ficou pausado, e nenhum outro membro assumiu',
   'history.absence.began': '{name} está ausente',
