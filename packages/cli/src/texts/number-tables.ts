@@ -12,7 +12,7 @@ export const numberTablesEn = {
     "Still held, because a table may have gone back too. LAST is the largest known number. Is this the last one, also at the tax authority, and counting canceled documents? If so, run the command again with --answer latest=yes. To give a larger one, run 'tranca sequence reconcile --settle'.",
   'held.advice': '\nTo release them, run: tranca sequence reconcile --settle{namespace:options}',
   'held.exported':
-    'These values are only what the cluster remembers. Replace each one with the largest number in the ERP before you use the file.',
+    'These values are only what the cluster remembers. Replace each one with the largest number in the ERP before you use the file. Add a line for each counter that began after the backup.',
   'held.unchanged':
     'The file has the old value for {count} held {count:counter|counters}, first in line {line} ({name} {value}). If the ERP has larger numbers, they will be issued again.',
   'held.askUnchanged': 'Are these the largest numbers in the ERP?',
@@ -62,7 +62,7 @@ export const numberTablesPtBr: Readonly<Record<keyof typeof numberTablesEn, stri
     "Ainda retidos, porque uma tabela também pode ter voltado no tempo. ÚLTIMO é o maior número conhecido. Este é o último, também na Sefaz, e contando os documentos cancelados? Se for, repita o comando com --answer latest=yes. Para informar um maior, execute 'tranca sequence reconcile --settle'.",
   'held.advice': '\nPara liberá-los, execute: tranca sequence reconcile --settle{namespace:options}',
   'held.exported':
-    'Estes valores são só o que o cluster lembra. Troque cada um pelo maior número do ERP antes de usar o arquivo.',
+    'Estes valores são só o que o cluster lembra. Troque cada um pelo maior número do ERP antes de usar o arquivo. Acrescente uma linha para cada contador que começou depois do backup.',
   'held.unchanged':
     'O arquivo traz o valor antigo de {count} {count:contador retido|contadores retidos}, a começar pela linha {line} ({name} {value}). Se o ERP tem números maiores, eles serão emitidos de novo.',
   'held.askUnchanged': 'Estes são os maiores números do ERP?',
