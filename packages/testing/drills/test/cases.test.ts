@@ -38,3 +38,21 @@ t.test(
     t.match(complaintOf('lateStatement', setting, { error: 'failed' }, found), 'expected')
   },
 )
+
+t.test(
+  'only a draw that reads the table may fail at SERIALIZABLE, and its numbers must return',
+  async (t) => {
+    const setting = { client: 'python', engine: 'postgresql', level: 'SERIALIZABLE' } as const
+    const answer = { error: 'driver', message: 'could not serialize access due to read/write dependencies' }
+    const found = { rows: 0, states: ['free', 'free', 'free'] }
+    t.equal(complaintOf('manyPassOver', setting, answer, found), undefined)
+    t.match(complaintOf('many', setting, answer, found), 'expected')
+    t.match(complaintOf('manyPassOver', { ...setting, level: 'REPEATABLE READ' }, answer, found), 'expected')
+    t.match(complaintOf('manyPassOver', setting, { ...answer, message: 'timeout' }, found), 'expected')
+    t.match(complaintOf('manyPassOver', setting, answer, { ...found, rows: 1 }), 'expected')
+    t.match(
+      complaintOf('manyPassOver', setting, answer, { ...found, states: ['free', 'inDoubt'] }),
+      'expected',
+    )
+  },
+)

@@ -4,12 +4,15 @@ import type { DriverName } from '../drivers/programs.ts'
 import type { Act, Answer, Form, Step } from '../drivers/protocol.ts'
 import { type Case, type CaseName, cases, type Engine, type Outcome } from './cases.ts'
 import { differences } from './differences.ts'
+import type { Setting } from './site.ts'
 
 // Turns a case into the act of one driver, and compares what has happened with the case.
 
 export const WIDTH = 6
 const FORMS: readonly Form[] = ['transaction', 'borrowed', 'draw', 'hook']
 const FRAMEWORKS: readonly DriverName[] = ['python', 'sqlalchemy2', 'django', 'django6', 'java']
+/** The message must name the cause to the application, in every driver. */
+const SERIALIZATION_FAILURE = 'could not serialize access'
 
 export const caseNames = Object.keys(cases) as CaseName[]
 
@@ -64,13 +67,16 @@ export function actOf(
 /** What is wrong with the end of an act; undefined: nothing. Without `states`, it has shared its counter. */
 export function complaintOf(
   name: CaseName,
-  { client, engine }: { readonly client: DriverName; readonly engine: Engine },
+  { client, engine, level }: Pick<Setting, 'client' | 'engine'> & Partial<Setting>,
   { error, message, late }: Answer,
   { rows, states, evidence }: Pick<Outcome, 'rows' | 'evidence'> & { readonly states?: readonly string[] },
   given = caseOf(name),
 ): string | undefined {
   const { outcome, onMariadb = outcome, or = [] } = given
   const expected = differenceOf(name, client, engine) ?? (engine === 'mariadb' ? onMariadb : outcome)
+  // After that read, PostgreSQL may refuse the transaction because of any neighbor, also the client's own check of the table.
+  const isRefused = given.readsTable && level === 'SERIALIZABLE' && message?.includes(SERIALIZATION_FAILURE)
+  if (isRefused && rows === 0 && states?.every((state) => state === 'free')) return undefined
   const fits = (one: Outcome): boolean =>
     one.error === error &&
     one.rows === rows &&

@@ -58,6 +58,8 @@ export interface Case {
   readonly skipsVerify?: boolean
   /** It has a counter of its own, and no other case runs meanwhile. */
   readonly runsAlone?: true
+  /** Its draw must read `tranca_numbers`, to learn which rows it has written. */
+  readonly readsTable?: true
   /** It closes a connection that a second thread uses, which not every driver allows. The short form leaves it out. */
   readonly hasTwoThreads?: true
   /** Absent: both. */
@@ -218,7 +220,7 @@ export const cases = {
     outcome: { rows: 0, states: ['confirmed'] },
     or: [{ error: 'driver', rows: 0, states: ['confirmed'] }],
   },
-  noCounts: { steps: STORE, fault: 'noCounts', outcome: stored },
+  noCounts: { steps: STORE, fault: 'noCounts', outcome: stored, readsTable: true },
   copy: { steps: STORE, fault: 'copy', outcome: returned('wrongDatabase'), forms: ['borrowed'] },
 
   /** No tombstone can be written either. A switchover may follow, and the program may end before it. */
@@ -271,6 +273,7 @@ export const cases = {
     outcome: { ...allStored(4), rows: 3 },
     forms: ['transaction', 'borrowed'],
     runsAlone: true,
+    readsTable: true,
   },
   /** The counter ends after nine. The program has got none of them, so its COMMIT must not use them. */
   manyOverflow: {
