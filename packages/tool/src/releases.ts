@@ -40,7 +40,7 @@ export const releases: readonly Release[] = [
     tables: 'BCDEGIJKLMPQRSTUVWXYabcdefghijklmnopqrstuvwxyz',
   },
   {
-    commit: 'a4015259',
+    commit: 'bb29124a',
     version: '0.5.0',
     level: 8,
     format: 2,
