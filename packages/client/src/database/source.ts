@@ -18,6 +18,8 @@ export class Source {
   readonly #driver: Driver
   /** By the text of the callback: a program makes a new one for each transaction. */
   readonly #proofs = new Map<string, Promise<void>>()
+  /** The handles from the driver's transactions that are functions, and so look like callbacks. */
+  readonly #handles = new WeakSet<object>()
   #background: Promise<unknown> = Promise.resolve()
 
   /**
@@ -71,7 +73,9 @@ export class Source {
       const expected = "one that runs on the transaction's own connection"
       throw new TrancaError('invalid', `query: it is the one that session.numbers got: expected ${expected}`)
     }
-    const isCallback = typeof handle === 'function' && !('client' in handle)
+    // A transaction of Knex is a function with `client`, and one of postgres.js is a function with `unsafe`.
+    const isCallback =
+      typeof handle === 'function' && !('client' in handle || 'unsafe' in handle || this.#handles.has(handle))
     return isCallback ? connectionOf(handle as Query) : this.#driver.connectionOf(handle)
   }
 
@@ -102,8 +106,16 @@ export class Source {
       released ??= (async () => lease.release(isBroken))().catch(() => undefined)
       return released
     }
+    const leased = { ...lease, release }
+    if (lease.transaction !== undefined) {
+      leased.transaction = (inside, options) =>
+        lease.transaction!((handle) => {
+          if (typeof handle === 'function') this.#handles.add(handle)
+          return inside(handle)
+        }, options)
+    }
     try {
-      return await work({ ...lease, release })
+      return await work(leased)
     } finally {
       await release(false)
     }
