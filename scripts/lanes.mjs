@@ -44,7 +44,7 @@ export const lanes = {
       postgres: { about: 'PostgreSQL', debian: true },
       databases: { about: 'PostgreSQL, MariaDB, their drivers, and frameworks', debian: true },
       frameworks: { about: "a Python with today's Django and SQLAlchemy", conda: ['frameworks'] },
-      stacks: { about: 'Prisma, Drizzle, Kysely and TypeORM, from npm' },
+      stacks: { about: 'Prisma, Drizzle, Kysely, TypeORM and MikroORM, from npm' },
       tryton: { about: 'Tryton 6.0, and root for a Debian 13 with Tryton 7.0', debian: true },
     },
   },

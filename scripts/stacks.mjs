@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { home, isMain, say } from './prepare.mjs'
 
 /** By their folders in packages/client/test. */
-const sets = { stacks: 'Prisma, Drizzle, Kysely and TypeORM', vendure: 'Vendure and NestJS' }
+const sets = { stacks: 'Prisma, Drizzle, Kysely, TypeORM and MikroORM', vendure: 'Vendure and NestJS' }
 
 /** @returns the folder that has `node_modules`; undefined, after a message, if they cannot be installed */
 export function provideStacks(name = 'stacks') {

@@ -1,6 +1,6 @@
 // Builds the applications of ../stacks beside the real frameworks, and gives each test a database and a namespace.
 import { execFile } from 'node:child_process'
-import { copyFileSync, symlinkSync, writeFileSync } from 'node:fs'
+import { copyFileSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import { promisify } from 'node:util'
@@ -52,9 +52,18 @@ customer customer @relation(fields: [payer], references: [id])
 }
 `
 
+/** The code of each adapter that a page of the manual prints, by the name of its function. */
+export function adaptersOf(page = 'docs/frameworks.md'): Record<string, string> {
+  const blocks = readFileSync(join(home, page), 'utf8').matchAll(
+    /```ts\n([^`]*export function (\w+Adapter)\([^`]*)```/g,
+  )
+  return Object.fromEntries([...blocks].map(([, code, name]) => [name, code]))
+}
+
 export async function buildApplications(...compilerFlags: string[]) {
   symlinkSync(join(installed!, 'node_modules'), join(folder, 'node_modules'))
   copyFileSync(join(home, 'packages/client/test/stacks/stacks.ts'), join(folder, 'stacks.ts'))
+  for (const [name, code] of Object.entries(adaptersOf())) writeFileSync(join(folder, `${name}.ts`), code)
   for (const provider of ['postgresql', 'mysql']) {
     const generator = `generator client {\nprovider = "prisma-client"\noutput = "prisma-${provider}"\nimportFileExtension = "ts"\n}`
     const schema = `${generator}\ndatasource db {\nprovider = "${provider}"\n}\n${MODELS}`

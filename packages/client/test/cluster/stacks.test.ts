@@ -1,5 +1,6 @@
 // Needs: databases, stacks
-// Numbers in the transactions of the real Prisma, Drizzle, Kysely and TypeORM, through a connector. ../stacks has the applications.
+// Numbers in the transactions of the real Prisma, Drizzle, Kysely, TypeORM, postgres.js and MikroORM, through a connector.
+// ../stacks has the applications.
 import { once } from 'node:events'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -9,6 +10,7 @@ import { MariaDb } from '@tranca/drills/mariadb'
 import { Postgres } from '@tranca/drills/postgres'
 import t from 'tap'
 import {
+  adaptersOf,
   buildApplications,
   fail,
   folder,
@@ -29,9 +31,10 @@ t.teardown(() => Promise.all([other.close(), postgres.close(), mariadb.close(), 
 let made = 0
 
 for (const [engine, server] of Object.entries({ postgresql: postgres, mariadb })) {
-  for (const [name, open] of Object.entries<(...args: unknown[]) => Promise<Stack>>(
-    applications.stacks[engine],
-  )) {
+  for (const [name, open] of Object.entries<(...args: unknown[]) => Promise<Stack>>({
+    ...applications.stacks[engine],
+    ...applications.adapted[engine],
+  })) {
     await t.test(`${name} on ${engine}`, async (t) => {
       const { tranca, proxy, sequence, settled, address } = await openErp(t, server, cluster)
       const stack = await open(tranca, address)
@@ -83,9 +86,10 @@ for (const [engine, server] of Object.entries({ postgresql: postgres, mariadb })
         { code: 'nestedTransaction' },
       )
       await t.rejects(numbers.draw(stack.pool, sequence), { code: 'notInTransaction' })
+      const type = name.endsWith('adapter for postgres.js') ? 'function' : 'object'
       await t.rejects(
         numbers.transaction((handle, draw) => draw(handle as never, sequence as never)),
-        { code: 'invalid', message: /^sequence: object: expected/ },
+        { code: 'invalid', message: new RegExp(`^sequence: ${type}: expected`) },
       )
 
       await server.query('ALTER TABLE tranca_numbers RENAME TO dropped', address.database)
@@ -160,6 +164,33 @@ for (const [engine, server] of Object.entries({ postgresql: postgres, mariadb })
     })
   }
 }
+
+await t.test('a program that has an adapter can still pass callbacks', async (t) => {
+  const { tranca, sequence, settled, address } = await openErp(t, postgres, cluster)
+  const open = applications.adapted.postgresql["The manual's adapter for postgres.js"]
+  const { numbers, close }: Stack = await open(tranca, address)
+  const pool = postgres.pool({ database: address.database })
+  const connection = await pool.connect()
+  t.teardown(async () => {
+    numbers.close()
+    connection.release()
+    await Promise.all([close(), pool.end()])
+  })
+  const query = (sql: string) => connection.query(sql)
+  const insert = (text: string) => query(`INSERT INTO invoice VALUES ('${text}')`)
+  await numbers.transaction(query, async (draw) => insert((await draw(sequence)).text))
+  await query('BEGIN')
+  const number = await numbers.draw(query, sequence)
+  await insert(number.text)
+  await number.verify()
+  await query('COMMIT')
+  await number.settle({ committed: true })
+  t.strictSame(await settled(), ['01,02', 0])
+})
+
+await t.test('the Portuguese manual prints the same adapters', async (t) => {
+  t.strictSame(adaptersOf('docs/pt-BR/frameworks.md'), adaptersOf())
+})
 
 await testTypeOrm(t, postgres, mariadb, cluster)
 

@@ -1,4 +1,6 @@
 // An application in each framework. stacks.test.ts compiles this file beside the frameworks, which checks the types of the handles.
+import * as mikroMariaDb from '@mikro-orm/mariadb'
+import * as mikroPg from '@mikro-orm/postgresql'
 import { PrismaMariaDb } from '@prisma/adapter-mariadb'
 import { PrismaPg } from '@prisma/adapter-pg'
 import type { Adapter, Connector, Draw, Numbers } from '@tranca/client'
@@ -12,6 +14,8 @@ import mysql from 'mysql2'
 import pg from 'pg'
 import postgres from 'postgres'
 import { DataSource, EntitySchema } from 'typeorm'
+import { mikroOrmAdapter } from './mikroOrmAdapter.ts'
+import { postgresJsAdapter } from './postgresJsAdapter.ts'
 import { PrismaClient as MysqlPrisma } from './prisma-mysql/client.ts'
 import { PrismaClient as PgPrisma } from './prisma-postgresql/client.ts'
 
@@ -145,6 +149,38 @@ async function typeorm(
   })
 }
 
+async function postgresJs(tranca: Connector, address: Address) {
+  const db = postgres({ ...address, max: SIZE, onnotice: () => undefined })
+  const adapter = postgresJsAdapter(db)
+  return stack(await tranca.numbers(adapter), {
+    pool: adapter,
+    serializable: {},
+    insert: (tx, number) => tx`INSERT INTO invoice VALUES (${number})`,
+    raw: (tx, text) => tx.unsafe(text),
+    own: (work) => db.begin(work),
+    nested: (tx, work) => tx.savepoint(work),
+    close: () => db.end({ timeout: 0 }),
+  })
+}
+
+async function mikroOrm(tranca: Connector, { MikroORM }: typeof mikroPg, { database, ...address }: Address) {
+  const Invoice = new mikroPg.EntitySchema<{ number: string }>({
+    name: 'invoice',
+    properties: { number: { type: 'string', primary: true } },
+  })
+  const orm = await MikroORM.init({ ...address, dbName: database, pool: { max: SIZE }, entities: [Invoice] })
+  const adapter = mikroOrmAdapter(orm.em)
+  return stack(await tranca.numbers(adapter), {
+    pool: adapter,
+    serializable: { isolationLevel: mikroPg.IsolationLevel.SERIALIZABLE },
+    insert: (em, number) => em.insert(Invoice, { number }),
+    raw: (em, text) => em.execute(text),
+    own: (work) => orm.em.transactional(work),
+    nested: (em, work) => em.transactional(work),
+    close: () => orm.close(),
+  })
+}
+
 export const newDataSource = () => new DataSource({ type: 'postgres' })
 
 /** The adapter of any other framework. Kysely stands for one. */
@@ -194,5 +230,17 @@ export const stacks: Record<string, Record<string, (tranca: Connector, address: 
     Drizzle: drizzleOnMysql,
     Kysely: (tranca, address) => kysely(tranca, new MysqlDialect({ pool: mysqlPool(address) })),
     TypeORM: (tranca, address) => typeorm(tranca, process.env.TRANCA_MYSQLD ? 'mysql' : 'mariadb', address),
+  },
+}
+
+/** The applications that use an adapter of docs/frameworks.md. The test writes the adapters' files from that page. */
+export const adapted: typeof stacks = {
+  postgresql: {
+    "The manual's adapter for postgres.js": postgresJs,
+    "The manual's adapter for MikroORM": (tranca, address) => mikroOrm(tranca, mikroPg, address),
+  },
+  mariadb: {
+    "The manual's adapter for MikroORM": (tranca, address) =>
+      mikroOrm(tranca, mikroMariaDb as unknown as typeof mikroPg, address),
   },
 }
