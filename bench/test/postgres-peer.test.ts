@@ -71,12 +71,14 @@ await t.test("Tranca's documents go into the same table, without a gap", async (
   }
   const alone = await post({ clients: 3, shape: 'connections' })
   const shared = await post({ clients: 8, shape: 'servers' })
+  const own = await post({ clients: 8, shape: 'servers', ownsTransaction: true })
+  t.ok(own.operations > 0, "the program's own transaction stores documents")
   const drawn = 'SELECT last_value::int AS last FROM invoice_number'
   const before = await row(drawn)
   const limit = await post({ clients: 8, shape: 'servers', usesNextval: true })
   t.ok((await row(drawn)).last >= before.last + limit.operations, 'nextval works in the same shape')
   t.strictSame([shared.load.processes, limit.load.processes], [2, 2])
-  const operations = alone.operations + shared.operations
+  const operations = alone.operations + shared.operations + own.operations
   const { count, last } = await row(
     "SELECT count(*)::int, max(number)::int AS last FROM invoice WHERE series = 'tranca'",
   )

@@ -1,6 +1,7 @@
 """Documents from Python: `load.py ADDRESSES WORK CLIENTS`. Each client is a thread, and all share one pool and one connector.
 
 It says {"ready":true}, then answers each line `run WARM_MS RECORD_MS` with a line of JSON. LOAD_SERIES=nextval: without Tranca.
+LOAD_TRANSACTION=own: the program begins and commits the transaction itself, with the calls of a framework's hooks.
 """
 
 from __future__ import annotations
@@ -49,7 +50,16 @@ def with_tranca(pool: Any, count: int, addresses: str) -> list[Post]:
             with numbers.transaction() as tx:
                 write(tx.connection, "python", tx.draw(invoices).value)
 
-        return post
+        def post_in_own_transaction() -> None:
+            connection = pool.getconn()
+            number = numbers.draw(connection, invoices)
+            write(connection, "python", number.value)
+            number.verify()
+            connection.commit()
+            number.settle_later(True)
+            pool.putconn(connection)
+
+        return post_in_own_transaction if os.environ.get("LOAD_TRANSACTION") == "own" else post
 
     return [client(index) for index in range(count)]
 

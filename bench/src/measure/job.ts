@@ -43,6 +43,8 @@ export interface Job {
   readonly shape: Shape
   /** Documents take their numbers from the database's sequence, and not from Tranca. */
   readonly usesNextval?: boolean
+  /** The program begins and commits each document's transaction itself, and calls `numbers.draw` in it. */
+  readonly ownsTransaction?: boolean
 }
 
 /** The part of a job for one process: the clients from number `from` up to, but not including, `to`. */

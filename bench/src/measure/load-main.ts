@@ -37,6 +37,7 @@ class Load {
       meter: this.#meter,
       clients,
       usesNextval: this.#part.usesNextval === true,
+      ownsTransaction: this.#part.ownsTransaction === true,
       namespace,
       http,
       database,

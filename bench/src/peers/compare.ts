@@ -140,11 +140,11 @@ async function compareRow(
   const measure = async (): Promise<void> => {
     const database = rivals.find(({ servers }) => servers.database)?.servers
     const program = row.language && (await languages[row.language](directory, signal))
-    sides.push(
-      await (program
-        ? openOursIn(program, options, database!, row)
-        : openOurs(options, { pool, database }, row)),
-    )
+    const openTranca = (one: PeerRow): Promise<Side> =>
+      program ? openOursIn(program, options, database!, one) : openOurs(options, { pool, database }, one)
+    sides.push(await openTranca(row))
+    const baseline = row.ownsTransaction ? await openTranca({ ...row, ownsTransaction: false }) : undefined
+    if (baseline) sides.push(baseline)
     for (const rival of rivals) {
       const isLeftOut = (program || row.shape) && rival.peer.name !== 'nextval'
       if (rival.peer.works[row.work] === undefined || isLeftOut) continue
@@ -164,12 +164,13 @@ async function compareRow(
         else side.rounds.push(await side.run(warmSeconds * 1_000, seconds * 1_000))
       }
     }
-    for (const { rival, rounds } of sides.slice(1)) {
-      const result = rowResult(row, rival!.peer.works[row.work]!, sides[0]!.rounds, rounds)
-      rival!.results.push(result)
+    for (const { rival, rounds } of sides) {
+      if (rival === undefined) continue
+      const result = rowResult(row, rival.peer.works[row.work]!, sides[0]!.rounds, rounds)
+      rival.results.push({ ...result, ...(baseline && { baseline: baseline.rounds }) })
       const { byThroughput, byP99 } = result
       onEvent(
-        `  ${row.id} to ${rival!.peer.name}: ${byThroughput.toFixed(2)} a second, p99 ${byP99.toFixed(2)}`,
+        `  ${row.id} to ${rival.peer.name}: ${byThroughput.toFixed(2)} a second, p99 ${byP99.toFixed(2)}`,
       )
     }
   }
@@ -193,10 +194,10 @@ async function openOurs(
   row: PeerRow,
   usesNextval = false,
 ): Promise<Side> {
-  const { clients, shape = 'connections' } = row
+  const { clients, shape = 'connections', ownsTransaction = false } = row
   const work = row.work === 'advisory' ? 'lock' : row.work
   const load = await Load.open(
-    { work, clients, shape, usesNextval },
+    { work, clients, shape, usesNextval, ownsTransaction },
     {
       addresses: target.addresses,
       tls: target.tls,
@@ -243,12 +244,18 @@ async function openOursIn(
   { command, env }: Program,
   { target }: CompareOptions,
   database: PeerServers,
-  { work, clients }: PeerRow,
+  { work, clients, ownsTransaction }: PeerRow,
 ): Promise<Side> {
   const program = await LoadProgram.open(
     command,
     { addresses: target.addresses.join(), work, clients },
-    { ...database.env, ...env, ...tlsToEnv(LOAD_TLS, target.tls), LOAD_NAMESPACE: NAMESPACE },
+    {
+      ...database.env,
+      ...env,
+      ...tlsToEnv(LOAD_TLS, target.tls),
+      LOAD_NAMESPACE: NAMESPACE,
+      ...(ownsTransaction && { LOAD_TRANSACTION: 'own' }),
+    },
   )
   const pids = target.local().flatMap(({ pid }) => pid ?? [])
   return {

@@ -57,19 +57,29 @@ function microsEach({ serverCpuSeconds, latency }: SideRound): number {
 }
 
 /** Where the processor time of a document goes. */
-function byProcess(name: string, { id, ours, theirs }: PeerRowResult): string[] {
+function byProcess(name: string, { id, ours, theirs, baseline }: PeerRowResult): string[] {
   if (ours.some((round) => round.databaseCpuSeconds === undefined)) return []
   const us = (side: readonly SideRound[], part: Extract<keyof SideRound, `${string}CpuSeconds`>): string =>
     whole(median(side.map((round) => ((round[part] ?? Number.NaN) / round.latency.count) * 1e6)))
   const tranca = `clients ${us(ours, 'loadCpuSeconds')}, members ${us(ours, 'serverCpuSeconds')}, database ${us(ours, 'databaseCpuSeconds')}`
   const cost = (round: SideRound, databaseSeconds = Number.NaN): number =>
     (round.loadCpuSeconds + databaseSeconds) / round.latency.count
-  const ratios = theirs.map(
-    (round, at) => cost(ours[at]!, ours[at]!.databaseCpuSeconds) / cost(round, round.serverCpuSeconds),
-  )
+  const beside = (
+    other: string,
+    side: readonly SideRound[],
+    database: 'serverCpuSeconds' | 'databaseCpuSeconds',
+  ): string[] => {
+    const ratios = side.map(
+      (round, at) => cost(ours[at]!, ours[at]!.databaseCpuSeconds) / cost(round, round[database]),
+    )
+    return [
+      `${id}, us each: ${tranca}; ${other}: clients ${us(side, 'loadCpuSeconds')}, database ${us(side, database)}.`,
+      `${id}: clients and database together pay ${median(ratios).toFixed(2)} times as much as with ${other}.`,
+    ]
+  }
   return [
-    `${id}, us each: ${tranca}; ${name}: clients ${us(theirs, 'loadCpuSeconds')}, database ${us(theirs, 'serverCpuSeconds')}.`,
-    `${id}: clients and database together pay ${median(ratios).toFixed(2)} times as much as with ${name}.`,
+    ...beside(name, theirs, 'serverCpuSeconds'),
+    ...(baseline ? beside('numbers.transaction', baseline, 'databaseCpuSeconds') : []),
   ]
 }
 

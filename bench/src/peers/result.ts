@@ -22,6 +22,8 @@ export interface PeerRowResult extends PeerRow {
   readonly operation: string
   readonly ours: readonly SideRound[]
   readonly theirs: readonly SideRound[]
+  /** Only with `ownsTransaction`: the rounds of the same documents with `numbers.transaction`. */
+  readonly baseline?: readonly SideRound[]
   /** Above 1: Tranca does more. */
   readonly byThroughput: number
   /** Below 1: Tranca is faster. */

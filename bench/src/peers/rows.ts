@@ -13,6 +13,8 @@ export interface PeerRow {
   readonly language?: Language
   /** The clients are users of two application servers. Such a row is compared only with `nextval` in the same shape. */
   readonly shape?: 'servers'
+  /** The program begins and commits the transaction itself. Such a row is also compared with `numbers.transaction`. */
+  readonly ownsTransaction?: boolean
 }
 
 const titles = {
@@ -55,6 +57,22 @@ export const peerRows: readonly PeerRow[] = [
     language: 'python',
   },
   { id: 'document-java/64', title: 'documents from Java', work: 'document', clients: 64, language: 'java' },
+  {
+    id: 'own-transaction/64',
+    title: "documents in the program's own transaction",
+    work: 'document',
+    clients: 64,
+    shape: 'servers',
+    ownsTransaction: true,
+  },
+  {
+    id: 'own-transaction-python/64',
+    title: "documents in the program's own transaction, from Python",
+    work: 'document',
+    clients: 64,
+    language: 'python',
+    ownsTransaction: true,
+  },
 ]
 
 /** The rows that at least one of these peers can do. */

@@ -21,6 +21,7 @@ export interface WorkContext {
   /** For documents. */
   readonly database: ClientConfig | undefined
   readonly usesNextval: boolean
+  readonly ownsTransaction: boolean
   /** Becomes true when the run ends. Clients that hold something then release it. */
   readonly isStopping: () => boolean
 }
