@@ -47,23 +47,18 @@ t.test('members of level 7 ignore the cause', async (t) => {
   t.equal(rowsOf(shop), rowsOf(older))
 })
 
-for (const [cause, times] of [
-  ['keyViolated', 5],
-  [undefined, 37],
-] as const) {
-  t.test(`${times} rollbacks with the cause ${cause} are a stop, and one step ends it`, async (t) => {
-    const shop = erp()
-    shop.postMany(3)
-    shop.imported(4, 4)
-    fail(shop, cause, times - 1)
-    t.strictSame(stopsOf(shop), [])
-    fail(shop, cause)
-    shop.world.failOver()
-    t.strictSame(stopsOf(shop), ['numberFails 000004'])
-    granted(shop.ensure(4, 'sequence.set'))
-    t.strictSame([stopsOf(shop), shop.postMany(5)], [[], 0])
-  })
-}
+t.test('five violated keys are a stop, and one step ends it', async (t) => {
+  const shop = erp()
+  shop.postMany(3)
+  shop.imported(4, 4)
+  fail(shop, 'keyViolated', 4)
+  t.strictSame(stopsOf(shop), [])
+  fail(shop, 'keyViolated')
+  shop.world.failOver()
+  t.strictSame(stopsOf(shop), ['numberFails 000004'])
+  granted(shop.ensure(4, 'sequence.set'))
+  t.strictSame([stopsOf(shop), shop.postMany(5)], [[], 0])
+})
 
 t.test('the step also works while a queue has the number, below one in use', async (t) => {
   const shop = erp()
@@ -76,13 +71,15 @@ t.test('the step also works while a queue has the number, below one in use', asy
   t.strictSame([shop.setAside(), shop.draw().value], [[1], text(3)])
 })
 
-t.test('a faulty document that is retried all night is a warning, and no stop', async (t) => {
-  const shop = erp()
-  fail(shop, 'other', 500)
-  t.strictSame([stopsOf(shop), shop.attention()[0]?.isFailing], [[], true])
-  shop.post()
-  t.strictSame(shop.attention(), [])
-})
+for (const cause of ['other', undefined] as const) {
+  t.test(`a document that is retried all night is a warning, and no stop (cause: ${cause})`, async (t) => {
+    const shop = erp()
+    fail(shop, cause, 500)
+    t.strictSame([stopsOf(shop), shop.attention()[0]?.isFailing], [[], true])
+    shop.post()
+    t.strictSame(shop.attention(), [])
+  })
+}
 
 t.test('programs that cannot look get past a stored number as in 0.4.0', async (t) => {
   const [named, lost, reporting] = [erp(), erp(), erp()]

@@ -17,10 +17,12 @@ export function isFailing(counter: Counter, wallMs: number): boolean {
   return (isRepeated && isRecent(counter, wallMs)) || isStuck(counter, wallMs)
 }
 
-/** The same, and the cause may be the number. A retried document whose fault the holder has seen does not count. */
+/**
+ * Whether the counter's next number keeps violating a unique key. Rollbacks without a cause do not count, because a queue that
+ * retries one faulty document causes those too.
+ */
 export function isStuck(counter: Counter, wallMs: number): boolean {
-  const { violations = 0, unexplained = 0 } = failingOf(counter) ?? {}
-  return (violations >= VIOLATIONS_MIN || unexplained >= FAILING_AFTER) && isRecent(counter, wallMs)
+  return (failingOf(counter)?.violations ?? 0) >= VIOLATIONS_MIN && isRecent(counter, wallMs)
 }
 
 function isRecent({ freeChangedMs = 0 }: Counter, wallMs: number): boolean {
