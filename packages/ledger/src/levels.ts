@@ -176,3 +176,6 @@ export const STORED_NUMBER_LEVEL = 8
 
 /** The history records incidents and whom they hit, and keeps each class of lines apart. A forced release names the owner. */
 export const INCIDENT_LEVEL = 8
+
+/** The ledger remembers the places that a database has left: see `database/moves.ts`. */
+export const MOVES_LEVEL = 9

@@ -1,7 +1,7 @@
 // Ordinary work that looks like a loss, and the real loss that follows it.
 import type { ResultOf } from '@tranca/protocol'
 import t from 'tap'
-import { GAPLESS, granted, outcome } from './kit.ts'
+import { GAPLESS, granted, outcome, SCOPE } from './kit.ts'
 import { check, DATABASE, DAY_MS, open, type Table } from './table-kit.ts'
 
 /** A table with ten documents that were checked. */
@@ -129,6 +129,8 @@ for (const [name, [before, after]] of Object.entries(moves)) {
 
 for (const part of ['address', 'catalog']) {
   for (const [how, level] of [
+    ['starts', 9],
+    ['runs', 9],
     ['starts', 8],
     ['runs', 8],
     ['starts', 7],
@@ -139,14 +141,14 @@ for (const part of ['address', 'catalog']) {
       post(table, 10)
       check(a, table, { [part]: 'old' })
       world.pass(100)
-      const lost = level === 8 ? ['000011..000020'] : []
+      const lost = level >= 8 ? ['000011..000020'] : []
       if (how === 'runs') {
         check(b, backup, { [part]: 'new' })
         t.strictSame(missing(), [], 'the first table may still answer')
         a.do({ op: 'session.close' } as never)
       }
       check(b, backup, { [part]: 'new', ...(how === 'starts' && { start: 'samePlace' }) })
-      t.strictSame([missing(), view().twinMs === undefined], [lost, level === 8])
+      t.strictSame([missing(), view().twinMs === undefined], [lost, level >= 8])
       b.do({ op: 'session.close' } as never)
       t.strictSame(missing(), lost, 'also after the program has ended')
       check(world.open('c'), table, { [part]: 'old', start: 'samePlace' })
@@ -154,6 +156,63 @@ for (const part of ['address', 'catalog']) {
     })
   }
 }
+
+for (const [name, [before, after]] of Object.entries(moves)) {
+  t.test(`after a move to ${name} and a short job, the old table shows no loss`, async (t) => {
+    const { world, a, b, post, view, missing, table } = begin()
+    check(b, table, before)
+    const moved = new Set(table)
+    check(a, moved, { ...after, start: 'samePlace' })
+    post(moved, 8)
+    a.do({ op: 'session.close' } as never)
+    world.pass(100)
+    check(b, table, before)
+    t.strictSame([missing(), view().other?.numbers], [[], []], 'a scheduler has stayed behind')
+    b.do({ op: 'session.close' } as never)
+    const restarted = world.open('c')
+    check(restarted, table, { ...before, start: 'samePlace' })
+    restarted.do({ op: 'session.close' } as never)
+    t.strictSame(missing(), [], 'it starts there again')
+  })
+}
+
+t.test('if the old catalog gets a document, only a person can call the others lost', async (t) => {
+  const { world, a, b, post, view, missing, table } = begin()
+  check(a, table, { catalog: 'old' })
+  const moved = new Set(table)
+  check(b, moved, { catalog: 'new', start: 'samePlace' })
+  post(moved, 8)
+  check(b, moved, { catalog: 'new' })
+  b.do({ op: 'session.close' } as never)
+  post(table)
+  check(a, table, { catalog: 'old' })
+  world.failOver()
+  const numbers = view().other?.numbers.map(({ from, to }) => `${from}..${to}`)
+  t.strictSame([missing(), numbers, view().twinMs !== undefined], [[], ['000011..000018'], true])
+
+  const lost = { name: 'nf', scope: SCOPE, from: '000011', to: '000018', reason: 'the new database is gone' }
+  granted(a.do({ op: 'sequence.declareLost', owner: 'u', ...lost }))
+  t.strictSame([view().other, view().twinMs], [undefined, undefined])
+  check(a, table, { catalog: 'old' })
+  const backup = new Set(table)
+  post(table)
+  check(a, table, { catalog: 'old' })
+  check(a, backup, { catalog: 'old' })
+  t.strictSame(missing(), ['000020..000020'], 'a later loss is named as usual')
+})
+
+t.test('a job in a new catalog may end before its first check counts', async (t) => {
+  const { world, a, b, post, view, missing, table } = begin()
+  const moved = new Set(table)
+  const work = () => check(b, table, { catalog: 'old' })
+  work()
+  check(a, moved, { catalog: 'new' })
+  post(moved, 8)
+  a.do({ op: 'session.close' } as never)
+  b.do({ op: 'session.close' } as never)
+  check(world.open('c'), table, { catalog: 'old', start: 'samePlace' })
+  t.strictSame([missing(), view().other?.checkedBy.client], [[], 'a'])
+})
 
 t.test('a physical copy is refused, even if it lacks no number', async (t) => {
   const { a, b, table } = begin()

@@ -7,12 +7,16 @@ import type { FieldNode, SchemaNode } from './schema/schema.ts'
 
 const messages = [...operationList, ...Object.values(duties)] as readonly Message[]
 
+/** The level of the latest rule of the ledger that came without a new operation or field: see `ledger/src/levels.ts`. */
+const RULES_LEVEL = 9
+
 /**
- * The abilities of this version as a number: the largest level of its operations and their fields. Members report their
+ * The abilities of this version as a number: the largest level of its rules, operations and fields. Members report their
  * level when they greet. The ledger has the level that all members support, and requests above it are refused
  * (`levelTooLow`). So no member gets a request that it cannot read, or of which it does not see everything.
  */
 export const featureLevel = Math.max(
+  RULES_LEVEL,
   ...messages.map(({ level, request }) => Math.max(level, highest(request.fields))),
 )
 

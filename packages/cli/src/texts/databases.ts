@@ -15,7 +15,7 @@ export const databasesEn = {
   'databases.hasLost':
     'Nothing was returned: database {database} lacks confirmed numbers, so it may have lost commits. First compare with the documents: tranca sequence reconcile {name:arg} FILE --settle{namespace:options}',
   'databases.twoTables':
-    'Nothing was changed: two tables answer for database {database}, and the other one may have the numbers. First stop the programs that use the wrong server. See: tranca doctor',
+    'Nothing was changed: two tables answer for database {database}, and the other one may have the numbers. First stop the programs that use the wrong server. If no table has a document, name its number in this command. See: tranca doctor',
   'databases.dismissed': 'The report that number {value} of {counter} was committed is dismissed.',
   'databases.stillCommitted':
     'The report of {client} that number {value} of {counter} was committed still counts. See: tranca doctor',
@@ -58,7 +58,7 @@ export const databasesPtBr: Record<keyof typeof databasesEn, string> = {
   'databases.hasLost':
     'Nada foi devolvido: faltam números confirmados no banco {database}, e ele pode ter perdido commits. Compare antes com os documentos: tranca sequence reconcile {name:arg} ARQUIVO --settle{namespace:options}',
   'databases.twoTables':
-    'Nada foi alterado: duas tabelas respondem pelo banco {database}, e a outra pode ter os números. Pare antes os programas que usam o servidor errado. Veja: tranca doctor',
+    'Nada foi alterado: duas tabelas respondem pelo banco {database}, e a outra pode ter os números. Pare antes os programas que usam o servidor errado. Se nenhuma tabela tem um documento, informe o número dele neste comando. Veja: tranca doctor',
   'databases.dismissed': 'O aviso de COMMIT do número {value} de {counter} está descartado.',
   'databases.stillCommitted':
     'O aviso de {client} sobre o COMMIT do número {value} de {counter} continua valendo. Veja: tranca doctor',

@@ -478,7 +478,7 @@ export const en = {
   lostNumbersUnknown:
     'Database {database} may lack more numbers than the cluster remembers. Compare each of its sequences with the documents, with tranca sequence reconcile in the namespace {namespace}.',
   databaseTwice:
-    "Two tables answer for database {database}: on server {server} (program {client}) and on server {otherServer} (program {otherClient}). One of them lacks each of these numbers, whose documents may be on the other server: {numbers}. Stop the programs that use the wrong server. Open the monitor's page Numbers, or run: tranca sequence reconcile --settle{namespace:options}",
+    "Two tables answer for database {database}: on server {server} (program {client}) and on server {otherServer} (program {otherClient}). One of them lacks each of these numbers, whose documents may be on the other server: {numbers}. Stop the programs that use the wrong server. If no server has a document, name its number to 'tranca sequence declare --lost'. Open the monitor's page Numbers, or run: tranca sequence reconcile --settle{namespace:options}",
   tableAhead:
     "Database {database} has a mark that the cluster does not remember, so the members may have been started from old copies. This database refuses the numbers that it has, and counters that it shares with another database are held. Other numbers and fencing tokens may repeat. Open the monitor's page Numbers, or run: tranca sequence reconcile --settle{namespace:options}",
   committedAhead:

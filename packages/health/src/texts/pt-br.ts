@@ -484,7 +484,7 @@ export const ptBr: Readonly<Record<keyof typeof en, string>> = {
   lostNumbersUnknown:
     'O banco {database} pode ter perdido mais números do que o cluster lembra. Confira cada sequência dele com os documentos, com tranca sequence reconcile no namespace {namespace}.',
   databaseTwice:
-    'Duas tabelas respondem pelo banco {database}: no servidor {server} (programa {client}) e no servidor {otherServer} (programa {otherClient}). Cada um destes números falta em uma delas, e o documento pode estar no outro servidor: {numbers}. Pare os programas que usam o servidor errado. Abra a página Números do monitor ou execute: tranca sequence reconcile --settle{namespace:options}',
+    "Duas tabelas respondem pelo banco {database}: no servidor {server} (programa {client}) e no servidor {otherServer} (programa {otherClient}). Cada um destes números falta em uma delas, e o documento pode estar no outro servidor: {numbers}. Pare os programas que usam o servidor errado. Se nenhum servidor tem um documento, informe o número dele a 'tranca sequence declare --lost'. Abra a página Números do monitor ou execute: tranca sequence reconcile --settle{namespace:options}",
   tableAhead:
     'O banco {database} tem uma marca que o cluster não conhece, então os membros podem ter sido iniciados de cópias antigas. Este banco recusa os números que já tem, e os contadores que ele divide com outro banco estão retidos. Outros números e tokens de fencing podem se repetir. Abra a página Números do monitor ou execute: tranca sequence reconcile --settle{namespace:options}',
   committedAhead:

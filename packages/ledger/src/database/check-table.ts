@@ -10,6 +10,7 @@ import { noteAhead, noteTimeline } from './counts.ts'
 import type { Database } from './database.ts'
 import { noteUncommitted } from './held-doubts.ts'
 import { checkAtLevel6 } from './level6-check.ts'
+import { changeOfPlace, isInFormerPlace } from './moves.ts'
 import { renamingsOf } from './renamings.ts'
 import { isComplete, isEmptied, nextTask, ownMarkCounter, type Report, reportOf } from './report.ts'
 import { beginSurvey, continueSurvey, isSurveyTask } from './survey.ts'
@@ -114,8 +115,9 @@ function answer(state: State, session: Session, database: Database, request: Req
   }
   const objection = start && examineStart(state, database, start, task, report)
   if (objection !== undefined) return objection
+  // From level 8 on, a table can take over because the first one is silent. A table that was left behind must not.
   const isOwn =
-    core.level < LONE_TABLE_LEVEL
+    core.level < LONE_TABLE_LEVEL || isInFormerPlace(database, observer)
       ? isDatabaseAtLevel7(state, database, report, start !== undefined)
       : isDatabase(state, database, report, start && task)
   if (!isEmptied(report) && !isOwn) return noteOtherTable(state, database, report)
@@ -127,7 +129,7 @@ function answer(state: State, session: Session, database: Database, request: Req
 function accept(state: State, database: Database, task: Task, report: Report, isStart: boolean): Answer {
   const { databases } = state.sequences
   const { mark, hasOwnMark, olderMarks } = database.value
-  const change = changeOfTables(state, database, report)
+  const change = { ...changeOfTables(state, database, report), ...changeOfPlace(state, database, report) }
   const toCount = applyReport(state, database, report)
   const mayBeRenamed = (isEmptied(report) || mark === undefined) && renamingsOf(state, database).length > 0
   const parts = toCount ?? (mayBeRenamed ? [] : undefined)

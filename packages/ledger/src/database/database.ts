@@ -101,6 +101,13 @@ export const databaseShape = rowOf({
   aliasOf: optional(count),
   /** What its table has of the held counters. `timeline` is its server in the restored state. */
   survey: optional(record({ timeline: text, counters: list(surveyed) })),
+
+  // The fields below begin with feature level 9.
+
+  /** The last check in each place that the database has left, the latest one last. */
+  formerPlaces: optional(list(observer)),
+  /** A table with this id in another catalog, which may have documents that the database lacks. */
+  otherCatalog: optional(observer),
 })
 export type DatabaseRow = TypeOf<typeof databaseShape>
 

@@ -90,7 +90,7 @@ function viewOf(state: State, database: Database, wallMs: number, skip: number):
       .filter(isWanted)
       .map(({ counter, value }) => ({ counter, from: value, to: value, inDoubt: true }))
   const lost = mayLag(database, wallMs) ? [] : joined(listed(({ lost }) => lost.list))
-  const other = otherTable(state, database, wallMs)
+  const other = otherTable(state, database, wallMs)?.checkedBy ?? catalogWithMissing(database)
   const emptied = recentlyEmptied(database, wallMs)
   // The confirmed numbers come first, so a list that is cut never hides them behind doubts.
   const missing = [
@@ -120,7 +120,7 @@ function viewOf(state: State, database: Database, wallMs: number, skip: number):
     ...(missingSinceMs !== undefined &&
       confirmed.some((one) => one.lost.list.length > 0) && { missingSinceMs }),
     ...(second && { second }),
-    ...(other && { other: { checkedBy: nameObserver(other.checkedBy), numbers: numbersOf(lost, 0) } }),
+    ...(other && { other: { checkedBy: nameObserver(other), numbers: numbersOf(lost, 0) } }),
     ...(emptied && {
       emptied: {
         sinceMs: emptied.seenMs,
@@ -129,6 +129,11 @@ function viewOf(state: State, database: Database, wallMs: number, skip: number):
       },
     }),
   }
+}
+
+/** The table in another catalog that may have the missing numbers. Only a person can say that they are lost. */
+function catalogWithMissing({ value, lacking }: Database): Observer | undefined {
+  return lacking.size > 0 ? value.otherCatalog : undefined
 }
 
 function nameObserver({ client, timeline, address, catalog }: Observer): { client: string; server: string } {
@@ -146,7 +151,11 @@ function recentlyEmptied({ value: { emptied }, confirmed }: Database, wallMs: nu
 function signsOf(state: State, database: Database, wallMs: number) {
   const { core, sequences } = state
   const { namespace, id, client, aheadMs, foreignMarkMs, failing, olderMarks, issued } = database.value
-  const twinMs = otherTable(state, database, wallMs)?.checkedBy.seenMs ?? database.value.twinMs
+  const answeredMs = otherTable(state, database, wallMs)?.checkedBy.seenMs ?? database.value.twinMs
+  const twinMs =
+    answeredMs !== undefined && wallMs - answeredMs < TWIN_MS
+      ? answeredMs
+      : catalogWithMissing(database)?.seenMs
   const isUsed = wallMs - Math.max(issued, failing?.seenMs ?? 0) < FAILING.endsAfterMs
   const fails =
     failing !== undefined &&
@@ -158,7 +167,7 @@ function signsOf(state: State, database: Database, wallMs: number) {
     .map(({ key, largest }) => ({ counter: nameOf(key), value: largest!.value, client: largest!.client }))
   return {
     ...(committed.length > 0 && { committed }),
-    ...(twinMs !== undefined && wallMs - twinMs < TWIN_MS && { twinMs }),
+    ...(twinMs !== undefined && { twinMs }),
     ...(aheadMs !== undefined && aheadMs > (core.loss?.wallMs ?? 0) && { aheadMs }),
     ...(foreignMarkMs !== undefined && wallMs - foreignMarkMs < WARNING_MS && { foreignMarkMs }),
     ...(isUsed &&

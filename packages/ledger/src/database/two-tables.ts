@@ -1,6 +1,7 @@
 import type { State } from '../state.ts'
 import { type Database, type DatabaseChange, type DatabaseRow, differ, type Observer } from './database.ts'
 import { isHeld, isOf } from './held-doubts.ts'
+import { changeOfOtherPlace } from './moves.ts'
 import { isBehind, isComplete, nextTask, ownMarkCounter, type Report } from './report.ts'
 import { type Answer, CHECKED, markText, type Request, type Task, WAIT_MS, WAITS_MAX } from './task.ts'
 
@@ -73,6 +74,7 @@ export function noteOtherTable(
   const known = otherTable(state, database, core.wallMs)
   sequences.databases.change(database, {
     other: { checkedBy: observer, mark, sinceMs: known?.sinceMs ?? core.wallMs },
+    ...changeOfOtherPlace(state, database, observer),
     // It may still turn out to be the database.
     ...(known === undefined && { heldUpTo: core.order, askedUntilMs: core.wallMs + ROUND_MS }),
   })

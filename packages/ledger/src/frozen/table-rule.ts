@@ -1,4 +1,5 @@
 // How feature level 7 tells the database from another table. Its entries are still replayed, so this file never changes.
+// From level 9 on, it also judges a table in a place that the database has left.
 import { type Database, differ } from '../database/database.ts'
 import { isBehind, type Report } from '../database/report.ts'
 import { otherTable } from '../database/two-tables.ts'

@@ -34,7 +34,10 @@ export const databaseView = struct({
   isEmptied: told(boolean, 'The table had no mark at all, so the documents may still be there.'),
   isIncomplete: told(boolean, 'More numbers may be missing than the cluster could remember.'),
   moreRanges: told(count, 'How many ranges did not fit into the lists.'),
-  twinMs: optional(wallMs, 'When a second table with this id last answered, if that was recently.'),
+  twinMs: optional(
+    wallMs,
+    'When a second table with this id last answered, if that was recently, or if it may have the missing numbers.',
+  ),
   aheadMs: optional(wallMs, 'When its table showed a mark that the cluster had forgotten.'),
   second: optional(
     struct({
