@@ -48,7 +48,32 @@ export const sequenceInDoubt: Read<'sequence.inDoubt'> = (
     ...(core.loss && { restoredMs: Math.max(0, Math.floor(core.loss.wallMs)) }),
     ...(core.level >= PROOF_LEVEL && { checkLevel: core.level }),
   }
-  return { ok: true, value: { ...page, settledBeforeMs: settledBeforeMs(sequences, database), ...check } }
+  const unproven = shown.length < found.length ? [] : unprovenOf(sequences, namespace, prefix, size)
+  return {
+    ok: true,
+    value: {
+      ...page,
+      settledBeforeMs: settledBeforeMs(sequences, database),
+      ...check,
+      ...(unproven.length > 0 && { unproven }),
+    },
+  }
+}
+
+/**
+ * The newest numbers whose holders reported a COMMIT that they could not prove. They are bound to no database, so that a missing
+ * row cannot return them. But the id of a reservation is unique, so its row proves the COMMIT in any database.
+ */
+function unprovenOf(sequences: Sequences, namespace: string, prefix: string, size: number) {
+  return sequences.doubts
+    .in(namespace, prefix)
+    .filter(({ document }) => document === 'commitUnproven')
+    .sort(byId)
+    .slice(-size)
+    .map((doubt) => ({
+      ...viewOf(sequences, doubt, undefined),
+      row: { counter: doubt.counter.tableKey, reservedMs: doubt.sinceMs },
+    }))
 }
 
 type Listed = Omit<Doubt, keyof Row | 'isRestored' | 'failures'>

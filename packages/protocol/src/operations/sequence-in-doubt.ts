@@ -73,6 +73,10 @@ export const sequenceInDoubt = operation({
       count,
       'With `checkDue`: the feature level of the cluster, if it is 7 or more. It says which fields `sequence.checkTable` takes.',
     ),
+    unproven: optional(
+      many(owned(doubt, ofSequence)),
+      'Only with `database`, on the last page: numbers in doubt as `commitUnproven`. A client confirms those whose rows it finds, and leaves the others alone.',
+    ),
   },
   example: { namespace: 'producao' },
   exampleResult: {

@@ -17,6 +17,8 @@ const UNATTENDED_MS = 120_000
 export const DOUBT_AGE_MS = 3_600_000
 /** The key with which a client puts a number into doubt when its transaction was lost. */
 const TRANSACTION_LOST = 'transactionLost'
+/** The key of a number whose holder has reported a COMMIT. Its document may have left the company, so it never becomes free. */
+const COMMIT_UNPROVEN = 'commitUnproven'
 
 /**
  * How an old doubt ends without a question. A document that was sent needs the answer of its receiver. A number whose database
@@ -29,7 +31,8 @@ export function verdictOf(
   isOnDocument: boolean,
   isComplete: boolean,
 ): OldDoubt['verdict'] {
-  if (doubt.document === DATABASE_BEHIND) return isOnDocument ? 'confirm' : undefined
+  if (doubt.document === DATABASE_BEHIND || doubt.document === COMMIT_UNPROVEN)
+    return isOnDocument ? 'confirm' : undefined
   const isOwn = doubt.document === TRANSACTION_LOST || doubt.setAside === true
   if (isOnDocument) return isOwn || doubt.database !== undefined ? 'confirm' : undefined
   return isOwn && isComplete && doubt.database === undefined ? 'rollback' : undefined
