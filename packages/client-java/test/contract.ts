@@ -26,8 +26,8 @@ export function staleResources(): string[] {
 }
 
 function dialectsText(): string {
-  const { isPlain, useWithServer, commit } = sessionSqlOf(dialects[0]!)!.quick!
-  const all = [{ ...dialects[0]!, isPlain, useWithServer, commit }, ...dialects.slice(1)]
+  const { useWithServer, commit } = sessionSqlOf(dialects[0]!)!.quick!
+  const all = [{ ...dialects[0]!, useWithServer, commit }, ...dialects.slice(1)]
   const lines = all.flatMap(({ name, ...statements }) => [
     '',
     `name ${name}`,

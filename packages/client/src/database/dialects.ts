@@ -58,11 +58,25 @@ export interface Dialect {
    */
   readonly keepsRow: string
   /**
-   * Two texts. The epoch changes whenever a COMMIT can get lost: with another server, a start, or the recovery from a crash.
-   * The second is for engines without an id of the transaction, else `-`: while it stays the same and a transaction is open, the
-   * connection has not rolled back a whole one. A client tries the statement once outside a transaction: a server may refuse it.
+   * The columns of `place`, and then the epoch: one text of four words. A client tries the statement once outside a transaction,
+   * because a server may refuse it.
+   *
+   * 1. The server and its start. While this word stays the same, only a crash can lose a COMMIT: see `recovered`.
+   * 2. The server's clock in microseconds, or 0 on an engine without `recovered`.
+   * 3. On an engine without ids of transactions, a count of rollbacks, else `-`. While it stays the same and a transaction is open,
+   *    the connection has not rolled back a whole one.
+   * 4. 1 if no savepoint can undo what the transaction has written so far, else 0.
    */
   readonly epoch: string
+  /** A clause for the end of `use` and `useMany`. For each row that they insert, it gives the columns of `epoch`. */
+  readonly returningEpoch: string
+  /** Gives 1 if the table works with `returningEpoch`. A partitioned table does not show its system columns. */
+  readonly isPlain: string
+  /**
+   * When the server has last recovered from a crash without a new start, by the clock of `epoch`. It reads statistics, which can
+   * be slow. So a client asks only after it has missed a row.
+   */
+  readonly recovered: string
   /** `aborted` and the place of a reservation's committed row. It fails or finds nothing while that row is not committed. */
   readonly readRow: string
   /** The reservation that has committed a number. Never a dirty read. */
@@ -99,7 +113,11 @@ export interface Dialect {
   /** A regular expression for the error of a violated unique key. Its group has the key's values, with `keySeparator` between them. */
   readonly keyValues: string
   readonly keySeparator: string
-  /** For each unique key with `{count}` columns and one of the `{names}`: a SELECT that lacks only `= (values)`. */
+  /**
+   * The unique keys with one of the `{names}` that an error with `{count}` values may be about. A value may contain the separator,
+   * so a key may have fewer columns. Each row has a SELECT that lacks only `IN (rows of values)`, and the number of columns. In
+   * that SELECT, `{key}` stands for the error's values with their separators.
+   */
   readonly uniqueKeys: string
   /** An expression: the largest `serial_no` by its bytes, whatever the collation. */
   readonly largest: string
@@ -132,6 +150,8 @@ interface Engine {
   readonly locking?: string
   /** The end of an INSERT that gives these columns. */
   readonly returning?: (columns: string) => string
+  /** Expressions for the epoch in a SELECT, and in the `returning` of an INSERT. */
+  readonly epoch?: { readonly select: string; readonly insert?: string }
   readonly largest?: string
   /** The type as which a NUMERIC is read. Many programs have their driver turn a NUMERIC into an amount of money. */
   readonly text?: string
@@ -146,17 +166,26 @@ const withWait = (lock: string): string => lock.replace(/,? NOWAIT/, '')
 const serverOf = (isReadOnly: string, address: string, catalog: string): string =>
   `SELECT ${isReadOnly} AS is_read_only, ${address} AS server_address, ${catalog} AS server_catalog`
 
-const epochOf = (parts: readonly string[], rollbacks = "'-'"): string =>
-  `SELECT CONCAT_WS('/', 'epoch', ${parts.join(', ')}) AS server_epoch, ${rollbacks} AS rollbacks`
+/** The epoch has these words, with a space between them. */
+const epochOf = (...words: readonly string[]): string => `CONCAT_WS(' ', ${words.join(', ')})`
 
-/** The high bits of a short UUID are the id of the server and the second of its start. For FOR UPDATE, see `server`. */
-const innodbEpoch = (rollbacks: string): string =>
-  `${epochOf(['@@hostname', '@@port', 'UUID_SHORT() >> 24'], `CONCAT(CONNECTION_ID(), '/', @@autocommit, '/', (${rollbacks}))`)} FROM DUAL FOR UPDATE`
+/**
+ * The high bits of a short UUID are the id of the server and the second of its start.
+ *
+ * @param status a SELECT of the last two words
+ */
+const innodbEpoch = (status: string): string =>
+  epochOf(
+    "CONCAT_WS('/', REPLACE(@@hostname, ' ', '_'), @@port, UUID_SHORT() >> 24)",
+    '0',
+    `CONCAT(CONNECTION_ID(), '/', @@autocommit, '/', (${status}))`,
+  )
 
 function dialect(engine: Engine, own: Pick<Dialect, 'name' | 'detect' | 'use'> & Partial<Dialect>): Dialect {
-  const { from = '', hint = '', locking = '', largest = 'MAX(serial_no)', first, returning } = engine
+  const { from = '', hint = '', locking = '', largest = 'MAX(serial_no)', first, returning, epoch } = engine
   const [server, catalog, schema, transaction] = engine.place
   const place = `${server} AS place_server, ${catalog} AS place_catalog, ${schema} AS place_schema`
+  const state = `${place}, ${transaction} AS place_transaction`
   const read = (column: string) => (engine.text ? `CAST(${column} AS ${engine.text}) AS ${column}` : column)
   const parts = Object.entries({ server, catalog, schema })
   const old = `FROM tranca_numbers${hint} WHERE counter = :counter AND ${OLD}`
@@ -173,7 +202,7 @@ function dialect(engine: Engine, own: Pick<Dialect, 'name' | 'detect' | 'use'> &
       : `${identity} counter IN ('#database', ${PLACE_ROWS})`,
     insertId: `${INSERT} VALUES ('#database', '#', :database, 0, 0)`,
     insertPlace: parts.map(([part, value]) => `${INSERT} SELECT '#${part}', ${value}, 0, 0, 0${from}`),
-    place: `SELECT ${place}, ${transaction} AS place_transaction${from}`,
+    place: `SELECT ${state}${from}`,
     outside: [],
     begin: 'BEGIN',
     readAutocommit: '',
@@ -181,13 +210,19 @@ function dialect(engine: Engine, own: Pick<Dialect, 'name' | 'detect' | 'use'> &
     autocommitOn: '',
     mark: '',
     verify: '',
-    useAndPlace: returning ? `${own.use} ${returning(`${place}, ${transaction} AS place_transaction`)}` : '',
+    useAndPlace: returning ? `${own.use} ${returning(state)}` : '',
     useMany: '',
     listRows: `SELECT serial_no, ${read('reservation')}, ${read('aborted')} FROM tranca_numbers${hint} WHERE ${NUMBERS}`,
     deleteRows: `DELETE FROM tranca_numbers WHERE ${NUMBERS} AND reservation IN ({reservations})`,
     hasRow: HAS_ROW,
     keepsRow: HAS_ROW,
-    epoch: '',
+    // Only InnoDB has locking reads. For its FOR UPDATE, see `server` there.
+    epoch: epoch
+      ? `SELECT ${state}, ${epoch.select} AS server_epoch${locking && ' FROM DUAL FOR UPDATE'}`
+      : '',
+    returningEpoch: returning && epoch?.insert ? returning(`${state}, ${epoch.insert} AS server_epoch`) : '',
+    isPlain: '',
+    recovered: '',
     readRow: `SELECT ${read('aborted')}, ${place} FROM tranca_numbers${hint} WHERE ${ROW}${locking}`,
     readUsed: `SELECT ${read('reservation')} FROM tranca_numbers${hint} WHERE ${NUMBER} AND aborted = 0${locking}`,
     tombstone: `${INSERT} VALUES (${TOMBSTONE})`,
@@ -207,7 +242,7 @@ function dialect(engine: Engine, own: Pick<Dialect, 'name' | 'detect' | 'use'> &
       ? `${INSERT} VALUES ('#server', ${server}, :reservation, :reservation, 0)`
       : '',
     keyValues: '',
-    keySeparator: ',',
+    keySeparator: ', ',
     uniqueKeys: '',
     largest,
     ...own,
@@ -227,6 +262,10 @@ function postgresql(name: string, condition: string, server: string): Dialect {
     "LEFT((pg_identify_object(CAST('pg_class' AS regclass), to_regclass('tranca_numbers'), 0)).schema, 64)"
   const transaction = POSTGRESQL_TRANSACTION
   const startedMs = "CAST(date_part('epoch', pg_postmaster_start_time()) * 1000 AS bigint)"
+  const microseconds = (time: string) => `CAST(date_part('epoch', ${time}) * 1000000 AS bigint)`
+  const times = [microseconds('pg_postmaster_start_time()'), microseconds('clock_timestamp()'), "'-'"]
+  // A row that is written inside a savepoint has another id than its transaction.
+  const isOutermost = 'CAST(CAST(xmin AS text) = CAST(txid_current() & 4294967295 AS text) AS int)'
   const ofPrimary = (name: string) =>
     `SELECT CASE WHEN pg_is_in_recovery() THEN '-' ELSE ${server} || '/' || ${name} END AS timeline`
   const waiting = "(SELECT set_config('lock_timeout', '10', true)) AS waiting"
@@ -241,6 +280,7 @@ function postgresql(name: string, condition: string, server: string): Dialect {
       text: 'VARCHAR(20)',
       first: limited,
       returning: (columns) => `RETURNING ${columns}`,
+      epoch: { select: epochOf(...times, '0'), insert: epochOf(...times, isOutermost) },
     },
     {
       name,
@@ -250,17 +290,15 @@ function postgresql(name: string, condition: string, server: string): Dialect {
       useMany: `${INSERT} VALUES {rows} ON CONFLICT DO NOTHING`,
       keepsRow: `SELECT CASE current_setting('transaction_isolation') WHEN 'serializable' THEN -1 ELSE (${HAS_ROW}) END AS found, ${transaction} AS place_transaction`,
       tombstone: `${INSERT} SELECT ${typed(TOMBSTONE)} FROM ${waiting} ON CONFLICT DO NOTHING`,
+      isPlain: `SELECT COUNT(*) AS found ${table} AND relkind = 'r'`,
       // When one process crashes, the server recovers and keeps its start time. But each recovery resets the statistics.
-      epoch: epochOf(
-        ['pg_postmaster_start_time()', 'pg_stat_get_bgwriter_stat_reset_time()'].map(
-          (time) => `CAST(date_part('epoch', ${time}) * 1000000 AS bigint)`,
-        ),
-      ),
+      recovered: `SELECT COALESCE(${microseconds('pg_stat_get_bgwriter_stat_reset_time()')}, 0) AS found`,
       keyValues: '[)]=[(](.*)[)]',
       uniqueKeys:
-        "SELECT 'SELECT 1 FROM ' || CAST(CAST(indrelid AS regclass) AS text) || ' WHERE (' || " +
-        "(SELECT string_agg(pg_get_indexdef(indexrelid, n, true), ', ' ORDER BY n) FROM generate_series(1, {count}) n) || ')' AS found " +
-        'FROM pg_index JOIN pg_class c ON c.oid = indexrelid WHERE indisunique AND indnkeyatts = {count} AND relname IN ({names}) LIMIT 100',
+        "SELECT 'SELECT * FROM ' || CAST(CAST(indrelid AS regclass) AS text) || ' WHERE (' || " +
+        "(SELECT string_agg(pg_get_indexdef(indexrelid, n, true), ', ' ORDER BY n) FROM generate_series(1, {count}) n) || ')' AS found, " +
+        'CAST(indnkeyatts AS text) AS key_columns FROM pg_index JOIN pg_class c ON c.oid = indexrelid ' +
+        'WHERE indisunique AND indnkeyatts = {count} AND relname IN ({names}) LIMIT 1000',
       timeline: ofPrimary('LEFT(pg_walfile_name(pg_current_wal_lsn()), 8)'),
       started: ofPrimary(`UPPER(RIGHT(to_hex(${startedMs}), 8))`),
       // A standby refuses each write by itself. Only the subscriber of a logical replication takes one.
@@ -272,7 +310,7 @@ function postgresql(name: string, condition: string, server: string): Dialect {
 
 /** InnoDB's locking reads see only committed rows, at each isolation level. */
 function innodb(
-  engine: Pick<Engine, 'locking' | 'returning'>,
+  engine: Pick<Engine, 'locking' | 'returning' | 'epoch'>,
   server: string,
   transaction: string,
   own: Pick<Dialect, 'name' | 'detect'> & Partial<Dialect>,
@@ -280,6 +318,7 @@ function innodb(
   const table = "table_schema = DATABASE() AND table_name = 'tranca_numbers'"
   const catalog = "COALESCE(DATABASE(), '#')"
   const largest = 'CAST(MAX(CAST(CONVERT(serial_no USING ascii) AS BINARY)) AS CHAR)'
+  const columns = "GROUP_CONCAT('`', REPLACE(column_name, '`', '``'), '`' ORDER BY seq_in_index)"
   // A reader of Aurora has only the second setting.
   const isReadOnly =
     "CASE WHEN CONCAT(@@read_only) IN ('0', 'OFF') AND CONCAT(@@innodb_read_only) IN ('0', 'OFF') THEN 0 ELSE 1 END"
@@ -290,13 +329,14 @@ function innodb(
       server: `${serverOf(isReadOnly, "CONCAT(@@hostname, '/', @@port)", catalog)} FROM DUAL FOR UPDATE`,
       createTable: `CREATE TABLE tranca_numbers (${COLUMNS}) ENGINE = InnoDB`,
       isUnsafe: `SELECT COUNT(*) AS found FROM information_schema.tables WHERE ${table} AND engine <> 'InnoDB'`,
-      keyValues: "'([^']*)' [^']*'[^']*'",
+      keyValues: "'(.*?)' [^']*'[^']*'",
       keySeparator: '-',
+      // Without the comparison of texts, the engine would take the value '000003-1' for the integer 3.
       uniqueKeys:
-        "SELECT CONCAT('SELECT 1 FROM `', REPLACE(table_name, '`', '``'), '` WHERE (', " +
-        "GROUP_CONCAT('`', REPLACE(column_name, '`', '``'), '`' ORDER BY seq_in_index), ')') AS found " +
+        "SELECT CONCAT('SELECT * FROM `', REPLACE(table_name, '`', '``'), '` WHERE CONCAT_WS(''-'', ', " +
+        `${columns}, ') = ''{key}'' AND (', ${columns}, ')') AS found, CONCAT(COUNT(*)) AS key_columns ` +
         "FROM information_schema.statistics WHERE table_schema = DATABASE() AND table_name <> 'tranca_numbers' AND non_unique = 0 " +
-        'AND index_name IN ({names}) GROUP BY table_name, index_name HAVING COUNT(*) = {count} LIMIT 100',
+        'AND index_name IN ({names}) GROUP BY table_name, index_name HAVING COUNT(*) <= {count} LIMIT 1000',
       readAutocommit: 'SELECT @@autocommit AS found',
       autocommitOff: 'SET autocommit = 0',
       autocommitOn: 'SET autocommit = 1',
@@ -309,14 +349,15 @@ function innodb(
   )
 }
 
+const MYSQL_EPOCH = innodbEpoch(
+  "SELECT CONCAT(variable_value, ' 0') FROM performance_schema.session_status WHERE variable_name = 'Handler_rollback'",
+)
+
 const mysql = (name: string, locking: string): Dialect =>
-  innodb({ locking }, '@@server_uuid', "'unknown'", {
+  innodb({ locking, epoch: { select: MYSQL_EPOCH } }, '@@server_uuid', "'unknown'", {
     name,
     detect: isTrue("@@server_uuid <> ''", ` FROM DUAL${locking}`),
     outside: ['SET TRANSACTION READ WRITE'],
-    epoch: innodbEpoch(
-      "SELECT variable_value FROM performance_schema.session_status WHERE variable_name = 'Handler_rollback'",
-    ),
     isReplica: isTrue(
       "EXISTS (SELECT 1 FROM performance_schema.replication_connection_status WHERE service_state = 'ON' AND group_name = '') AND " +
         "NOT EXISTS (SELECT 1 FROM performance_schema.threads WHERE LEFT(processlist_command, 11) = 'Binlog Dump')",
@@ -326,20 +367,31 @@ const mysql = (name: string, locking: string): Dialect =>
 const statusOf = (name: string): string =>
   `(SELECT variable_value FROM information_schema.global_status WHERE variable_name = '${name}')`
 
+/** With autocommit, only these statements begin a transaction. Without it, each rollback in the engine may have been a whole one. */
+const MARIADB_ENDS =
+  "'COM_BEGIN', 'COM_COMMIT', 'COM_ROLLBACK', 'COM_XA_START', IF(@@autocommit, '', 'HANDLER_ROLLBACK')"
+
+const sumOf = (names: string): string => `SUM(IF(variable_name IN (${names}), variable_value, 0))`
+
+/** A connection that has released as many savepoints as it has set has none that is open. */
+const MARIADB_EPOCH = innodbEpoch(
+  `SELECT CONCAT(${sumOf(MARIADB_ENDS)}, ' ', ${sumOf("'COM_SAVEPOINT'")} = ${sumOf("'COM_RELEASE_SAVEPOINT'")}) ` +
+    `FROM information_schema.session_status WHERE variable_name IN (${MARIADB_ENDS}, 'COM_SAVEPOINT', 'COM_RELEASE_SAVEPOINT')`,
+)
+
 const mariadb = innodb(
-  // Before 10.5, it is a comment.
-  { locking: ' LOCK IN SHARE MODE NOWAIT', returning: (columns) => `/*M!100500 RETURNING ${columns} */` },
+  {
+    locking: ' LOCK IN SHARE MODE NOWAIT',
+    // Before 10.5, it is a comment.
+    returning: (columns) => `/*M!100500 RETURNING ${columns} */`,
+    epoch: { select: MARIADB_EPOCH, insert: MARIADB_EPOCH },
+  },
   "RIGHT(CONCAT(@@hostname, '/', @@port), 64)",
   "CASE WHEN @@in_transaction = 1 THEN 'open' ELSE 'none' END",
   {
     name: 'mariadb',
     detect: isTrue("INSTR(version(), 'MariaDB') > 0", ' FROM DUAL LOCK IN SHARE MODE NOWAIT'),
     isReplica: isTrue(`${statusOf('SLAVE_RUNNING')} = 'ON' AND ${statusOf('SLAVES_CONNECTED')} = 0`),
-    // With autocommit, only these statements begin a transaction. Without it, each rollback in the engine may have been a whole one.
-    epoch: innodbEpoch(
-      'SELECT SUM(variable_value) FROM information_schema.session_status WHERE variable_name IN ' +
-        "('COM_BEGIN', 'COM_COMMIT', 'COM_ROLLBACK', 'COM_XA_START', IF(@@autocommit, '', 'HANDLER_ROLLBACK'))",
-    ),
     tombstone: `SET STATEMENT innodb_lock_wait_timeout = 0 FOR ${INSERT} VALUES (${TOMBSTONE})`,
   },
 )
@@ -352,6 +404,8 @@ const sqlite = dialect(
       "'-'",
       "'unknown'",
     ],
+    // A file loses a COMMIT only together with the process that has seen it.
+    epoch: { select: "'file 0 - 0'" },
     text: 'TEXT',
     first: limited,
   },
@@ -359,8 +413,6 @@ const sqlite = dialect(
     name: 'sqlite',
     detect: isTrue("sqlite_version() <> ''"),
     outside: ['BEGIN', 'ROLLBACK'],
-    // A file loses a COMMIT only together with the process that has seen it.
-    epoch: "SELECT 'file' AS server_epoch, '-' AS rollbacks",
     mark: 'SAVEPOINT tranca_mark',
     verify: 'RELEASE SAVEPOINT tranca_mark',
     use: `INSERT OR IGNORE INTO tranca_numbers ${NAMES} VALUES (${USED})`,
@@ -480,16 +532,16 @@ export interface SessionSql {
   readonly quick?: {
     /** Gives the id of the transaction, and a name for the table that it has written. */
     readonly use: string
-    /** Gives 1 if `useWithWriter` works: a partitioned table does not show its system columns. */
-    readonly isPlain: string
     /**
-     * The same as one text, `id/writer table`, because drivers are slow at columns. The writer is the low 32 bits of the id that has
+     * Only for a table that is {@link Dialect.isPlain}. The same as one text, `id/writer table`, because drivers are slow at columns. The writer is the low 32 bits of the id that has
      * written the row. Inside a savepoint, that is not the transaction's.
      */
     readonly useWithWriter: string
     /** `use`, with columns for the writer and the start of the server, for a client that cannot tell the connections of a pool apart. */
     readonly useWithServer: string
     readonly transactionId: string
+    /** A column for a statement without parameters. `open` proves that the statement runs after a BEGIN. */
+    readonly isInside: string
     /** Commits the transaction `:transaction`. In any other one, it fails with an error that quotes {@link OTHER_TRANSACTION}. */
     readonly commit: string
   }
@@ -506,11 +558,13 @@ export function sessionSqlOf({ name, use }: Dialect): SessionSql | undefined {
       connectionAfter: 'SELECT pg_backend_pid() AS found FROM pg_sleep(CAST(:value AS float))',
       quick: {
         use: returning,
-        isPlain:
-          "SELECT COUNT(*) AS found FROM pg_class WHERE oid = to_regclass('tranca_numbers') AND relkind = 'r'",
         useWithWriter: `${use} RETURNING CONCAT(txid_current(), '/', xmin, ' ', current_database(), ' ', tableoid) AS found`,
         useWithServer: `${returning}, CAST(xmin AS text) AS writer, CAST(date_part('epoch', pg_postmaster_start_time()) AS text) AS started`,
         transactionId: `SELECT ${POSTGRESQL_TRANSACTION} AS id`,
+        // With autocommit, the two times are equal. They differ if the driver has prepared the statement, which shows as a cursor.
+        isInside:
+          "CASE WHEN statement_timestamp() <> transaction_timestamp() AND NOT EXISTS (SELECT 1 FROM pg_cursors WHERE name = '') " +
+          "THEN 'open' ELSE 'unknown' END AS is_inside",
         commit: `SELECT CAST(CASE txid_current_if_assigned() WHEN :transaction THEN '1' ELSE '${OTHER_TRANSACTION}' END AS int); COMMIT`,
       },
     }

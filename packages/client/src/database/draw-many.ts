@@ -3,10 +3,11 @@ import type { CallOptions } from '../caller.ts'
 import type { Reservation, Sequence } from '../sequence.ts'
 import { blockOf } from './blocks.ts'
 import { isWriteRefused } from './driver-errors.ts'
+import type { Epoch } from './epoch.ts'
 import { mistake, mustBeSequence } from './mistakes.ts'
 import { rowOf } from './settle.ts'
 import type { Connection } from './sql.ts'
-import type { NumberRow, NumberTable, Written } from './table.ts'
+import type { NumberRow, NumberTable, WrittenInEpoch } from './table.ts'
 
 /** After this time any client may settle a number. A longer transaction is safe: the database refuses the others. */
 export const TTL_MS = 10_000
@@ -19,12 +20,13 @@ export const SKIPS_MAX = 10_000
 export interface Block {
   readonly number: Reservation
   readonly id: string | undefined
+  readonly epoch?: Epoch | undefined
 }
 
 interface Parts {
   readonly table: NumberTable
   readonly connection: Connection
-  use(rows: readonly NumberRow[]): Promise<Written>
+  use(rows: readonly NumberRow[]): Promise<WrittenInEpoch>
   /** Gets each reservation that the application does not get. Somebody must settle it. */
   onUnused(number: Reservation): void
   /** Returns a block whose rows the database has refused. */
@@ -58,12 +60,12 @@ export async function drawMany(
         throw mistake('levelTooLow')
       }
       unwritten = reserved
-      const { id, rows } = await use(reserved.map(rowOf))
+      const { id, rows, epoch } = await use(reserved.map(rowOf))
       unwritten = []
       const ids = new Set(rows.map(({ reservation }) => reservation))
       const written = reserved.filter((number) => ids.has(number.id))
       for (const number of reserved) if (!ids.has(number.id)) onUnused(number)
-      if (written.length > 0) blocks.push({ number: blockOf(written), id })
+      if (written.length > 0) blocks.push({ number: blockOf(written), id, epoch })
       skips = written.length > 0 ? 0 : skips + reserved.length
       left -= written.length
     }

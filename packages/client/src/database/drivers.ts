@@ -3,12 +3,21 @@ import type { Adapter } from './adapter.ts'
 import { frameworks, type TransactionOf } from './frameworks.ts'
 import { guarded } from './guarded-connection.ts'
 import { nestedTransaction, notInTransaction } from './mistakes.ts'
+import { watchRelease } from './mysql2-releases.ts'
 import { withOracleLimit } from './oracle-limit.ts'
-import { countControlCommands } from './pg-commands.ts'
+import { countControlCommands, transactionStatusOf } from './pg-commands.ts'
 import { placeholder, runPrepared } from './prepared.ts'
 import { chainAfterDeadlock, closeConnection, rollBackMssql } from './rollback.ts'
 import { type Foreign, has } from './shape.ts'
-import { bind, type Connection, connectionOf, MYSQL_READING, PG_READING, type Query } from './sql.ts'
+import {
+  bind,
+  type Connection,
+  connectionOf,
+  givesRows,
+  MYSQL_READING,
+  PG_READING,
+  type Query,
+} from './sql.ts'
 
 // The pools of drivers and frameworks, known by their shapes. None of them is a dependency.
 
@@ -30,6 +39,12 @@ export interface Driver {
   lease(): Promise<Lease>
   /** The connection of the driver's own object for a connection or a transaction. */
   connectionOf(handle: unknown): Connection
+  /** What the driver can tell about that connection, from a draw in the application's transaction until after its end. */
+  watch?(handle: Foreign): Partial<Connection>
+  /** Whether all connections of the pool are taken. */
+  isFull?(): boolean
+  /** Whether somebody waits for a connection of a full pool. */
+  hasWaiters?(): boolean
 }
 
 /** What the work of a transaction gets from this kind of pool. */
@@ -56,7 +71,10 @@ export function driverOf(pool: Foreign, field: string): Driver {
   if (has(pool, 'request', 'transaction', 'batch')) return mssql(pool)
   const framework = frameworks.find(({ isPool }) => isPool(pool))
   if (framework?.hasOneConnection(pool) === false)
-    return adapted(framework.adapterOf(pool), framework.isTransaction)
+    return {
+      ...adapted(framework.adapterOf(pool), framework.isTransaction),
+      watch: (handle) => ({ isFree: () => framework.isFree?.(handle) === true }),
+    }
   if (isAdapter(pool)) return adapted(pool, (handle) => handle !== undefined)
   const found = pool?.constructor?.name ?? String(pool)
   const expected =
@@ -122,7 +140,7 @@ function pg(pool: Foreign): Driver {
     const [text, values] = bind(sql, given, placeholder)
     return client.query({ ...PG_READING, text, values })
   }
-  return driver(
+  const basics = driver(
     (client) => has(client, 'query') && client !== pool,
     run,
     async () => {
@@ -149,6 +167,23 @@ function pg(pool: Foreign): Driver {
       }
     },
   )
+  const isFull = () => pool.idleCount === 0 && pool.totalCount >= pool.options?.max
+  return { ...basics, watch: watchPg, isFull, hasWaiters: () => isFull() && pool.waitingCount > 0 }
+}
+
+function watchPg(client: Foreign): Partial<Connection> {
+  const controlCommands = countControlCommands(client)
+  if (controlCommands === undefined) return {}
+  transactionStatusOf(client)
+  const isIdle = () => client.readyForQuery === true && client._queryable !== false
+  return {
+    runOften: (sql, values) => runPrepared(client, sql, values),
+    controlCommands,
+    takesScripts: isIdle,
+    isInside: () => transactionStatusOf(client) === 'T',
+    // The read comes before any statement of the next user, so it does not matter who has the client now.
+    isFree: () => isIdle() && transactionStatusOf(client) === 'I',
+  }
 }
 
 function mysql2(pool: Foreign): Driver {
@@ -159,7 +194,7 @@ function mysql2(pool: Foreign): Driver {
     const [result] = await (values ? connection.execute(statement, list) : connection.query(statement))
     return result
   }
-  return driver(
+  const basics = driver(
     (connection) => has(connection, 'execute', 'beginTransaction'),
     run,
     async () => {
@@ -172,6 +207,14 @@ function mysql2(pool: Foreign): Driver {
       }
     },
   )
+  const core = pool.pool
+  return {
+    ...basics,
+    watch: (given) => ({ isFree: watchRelease(has(given, 'promise') ? given : given.connection) }),
+    isFull: () =>
+      core._freeConnections?.length === 0 && core._allConnections.length === core.config.connectionLimit,
+    hasWaiters: () => core._connectionQueue?.length > 0,
+  }
 }
 
 function knex(instance: Foreign): Driver {
@@ -220,7 +263,7 @@ function sequelize(instance: Foreign): Driver {
   /** `null` keeps a statement out of the transaction that Sequelize would take from the caller's context. */
   const run: (transaction: Foreign) => Connection['run'] = (transaction) => async (sql, values) => {
     const [text, list] = bind(sql, values, (position) => `$${position}`)
-    const isRead = sql.startsWith('SELECT')
+    const isRead = givesRows(sql)
     // Sequelize passes no `typeCast` for one statement, and with parameters that of the application would get binary data.
     if (isRead && values && instance.getDialect() === 'mysql')
       return connectionOf(run(transaction)).run(sql, values)

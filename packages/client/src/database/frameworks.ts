@@ -5,6 +5,7 @@ import { transactionEnded } from './mistakes.ts'
 import { orderTransactions, runSavepoint } from './prisma-transactions.ts'
 import { chainAfterDeadlock, closeConnection } from './rollback.ts'
 import { type Foreign, has } from './shape.ts'
+import { givesRows } from './sql.ts'
 
 // The adapters of Prisma, Drizzle, Kysely and TypeORM, known by their shapes. None of them is a dependency.
 //
@@ -19,6 +20,8 @@ export interface Framework {
   /** Its transactions and the library's own statements would share one connection. */
   hasOneConnection(pool: Foreign): boolean
   adapterOf(pool: Foreign): Adapter<Foreign>
+  /** Whether the object of an ended transaction still has its connection. Most frameworks release it with the COMMIT. */
+  isFree?(transaction: Foreign): boolean
 }
 
 /** What the work of a transaction gets from a framework or an adapter; `Otherwise` for any other pool. */
@@ -44,7 +47,7 @@ const prisma: Framework = {
     orderTransactions(client)
     let preparesSavepoints = true
     const run = async (sql: string, on = client): Promise<unknown> => {
-      if (sql.startsWith('SELECT')) return on.$queryRawUnsafe(sql)
+      if (givesRows(sql)) return on.$queryRawUnsafe(sql)
       const isSavepoint = /^(RELEASE )?SAVEPOINT/.test(sql)
       if (isSavepoint && !preparesSavepoints) return runSavepoint(on, sql)
       try {
@@ -185,6 +188,7 @@ async function refuseAfterDeadlock(connection: Foreign): Promise<() => void> {
 const typeorm: Framework = {
   isPool: (given) => has(given, 'createQueryRunner', 'transaction'),
   isTransaction: (given) => has(given, 'getRepository') && has(given.queryRunner, 'query'),
+  isFree: ({ queryRunner }) => !queryRunner.isReleased && !queryRunner.isTransactionActive,
   hasOneConnection: ({ options }) => /sqlite|sqljs/.test(options.type),
   adapterOf: (source) => ({
     async run(sql, manager) {

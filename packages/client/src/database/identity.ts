@@ -27,8 +27,13 @@ export interface State {
   readonly transaction: string
 }
 
-export async function stateOf(connection: Connection, dialect: Dialect): Promise<State> {
-  const [row = []] = await select(connection, dialect.place)
+/** @param known the row of a statement that has just given the columns of {@link Dialect.place} */
+export async function stateOf(
+  connection: Connection,
+  dialect: Dialect,
+  known?: readonly string[],
+): Promise<State> {
+  const row = known ?? (await select(connection, dialect.place))[0] ?? []
   const [place, transaction = 'unknown'] = [row.slice(0, PARTS.length), row[PARTS.length]]
   if (transaction !== 'unknown') return { place, transaction, isInside: transaction !== 'none' }
   if (dialect.outside.length === 0) return { place, transaction, isInside: undefined }

@@ -7,39 +7,30 @@ import type { Reservation, Sequence, SequenceNumber } from '../sequence.ts'
 import { inBackground } from '../tracing.ts'
 import { mustBeUnread, toAwait, toAwaitMany } from './awaited.ts'
 import { gatherAborted } from './blocks.ts'
-import { committedNumbers } from './committed-numbers.ts'
 import { isFile } from './dialects.ts'
 import { type Block, drawMany, SKIPS_MAX, TTL_MS } from './draw-many.ts'
-import { isTableMissing, isTableTooNew, isWriteRefused } from './driver-errors.ts'
+import { isTableMissing, isWriteRefused } from './driver-errors.ts'
 import type { EmergencyDraws } from './emergency-draws.ts'
-import { mistake, mustBeSequence, tableMissing, transactionFailed, transactionLost } from './mistakes.ts'
+import { mistake, mustBeSequence, tableMissing, transactionLost } from './mistakes.ts'
 import { openTable } from './open-table.ts'
+import { OwnTransaction, type SettleOptions, verifyRow } from './own-transaction.ts'
 import { isSuspect } from './rollback-cause.ts'
 import { keepInDoubt, rowOf, type Settlement } from './settle.ts'
 import { SettleQueue } from './settle-queue.ts'
 import { Settler } from './settler.ts'
 import { Source } from './source.ts'
 import type { Connection, Query } from './sql.ts'
-import type { Epoch, NumberRow, NumberTable } from './table.ts'
+import type { NumberRow, NumberTable, WrittenInEpoch } from './table.ts'
 import { TableCheck } from './table-check.ts'
 import { type End, inTransaction, type Transaction } from './transaction.ts'
+
+export type { SettleOptions }
 
 export interface NumbersOptions {
   /** Runs a statement on a connection that is in no transaction, and commits it: the `query` of a pool. */
   readonly query: Query
   /** Hears why a number could not be settled yet. It is tried again, so this is for the log. */
   readonly onError?: (error: unknown) => void
-}
-
-/** What the application saw of its transaction. */
-export interface SettleOptions {
-  /**
-   * Whether the outermost COMMIT has succeeded, whatever savepoints did. The row in the table decides. This matters only if the
-   * database may have lost a COMMIT: with true the number is then never issued again, and with false it returns.
-   */
-  readonly committed?: boolean | undefined
-  /** The error that has ended the transaction. With it, the library can find a stored document that has the number. */
-  readonly error?: unknown
 }
 
 /** A number whose row is in the application's open transaction. */
@@ -225,15 +216,18 @@ export class Numbers<Handle = unknown> {
   draw(transaction: Query | object, sequence: Sequence, options: CallOptions = {}): Promise<DrawnNumber> {
     const drawing: Promise<DrawnNumber> = (async () => {
       const connection = this.#source.connectionOfDraw(transaction)
-      let id: string | undefined
+      let written: WrittenInEpoch
       const use = async (row: NumberRow): Promise<boolean> => {
         mustBeUnread(drawing)
-        id = (await this.#table.use(connection, row))?.id
-        return id !== undefined
+        written = await this.#table.useInEpoch(connection, [row])
+        return written.id !== undefined
       }
       const fromCluster = async (rest: CallOptions): Promise<DrawnNumbers> => {
         const number = await this.#draw(sequence, rest, use, (unused) => void this.#queue.add(unused, true))
-        return { numbers: [viewOf(number)], ...(await this.#endsOf(connection, [{ number, id }])) }
+        return {
+          numbers: [viewOf(number)],
+          ...this.#endsOf(transaction, connection, [{ number, ...written }]),
+        }
       }
       const asked = { handle: transaction, connection, sequence, count: 1, options }
       const { numbers, ...ends } = await this.#drawOwn(asked, fromCluster, () => drawing)
@@ -253,13 +247,14 @@ export class Numbers<Handle = unknown> {
       const [table, connection] = [this.#table, this.#source.connectionOfDraw(transaction)]
       const use = (rows: readonly NumberRow[]) => {
         mustBeUnread(drawing)
-        return table.useMany(connection, rows)
+        return table.useInEpoch(connection, rows)
       }
       const onUnused = (unused: Reservation) => void this.#queue.add(unused, true)
       const parts = { table, connection, use, onUnused, failRefused: this.#failRefused }
       const fromCluster = async (rest: CallOptions): Promise<DrawnNumbers> => {
+        await this.#queue.whenReturned(sequence)
         const blocks = await drawMany(parts, sequence, count, rest).catch(this.#failDraw)
-        return { numbers: viewsOf(blocks), ...(await this.#endsOf(connection, blocks)) }
+        return { numbers: viewsOf(blocks), ...this.#endsOf(transaction, connection, blocks) }
       }
       const asked = { handle: transaction, connection, sequence, count, options }
       return this.#drawOwn(asked, fromCluster, () => drawing)
@@ -275,6 +270,7 @@ export class Numbers<Handle = unknown> {
   /** Ends the background work, for example before the pool closes. The end of the session does the same. */
   close(): void {
     this.#settler.stop()
+    this.#queue.lookNow()
     this.#caller.confirmations?.flush()
   }
 
@@ -292,15 +288,15 @@ export class Numbers<Handle = unknown> {
   ): Promise<DrawnNumbers> {
     const [emergency, table, { handle, connection }] = [this.#emergency, this.#table, asked]
     if (emergency === undefined) return fromCluster(asked.options)
-    let first: { readonly row: NumberRow; readonly id: string; readonly epoch: Epoch | undefined } | undefined
+    let first: WrittenInEpoch | undefined
     const use = async (row: NumberRow): Promise<boolean> => {
       mustBeUnread(drawing())
-      const used = await table.use(connection, row)
-      first ??= used && { row, id: used.id, epoch: await table.epoch(connection) }
-      return used !== undefined
+      const written = await table.useInEpoch(connection, [row])
+      if (written.id !== undefined) first ??= written
+      return written.id !== undefined
     }
     const verify = async (): Promise<void> => {
-      if (first && (await this.#verify(connection, first.row, first.id, first.epoch)) === 'lost')
+      if (first && (await verifyRow(table, connection, first.rows[0]!, first.id, first.epoch)) === 'lost')
         throw transactionLost()
     }
     const settle: DrawnNumber['settle'] = async ({ committed } = {}) => {
@@ -322,54 +318,19 @@ export class Numbers<Handle = unknown> {
     const use = (rows: readonly NumberRow[]) => transaction.useMany(rows)
     const onUnused = (unused: Reservation) => this.#settleAfter(transaction, unused, false)
     const parts = { table, connection, use, onUnused, failRefused: this.#failRefused }
+    await this.#queue.whenReturned(sequence)
     const blocks = await drawMany(parts, sequence, count, options).catch(this.#failDraw)
     for (const { number } of blocks) this.#settleAfter(transaction, number, true)
     return viewsOf(blocks)
   }
 
-  async #endsOf(connection: Connection, blocks: readonly Block[]): Promise<Omit<DrawnNumbers, 'numbers'>> {
-    // The rows are written, so the caller must get its numbers. A broken transaction fails at its next statement.
-    const epoch = await this.#table.epoch(connection).catch(() => undefined)
-    const verified = new Map<Reservation, 'kept' | 'undone'>()
-    const commits = new Map<Reservation, Promise<Settlement>>()
-    let isLost = false
-    const settleBlock = (number: Reservation, committed: boolean | undefined): Promise<Settlement> => {
-      const found = verified.get(number)
-      if (committed === true && found !== 'undone' && !commits.has(number))
-        commits.set(
-          number,
-          this.#queue.addCommitted(number, { epoch: epoch?.server, isVerified: found === 'kept' }),
-        )
-      return commits.get(number) ?? this.#queue.add(number, committed === false || found === 'undone')
-    }
-    const settle = async (seen: SettleOptions | undefined): Promise<Settlement> => {
-      if (isLost) return 'pending'
-      for (const { number } of blocks) this.#queue.noteError(number, seen?.error)
-      const [first = seen?.committed ? 'confirmed' : 'returned', ...others] = await Promise.all(
-        blocks.map(({ number }) => settleBlock(number, seen?.committed)),
-      )
-      return others.every((other) => other === first) ? first : 'pending'
-    }
-    const isKept = () => !isLost && blocks.every(({ number }) => verified.get(number) === 'kept')
+  #endsOf(handle: object, connection: Connection, blocks: readonly Block[]): Omit<DrawnNumbers, 'numbers'> {
+    const parts = { caller: this.#caller, table: this.#table, queue: this.#queue, onError: this.#onError }
+    const own = new OwnTransaction(parts, handle, connection, blocks)
     return {
-      verify: async () => {
-        verified.clear()
-        for (const { number, id } of blocks) {
-          const found = await this.#verify(connection, rowOf(number), id, epoch)
-          if (found !== 'lost') {
-            verified.set(number, found)
-            continue
-          }
-          isLost = true
-          await Promise.all(
-            blocks.map((block) => keepInDoubt(this.#caller, block.number).catch(this.#onError)),
-          )
-          throw transactionLost()
-        }
-      },
-      settle: (seen) =>
-        this.#queue.briefly(settle(seen), seen?.committed && isKept() ? 'confirmed' : undefined),
-      settleLater: (seen) => void settle(seen),
+      verify: () => own.verify(),
+      settle: (seen) => own.settle(seen ?? {}),
+      settleLater: (seen) => own.settleLater(seen ?? {}),
     }
   }
 
@@ -392,6 +353,8 @@ export class Numbers<Handle = unknown> {
     onUnused: (number: Reservation) => void,
   ): Promise<Reservation> {
     mustBeSequence(sequence)
+    const returned = this.#queue.whenReturned(sequence)
+    if (returned !== undefined) await returned
     for (let skips = 0; skips < SKIPS_MAX; skips += 1) {
       const number = await sequence.reserve({ ...options, ttlMs: TTL_MS, database: this.#table.id })
       if (number.row === undefined) {
@@ -408,12 +371,6 @@ export class Numbers<Handle = unknown> {
       onUnused(number)
     }
     throw mistake('counterBehind', sequence.name)
-  }
-
-  #verify(...asked: Parameters<NumberTable['verify']>): ReturnType<NumberTable['verify']> {
-    return this.#table
-      .verify(...asked)
-      .catch((error: unknown) => (isTableTooNew(error) ? 'kept' : Promise.reject(transactionFailed(error))))
   }
 
   #settleAfter(transaction: Transaction, number: Reservation, isGiven: boolean): void {
@@ -441,9 +398,8 @@ export class Numbers<Handle = unknown> {
     const [table, row] = [this.#table, rowOf(number)]
     if (isLost) await keepInDoubt(this.#caller, number).catch(this.#onError)
     const confirm = (): void => {
-      committedNumbers.note(table.id, row)
-      const report = () => this.#queue.report(number, 'used')
-      if (waitsForCluster || number.companions.length > 0 || !number.confirmSoon(report)) later(report())
+      const confirmed = waitsForCluster ? this.#queue.report(number, 'used') : this.#queue.confirmSoon(number)
+      if (confirmed !== 'confirmed') later(confirmed)
     }
     // The caller may still have its connection, and that may be the last one of the pool: nothing waits for another one.
     const leave = (): void => void (isLost || this.#queue.add(number, !isCommitted))

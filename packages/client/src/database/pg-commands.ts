@@ -31,12 +31,19 @@ export function countControlCommands(client: PgClient): (() => number) | undefin
 
 const statuses = new WeakMap<PgClient, string | undefined>()
 
-/** Whether the last statement of a client of `pg` may have run outside of a transaction. The first call only begins to listen. */
-export function mayBeOutside(client: PgClient): boolean {
-  if (client.connection?.on === undefined) return false
+/**
+ * The state of the connection after its last statement: `I` outside a transaction, `T` inside one, `E` inside a failed one.
+ * The first call only begins to listen.
+ */
+export function transactionStatusOf(client: PgClient): string | undefined {
   if (!statuses.has(client)) {
     statuses.set(client, undefined)
-    client.connection.on('readyForQuery', ({ status }) => statuses.set(client, status))
+    client.connection?.on?.('readyForQuery', ({ status }) => statuses.set(client, status))
   }
-  return statuses.get(client) !== 'T'
+  return statuses.get(client)
+}
+
+/** Whether the last statement of a client of `pg` may have run outside of a transaction. */
+export function mayBeOutside(client: PgClient): boolean {
+  return client.connection?.on !== undefined && transactionStatusOf(client) !== 'T'
 }

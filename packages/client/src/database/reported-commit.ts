@@ -1,5 +1,6 @@
 import type { Caller } from '../caller.ts'
 import type { Reservation } from '../sequence.ts'
+import { type Epoch, hasLostNothing, type IntactEpoch } from './epoch.ts'
 import { keepInDoubt, type Result, type Settlement } from './settle.ts'
 
 /** The key of the document, in the cluster's list of numbers in doubt. */
@@ -7,8 +8,7 @@ const UNPROVEN = 'commitUnproven'
 
 /** What the holder has seen inside its transaction. */
 export interface Observation {
-  /** Of the server, at the draw. */
-  readonly epoch: string | undefined
+  readonly epoch: Epoch | undefined
   /** `verify` has passed, and has not missed the row. */
   readonly isVerified: boolean
 }
@@ -31,6 +31,7 @@ export class ReportedCommit {
   readonly #parts: Parts
   #resolve!: (result: Promise<Settlement>) => void
   #state: 'open' | 'inDoubt' | 'reported' = 'open'
+  #isRowMissing = false
 
   constructor(number: Reservation, seen: Observation, parts: Parts) {
     this.#number = number
@@ -51,15 +52,27 @@ export class ReportedCommit {
     this.#resolve(this.#parts.report(result))
   }
 
-  /** The row is missing in a table that has every COMMIT of this epoch. */
-  reportMissing(epoch: string | undefined): void {
-    if (this.#state === 'open' && epoch !== undefined && epoch === this.#seen.epoch) this.report('aborted')
+  /** Whether the caller's report is enough to confirm the number if the table gives no answer. */
+  get isCredible(): boolean {
+    return !this.#isRowMissing && (this.#seen.isVerified || this.#seen.epoch?.isOutermost === true)
+  }
+
+  /** Takes the result of a read of the row. A missing row decides nothing yet, because the read may come from a replica. */
+  noteRow(isPresent: boolean): void {
+    if (isPresent) this.report('used')
+    else this.#isRowMissing = true
+  }
+
+  /** The table has a tombstone in place of the row. */
+  reportMissing(now: IntactEpoch | undefined): void {
+    this.#isRowMissing = true
+    if (this.#state === 'open' && hasLostNothing(this.#seen.epoch, now)) this.report('aborted')
     else this.reportUnproven()
   }
 
   /** Other clients know nothing of the COMMIT, so the number must not be left to them: they would return it. */
   reportUnproven(): void {
-    if (this.#seen.isVerified) this.report('used')
+    if (this.#seen.isVerified || this.isCredible) this.report('used')
     if (this.#state !== 'open') return
     this.#state = 'inDoubt'
     const { caller, onError } = this.#parts

@@ -1,13 +1,15 @@
 import { limits } from '@tranca/protocol'
 import { beforeClose } from '../before-close.ts'
 import type { Caller } from '../caller.ts'
-import type { Clock } from '../clock.ts'
+import type { Clock, Timer } from '../clock.ts'
 import { TrancaError } from '../errors.ts'
-import type { Reservation } from '../sequence.ts'
+import type { Reservation, Sequence } from '../sequence.ts'
+import { committedNumbers } from './committed-numbers.ts'
 import { isWriteRefused } from './driver-errors.ts'
 import type { Lease } from './drivers.ts'
+import type { IntactEpoch } from './epoch.ts'
 import { type Observation, ReportedCommit } from './reported-commit.ts'
-import { causeOf, type RollbackCause } from './rollback-cause.ts'
+import { causeOf, isSuspect, type RollbackCause } from './rollback-cause.ts'
 import { mustBeWritable } from './server.ts'
 import { type Result, report, rowOf, type Settlement } from './settle.ts'
 import type { Source } from './source.ts'
@@ -25,6 +27,10 @@ const STALL_MS = 1_000
 const WAIT_MS = 5_000
 /** A caller that knows its result waits only this long for the queue to get a connection. */
 const LEASE_MS = 100
+/** A draw waits at most this long for the numbers that its process has just rolled back. */
+const RETURN_MS = 500
+/** Reported commits wait this long for others, so that one statement finds the rows of many. */
+const GATHER_MS = 100
 /** A connection that does not answer for this time is given up. */
 const STATEMENT_MS = 15_000
 /** The rounds of the settler find what does not fit. */
@@ -65,6 +71,11 @@ export class SettleQueue {
   readonly #doubts: Job[] = []
   /** Numbers of this process for which the database has not answered. */
   readonly #unanswered: Job[] = []
+  /** Reported commits that wait for others: see {@link GATHER_MS}. */
+  readonly #gathered: (() => void)[] = []
+  #gatherTimer: Timer | undefined
+  /** Numbers that callers have rolled back, until the cluster has them again. A draw waits for them until `endMs`. */
+  readonly #returns = new Map<Reservation, { readonly result: Promise<Settlement>; readonly endMs: number }>()
   readonly #errors = new WeakMap<Reservation, unknown>()
   /** Those who wait for the next check of the table. */
   readonly #checks: Check[] = []
@@ -91,8 +102,43 @@ export class SettleQueue {
     return this.#push(this.#fromCallers, { number, isUncommitted, isDue: () => true, onError })
   }
 
-  /** For a number whose caller reports a COMMIT. Never rejects. */
-  addCommitted(number: Reservation, seen: Observation): Promise<Settlement> {
+  /**
+   * For a number whose caller reports a rollback. The next draw of its counter waits for it. Never rejects.
+   *
+   * @param isRowGone asks the caller's own connection, and never rejects. It is called at once if the pool is full.
+   */
+  addRolledBack(number: Reservation, isRowGone: () => Promise<boolean> | undefined): Promise<Settlement> {
+    const { source, clock, table } = this.#parts
+    // A look for a stored document needs the pool anyway.
+    const needsPool =
+      number.sequence.hasDocument !== undefined ||
+      [number, ...number.companions].some((one) => isSuspect(this.#errors.get(number), one, table.dialect))
+    const asked = source.isFull && !needsPool ? isRowGone() : undefined
+    const result =
+      asked?.then((isGone) => (isGone ? this.report(number, 'notCommitted') : this.add(number, true))) ??
+      this.add(number, true)
+    this.#returns.set(number, { result, endMs: clock.now() + RETURN_MS })
+    return result.finally(() => this.#returns.delete(number))
+  }
+
+  /** Waits until the numbers that this process has just rolled back are free for its next draw. Undefined: there are none. */
+  whenReturned(sequence: Sequence): Promise<unknown> | undefined {
+    if (this.#returns.size === 0) return undefined
+    const own = [...this.#returns].filter(([number]) => isSameCounter(number.sequence, sequence))
+    if (own.length === 0) return undefined
+    const returned = Promise.all(own.map(([, { result }]) => result)).then((): Settlement => 'returned')
+    return this.briefly(returned, () => 'pending', own.at(-1)![1].endMs)
+  }
+
+  /** Confirms a committed number. `confirmed` in place of a promise: the session's next request will carry the confirmation. */
+  confirmSoon(number: Reservation): Promise<Settlement> | 'confirmed' {
+    const report = () => this.report(number, 'used')
+    committedNumbers.note(this.#parts.table.id, rowOf(number))
+    return number.companions.length === 0 && number.confirmSoon(report) ? 'confirmed' : report()
+  }
+
+  /** For a number whose caller reports a COMMIT. */
+  addCommitted(number: Reservation, seen: Observation): ReportedCommit {
     const { caller, clock, onError } = this.#parts
     const commit = new ReportedCommit(number, seen, {
       caller,
@@ -105,14 +151,29 @@ export class SettleQueue {
       else timer = clock.setTimer(watch, STALL_MS)
     }
     let timer = clock.setTimer(watch, WAIT_MS)
-    const forget = beforeClose(caller, { wait: () => this.briefly(commit.result), abandon })
-    const job = { number, commit, isUncommitted: false, isDue: () => !commit.isReported, onError }
-    // A job with a commit resolves only if the table gives it no answer.
-    void this.#push(this.#fromCallers, job).then(abandon)
-    return commit.result.finally(() => {
+    const wait = (): Promise<Settlement> => {
+      this.lookNow()
+      return this.briefly(commit.result)
+    }
+    const forget = beforeClose(caller, { wait, abandon })
+    void commit.result.finally(() => {
       clock.clearTimer(timer)
       forget()
     })
+    const job = { number, commit, isUncommitted: false, isDue: () => !commit.isReported, onError }
+    // A job with a commit resolves only if the table gives it no answer.
+    this.#gathered.push(() => void (job.isDue() && this.#push(this.#fromCallers, job).then(abandon)))
+    // The program may soon close its pool. Any other number would then stay in doubt, so it must not wait.
+    if (commit.isCredible) this.#gatherTimer ??= clock.setTimer(() => this.lookNow(), GATHER_MS)
+    else this.lookNow()
+    return commit
+  }
+
+  /** Ends the wait of the reported commits for others. */
+  lookNow(): void {
+    if (this.#gatherTimer !== undefined) this.#parts.clock.clearTimer(this.#gatherTimer)
+    this.#gatherTimer = undefined
+    for (const push of this.#gathered.splice(0)) push()
   }
 
   addDoubt(number: Reservation, hooks: Pick<Job, 'isDue' | 'onError'>): Promise<Settlement> {
@@ -139,13 +200,22 @@ export class SettleQueue {
     this.#wake()
   }
 
-  /** Waits for a result while the queue moves. `known` is the answer if the caller may hold the last connection of the pool. */
-  briefly(result: Promise<Settlement>, known?: Settlement): Promise<Settlement> {
-    const { clock } = this.#parts
-    const endMs = clock.now() + WAIT_MS
+  /**
+   * Waits for a result while the queue moves.
+   *
+   * @param fallback gives an answer that is better than a wait for the pool, whose last connection the caller may hold
+   */
+  briefly(
+    result: Promise<Settlement>,
+    fallback: () => Settlement | undefined = () => undefined,
+    endMs = this.#parts.clock.now() + WAIT_MS,
+  ): Promise<Settlement> {
+    const { clock, source } = this.#parts
     return new Promise((resolve) => {
       const look = (): void => {
-        const stallMs = known === undefined || this.#hasLease ? STALL_MS : LEASE_MS
+        const known = fallback()
+        const leaseMs = source.hasWaiters ? 0 : LEASE_MS
+        const stallMs = known === undefined || this.#hasLease ? STALL_MS : leaseMs
         const leftMs = Math.min(endMs, (this.#stepSinceMs ?? clock.now()) + stallMs) - clock.now()
         if (leftMs <= 0) return resolve(known ?? 'pending')
         timer = clock.setTimer(look, leftMs)
@@ -219,11 +289,12 @@ export class SettleQueue {
           this.#wake = resolve
         })
       }
+      const mustGuard = this.#mustGuard
       this.#mustGuard = false
       this.#stepSinceMs = this.#parts.clock.now()
       const checks = this.#checks.splice(0)
       await this.#parts.source
-        .background((lease) => this.#batch(lease, checks))
+        .background((lease) => this.#batch(lease, checks, mustGuard))
         .catch((error: unknown) => {
           if (checks.length > 0) this.#parts.check.reportFailure(this.#parts.table, error)
           this.#fail([...this.#fromCallers.splice(0), ...this.#doubts.splice(0)], error)
@@ -233,16 +304,16 @@ export class SettleQueue {
     }
   }
 
-  async #batch(lease: Lease, checks: readonly Check[]): Promise<void> {
+  async #batch(lease: Lease, checks: readonly Check[], mustGuard: boolean): Promise<void> {
     const { clock, table, check } = this.#parts
+    // The lease of a framework has no connection until its first statement runs.
+    this.#hasLease = !lease.isPool
+    await this.#confirmPresent(lease)
     // Later numbers may belong to a transaction that has begun on this connection since the guard.
     let guarded = this.#fromCallers.length
+    if (!mustGuard && guarded + this.#doubts.length === 0) return
     await this.#step(lease, () => table.guard(lease))
     this.#hasLease = true
-    await this.#confirmPresent(
-      lease,
-      this.#fromCallers.slice(0, Math.min(guarded, limits.numbersPerRequestMax)),
-    )
     let writable: Promise<unknown> | undefined
     const decide = async ({ number, isUncommitted }: Job): Promise<Outcome> => {
       // The holder of an uncommitted number has just written on this server itself.
@@ -269,7 +340,7 @@ export class SettleQueue {
     if (missing.length === 0 && checks.length === 0) return
     const isTurn = missing.length === 0 && checks.every(({ isTurn }) => isTurn)
     const connection: Connection = { run: (sql, values) => this.#step(lease, () => lease.run(sql, values)) }
-    let epoch: string | undefined
+    let epoch: IntactEpoch | undefined
     try {
       await table.refresh(connection)
       await check.run(table, connection, isTurn ? 'turn' : undefined)
@@ -285,17 +356,21 @@ export class SettleQueue {
   }
 
   /** Most reported commits have their rows, so one statement for each counter settles them. */
-  async #confirmPresent(lease: Lease, jobs: readonly Job[]): Promise<void> {
+  async #confirmPresent(lease: Lease): Promise<void> {
     const counters = new Map<string, Map<NumberRow, ReportedCommit>>()
-    for (const { number, commit } of jobs) {
+    for (const { number, commit } of this.#fromCallers.slice(0, limits.numbersPerRequestMax)) {
       const row = rowOf(number)
-      if (commit) counters.set(row.counter, (counters.get(row.counter) ?? new Map()).set(row, commit))
+      if (commit?.isReported === false)
+        counters.set(row.counter, (counters.get(row.counter) ?? new Map()).set(row, commit))
     }
     for (const commits of counters.values()) {
-      const present = this.#step(lease, () => this.#parts.table.presentOf(lease, [...commits.keys()]))
+      const read = this.#step(lease, () => this.#parts.table.presentOf(lease, [...commits.keys()]))
       // The error comes again when a number is settled alone.
-      for (const row of await present.catch(() => [])) commits.get(row)!.report('used')
+      const present = await read.catch(() => undefined)
+      if (present) for (const [row, commit] of commits) commit.noteRow(present.includes(row))
     }
+    const open = this.#fromCallers.splice(0).filter(({ commit }) => !commit?.isReported)
+    this.#fromCallers.push(...open)
   }
 
   #finish({ number, commit, onError, resolve }: Job, result: Result): void {
@@ -344,4 +419,12 @@ export class SettleQueue {
       resolve('pending')
     }
   }
+}
+
+function isSameCounter(one: Sequence, other: Sequence): boolean {
+  return (
+    one.name === other?.name &&
+    one.scope.company === other.scope?.company &&
+    one.scope.branch === other.scope.branch
+  )
 }

@@ -4,6 +4,7 @@ import type { Clock, Timer } from '../clock.ts'
 import type { ResultOf } from '../operations.ts'
 import { NumberInDoubt, Sequence } from '../sequence.ts'
 import { mustBeWritable } from './server.ts'
+import { rowOf } from './settle.ts'
 import type { SettleQueue } from './settle-queue.ts'
 import type { Source } from './source.ts'
 import type { NumberTable } from './table.ts'
@@ -83,7 +84,11 @@ export class Settler {
     const limit = { deadlineMs: ROUND_MAX_MS, signal: caller.signal }
     queue.retry()
     const isDue = (await check.note(table, page)) || table.hasMoved
-    const work = Promise.all([this.#settle(doubts), isDue && queue.check(!table.hasMoved)])
+    const work = Promise.all([
+      this.#settle(doubts),
+      isDue && queue.check(!table.hasMoved),
+      this.#confirmUnproven(page.unproven ?? []),
+    ])
     const [left] = await caller.within(work, 'the database, for numbers in doubt,', limit)
     if (page.settledBeforeMs !== undefined && clock.now() >= this.#pruneAtMs) {
       this.#pruneAtMs = clock.now() + DAY_MS
@@ -94,7 +99,7 @@ export class Settler {
   }
 
   async #settle(doubts: Doubt[]): Promise<number> {
-    const { caller, queue } = this.#parts
+    const { queue } = this.#parts
     const round = ++this.#rounds
     const tried = new Map(doubts.map(({ id }) => [id, this.#tried.get(id) ?? 0]))
     this.#tried = tried
@@ -102,8 +107,7 @@ export class Settler {
     const blocked = new Map<string, number>()
     const settle = (found: Doubt) => {
       const holder = `${found.session} ${found.owner}`
-      const number = new NumberInDoubt(caller, new Sequence(caller, OWNER, found.name, found.scope), found)
-      return queue.addDoubt(number, {
+      return queue.addDoubt(this.#numberOf(found), {
         isDue: () => (blocked.get(holder) ?? 0) < BLOCKED_MAX,
         onError: (error) => {
           tried.set(found.id, round)
@@ -114,6 +118,24 @@ export class Settler {
       })
     }
     return (await Promise.all(doubts.map(settle))).filter((result) => result === 'pending').length
+  }
+
+  /** The holders of these numbers have reported a COMMIT. A row proves it, and only a person can decide about a missing one. */
+  async #confirmUnproven(doubts: readonly Doubt[]): Promise<void> {
+    const { table, source, queue } = this.#parts
+    for (const counter of new Set(doubts.map(({ row }) => row!.counter))) {
+      const numbers = doubts.filter(({ row }) => row!.counter === counter).map((one) => this.#numberOf(one))
+      const rows = numbers.map(rowOf)
+      const present = await table.presentOf(source.statements, rows)
+      await Promise.all(
+        numbers.map((number, at) => present.includes(rows[at]!) && queue.report(number, 'used')),
+      )
+    }
+  }
+
+  #numberOf(found: Doubt): NumberInDoubt {
+    const { caller } = this.#parts
+    return new NumberInDoubt(caller, new Sequence(caller, OWNER, found.name, found.scope), found)
   }
 
   async #run(): Promise<void> {

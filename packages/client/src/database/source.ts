@@ -73,16 +73,31 @@ export class Source {
       const expected = "one that runs on the transaction's own connection"
       throw new TrancaError('invalid', `query: it is the one that session.numbers got: expected ${expected}`)
     }
-    // A transaction of Knex is a function with `client`, and one of postgres.js is a function with `unsafe`.
-    const isCallback =
+    return this.#isCallback(handle) ? connectionOf(handle) : this.#driver.connectionOf(handle)
+  }
+
+  /** A transaction of Knex is a function with `client`, and one of postgres.js is a function with `unsafe`. */
+  #isCallback(handle: unknown): handle is Query {
+    return (
       typeof handle === 'function' && !('client' in handle || 'unsafe' in handle || this.#handles.has(handle))
-    return isCallback ? connectionOf(handle as Query) : this.#driver.connectionOf(handle)
+    )
+  }
+
+  /** Whether all connections of the pool are known to be taken. */
+  get isFull(): boolean {
+    return this.#driver.isFull?.() === true
+  }
+
+  /** Whether somebody is known to wait for a connection of the pool. */
+  get hasWaiters(): boolean {
+    return this.#driver.hasWaiters?.() === true
   }
 
   /** The same for a draw in a transaction of the application. */
   connectionOfDraw(handle: unknown): Connection {
     if (handle === this.#pool) throw notInTransaction()
-    return this.connectionOf(handle)
+    const connection = this.connectionOf(handle)
+    return this.#isCallback(handle) ? connection : { ...connection, ...this.#driver.watch?.(handle) }
   }
 
   /** Refuses the callback of a pool, before a BEGIN would stay behind on one of its connections. */

@@ -18,6 +18,10 @@ export interface Connection {
   takesScripts?(): boolean
   /** How many statements of this lease have failed, or may have begun, ended or undone a transaction. */
   readonly controlCommands?: (() => number) | undefined
+  /** Whether the server has reported that the last statement ran inside a transaction. */
+  isInside?(): boolean
+  /** After the transaction of a draw: whether a read can now run on this connection without entering another user's transaction. */
+  isFree?(): boolean
 }
 
 /** Options of a statement for mysql2. Only a function overrides the application's `typeCast`. */
@@ -48,6 +52,11 @@ export function bind(
   ]
 }
 
+/** For a framework that must know it beforehand. MariaDB's RETURNING does not count, because older servers ignore it. */
+export function givesRows(sql: string): boolean {
+  return sql.startsWith('SELECT') || sql.includes('DO NOTHING RETURNING')
+}
+
 /** A callback has no parameters, so it gets literals. */
 export function connectionOf(query: Query): Connection {
   const written = (_: number, value: string | number) =>
@@ -75,8 +84,12 @@ export async function execute(
   sql: string,
   values?: Values,
 ): Promise<number | undefined> {
-  const result = (await connection.run(sql, values)) as Record<string, unknown> | null | undefined
-  const count = result?.rowCount ?? result?.affectedRows
+  return countOf(await connection.run(sql, values))
+}
+
+export function countOf(result: unknown): number | undefined {
+  const { rowCount, affectedRows } = (result ?? {}) as Record<string, unknown>
+  const count = rowCount ?? affectedRows
   return typeof count === 'number' && count >= 0 ? count : undefined
 }
 
@@ -85,9 +98,20 @@ export async function select(connection: Connection, sql: string, values?: Value
   return rowsOf(await connection.run(sql, values))
 }
 
-export function rowsOf(result: unknown): string[][] {
+/** The rows as the driver gives them. Undefined: the result has no list of rows. */
+export function rawRowsOf(result: unknown): unknown[] | undefined {
   const rows: unknown = Array.isArray(result) ? result : (result as { rows?: unknown } | undefined)?.rows
-  const found = Array.isArray(rows) ? rows.map(textsOf) : [undefined]
+  return Array.isArray(rows) ? rows : undefined
+}
+
+/** As {@link rowsOf}, for an INSERT with RETURNING. A callback or an adapter need not give its rows. */
+export function rowsIfAny(result: unknown): string[][] {
+  const found = rawRowsOf(result)?.map(textsOf) ?? []
+  return found.includes(undefined) ? [] : (found as string[][])
+}
+
+export function rowsOf(result: unknown): string[][] {
+  const found = rawRowsOf(result)?.map(textsOf) ?? [undefined]
   if (!found.includes(undefined)) return found as string[][]
   const expected = 'the rows, or an object with `rows`; with mysql2, return the first element of its result'
   throw new TrancaError('invalid', `query: its result for a SELECT has another form: expected ${expected}`)

@@ -1,5 +1,6 @@
 import type { Random } from '../random.ts'
 import { type Dialect, isFile, type SessionSql, sessionSqlOf } from './dialects.ts'
+import { type Epoch, epochOf, type IntactEpoch } from './epoch.ts'
 import {
   type Identity,
   identify,
@@ -13,7 +14,18 @@ import {
 } from './identity.ts'
 import { mistake, notInTransaction, sharedConnection, wrongDatabase } from './mistakes.ts'
 import { mayBeOutside } from './pg-commands.ts'
-import { type Connection, execute, integer, literal, rowsOf, select, selectNumber } from './sql.ts'
+import {
+  type Connection,
+  connectionOf,
+  countOf,
+  execute,
+  integer,
+  literal,
+  rowsIfAny,
+  rowsOf,
+  select,
+  selectNumber,
+} from './sql.ts'
 
 /** One reservation, as the table knows it. */
 export type NumberRow = {
@@ -40,10 +52,10 @@ export interface Written {
   readonly rows: readonly NumberRow[]
 }
 
-/** The result of {@link Dialect.epoch}. */
-export interface Epoch {
-  readonly server: string
-  readonly rollbacks: string
+/** The rows of a draw in a transaction of the application. */
+export interface WrittenInEpoch extends Written {
+  /** Undefined: this server does not say. */
+  readonly epoch?: Epoch | undefined
 }
 
 const keyOf = ({ value, reservation }: Pick<NumberRow, 'value' | 'reservation'>): string =>
@@ -90,6 +102,10 @@ export class NumberTable {
   #givesRows = true
   #hasMoved = false
   #hasEpoch = false
+  /** Whether the INSERT of a draw can give the epoch: see {@link Dialect.returningEpoch}. */
+  #returnsEpoch = false
+  /** A further column for that INSERT, which proves the transaction where the driver cannot. It may be empty. */
+  #insideColumn = ''
 
   private constructor(dialect: Dialect, identity: Identity, quick: SessionSql['quick']) {
     this.dialect = dialect
@@ -102,10 +118,16 @@ export class NumberTable {
   static async open(connection: Connection, random: Random, mayMove?: MayMove): Promise<NumberTable> {
     const [dialect, identity] = await openDatabase(connection, randomId(random), mayMove)
     const quick = sessionSqlOf(dialect)?.quick
-    const isPlain = quick !== undefined && (await selectNumber(connection, quick.isPlain)) === 1
-    const table = new NumberTable(dialect, identity, isPlain ? { ...quick, use: quick.useWithWriter } : quick)
-    table.#hasEpoch =
-      dialect.epoch !== '' && (await select(connection, dialect.epoch).catch(() => [])).length > 0
+    const works = async (sql: string) => (await select(connection, sql).catch(() => [])).length > 0
+    const isPlain = dialect.isPlain === '' || (await selectNumber(connection, dialect.isPlain)) === 1
+    const table = new NumberTable(
+      dialect,
+      identity,
+      quick && isPlain ? { ...quick, use: quick.useWithWriter } : quick,
+    )
+    table.#hasEpoch = dialect.epoch !== '' && (await works(dialect.epoch))
+    table.#returnsEpoch = table.#hasEpoch && isPlain && dialect.returningEpoch !== ''
+    if (quick && (await works(`SELECT ${quick.isInside}`))) table.#insideColumn = `, ${quick.isInside}`
     return table
   }
 
@@ -123,16 +145,13 @@ export class NumberTable {
     return (await select(connection, this.#quick.transactionId))[0]![0]!
   }
 
-  /** Undefined: this server does not say. */
-  async epoch(connection: Connection): Promise<Epoch | undefined> {
-    if (!this.#hasEpoch) return undefined
-    const [server, rollbacks] = (await select(connection, this.dialect.epoch))[0]!
-    return { server: server!, rollbacks: rollbacks! }
-  }
-
-  /** The table has every COMMIT of this epoch. Undefined: none is known, or {@link refresh} has found the table emptied. */
-  async intactEpoch(connection: Connection): Promise<string | undefined> {
-    return this.#identity.id === this.id ? (await this.epoch(connection))?.server : undefined
+  /** Undefined: the server has no epoch, or {@link refresh} has found the table emptied. */
+  async intactEpoch(connection: Connection): Promise<IntactEpoch | undefined> {
+    if (!this.#hasEpoch || this.#identity.id !== this.id) return undefined
+    const { epoch, recovered } = this.dialect
+    const { server } = epochOf((await select(connection, epoch))[0]!)
+    const recoveredUs = recovered === '' ? 0 : await selectNumber(connection, recovered)
+    return { server, recoveredUs }
   }
 
   /**
@@ -152,9 +171,10 @@ export class NumberTable {
       return (transaction ?? (await this.transactionId(connection))) === id ? found : 'lost'
     if (found === 'kept') return found
     if (epoch === undefined || epoch.rollbacks === '-') return 'lost'
-    const now = await this.epoch(connection)
-    const isSame = now?.server === epoch.server && now.rollbacks === epoch.rollbacks
-    return isSame && (await this.state(connection)).isInside ? found : 'lost'
+    const [columns] = await select(connection, this.dialect.epoch)
+    const now = epochOf(columns!)
+    const isSame = now.server === epoch.server && now.rollbacks === epoch.rollbacks
+    return isSame && (await stateOf(connection, this.dialect, columns)).isInside ? found : 'lost'
   }
 
   /** One text that commits this transaction and no other; undefined: the engine has none. */
@@ -206,6 +226,32 @@ export class NumberTable {
     return { id: (await this.#checkUse(connection, written))?.id, rows: written }
   }
 
+  /** As {@link useMany}, in a transaction that the application has begun. On most servers, one statement also gives the epoch. */
+  async useInEpoch(connection: Connection, rows: readonly NumberRow[]): Promise<WrittenInEpoch> {
+    if (!this.#hasEpoch) return this.useMany(connection, rows)
+    const result = await this.#insertReturningEpoch(connection, rows)
+    const returned = this.#returnsEpoch ? rowsIfAny(result) : []
+    const isWhole = returned.length === rows.length || countOf(result) === rows.length
+    const written = isWhole ? rows : await this.presentOf(connection, rows)
+    if (returned.length === 0 && written.length > 0) this.#returnsEpoch = false
+
+    const columns = returned[0] ?? (await select(connection, this.dialect.epoch))[0]!
+    // An INSERT with autocommit shows the id of a transaction too. Only the word `open`, or the driver, proves a BEGIN.
+    const isStateKnown = returned.length === 0 || columns.slice(3).includes('open') || connection.isInside?.()
+    const use = await this.#checkUse(connection, written, isStateKnown ? columns : undefined)
+    return { id: use?.id, rows: written, epoch: epochOf(columns) }
+  }
+
+  #insertReturningEpoch(connection: Connection, rows: readonly NumberRow[]): Promise<unknown> {
+    const { use, useMany, returningEpoch } = this.dialect
+    const [insert, values] = rows.length === 1 ? [use, rows[0]] : [withRows(useMany, rows)]
+    if (!this.#returnsEpoch) return connection.run(insert, values)
+    const sql = `${insert} ${returningEpoch}`
+    if (this.#insideColumn !== '' && connection.isInside === undefined)
+      return connectionOf((text) => connection.run(text)).run(sql + this.#insideColumn, values)
+    return (values && connection.runOften?.(sql, values)) ?? connection.run(sql, values)
+  }
+
   /**
    * The values of these rows that no transaction has committed. Only for their holder, after the end of its transaction, on a
    * connection that has passed {@link guard}. The last row gets a tombstone, and a read that sees it is not too old for the others.
@@ -246,8 +292,13 @@ export class NumberTable {
     return this.#checkUse(connection, isInserted ? [row] : [])
   }
 
-  async #checkUse(connection: Connection, inserted: readonly NumberRow[]): Promise<Use | undefined> {
-    const { place, isInside, transaction } = await this.state(connection)
+  /** @param known see {@link stateOf} */
+  async #checkUse(
+    connection: Connection,
+    inserted: readonly NumberRow[],
+    known?: readonly string[],
+  ): Promise<Use | undefined> {
+    const { place, isInside, transaction } = await stateOf(connection, this.dialect, known)
     const found = isOtherServer(this.#identity, place) && (await readIdentity(connection, this.dialect))
     const hasMoved = found !== false && this.#isOwn(found)
     this.#hasMoved ||= hasMoved

@@ -95,6 +95,8 @@ await t.test('PostgreSQL: a reported COMMIT is the only write that is lost', asy
   const erp = await openErp(t, 'only', () => pool.connect())
   const mustStayInDoubt = async (server: Postgres, number: Awaited<ReturnType<typeof erp.commit>>) => {
     pool = poolOf(server)
+    // A caller whose pool gives no connection in time is answered by its own report.
+    await pool.query('SELECT 1')
     t.strictSame(await server.query(`SELECT 1 FROM tranca_numbers WHERE serial_no = '${number.value}'`), [])
     t.equal(await number.settle({ committed: true }), 'pending')
     const sequence = erp.session.owner('u').sequence('nf')
