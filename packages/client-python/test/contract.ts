@@ -71,7 +71,7 @@ export function dialectsText(): string {
     ...fields.map(({ name, type }) => `    ${snake(name)}: ${type}`),
     `\n\nDIALECTS = [\n${entries.join('')}]\n`,
     '# Cheaper statements for the first dialect.',
-    ...(['isPlain', 'useWithServer', 'transactionId'] as const).map(
+    ...(['useWithServer', 'transactionId'] as const).map(
       (name) => `${snake(name).toUpperCase()} = ${quoted(quick[name])}`,
     ),
     `\nERROR_CODES = ${JSON.stringify(errorCodes)}\n`,

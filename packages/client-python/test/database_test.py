@@ -351,9 +351,7 @@ class Cases(unittest.TestCase):
             self.assertTrue(tranca.django.check(alias), "\n".join(lines))
 
     def test_sqlalchemy_with_a_pool_of_one(self) -> None:
-        options = {"poolclass": sqlalchemy.pool.QueuePool, "pool_size": 1, "max_overflow": 0}
-        engine = sqlalchemy.create_engine(self.url, creator=self.connect, future=True, **options)
-        self.addCleanup(engine.dispose)
+        engine = self.engine_of_one()
 
         def post(session: Any) -> None:
             number = tranca.sqlalchemy.draw(self.client, session, self.nf)
@@ -380,6 +378,74 @@ class Cases(unittest.TestCase):
             query(tx.connection, f"INSERT INTO invoice VALUES ('{tx.draw(self.nf).text}')")
         self.assertEqual(self.states(4), ["confirmed", "inDoubt", "confirmed", "confirmed"])
         self.assertEqual(self.column("SELECT number FROM invoice ORDER BY number"), ["000001", "000003", "000004"])
+
+    def must_reuse_each_number(self, begin: Callable[[], Any], draw: Callable[[], tranca.DrawnNumber]) -> None:
+        stored = []
+        for turn in range(10):
+            with suppress(KeyError), begin():
+                number = draw()
+                if turn % 2 == 0:
+                    raise KeyError("the order is wrong")
+                stored.append(int(number.value))
+        self.assertEqual(stored, [1, 2, 3, 4, 5])
+
+    def test_django_gives_a_rolled_back_number_to_the_next_document(self) -> None:
+        alias = self.open_django()
+        self.must_reuse_each_number(partial(transaction.atomic, alias), partial(tranca.django.draw, self.client, self.nf, using=alias))
+
+    def test_sqlalchemy_gives_a_rolled_back_number_to_the_next_document(self) -> None:
+        with Session(self.engine_of_one()) as session:
+            self.must_reuse_each_number(session.begin, partial(tranca.sqlalchemy.draw, self.client, session, self.nf))
+
+    def test_a_draw_waits_for_the_number_that_its_process_has_rolled_back(self) -> None:
+        with mock.patch.multiple(_settler, LEASE_S=PATIENCE_S, RETURN_S=PATIENCE_S):
+            for _ in range(3):
+                number = self.numbers.draw(self.db, self.nf)
+                self.assertEqual(number.value, "000001")
+                self.db.rollback()
+                number.settle_later(committed=False)
+
+    def engine_of_one(self) -> Any:
+        options = {"poolclass": sqlalchemy.pool.QueuePool, "pool_size": 1, "max_overflow": 0}
+        engine = sqlalchemy.create_engine(self.url, creator=self.connect, future=True, **options)
+        self.addCleanup(engine.dispose)
+        return engine
+
+    def must_settle_with_the_only_connection(self, pool: Any, take: Callable[[], Any]) -> None:
+        numbers, connection = self.client.numbers(pool), take()
+        self.addCleanup(connection.close)
+        for verifies in (True, False):
+            number = numbers.draw(connection, self.nf)
+            if verifies:
+                number.verify()
+            connection.commit()
+            self.assertEqual((number.settle(committed=True), self.state(number.value)), (True, "confirmed"))
+
+    def test_a_caller_with_the_only_connection_gets_its_number_confirmed(self) -> None:
+        engine = self.engine_of_one()
+        self.must_settle_with_the_only_connection(engine, engine.raw_connection)
+
+    def test_any_client_confirms_a_reported_commit_whose_row_it_finds(self) -> None:
+        is_closed = False
+
+        def connect() -> Any:
+            if is_closed:
+                raise ConnectionError("the pool is closed")
+            return self.connect()
+
+        self.client.close()
+        with tranca.connect(ADDRESSES, self.namespace) as job:
+            numbers = job.numbers(connect)
+            is_closed, drawn = True, [numbers.draw(self.db, self.nf)]
+            for end in ("RELEASE", "ROLLBACK TO"):
+                query(self.db, "SAVEPOINT line")
+                drawn.append(numbers.draw(self.db, self.nf))
+                query(self.db, f"{end} SAVEPOINT line")
+            self.db.commit()
+            for number in drawn:
+                number.settle_later(committed=True)
+        self.client, _ = self.open()
+        self.until(lambda: self.states(3) == ["confirmed", "confirmed", "inDoubt"])
 
     def test_closing_waits_for_the_numbers_that_were_handed_over(self) -> None:
         holder, numbers = self.open()
@@ -811,6 +877,42 @@ class Server(Cases):
         self.assertRaisesRegex(Exception, "(?i)duplicate", self.post)
         self.assertEqual(self.evidence("000001"), "duplicateKey")
 
+    def post_rows(self, table: str, rows: list[str]) -> str:
+        """Tries each row once, with the number in place of `#`. Gives the numbers, and `x` for a failure."""
+        sequence, results = self.client.owner("maria").sequence(table, spec=SPEC), []
+        for row in rows:
+            try:
+                with self.numbers.transaction(self.db) as tx:
+                    text = tx.draw(sequence).text
+                    query(self.db, f"INSERT INTO {table} VALUES {row.replace('#', text)}")
+                results.append(str(int(text)))
+            except self.db.IntegrityError:
+                results.append("x")
+        return " ".join(results)
+
+    def test_each_key_gets_past_a_number_that_was_typed_in(self) -> None:
+        query(self.db, "CREATE TABLE line (invoice VARCHAR(20), item VARCHAR(20), PRIMARY KEY (invoice, item))")
+        pairs = [f"('{part}', '#')" for part in ("A", "A&B", "O''Brien", "A ", "550e8400-e29b-41d4-a716-446655440000")]
+        for at, row in enumerate(["('INV-#')", *pairs]):
+            columns = "part VARCHAR(99), number VARCHAR(20), PRIMARY KEY (part, number)" if at else "number VARCHAR(20) PRIMARY KEY"
+            query(self.db, f"CREATE TABLE typed{at} ({columns})")
+            query(self.db, f"INSERT INTO typed{at} VALUES {row.replace('#', '000003')}")
+            self.db.commit()
+            self.assertRegex(self.post_rows(f"typed{at}", [row] * 5), r"^1 2 x (x )?4\b", row)
+
+    def test_a_double_click_on_an_order_with_the_next_number_leaves_no_hole(self) -> None:
+        query(self.db, "CREATE TABLE billed (number VARCHAR(20) PRIMARY KEY, order_no VARCHAR(20) UNIQUE)")
+        self.db.commit()
+        self.assertEqual(self.post_rows("billed", [f"('#', '{order:06}')" for order in (2, 3, 3, 4, 5)]), "1 2 x 3 4")
+
+    def test_a_script_that_does_not_close_its_client_leaves_no_number_open(self) -> None:
+        number = self.numbers.draw(self.db, self.nf)
+        self.db.commit()
+        with mock.patch.multiple(_settler, GATHER_S=PATIENCE_S, STEP_S=PATIENCE_S):
+            number.settle_later(committed=True)
+            _settler._finish_at_exit()
+        self.assertEqual(self.state("000001"), "confirmed")
+
     def must_set_aside_second(self, post_it_twice: Callable[[], None]) -> None:
         post_it_twice()
         self.assertEqual([self.evidence("000001"), self.evidence("000002")], ["notCommitted", "notCommitted"])
@@ -863,6 +965,19 @@ class PostgreSQL(Server):
         query(self.db, f"INSERT INTO {table} SELECT * FROM tranca_numbers")
         self.db.commit()
         return lambda: self.connect(suffix="_copy")
+
+    def test_the_pool_of_psycopg2_needs_no_second_connection(self) -> None:
+        import psycopg2.pool
+
+        pool = psycopg2.pool.ThreadedConnectionPool(1, 1, options=f"-c search_path={self.schema}")
+        self.must_settle_with_the_only_connection(pool, pool.getconn)
+
+    def test_the_pool_of_psycopg_needs_no_second_connection(self) -> None:
+        import psycopg_pool
+
+        pool = psycopg_pool.ConnectionPool(kwargs={"options": f"-c search_path={self.schema}"}, min_size=1, open=True)
+        self.addCleanup(pool.close)
+        self.must_settle_with_the_only_connection(pool, pool.getconn)
 
     def test_a_document_reads_neither_its_place_nor_its_row(self) -> None:
         with mock.patch.object(_table, "query", wraps=query) as spy:

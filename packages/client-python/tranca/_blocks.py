@@ -68,7 +68,7 @@ class DrawnNumbers(Sequence[Entry]):
     def settle(self, committed: bool | None = None) -> bool | None:
         for block in self._blocks:
             block._note(committed)
-        self._settler.wait_for(self._blocks)
+        self._settler.settle(self._blocks)
         return self.committed
 
     def settle_later(self, committed: bool | None = None) -> None:

@@ -1154,6 +1154,26 @@ OPERATIONS = {
             "checkDue",
             "restoredMs",
             "checkLevel",
+            (
+                "unproven",
+                ListOf(
+                    Row(
+                        "id",
+                        "name",
+                        ("scope", Row("company", "branch", "period")),
+                        "value",
+                        "prefix",
+                        "document",
+                        "session",
+                        "client",
+                        "owner",
+                        "sinceMs",
+                        "database",
+                        ("row", Row("counter", "reservedMs")),
+                        "setAside",
+                    ),
+                ),
+            ),
         ),
     ),
     "sequence.lookup": Operation(

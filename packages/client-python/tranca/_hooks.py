@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from contextlib import suppress
 
-from ._dbapi import driver_of
+from ._dbapi import Connection, driver_of
 from ._settler import RETRY_S, DrawnNumber
 from .errors import TrancaError
 
@@ -52,10 +52,19 @@ class OpenNumbers:
                 number._settler.report(number, "used", may_ride=True)
             number.settle_later(committed=True)
 
-    def settle(self, has_ended: bool, may_commit: bool = False) -> None:
-        """For all that `confirm` has not taken. `may_commit`: the hook does not see how the transaction ends."""
+    def settle(self, has_ended: bool, may_commit: bool = False, connection: Connection | None = None) -> None:
+        """For all that `confirm` has not taken.
+
+        `may_commit`: the hook does not see how the transaction ends.
+        `connection`: the driver's, if its COMMIT or ROLLBACK has succeeded. The numbers then return before the next draw.
+        """
         for number in [] if may_commit else self.kept:
             number._note_end(is_uncommitted=True)
         numbers, self.kept, self._undone = [*self.kept, *self._undone], [], []
-        for number in numbers:
-            number._settler.settle_soon(number, 0.0 if has_ended else RETRY_S[0])
+        try:
+            if connection is not None:
+                for settler in {number._settler for number in numbers}:
+                    settler.return_now(connection, [number for number in numbers if number._settler is settler])
+        finally:
+            for number in numbers:
+                number._settler.settle_soon(number, 0.0 if has_ended else RETRY_S[0])

@@ -57,9 +57,9 @@ def random_id() -> int:
     return 1 + secrets.randbelow(10**9 - 1)
 
 
-def state_of(connection: Connection, dialect: Dialect) -> State:
-    (row,) = query(connection, dialect.place)
-    *place, transaction = texts(row)
+def state_of(connection: Connection, dialect: Dialect, known: Sequence[str] | None = None) -> State:
+    """`known` is the row of a statement that has just given the columns of `dialect.place`."""
+    *place, transaction = (known or texts(query(connection, dialect.place)[0]))[:4]
     is_inside = transaction != "none" if transaction != "unknown" else _is_inside(connection, dialect)
     return State(tuple(place), transaction, is_inside)
 

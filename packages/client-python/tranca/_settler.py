@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import atexit
+import os
 import sys
 import threading
 import time
@@ -9,21 +11,25 @@ from collections import Counter, deque
 from collections.abc import Callable, Iterator
 from contextlib import suppress
 from functools import partial
-from itertools import islice
+from itertools import islice, takewhile
 from typing import Any, Literal, Optional
+from weakref import WeakSet
 
 from ._caller import Caller
 from ._committed import committed_numbers
-from ._dbapi import Connection, short_transaction, time_limit
+from ._dbapi import Connection, time_limit
 from ._driver_errors import is_table_too_new, is_write_refused
+from ._epoch import Epoch, IntactEpoch
+from ._held_connection import HeldConnection
 from ._mistakes import TransactionEnded, transaction_failed, transaction_lost
 from ._rollback_cause import Cause, Failure, ask
 from ._source import Source
 from ._steps import Future, Steps
-from ._table import BLOCK_MAX, KEEP_MS, Epoch, Outcome, Row, Table, groups_of
+from ._table import BLOCK_MAX, KEEP_MS, Outcome, Row, Table
 from ._table_check import TableCheck
 from ._threads import call_back, cannot_wait, log
 from .errors import Closed, TrancaError
+from .sequence import Sequence
 
 POLL_S = 2.0
 FIRST_PRUNE_S = 3_600.0
@@ -35,6 +41,10 @@ SETTLE_S = 5.0
 STEP_S = 1.0
 # A caller that knows its result waits only this long for the settler to get a connection.
 LEASE_S = 0.1
+# A draw waits at most this long for the numbers that its process has just rolled back.
+RETURN_S = 0.5
+# Reported commits wait this long for others, so that one statement finds the rows of many.
+GATHER_S = 0.1
 # A caller waits this long for the answer of the cluster. The request goes on after that.
 ANSWER_S = 2.0
 # The settler gives its connection back after this time.
@@ -83,6 +93,10 @@ class DrawnNumber:
         self._is_undone = False
         # If the row is missing after a COMMIT, only an unchanged epoch proves that the database has not lost it.
         self._epoch: Epoch | None = None
+        # The connection of the draw, which `settle` may still be able to use.
+        self._held: HeldConnection | None = None
+        # A read after the reported COMMIT has not found the row. That read may have come from a replica.
+        self._is_row_missing = False
         # The caller says that COMMIT has succeeded, and this job looks for the row.
         self._commit: _Job | None = None
         # This process holds the number, and knows that no COMMIT of it has succeeded.
@@ -96,6 +110,20 @@ class DrawnNumber:
         # Numbers that end as this one does: see `_blocks`.
         self._companions: list[DrawnNumber] = []
 
+    @property
+    def _is_outermost(self) -> bool:
+        return self._epoch is not None and self._epoch.is_outermost
+
+    @property
+    def _is_proven(self) -> bool:
+        """Whether a COMMIT that succeeds stores the row. After `verify`, only a savepoint from before the draw could undo it."""
+        return self._is_kept is not False and self._is_outermost
+
+    @property
+    def _is_credible(self) -> bool:
+        """Whether the report of a COMMIT is enough to confirm the number if the table gives no answer."""
+        return not self._is_row_missing and (self._is_kept is not False or self._is_outermost)
+
     def verify(self) -> None:
         """Call it just before COMMIT.
 
@@ -108,7 +136,7 @@ class DrawnNumber:
         (connection, transaction), table = self._drawn_in, self._settler.table
         has_id, self._is_kept = transaction not in ("open", "unknown"), False
         try:
-            now, kept = table.look_before_commit(connection, self._row, False) if has_id else (None, {})
+            now, kept = table.look_before_commit(connection, self._row, self._is_outermost) if has_id else (None, {})
             if now == transaction:
                 self._is_kept = kept[self._row] if kept else table.keeps_row(connection, self._row)
                 self._is_undone = self._is_kept is False
@@ -131,15 +159,14 @@ class DrawnNumber:
     def settle(self, committed: bool | None = None) -> bool | None:
         """Call it after COMMIT or ROLLBACK. It confirms the number or gives it back, and returns `committed`.
 
-        The argument says whether the outermost COMMIT has succeeded, whatever savepoints did. The row in the table decides. The
-        argument matters only if the database may have lost a COMMIT: with True the number is then never issued again, and with
-        False it returns.
+        The argument says whether the outermost COMMIT has succeeded, whatever savepoints did. With True, the number returns only
+        if the table proves that its row was undone. With False, it returns even if the database may have lost a COMMIT.
 
         It waits for five seconds at most, and never raises an error. If it fails, or if nobody calls it, any client of this
         database settles the number later.
         """
         self._note(committed)
-        self._settler.wait_for([self])
+        self._settler.settle([self])
         return self.committed
 
     def settle_later(self, committed: bool | None = None) -> None:
@@ -154,7 +181,7 @@ class DrawnNumber:
         if committed is not None or self._is_undone:
             self._note_end(is_uncommitted=self._is_undone or not committed)
         if committed and not self._is_undone:
-            self._settler.settle_commit(self)
+            self._commit = _Job(self)
 
     def _note_end(self, is_uncommitted: bool) -> None:
         """Frameworks roll back while they handle the error that has ended the transaction, so that error can be seen here."""
@@ -187,6 +214,10 @@ class _Job:
         self.number = number
         self.due = time.monotonic() + pause_s
         self.attempts = 0
+        # The job of a reported COMMIT exists before the settler gets it.
+        self.is_started = False
+        # It waits for other reported commits, and goes with any batch that begins before it is due.
+        self.is_gathering = False
         # Whoever takes it gives the cluster the first report about a COMMIT.
         self.first_report = threading.Lock()
         # The first attempt has failed, or the cluster has answered.
@@ -212,6 +243,10 @@ class Settler:
         self._source = source
         self._handed: deque[_Job] = deque()
         self._unfinished: set[_Job] = set()
+        # The jobs of numbers that callers have rolled back, until their first attempts have ended.
+        self._returning: set[_Job] = set()
+        # The numbers that the cluster has listed as `commitUnproven`.
+        self._unproven: list[DrawnNumber] = []
         self._round: tuple[deque[DrawnNumber], Counter[object]] = (deque(), Counter())
         # When each doubt was last tried.
         self._tried: dict[int, float] = {}
@@ -227,26 +262,100 @@ class Settler:
         self._has_listed = False
         # A program that ends soon would otherwise never settle the numbers of an earlier run.
         self.first_round = Future()
+        _settlers.add(self)
         threading.Thread(target=self._poll, name="tranca-settler", daemon=True).start()
 
     # -- for callers -----------------------------------------------------------------------------------------
 
     def settle_soon(self, number: DrawnNumber, pause_s: float = 0.0) -> _Job | None:
         """A number that does not fit into the queue is found again by a later round."""
-        number._drawn_in = None
+        number._drawn_in = number._held = None
         if number._commit is not None:
+            self._start_commit(number._commit)
             return number._commit
         if number.committed is not None or number._is_lost or len(self._unfinished) >= QUEUE_MAX:
             return None
-        return self._hand_over(_Job(number, pause_s))
+        job = _Job(number, pause_s)
+        if number._is_uncommitted:
+            self._returning.add(job)
+            job.tried.listen(lambda: self._returning.discard(job))
+        return self._hand_over(job)
 
-    def settle_commit(self, number: DrawnNumber) -> None:
-        """For a number whose caller reports a COMMIT."""
-        number._commit = _Job(number)
-        if len(self._unfinished) < QUEUE_MAX:
-            self._hand_over(number._commit)
+    def _start_commit(self, job: _Job) -> None:
+        if job.is_started:
+            return
+        job.is_started = True
+        if job.number._is_proven and not cannot_wait():
+            self._finish(job.number, job, "used", may_ride=True)
+        elif len(self._unfinished) >= QUEUE_MAX:
+            self._report_unproven(job)
         else:
-            self._report_unproven(number._commit)
+            # The program may soon close its pool. Any other number would then stay in doubt, so it must not wait.
+            job.is_gathering = job.number._is_credible
+            job.due = time.monotonic() + (GATHER_S if job.is_gathering else 0.0)
+            self._hand_over(job)
+
+    def _hurry(self, job: _Job) -> None:
+        """Ends the wait of a reported COMMIT for others."""
+        if job.is_gathering:
+            job.due = 0.0
+            self._wake()
+
+    def settle(self, numbers: list[DrawnNumber]) -> None:
+        """For the numbers of one draw. It prefers their own connection to the pool, whose last connection that may be."""
+        held = numbers[0]._held if numbers and not cannot_wait() else None
+        commits = [number._commit for number in numbers if number._commit is not None and not number._commit.is_started]
+        unproven = [job.number for job in commits if not job.number._is_proven]
+        answers: list[Future] = []
+        present: list[Row] | None = None
+        with suppress(Exception):  # The settler's thread asks again, and reports its error.
+            if held is not None and unproven:
+                present = held.present_of(self.table, [number._row for number in unproven])
+            elif held is not None and not commits and (connection := held.take()) is not None:
+                answers = self.return_now(connection, numbers)
+        for number in unproven:
+            number._is_row_missing = present is not None and number._row not in present
+        confirmed = [job for job in commits if job.number._is_proven or job.number._row in (present or ())]
+        for job in confirmed:
+            job.is_started, job.number._drawn_in, job.number._held = True, None, None
+            self._finish(job.number, job, "used")
+        self.wait_for_answer(*answers, *(job.tried for job in confirmed))
+        self.wait_for([number for number in numbers if number._commit not in confirmed])
+
+    def return_now(self, connection: Connection, numbers: list[DrawnNumber]) -> list[Future]:
+        """Settles numbers that were rolled back, on the caller's own connection. So they are free before its next draw.
+
+        It raises no error, and leaves to the caller what it cannot settle at once. Gives the answers of the cluster.
+        """
+        # `has_document` expects a connection as the pool gives it.
+        ours = [one for one in numbers if one._is_uncommitted and one.committed is None and not (one._is_lost or one._has_document)]
+        answers: list[Future] = []
+        until = time.monotonic() + BATCH_S
+        try:
+            if ours:
+                self.table.guard(connection)
+                with time_limit(connection):
+                    for number in takewhile(lambda _: time.monotonic() < until, ours):
+                        outcome = self.table.decide(connection, number._row, has_ended=True)
+                        if outcome == "aborted":
+                            number._find_cause(connection)
+                        answers.append(self.report(number, outcome))
+        except Exception as error:  # Each driver has its own errors.
+            # With this code, the transaction that is open belongs to the application.
+            if getattr(error, "code", "") != "sharedConnection":
+                with suppress(Exception):  # It is broken.
+                    connection.rollback()
+        return answers
+
+    def wait_for_returns(self, sequence: Sequence) -> None:
+        """Before a draw: the numbers that this process has just rolled back get a moment to become free."""
+        for job in () if not self._returning or cannot_wait() else self._returning.copy():
+            while job.attempts == 0 and sequence.includes(job.number._counter) and not job.tried.is_done:
+                # The caller may hold the connection for which the settler waits.
+                is_waiting = self._step_since is not None and self._connection is None
+                if time.monotonic() >= job.due + (LEASE_S if is_waiting else RETURN_S):
+                    break
+                job.tried.wait(LEASE_S / 10)
 
     def _hand_over(self, job: _Job) -> _Job:
         self._unfinished.add(job)
@@ -256,15 +365,18 @@ class Settler:
 
     def wait_for(self, numbers: list[DrawnNumber]) -> None:
         until = time.monotonic() + SETTLE_S
-        for job in [self.settle_soon(number) for number in numbers]:
-            while job is not None and not cannot_wait() and not job.tried.wait(STEP_S / 20):
+        jobs = [job for job in map(self.settle_soon, numbers) if job is not None]
+        for job in jobs:
+            self._hurry(job)
+        for job in jobs:
+            while not cannot_wait() and not job.tried.wait(STEP_S / 20):
                 now, since = time.monotonic(), self._step_since
-                is_known = job is job.number._commit and job.number._is_kept is not False
+                is_known = job is job.number._commit and job.number._is_credible
                 stall_s = LEASE_S if is_known and self._connection is None else STEP_S
                 if now >= until or (since is not None and now - since >= stall_s):
                     # The caller may hold the last connection of the pool. The settler still looks for the rows.
                     for number in numbers:
-                        if number._commit is not None and number._is_kept and not number._commit.first_report.locked():
+                        if number._commit is not None and number._is_credible and not number._commit.first_report.locked():
                             number.committed = True
                     return
 
@@ -278,6 +390,7 @@ class Settler:
     def finish(self, until: float) -> Steps[None]:
         """Before the client closes: the first round and the numbers that were handed over get a moment."""
         for job in self._unfinished.copy():
+            self._hurry(job)
             yield job.tried, until - time.monotonic()
             self.announce(job.number)
             self._report_unproven(job)
@@ -375,14 +488,18 @@ class Settler:
             self._settled_before_ms = page.get("settledBeforeMs")
             if self._check.note(self.table.dialect, database, page) or self.table.has_moved:
                 self._must_check = True
+            if page.get("unproven"):
+                self._unproven = [self._number_of(entry) for entry in page["unproven"]]
             for entry in page["numbers"]:
                 # An earlier version of the cluster ignores the filter.
                 if entry.get("database") == database:
-                    counter = {"owner": OWNER, "name": entry["name"], "scope": entry["scope"]}
-                    yield entry, DrawnNumber(self, counter, entry)
+                    yield entry, self._number_of(entry)
             after = page.get("next")
             if after is None:
                 return
+
+    def _number_of(self, entry: dict[str, Any]) -> DrawnNumber:
+        return DrawnNumber(self, {"owner": OWNER, "name": entry["name"], "scope": entry["scope"]}, entry)
 
     def _wake(self) -> None:
         if not self._news.is_done:
@@ -425,10 +542,10 @@ class Settler:
             if has_ended:
                 # The database still answers the callers of `settle`.
                 self._round[0].clear()
-                self._pruning, self._must_check = None, False
-            if self._has_listed and not self._round[0] and not self.first_round.is_done:
+                self._pruning, self._must_check, self._unproven = None, False, []
+            if self._has_listed and not self._round[0] and not self._unproven and not self.first_round.is_done:
                 self.first_round.settle()
-            has_work = self._round[0] or self._pruning is not None or self._must_look or self._must_check
+            has_work = self._round[0] or self._unproven or self._pruning is not None or self._must_look or self._must_check
             if has_work or any(job.due <= now for job in later):
                 later = self._batch(later)
             elif later or not has_ended:
@@ -442,16 +559,22 @@ class Settler:
     def _batch(self, jobs: list[_Job]) -> list[_Job]:
         """Gives the jobs that are left."""
         now = time.monotonic()
+        for job in jobs:
+            if job.is_gathering:
+                job.is_gathering, job.due = False, now
         due, left = deque(job for job in jobs if job.due <= now), [job for job in jobs if job.due > now]
+        unproven, self._unproven = self._unproven, []
         missing: _Missing = []
         must_check, self._must_check = self._must_check, False
-        self._must_look, self._step_since = False, now
+        must_look, self._must_look, self._step_since = self._must_look, False, now
         try:
             with self._source.lease() as connection:
                 self._connection = connection
-                self.table.guard(connection)
-                self._confirm_present(connection, due)
-                if due or self._round[0] or self._pruning is not None:
+                self._confirm_present(connection, due, unproven)
+                has_work = due or self._round[0] or self._pruning is not None
+                if has_work or must_look or must_check:
+                    self.table.guard(connection)
+                if has_work:
                     with time_limit(connection):
                         self._use(connection, due, left, missing)
                 if missing or must_check:
@@ -474,15 +597,28 @@ class Settler:
             self._step_since = self._connection = None
         return [*due, *left]
 
-    def _confirm_present(self, connection: Connection, due: deque[_Job]) -> None:
-        """Most reported commits have their rows, so one statement for each counter settles them."""
-        jobs = {job.number._row: job for job in islice(due, BLOCK_MAX) if job is job.number._commit}
-        for rows in groups_of(jobs):
-            # The error comes again when a number is settled alone.
-            with suppress(Exception), short_transaction(connection):
-                for row in self.table.present_of(connection, rows):
-                    due.remove(jobs[row])
-                    self._finish(jobs[row].number, jobs[row], "used")
+    def _confirm_present(self, connection: Connection, due: deque[_Job], unproven: list[DrawnNumber]) -> None:
+        """Most reported commits have their rows, so one statement for each counter settles them.
+
+        The holders of the `unproven` numbers have reported a COMMIT too. Only a person can decide about one without a row.
+        """
+        jobs = [job for job in islice(due, BLOCK_MAX) if job is job.number._commit]
+        rows = [number._row for number in [*unproven, *(job.number for job in jobs)]]
+        try:
+            present = set(self.table.committed_of(connection, rows) if rows else ())
+        except Exception as error:  # Each driver has its own errors.
+            # Any other error comes again when a number is settled alone.
+            if unproven or isinstance(error, TrancaError):
+                raise
+            return
+        for job in jobs:
+            job.number._is_row_missing = job.number._row not in present
+            if job.number._row in present:
+                due.remove(job)
+                self._finish(job.number, job, "used")
+        for number in unproven:
+            if number._row in present:
+                self.report(number, "used")
 
     def _use(self, connection: Connection, due: deque[_Job], left: list[_Job], missing: _Missing) -> None:
         """Callers come first. The round has a share of each batch, so that they cannot starve it."""
@@ -531,12 +667,12 @@ class Settler:
         else:
             self._finish(number, job, outcome)
 
-    def _finish_missing(self, number: DrawnNumber, job: _Job | None, epoch: str | None) -> None:
-        """The row is missing in a table that has every COMMIT of this epoch."""
-        commit = number._commit
+    def _finish_missing(self, number: DrawnNumber, job: _Job | None, epoch: IntactEpoch | None) -> None:
+        """The table has a tombstone in place of the row."""
+        commit, number._is_row_missing = number._commit, True
         if commit is None:
             self._finish(number, job, "aborted")
-        elif number._epoch is not None and number._epoch.server == epoch and commit.first_report.acquire(blocking=False):
+        elif number._epoch is not None and number._epoch.has_lost_nothing(epoch) and commit.first_report.acquire(blocking=False):
             number.committed = None
             self._finish(number, commit, "aborted")
         else:
@@ -545,12 +681,12 @@ class Settler:
     def _report_unproven(self, job: _Job) -> None:
         """Other clients know nothing of a reported COMMIT, so its number must not be left to them: they would return it."""
         if job is job.number._commit and job.first_report.acquire(blocking=False):
-            self._finish(job.number, job, None if job.number._is_kept is False else "used")
+            self._finish(job.number, job, "used" if job.number._is_kept is not False or job.number._is_credible else None)
 
-    def _finish(self, number: DrawnNumber, job: _Job | None, outcome: Outcome | None) -> None:
+    def _finish(self, number: DrawnNumber, job: _Job | None, outcome: Outcome | None, may_ride: bool = False) -> None:
         if job is not None:
             job.first_report.acquire(blocking=False)
-        answer = self.report(number, outcome)
+        answer = self.report(number, outcome, may_ride and not number._companions)
         if job is not None:
             answer.listen(job.tried.settle)
             answer.listen(job.ended.settle)
@@ -597,6 +733,22 @@ class Settler:
         if str(error) != self._last_failure and not self._session.has_ended and not isinstance(error, Closed):
             log.warning("cannot look after the table tranca_numbers: %s", error)
         self._last_failure = str(error)
+
+
+_settlers: WeakSet[Settler] = WeakSet()
+if hasattr(os, "register_at_fork"):
+    os.register_at_fork(after_in_child=_settlers.clear)
+
+
+@atexit.register
+def _finish_at_exit() -> None:
+    """A script may end without closing its client. Its reported commits must not be left in doubt."""
+    until = time.monotonic() + STEP_S
+    for settler in list(_settlers):
+        for job in settler._unfinished.copy():
+            if job is job.number._commit:
+                settler._hurry(job)
+                job.tried.wait(until - time.monotonic())
 
 
 def _document_of(number: DrawnNumber) -> str:

@@ -8,6 +8,7 @@ from contextvars import ContextVar
 from typing import Any, TypeVar
 
 from ._dbapi import Connect, Connection, is_bare
+from ._held_connection import HeldConnection
 from ._mistakes import TransactionEnded
 from .errors import TrancaError
 
@@ -45,6 +46,10 @@ class Source:
         self._is_async = is_async_engine(source)
         self._source = source
         self._take, self._give_back = _ends_of(source)
+
+    def watch(self, connection: Connection) -> HeldConnection:
+        """For the connection of a draw in a transaction of the application."""
+        return HeldConnection(connection, self._source)
 
     def run(self, work: Callable[[], T]) -> T:
         """Runs work that takes connections, on a thread of the library."""

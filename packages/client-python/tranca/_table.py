@@ -7,13 +7,14 @@ comes after it. Only a committed row decides. A missing row never does: the read
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from typing import Literal, NamedTuple
 
-from ._dbapi import Connection, Values, execute, has_begun, literal, query, short_transaction, texts
-from ._dialects import DIALECTS, IS_PLAIN, TRANSACTION_ID, USE_WITH_SERVER
+from ._dbapi import Connection, Values, autocommit, execute, has_begun, is_known_idle, literal, query, short_transaction, texts
+from ._dialects import DIALECTS, TRANSACTION_ID, USE_WITH_SERVER
+from ._epoch import Epoch, IntactEpoch, epoch_of
 from ._identity import Identity, MayMove, attempt, identify, must_be_idle, open_database, read_identity, state_of
 from ._mistakes import NotInTransaction, unread_row, wrong_database
 from ._server import is_file, must_be_writable
@@ -40,11 +41,12 @@ class Row:
         return {"counter": self.counter, "value": self.value, "reservation": self.reservation, "reservedMs": self.reserved_ms}
 
 
-class Epoch(NamedTuple):
-    """`server` changes whenever a COMMIT can get lost. `rollbacks` changes when a whole transaction rolls back, or is `-`."""
+class Written(NamedTuple):
+    """The rows that a draw has inserted in the application's transaction, and the id of that transaction. Without rows it is None."""
 
-    server: str
-    rollbacks: str
+    transaction: str | None
+    rows: list[Row]
+    epoch: Epoch | None
 
 
 def groups_of(rows: Iterable[Row]) -> Iterator[list[Row]]:
@@ -77,28 +79,52 @@ class Table:
         self.has_moved = False
         self._gives_rows = bool(self.dialect.use_and_place)
         with short_transaction(connection):
-            self._is_quick = self.dialect is DIALECTS[0] and int(query(connection, IS_PLAIN)[0][0]) == 1
+            is_plain = not self.dialect.is_plain or int(query(connection, self.dialect.is_plain)[0][0]) == 1
+        self._is_quick = self.dialect is DIALECTS[0] and is_plain
         # The table that a draw has last found in the right place, and the start of its server.
         self._checked: tuple[Identity, str, str] | None = None
         self._has_epoch = False
         with suppress(Exception), short_transaction(connection):  # A server may refuse it.
-            self._has_epoch = bool(self.dialect.epoch) and None not in tuple(query(connection, self.dialect.epoch)[0])
+            self._has_epoch = bool(self.dialect.epoch) and epoch_of(self._read_epoch(connection)) is not None
+        self._returns_epoch = self._has_epoch and is_plain and bool(self.dialect.returning_epoch)
 
-    def epoch(self, connection: Connection) -> Epoch | None:
-        """None: this server does not say."""
-        return Epoch(*texts(query(connection, self.dialect.epoch)[0])) if self._has_epoch else None
+    def _read_epoch(self, connection: Connection) -> Sequence[str]:
+        return texts(query(connection, self.dialect.epoch)[0])
 
-    def intact_epoch(self, connection: Connection) -> str | None:
-        """The table has every COMMIT of this epoch. None: none is known, or `refresh` has found the table emptied."""
+    def intact_epoch(self, connection: Connection) -> IntactEpoch | None:
+        """None: the server has no epoch, or `refresh` has found the table emptied."""
+        if not self._has_epoch or self._identity.database != self.database:
+            return None
         with short_transaction(connection):
-            epoch = self.epoch(connection)
-        return epoch.server if epoch and self._identity.database == self.database else None
+            epoch = epoch_of(self._read_epoch(connection))
+            recovered_us = int(query(connection, self.dialect.recovered)[0][0]) if self.dialect.recovered else 0
+        return None if epoch is None else IntactEpoch(epoch.server, recovered_us)
 
     def has_lasted(self, connection: Connection, epoch: Epoch | None) -> bool:
         """For an engine without ids of transactions: whether the one that has read this epoch is proven to be still open."""
-        if epoch is None or epoch.rollbacks == "-" or self.epoch(connection) != epoch:
+        if epoch is None or epoch.rollbacks == "-":
             return False
-        return bool(state_of(connection, self.dialect).is_inside)
+        columns = self._read_epoch(connection)
+        now = epoch_of(columns)
+        if now is None or (now.server, now.rollbacks) != (epoch.server, epoch.rollbacks):
+            return False
+        return bool(state_of(connection, self.dialect, columns).is_inside)
+
+    def use_in_epoch(self, connection: Connection, rows: list[Row]) -> Written:
+        """As `use_many`, in a transaction that the application has begun. On most servers, one statement also gives the epoch."""
+        if not self._has_epoch:
+            return Written(*self.use_many(connection, rows), None)
+        insert, values = (self.dialect.use, rows[0].values) if len(rows) == 1 else (_with_rows(self.dialect.use_many, rows), None)
+        returned = query(connection, f"{insert} {self.dialect.returning_epoch}", values) if self._returns_epoch else []
+        count = len(returned) if self._returns_epoch else execute(connection, insert, values)
+        written = rows if count == len(rows) else self.present_of(connection, rows)
+        if written and not returned:
+            self._returns_epoch = False
+
+        columns = texts(returned[0]) if returned else self._read_epoch(connection)
+        # An INSERT with autocommit shows the id of a transaction too. Only the word `open`, or the driver, proves a BEGIN.
+        is_state_known = not returned or columns[3] == "open" or (columns[3] != "none" and has_begun(connection))
+        return Written(self._check_use(connection, written, columns if is_state_known else None), written, epoch_of(columns))
 
     def use(self, connection: Connection, row: Row) -> str | None:
         """Runs inside the application's transaction, and gives its id.
@@ -156,6 +182,15 @@ class Table:
         found = self._list(connection, rows)
         return [row for row in rows if found.get((row.value, row.reservation)) == 0]
 
+    def committed_of(self, connection: Connection, rows: list[Row]) -> list[Row]:
+        """`present_of` for any rows whose transactions have ended, on a connection that the application does not use now."""
+        # psycopg knows that it is idle, and changes its autocommit without a statement. So the read is the only one.
+        is_psycopg = is_known_idle(connection)
+        if not is_psycopg:
+            must_be_idle(connection, self.dialect)
+        with autocommit(connection, True) if is_psycopg else short_transaction(connection):
+            return [row for group in groups_of(rows) for row in self.present_of(connection, group)]
+
     def unused_of(self, connection: Connection, rows: list[Row]) -> list[Row]:
         """The rows whose numbers no transaction has committed. Only for their holder, after the end of its transaction.
 
@@ -175,8 +210,8 @@ class Table:
         found = query(connection, _with_rows(self.dialect.list_rows, rows))
         return {(texts(row[:1])[0], int(row[1])): int(row[2]) for row in found}
 
-    def _check_use(self, connection: Connection, inserted: list[Row]) -> str | None:
-        state = state_of(connection, self.dialect)
+    def _check_use(self, connection: Connection, inserted: list[Row], known: Sequence[str] | None = None) -> str | None:
+        state = state_of(connection, self.dialect, known)
         wrong = self._identity.mismatch(state.place)
         found = read_identity(connection, self.dialect) if self._identity.is_other_server(state.place) else None
         if found is not None and self._is_own(found):

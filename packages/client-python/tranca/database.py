@@ -13,6 +13,7 @@ from ._blocks import DrawnNumbers, gather_aborted, members_of
 from ._caller import Caller
 from ._dbapi import Connection, autocommit, driver_of, has_begun, is_autocommit, is_known_idle
 from ._driver_errors import is_write_refused
+from ._epoch import Epoch
 from ._identity import must_be_idle, state_of
 from ._mistakes import NotInTransaction, TransactionEnded, describe, nested_transaction, transaction_lost
 from ._server import is_file
@@ -126,11 +127,12 @@ class Numbers:
         if is_autocommit(connection) and not has_begun(connection):
             raise NotInTransaction()
         drawn: list[DrawnNumber] = []
+        epochs: dict[Row, Epoch | None] = {}
         number = None
         try:
-            number = self._draw(connection, lambda row: self._table.use(connection, row), sequence, after, drawn)
+            number = self._draw(connection, lambda row: self._use(connection, [row], epochs)[0], sequence, after, drawn)
             self._latest[id(driver_of(connection))] = number
-            self._note_epoch(connection, [number])
+            self._note_draw(connection, [number], epochs)
             return number
         finally:
             for other in drawn:
@@ -143,9 +145,10 @@ class Numbers:
         if is_autocommit(connection) and not has_begun(connection):
             raise NotInTransaction()
         drawn: list[DrawnNumber] = []
+        epochs: dict[Row, Epoch | None] = {}
         try:
-            numbers = self._draw_many(connection, lambda rows: self._table.use_many(connection, rows), sequence, count, drawn)
-            self._note_epoch(connection, numbers._blocks)
+            numbers = self._draw_many(connection, lambda rows: self._use(connection, rows, epochs), sequence, count, drawn)
+            self._note_draw(connection, numbers._blocks, epochs)
             return numbers
         finally:
             for number in drawn:
@@ -154,12 +157,16 @@ class Numbers:
                 else:
                     self._latest[id(driver_of(connection))] = number
 
-    def _note_epoch(self, connection: Connection, numbers: list[DrawnNumber]) -> None:
-        # The rows are written, so the caller must get its numbers. A broken transaction fails at its next statement.
-        with suppress(Exception):
-            epoch = self._table.epoch(connection)
-            for number in numbers:
-                number._epoch = epoch
+    def _use(self, connection: Connection, rows: list[Row], epochs: dict[Row, Epoch | None]) -> tuple[str | None, list[Row]]:
+        """Writes rows in the application's transaction. `epochs` gets the epoch of each row that was written."""
+        written = self._table.use_in_epoch(connection, rows)
+        epochs.update(dict.fromkeys(written.rows, written.epoch))
+        return written.transaction, written.rows
+
+    def _note_draw(self, connection: Connection, numbers: list[DrawnNumber], epochs: dict[Row, Epoch | None]) -> None:
+        held = self._source.watch(connection)
+        for number in numbers:
+            number._epoch, number._held = epochs[number._row], held
 
     def _enter(self, stack: ExitStack, connection: Connection | None) -> Attempt:
         me, is_borrowed = (threading.get_ident(), self.database), connection is not None
@@ -242,6 +249,7 @@ class Numbers:
         drawn: list[DrawnNumber],
     ) -> DrawnNumber:
         """`drawn` gets each number that must be settled, also if this call fails."""
+        self._settler.wait_for_returns(sequence)
         if after is not None:
             self._settle_after(sequence, after)
         for _ in range(SKIPS_MAX):
@@ -285,6 +293,7 @@ class Numbers:
         """`drawn` gets each block or number that must be settled, also if this call fails."""
         if isinstance(count, bool) or not isinstance(count, int) or not 0 <= count <= COUNT_MAX:
             raise TrancaError(*describe("badCount", repr(count)))
+        self._settler.wait_for_returns(sequence)
         size = BLOCK_MAX if self._table.dialect.use_many else 1
         blocks: dict[DrawnNumber, str] = {}
         left, skips = count, 0

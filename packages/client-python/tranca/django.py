@@ -4,7 +4,7 @@
         number = tranca.django.draw(client, client.owner("maria").sequence("nf"))
         Invoice.objects.create(number=number.text)
 
-The outermost block verifies its numbers before COMMIT, and confirms them after it. The others are settled in the background.
+The outermost block verifies its numbers before COMMIT, and confirms them after it. The others return when the transaction ends.
 """
 
 from __future__ import annotations
@@ -96,12 +96,14 @@ def _follow(connection: Any) -> OpenNumbers:
     savepoint, savepoint_rollback = connection.savepoint, connection.savepoint_rollback
 
     def end(*steps: Callable[[], object], may_commit: bool = False) -> None:
+        idle = None
         try:
             for step in steps:
                 step()
+            idle = None if close in steps else connection.connection
         finally:
             counts.clear()
-            numbers.settle(has_ended=True, may_commit=may_commit)
+            numbers.settle(has_ended=True, may_commit=may_commit, connection=idle)
 
     def on_savepoint() -> str | None:
         name: str | None = savepoint()

@@ -6,7 +6,7 @@
 
 With an AsyncSession, await `draw_async`.
 
-The numbers are verified before COMMIT, and confirmed after it. The others are settled in the background.
+The numbers are verified before COMMIT, and confirmed after it. The others return when the transaction ends.
 """
 
 from __future__ import annotations
@@ -109,19 +109,24 @@ def _follow(connection: Any) -> OpenNumbers:
         finally:
             on_end(may_commit=True)
 
-    def on_end(*_: object, has_ended: bool = False, may_commit: bool = False) -> None:
+    def on_end(*_: object, may_commit: bool = False) -> None:
         counts.clear()
-        numbers.settle(has_ended, may_commit)
+        numbers.settle(has_ended=False, may_commit=may_commit)
 
-    def confirming(commit: Callable[..., None]) -> Callable[..., None]:
-        def commit_and_confirm(*arguments: Any, **options: Any) -> None:
+    def settling(end: Callable[..., None], is_commit: bool) -> Callable[..., None]:
+        def end_and_settle(*arguments: Any, **options: Any) -> None:
+            idle = None
             try:
-                commit(*arguments, **options)
-                numbers.confirm()
+                end(*arguments, **options)
+                if is_commit:
+                    numbers.confirm()
+                idle = getattr(connection._dbapi_connection, "dbapi_connection", None)
             finally:
-                on_end(has_ended=True)
+                counts.clear()
+                with _waits_of(connection):
+                    numbers.settle(has_ended=True, connection=idle)
 
-        return commit_and_confirm
+        return end_and_settle
 
     def leave_savepoint(*_: object) -> int:
         return counts.pop() if counts else 0
@@ -136,9 +141,11 @@ def _follow(connection: Any) -> OpenNumbers:
         "release_savepoint": leave_savepoint,
         "rollback_savepoint": lambda *_: numbers.undo(leave_savepoint()),
     }
-    if hasattr(connection, "_commit_impl"):
-        # SQLAlchemy has no event after the COMMIT of a connection, so this one gets another method.
-        connection._commit_impl = confirming(connection._commit_impl)
+    if all(hasattr(connection, name) for name in ("_commit_impl", "_rollback_impl", "_dbapi_connection")):
+        # SQLAlchemy has no event after the COMMIT or ROLLBACK of a connection, so this one gets other methods.
+        connection._commit_impl = settling(connection._commit_impl, is_commit=True)
+        connection._rollback_impl = settling(connection._rollback_impl, is_commit=False)
+        del listeners["rollback"]
     else:
         listeners["commit"] = on_prepare
     for name, listener in listeners.items():
