@@ -42,6 +42,7 @@ export const lanes = {
     usesShippedNode: true,
     needs: {
       postgres: { about: 'PostgreSQL', debian: true },
+      postgres14: { about: 'PostgreSQL 14', conda: ['postgres14'] },
       databases: { about: 'PostgreSQL, MariaDB, their drivers, and frameworks', debian: true },
       frameworks: { about: "a Python with today's Django and SQLAlchemy", conda: ['frameworks'] },
       stacks: { about: 'Prisma, Drizzle, Kysely, TypeORM and MikroORM, from npm' },

@@ -1,8 +1,9 @@
-// Needs: databases
+// Needs: databases, postgres14
 // A database that goes back in time or changes its server, with a real standby of PostgreSQL and two servers of MariaDB.
 
 import { connect } from '@tranca/client'
 import { startDevCluster } from '@tranca/dev-cluster'
+import { condaFolder } from '@tranca/drills/conda'
 import { MariaDb } from '@tranca/drills/mariadb'
 import { Postgres } from '@tranca/drills/postgres'
 import { until } from '@tranca/tool/until'
@@ -35,6 +36,15 @@ async function openErp(t: Test, namespace: string, take: () => Promise<Connectio
   const numbers = await open()
   numbers.close()
   const sequence = session.owner('u').sequence('nf', { spec })
+  const commitUndone = () =>
+    lent(async (query) => {
+      await query('BEGIN')
+      await query('SAVEPOINT before_draw')
+      const number = await numbers.draw(query, sequence)
+      await query('ROLLBACK TO SAVEPOINT before_draw')
+      await query('COMMIT')
+      return number
+    })
   const commit = (verifies = true) =>
     lent(async (query) => {
       await query('BEGIN')
@@ -44,7 +54,7 @@ async function openErp(t: Test, namespace: string, take: () => Promise<Connectio
       return number
     })
   return {
-    ...{ session, numbers, open, commit },
+    ...{ session, numbers, open, commit, commitUndone },
     post: async () => {
       const number = await commit()
       await number.settle({ committed: true })
@@ -86,13 +96,18 @@ await t.test('PostgreSQL: a standby that lacks commits takes over', async (t) =>
   await pool.end()
 })
 
-await t.test('PostgreSQL: a reported COMMIT is the only write that is lost', async (t) => {
-  const primary = await Postgres.open()
+await t.test('PostgreSQL: a reported COMMIT is the only write that is lost', (t) => loseCommit(t, 'only'))
+await t.test('PostgreSQL 14: a reported COMMIT is the only write that is lost', async (t) =>
+  loseCommit(t, 'only14', await condaFolder('postgres14', new AbortController().signal)),
+)
+
+async function loseCommit(t: Test, namespace: string, programs?: string): Promise<void> {
+  const primary = await Postgres.open({ programs })
   t.teardown(() => primary.close())
   const poolOf = (server: Postgres, options = '') =>
     server.pool({ max: 1, options }).on('error', () => undefined)
   let pool = poolOf(primary)
-  const erp = await openErp(t, 'only', () => pool.connect())
+  const erp = await openErp(t, namespace, () => pool.connect())
   const mustStayInDoubt = async (server: Postgres, number: Awaited<ReturnType<typeof erp.commit>>) => {
     pool = poolOf(server)
     // A caller whose pool gives no connection in time is answered by its own report.
@@ -106,6 +121,10 @@ await t.test('PostgreSQL: a reported COMMIT is the only write that is lost', asy
     await erp.numbers.settleDoubts()
     t.equal(Number(await erp.post()), Number(number.value) + 1)
   }
+
+  const undone = await erp.commitUndone()
+  t.equal(await undone.settle({ committed: true }), 'returned', 'without a crash, a missing row was undone')
+  t.equal(await erp.post(), undone.value)
 
   // One process of the server dies. The start time and the timeline stay.
   await pool.end()
@@ -132,7 +151,7 @@ await t.test('PostgreSQL: a reported COMMIT is the only write that is lost', asy
   await standby.query('SELECT pg_promote()')
   await mustStayInDoubt(standby, unsent)
   await pool.end()
-})
+}
 
 await t.test('MariaDB: another server needs no statement, and a copy is refused', async (t) => {
   const servers = await Promise.all([MariaDb.open(), MariaDb.open()])

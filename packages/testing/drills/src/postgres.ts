@@ -26,6 +26,8 @@ export interface PostgresOptions {
   readonly tls?: TlsFiles | undefined
   /** Default: a random one. */
   readonly password?: string
+  /** The folder that has `initdb` and `postgres`. Default: that of the system's package. */
+  readonly programs?: string | undefined
 }
 
 const HOST = '127.0.0.1'
@@ -72,7 +74,7 @@ export class Postgres {
   }
 
   static async #open(options: PostgresOptions, primary: PostgresAddress | undefined): Promise<Postgres> {
-    const programs = findPrograms()
+    const programs = options.programs ?? findPrograms()
     if (programs === undefined) {
       throw new DrillError('CANNOT', 'PostgreSQL is not installed (Debian, Ubuntu: apt install postgresql)')
     }
