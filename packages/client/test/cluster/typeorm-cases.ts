@@ -3,6 +3,8 @@ import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import { drawInTypeOrm, drawManyInTypeOrm } from '@tranca/client'
 import type { Fault } from '@tranca/drills/erp/careless/cases'
+import { measureDocuments } from '@tranca/drills/erp/document-cost'
+import { type LoggingServer, openLoggingMariaDb, openLoggingPostgres } from '@tranca/drills/erp/statement-log'
 import type { MariaDb } from '@tranca/drills/mariadb'
 import { Postgres } from '@tranca/drills/postgres'
 import { until } from '@tranca/tool/until'
@@ -48,6 +50,28 @@ export async function testTypeOrm(
   await testEngine(t, 'PostgreSQL', postgres, cluster)
   await testEngine(t, 'MariaDB', mariadb, cluster)
   await testErrors(t, postgres, cluster)
+  await t.test('TypeORM on PostgreSQL: the statements of a document', async (t) =>
+    countStatements(t, await openLoggingPostgres(), cluster, 5),
+  )
+  // The limit is the count of `numbers.draw` in release 0.4.0.
+  await t.test('TypeORM on MariaDB: the statements of a document', async (t) =>
+    countStatements(t, await openLoggingMariaDb(), cluster, 6),
+  )
+}
+
+async function countStatements(t: Test, log: LoggingServer, cluster: Cluster, limit: number): Promise<void> {
+  t.teardown(() => log.close())
+  const { transaction, store, sequence } = await openShop(t, log.server, cluster)
+  const isConfirmed = async () => {
+    const { reserved, inDoubt } = await sequence.get()
+    return reserved.length + inDoubt === 0
+  }
+  const { typical, readingStatistics } = await measureDocuments(log, async () => {
+    await transaction(store)
+    await until('the number is confirmed', isConfirmed, { pollMs: 2, timeoutMs: 60_000 })
+  })
+  t.ok(typical.length <= limit, `${typical.length} statements, of at most ${limit}`, { statements: typical })
+  t.strictSame(readingStatistics, [], 'no statement of the transaction reads the statistics')
 }
 
 async function testEngine(

@@ -28,6 +28,8 @@ export interface PostgresOptions {
   readonly password?: string
   /** The folder that has `initdb` and `postgres`. Default: that of the system's package. */
   readonly programs?: string | undefined
+  /** Gets the server's log, in pieces. */
+  readonly onLog?: (text: string) => void
 }
 
 const HOST = '127.0.0.1'
@@ -147,6 +149,7 @@ export class Postgres {
     const isReady = await new Promise<boolean>((resolve, reject) => {
       ended.then(() => resolve(false), reject)
       child.stderr.on('data', (text: Buffer) => {
+        this.#options.onLog?.(String(text))
         log = (log + text).slice(-LOG_SIZE_MAX)
         if (/ready to accept (read.only )?connections/.test(log)) resolve(true)
       })
