@@ -125,7 +125,7 @@ class DrawnNumber:
         return not self._is_row_missing and (self._is_kept is not False or self._is_outermost)
 
     def verify(self) -> None:
-        """Call it just before COMMIT.
+        """Call it just before COMMIT, unless a savepoint has undone the draw.
 
         Raises `transactionLost` if the transaction of the draw has ended early, as that of a deadlock victim: roll back.
         """

@@ -40,7 +40,7 @@ export interface DrawnNumber extends SequenceNumber {
   /** True if it came from the database, in emergency mode. */
   readonly isEmergency?: boolean
   /**
-   * Call it just before COMMIT.
+   * Call it just before COMMIT, unless a savepoint has undone the draw.
    *
    * @throws TrancaError `transactionLost` if the transaction of the draw has ended: roll back
    */
