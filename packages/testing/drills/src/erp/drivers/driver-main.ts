@@ -73,13 +73,17 @@ async function play(erp: Erp, act: Act): Promise<Answer> {
         return undefined
     }
   }
-  const end = await erp.play(act, (tools) => run(act.steps, tools)).then(() => ({}), failure)
+  const [settled, beganMs] = [[] as string[], performance.now()]
+  const end = await erp.play(act, (tools) => run(act.steps, tools), settled).then(() => ({}), failure)
+  const ms = performance.now() - beganMs
   const lateError = await late?.().catch((error: Error) => failure(error).error)
   const numbers = drawn.map(({ text }) => text)
   return {
     id: act.id,
     ...end,
     numbers,
+    settled,
+    ms,
     isLost: erp.isLost(),
     ...(lateError && { late: lateError }),
     ...(hasHiddenConflict && { hasHiddenConflict }),

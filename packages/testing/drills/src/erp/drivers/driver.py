@@ -17,6 +17,7 @@ from tranca import Client, Connector, DrawnNumber, DrawnNumbers, Numbers, Sequen
 
 env = os.environ
 writing = threading.Lock()
+SETTLEMENTS = {True: "confirmed", False: "returned", None: "pending"}
 
 
 class Act:
@@ -25,6 +26,8 @@ class Act:
         name, company, width = (act["sequence"][field] for field in ("name", "company", "width"))
         self._sequence = tranca.owner(f"u{act['id']}").sequence(name, company=company, spec=spec(width=width))
         self._drawn: list[str] = []
+        self._settled: list[str] = []
+        self._settle_last: Callable[[], None] = lambda: None
         self._rows = ""
         self._late: Callable[[], None] | None = None
 
@@ -33,12 +36,15 @@ class Act:
         return self._stack.numbers(self._tranca)
 
     def play(self) -> None:
-        answer: dict[str, Any] = {"id": self._act["id"], "numbers": self._drawn}
+        answer: dict[str, Any] = {"id": self._act["id"], "numbers": self._drawn, "settled": self._settled}
+        began = time.monotonic()
         try:
             with self._begin(self._act["form"]) as tools:
                 self._run(self._act["steps"], tools)
         except Exception as error:
             answer.update(describe(error))
+        self._settle_last()
+        answer["ms"] = (time.monotonic() - began) * 1000
         try:
             if self._late is not None:
                 self._late()
@@ -77,6 +83,13 @@ class Act:
                 drawn.append(numbers := self._numbers.draw_many(connection, sequence, count))
                 return numbers
 
+            def settle() -> None:
+                for number in drawn:
+                    if form == "hook":
+                        number.settle_later(committed)
+                    else:
+                        self._settled.append(SETTLEMENTS[number.settle(committed)])
+
             try:
                 yield Tools(connection, draw, draw_many, lambda: sql_savepoint(connection))
                 for number in [] if self._act.get("skipsVerify") else drawn:
@@ -88,8 +101,10 @@ class Act:
                     connection.rollback()
                 raise
             finally:
-                for number in drawn:
-                    (number.settle_later if form == "hook" else number.settle)(committed)
+                if self._act.get("settlesLast"):
+                    self._settle_last = settle
+                else:
+                    settle()
 
     def _run(self, steps: list[Any], tools: Tools) -> None:
         for kind, *given in steps:
@@ -143,6 +158,10 @@ def main() -> None:
             threads[-1].start()
         for thread in threads:
             thread.join()
+        if env.get("ERP_CLOSES_POOL") == "first":
+            stack.close_pool()
+    if env.get("ERP_CLOSES_POOL") == "last":
+        stack.close_pool()
 
 
 def describe(error: Exception) -> dict[str, Any]:

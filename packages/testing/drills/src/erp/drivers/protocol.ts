@@ -37,6 +37,12 @@ export interface Act {
   readonly steps: readonly Step[]
   /** For `draw` and `hook`: the program has no hook before COMMIT. */
   readonly skipsVerify?: boolean
+  /** For `draw` and `hook`, in TypeScript and Python: the program settles after it has released the connection and handled the error. */
+  readonly settlesLast?: boolean
+  /** For `draw` and `hook`, in TypeScript: `settle` gets the error that has ended the transaction. */
+  readonly passesError?: boolean
+  /** For `draw` and `hook`, in TypeScript: `draw` gets a function that runs SQL, in place of the connection. */
+  readonly drawsByCallback?: boolean
   /** For `borrowed`: the program's connection leads there, and is not one of the library's pool. */
   readonly at?: { readonly port: number; readonly database: string }
 }
@@ -49,6 +55,10 @@ export interface Answer {
   readonly message?: string
   /** What the act has drawn. Without an error, the program has seen its COMMIT succeed. */
   readonly numbers?: readonly string[]
+  /** For `draw`, in TypeScript and Python: the result of each call of `settle`. */
+  readonly settled?: readonly string[]
+  /** In TypeScript and Python: the duration of the act in the driver. */
+  readonly ms?: number
   /** The error of the late task. */
   readonly late?: string
   /** A step `try` has swallowed a deadlock or a serialization failure. */

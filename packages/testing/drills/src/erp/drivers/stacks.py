@@ -59,6 +59,9 @@ class Stack:
     def numbers(self, tranca: Client) -> Numbers:
         return tranca.numbers(self.source_at(*HOME))
 
+    def close_pool(self) -> None:
+        """A stack without a pool has nothing to close."""
+
     @contextmanager
     def take(self, at: dict[str, Any] | None, autocommit: bool = False) -> Iterator[Any]:
         with self.lease(self.source_at(*(HOME if at is None else (at["port"], at["database"])))) as connection:
@@ -117,11 +120,17 @@ class Psycopg2(Stack):
         pool.minconn = POOL
         return pool
 
+    def close_pool(self) -> None:
+        self.source_at(*HOME).closeall()
+
 
 class Psycopg(Stack):
     def open(self, port: int, database: str) -> Any:
         sizes = {"min_size": POOL, "max_size": POOL, "timeout": POOL_TIMEOUT_S}
         return import_module("psycopg_pool").ConnectionPool(kwargs=access(port, database), open=True, **sizes)
+
+    def close_pool(self) -> None:
+        self.source_at(*HOME).close()
 
     def savepoint(self, connection: Any) -> Any:
         return connection.transaction()
@@ -144,6 +153,9 @@ class SqlAlchemy(Stack):
         url = self.postgresql_url if IS_POSTGRESQL else "mysql+pymysql://"
         sizes = {"pool_size": POOL, "max_overflow": 0, "pool_timeout": POOL_TIMEOUT_S}
         return import_module("sqlalchemy").create_engine(url, connect_args=access(port, database), future=True, **sizes)
+
+    def close_pool(self) -> None:
+        self.source_at(*HOME).dispose()
 
     def lease(self, source: Any) -> Any:
         return super().lease(source.raw_connection)

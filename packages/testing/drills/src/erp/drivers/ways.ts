@@ -7,6 +7,8 @@ import {
   type EmergencyNumber,
   type Fallback,
   type Numbers,
+  type Sequence,
+  type SettleOptions,
 } from '@tranca/client'
 import mysql from 'mysql2/promise'
 import pg from 'pg'
@@ -30,7 +32,8 @@ export interface Tools {
 
 /** An application that is connected to Tranca. */
 export interface Erp {
-  play(act: Act, work: (tools: Tools) => Promise<void>): Promise<void>
+  /** The results of `settle` are appended to `settled`. */
+  play(act: Act, work: (tools: Tools) => Promise<void>, settled?: string[]): Promise<void>
   isLost(): boolean
   close(): Promise<void>
 }
@@ -65,7 +68,7 @@ export const ways: Readonly<Record<Way, () => Promise<Erp>>> = {
   async table() {
     const session = env.ERP_CONNECTOR ? new Connector(place) : await connect(place)
     const numbers = (await session.numbers(pool, { onError: console.error })) as Numbers<Connection>
-    const play: Erp['play'] = (act, work) => {
+    const play: Erp['play'] = (act, work, settled = []) => {
       const sequence = session.owner(`u${act.id}`).sequence(act.sequence.name, optionsOf(act))
       if (act.form === 'transaction')
         return numbers.transaction((own, draw) =>
@@ -75,21 +78,19 @@ export const ways: Readonly<Record<Way, () => Promise<Erp>>> = {
             many: (count) => draw.many(sequence, count),
           }),
         )
-      return withConnection(act, (query, connection) =>
-        act.form === 'borrowed'
-          ? numbers.transaction(query, (draw) =>
-              work({ query, draw: () => draw(sequence), many: (count) => draw.many(sequence, count) }),
-            )
-          : byHand(
-              act,
-              query,
-              () => numbers.draw(connection, sequence),
-              (count) => numbers.drawMany(connection, sequence, count),
-              work,
-            ),
+      if (act.form !== 'borrowed') return byHand(act, numbers, sequence, work, settled)
+      return withConnection(act, (query) =>
+        numbers.transaction(query, (draw) =>
+          work({ query, draw: () => draw(sequence), many: (count) => draw.many(sequence, count) }),
+        ),
       )
     }
-    return { play, isLost: () => 'signal' in session && session.signal.aborted, close: () => session.close() }
+    const close = async (): Promise<void> => {
+      if (env.ERP_CLOSES_POOL === 'first') await pool.end()
+      await session.close()
+      if (env.ERP_CLOSES_POOL === 'last') await pool.end()
+    }
+    return { play, isLost: () => 'signal' in session && session.signal.aborted, close }
   },
 
   async emergency() {
@@ -196,32 +197,46 @@ async function inTransaction(query: Query, work: () => Promise<void>, begins = t
 }
 
 async function byHand(
-  { form, skipsVerify }: Act,
-  query: Query,
-  draw: () => Promise<DrawnNumber>,
-  many: (count: number) => Promise<DrawnNumbers>,
+  act: Act,
+  numbers: Numbers<Connection>,
+  sequence: Sequence,
   work: (tools: Tools) => Promise<void>,
+  settled: string[],
 ): Promise<void> {
   const drawn: (DrawnNumber | DrawnNumbers)[] = []
   const keep = <T extends DrawnNumber | DrawnNumbers>(one: T): T => {
     drawn.push(one)
     return one
   }
-  const verified = async (): Promise<void> => {
-    await work({
-      query,
-      draw: async () => keep(await draw()),
-      many: async (count) => keep(await many(count)).numbers,
-    })
-    if (!skipsVerify) for (const number of drawn) await number.verify()
+  let end: SettleOptions = { committed: false }
+  const store = async (query: Query, connection: Connection): Promise<void> => {
+    const handle = act.drawsByCallback ? query : connection
+    const verified = async (): Promise<void> => {
+      await work({
+        query,
+        draw: async () => keep(await numbers.draw(handle, sequence)),
+        many: async (count) => keep(await numbers.drawMany(handle, sequence, count)).numbers,
+      })
+      if (!act.skipsVerify) for (const number of drawn) await number.verify()
+    }
+    try {
+      await inTransaction(query, verified, act.form !== 'autocommit')
+      end = { committed: true }
+    } catch (error) {
+      if (act.passesError) end = { committed: false, error }
+      throw error
+    }
   }
-  let end = { committed: false }
-  try {
-    await inTransaction(query, verified, form !== 'autocommit')
-    end = { committed: true }
-  } finally {
-    await Promise.all(drawn.map((number) => (form === 'hook' ? number.settleLater(end) : number.settle(end))))
+  const settleAfter = async (transaction: Promise<void>): Promise<void> => {
+    try {
+      await transaction
+    } finally {
+      if (act.form === 'hook') for (const number of drawn) number.settleLater(end)
+      else settled.push(...(await Promise.all(drawn.map((number) => number.settle(end)))))
+    }
   }
+  if (act.settlesLast) await settleAfter(withConnection(act, store))
+  else await withConnection(act, (query, connection) => settleAfter(store(query, connection)))
 }
 
 async function withoutTable(act: Act, number: Settled, work: (query: Query) => Promise<void>): Promise<void> {
