@@ -27,3 +27,20 @@ jobs:
           node-version: ${{ matrix.node }}
       - run: npm test
       - run: npm run hunt -- --minutes 45
+
+  releases:
+    name: Generated programs on the last two releases
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    # The drill installs packages of Debian 12.
+    container:
+      image: node:24-bookworm
+      options: --init
+    steps:
+      # The releases are built from the history.
+      - uses: actions/checkout@v6
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - run: npm run drill -- releases --minutes 45

@@ -39,6 +39,7 @@ export const areas = {
   'table-drill': [...numbers, ...drills('erp/table')],
   'back-drill': [...numbers, ...recovery, ...drills('erp/going-back')],
   'ordinary-days': [...numbers, ...recovery, ...drills('erp/ordinary-days')],
+  releases: [...numbers, ...packages('ledger/src/stops health/src'), ...drills('erp/releases')],
   'address-drill': [...packages('virtual-address/src node/src/address'), ...drills('address')],
   explore: packages('raft-ts'),
   'disk-sweep': packages('storage'),

@@ -177,6 +177,13 @@ const ofEachChange = [
     ...realDatabases,
     alone: false,
   },
+  {
+    name: 'releases',
+    short: drill('releases --short'),
+    full: drill('releases --minutes 20'),
+    seconds: 50,
+    needs: ['drills', 'erp-table'],
+  },
   lane('cluster', {
     seconds: 409,
     alone: true,

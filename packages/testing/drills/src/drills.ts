@@ -4,6 +4,7 @@ import { careless } from './erp/careless/drill.ts'
 import { goingBack } from './erp/going-back/drill.ts'
 import { odoo } from './erp/odoo/drill.ts'
 import { ordinaryDays } from './erp/ordinary-days/drill.ts'
+import { releases } from './erp/releases/drill.ts'
 import { erpTable } from './erp/table/drill.ts'
 import { erp } from './erp/tryton/drill.ts'
 import { losses } from './losses/drill.ts'
@@ -11,7 +12,7 @@ import type { Drill } from './runner.ts'
 import { sites } from './sites/sites.ts'
 
 /** The drills that have their own options. A scenario needs no line here. */
-const own = [address, calm, careless, erp, erpTable, goingBack, losses, odoo, ordinaryDays, sites]
+const own = [address, calm, careless, erp, erpTable, goingBack, losses, odoo, ordinaryDays, releases, sites]
 /** These live beside the packages that they build. That workspace depends on this one, so they are loaded by their path. */
 const ofDistribution = ['cloud', 'idle', 'production', 'rooms']
 

@@ -9,10 +9,11 @@ import {
   rmSync,
   symlinkSync,
 } from 'node:fs'
-import { dirname, join, relative } from 'node:path'
+import { dirname, join, relative, resolve } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import { promisify } from 'node:util'
 import { featureLevel } from '@tranca/protocol'
+import { UsageError } from '@tranca/tool'
 import { releases as table } from '@tranca/tool/internal/releases'
 
 /** This checkout, from packages/testing/drills/dist/src. */
@@ -23,6 +24,8 @@ export const releases = {
   first: table[0]!.commit,
   /** The last one below this build's feature level. A release is in the table before it is checked, and is not its own baseline. */
   last: table.findLast(({ level }) => level < featureLevel)!.commit,
+  /** The rows of the last two releases below this build's feature level. */
+  lastTwo: table.filter(({ level }) => level < featureLevel).slice(-2),
   /** Their members can be upgraded one at a time. */
   rolling: table.slice(1).map(({ commit }) => commit),
 } as const
@@ -85,6 +88,15 @@ export async function buildRelease(commit: string): Promise<string> {
     rmSync(draft, { recursive: true, force: true })
   }
   return folder
+}
+
+/** The checkout that the option `--build` names. */
+export async function checkoutOf(which: string): Promise<string> {
+  if (existsSync(binOf(which))) return resolve(which)
+  if (/^[\da-f]{7,40}$/.test(which)) return buildRelease(which)
+  throw new UsageError(
+    `--build: ${JSON.stringify(which)}, expected the hash of a commit, or a checkout that is built`,
+  )
 }
 
 function packagesOf(release: string): Map<string, Manifest> {

@@ -1,8 +1,8 @@
-import { existsSync, mkdirSync } from 'node:fs'
-import { join, resolve } from 'node:path'
+import { mkdirSync } from 'node:fs'
+import { join } from 'node:path'
 import { Random, UsageError } from '@tranca/tool'
 import { checkChoice, wrapped } from '../../drill-options.ts'
-import { binOf, buildRelease } from '../../earlier-build.ts'
+import { checkoutOf } from '../../earlier-build.ts'
 import { type Check, type DrillContext, defineDrill, withCleanup } from '../../runner.ts'
 import { Site } from '../careless/site.ts'
 import { Calendar } from '../going-back/calendar.ts'
@@ -141,12 +141,4 @@ function shuffled(kinds: readonly DayName[], random: Random, count = kinds.lengt
     random.sample(kinds, kinds.length),
   )
   return rounds.flat().slice(0, count)
-}
-
-async function checkoutOf(which: string): Promise<string> {
-  if (existsSync(binOf(which))) return resolve(which)
-  if (/^[\da-f]{7,40}$/.test(which)) return buildRelease(which)
-  throw new UsageError(
-    `--build: ${JSON.stringify(which)}, expected the hash of a commit, or a checkout that is built`,
-  )
 }

@@ -1,0 +1,182 @@
+// Where a program fares worse on the build under test than on a release.
+import type { Answer } from '../drivers/protocol.ts'
+import type { Document, Outcome } from './outcome.ts'
+import type { Program } from './program.ts'
+import { numberText } from './statements.ts'
+
+/** The shortest timer of the clients has 100 ms. */
+const WAIT_MS = 75
+/** Fewer readings of the clock say more about the machine than about the library. */
+const READINGS_MIN = 3
+const SEVERITIES = ['ok', 'warn', 'bad']
+const TROUBLES = {
+  doubt: 'numbers stay in doubt',
+  setAside: 'numbers that were typed in are set aside',
+  hole: 'numbers are on no invoice',
+  gap: 'numbers of stored invoices are gaps',
+  twice: 'numbers are on two invoices',
+}
+
+type Trouble = keyof typeof TROUBLES
+
+export interface Difference {
+  readonly rule: 'stored' | 'error' | 'tries' | 'wait' | 'settle' | 'doctor' | Trouble
+  readonly text: string
+  /** The difference is only about a draw that a savepoint has undone, or only about a number that was typed in. */
+  readonly about?: 'undone' | 'typedIn' | undefined
+}
+
+export function differences(program: Program, release: Outcome, build: Outcome): Difference[] {
+  const lacking = release.invoices.filter(({ id }) => !build.invoices.some((row) => row.id === id))
+  const stored: Difference[] = []
+  if (lacking.length > 0) {
+    const failure = build.documents.findLast((one) => !isStored(one))?.tries.at(-1)
+    stored.push({
+      rule: 'stored',
+      text: `invoices ${lacking.map(({ id }) => id).join(' ')} are not stored: ${failure?.message ?? failure?.error}`,
+    })
+  }
+  const always = [
+    ...stored,
+    ...newWaits([release], [build]),
+    ...otherSettlements(release, build),
+    ...worseVerdicts(release, build),
+    ...worseNumbers(release, build, ['gap', 'twice']),
+  ]
+  // A run that has stopped has played fewer events, so its counts cannot be compared.
+  if (release.hasStopped || build.hasStopped) return always
+  return [
+    ...always,
+    ...newErrors(release, build),
+    // Without a pause, chance decides whether a returned number is back before the next try.
+    ...(program.retriesAtOnce ? [] : moreTries(release, build)),
+    ...worseNumbers(release, build, ['doubt', 'setAside', 'hole']),
+  ]
+}
+
+/** A timer delays each try of one kind, and the load of the machine only some. So the fastest tries of all these runs are compared. */
+export function newWaits(release: readonly Outcome[], build: readonly Outcome[]): Difference[] {
+  const before = durationsOf(release)
+  return [...durationsOf(build)].flatMap(([kind, durations]) => {
+    const earlier = before.get(kind) ?? []
+    const [was, is] = [Math.min(...earlier), Math.min(...durations)]
+    if (durations.length < READINGS_MIN * build.length || is < was + WAIT_MS) return []
+    return [
+      {
+        rule: 'wait',
+        text: `the fastest ${kind} takes ${Math.round(is)} ms, and took ${Math.round(was)} ms`,
+      } as const,
+    ]
+  })
+}
+
+function durationsOf(runs: readonly Outcome[]): Map<string, number[]> {
+  const durations = new Map<string, number[]>()
+  for (const { kind, tries } of runs.flatMap(({ documents }) => documents)) {
+    for (const [at, answer] of tries.entries()) {
+      const name = `${isFailure(answer) ? 'failed' : 'stored'} ${at === 0 ? 'first' : 'later'} try (${kind})`
+      durations.set(name, [...(durations.get(name) ?? []), answer.ms ?? 0])
+    }
+  }
+  return durations
+}
+
+function isFailure({ error }: Answer): boolean {
+  return error !== undefined
+}
+
+function isStored({ tries }: Document): boolean {
+  return !isFailure(tries.at(-1)!)
+}
+
+function newErrors(release: Outcome, build: Outcome): Difference[] {
+  const known = errorsOf(release)
+  return [...errorsOf(build)]
+    .filter(([kind]) => !known.has(kind))
+    .map(([, text]) => ({ rule: 'error', text: `a new error: ${text}` }))
+}
+
+/** One example of each kind of error. Sound and faulty documents are kept apart. */
+function errorsOf({ documents, processErrors }: Outcome): Map<string, string> {
+  const ofDocuments = documents.flatMap(({ name, kind, tries }) =>
+    tries.filter(isFailure).map(({ error, message = '' }) => {
+      const key = `${kind === 'faulty'} ${error} ${/duplicate/i.test(message)}`
+      return [key, `${name} got ${error}: ${message}`] as const
+    }),
+  )
+  return new Map([...ofDocuments, ...processErrors.map((text) => [text, text] as const)])
+}
+
+function moreTries(release: Outcome, build: Outcome): Difference[] {
+  const [was, is] = [release, build].map(
+    ({ documents }) =>
+      documents.flatMap(({ kind, tries }) => (kind === 'faulty' ? [] : tries.filter(isFailure))).length,
+  ) as [number, number]
+  // Users who work at the same time meet a taken number more or less often.
+  return is > 2 * was + 2
+    ? [{ rule: 'tries', text: `sound invoices fail ${is} times, and failed ${was} times` }]
+    : []
+}
+
+function otherSettlements(release: Outcome, build: Outcome): Difference[] {
+  const found = build.documents.flatMap((document) => {
+    const ofKind = release.documents.filter(
+      (one) => one.kind === document.kind && isStored(one) === isStored(document),
+    )
+    const was = settlementsOf(ofKind.find(({ name }) => name === document.name))
+    // If the release waits for a connection at all, chance decides which documents have to.
+    const hasWaited = ofKind.some((one) => settlementsOf(one).includes('pending'))
+    return settlementsOf(document).flatMap((is, at): Difference[] => {
+      if ([undefined, 'pending', is].includes(was[at]) || (is === 'pending' && hasWaited)) return []
+      const isUndone = document.kind === (at === 0 ? 'undoesFirst' : 'undoesLast')
+      const text = `settle answers ${is}, and answered ${was[at]} (${document.kind}, draw ${at + 1})`
+      return [{ rule: 'settle', text, about: isUndone ? 'undone' : undefined }]
+    })
+  })
+  return [...new Map(found.map((one) => [one.text, one])).values()]
+}
+
+/** The answers of `settle` in the last try. */
+function settlementsOf(document: Document | undefined): readonly string[] {
+  return document?.tries.at(-1)?.settled ?? []
+}
+
+function worseNumbers(release: Outcome, build: Outcome, rules: readonly Trouble[]): Difference[] {
+  const [before, after] = [troublesOf(release), troublesOf(build)]
+  return rules
+    .filter((rule) => after[rule].length > before[rule].length)
+    .map((rule) => ({
+      rule,
+      text: `${TROUBLES[rule]}: ${after[rule].join(' ')}; before: ${before[rule].join(' ') || 'none'}`,
+      about: rule === 'setAside' ? 'typedIn' : undefined,
+    }))
+}
+
+function troublesOf({ invoices, typedIn, last, inDoubt, gaps }: Outcome): Record<Trouble, readonly string[]> {
+  const stored = invoices.map(({ number }) => number)
+  const issued = Array.from({ length: last }, (_, at) => numberText(at + 1))
+  return {
+    doubt: inDoubt.filter((number) => !typedIn.includes(number)),
+    setAside: inDoubt.filter((number) => typedIn.includes(number)),
+    hole: issued.filter((number) => !stored.includes(number)),
+    gap: gaps.filter((number) => stored.includes(number)),
+    twice: stored.filter((number, at) => stored.indexOf(number) < at),
+  }
+}
+
+function worseVerdicts(release: Outcome, build: Outcome): Difference[] {
+  return Object.entries(release.doctor).flatMap(([moment, before]) => {
+    const was = Math.max(0, ...before.map(({ severity }) => SEVERITIES.indexOf(severity)))
+    return (build.doctor[moment] ?? [])
+      .filter(({ severity }) => SEVERITIES.indexOf(severity) > was)
+      .map(({ severity, code, values, text }) => {
+        const isTypedIn =
+          code === 'numberSetAside' && severity === 'warn' && build.typedIn.includes(String(values.value))
+        return {
+          rule: 'doctor',
+          text: `after ${moment}, doctor says ${severity} ${code}, and said ${SEVERITIES[was]}: ${text}`,
+          about: isTypedIn ? 'typedIn' : undefined,
+        }
+      })
+  })
+}
