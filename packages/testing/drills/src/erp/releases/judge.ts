@@ -1,11 +1,12 @@
 // Where a program fares worse on the build under test than on a release.
+import { median } from '../../median.ts'
 import type { Answer } from '../drivers/protocol.ts'
 import type { Document, Outcome } from './outcome.ts'
 import type { Program } from './program.ts'
 import { numberText } from './statements.ts'
 
 /** The shortest timer of the clients has 100 ms. */
-const WAIT_MS = 75
+const WAIT_MS = 50
 /** Fewer readings of the clock say more about the machine than about the library. */
 const READINGS_MIN = 3
 const SEVERITIES = ['ok', 'warn', 'bad']
@@ -54,17 +55,18 @@ export function differences(program: Program, release: Outcome, build: Outcome):
   ]
 }
 
-/** A timer delays each try of one kind, and the load of the machine only some. So the fastest tries of all these runs are compared. */
+/** A timer delays each try of one kind, and the load of the machine only some. So the build's fastest try is compared with the release's median. */
 export function newWaits(release: readonly Outcome[], build: readonly Outcome[]): Difference[] {
   const before = durationsOf(release)
   return [...durationsOf(build)].flatMap(([kind, durations]) => {
-    const earlier = before.get(kind) ?? []
-    const [was, is] = [Math.min(...earlier), Math.min(...durations)]
+    const earlier = before.get(kind)
+    if (earlier === undefined) return []
+    const [was, is] = [median(earlier)!, Math.min(...durations)]
     if (durations.length < READINGS_MIN * build.length || is < was + WAIT_MS) return []
     return [
       {
         rule: 'wait',
-        text: `the fastest ${kind} takes ${Math.round(is)} ms, and took ${Math.round(was)} ms`,
+        text: `the fastest ${kind} takes ${Math.round(is)} ms, and the median was ${Math.round(was)} ms`,
       } as const,
     ]
   })

@@ -199,6 +199,7 @@ export class Run {
       ERP_PASSWORD: password,
       ERP_DATABASE: database,
       ERP_POOL: String(pool),
+      PYTHONFAULTHANDLER: '1',
       ERP_CONNECTOR: hasConnector ? '1' : '',
       ERP_CLOSES_POOL: closesPoolFirst ? 'first' : 'last',
     }
