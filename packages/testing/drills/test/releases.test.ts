@@ -71,6 +71,8 @@ t.test('an intended difference excuses only its own numbers and its own release'
   t.strictSame(excused('0.4.0', { ...setAside, typedIn: ['000002'] }), [true, true])
   t.strictSame(excused('0.5.0', { ...setAside, typedIn: ['000002'] }), [false, false])
   t.strictSame(excused('0.4.0', { ...setAside, typedIn: ['000003'] }), [false, false])
+  t.strictSame(excused('0.5.0', doctor('warn', 'tableBehind'), { gaps: ['000002'] }), [true])
+  t.strictSame(excused('0.5.0', doctor('warn', 'tableBehind')), [false])
   const undoing = (...settled: string[]) => ({ documents: documentsOf([{ ms: 5, settled }], 'undoesFirst') })
   t.strictSame(excused('0.4.0', undoing('returned', 'pending'), undoing('confirmed', 'confirmed')), [
     true,

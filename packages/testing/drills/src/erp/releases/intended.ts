@@ -20,6 +20,12 @@ const intended: readonly Intended[] = [
       'it kept a typed-in number free and issued it again and again, where it is now set aside with a warning',
     matches: ({ about }) => about === 'typedIn',
   },
+  {
+    version: '0.5.0',
+    reason:
+      'after a move it made stored invoices gaps, and then no longer warned of the program on the old table',
+    matches: ({ about }) => about === 'oldTable',
+  },
 ]
 
 /** Why this difference from a release is intended. Undefined: it is a fault. */

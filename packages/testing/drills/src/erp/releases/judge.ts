@@ -23,8 +23,11 @@ type Trouble = keyof typeof TROUBLES
 export interface Difference {
   readonly rule: 'stored' | 'error' | 'tries' | 'wait' | 'settle' | 'doctor' | Trouble
   readonly text: string
-  /** The difference is only about a draw that a savepoint has undone, or only about a number that was typed in. */
-  readonly about?: 'undone' | 'typedIn' | undefined
+  /**
+   * The difference is only about a draw that a savepoint has undone, about a number that was typed in, or about an old table
+   * whose missing numbers the release has made gaps.
+   */
+  readonly about?: 'undone' | 'typedIn' | 'oldTable' | undefined
 }
 
 export function differences(program: Program, release: Outcome, build: Outcome): Difference[] {
@@ -61,7 +64,7 @@ export function newWaits(release: readonly Outcome[], build: readonly Outcome[])
   return [...durationsOf(build)].flatMap(([kind, durations]) => {
     const earlier = before.get(kind)
     if (earlier === undefined) return []
-    const [was, is] = [median(earlier)!, Math.min(...durations)]
+    const [was, is] = [median(earlier), Math.min(...durations)]
     if (durations.length < READINGS_MIN * build.length || is < was + WAIT_MS) return []
     return [
       {
@@ -167,18 +170,19 @@ function troublesOf({ invoices, typedIn, last, inDoubt, gaps }: Outcome): Record
 }
 
 function worseVerdicts(release: Outcome, build: Outcome): Difference[] {
+  const aboutOf = ({ severity, code, values }: Outcome['doctor'][string][number]): Difference['about'] => {
+    if (severity !== 'warn') return undefined
+    if (code === 'numberSetAside' && build.typedIn.includes(String(values.value))) return 'typedIn'
+    return code === 'tableBehind' && troublesOf(release).gap.length > 0 ? 'oldTable' : undefined
+  }
   return Object.entries(release.doctor).flatMap(([moment, before]) => {
     const was = Math.max(0, ...before.map(({ severity }) => SEVERITIES.indexOf(severity)))
     return (build.doctor[moment] ?? [])
       .filter(({ severity }) => SEVERITIES.indexOf(severity) > was)
-      .map(({ severity, code, values, text }) => {
-        const isTypedIn =
-          code === 'numberSetAside' && severity === 'warn' && build.typedIn.includes(String(values.value))
-        return {
-          rule: 'doctor',
-          text: `after ${moment}, doctor says ${severity} ${code}, and said ${SEVERITIES[was]}: ${text}`,
-          about: isTypedIn ? 'typedIn' : undefined,
-        }
-      })
+      .map((finding) => ({
+        rule: 'doctor',
+        text: `after ${moment}, doctor says ${finding.severity} ${finding.code}, and said ${SEVERITIES[was]}: ${finding.text}`,
+        about: aboutOf(finding),
+      }))
   })
 }
