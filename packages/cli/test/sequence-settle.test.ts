@@ -321,3 +321,23 @@ await t.test('a printed answer makes gaps only of the numbers that its question 
   t.match(await settle(['0002', '0005'], ['gone=yes', 'absent=yes', 'complete=yes']), { code: 0 })
   t.equal((await gaps()).length, 2, "a script's answer holds for any numbers")
 })
+
+await t.test('a reported commit is settled by the documents, and no receiver is asked', async (t) => {
+  await post(['bills|'], 1, 'jobs')
+  const session = await connect({ addresses: cluster.addresses, ...credentials, namespace: 'jobs' })
+  const about = { owner: 'u', name: 'bills', scope: { company: '', branch: '' } }
+  for (let count = 0; count < 2; count++) {
+    const { value } = await session.request({ op: 'sequence.reserve', ...about })
+    await session.request({ op: 'sequence.depart', ...about, value, document: 'commitUnproven' })
+  }
+  await session.close()
+  const { stdout } = await ask(...SETTLE, '--yes', '-n', 'jobs')
+  t.match(stdout, '0002 is in doubt')
+  t.notMatch(stdout, /receiver/)
+
+  const documents = list(['bills||0001', 'bills||0002'])
+  await ask(...SETTLE, documents, '--yes', '--answer', 'complete=yes', '-n', 'jobs')
+  const stateOf = async (value: string) =>
+    JSON.parse((await ask('sequence', 'lookup', 'bills', value, '-n', 'jobs', '-o', 'json')).stdout).state
+  t.strictSame([await stateOf('2'), await stateOf('3')], ['confirmed', 'gap'])
+})

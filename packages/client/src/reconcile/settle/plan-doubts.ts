@@ -73,8 +73,9 @@ function fateOf(
     if (isAccepted === undefined) return 'sent'
     return isAccepted || view.has(value) ? 'confirm' : 'gapDoubt'
   }
+  const hasRow = view.facts.file?.used.some(({ from, to }) => from <= value && value <= to)
+  if (hasRow && (database !== undefined || document === COMMIT_UNPROVEN)) return 'confirm'
   if (database !== undefined) {
-    if (view.facts.file?.used.some(({ from, to }) => from <= value && value <= to)) return 'confirm'
     const { checkedMs = 0 } = databases.find((one) => one.database === database) ?? {}
     const isAttended = checkedMs > Math.max(evidence.nowMs - UNATTENDED_MS, evidence.heldMs ?? 0)
     if (!isOld && (isAttended || !isAbandoned)) return undefined
