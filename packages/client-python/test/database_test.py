@@ -397,6 +397,14 @@ class Cases(unittest.TestCase):
         with Session(self.engine_of_one()) as session:
             self.must_reuse_each_number(session.begin, partial(tranca.sqlalchemy.draw, self.client, session, self.nf))
 
+    def test_a_draw_overtakes_a_number_that_keeps_failing_for_an_unknown_cause(self) -> None:
+        drawn = []
+        with self.engine_of_one().connect() as connection:
+            for _ in range(4):
+                drawn.append(int(tranca.sqlalchemy.draw(self.client, connection, self.nf).value))
+                connection.rollback()
+        self.assertEqual(drawn, [1, 1, 1, 2])
+
     def test_a_draw_waits_for_the_number_that_its_process_has_rolled_back(self) -> None:
         with mock.patch.multiple(_settler, LEASE_S=PATIENCE_S, RETURN_S=PATIENCE_S):
             for _ in range(3):

@@ -43,6 +43,8 @@ STEP_S = 1.0
 LEASE_S = 0.1
 # A draw waits at most this long for the numbers that its process has just rolled back.
 RETURN_S = 0.5
+# After so many suspicious rollbacks of one number, draws no longer wait for it. A stored document may have it.
+SUSPICIOUS_MAX = 3
 # Reported commits wait this long for others, so that one statement finds the rows of many.
 GATHER_S = 0.1
 # A caller waits this long for the answer of the cluster. The request goes on after that.
@@ -97,6 +99,8 @@ class DrawnNumber:
         self._held: HeldConnection | None = None
         # A read after the reported COMMIT has not found the row. That read may have come from a replica.
         self._is_row_missing = False
+        # It has failed again and again. None: this rollback is not counted yet.
+        self._keeps_failing: bool | None = None
         # The caller says that COMMIT has succeeded, and this job looks for the row.
         self._commit: _Job | None = None
         # This process holds the number, and knows that no COMMIT of it has succeeded.
@@ -245,6 +249,8 @@ class Settler:
         self._unfinished: set[_Job] = set()
         # The jobs of numbers that callers have rolled back, until their first attempts have ended.
         self._returning: set[_Job] = set()
+        # How often each number was rolled back for a violated key or an unknown cause, by counter and value.
+        self._suspicious: Counter[tuple[str, str]] = Counter()
         # The numbers that the cluster has listed as `commitUnproven`.
         self._unproven: list[DrawnNumber] = []
         self._round: tuple[deque[DrawnNumber], Counter[object]] = (deque(), Counter())
@@ -276,10 +282,22 @@ class Settler:
         if number.committed is not None or number._is_lost or len(self._unfinished) >= QUEUE_MAX:
             return None
         job = _Job(number, pause_s)
-        if number._is_uncommitted:
+        if self._is_awaited(number):
             self._returning.add(job)
             job.tried.listen(lambda: self._returning.discard(job))
         return self._hand_over(job)
+
+    def _is_awaited(self, number: DrawnNumber) -> bool:
+        """Whether the next draw should get this number. If no draw could overtake one that keeps failing, its counter would stand still."""
+        if not number._is_uncommitted or number.committed is not None or number._is_lost:
+            return False
+        if number._keeps_failing is None and (number._failure is None or number._failure.violation):
+            if len(self._suspicious) >= QUEUE_MAX:
+                self._suspicious.clear()
+            key = (number._row.counter, number.value)
+            self._suspicious[key] += 1
+            number._keeps_failing = self._suspicious[key] >= SUSPICIOUS_MAX
+        return not number._keeps_failing
 
     def _start_commit(self, job: _Job) -> None:
         if job.is_started:
@@ -328,7 +346,7 @@ class Settler:
         It raises no error, and leaves to the caller what it cannot settle at once. Gives the answers of the cluster.
         """
         # `has_document` expects a connection as the pool gives it.
-        ours = [one for one in numbers if one._is_uncommitted and one.committed is None and not (one._is_lost or one._has_document)]
+        ours = [one for one in numbers if self._is_awaited(one) and not one._has_document]
         answers: list[Future] = []
         until = time.monotonic() + BATCH_S
         try:

@@ -3,10 +3,10 @@ import type { Adapter } from './adapter.ts'
 import { frameworks, type TransactionOf } from './frameworks.ts'
 import { guarded } from './guarded-connection.ts'
 import { nestedTransaction, notInTransaction } from './mistakes.ts'
-import { watchRelease } from './mysql2-releases.ts'
 import { withOracleLimit } from './oracle-limit.ts'
 import { countControlCommands, transactionStatusOf } from './pg-commands.ts'
 import { placeholder, runPrepared } from './prepared.ts'
+import { watchReleases } from './releases.ts'
 import { chainAfterDeadlock, closeConnection, rollBackMssql } from './rollback.ts'
 import { type Foreign, has } from './shape.ts'
 import {
@@ -41,6 +41,8 @@ export interface Driver {
   connectionOf(handle: unknown): Connection
   /** What the driver can tell about that connection, from a draw in the application's transaction until after its end. */
   watch?(handle: Foreign): Partial<Connection>
+  /** Returns a function that says whether the pool has got no connection back since this call. */
+  watchPool?(): () => boolean
   /** Whether all connections of the pool are taken. */
   isFull?(): boolean
   /** Whether somebody waits for a connection of a full pool. */
@@ -168,7 +170,13 @@ function pg(pool: Foreign): Driver {
     },
   )
   const isFull = () => pool.idleCount === 0 && pool.totalCount >= pool.options?.max
-  return { ...basics, watch: watchPg, isFull, hasWaiters: () => isFull() && pool.waitingCount > 0 }
+  return {
+    ...basics,
+    watch: watchPg,
+    watchPool: () => watchReleases(pool),
+    isFull,
+    hasWaiters: () => isFull() && pool.waitingCount > 0,
+  }
 }
 
 function watchPg(client: Foreign): Partial<Connection> {
@@ -210,7 +218,11 @@ function mysql2(pool: Foreign): Driver {
   const core = pool.pool
   return {
     ...basics,
-    watch: (given) => ({ isFree: watchRelease(has(given, 'promise') ? given : given.connection) }),
+    watch(given) {
+      const connection = has(given, 'promise') ? given : given.connection
+      return { isFree: watchReleases(connection?._pool, connection) }
+    },
+    watchPool: () => watchReleases(core),
     isFull: () =>
       core._freeConnections?.length === 0 && core._allConnections.length === core.config.connectionLimit,
     hasWaiters: () => core._connectionQueue?.length > 0,

@@ -5,7 +5,7 @@ import type { Clock, Timer } from '../clock.ts'
 import { TrancaError } from '../errors.ts'
 import type { Reservation, Sequence } from '../sequence.ts'
 import { committedNumbers } from './committed-numbers.ts'
-import { isWriteRefused } from './driver-errors.ts'
+import { isWriteRefused, violationOf } from './driver-errors.ts'
 import type { Lease } from './drivers.ts'
 import type { IntactEpoch } from './epoch.ts'
 import { type Observation, ReportedCommit } from './reported-commit.ts'
@@ -29,6 +29,8 @@ const WAIT_MS = 5_000
 const LEASE_MS = 100
 /** A draw waits at most this long for the numbers that its process has just rolled back. */
 const RETURN_MS = 500
+/** After so many suspicious rollbacks of one number, draws no longer wait for it. A stored document may have it. */
+const SUSPICIOUS_MAX = 3
 /** Reported commits wait this long for others, so that one statement finds the rows of many. */
 const GATHER_MS = 100
 /** A connection that does not answer for this time is given up. */
@@ -76,6 +78,8 @@ export class SettleQueue {
   #gatherTimer: Timer | undefined
   /** Numbers that callers have rolled back, until the cluster has them again. A draw waits for them until `endMs`. */
   readonly #returns = new Map<Reservation, { readonly result: Promise<Settlement>; readonly endMs: number }>()
+  /** How often each number was rolled back for a violated key or an unknown cause, by counter and value. */
+  readonly #suspicious = new Map<string, number>()
   readonly #errors = new WeakMap<Reservation, unknown>()
   /** Those who wait for the next check of the table. */
   readonly #checks: Check[] = []
@@ -109,6 +113,7 @@ export class SettleQueue {
    */
   addRolledBack(number: Reservation, isRowGone: () => Promise<boolean> | undefined): Promise<Settlement> {
     const { source, clock, table } = this.#parts
+    if (this.#keepsFailing(number)) return this.add(number, true)
     // A look for a stored document needs the pool anyway.
     const needsPool =
       number.sequence.hasDocument !== undefined ||
@@ -119,6 +124,16 @@ export class SettleQueue {
       this.add(number, true)
     this.#returns.set(number, { result, endMs: clock.now() + RETURN_MS })
     return result.finally(() => this.#returns.delete(number))
+  }
+
+  /** Counts this rollback. If no draw could overtake such a number, its counter would stand still. */
+  #keepsFailing(number: Reservation): boolean {
+    if (this.#errors.has(number) && violationOf(this.#errors.get(number)) === undefined) return false
+    const key = `${rowOf(number).counter} ${number.value}`
+    const count = (this.#suspicious.get(key) ?? 0) + 1
+    if (this.#suspicious.size >= QUEUE_MAX) this.#suspicious.clear()
+    this.#suspicious.set(key, count)
+    return count >= SUSPICIOUS_MAX
   }
 
   /** Waits until the numbers that this process has just rolled back are free for its next draw. Undefined: there are none. */

@@ -97,7 +97,10 @@ export class Source {
   connectionOfDraw(handle: unknown): Connection {
     if (handle === this.#pool) throw notInTransaction()
     const connection = this.connectionOf(handle)
-    return this.#isCallback(handle) ? connection : { ...connection, ...this.#driver.watch?.(handle) }
+    if (!this.#isCallback(handle)) return { ...connection, ...this.#driver.watch?.(handle) }
+    // A callback hides its connection. While the full pool has got none back, the caller still has it.
+    const hasKeptAll = this.#driver.watchPool?.()
+    return { ...connection, isFree: () => this.isFull && hasKeptAll?.() === true }
   }
 
   /** Refuses the callback of a pool, before a BEGIN would stay behind on one of its connections. */

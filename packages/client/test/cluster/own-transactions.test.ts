@@ -111,9 +111,10 @@ for (const [engine, server] of [
     t.equal(await failed.settle({ committed: false }), 'returned')
 
     const callback = (sql: string) => connection.query(sql).then((all) => (Array.isArray(all) ? all[0] : all))
-    for (const steps of [VERIFIED, PLAIN]) {
+    for (const steps of [VERIFIED, PLAIN, IN_SAVEPOINT]) {
       const number = await erp.play(connection, steps, callback)
       t.equal(await number.settle({ committed: true }), 'confirmed', `a callback: ${steps}`)
+      t.strictSame(await erp.unsettled(), [])
     }
     connection.release()
   })
@@ -180,6 +181,18 @@ for (const [engine, server] of [
       }
       t.strictSame(stored, [1, 2, 3, 4, 5], `a pool of ${size}`)
     }
+  })
+
+  await t.test(`${engine}: a draw overtakes a number that keeps failing for an unknown cause`, async (t) => {
+    const erp = await startProgram(t, server, await createDatabase(server), 1)
+    const [connection, drawn] = [await erp.take(), [] as number[]]
+    for (let turn = 0; turn < 4; turn++) {
+      const number = await erp.play(connection, ['BEGIN', 'draw', 'ROLLBACK'])
+      number.settleLater({ committed: false })
+      drawn.push(Number(number.value))
+    }
+    connection.release()
+    t.strictSame(drawn, [1, 1, 1, 2])
   })
 
   await t.test(`${engine}: each key gets past a number that was typed in`, async (t) => {
