@@ -110,6 +110,7 @@ t.test('the client reads the golden vectors, and does what its pages say', { ski
     'Numbers',
     'Confirmations',
     'Engines',
+    'OwnTransactions',
   ].map((name) => `tranca.${name}Test`)
   const told = await run('java', [...quick, ...defined, ...classPath, 'org.junit.runner.JUnitCore', ...tests])
     .then(({ stdout }) => stdout)

@@ -50,6 +50,12 @@ final class BoundReservation {
     this.row = Map.of("counter", row.get("counter"), "value", value, "reservation", id, "reservedMs", row.get("reservedMs"));
   }
 
+  /** Whether a draw from this sequence may get the number after it has returned. */
+  boolean isOf(Sequence sequence) {
+    return fields.get("name").equals(sequence.fields.get("name"))
+        && fields.get("scope").equals(sequence.scopeIn(Fields.of(fields.get("scope")).get("period")));
+  }
+
   /** This process holds the number, and knows that no COMMIT of it has succeeded. */
   void noteNoCommit() {
     hasNoCommit = true;

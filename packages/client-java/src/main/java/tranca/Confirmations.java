@@ -47,7 +47,8 @@ final class Confirmations {
   private volatile long pausedUntilNs;
   /** The last draw came soon after a commit, so the next one is worth a wait. */
   private volatile boolean isBusy;
-  private Thread exitHook;
+  private final ExitHook exitHook =
+      new ExitHook(() -> answersOf(open).orTimeout(EXIT_MS, TimeUnit.MILLISECONDS).exceptionally(any -> null).join());
 
   /** @param enter gives a request its place in the order of the session */
   Confirmations(Consumer<Pending> enter, LongSupplier clock) {
@@ -111,12 +112,12 @@ final class Confirmations {
   void end(TrancaException error) {
     for (Pending confirmation : open) confirmation.answer.completeExceptionally(error);
     for (Map.Entry<Pending, ?> read : reads) read.getKey().answer.completeExceptionally(error);
-    if (exitHook != null) unlessExiting(() -> Runtime.getRuntime().removeShutdownHook(exitHook));
+    exitHook.remove();
   }
 
   private void load(Pending draw) {
     boolean isSoon = clock.getAsLong() - committedNs < WAIT_NS;
-    if (isSoon && exitHook == null) waitAtExit();
+    if (isSoon) exitHook.add();
     isBusy = isSoon;
     if (waiting.isEmpty() || draw.fields.get("confirm") != null) return;
     List<Pending> taken = new ArrayList<>();
@@ -151,21 +152,6 @@ final class Confirmations {
       if (one.answer.isDone() || !sent.add(one)) continue;
       one.answer.whenComplete((result, error) -> sent.remove(one));
       enter.accept(one);
-    }
-  }
-
-  /** The session's thread runs on beside the hooks. */
-  private void waitAtExit() {
-    Runnable waitForAnswers = () -> answersOf(open).orTimeout(EXIT_MS, TimeUnit.MILLISECONDS).exceptionally(any -> null).join();
-    exitHook = new Thread(waitForAnswers, "tranca-exit");
-    unlessExiting(() -> Runtime.getRuntime().addShutdownHook(exitHook));
-  }
-
-  private static void unlessExiting(Runnable change) {
-    try {
-      change.run();
-    } catch (IllegalStateException | SecurityException error) {
-      // The program is ending already, or may have no hooks. The table settles what is left.
     }
   }
 

@@ -21,11 +21,11 @@ final class Connections {
     quietly(connection::close);
   }
 
-  private interface Call {
+  interface Call {
     void run() throws SQLException, ReflectiveOperationException;
   }
 
-  private static void quietly(Call call) {
+  static void quietly(Call call) {
     try {
       call.run();
     } catch (SQLException | ReflectiveOperationException | RuntimeException | AbstractMethodError expected) {

@@ -36,6 +36,12 @@ final class Dialect {
       while (found.find()) parameters.add(found.group(1));
       text = found.replaceAll("?");
     }
+
+    /** A statement with a clause at its end. The clause has no parameters. */
+    Sql(Sql statement, Sql clause) {
+      parameters.addAll(statement.parameters);
+      text = statement.text + " " + clause.text;
+    }
   }
 
   final String name;

@@ -6,18 +6,24 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 
 /** A number whose row is in the application's transaction. See {@link Numbers}. */
 public final class DrawnNumber {
+  /** The time limit of a read on the caller's connection. After it, the settler asks the pool. */
+  private static final int LOOK_S = 1;
+
   final BoundReservation reservation;
   /** The id of the transaction that has the row; null: the row was not written. */
   String transaction;
-  /** No savepoint can take the row back. */
+  /** In a transaction of the library: no savepoint can take the row back. */
   boolean isOutermost;
   /** A rollback to a savepoint has removed the row. */
   volatile boolean isTakenBack;
-  /** {@link NumberTable#epoch} at the draw. */
-  volatile List<String> epoch;
+  /** Null: the library has begun the transaction, or the server has no epoch. */
+  volatile Epoch epoch;
+  /** Null: the library has begun the transaction, or the application never got the number. */
+  volatile HeldConnection held;
   /** What was found just before the COMMIT. */
   volatile NumberTable.Kept kept = NumberTable.Kept.NO;
   private final Numbers numbers;
@@ -64,8 +70,9 @@ public final class DrawnNumber {
     TrancaException lost = transactionLost(null);
     try {
       NumberTable table = numbers.table;
-      if (!table.hasTransactionIds() || table.isSameTransaction(connection, transaction)) {
-        kept = table.keepsRow(connection, reservation.row);
+      NumberTable.Kept found = lookBeforeCommit(table);
+      if (found != null) {
+        kept = found == NumberTable.Kept.UNKNOWN && isOutsideSavepoints() ? NumberTable.Kept.YES : found;
         if (kept != NumberTable.Kept.NO) return;
         isTakenBack = table.hasTransactionIds() || table.hasLasted(table.on(connection), epoch);
         if (isTakenBack) return;
@@ -79,39 +86,96 @@ public final class DrawnNumber {
     throw lost;
   }
 
+  /** Null: the connection is in another transaction. */
+  private NumberTable.Kept lookBeforeCommit(NumberTable table) throws SQLException {
+    if (table.checksInOne()) return table.keepsRowIn(connection, transaction, reservation.row);
+    boolean isSame = !table.hasTransactionIds() || table.isSameTransaction(connection, transaction);
+    return isSame ? table.keepsRow(connection, reservation.row) : null;
+  }
+
   /**
    * Has the database asked what happened, and the cluster told. Call it after COMMIT or ROLLBACK, also if they failed. It waits
-   * at most five seconds, and one if the pool has no free connection. It never throws, and may be called again. Without this
-   * call the number is settled about ten seconds after the draw.
+   * at most five seconds, and one if it needs the pool and that has no free connection. It never throws, and may be called again.
+   * Without this call the number is settled about ten seconds after the draw.
    */
   public Settlement settle() {
     ReportedCommit commit = reservation.commit;
-    if (isOpen() || commit != null) numbers.settler.settle(reservation);
+    if (isOpen() && decideOnOwnConnection()) numbers.settler.awaitReport(reservation);
+    else if (isOpen() || commit != null) numbers.settler.await(reservation, handOver());
     // The caller may hold the last connection of the pool. The settler still looks for the row.
-    boolean isKnown = commit != null && commit.isVerified && !commit.done.isDone();
+    boolean isKnown = commit != null && commit.isCredible() && !commit.done.isDone();
     if (reservation.outcome == null) return isKnown ? Settlement.CONFIRMED : Settlement.PENDING;
     return reservation.outcome == NumberTable.Outcome.USED ? Settlement.CONFIRMED : Settlement.RETURNED;
   }
 
   /**
-   * As {@link #settle()}. The argument says whether the outermost COMMIT has succeeded, whatever savepoints did. The row in the
-   * table decides. The argument matters only if the database may have lost a COMMIT: with true the number is then never issued
-   * again, and with false it returns.
+   * As {@link #settle()}. The argument says whether the outermost COMMIT has succeeded, whatever savepoints did. With true, the
+   * number returns only if the table proves that its row was undone. With false, it returns even if the database may have lost a
+   * COMMIT.
    */
   public Settlement settle(boolean committed) {
-    note(committed);
+    if (note(committed)) numbers.settler.awaitReport(reservation);
     return settle();
   }
 
-  /** As {@link #settle(boolean)}, without a wait. */
+  /** As {@link #settle(boolean)}, without a wait for the pool or the cluster. */
   public void settleLater(boolean committed) {
-    note(committed);
+    if (note(committed)) numbers.settler.send(reservation);
     settleLater();
   }
 
-  /** As {@link #settle()}, without a wait: for a hook that runs while the connection is still taken. */
+  /** As {@link #settle()}, without a wait for the pool or the cluster: for a hook that runs while the connection is still taken. */
   public void settleLater() {
-    if (isOpen()) numbers.settler.settleLater(reservation);
+    if (!isOpen()) return;
+    if (reservation.isUncommitted() && decideOnOwnConnection()) numbers.settler.startReport(reservation);
+    else handOver();
+  }
+
+  /**
+   * Just after a ROLLBACK that succeeded.
+   *
+   * @param idle its connection; null leaves the number to the settler
+   */
+  void settleAfterRollback(Connection idle) {
+    note(false);
+    if (!isOpen()) return;
+    if (idle != null && decideOn(idle)) numbers.settler.startReport(reservation);
+    else handOver();
+  }
+
+  private CompletableFuture<Void> handOver() {
+    CompletableFuture<Void> done = numbers.settler.settleLater(reservation);
+    if (transaction != null && reservation.isUncommitted()) numbers.settler.noteReturn(reservation, done);
+    return done;
+  }
+
+  private boolean decideOnOwnConnection() {
+    Connection idle = held == null ? null : held.take(numbers.table);
+    return idle != null && decideOn(idle);
+  }
+
+  /** Asks a connection of the caller that is in no transaction, and leaves it so. False: the settler must decide. */
+  private boolean decideOn(Connection idle) {
+    NumberTable table = numbers.table;
+    try {
+      if (!reservation.isUncommitted()) {
+        table.notePresent(table.on(idle).within(LOOK_S).alone(), List.of(reservation));
+        return reservation.outcome != null;
+      }
+      return table.guarded(idle, () -> {}, sql -> {
+        NumberTable.Outcome outcome = table.decide(sql, reservation.row, true);
+        if (outcome == NumberTable.Outcome.ABORTED) reservation.cause.find(sql, numbers.settler::log);
+        reservation.outcome = outcome;
+        return true;
+      });
+    } catch (SQLException error) {
+      // On PostgreSQL, a statement that has failed would fail the caller's next transaction too.
+      Connections.quietly(idle::rollback);
+      return false;
+    } catch (RuntimeException error) {
+      // The settler asks again, and logs its error.
+      return false;
+    }
   }
 
   /** Makes the others the companions of the last number, and gives that one. Only that one stays in `reserved`. */
@@ -145,11 +209,24 @@ public final class DrawnNumber {
     settleLater(true);
   }
 
-  /** Nothing takes the report of a COMMIT back. */
-  private void note(boolean committed) {
-    if (reservation.commit != null) return;
-    if (!committed || isTakenBack) reservation.noteNoCommit();
-    else if (isOpen()) numbers.settler.settleCommit(reservation, epoch == null ? null : epoch.get(0), kept != NumberTable.Kept.NO);
+  /** Nothing takes the report of a COMMIT back. True: the number is used without a look, and the caller must confirm it. */
+  private boolean note(boolean committed) {
+    if (reservation.commit != null) return false;
+    if (!committed || isTakenBack) {
+      reservation.noteNoCommit();
+      return false;
+    }
+    if (!isOpen()) return false;
+    boolean isVerified = kept != NumberTable.Kept.NO;
+    // Even after `verify`, the program may have rolled back to a savepoint that it set before the draw.
+    boolean isProven = isVerified && isOutsideSavepoints();
+    if (isProven) reservation.outcome = NumberTable.Outcome.USED;
+    else reservation.commit = new ReportedCommit(numbers.settler, reservation, epoch, isVerified);
+    return isProven;
+  }
+
+  private boolean isOutsideSavepoints() {
+    return epoch != null && epoch.isOutermost;
   }
 
   private boolean isOpen() {

@@ -77,7 +77,6 @@ public final class DrawnNumbers extends AbstractList<DrawnNumbers.Entry> {
 
   /** As {@link DrawnNumber#settle(boolean)}. */
   public Settlement settle(boolean committed) {
-    if (committed) settleLater(true);
     Settlement ofNone = committed ? Settlement.CONFIRMED : Settlement.RETURNED;
     return settle(block -> block.settle(committed), block -> block.settleLater(committed), ofNone);
   }

@@ -2,11 +2,15 @@ package tranca;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * The table `tranca_numbers` in the application's database: the record of which numbers were committed.
@@ -35,13 +39,13 @@ final class NumberTable {
     UNKNOWN
   }
 
-  /** Work on a connection that has passed the guard. */
+  /** Work of the library on one connection. */
   interface Step<T> {
     T run(Statements sql) throws SQLException;
   }
 
   /** Some engines let a tombstone wait for an open transaction without a limit. JDBC counts in seconds. */
-  private static final int DECIDE_TIMEOUT_S = 1;
+  static final int DECIDE_TIMEOUT_S = 1;
   static final int STATEMENT_TIMEOUT_S = 60;
   /** How the statement `commit` fails in another transaction. */
   private static final String BAD_TEXT = "22P02";
@@ -61,11 +65,14 @@ final class NumberTable {
   /** The statements `useWithServer` and `commit` work with this table and driver. */
   private final boolean isQuick;
   private final boolean hasEpoch;
+  /** The INSERT of a draw can give the epoch, with the clause `returningEpoch`. */
+  private volatile boolean returnsEpoch;
   /** The identity with which a draw has last found its table in the right place, that table, and the start of its server. */
   private volatile List<Object> checked;
 
-  private NumberTable(Dialect dialect, Identity identity, boolean isQuick, boolean hasEpoch) {
+  private NumberTable(Dialect dialect, Identity identity, boolean isQuick, boolean hasEpoch, boolean isPlain) {
     this.hasEpoch = hasEpoch;
+    this.returnsEpoch = isPlain && dialect.has("returningEpoch");
     this.isQuick = isQuick;
     this.id = identity.id;
     this.dialect = dialect;
@@ -92,8 +99,9 @@ final class NumberTable {
     if (dialect.has("isUnsafe") && sql.finds("isUnsafe", Map.of())) {
       throw Mistake.of("notTransactional");
     }
-    boolean isQuick = dialect.has("isPlain") && isOfPgJdbc(connection) && sql.finds("isPlain", Map.of());
-    return new NumberTable(dialect, identity.at(sql, mayMove), isQuick, dialect.has("epoch") && showsEpoch(sql));
+    boolean isPlain = !dialect.has("isPlain") || sql.finds("isPlain", Map.of());
+    boolean isQuick = isPlain && dialect.has("useWithServer") && isOfPgJdbc(connection);
+    return new NumberTable(dialect, identity.at(sql, mayMove), isQuick, dialect.has("epoch") && showsEpoch(sql), isPlain);
   }
 
   private static boolean showsEpoch(Statements sql) {
@@ -104,19 +112,24 @@ final class NumberTable {
     }
   }
 
-  /** The epoch of the server, and a text that changes when a whole transaction rolls back, or `-`. Null: it does not say. */
-  List<String> epoch(Statements sql) throws SQLException {
-    return hasEpoch ? sql.select("epoch", Map.of()).get(0) : null;
-  }
-
-  /** The table has every COMMIT of this epoch. Null: none is known, or {@link #refresh} has found the table emptied. */
-  String intactEpoch(Statements sql) throws SQLException {
-    return hasEpoch && Objects.equals(identity.id, id) ? epoch(sql).get(0) : null;
+  /**
+   * Gives a test for the epoch of a draw: whether the table still has every COMMIT since then. No epoch passes it after
+   * {@link #refresh} has found the table emptied. The statement `recovered` can be slow, so call this only after a row was missed.
+   */
+  Predicate<Epoch> hasLostNothing(Statements sql) throws SQLException {
+    if (!hasEpoch || !Objects.equals(identity.id, id)) return draw -> false;
+    Statements patient = sql.within(STATEMENT_TIMEOUT_S);
+    String server = new Epoch(patient.select("epoch", Map.of()).get(0)).server;
+    long recoveredUs = dialect.has("recovered") ? Statements.number(patient.select("recovered", Map.of()).get(0).get(0)) : 0;
+    return draw -> draw.server.equals(server) && recoveredUs <= draw.clockUs;
   }
 
   /** For an engine without ids of transactions: whether the one that has read this epoch is proven to be still open. */
-  boolean hasLasted(Statements sql, List<String> epoch) throws SQLException {
-    return epoch != null && !epoch.get(1).equals("-") && epoch.equals(epoch(sql)) && Place.of(sql).isInside(sql);
+  boolean hasLasted(Statements sql, Epoch epoch) throws SQLException {
+    if (epoch == null || epoch.rollbacks.equals("-")) return false;
+    List<String> row = sql.select("epoch", Map.of()).get(0);
+    Epoch now = new Epoch(row);
+    return now.server.equals(epoch.server) && now.rollbacks.equals(epoch.rollbacks) && new Place(row).isInside(sql);
   }
 
   /** This driver takes two statements in one text, and sends no COMMIT when the server has ended the transaction. */
@@ -229,8 +242,51 @@ final class NumberTable {
     return rows.isEmpty() ? null : checkUse(sql, rows, false);
   }
 
+  /**
+   * As {@link #useMany}, in a transaction that the application has begun. On most servers, one statement also gives the epoch.
+   *
+   * @param onEpoch is called if rows were written and the server has an epoch
+   */
+  String useInEpoch(Connection connection, List<Map<String, Object>> rows, Consumer<Epoch> onEpoch) throws SQLException {
+    if (!hasEpoch) return useMany(connection, rows);
+    Statements sql = on(connection);
+    Dialect.Sql insert = rows.size() == 1 ? dialect.get("use") : dialect.withRows("useMany", rows);
+    boolean isReturning = returnsEpoch;
+    List<List<String>> returned = isReturning ? sql.select(new Dialect.Sql(insert, dialect.get("returningEpoch")), rows.get(0)) : List.of();
+    int count = isReturning ? returned.size() : sql.execute(insert, rows.get(0));
+    if (count != rows.size()) keepPresent(sql, rows);
+    if (rows.isEmpty()) return null;
+    if (returned.isEmpty()) returnsEpoch = false;
+
+    List<String> columns = (returned.isEmpty() ? sql.select("epoch", Map.of()) : returned).get(0);
+    onEpoch.accept(new Epoch(columns));
+    Place place = new Place(columns);
+    // An INSERT with autocommit shows the id of a transaction too. Only the word `open`, or the driver, proves a BEGIN.
+    boolean isProven = returned.isEmpty() || place.transaction.equals("open") || PgJdbc.isInside(connection);
+    return checkUse(sql, rows, false, isProven ? place : Place.of(sql));
+  }
+
+  /**
+   * Looks for the rows of numbers whose transactions have ended, with one statement for each counter. A number whose row is there
+   * gets the outcome USED. A missing row decides nothing, because the read may come from a replica.
+   */
+  void notePresent(Statements sql, List<BoundReservation> numbers) throws SQLException {
+    Map<Object, List<BoundReservation>> counters = new HashMap<>();
+    for (BoundReservation number : numbers) counters.computeIfAbsent(number.row.get("counter"), key -> new ArrayList<>()).add(number);
+    for (List<BoundReservation> same : counters.values()) {
+      List<Map<String, Object>> rows = new ArrayList<>();
+      for (BoundReservation number : same) rows.add(number.row);
+      keepPresent(sql, rows);
+      Set<Map<String, Object>> present = new HashSet<>(rows);
+      for (BoundReservation number : same) {
+        if (present.contains(number.row)) number.outcome = Outcome.USED;
+        else if (number.commit != null) number.commit.isRowMissing = true;
+      }
+    }
+  }
+
   /** Removes from these rows of one counter those that the table lacks. Only for their holder. */
-  void keepPresent(Statements sql, List<Map<String, Object>> rows) throws SQLException {
+  private void keepPresent(Statements sql, List<Map<String, Object>> rows) throws SQLException {
     Set<List<Object>> used = new HashSet<>();
     for (List<String> found : list(sql, rows)) {
       if (Statements.number(found.get(2)) == 0) used.add(List.of(found.get(0), Statements.number(found.get(1))));
@@ -249,7 +305,10 @@ final class NumberTable {
   }
 
   private String checkUse(Statements sql, List<Map<String, Object>> inserted, boolean isPooled) throws SQLException {
-    Place place = Place.of(sql);
+    return checkUse(sql, inserted, isPooled, Place.of(sql));
+  }
+
+  private String checkUse(Statements sql, List<Map<String, Object>> inserted, boolean isPooled, Place place) throws SQLException {
     Identity found = identity.isOtherServer(place.parts) ? Identity.read(sql) : null;
     boolean isMoved = found != null && isOwn(found);
     if (isMoved) hasMoved = true;

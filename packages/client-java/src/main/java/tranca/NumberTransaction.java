@@ -85,7 +85,7 @@ final class NumberTransaction implements Numbers.Draw {
     guard.lock();
     try {
       mustBeOpen();
-      DrawnNumber number = numbers.draw(connection, owner, sequence, reserved, isPooled);
+      DrawnNumber number = numbers.draw(connection, owner, sequence, reserved, form());
       mustBeSame(number);
       return number;
     } finally {
@@ -98,12 +98,16 @@ final class NumberTransaction implements Numbers.Draw {
     guard.lock();
     try {
       mustBeOpen();
-      DrawnNumbers drawn = numbers.drawMany(connection, owner, sequence, count, reserved);
+      DrawnNumbers drawn = numbers.drawMany(connection, owner, sequence, count, reserved, form());
       drawn.blocks.forEach(this::mustBeSame);
       return drawn;
     } finally {
       guard.unlock();
     }
+  }
+
+  private Numbers.Form form() {
+    return isPooled ? Numbers.Form.POOLED : Numbers.Form.BORROWED;
   }
 
   private void mustBeOpen() {

@@ -58,6 +58,16 @@ public final class Numbers implements AutoCloseable {
     T run(Connection connection, Draw draw) throws SQLException, E;
   }
 
+  /** Who has taken the connection of a draw, and who has begun its transaction. */
+  enum Form {
+    /** The library has done both. */
+    POOLED,
+    /** The library has begun the transaction on a connection of the application. */
+    BORROWED,
+    /** The application has done both. */
+    OWN
+  }
+
   final NumberTable table;
   final Settler settler;
   private final DataSource pool;
@@ -165,7 +175,7 @@ public final class Numbers implements AutoCloseable {
   public DrawnNumber draw(Connection connection, Owner owner, Sequence sequence) throws SQLException {
     List<DrawnNumber> reserved = new ArrayList<>();
     try {
-      DrawnNumber number = draw(connection, owner, sequence, reserved, false);
+      DrawnNumber number = draw(connection, owner, sequence, reserved, Form.OWN);
       reserved.remove(number);
       follow(connection, List.of(number));
       return number;
@@ -178,7 +188,7 @@ public final class Numbers implements AutoCloseable {
   public DrawnNumbers drawMany(Connection connection, Owner owner, Sequence sequence, int count) throws SQLException {
     List<DrawnNumber> reserved = new ArrayList<>();
     try {
-      DrawnNumbers numbers = drawMany(connection, owner, sequence, count, reserved);
+      DrawnNumbers numbers = drawMany(connection, owner, sequence, count, reserved, Form.OWN);
       reserved.removeAll(new HashSet<>(numbers.blocks));
       follow(connection, numbers.blocks);
       return numbers;
@@ -190,13 +200,8 @@ public final class Numbers implements AutoCloseable {
   private void follow(Connection connection, List<DrawnNumber> drawn) {
     TrackedConnection tracker = TrackedConnection.of(connection);
     if (tracker != null) drawn.forEach(tracker::add);
-    try {
-      List<String> epoch = table.epoch(table.on(connection));
-      for (DrawnNumber number : drawn) number.epoch = epoch;
-    } catch (SQLException error) {
-      // The rows are written, so the caller must get its numbers. A broken transaction fails at its next statement.
-      settler.log(error);
-    }
+    HeldConnection held = new HeldConnection(connection, tracker);
+    for (DrawnNumber number : drawn) number.held = held;
   }
 
   /** Settles the numbers of lost holders now, as a thread does every two seconds. Returns how many stay in doubt. */
@@ -212,15 +217,16 @@ public final class Numbers implements AutoCloseable {
   }
 
   /** `reserved` gets each number that somebody must settle, also if its row was not written. */
-  DrawnNumber draw(Connection connection, Owner owner, Sequence sequence, List<DrawnNumber> reserved, boolean isPooled)
+  DrawnNumber draw(Connection connection, Owner owner, Sequence sequence, List<DrawnNumber> reserved, Form form)
       throws SQLException {
     if (connection.getAutoCommit()) throw new NotInTransactionException();
+    settler.awaitReturns(sequence);
     for (int skips = 0; skips < SKIPS_MAX; skips++) {
       DrawnNumber number = reserve(connection, owner, sequence, 1, TTL_MS).get(0);
       reserved.add(number);
       try {
-        if (isPooled) table.useQuickly(connection, number);
-        else number.transaction = table.use(connection, number.reservation.row);
+        if (form == Form.POOLED) table.useQuickly(connection, number);
+        else number.transaction = use(connection, new ArrayList<>(List.of(number)), form);
       } catch (TrancaException wrongDatabase) {
         settler.questionPlace();
         throw wrongDatabase;
@@ -238,10 +244,11 @@ public final class Numbers implements AutoCloseable {
    * No savepoint and no failover parts the rows of one statement. So `reserved` gets only the last number of each, with the others
    * as its companions, and the numbers whose rows were not written.
    */
-  DrawnNumbers drawMany(Connection connection, Owner owner, Sequence sequence, int count, List<DrawnNumber> reserved)
+  DrawnNumbers drawMany(Connection connection, Owner owner, Sequence sequence, int count, List<DrawnNumber> reserved, Form form)
       throws SQLException {
     if (count < 0 || count > COUNT_MAX) throw Mistake.of("badCount", count);
     if (connection.getAutoCommit()) throw new NotInTransactionException();
+    settler.awaitReturns(sequence);
     int sizeMax = table.dialect.has("useMany") ? BoundReservation.BLOCK_MAX : 1;
     long ttlMs = TTL_MS + TTL_EACH_MS * (count - 1);
     List<DrawnNumber> numbers = new ArrayList<>();
@@ -251,19 +258,16 @@ public final class Numbers implements AutoCloseable {
         if (skips >= SKIPS_MAX) throw Mistake.of("counterBehind", sequence.fields.get("name"));
         List<DrawnNumber> group = reserve(connection, owner, sequence, Math.min(count - numbers.size(), sizeMax), ttlMs);
         reserved.addAll(group);
-        List<Map<String, Object>> rows = new ArrayList<>();
-        for (DrawnNumber number : group) rows.add(number.reservation.row);
+        int asked = group.size();
         String transaction;
         try {
-          transaction = table.useMany(connection, rows);
+          transaction = use(connection, group, form);
         } catch (SQLException error) {
           giveBackRefused(error, group, reserved);
           throw error;
         }
-        skips = transaction == null ? skips + group.size() : 0;
+        skips = transaction == null ? skips + asked : 0;
         if (transaction == null) continue;
-        Set<Map<String, Object>> written = new HashSet<>(rows);
-        group.removeIf(number -> !written.contains(number.reservation.row));
         numbers.addAll(group);
         // Midnight does not divide the numbers of one call.
         if (!group.get(0).period().isEmpty()) sequence = sequence.period(group.get(0).period());
@@ -276,6 +280,18 @@ public final class Numbers implements AutoCloseable {
     }
     blocks.forEach((block, transaction) -> block.transaction = transaction);
     return new DrawnNumbers(numbers, List.copyOf(blocks.keySet()));
+  }
+
+  /** Writes the rows with one statement, and removes from the list the numbers that got none. Gives the id of the transaction, or null. */
+  private String use(Connection connection, List<DrawnNumber> group, Form form) throws SQLException {
+    List<Map<String, Object>> rows = new ArrayList<>();
+    for (DrawnNumber number : group) rows.add(number.reservation.row);
+    String transaction = form == Form.OWN
+        ? table.useInEpoch(connection, rows, epoch -> group.forEach(number -> number.epoch = epoch))
+        : table.useMany(connection, rows);
+    Set<Map<String, Object>> written = transaction == null ? Set.of() : new HashSet<>(rows);
+    group.removeIf(number -> !written.contains(number.reservation.row));
+    return transaction;
   }
 
   /** No table can decide about these numbers, and none has to: they have no rows, and the application never got them. */

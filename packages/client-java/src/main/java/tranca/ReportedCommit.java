@@ -8,6 +8,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -20,15 +21,19 @@ final class ReportedCommit {
 
   /** The cluster has been told. */
   final CompletableFuture<Void> done = new CompletableFuture<>();
+  /** The settler has got the number. */
+  final AtomicBoolean isHandedOver = new AtomicBoolean();
+  /** A read after the COMMIT has not found the row. */
+  volatile boolean isRowMissing;
   /** `verify` has passed, and has not missed the row. */
-  final boolean isVerified;
+  private final boolean isVerified;
   private final Settler settler;
   private final BoundReservation number;
-  private final String epoch;
+  private final Epoch epoch;
   private final AtomicBoolean isDecided = new AtomicBoolean();
 
   /** @param epoch of the server, at the draw; null: not known */
-  ReportedCommit(Settler settler, BoundReservation number, String epoch, boolean isVerified) {
+  ReportedCommit(Settler settler, BoundReservation number, Epoch epoch, boolean isVerified) {
     this.settler = settler;
     this.number = number;
     this.epoch = epoch;
@@ -45,6 +50,7 @@ final class ReportedCommit {
   /** Before a settler or its session closes, the table and then the cluster get a moment. */
   static void finish(Object holder) {
     List<ReportedCommit> open = openOf(holder);
+    for (ReportedCommit one : open) one.settler.lookNow();
     if (open.isEmpty() || await(open)) return;
     Threads.runListener(() -> open.forEach(ReportedCommit::reportUnproven));
     await(open);
@@ -59,15 +65,24 @@ final class ReportedCommit {
     }
   }
 
-  /** The row is missing in a table that has every COMMIT of this epoch. True: the caller must return the number. */
-  boolean decideUndone(String intactEpoch) {
-    return epoch != null && epoch.equals(intactEpoch) && isDecided.compareAndSet(false, true);
+  /** Whether the caller's report is enough to confirm the number if the table gives no answer. */
+  boolean isCredible() {
+    return !isRowMissing && (isVerified || (epoch != null && epoch.isOutermost));
+  }
+
+  /**
+   * The table has a tombstone in place of the row. True: the caller must return the number.
+   *
+   * @param hasLostNothing see {@link NumberTable#hasLostNothing}
+   */
+  boolean decideUndone(Predicate<Epoch> hasLostNothing) {
+    return epoch != null && hasLostNothing.test(epoch) && isDecided.compareAndSet(false, true);
   }
 
   /** Unless the table has decided. Other clients know nothing of the COMMIT, so they would return the number. */
   void reportUnproven() {
     if (number.outcome != null || !isDecided.compareAndSet(false, true)) return;
-    if (isVerified) {
+    if (isVerified || isCredible()) {
       number.outcome = NumberTable.Outcome.USED;
       settler.report(List.of(number));
     } else {

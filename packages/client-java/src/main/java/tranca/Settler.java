@@ -14,6 +14,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -21,7 +22,9 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import javax.sql.DataSource;
 
 /**
@@ -37,6 +40,10 @@ final class Settler {
   private static final long STEP_NS = TimeUnit.SECONDS.toNanos(1);
   /** A caller that knows its result waits only this long for the thread to get a connection. */
   private static final long LEASE_NS = TimeUnit.MILLISECONDS.toNanos(100);
+  /** A draw waits at most this long for the numbers that its process has just rolled back. */
+  private static final long RETURN_NS = TimeUnit.MILLISECONDS.toNanos(500);
+  /** Reported commits wait this long for others, so that one statement finds the rows of many. */
+  private static final long GATHER_NS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final long CALLER_NS = TimeUnit.SECONDS.toNanos(5);
   private static final long LOOK_NS = TimeUnit.MILLISECONDS.toNanos(50);
   private static final long FIRST_PRUNE_NS = TimeUnit.HOURS.toNanos(1);
@@ -72,6 +79,12 @@ final class Settler {
   private final TableCheck check;
   private final Consumer<Exception> onError;
   private final BlockingQueue<Attempt> handed = new LinkedBlockingQueue<>(HANDED_MAX);
+  /** Reported commits that wait for others. */
+  private final Queue<BoundReservation> gathered = new ConcurrentLinkedQueue<>();
+  private final AtomicBoolean isGathering = new AtomicBoolean();
+  private final ExitHook exitHook = new ExitHook(() -> ReportedCommit.finish(this));
+  /** Numbers that callers have rolled back. Each future ends when draws need not wait for its number any more. */
+  private final Map<BoundReservation, CompletableFuture<Void>> returning = new ConcurrentHashMap<>();
   /** One for each caller that waits in {@link #settleDoubts}. */
   private final Queue<CompletableFuture<Integer>> askedRounds = new ConcurrentLinkedQueue<>();
   private final Semaphore wakeUps = new Semaphore(0);
@@ -132,12 +145,27 @@ final class Settler {
     wake();
   }
 
-  /** For a number whose caller reports a COMMIT. */
-  void settleCommit(BoundReservation number, String epoch, boolean isVerified) {
-    number.commit = new ReportedCommit(this, number, epoch, isVerified);
-    if (handed.offer(new Attempt(number, null))) wake();
-    else number.commit.reportUnproven();
+  private void startCommit(BoundReservation number) {
+    gathered.add(number);
+    // The program may soon close its pool. A number that only its row can prove would then stay in doubt, so it must not wait.
+    if (!isRunning() || !exitHook.add() || !number.commit.isCredible()) {
+      lookNow();
+    } else if (isGathering.compareAndSet(false, true)) {
+      CompletableFuture.delayedExecutor(GATHER_NS, TimeUnit.NANOSECONDS, Threads::runListener).execute(() -> {
+        isGathering.set(false);
+        lookNow();
+      });
+    }
     watchCommits();
+  }
+
+  /** Ends the wait of the reported commits for others. */
+  void lookNow() {
+    if (gathered.isEmpty()) return;
+    for (BoundReservation number = gathered.poll(); number != null; number = gathered.poll()) {
+      if (number.outcome == null && !handed.offer(new Attempt(number, null))) number.commit.reportUnproven();
+    }
+    wake();
   }
 
   /** The thread may wait for the database so long that other clients would settle these numbers. */
@@ -156,7 +184,10 @@ final class Settler {
   }
 
   CompletableFuture<Void> settleLater(BoundReservation number) {
-    if (number.commit != null) return number.commit.done;
+    if (number.commit != null) {
+      if (number.commit.isHandedOver.compareAndSet(false, true)) startCommit(number);
+      return number.commit.done;
+    }
     // The thread may wait for a check or for the database longer than this process lives.
     if (!table.dialect.isFile()) logging(() -> check.reportUncommitted(table.id, number.takeUnannounced()));
     Attempt attempt = new Attempt(number, null);
@@ -165,15 +196,35 @@ final class Settler {
     return attempt.done;
   }
 
-  /** Waits for the attempt as long as the thread gets on. */
-  void settle(BoundReservation number) {
-    CompletableFuture<Void> done = settleLater(number);
+  /** Waits for the result of {@link #settleLater} as long as the thread gets on. */
+  void await(BoundReservation number, CompletableFuture<Void> done) {
+    lookNow();
+    awaitUnless(done, () -> isStalled(number.commit != null && number.commit.isCredible() && !hasConnection ? LEASE_NS : STEP_NS));
+  }
+
+  /** Makes the draws of the number's counter wait for `done`, so that the next document gets the number. */
+  void noteReturn(BoundReservation number, CompletableFuture<Void> done) {
+    CompletableFuture<Void> limited = done.copy().completeOnTimeout(null, RETURN_NS, TimeUnit.NANOSECONDS);
+    returning.put(number, limited);
+    limited.thenRun(() -> returning.remove(number, limited));
+  }
+
+  /** Before a draw: the numbers that this process has just rolled back get a moment to become free. */
+  void awaitReturns(Sequence sequence) {
+    if (returning.isEmpty()) return;
+    CompletableFuture<?>[] own =
+        returning.entrySet().stream().filter(one -> one.getKey().isOf(sequence)).map(Map.Entry::getValue).toArray(CompletableFuture<?>[]::new);
+    // The caller may hold the connection for which the thread waits.
+    awaitUnless(CompletableFuture.allOf(own), () -> !hasConnection && isStalled(LEASE_NS));
+  }
+
+  private static void awaitUnless(CompletableFuture<Void> done, BooleanSupplier isInVain) {
     long startedNs = System.nanoTime();
     while (!done.isDone() && System.nanoTime() - startedNs < CALLER_NS) {
       try {
         Wait.UNINTERRUPTIBLE.atMost(LOOK_NS).on(done);
       } catch (TimeoutException | ExecutionException | InterruptedException error) {
-        if (isStalled(number.commit != null && number.commit.isVerified && !hasConnection ? LEASE_NS : STEP_NS)) return;
+        if (isInVain.getAsBoolean()) return;
       }
     }
   }
@@ -212,6 +263,24 @@ final class Settler {
     if (!number.confirmSoon(table.id, this::log)) logging(() -> number.report(table.id));
   }
 
+  /** Sends an outcome that a caller has found itself. The result ends with the cluster's answer. */
+  CompletableFuture<Void> startReport(BoundReservation number) {
+    CompletableFuture<Void> done = number.commit != null ? number.commit.done : new CompletableFuture<>();
+    if (number.outcome == NumberTable.Outcome.ABORTED) noteReturn(number, done);
+    List<Runnable> answers = new ArrayList<>();
+    logging(() -> answers.add(number.report(table.id)));
+    Threads.runListener(() -> {
+      answers.forEach(this::logging);
+      done.complete(null);
+    });
+    return done;
+  }
+
+  /** As {@link #startReport}, with a limited wait for the answer. */
+  void awaitReport(BoundReservation number) {
+    awaitUnless(startReport(number), () -> false);
+  }
+
   void log(Exception error) {
     if (isStopped || error instanceof ClosedException) return;
     try {
@@ -247,6 +316,7 @@ final class Settler {
     } catch (InterruptedException error) {
       isStopped = true;
     } finally {
+      exitHook.remove();
       hasThread.set(false);
       if (!handed.isEmpty() || !askedRounds.isEmpty()) wake();
     }
@@ -272,6 +342,7 @@ final class Settler {
   private int round() {
     List<Attempt> doubts = new ArrayList<>();
     Map<String, Object> asked = new HashMap<>(Map.of("database", table.id, "limit", PAGE));
+    List<BoundReservation> unproven = new ArrayList<>();
     Map<String, Object> page;
     do {
       page = session.request("sequence.inDoubt", asked);
@@ -280,6 +351,7 @@ final class Settler {
         // A cluster before level 4 ignores the filter.
         if (Long.valueOf(table.id).equals(doubt.get("database"))) doubts.add(attemptOf(doubt));
       }
+      for (Object one : (List<?>) page.getOrDefault("unproven", List.of())) unproven.add(attemptOf(Fields.of(one)).number);
       asked.put("after", page.get("next"));
     } while (asked.get("after") != null);
     Map<Long, Long> before = triedAt;
@@ -293,10 +365,20 @@ final class Settler {
     for (BoundReservation number : unanswered) all.add(new Attempt(number, OWNER));
     all.addAll(doubts);
     work(all);
+    if (!unproven.isEmpty() && !isStopped) confirmUnproven(unproven);
     if (isCheckDue && !isStopped) withConnection(this::checkTable, this::reportFailure);
     Long settledBeforeMs = (Long) page.get("settledBeforeMs");
     if (settledBeforeMs != null && System.nanoTime() - pruneAtNs >= 0) prune(settledBeforeMs - KEPT_MS);
     return (int) doubts.stream().filter(doubt -> doubt.number.outcome == null).count();
+  }
+
+  /** The holders of these numbers have reported a COMMIT. A row proves it, and only a person can decide about a missing one. */
+  private void confirmUnproven(List<BoundReservation> numbers) {
+    withConnection(sql -> {
+      table.notePresent(sql, numbers);
+      return null;
+    });
+    report(numbers);
   }
 
   private Attempt attemptOf(Map<String, Object> doubt) {
@@ -312,7 +394,7 @@ final class Settler {
       if (isStopped) doubts.clear();
       if (handed.isEmpty() && doubts.isEmpty()) return;
       List<Attempt> batch = new ArrayList<>();
-      List<BoundReservation> missing = withConnection(sql -> checkMissing(sql, decideBatch(sql, doubts, batch)), error -> {
+      List<BoundReservation> missing = withoutGuard(sql -> runBatch(sql, doubts, batch), error -> {
         if (batch.stream().anyMatch(attempt -> attempt.isMissing)) reportFailure(error);
         // The database is away: a later round finds them all again.
         handed.drainTo(batch);
@@ -337,6 +419,18 @@ final class Settler {
     if (!handed.isEmpty()) wakeUps.release();
   }
 
+  /** Gives the numbers whose rows are missing. If all numbers are reported commits with their rows, it may need no guard. */
+  private List<BoundReservation> runBatch(Statements unguarded, Deque<Attempt> doubts, List<Attempt> batch) throws SQLException {
+    // With autocommit, no COMMIT follows a read, so the read cannot store work of the application. Plain SQL may read dirty.
+    boolean readsFirst = unguarded.connection.getAutoCommit() && table.dialect != Dialect.GENERIC;
+    if (readsFirst) decidePresent(unguarded, batch);
+    if (handed.isEmpty() && doubts.isEmpty()) return List.of();
+    return table.guarded(unguarded.connection, this::beginStep, sql -> {
+      if (!readsFirst) decidePresent(sql, batch);
+      return checkMissing(sql, decideBatch(sql, doubts, batch));
+    });
+  }
+
   /** Gives the numbers whose rows are missing, after one check for all of them. */
   private List<BoundReservation> checkMissing(Statements sql, List<Attempt> batch) throws SQLException {
     List<BoundReservation> missing = new ArrayList<>();
@@ -344,25 +438,23 @@ final class Settler {
       if (attempt.isMissing) missing.add(attempt.number);
     }
     if (!missing.isEmpty()) checkTable(sql);
-    String epoch = missing.stream().anyMatch(number -> number.commit != null) ? table.intactEpoch(sql) : null;
-    missing.removeIf(number -> number.commit != null && !number.commit.decideUndone(epoch));
+    if (missing.stream().allMatch(number -> number.commit == null)) return missing;
+    Predicate<Epoch> hasLostNothing = table.hasLostNothing(sql);
+    missing.removeIf(number -> number.commit != null && !number.commit.decideUndone(hasLostNothing));
     return missing;
   }
 
-  /** Most reported commits have their rows, so one statement for each counter decides them. */
-  private void decidePresent(Statements sql) {
-    Map<Object, Map<Map<String, Object>, BoundReservation>> counters = new HashMap<>();
-    handed.stream().limit(BoundReservation.BLOCK_MAX).map(attempt -> attempt.number).filter(number -> number.commit != null)
-        .forEach(number -> counters.computeIfAbsent(number.row.get("counter"), key -> new HashMap<>()).put(number.row, number));
+  /** Most reported commits have their rows, so one statement for each counter decides them. They move into the batch. */
+  private void decidePresent(Statements sql, List<Attempt> batch) {
+    List<BoundReservation> commits = new ArrayList<>();
+    handed.stream().limit(BoundReservation.BLOCK_MAX).map(attempt -> attempt.number)
+        .filter(number -> number.commit != null && number.outcome == null).forEach(commits::add);
     try {
-      for (Map<Map<String, Object>, BoundReservation> numbers : counters.values()) {
-        List<Map<String, Object>> rows = new ArrayList<>(numbers.keySet());
-        table.keepPresent(sql, rows);
-        for (Map<String, Object> row : rows) numbers.get(row).outcome = NumberTable.Outcome.USED;
-      }
+      table.notePresent(sql, commits);
     } catch (SQLException error) {
       // The error comes again when a number is decided alone.
     }
+    handed.removeIf(attempt -> attempt.number.outcome != null && batch.add(attempt));
   }
 
   private TableCheck.Result checkTable(Statements sql) throws SQLException {
@@ -375,7 +467,6 @@ final class Settler {
   }
 
   private List<Attempt> decideBatch(Statements sql, Deque<Attempt> doubts, List<Attempt> batch) {
-    decidePresent(sql);
     long startedNs = System.nanoTime();
     for (boolean isCallersTurn = true; System.nanoTime() - startedNs < BATCH_NS; isCallersTurn = !isCallersTurn) {
       // Callers and doubts take turns.
@@ -401,6 +492,7 @@ final class Settler {
       if (outcome == NumberTable.Outcome.ABORTED && attempt.number.cause != null) attempt.number.cause.find(sql, this::log);
       attempt.isMissing = outcome == NumberTable.Outcome.ABORTED && !attempt.number.isUncommitted();
       if (!attempt.isMissing) attempt.number.outcome = outcome;
+      else if (attempt.number.commit != null) attempt.number.commit.isRowMissing = true;
     } catch (SQLException | RuntimeException error) {
       attempt.number.noteFailure(error, table.dialect);
       boolean wasLong = System.nanoTime() - startedNs >= STEP_NS;
@@ -429,11 +521,19 @@ final class Settler {
   }
 
   private <T> T withConnection(NumberTable.Step<T> step, Consumer<Exception> onFailure) {
-    Runnable beginStep = () -> stepSinceNs = System.nanoTime();
-    beginStep.run();
+    return withoutGuard(sql -> table.guarded(sql.connection, this::beginStep, step), onFailure);
+  }
+
+  private void beginStep() {
+    stepSinceNs = System.nanoTime();
+  }
+
+  /** The step gets a connection of the pool that may have work of the application. */
+  private <T> T withoutGuard(NumberTable.Step<T> step, Consumer<Exception> onFailure) {
+    beginStep();
     try (Connection connection = source.getConnection()) {
       hasConnection = true;
-      return table.guarded(connection, beginStep, step);
+      return step.run(table.on(connection).within(NumberTable.DECIDE_TIMEOUT_S).announcing(this::beginStep));
     } catch (SQLException | RuntimeException error) {
       log(error);
       onFailure.accept(error);

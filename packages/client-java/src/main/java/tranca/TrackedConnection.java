@@ -10,15 +10,21 @@ import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 
 /**
  * A connection of {@link Numbers#dataSource}. It sees how a framework ends its transactions: it verifies their numbers before the
- * COMMIT, confirms them after it, and hands the others to the settler.
+ * COMMIT, confirms them after it, and returns them after a ROLLBACK.
  * Like any connection, it serves one thread at a time.
  */
 final class TrackedConnection implements InvocationHandler {
-  private final Connection connection;
+  /** A ROLLBACK returns numbers for this long. The settler gets the rest. */
+  private static final long RETURN_NS = TimeUnit.MILLISECONDS.toNanos(200);
+
+  final Connection connection;
+  /** The application has closed the connection, so the pool may have given it to another user. */
+  volatile boolean isReleased;
   private final List<DrawnNumber> drawn = new ArrayList<>();
   /** How many numbers were drawn before each savepoint. Without ids of transactions, `verify` could take an undone draw for a lost one. */
   private final Map<Object, Integer> savepoints = new IdentityHashMap<>();
@@ -56,10 +62,12 @@ final class TrackedConnection implements InvocationHandler {
     boolean ends = commits || name.equals("close") || (name.equals("rollback") && argument == null);
     // Some drivers commit when they are closed.
     boolean mayCommitUnseen = name.equals("close") && !drawn.isEmpty() && !connection.isClosed();
+    if (name.equals("close")) isReleased = true;
     try {
       if (commits) verify();
       Object result = forward(connection, proxy, method, args);
       if (commits) confirm();
+      else if (name.equals("rollback") && argument == null) giveBack();
       else if (name.equals("setSavepoint")) savepoints.put(result, drawn.size());
       else if (name.equals("releaseSavepoint")) savepoints.remove(argument);
       else if (name.equals("rollback") && savepoints.containsKey(argument)) takeBack(savepoints.get(argument));
@@ -91,6 +99,12 @@ final class TrackedConnection implements InvocationHandler {
     List<DrawnNumber> committed = List.copyOf(drawn);
     drawn.clear();
     committed.forEach(DrawnNumber::settleAfterCommit);
+  }
+
+  private void giveBack() {
+    long startedNs = System.nanoTime();
+    for (DrawnNumber number : drawn) number.settleAfterRollback(System.nanoTime() - startedNs < RETURN_NS ? connection : null);
+    drawn.clear();
   }
 
   private void takeBack(int kept) {
