@@ -16,6 +16,8 @@ namespace Tranca
         private readonly string owner;
         private readonly string path;
         private readonly JObject counter;
+        /// <summary>The fields of <c>sequence.confirm</c>, for a listed number to which the gateway has given no path.</summary>
+        private readonly object listed;
 
         internal Row Row { get; }
 
@@ -41,6 +43,7 @@ namespace Tranca
             this.caller = caller;
             this.owner = owner;
             path = "/v1/reservations/" + (string)number["reservation"];
+            if (number["reservation"] == null) listed = new { name = number["name"], scope = number["scope"], value = number["value"], id = number["id"] };
             Row = new Row
             {
                 Counter = (string)number["row"]["counter"],
@@ -101,6 +104,7 @@ namespace Tranca
         {
             var report = outcome == Outcome.Aborted
                 ? Request.Command(path + "/rollback", owner, Cause?.AddTo(why) ?? why, HttpMethod.Put)
+                : listed != null ? Request.Operation("sequence.confirm", owner, listed)
                 : Request.Command(path + "/confirm", owner, null, HttpMethod.Put);
             try
             {

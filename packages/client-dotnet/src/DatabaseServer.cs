@@ -1,3 +1,4 @@
+using System;
 using System.Data.Common;
 using System.Linq;
 using System.Threading.Tasks;
@@ -24,6 +25,9 @@ namespace Tranca
         /// has read before it. So the library reads where it would write on a server.
         /// </summary>
         internal static bool IsFile(Dialect dialect) => dialect.Name == "sqlite";
+
+        /// <summary>Whether a read is never dirty, and leaves no transaction open on a connection that had none.</summary>
+        internal static bool HasHarmlessReads(Dialect dialect) => dialect.Name.StartsWith("postgresql", StringComparison.Ordinal);
 
         /// <summary>A read-only server may let a privileged user write.</summary>
         internal static async Task<DatabaseServer> MustBeWritableAsync(Sql sql, Dialect dialect)

@@ -29,7 +29,6 @@ namespace Tranca
         private volatile bool isLost;
         /// <summary>In the transaction of the draw.</summary>
         private Sql sql;
-        private string[] epoch;
         /// <summary><see cref="VerifyAsync"/> has found that a savepoint has taken the row back.</summary>
         private volatile bool isUndone;
 
@@ -46,6 +45,24 @@ namespace Tranca
         public bool IsReissued { get; }
 
         internal BoundReservation Reservation { get; }
+
+        /// <summary>A copy, because the application may change its sequence for the next draw.</summary>
+        internal Sequence Sequence { get; }
+
+        /// <summary>Null: the server has none, or the library ends the transaction.</summary>
+        internal Epoch Epoch { get; set; }
+
+        /// <summary>Null: only a connection of the pool may settle the number.</summary>
+        internal HeldConnection Held { get; private set; }
+
+        /// <summary>A read after the reported COMMIT has not found the row. That read may have come from a replica.</summary>
+        internal bool IsRowMissing { get; set; }
+
+        /// <summary>Whether a COMMIT that succeeds stores the row. After the verification, only an earlier savepoint could undo it.</summary>
+        internal bool IsProven => IsKept != false && Epoch?.IsOutermost == true;
+
+        /// <summary>Whether the report of a COMMIT is enough to confirm the number if the table gives no answer.</summary>
+        internal bool IsCredible => !IsRowMissing && (IsKept != false || Epoch?.IsOutermost == true);
 
         /// <summary>Null: no caller has reported a COMMIT.</summary>
         internal ReportedCommit Commit { get; set; }
@@ -74,12 +91,13 @@ namespace Tranca
             Text = (string)result["prefix"] + Value;
             Period = (string)result["period"];
             IsReissued = (bool)result["reissued"];
-            // A copy, because the application may change its sequence for the next draw.
-            reservation.Cause = new RollbackCause(this, sequence.In(Period), table.Dialect);
+            Sequence = sequence.In(Period);
+            reservation.Cause = new RollbackCause(this, Sequence, table.Dialect);
         }
 
         /// <summary>
-        /// Call it just before the COMMIT of a transaction that the library has not begun. If it throws, roll back.
+        /// Call it just before the COMMIT of a transaction that the library has not begun. If it throws, roll back. On SQLite, on
+        /// MySQL, and on MariaDB with autocommit off, do not call it for a number that a savepoint has undone: it can throw then.
         /// </summary>
         /// <exception cref="TrancaException"><c>transactionLost</c>: the transaction of the draw has ended or failed.</exception>
         public async Task VerifyAsync()
@@ -88,11 +106,12 @@ namespace Tranca
             {
                 IsKept = false;
                 var hasId = table.Dialect.Verify == "" && TransactionId != "unknown";
-                if (!hasId || (await Place.ReadAsync(sql, table.Dialect).ConfigureAwait(false)).Transaction == TransactionId)
+                var kept = await table.KeepsRowAsync(sql, Reservation.Row).ConfigureAwait(false);
+                if (!hasId || (kept.Item2 ?? (await Place.ReadAsync(sql, table.Dialect).ConfigureAwait(false)).Transaction) == TransactionId)
                 {
-                    await LookAtRowAsync().ConfigureAwait(false);
+                    IsKept = kept.Item1;
                     if (IsKept != false) return;
-                    isUndone = hasId || await table.HasLastedAsync(sql, epoch).ConfigureAwait(false);
+                    isUndone = hasId || await table.HasLastedAsync(sql, Epoch).ConfigureAwait(false);
                     if (isUndone) return;
                 }
             }
@@ -115,32 +134,27 @@ namespace Tranca
         /// </summary>
         public async Task<Settlement> SettleAsync()
         {
-            if (IsOpen || Commit != null) await settler.SettleAsync(this).ConfigureAwait(false);
+            await settler.SettleAsync(this).ConfigureAwait(false);
             // The caller may hold the last connection of the pool. The settler still looks for the row.
-            var isKnown = Commit != null && !Commit.Done.IsCompleted && IsKept != false;
+            var isKnown = Commit != null && !Commit.Done.IsCompleted && IsCredible;
             return isKnown && IsOpen ? Settlement.Confirmed : settlement;
         }
 
         /// <summary>
         /// As <see cref="SettleAsync()"/>. The argument says whether the outermost COMMIT has succeeded, whatever savepoints did.
-        /// The row in the table decides. The argument matters only if the database may have lost a COMMIT: with true the number is
-        /// then never issued again, and with false it returns.
+        /// With true, the number returns only if the table proves that its row was undone. With false, it returns even if the database
+        /// may have lost a COMMIT. If the connection of the draw is still open, this call may use it: no other thread may do so meanwhile.
         /// </summary>
-        public async Task<Settlement> SettleAsync(bool committed)
+        public Task<Settlement> SettleAsync(bool committed)
         {
-            // Nothing takes the report of a COMMIT back.
-            if (Commit == null)
-            {
-                IsUncommitted = !committed || isUndone;
-                if (!isUncommitted && IsOpen) settler.SettleCommit(this);
-            }
-            return await SettleAsync().ConfigureAwait(false);
+            NoteEnd(committed, true);
+            return SettleAsync();
         }
 
-        /// <summary>As <see cref="SettleAsync(bool)"/>, without the wait.</summary>
+        /// <summary>As <see cref="SettleAsync(bool)"/>, without the wait for the pool and the cluster.</summary>
         public void SettleLater(bool committed)
         {
-            _ = SettleAsync(committed);
+            NoteEnd(committed, false);
         }
 
         /// <summary>As <see cref="SettleAsync()"/>, without the wait.</summary>
@@ -149,20 +163,30 @@ namespace Tranca
             if (IsOpen) settler.SettleLater(this);
         }
 
-        private bool IsOpen => settlement == Settlement.Pending && !IsUndecidable;
+        internal bool IsOpen => settlement == Settlement.Pending && !IsUndecidable;
 
-        internal bool IsOfEpoch(string server) => epoch != null && epoch[0] == server;
-
-        internal void DrawnIn(Sql transaction, string id, string[] epochOfDraw)
+        private void NoteEnd(bool committed, bool isWaiting)
         {
-            epoch = epochOfDraw;
+            // Nothing takes the report of a COMMIT back.
+            if (Commit != null) return;
+            var isRepeated = isUncommitted;
+            IsUncommitted = !committed || isUndone;
+            if (!IsOpen) return;
+            if (!isUncommitted) settler.SettleCommit(this, isWaiting);
+            else if (!isRepeated) settler.SettleRollback(this);
+            else if (!isWaiting) settler.SettleLater(this);
+        }
+
+        internal void DrawnIn(Sql transaction, string id, HeldConnection held)
+        {
+            Held = held;
             sql = transaction;
             TransactionId = id;
         }
 
         internal async Task LookAtRowAsync()
         {
-            IsKept = await table.KeepsRowAsync(sql, Reservation.Row).ConfigureAwait(false);
+            IsKept = (await table.KeepsRowAsync(sql, Reservation.Row).ConfigureAwait(false)).Item1;
         }
 
         internal void Decided(Outcome outcome)

@@ -60,7 +60,11 @@ namespace Tranca
         /// <summary>As <see cref="SettleAsync"/>, without the wait.</summary>
         public void SettleLater(bool? committed = null)
         {
-            _ = SettleAsync(committed);
+            foreach (var block in blocks)
+            {
+                if (committed == null) block.SettleLater();
+                else block.SettleLater(committed.Value);
+            }
         }
 
         /// <summary>One of the numbers.</summary>

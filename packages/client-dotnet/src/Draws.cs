@@ -79,6 +79,8 @@ namespace Tranca
                         "transaction: it is null or has ended, expected an open transaction", Mistake.NotInTransaction());
                 }
                 sql = new Sql(connection, transaction);
+                var held = ReadsEpoch && table.Dialect.Detect != "" ? new HeldConnection(connection, transaction) : null;
+                await settler.WaitForReturnsAsync(sequence).ConfigureAwait(false);
                 var numbers = new List<DrawnNumber>();
                 var transactionId = Drawn.FirstOrDefault()?.TransactionId;
                 for (var skips = 0; numbers.Count < count;)
@@ -88,16 +90,19 @@ namespace Tranca
                     var reserved = await owner.ReserveForAsync(settler, table, sequence, size, count, cancellation).ConfigureAwait(false);
                     Reserved.AddRange(reserved);
                     var rows = reserved.Select(number => number.Reservation.Row).ToList();
-                    string id;
+                    Tuple<string, Epoch> use;
                     try
                     {
-                        id = await table.UseManyAsync(sql, rows).ConfigureAwait(false);
+                        use = ReadsEpoch
+                            ? await table.UseInEpochAsync(sql, rows).ConfigureAwait(false)
+                            : Tuple.Create(await table.UseManyAsync(sql, rows).ConfigureAwait(false), (Epoch)null);
                     }
                     catch (DbException error) when (DriverErrors.IsWriteRefused(error, table.Dialect))
                     {
                         unwritten = reserved.ToList();
                         throw;
                     }
+                    var id = use.Item1;
                     // Emergency mode, or a cluster before its restore, has used them; or this process slept and was shut out.
                     skips = id == null ? skips + reserved.Count : 0;
                     if (id == null) continue;
@@ -108,13 +113,13 @@ namespace Tranca
                     last.Reservation.Companions = written[true].Where(one => one != last).Select(one => one.Reservation).ToList();
                     Reserved.RemoveRange(Reserved.Count - reserved.Count, reserved.Count);
                     Reserved.AddRange(written[false].Concat(new[] { last }));
+                    last.Epoch = use.Item2;
                     blocks.Add(last);
                     // Midnight does not divide the numbers of one call.
                     if (!string.IsNullOrEmpty(last.Period)) sequence = sequence.In(last.Period);
                     numbers.AddRange(written[true]);
                 }
-                var epoch = ReadsEpoch ? await table.EpochAsync(sql).ConfigureAwait(false) : null;
-                foreach (var block in blocks) block.DrawnIn(sql, transactionId, epoch);
+                foreach (var block in blocks) block.DrawnIn(sql, transactionId, held);
                 return numbers;
             }
             catch

@@ -37,6 +37,8 @@ namespace Tranca
         private volatile bool givesRows = true;
         private volatile bool hasMoved;
         private bool hasEpoch;
+        /// <summary>Whether the INSERT of a draw can give the epoch.</summary>
+        private volatile bool returnsEpoch;
         /// <summary>The id of the table at the last check: a migration may have changed or removed it.</summary>
         private long presentId;
 
@@ -83,7 +85,7 @@ namespace Tranca
             var table = new NumberTable(connect);
             return WithoutContext(async () =>
             {
-                await table.BorrowAsync(connection => table.OpenAsync(connection, check), sql => Task.CompletedTask);
+                await table.BorrowAsync((connection, wasOpen) => table.OpenAsync(connection, check), sql => Task.CompletedTask);
                 return table;
             });
         }
@@ -93,16 +95,25 @@ namespace Tranca
             return await OpenedAsync(connect()).ConfigureAwait(false);
         }
 
-        /// <summary>Runs on a connection of the library's own. Call it without the application's context.</summary>
-        internal Task WithConnectionAsync(Func<Sql, Task> work)
+        /// <summary>
+        /// Runs on a connection of the library's own. Call it without the application's context. Work that <paramref name="onlyLooks"/>
+        /// for committed rows needs no guard on a newly opened connection: a row proves its COMMIT in any database.
+        /// </summary>
+        internal Task WithConnectionAsync(Func<Sql, Task> work, bool onlyLooks)
         {
-            return BorrowAsync(connection => GuardAsync(connection, true), work);
+            return BorrowAsync((connection, wasOpen) => onlyLooks && !wasOpen && Dialect.Detect != ""
+                ? Task.FromResult(new Sql(connection) { TimeoutS = DecideTimeoutS })
+                : GuardAsync(connection, true), work);
         }
 
         /// <summary>Makes sure that the library may work on a connection: it has no transaction, and is at this database.</summary>
-        internal async Task<Sql> GuardAsync(DbConnection connection, bool mayMove = false)
+        internal Task<Sql> GuardAsync(DbConnection connection, bool mayMove = false)
         {
-            var sql = new Sql(connection) { TimeoutS = StatementTimeoutS };
+            return GuardAsync(new Sql(connection) { TimeoutS = StatementTimeoutS }, mayMove);
+        }
+
+        internal async Task<Sql> GuardAsync(Sql sql, bool mayMove = false)
+        {
             var place = await MustBeOutsideAsync(sql).ConfigureAwait(false);
             var known = identity;
             if (!known.Accepts(place))
@@ -115,7 +126,7 @@ namespace Tranca
             return sql;
         }
 
-        /// <summary>The connection has passed <see cref="GuardAsync"/>.</summary>
+        /// <summary>The connection has passed <see cref="GuardAsync(Sql, bool)"/>.</summary>
         internal async Task CheckAsync(TableCheck check, Sql sql)
         {
             sql.TimeoutS = StatementTimeoutS;
@@ -158,7 +169,31 @@ namespace Tranca
             return rows.Count == 0 ? null : await CheckUseAsync(sql, rows).ConfigureAwait(false);
         }
 
-        /// <summary>Removes from these rows of one counter those that the table lacks. Only for their holder.</summary>
+        /// <summary>
+        /// As <see cref="UseManyAsync"/>, in a transaction that the application has begun. It also gives the epoch, or null. On most
+        /// servers, that is one statement.
+        /// </summary>
+        internal async Task<Tuple<string, Epoch>> UseInEpochAsync(Sql sql, List<Row> rows)
+        {
+            if (!hasEpoch) return Tuple.Create(await UseManyAsync(sql, rows).ConfigureAwait(false), (Epoch)null);
+            // MariaDB's ODBC driver crashes the process if an INSERT without parameters gives rows.
+            var insert = rows.Count == 1 ? Dialect.Use : Sql.WithRows(Dialect.UseMany, rows, bindsFirst: true);
+            var given = returnsEpoch ? await sql.QueryAsync(insert + " " + Dialect.ReturningEpoch, rows[0]).ConfigureAwait(false) : null;
+            var count = given?.Count ?? await sql.ExecuteAsync(insert, rows[0]).ConfigureAwait(false);
+            if (count != rows.Count) await KeepPresentAsync(sql, rows).ConfigureAwait(false);
+            if (rows.Count == 0) return Tuple.Create((string)null, (Epoch)null);
+
+            var returned = given?.FirstOrDefault();
+            if (returned == null) returnsEpoch = false;
+            var columns = returned ?? await ReadEpochAsync(sql).ConfigureAwait(false);
+            var place = new Place(columns);
+            // An INSERT with autocommit shows the id of a transaction too. Only the word "open", or the provider, proves a BEGIN.
+            var isProven = returned == null || place.Transaction == "open"
+                || (place.Transaction != "none" && HeldConnection.IsKnownOpen(sql.Transaction));
+            return Tuple.Create(await CheckUseAsync(sql, rows, isProven ? place : null).ConfigureAwait(false), Epoch.Of(columns));
+        }
+
+        /// <summary>Removes from these rows of one counter those that the table lacks. Only for their holder, or after a reported COMMIT.</summary>
         internal async Task KeepPresentAsync(Sql sql, List<Row> rows)
         {
             var found = await sql.QueryAsync(Sql.WithRows(Dialect.ListRows, rows)).ConfigureAwait(false);
@@ -166,27 +201,26 @@ namespace Tranca
             rows.RemoveAll(row => !used.Contains(KeyOf(row)));
         }
 
-        /// <summary>The epoch of the server, and a text that changes when a whole transaction rolls back, or "-". Null: it does not say.</summary>
-        internal async Task<string[]> EpochAsync(Sql sql)
+        /// <summary>Gives a test of whether the table has every COMMIT since the epoch of a draw.</summary>
+        internal async Task<Func<Epoch, bool>> ReadIntactAsync(Sql sql)
         {
-            if (!hasEpoch) return null;
-            return (await sql.QueryAsync(Dialect.Epoch).ConfigureAwait(false))[0].Select(Sql.Text).ToArray();
-        }
-
-        /// <summary>The table has every COMMIT of this epoch. Null: none is known, or the last check has found the table emptied.</summary>
-        internal async Task<string> IntactEpochAsync(Sql sql)
-        {
-            if (!hasEpoch || Interlocked.Read(ref presentId) != Id) return null;
-            return (await EpochAsync(sql).ConfigureAwait(false))[0];
+            // The id differs if the last check has found the table emptied.
+            if (!hasEpoch || Interlocked.Read(ref presentId) != Id) return draw => false;
+            var now = Epoch.Of(await ReadEpochAsync(sql).ConfigureAwait(false));
+            var recoveredUs = Dialect.Recovered == "" ? 0 : await sql.CountAsync(Dialect.Recovered).ConfigureAwait(false);
+            return draw => draw != null && draw.HasLostNothingUntil(now, recoveredUs);
         }
 
         /// <summary>For an engine without ids of transactions: whether the one that has read this epoch is proven to be still open.</summary>
-        internal async Task<bool> HasLastedAsync(Sql sql, string[] epoch)
+        internal async Task<bool> HasLastedAsync(Sql sql, Epoch epoch)
         {
-            if (epoch == null || epoch[1] == "-" || !Enumerable.SequenceEqual(epoch, await EpochAsync(sql).ConfigureAwait(false))) return false;
-            var place = await Place.ReadAsync(sql, Dialect).ConfigureAwait(false);
-            return await place.IsInsideAsync(sql, Dialect).ConfigureAwait(false) == true;
+            if (epoch == null || !epoch.CountsRollbacks) return false;
+            var columns = await ReadEpochAsync(sql).ConfigureAwait(false);
+            return epoch.HasNoRollbackUntil(Epoch.Of(columns))
+                && await new Place(columns).IsInsideAsync(sql, Dialect).ConfigureAwait(false) == true;
         }
+
+        private async Task<object[]> ReadEpochAsync(Sql sql) => (await sql.QueryAsync(Dialect.Epoch).ConfigureAwait(false))[0];
 
         /// <summary>Only for the holder, when it will never commit the rows.</summary>
         internal Task DeleteRowsAsync(Sql sql, List<Row> rows)
@@ -213,9 +247,9 @@ namespace Tranca
 
         private static string KeyOf(object[] listed) => Sql.Text(listed[0]) + " " + Sql.Text(Sql.Whole(listed[1]));
 
-        private async Task<string> CheckUseAsync(Sql sql, List<Row> inserted)
+        private async Task<string> CheckUseAsync(Sql sql, List<Row> inserted, Place place = null)
         {
-            var place = await Place.ReadAsync(sql, Dialect).ConfigureAwait(false);
+            place = place ?? await Place.ReadAsync(sql, Dialect).ConfigureAwait(false);
             var known = identity;
             var isHome = known.Accepts(place) || await HasFailedOverAsync(sql, known, place).ConfigureAwait(false);
             if (isHome && await place.IsInsideAsync(sql, Dialect).ConfigureAwait(false) != false)
@@ -233,11 +267,15 @@ namespace Tranca
             return await sql.CountAsync(Dialect.HasRow, row).ConfigureAwait(false) > 0;
         }
 
-        /// <summary>Just before the holder's COMMIT: whether no savepoint has taken the row back. Null: it must not be asked now.</summary>
-        internal async Task<bool?> KeepsRowAsync(Sql sql, Row row)
+        /// <summary>
+        /// Just before the holder's COMMIT: whether no savepoint has taken the row back, or null if that must not be asked now. Some
+        /// engines also give the id of the transaction.
+        /// </summary>
+        internal async Task<Tuple<bool?, string>> KeepsRowAsync(Sql sql, Row row)
         {
-            var count = await sql.CountAsync(Dialect.KeepsRow, row).ConfigureAwait(false);
-            return count < 0 ? (bool?)null : count > 0;
+            var columns = (await sql.QueryAsync(Dialect.KeepsRow, row).ConfigureAwait(false))[0];
+            var count = Sql.Whole(columns[0]);
+            return Tuple.Create(count < 0 ? (bool?)null : count > 0, columns.Skip(1).Select(Sql.Text).FirstOrDefault());
         }
 
         /// <summary>
@@ -332,7 +370,9 @@ namespace Tranca
             }
             try
             {
-                hasEpoch = Dialect.Epoch != "" && !(await sql.QueryAsync(Dialect.Epoch).ConfigureAwait(false))[0].Contains(DBNull.Value);
+                hasEpoch = Dialect.Epoch != "" && Epoch.Of(await ReadEpochAsync(sql).ConfigureAwait(false)) != null;
+                returnsEpoch = hasEpoch && Dialect.ReturningEpoch != ""
+                    && (Dialect.IsPlain == "" || await sql.CountAsync(Dialect.IsPlain).ConfigureAwait(false) == 1);
             }
             catch (DbException)
             {
@@ -378,7 +418,7 @@ namespace Tranca
             return place;
         }
 
-        private async Task BorrowAsync(Func<DbConnection, Task<Sql>> guard, Func<Sql, Task> work)
+        private async Task BorrowAsync(Func<DbConnection, bool, Task<Sql>> guard, Func<Sql, Task> work)
         {
             var connection = connect();
             var wasOpen = connection.State != ConnectionState.Closed;
@@ -389,7 +429,7 @@ namespace Tranca
                 Sql sql;
                 try
                 {
-                    sql = await guard(connection).ConfigureAwait(false);
+                    sql = await guard(connection, wasOpen).ConfigureAwait(false);
                 }
                 catch (InvalidOperationException error) when (wasOpen && connection.State != ConnectionState.Closed)
                 {

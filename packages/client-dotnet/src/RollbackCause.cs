@@ -1,6 +1,9 @@
 using System;
 using System.Collections.Generic;
+using System.Data.Common;
+using System.Globalization;
 using System.Linq;
+using System.Text;
 using System.Text.RegularExpressions;
 using System.Threading.Tasks;
 using Newtonsoft.Json.Linq;
@@ -11,16 +14,23 @@ namespace Tranca
     internal sealed class RollbackCause
     {
         private const string Stored = "numberStored";
-        /// <summary>A key of the number, alone or with company and branch, whose row nobody could look for.</summary>
+        /// <summary>A violated key has the number, and no look explains why. If that happens again, the cluster passes over it.</summary>
         private const string NumberKey = "numberKey";
         private const string Violated = "keyViolated";
         private const string Other = "other";
-        /// <summary>MariaDB names no table, so several keys may have the name in its error.</summary>
-        private const int KeysMax = 20;
+        /// <summary>MariaDB names no table, so many keys may have the name in its error.</summary>
+        private const int KeysMax = 200;
+        /// <summary>A key with more values has too many ways to divide them among fewer columns.</summary>
+        private const int ValuesMax = 10;
+        /// <summary>A number this far below the failing one counts as recent.</summary>
+        private const int RecentMax = 100;
         private const int MessageMax = 2000;
         private const int LookS = 2;
-        /// <summary>Other values would need each engine's and each provider's escapes.</summary>
-        private const string PlainValue = @"\A[\p{L}\p{N}_ ./#-]*\z";
+        /// <summary>
+        /// A value that can be looked for. Other signs would need each engine's and each provider's escapes. An error shows <c>null</c>
+        /// for no value, and three dots at the end of one that is cut short.
+        /// </summary>
+        private const string PlainValue = @"\A(?!null\z|.*\.{3}\z)[\p{L}\p{N}_ ./#-]*\z";
 
         private readonly DrawnNumber number;
         private readonly Sequence sequence;
@@ -74,50 +84,123 @@ namespace Tranca
             return fields;
         }
 
-        private bool IsInKey(BoundReservation one) => key.Contains(one.Row.Value.TrimStart('0'));
+        /// <summary>A program may store the number as an integer, or with fewer zeros.</summary>
+        private bool IsInKey(BoundReservation one)
+        {
+            return key.Contains(one.Row.Value) || Regex.IsMatch(key, "(?<![0-9])0*" + Regex.Escape(one.Row.Value.TrimStart('0')) + "(?![0-9])");
+        }
+
+        /// <summary>Whether the message has this text between the signs with which engines set the values of a key apart.</summary>
+        private bool IsValueInMessage(string text) => Regex.IsMatch(violation, "[(' -]" + Regex.Escape(text) + " *[)',-]");
 
         private async Task<string> OfErrorAsync(Sql sql)
         {
-            if (key == "") return violation == "" ? Other : Violated;
+            if (violation == "") return Other;
             var companions = number.Reservation.Companions;
+            var forms = new[] { number.Text, number.Value };
+            var unexplained = companions.Count == 0 && forms.Any(IsValueInMessage) ? NumberKey : Violated;
+            if (key == "") return unexplained;
             if (!IsInKey(number.Reservation) && !companions.Any(IsInKey)) return Other;
-            var scope = new[] { (sequence.Company ?? "").Trim(), (sequence.Branch ?? "").Trim() };
-            // A prefix or a company may have the separator.
-            var separator = dialect.KeySeparator[0];
-            var known = new[] { number.Text }.Concat(scope).Where(one => one != "");
-            var masked = known.Aggregate(key, (all, one) => all.Replace(one, one.Replace(separator, '\0')));
-            var values = masked.Split(separator).Select(part => part.Replace('\0', separator).Trim()).ToList();
-            var found = await LookUpAsync(sql, values).ConfigureAwait(false);
-            if (found.Count > 0 && !found.Contains(true)) return Other;
-            if (values.RemoveAll(one => one == number.Text || one == number.Value) == 0 || companions.Count > 0) return Violated;
-            if (found.Count == 1) return Stored;
-            return values.Count <= scope.Length && !values.Except(scope).Any() ? NumberKey : Violated;
+
+            var values = SplitKey();
+            var looks = await LookUpAsync(sql, values).ConfigureAwait(false);
+            if (looks.Count > 0 && looks.All(look => look.Row == null)) return Other;
+            var whole = looks.Where(look => look.Columns == values.Count).ToList();
+            if (whole.Count != 1 || whole[0].Row == null || companions.Count > 0) return unexplained;
+            var trimmed = values.Select(one => one.Trim()).ToList();
+            return trimmed.Intersect(forms).Any() && !whole[0].Row.Except(trimmed).Any(IsRecentNumber) ? Stored : unexplained;
         }
 
-        /// <summary>For each unique key that the message may name: whether a row has these values. Empty: nobody can look.</summary>
-        private async Task<List<bool>> LookUpAsync(Sql sql, List<string> values)
+        /// <summary>The known texts stay whole: a prefix or a company may have the separator.</summary>
+        private List<string> SplitKey()
         {
-            var found = new List<bool>();
-            if (dialect.UniqueKeys == "" || !values.All(one => Regex.IsMatch(one, PlainValue))) return found;
+            var separator = dialect.KeySeparator;
+            var known = new[] { number.Text, sequence.Company, sequence.Branch }.Select(one => (one ?? "").Trim()).Where(one => one != "");
+            var masked = known.Aggregate(key, (all, one) => all.Replace(one, one.Replace(separator, "\0")));
+            return masked.Split(new[] { separator }, StringSplitOptions.None).Select(part => part.Replace("\0", separator)).ToList();
+        }
+
+        /// <summary>
+        /// Whether a column has a number that the counter has issued shortly before. Its row is then probably the document of that
+        /// number, and the violated key is another one, such as the number of its order.
+        /// </summary>
+        private bool IsRecentNumber(string column)
+        {
+            var value = number.Value;
+            if (column.Length < value.Length) return false;
+            var start = column.Substring(0, column.Length - value.Length);
+            var ending = column.Substring(start.Length);
+            var isPrefix = start + value == number.Text || !Regex.IsMatch(start, @"[0-9.]\z");
+            var isEarlier = Regex.IsMatch(ending, @"\A[0-9][0-9A-Z]*\z") && string.CompareOrdinal(ending, value) < 0;
+            // Numbers with letters have no such distance, so all earlier ones count.
+            return isPrefix && isEarlier && !(DecimalOf(value) - DecimalOf(ending) > RecentMax);
+        }
+
+        private static decimal? DecimalOf(string text)
+        {
+            return decimal.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var parsed) ? parsed : (decimal?)null;
+        }
+
+        /// <summary>Looks into each unique key that the message may be about. Empty: nobody can look.</summary>
+        private async Task<List<KeyLook>> LookUpAsync(Sql sql, List<string> values)
+        {
+            var looks = new List<KeyLook>();
+            if (dialect.UniqueKeys == "" || values.Count > ValuesMax || !values.All(one => Regex.IsMatch(one, PlainValue))) return looks;
             var names = ListOf(Regex.Matches(violation, "[A-Za-z0-9_]+").Cast<Match>().Select(word => word.Value));
             try
             {
-                var ofKeys = dialect.UniqueKeys.Replace("{count}", Sql.Text(values.Count)).Replace("{names}", names);
+                var ofKeys = dialect.UniqueKeys.Replace("{count}", Sql.Text(values.Count)).Replace("{names}", names).Replace("{key}", key);
                 var keys = await sql.QueryAsync(ofKeys).ConfigureAwait(false);
-                if (keys.Count > KeysMax) return found;
-                foreach (var start in keys)
+                if (keys.Count > KeysMax) return looks;
+                foreach (var found in keys)
                 {
-                    found.Add(await sql.CountAsync(Sql.Text(start[0]) + " = (" + ListOf(values) + ") LIMIT 1").ConfigureAwait(false) > 0);
+                    var columns = (int)Sql.Whole(found[1]);
+                    var choices = string.Join(", ", Divide(values, columns).Select(row => "(" + ListOf(row) + ")"));
+                    var rows = await sql.QueryAsync(Sql.Text(found[0]) + " IN (" + choices + ") LIMIT 1", null, TextOf).ConfigureAwait(false);
+                    looks.Add(new KeyLook { Columns = columns, Row = rows.FirstOrDefault()?.Select(Sql.Text).ToList() });
                 }
             }
             catch (Exception)
             {
                 // The user may lack the right to read.
-                found.Clear();
+                looks.Clear();
             }
-            return found;
+            return looks;
+        }
+
+        /// <summary>All ways to join neighboring values so that <paramref name="columns"/> are left.</summary>
+        private IEnumerable<IEnumerable<string>> Divide(List<string> values, int columns)
+        {
+            if (columns == 1) return new[] { new[] { string.Join(dialect.KeySeparator, values) } };
+            return Enumerable.Range(1, values.Count - columns + 1).SelectMany(size => Divide(values.Skip(size).ToList(), columns - 1)
+                .Select(rest => new[] { string.Join(dialect.KeySeparator, values.Take(size)) }.Concat(rest)));
+        }
+
+        /// <summary>A column of the application's table, which can have any type. Only a text or a number can hold a document's number.</summary>
+        private static object TextOf(DbDataReader reader, int column)
+        {
+            try
+            {
+                var value = reader.GetValue(column);
+                if (value is byte[] bytes) return Encoding.UTF8.GetString(bytes);
+                return value is string || value is decimal || value.GetType().IsPrimitive ? value : "";
+            }
+            catch (Exception)
+            {
+                // The provider has no .NET type for this value.
+                return "";
+            }
         }
 
         private static string ListOf(IEnumerable<string> texts) => "'" + string.Join("', '", texts) + "'";
+
+        /// <summary>The result of a look into one unique key.</summary>
+        private sealed class KeyLook
+        {
+            /// <summary>How many columns the key has.</summary>
+            internal int Columns;
+            /// <summary>The columns of the row that has the error's values. Null: there is none.</summary>
+            internal List<string> Row;
+        }
     }
 }

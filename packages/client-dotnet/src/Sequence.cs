@@ -60,5 +60,12 @@ namespace Tranca
         {
             return new Sequence(name) { Width = width, Company = company, Branch = branch };
         }
+
+        /// <summary>Whether the other sequence has the same name, company and branch. Its period may differ.</summary>
+        internal bool HasCountersOf(Sequence other)
+        {
+            return Name == other?.Name
+                && (Company ?? "").Trim() == (other.Company ?? "").Trim() && (Branch ?? "").Trim() == (other.Branch ?? "").Trim();
+        }
     }
 }

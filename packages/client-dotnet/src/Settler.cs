@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Concurrent;
 using System.Collections.Generic;
 using System.Data.Common;
 using System.Diagnostics;
@@ -27,6 +28,12 @@ namespace Tranca
         private const int WaitMs = 5000;
         private const int StepMs = 1000;
         private const int LookMs = 100;
+        /// <summary>Reported commits wait this long for others, so that one statement finds the rows of many.</summary>
+        private const int GatherMs = 100;
+        /// <summary>A draw waits at most this long for the numbers that its process has just rolled back.</summary>
+        private const int ReturnMs = 500;
+        /// <summary>After so many rollbacks of one number for unknown causes, draws no longer wait for it. A stored document may have it.</summary>
+        private const int RollbacksMax = 3;
         /// <summary>A holder with so many open numbers is passed over for the rest of a round.</summary>
         private const int PendingMax = 50;
         /// <summary>Who settles, as the cluster's lists show it.</summary>
@@ -43,11 +50,18 @@ namespace Tranca
         private readonly SemaphoreSlim connectionTurn = new SemaphoreSlim(1);
         private readonly SemaphoreSlim roundTurn = new SemaphoreSlim(1);
         private readonly Queue<Job> handed = new Queue<Job>();
+        /// <summary>Reported commits that wait for a look at their rows.</summary>
+        private readonly List<Job> gathered = new List<Job>();
+        /// <summary>Numbers that callers have rolled back, until the cluster has them again. Each has its task, and the end of the wait for it.</summary>
+        private readonly IDictionary<DrawnNumber, Tuple<Task, long>> returning = new ConcurrentDictionary<DrawnNumber, Tuple<Task, long>>();
+        /// <summary>How often callers have rolled each number back, by counter and value.</summary>
+        private readonly ConcurrentDictionary<string, int> rollbacks = new ConcurrentDictionary<string, int>();
         /// <summary>Numbers of this process for which the database has not answered.</summary>
         private readonly HashSet<DrawnNumber> unanswered = new HashSet<DrawnNumber>();
         private readonly TaskCompletionSource<bool> firstRound =
             new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
         private bool isDraining;
+        private bool isLookDue;
         /// <summary>When each open doubt was tried last, by its id: the one that has waited longest comes first.</summary>
         private Dictionary<long, long> triedMs = new Dictionary<long, long>();
         /// <summary>When the wait for the connection or a statement began; negative: there is none.</summary>
@@ -98,6 +112,7 @@ namespace Tranca
         internal void Stop()
         {
             isStopped = true;
+            LookNow();
         }
 
         internal void SettleLater(DrawnNumber number)
@@ -105,14 +120,107 @@ namespace Tranca
             Hand(number);
         }
 
-        /// <summary>For a number whose caller reports a COMMIT.</summary>
-        internal void SettleCommit(DrawnNumber number)
+        /// <summary>For a number whose caller reports a COMMIT. A caller that <paramref name="isWaiting"/> lends its connection.</summary>
+        internal void SettleCommit(DrawnNumber number, bool isWaiting)
         {
-            number.Commit = new ReportedCommit(caller, () => number.IsKept == false
-                ? TryAsync(() => number.Reservation.DepartAsync("commitUnproven"))
-                : ReportAsync(number, Outcome.Used));
-            Hand(number);
-            _ = WatchAsync(number.Commit);
+            number.Commit = new ReportedCommit(caller, LookNow, () => number.IsKept != false || number.IsCredible
+                ? ReportAsync(number, Outcome.Used)
+                : TryAsync(() => number.Reservation.DepartAsync("commitUnproven")));
+            var job = new Job(number);
+            if (number.IsProven) job.Decide(Outcome.Used);
+            else if (isWaiting) number.Held?.TryRun(async sql =>
+            {
+                if (!DatabaseServer.HasHarmlessReads(table.Dialect)) await table.GuardAsync(sql).ConfigureAwait(false);
+                await DecidePresentAsync(sql, new[] { job }).ConfigureAwait(false);
+            });
+            if (job.Outcome != null) _ = ReportAsync(job);
+            else if (number.IsRowMissing) Hand(number);
+            else Gather(job);
+            if (job.Outcome == null) _ = WatchAsync(number.Commit);
+        }
+
+        /// <summary>For a number whose caller reports a rollback. The next draw of its counter waits for it.</summary>
+        internal void SettleRollback(DrawnNumber number)
+        {
+            var job = new Job(number);
+            // A draw that has failed leaves its numbers in a transaction that is still open, so no other draw waits for them.
+            var isAwaited = job.IsUncommitted && number.TransactionId != null && !KeepsFailing(job.Number.Row);
+            // HasDocument is the application's code, which the caller's thread must not wait for.
+            if (isAwaited && number.Sequence.HasDocument == null) number.Held?.TryRun(async sql =>
+            {
+                await table.GuardAsync(sql).ConfigureAwait(false);
+                job.Decide(await table.DecideAsync(sql, job.Number.Row, true).ConfigureAwait(false));
+            });
+            var done = job.Outcome == null ? Hand(number) : ReportAsync(job);
+            returning[number] = Tuple.Create(done, isAwaited ? clock.ElapsedMilliseconds + ReturnMs : 0);
+            done.ContinueWith(ended => returning.Remove(number), TaskScheduler.Default);
+        }
+
+        /// <summary>Counts a rollback. If no draw could overtake a number that keeps failing, its counter would stand still.</summary>
+        private bool KeepsFailing(Row row)
+        {
+            if (rollbacks.Count >= QueueMax) rollbacks.Clear();
+            return rollbacks.AddOrUpdate(row.Counter + " " + row.Value, 1, (key, count) => count + 1) >= RollbacksMax;
+        }
+
+        /// <summary>Before a draw: the numbers that this process has just rolled back get a moment to become free.</summary>
+        internal async Task WaitForReturnsAsync(Sequence sequence)
+        {
+            foreach (var one in returning.Where(other => other.Key.Sequence.HasCountersOf(sequence)))
+            {
+                var done = one.Value.Item1;
+                // The caller may hold the connection for which the settler waits.
+                while (!done.IsCompleted && clock.ElapsedMilliseconds < one.Value.Item2
+                    && !(one.Key.IsOpen && !hasConnection && IsStalled(LookMs)))
+                {
+                    await Task.WhenAny(done, Task.Delay(LookMs)).ConfigureAwait(false);
+                }
+            }
+        }
+
+        private void Gather(Job job)
+        {
+            int count;
+            lock (gathered)
+            {
+                count = gathered.Count;
+                if (count < QueueMax) gathered.Add(job);
+            }
+            if (count == QueueMax) _ = job.Commit.AbandonAsync();
+            // The program may soon close its pool. A number that is not credible would then stay in doubt, so it must not wait.
+            else if (!job.Drawn.IsCredible) LookNow();
+            else if (count == 0) Task.Delay(GatherMs).ContinueWith(due => LookNow(), TaskScheduler.Default);
+        }
+
+        /// <summary>Ends the wait of the reported commits for others.</summary>
+        private void LookNow()
+        {
+            lock (gathered)
+            {
+                if (isLookDue || gathered.Count == 0) return;
+                isLookDue = true;
+            }
+            _ = NumberTable.WithoutContext(LookAsync);
+        }
+
+        /// <summary>Confirms the gathered numbers whose rows are there, and hands the others over.</summary>
+        private async Task<bool> LookAsync()
+        {
+            Job[] jobs = null;
+            await TryAsync(() => WithConnectionAsync(sql => DecidePresentAsync(sql, jobs = TakeGathered()), true)).ConfigureAwait(false);
+            foreach (var job in jobs ?? TakeGathered()) _ = job.Outcome == null ? Hand(job.Drawn) : ReportAsync(job);
+            return true;
+        }
+
+        private Job[] TakeGathered()
+        {
+            lock (gathered)
+            {
+                var jobs = gathered.ToArray();
+                gathered.Clear();
+                isLookDue = false;
+                return jobs;
+            }
         }
 
         /// <summary>The queue may wait for the database so long that other clients would settle the number.</summary>
@@ -133,12 +241,17 @@ namespace Tranca
         /// <summary>The caller may hold the connection that the settler waits for, so it gives up soon.</summary>
         internal async Task SettleAsync(DrawnNumber number)
         {
-            var done = number.Commit?.Done ?? Hand(number);
-            var isKnown = number.Commit != null && number.IsKept != false;
+            var done = number.Commit?.Done;
+            Tuple<Task, long> rollback;
+            if (done == null && returning.TryGetValue(number, out rollback)) done = rollback.Item1;
+            if (done == null && !number.IsOpen) return;
+            done = done ?? Hand(number);
+            if (number.Commit != null && number.IsOpen) LookNow();
             var endMs = clock.ElapsedMilliseconds + WaitMs;
             while (await Task.WhenAny(done, Task.Delay(LookMs)).ConfigureAwait(false) != done)
             {
-                if (clock.ElapsedMilliseconds >= endMs || IsStalled(isKnown && !hasConnection ? LookMs : StepMs)) return;
+                var stallMs = number.Commit != null && number.IsCredible && !hasConnection ? LookMs : StepMs;
+                if (clock.ElapsedMilliseconds >= endMs || (number.IsOpen && IsStalled(stallMs))) return;
             }
         }
 
@@ -236,6 +349,7 @@ namespace Tranca
                 var isDue = await check.NoteAsync(table.Id, table.Dialect, page).ConfigureAwait(false) || table.HasMoved;
                 Retry();
                 left += await SettleDoubtsAsync(doubts).ConfigureAwait(false);
+                await TryAsync(() => ConfirmUnprovenAsync(page["unproven"])).ConfigureAwait(false);
                 if (isDue && !isStopped)
                 {
                     Func<Task> checkTable = () => WithConnectionAsync(sql => table.CheckAsync(check, sql));
@@ -253,6 +367,15 @@ namespace Tranca
             {
                 roundTurn.Release();
             }
+        }
+
+        /// <summary>The holders of these numbers have reported a COMMIT. A row proves it, and only a person can decide about a missing one.</summary>
+        private async Task ConfirmUnprovenAsync(JToken doubts)
+        {
+            if (doubts == null) return;
+            var jobs = doubts.Select(doubt => new Job(new BoundReservation(caller, Owner, doubt), "")).ToList();
+            await WithConnectionAsync(sql => DecidePresentAsync(sql, jobs), true).ConfigureAwait(false);
+            foreach (var job in jobs.Where(one => one.Outcome != null)) await ReportAsync(job).ConfigureAwait(false);
         }
 
         /// <summary>Makes companions of the single numbers whose rows the table lacks, and takes them out of the list.</summary>
@@ -383,17 +506,15 @@ namespace Tranca
         {
             var batch = new List<Job>();
             var isChecked = false;
-            string epoch = null;
+            Func<Epoch, bool> isIntact = null;
             await TryAsync(() => WithConnectionAsync(async sql =>
             {
-                await TryAsync(() => DecidePresentAsync(sql));
                 var endMs = clock.ElapsedMilliseconds + BatchMs;
                 do
                 {
                     var job = next();
                     if (job == null) break;
                     batch.Add(job);
-                    if (job.Outcome != null) continue;
                     await TryAsync(
                         async () => job.Decide(await table.DecideAsync(sql, job.Number.Row, job.IsUncommitted)),
                         error => job.NoteFailure(error, table.Dialect));
@@ -401,7 +522,7 @@ namespace Tranca
                 }
                 while (clock.ElapsedMilliseconds < endMs);
                 if (batch.Any(job => job.NeedsCheck)) await table.CheckAsync(check, sql);
-                if (batch.Any(job => job.NeedsCheck && job.Commit != null)) epoch = await table.IntactEpochAsync(sql);
+                if (batch.Any(job => job.NeedsCheck && job.Commit != null)) isIntact = await table.ReadIntactAsync(sql);
                 isChecked = true;
             }), error =>
             {
@@ -411,7 +532,7 @@ namespace Tranca
             foreach (var job in batch.Where(one => one.NeedsCheck && one.Commit != null))
             {
                 job.IsMissing = true;
-                if (!job.Drawn.IsOfEpoch(epoch) || !job.Commit.TryDecide()) job.Decide(null);
+                if (!isIntact(job.Drawn.Epoch) || !job.Commit.TryDecide()) job.Decide(null);
             }
             return batch;
         }
@@ -422,19 +543,25 @@ namespace Tranca
         }
 
         /// <summary>Most reported commits have their rows, so one statement for each counter decides them.</summary>
-        private async Task DecidePresentAsync(Sql sql)
+        private async Task DecidePresentAsync(Sql sql, IEnumerable<Job> jobs)
         {
-            List<Job> jobs;
-            lock (handed) jobs = handed.Take(BoundReservation.BlockMax).Where(job => job.Commit != null && job.Outcome == null).ToList();
-            foreach (var ofCounter in jobs.GroupBy(job => job.Number.Row.Counter))
+            foreach (var ofCounter in jobs.GroupBy(job => job.Number.Row.Counter).Select(group => group.ToList()))
             {
-                var rows = ofCounter.Select(job => job.Number.Row).ToList();
-                await table.KeepPresentAsync(sql, rows).ConfigureAwait(false);
-                foreach (var job in ofCounter.Where(one => rows.Contains(one.Number.Row))) job.Decide(Outcome.Used);
+                for (var at = 0; at < ofCounter.Count; at += BoundReservation.BlockMax)
+                {
+                    var block = ofCounter.Skip(at).Take(BoundReservation.BlockMax).ToList();
+                    var rows = block.Select(job => job.Number.Row).ToList();
+                    await table.KeepPresentAsync(sql, rows).ConfigureAwait(false);
+                    foreach (var job in block)
+                    {
+                        if (rows.Contains(job.Number.Row)) job.Decide(Outcome.Used);
+                        else if (job.Drawn != null) job.Drawn.IsRowMissing = true;
+                    }
+                }
             }
         }
 
-        private async Task WithConnectionAsync(Func<Sql, Task> work)
+        private async Task WithConnectionAsync(Func<Sql, Task> work, bool onlyLooks = false)
         {
             Action step = () => Interlocked.Exchange(ref stepMs, clock.ElapsedMilliseconds);
             await connectionTurn.WaitAsync().ConfigureAwait(false);
@@ -446,7 +573,7 @@ namespace Tranca
                     sql.OnStep = step;
                     hasConnection = true;
                     return work(sql);
-                }).ConfigureAwait(false);
+                }, onlyLooks).ConfigureAwait(false);
             }
             finally
             {
@@ -530,6 +657,7 @@ namespace Tranca
             internal void Decide(Outcome? outcome)
             {
                 Outcome = outcome;
+                if (NeedsCheck && Commit != null) Drawn.IsRowMissing = true;
                 if (outcome != null && !NeedsCheck) Drawn?.Decided(outcome.Value);
             }
 

@@ -34,6 +34,11 @@ namespace Tranca
 
         internal DbConnection Connection => connection;
 
+        internal DbTransaction Transaction => transaction;
+
+        /// <summary>Each statement runs on the calling thread, so its task is complete when the call returns.</summary>
+        internal bool Blocks { get; set; }
+
         /// <summary>Null: the provider's default. ADO.NET counts in seconds.</summary>
         internal int? TimeoutS { get; set; }
 
@@ -65,15 +70,16 @@ namespace Tranca
             return Convert.ToString(value, CultureInfo.InvariantCulture).Trim();
         }
 
-        /// <summary>Fills in a statement for many rows of one counter.</summary>
-        internal static string WithRows(string statement, List<Row> rows)
+        /// <summary>Fills in a statement for many rows of one counter. With <paramref name="bindsFirst"/>, it keeps one placeholder.</summary>
+        internal static string WithRows(string statement, List<Row> rows, bool bindsFirst = false)
         {
             var counter = Literal(rows[0].Counter);
+            Func<Row, string> counterOf = row => bindsFirst && row == rows[0] ? ":counter" : counter;
             var items = new Dictionary<string, Func<Row, string>>
             {
                 ["{values}"] = row => Literal(row.Value),
                 ["{reservations}"] = row => Literal(row.Reservation),
-                ["{rows}"] = row => $"({counter}, {Literal(row.Value)}, {Literal(row.Reservation)}, 0, {Literal(row.ReservedMs)})",
+                ["{rows}"] = row => $"({counterOf(row)}, {Literal(row.Value)}, {Literal(row.Reservation)}, 0, {Literal(row.ReservedMs)})",
             };
             return Regex.Replace(
                 statement, @"\{\w+\}", found => found.Value == "{counter}" ? counter : string.Join(", ", rows.Select(items[found.Value])));
@@ -82,7 +88,7 @@ namespace Tranca
         /// <summary>Returns the number of rows as the provider counts it.</summary>
         internal Task<int> ExecuteAsync(string statement, Row row = null)
         {
-            return RunAsync(statement, row, command => command.ExecuteNonQueryAsync());
+            return RunAsync(statement, row, command => Blocks ? Task.FromResult(command.ExecuteNonQuery()) : command.ExecuteNonQueryAsync());
         }
 
         /// <summary>Returns the error of a statement that may fail; null: there was none.</summary>
@@ -105,17 +111,17 @@ namespace Tranca
             return rows.Count == 0 ? 0 : Whole(rows[0][0]);
         }
 
-        internal Task<List<object[]>> QueryAsync(string statement, Row row = null)
+        /// <summary><paramref name="read"/> replaces the provider's way to get the value of a column.</summary>
+        internal Task<List<object[]>> QueryAsync(string statement, Row row = null, Func<DbDataReader, int, object> read = null)
         {
             return RunAsync(statement, row, async command =>
             {
                 var rows = new List<object[]>();
-                using (var reader = await command.ExecuteReaderAsync().ConfigureAwait(false))
+                using (var reader = Blocks ? command.ExecuteReader() : await command.ExecuteReaderAsync().ConfigureAwait(false))
                 {
-                    while (await reader.ReadAsync().ConfigureAwait(false))
+                    while (Blocks ? reader.Read() : await reader.ReadAsync().ConfigureAwait(false))
                     {
-                        rows.Add(new object[reader.FieldCount]);
-                        reader.GetValues(rows[rows.Count - 1]);
+                        rows.Add(Enumerable.Range(0, reader.FieldCount).Select(at => read == null ? reader.GetValue(at) : read(reader, at)).ToArray());
                     }
                 }
                 return rows;

@@ -82,6 +82,8 @@ for (const { name, missing, compile } of compilers) {
       'Invoices.cs',
       'Mistakes.cs',
       'Stored.cs',
+      'Keys.cs',
+      'OwnTransactions.cs',
       'Rush.cs',
       'Holders.cs',
       'Handles.cs',
@@ -157,6 +159,33 @@ for (const { name, missing, compile } of compilers) {
           await createDatabase(server),
         )
         t.strictSame(printed.trim().split('\n'), ['01 01 01 01 stored', '02 03 stored', '04 04 05 stored'])
+      })
+
+      t.test(`only the number's own key sets it aside, on ${engine}`, async (t) => {
+        const printed = await say('Keys', gateway.url, `keys-${randomUUID()}`, await createDatabase(server))
+        const lines = printed.trim().split(/ *\n/)
+        for (const line of lines.slice(0, 7)) t.match(line, /^1 2 x (x )?4\b/, 'a number that was typed in')
+        t.strictSame(lines.slice(7), ['1 2 x 3 4', '1 2 x 4 5'], 'a double click, and a typed number')
+      })
+
+      t.test(`a program ends its transactions itself, on ${engine}`, async (t) => {
+        const own = ['OwnTransactions', gateway.url, `own-${randomUUID()}`, await createDatabase(server)]
+        t.strictSame((await say(...own, 'all')).trim().split('\n'), [
+          ...Array(3).fill('the only connection: Confirmed confirmed'),
+          'two at once: confirmed confirmed',
+          'many: Confirmed confirmed',
+          'rolled back: Returned free',
+          'in the next transaction: Confirmed confirmed',
+          'its snapshot has rows: 1',
+          'undone after verify: Returned free',
+          'closed pool: Confirmed confirmed',
+          ...Array(2).fill('closed pool: Pending inDoubt commitUnproven'),
+          'the next job: inDoubt commitUnproven confirmed',
+          ...['turns1', 'turns4', 'closing'].map((counter) => `${counter}: 01 02 03 04 05`),
+          'a number keeps failing: 01 01 01 02',
+        ])
+        await say(...own, 'exit')
+        t.equal(await say(...own, 'afterExit'), 'confirmed confirmed\n', 'it has not closed its client')
       })
 
       t.test(`a mistake of the application gets an error, on ${engine}`, async (t) => {
