@@ -261,6 +261,25 @@ async function draws(t: Test, engine: Engine, database: Postgres | MariaDb): Pro
     t.equal(await order(), '000012 true confirmed')
   })
 
+  await t.test('a commit that another client could not prove is confirmed by its row', async (t) => {
+    const asked = { owner: 'job', name: 'unproven', scope: counter.scope }
+    const spec = { kind: 'gapless', digits: 'decimal', width: 6, start: '000001' } as const
+    const [found] = await query("SELECT reservation FROM tranca_numbers WHERE counter = '#database'")
+    const states = []
+    for (const hasRow of [true, false]) {
+      const database = Number(found!.reservation)
+      const { value, id, row } = await session.request({ op: 'sequence.reserve', ...asked, spec, database })
+      const values = `'${row!.counter}', '${value}', ${id}, 0, ${row!.reservedMs}`
+      if (hasRow) await query(`INSERT INTO tranca_numbers VALUES (${values})`)
+      await session.request({ op: 'sequence.depart', ...asked, value, id, document: 'commitUnproven' })
+      t.equal(await settler.run('U_TrSettleDoubts'), true)
+      states.push(
+        (await session.request({ op: 'sequence.lookup', ...counter, name: asked.name, value })).state,
+      )
+    }
+    t.strictSame(states, ['confirmed', 'inDoubt'])
+  })
+
   await t.test('after a loss, only a thread that knows of its rollback returns a number', async (t) => {
     let isAway = false
     const knowing = await start('eva', server, (own) => ({
