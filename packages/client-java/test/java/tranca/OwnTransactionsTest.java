@@ -168,6 +168,17 @@ public final class OwnTransactionsTest {
   }
 
   @Test
+  public void aDrawOvertakesANumberThatKeepsFailing() throws SQLException {
+    try (Connection connection = erp.pool.getConnection()) {
+      for (int expected : List.of(1, 1, 1, 2)) {
+        DrawnNumber number = erp.play(connection, List.of("draw", "rollback"));
+        number.settleLater(false);
+        assertEquals(expected, Integer.parseInt(number.value()));
+      }
+    }
+  }
+
+  @Test
   public void aNumberThatSpringRollsBackGoesToTheNextDocument() {
     TransactionTemplate template = new TransactionTemplate(new DataSourceTransactionManager(erp.numbers.dataSource()));
     for (int turn = 0; turn < 10; turn++) {

@@ -26,6 +26,8 @@ public final class DrawnNumber {
   volatile HeldConnection held;
   /** What was found just before the COMMIT. */
   volatile NumberTable.Kept kept = NumberTable.Kept.NO;
+  /** Null: this rollback is not counted yet. */
+  private volatile Boolean keepsFailing;
   private final Numbers numbers;
   private final Connection connection;
   private final Map<String, Object> result;
@@ -127,7 +129,7 @@ public final class DrawnNumber {
   /** As {@link #settle()}, without a wait for the pool or the cluster: for a hook that runs while the connection is still taken. */
   public void settleLater() {
     if (!isOpen()) return;
-    if (reservation.isUncommitted() && decideOnOwnConnection()) numbers.settler.startReport(reservation);
+    if (isAwaited() && decideOnOwnConnection()) numbers.settler.startReport(reservation);
     else handOver();
   }
 
@@ -139,14 +141,21 @@ public final class DrawnNumber {
   void settleAfterRollback(Connection idle) {
     note(false);
     if (!isOpen()) return;
-    if (idle != null && decideOn(idle)) numbers.settler.startReport(reservation);
+    if (idle != null && isAwaited() && decideOn(idle)) numbers.settler.startReport(reservation);
     else handOver();
   }
 
   private CompletableFuture<Void> handOver() {
     CompletableFuture<Void> done = numbers.settler.settleLater(reservation);
-    if (transaction != null && reservation.isUncommitted()) numbers.settler.noteReturn(reservation, done);
+    if (transaction != null && isAwaited()) numbers.settler.noteReturn(reservation, done);
     return done;
+  }
+
+  /** Whether the next draw should get this number. If no draw could overtake one that keeps failing, its counter would stand still. */
+  private boolean isAwaited() {
+    if (!reservation.isUncommitted()) return false;
+    if (keepsFailing == null) keepsFailing = numbers.settler.keepsFailing(reservation);
+    return !keepsFailing;
   }
 
   private boolean decideOnOwnConnection() {

@@ -42,6 +42,8 @@ final class Settler {
   private static final long LEASE_NS = TimeUnit.MILLISECONDS.toNanos(100);
   /** A draw waits at most this long for the numbers that its process has just rolled back. */
   private static final long RETURN_NS = TimeUnit.MILLISECONDS.toNanos(500);
+  /** After so many rollbacks of one number, draws no longer wait for it. A stored document may have it. */
+  private static final int SUSPICIOUS_MAX = 3;
   /** Reported commits wait this long for others, so that one statement finds the rows of many. */
   private static final long GATHER_NS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final long CALLER_NS = TimeUnit.SECONDS.toNanos(5);
@@ -85,6 +87,8 @@ final class Settler {
   private final ExitHook exitHook = new ExitHook(() -> ReportedCommit.finish(this));
   /** Numbers that callers have rolled back. Each future ends when draws need not wait for its number any more. */
   private final Map<BoundReservation, CompletableFuture<Void>> returning = new ConcurrentHashMap<>();
+  /** How often the application has rolled back each number, by counter and value. The library does not see those errors. */
+  private final Map<String, Integer> suspicious = new ConcurrentHashMap<>();
   /** One for each caller that waits in {@link #settleDoubts}. */
   private final Queue<CompletableFuture<Integer>> askedRounds = new ConcurrentLinkedQueue<>();
   private final Semaphore wakeUps = new Semaphore(0);
@@ -200,6 +204,12 @@ final class Settler {
   void await(BoundReservation number, CompletableFuture<Void> done) {
     lookNow();
     awaitUnless(done, () -> isStalled(number.commit != null && number.commit.isCredible() && !hasConnection ? LEASE_NS : STEP_NS));
+  }
+
+  /** Counts a rollback of this number. */
+  boolean keepsFailing(BoundReservation number) {
+    if (suspicious.size() >= HANDED_MAX) suspicious.clear();
+    return suspicious.merge(number.row.get("counter") + " " + number.row.get("value"), 1, Integer::sum) >= SUSPICIOUS_MAX;
   }
 
   /** Makes the draws of the number's counter wait for `done`, so that the next document gets the number. */
