@@ -73,6 +73,12 @@ t.test('an intended difference excuses only its own numbers and its own release'
   t.strictSame(excused('0.4.0', { ...setAside, typedIn: ['000003'] }), [false, false])
   t.strictSame(excused('0.5.0', doctor('warn', 'tableBehind'), { gaps: ['000002'] }), [true])
   t.strictSame(excused('0.5.0', doctor('warn', 'tableBehind')), [false])
+  const retried = (length: number): Partial<Outcome> => ({
+    documents: [{ name: 'the document of the end', kind: 'faulty', tries: Array(length).fill(duplicate) }],
+  })
+  t.strictSame(excused('0.4.0', { ...retried(40), ...doctor('warn') }, retried(40)), [true])
+  t.strictSame(excused('0.4.0', { ...retried(40), ...doctor('bad') }, retried(40)), [false])
+  t.strictSame(excused('0.4.0', { ...retried(3), ...doctor('warn') }, retried(3)), [false])
   const undoing = (...settled: string[]) => ({ documents: documentsOf([{ ms: 5, settled }], 'undoesFirst') })
   t.strictSame(excused('0.4.0', undoing('returned', 'pending'), undoing('confirmed', 'confirmed')), [
     true,

@@ -1,6 +1,7 @@
 // Where a program fares worse on the build under test than on a release.
 import { median } from '../../median.ts'
 import type { Answer } from '../drivers/protocol.ts'
+import { MANY_TRIES } from './generate.ts'
 import type { Document, Outcome } from './outcome.ts'
 import type { Program } from './program.ts'
 import { numberText } from './statements.ts'
@@ -24,10 +25,10 @@ export interface Difference {
   readonly rule: 'stored' | 'error' | 'tries' | 'wait' | 'settle' | 'doctor' | Trouble
   readonly text: string
   /**
-   * The difference is only about a draw that a savepoint has undone, about a number that was typed in, or about an old table
-   * whose missing numbers the release has made gaps.
+   * The difference is only about a draw that a savepoint has undone, about a number that was typed in, about an old table whose
+   * missing numbers the release has made gaps, or about the warning after many rollbacks in a row.
    */
-  readonly about?: 'undone' | 'typedIn' | 'oldTable' | undefined
+  readonly about?: 'undone' | 'typedIn' | 'oldTable' | 'manyRollbacks' | undefined
 }
 
 export function differences(program: Program, release: Outcome, build: Outcome): Difference[] {
@@ -170,9 +171,14 @@ function troublesOf({ invoices, typedIn, last, inDoubt, gaps }: Outcome): Record
 }
 
 function worseVerdicts(release: Outcome, build: Outcome): Difference[] {
-  const aboutOf = ({ severity, code, values }: Outcome['doctor'][string][number]): Difference['about'] => {
+  const aboutOf = (
+    { severity, code, values }: Outcome['doctor'][string][number],
+    moment: string,
+  ): Difference['about'] => {
     if (severity !== 'warn') return undefined
     if (code === 'numberSetAside' && build.typedIn.includes(String(values.value))) return 'typedIn'
+    const faulty = build.documents.find(({ name }) => name === `the document of ${moment}`)
+    if (code === 'counterFailing' && faulty?.tries.length === MANY_TRIES) return 'manyRollbacks'
     return code === 'tableBehind' && troublesOf(release).gap.length > 0 ? 'oldTable' : undefined
   }
   return Object.entries(release.doctor).flatMap(([moment, before]) => {
@@ -182,7 +188,7 @@ function worseVerdicts(release: Outcome, build: Outcome): Difference[] {
       .map((finding) => ({
         rule: 'doctor',
         text: `after ${moment}, doctor says ${finding.severity} ${finding.code}, and said ${SEVERITIES[was]}: ${finding.text}`,
-        about: aboutOf(finding),
+        about: aboutOf(finding, moment),
       }))
   })
 }
