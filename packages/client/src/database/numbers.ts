@@ -415,7 +415,10 @@ export class Numbers<Handle = unknown> {
       if (outcome === 'aborted' && isLost) return
       // A savepoint has taken the row back, unless a proxy has changed the server since the COMMIT.
       if (outcome === 'aborted' && isCommitted) await this.#check.run(table, connection)
-      later(this.#queue.report(number, outcome === 'aborted' && !isCommitted ? 'notCommitted' : outcome))
+      const result = outcome === 'aborted' && !isCommitted ? 'notCommitted' : outcome
+      // The form with a callback keeps its connection until the report ends, and that may be the last one of the pool.
+      if (waitsForCluster) await this.#queue.report(number, result, this.#onError, connection)
+      else later(this.#queue.report(number, result))
       // The tombstone shuts out the holder, and that is this call.
       if (outcome !== 'used' && !isFile(table.dialect))
         await table.deleteRow(connection, row).catch(this.#onError)

@@ -243,13 +243,22 @@ export class SettleQueue {
     })
   }
 
-  /** Reports what became of a number. Never rejects. */
-  async report(number: Reservation, result: Result, onError = this.#parts.onError): Promise<Settlement> {
+  /**
+   * Reports what became of a number. Never rejects.
+   *
+   * @param statements for a look at the cause of a rollback, if the caller lends its connection until the result
+   */
+  async report(
+    number: Reservation,
+    result: Result,
+    onError = this.#parts.onError,
+    statements = this.#parts.source.statements,
+  ): Promise<Settlement> {
     try {
       const canLook =
         (result === 'aborted' || result === 'notCommitted') &&
         (this.#errors.has(number) || number.sequence.hasDocument)
-      const cause = canLook ? await this.#causeOf(number) : undefined
+      const cause = canLook ? await this.#causeOf(number, statements) : undefined
       return await report(this.#parts.caller, number, result, this.#parts.table.id, cause)
     } catch (error) {
       onError(error)
@@ -262,8 +271,8 @@ export class SettleQueue {
     if (error !== undefined) this.#errors.set(number, error)
   }
 
-  async #causeOf(number: Reservation): Promise<RollbackCause | undefined> {
-    const { caller, source, table, onError } = this.#parts
+  async #causeOf(number: Reservation, statements: Connection): Promise<RollbackCause | undefined> {
+    const { caller, table, onError } = this.#parts
     const { value, text, period, companions, sequence } = number
     const briefly = <T>(what: string, answer: Promise<T>): Promise<T> =>
       caller.within(answer, what, { deadlineMs: LOOK_MS })
@@ -284,7 +293,7 @@ export class SettleQueue {
       }
     }
     if (!this.#errors.has(number)) return undefined
-    const connection: Connection = { run: (sql) => briefly('query', source.statements.run(sql)) }
+    const connection: Connection = { run: (sql) => briefly('query', statements.run(sql)) }
     return causeOf(this.#errors.get(number), number, table.dialect, connection)
   }
 

@@ -215,6 +215,18 @@ for (const [engine, server] of [
     }
   })
 
+  await t.test(`${engine}: the only connection, lent as a callback, finds a stored number`, async (t) => {
+    const table = 'CREATE TABLE invoice (number varchar(20) PRIMARY KEY)'
+    const typeIn = "INSERT INTO invoice VALUES ('000001')"
+    const erp = await startProgram(t, server, await createDatabase(server, table, typeIn), 1)
+    const connection = await erp.take()
+    const query = (sql: string) => connection.query(sql).then((all) => (Array.isArray(all) ? all[0] : all))
+    const failed = erp.numbers.transaction(query, (draw) => draw(erp.sequence).then(() => query(typeIn)))
+    await t.rejects(failed, /duplicate/i)
+    t.equal((await erp.sequence.inDoubt()).length, 1, 'it is set aside')
+    connection.release()
+  })
+
   await t.test(`${engine}: only the number's own key sets it aside`, async (t) => {
     const table =
       'CREATE TABLE invoice (number varchar(20) PRIMARY KEY, order_no varchar(20) UNIQUE, note text)'
