@@ -115,10 +115,12 @@ class Table:
         if not self._has_epoch:
             return Written(*self.use_many(connection, rows), None)
         insert, values = (self.dialect.use, rows[0].values) if len(rows) == 1 else (_with_rows(self.dialect.use_many, rows), None)
-        returned = query(connection, f"{insert} {self.dialect.returning_epoch}", values) if self._returns_epoch else []
-        count = len(returned) if self._returns_epoch else execute(connection, insert, values)
+        # MariaDB's ODBC driver crashes the process if an INSERT without parameters gives rows.
+        returns = self._returns_epoch and (values is not None or self.dialect.name != "mariadb")
+        returned = query(connection, f"{insert} {self.dialect.returning_epoch}", values) if returns else []
+        count = len(returned) if returns else execute(connection, insert, values)
         written = rows if count == len(rows) else self.present_of(connection, rows)
-        if written and not returned:
+        if returns and written and not returned:
             self._returns_epoch = False
 
         columns = texts(returned[0]) if returned else self._read_epoch(connection)
