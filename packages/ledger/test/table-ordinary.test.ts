@@ -201,6 +201,24 @@ t.test('if the old catalog gets a document, only a person can call the others lo
   t.strictSame(missing(), ['000020..000020'], 'a later loss is named as usual')
 })
 
+t.test('a document that stays behind in the old catalog is not called lost', async (t) => {
+  for (const isFirstCheckCounted of [true, false]) {
+    const { world, a, b, post, view, missing, table } = begin()
+    const moved = new Set(table)
+    check(a, table, { catalog: 'old' })
+    if (isFirstCheckCounted) for (const row of table) moved.add(row)
+    check(b, moved, { catalog: 'new' })
+    post(moved, 3)
+    b.do({ op: 'session.close' } as never)
+    post(table)
+    if (!isFirstCheckCounted) check(a, table, { catalog: 'old' })
+    post(moved)
+    check(world.open('c'), moved, { catalog: 'new' })
+    a.do({ op: 'session.close' } as never)
+    t.strictSame([missing(), view().other?.numbers.map(({ from }) => from)], [[], ['000014']])
+  }
+})
+
 t.test('a job in a new catalog may end before its first check counts', async (t) => {
   const { world, a, b, post, view, missing, table } = begin()
   const moved = new Set(table)

@@ -24,7 +24,7 @@ export function changeOfPlace({ core, sessions }: State, database: Database, rep
   const move = !isSamePlace(checkedBy, observer) && {
     formerPlaces: [...others, checkedBy].slice(-FORMER_PLACES_MAX),
   }
-  if (isInFormerPlace(database, observer) && differ(checkedBy, observer, 'catalog'))
+  if (differ(checkedBy, observer, 'catalog') && mayBothHaveDocuments(database, report))
     return { ...move, otherCatalog: checkedBy }
   if (otherCatalog === undefined) return { ...move }
   const hasAllDocuments =
@@ -38,6 +38,14 @@ export function changeOfOtherPlace({ core }: State, { value }: Database, observe
   const { checkedBy, missingSinceMs } = value
   if (core.level < MOVES_LEVEL || checkedBy === undefined || missingSinceMs !== undefined) return {}
   return differ(checkedBy, observer, 'catalog') ? { otherCatalog: observer } : {}
+}
+
+/**
+ * Whether the table that was the database until this report may keep documents of its own. A backup that is restored under a new
+ * name is the other case: its place is new, it lacks rows, and it has none that the first table lacks.
+ */
+function mayBothHaveDocuments(database: Database, report: Report): boolean {
+  return isInFormerPlace(database, report.observer) || isComplete(report) || report.hasLost
 }
 
 function isSamePlace(one: Observer, other: Observer): boolean {
