@@ -419,7 +419,7 @@ class Cases(unittest.TestCase):
         self.addCleanup(engine.dispose)
         return engine
 
-    def must_settle_with_the_only_connection(self, pool: Any, take: Callable[[], Any]) -> None:
+    def must_settle_with_the_only_connection(self, pool: Any, take: Callable[[], Any]) -> tuple[Any, Any]:
         numbers, connection = self.client.numbers(pool), take()
         self.addCleanup(connection.close)
         for verifies in (True, False):
@@ -428,10 +428,20 @@ class Cases(unittest.TestCase):
                 number.verify()
             connection.commit()
             self.assertEqual((number.settle(committed=True), self.state(number.value)), (True, "confirmed"))
+        number = numbers.draw(connection, self.nf)
+        connection.rollback()
+        self.assertEqual((number.settle(committed=False), self.state(number.value)), (False, "free"))
+        return numbers, connection
 
     def test_a_caller_with_the_only_connection_gets_its_number_confirmed(self) -> None:
         engine = self.engine_of_one()
-        self.must_settle_with_the_only_connection(engine, engine.raw_connection)
+        numbers, connection = self.must_settle_with_the_only_connection(engine, engine.raw_connection)
+        numbers.draw(connection, self.nf)
+        query(connection, "SAVEPOINT line")
+        undone = numbers.draw(connection, self.nf)
+        query(connection, "ROLLBACK TO SAVEPOINT line")
+        connection.commit()
+        self.assertEqual((undone.settle(committed=True), self.state(undone.value)), (False, "free"))
 
     def test_any_client_confirms_a_reported_commit_whose_row_it_finds(self) -> None:
         is_closed = False

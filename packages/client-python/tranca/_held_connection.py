@@ -23,6 +23,10 @@ class HeldConnection:
         """A pool of psycopg2 gives a connection a new key each time that it is taken."""
         return getattr(self._pool, "_rused", {}).get(id(self._connection))
 
+    def is_pool_exhausted(self) -> bool:
+        """Only for psycopg's pool, whose connections `take` cannot give."""
+        return hasattr(self._pool, "get_stats") and self._pool.get_stats().get("pool_available") == 0
+
     def take(self) -> Connection | None:
         """The driver's connection, if the caller still holds it and has begun no further transaction."""
         connection = self._connection

@@ -9,7 +9,7 @@ import threading
 import time
 from collections import Counter, deque
 from collections.abc import Callable, Iterator
-from contextlib import suppress
+from contextlib import contextmanager, suppress
 from functools import partial
 from itertools import islice, takewhile
 from typing import Any, Literal, Optional
@@ -323,22 +323,59 @@ class Settler:
         """For the numbers of one draw. It prefers their own connection to the pool, whose last connection that may be."""
         held = numbers[0]._held if numbers and not cannot_wait() else None
         commits = [number._commit for number in numbers if number._commit is not None and not number._commit.is_started]
-        unproven = [job.number for job in commits if not job.number._is_proven]
+        for job in commits:
+            if job.number._is_proven:
+                self._finish(job.number, job, "used")
         answers: list[Future] = []
-        present: list[Row] | None = None
         with suppress(Exception):  # The settler's thread asks again, and reports its error.
-            if held is not None and unproven:
-                present = held.present_of(self.table, [number._row for number in unproven])
-            elif held is not None and not commits and (connection := held.take()) is not None:
-                answers = self.return_now(connection, numbers)
-        for number in unproven:
-            number._is_row_missing = present is not None and number._row not in present
-        confirmed = [job for job in commits if job.number._is_proven or job.number._row in (present or ())]
-        for job in confirmed:
+            if held is not None and commits:
+                self._decide_commits(held, [job for job in commits if not job.first_report.locked()])
+            elif held is not None:
+                answers = self._decide_rollbacks(held, numbers)
+        reported = [job for job in commits if job.first_report.locked()]
+        for job in reported:
             job.is_started, job.number._drawn_in, job.number._held = True, None, None
-            self._finish(job.number, job, "used")
-        self.wait_for_answer(*answers, *(job.tried for job in confirmed))
-        self.wait_for([number for number in numbers if number._commit not in confirmed])
+        self.wait_for_answer(*answers, *(job.tried for job in reported))
+        left = [number for number in numbers if number._commit not in reported]
+        if held is not None and held.is_pool_exhausted() and any(number._is_row_missing for number in left):
+            # The settler needs a connection to decide about a missing row, so a wait may be in vain.
+            for number in left:
+                self.settle_soon(number)
+        else:
+            self.wait_for(left)
+
+    def _decide_commits(self, held: HeldConnection, jobs: list[_Job]) -> None:
+        """Looks for the rows of reported commits on the caller's own connection."""
+        present = held.present_of(self.table, [job.number._row for job in jobs]) if jobs else None
+        if present is None:
+            return
+        for job in jobs:
+            job.number._is_row_missing = job.number._row not in present
+            if not job.number._is_row_missing:
+                self._finish(job.number, job, "used")
+        missing = [job for job in jobs if job.number._is_row_missing]
+        if not missing or (connection := held.take()) is None:
+            return
+        with _rolling_back(connection):
+            self.table.guard(connection)
+            with time_limit(connection):
+                outcomes = [self.table.decide(connection, job.number._row) for job in missing]
+            self.check_table(connection)
+            epoch = self.table.intact_epoch(connection)
+            for at, job in enumerate(missing):
+                if outcomes[at] == "aborted":
+                    self._finish_missing(job.number, job, epoch)
+                else:
+                    self._finish(job.number, job, outcomes[at])
+
+    def _decide_rollbacks(self, held: HeldConnection, numbers: list[DrawnNumber]) -> list[Future]:
+        """Returns numbers on the caller's own connection. Gives the answers of the cluster."""
+        if (connection := held.take()) is not None:
+            return self.return_now(connection, numbers)
+        # A look for a stored document needs the pool anyway.
+        ours = [one for one in numbers if self._is_awaited(one) and not one._has_document and not one._is_suspect()]
+        present = held.present_of(self.table, [one._row for one in ours]) if ours and held.is_pool_exhausted() else None
+        return [self.report(one, "aborted") for one in ours if present is not None and one._row not in present]
 
     def return_now(self, connection: Connection, numbers: list[DrawnNumber]) -> list[Future]:
         """Settles numbers that were rolled back, on the caller's own connection. So they are free before its next draw.
@@ -349,20 +386,16 @@ class Settler:
         ours = [one for one in numbers if self._is_awaited(one) and not one._has_document]
         answers: list[Future] = []
         until = time.monotonic() + BATCH_S
-        try:
-            if ours:
-                self.table.guard(connection)
-                with time_limit(connection):
-                    for number in takewhile(lambda _: time.monotonic() < until, ours):
-                        outcome = self.table.decide(connection, number._row, has_ended=True)
-                        if outcome == "aborted":
-                            number._find_cause(connection)
-                        answers.append(self.report(number, outcome))
-        except Exception as error:  # Each driver has its own errors.
-            # With this code, the transaction that is open belongs to the application.
-            if getattr(error, "code", "") != "sharedConnection":
-                with suppress(Exception):  # It is broken.
-                    connection.rollback()
+        if not ours:
+            return answers
+        with suppress(Exception), _rolling_back(connection):  # The settler's thread asks again, and reports its error.
+            self.table.guard(connection)
+            with time_limit(connection):
+                for number in takewhile(lambda _: time.monotonic() < until, ours):
+                    outcome = self.table.decide(connection, number._row, has_ended=True)
+                    if outcome == "aborted":
+                        number._find_cause(connection)
+                    answers.append(self.report(number, outcome))
         return answers
 
     def wait_for_returns(self, sequence: Sequence) -> None:
@@ -767,6 +800,19 @@ def _finish_at_exit() -> None:
             if job is job.number._commit:
                 settler._hurry(job)
                 job.tried.wait(until - time.monotonic())
+
+
+@contextmanager
+def _rolling_back(connection: Connection) -> Iterator[None]:
+    """For statements on the application's connection: an error leaves no transaction of the library open."""
+    try:
+        yield
+    except Exception as error:  # Each driver has its own errors.
+        # With this code, the open transaction belongs to the application.
+        if getattr(error, "code", "") != "sharedConnection":
+            with suppress(Exception):  # It is broken.
+                connection.rollback()
+        raise
 
 
 def _document_of(number: DrawnNumber) -> str:

@@ -43,6 +43,8 @@ export interface Driver {
   watch?(handle: Foreign): Partial<Connection>
   /** Returns a function that says whether the pool has got no connection back since this call. */
   watchPool?(): () => boolean
+  /** How many connections the pool has at most. */
+  readonly size?: number
   /** Whether all connections of the pool are taken. */
   isFull?(): boolean
   /** Whether somebody waits for a connection of a full pool. */
@@ -172,6 +174,7 @@ function pg(pool: Foreign): Driver {
   const isFull = () => pool.idleCount === 0 && pool.totalCount >= pool.options?.max
   return {
     ...basics,
+    size: pool.options?.max,
     watch: watchPg,
     watchPool: () => watchReleases(pool),
     isFull,
@@ -222,6 +225,7 @@ function mysql2(pool: Foreign): Driver {
       const connection = has(given, 'promise') ? given : given.connection
       return { isFree: watchReleases(connection?._pool, connection) }
     },
+    size: core.config?.connectionLimit,
     watchPool: () => watchReleases(core),
     isFull: () =>
       core._freeConnections?.length === 0 && core._allConnections.length === core.config.connectionLimit,

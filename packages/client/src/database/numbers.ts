@@ -326,7 +326,8 @@ export class Numbers<Handle = unknown> {
 
   #endsOf(handle: object, connection: Connection, blocks: readonly Block[]): Omit<DrawnNumbers, 'numbers'> {
     const parts = { caller: this.#caller, table: this.#table, queue: this.#queue, onError: this.#onError }
-    const own = new OwnTransaction(parts, handle, connection, blocks)
+    const { hasOneConnection } = this.#source
+    const own = new OwnTransaction({ ...parts, hasOneConnection }, handle, connection, blocks)
     return {
       verify: () => own.verify(),
       settle: (seen) => own.settle(seen ?? {}),

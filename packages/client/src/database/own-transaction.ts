@@ -24,6 +24,8 @@ interface Parts {
   readonly caller: Caller
   readonly table: NumberTable
   readonly queue: SettleQueue
+  /** The pool has only one connection. */
+  readonly hasOneConnection: boolean
   readonly onError: (error: unknown) => void
 }
 
@@ -82,17 +84,19 @@ export class OwnTransaction {
   }
 
   async settle(seen: SettleOptions): Promise<Settlement> {
-    const { queue } = this.#parts
+    const { queue, hasOneConnection } = this.#parts
     if (this.#isLost) return 'pending'
     const result = this.#handOver(seen, (number) => queue.report(number, 'used'))
-    await this.#confirmPresent()
+    const hasRead = await this.#confirmPresent()
     const open = this.#blocks.filter(
       ({ number }) => !this.#confirmed.has(number) && !this.#commits.get(number)?.isReported,
     )
     if (open.length === 0) return result
     queue.lookNow()
     const isCredible = () => open.every(({ number }) => this.#commits.get(number)?.isCredible)
-    return queue.briefly(result, () => (isCredible() ? 'confirmed' : undefined))
+    // The queue needs the caller's connection to decide about a missing row, so a wait would be in vain.
+    const otherwise = hasRead && hasOneConnection ? 'pending' : undefined
+    return queue.briefly(result, () => (isCredible() ? 'confirmed' : otherwise))
   }
 
   settleLater(seen: SettleOptions): void {
@@ -130,11 +134,12 @@ export class OwnTransaction {
     return others.every((other) => other === first) ? first : 'pending'
   }
 
-  /** Looks for the rows of a reported COMMIT on the caller's own connection. It never rejects. */
-  async #confirmPresent(): Promise<void> {
+  /** Looks for the rows of a reported COMMIT on the caller's own connection. Returns whether it could. It never rejects. */
+  async #confirmPresent(): Promise<boolean> {
     const open = [...this.#commits].filter(([, commit]) => !commit.isReported)
     const present = open.length > 0 && (await this.#presentOf(open.map(([number]) => number)))
     if (present) for (const [number, commit] of open) commit.noteRow(present.includes(number))
+    return Boolean(present)
   }
 
   /**

@@ -83,6 +83,10 @@ export class Source {
     )
   }
 
+  get hasOneConnection(): boolean {
+    return this.#driver.size === 1
+  }
+
   /** Whether all connections of the pool are known to be taken. */
   get isFull(): boolean {
     return this.#driver.isFull?.() === true
