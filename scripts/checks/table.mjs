@@ -146,7 +146,7 @@ const ofEachChange = [
   }),
   lane('erp', {
     seconds: 236,
-    needs: ['databases', 'tryton', 'conda:frameworks'],
+    needs: ['erp-table', 'tryton', 'conda:frameworks', 'conda:postgres14'],
     leavesOut: [
       'bench/postgres-peer',
       'client/cluster/careless-frameworks',

@@ -66,7 +66,7 @@ t.test('one fast try shows that there is no timer', async (t) => {
 
 t.test('an intended difference excuses only its own numbers and its own release', async (t) => {
   const excused = (version: string, ...outcomes: Parameters<typeof found>) =>
-    found(...outcomes).map((one) => reasonFor(version, one) !== undefined)
+    found(...outcomes).map((one) => reasonFor(version, one, program) !== undefined)
   const setAside = { inDoubt: ['000002'], ...doctor('warn', 'numberSetAside') }
   t.strictSame(excused('0.4.0', { ...setAside, typedIn: ['000002'] }), [true, true])
   t.strictSame(excused('0.5.0', { ...setAside, typedIn: ['000002'] }), [false, false])

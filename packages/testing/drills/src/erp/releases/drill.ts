@@ -79,12 +79,12 @@ async function faultsOf(
   const faults: string[][] = []
   for (const [at, program] of programs.entries()) {
     const first = outcomes.map((ofBuild) => ofBuild[at]!)
-    let found = unintended((release) => differences(program, first[release]!, first.at(-1)!))
+    let found = unintended(program, (release) => differences(program, first[release]!, first.at(-1)!))
     if (found.length > 0 && found.every(({ rule }) => rule === 'wait')) {
       // A timer is as long in a second run, so more readings can only remove the effect of the load.
       const second = (await playRound([program], { ...place, name: `alone${program.seed}` })).flat()
       const both = first.map((outcome, build) => [outcome, second[build]!])
-      found = unintended((release) => newWaits(both[release]!, both.at(-1)!))
+      found = unintended(program, (release) => newWaits(both[release]!, both.at(-1)!))
     }
     faults.push(found.map(({ text }) => text))
   }
@@ -92,10 +92,10 @@ async function faultsOf(
 }
 
 /** `from` gets the index of each release. */
-function unintended(from: (release: number) => Difference[]): Difference[] {
+function unintended(program: Program, from: (release: number) => Difference[]): Difference[] {
   return compared.flatMap(({ version }, release) =>
     from(release)
-      .filter((one) => reasonFor(version!, one) === undefined)
+      .filter((one) => reasonFor(version!, one, program) === undefined)
       .map((one) => ({ ...one, text: `against ${version}: ${one.text}` })),
   )
 }

@@ -1,11 +1,12 @@
 // The one list of intended differences. Each entry must correct a wrong result of a release.
 import type { Difference } from './judge.ts'
+import type { Program } from './program.ts'
 
 interface Intended {
   /** The releases with the wrong result. Delete the entry when they are no longer compared. */
   readonly versions: readonly string[]
   readonly reason: string
-  matches(difference: Difference): boolean
+  matches(difference: Difference, program: Program): boolean
 }
 
 const intended: readonly Intended[] = [
@@ -23,6 +24,24 @@ const intended: readonly Intended[] = [
   {
     versions: ['0.5.0'],
     reason:
+      'it did the same if its look for the document waited in vain for the connection that the program had lent',
+    matches: ({ about }, { style, pool }) => about === 'typedIn' && style.form === 'borrowed' && pool === 1,
+  },
+  {
+    versions: ['0.5.0'],
+    reason:
+      'it set a number aside for a row that a double click leaves too, which made holes; such a number is now passed over',
+    matches: ({ about }) => about === 'unclearRow',
+  },
+  {
+    versions: ['0.4.0'],
+    reason:
+      'a new run drew before it had settled the number of the last run, and so skipped that number whatever had failed',
+    matches: ({ about }) => about === 'unreportedError',
+  },
+  {
+    versions: ['0.5.0'],
+    reason:
       'after a move it made stored invoices gaps, and then no longer warned of the program on the old table',
     matches: ({ about }) => about === 'oldTable',
   },
@@ -35,6 +54,7 @@ const intended: readonly Intended[] = [
 ]
 
 /** Why this difference from a release is intended. Undefined: it is a fault. */
-export function reasonFor(version: string, difference: Difference): string | undefined {
-  return intended.find((entry) => entry.versions.includes(version) && entry.matches(difference))?.reason
+export function reasonFor(version: string, difference: Difference, program: Program): string | undefined {
+  return intended.find((entry) => entry.versions.includes(version) && entry.matches(difference, program))
+    ?.reason
 }

@@ -25,20 +25,37 @@ export interface Difference {
   readonly rule: 'stored' | 'error' | 'tries' | 'wait' | 'settle' | 'doctor' | Trouble
   readonly text: string
   /**
-   * The difference is only about a draw that a savepoint has undone, about a number that was typed in, about an old table whose
-   * missing numbers the release has made gaps, or about the warning after many rollbacks in a row.
+   * The only thing that the difference is about:
+   *
+   * - `undone`: a draw that a savepoint has undone
+   * - `typedIn`: a number that was typed in
+   * - `unclearRow`: a typed-in row whose order has the form of an invoice's number
+   * - `unreportedError`: a job that fails on a typed-in number, and does not pass its error to the library
+   * - `oldTable`: an old table whose missing numbers the release has made gaps
+   * - `manyRollbacks`: the warning after many rollbacks in a row
    */
-  readonly about?: 'undone' | 'typedIn' | 'oldTable' | 'manyRollbacks' | undefined
+  readonly about?:
+    | 'undone'
+    | 'typedIn'
+    | 'unclearRow'
+    | 'unreportedError'
+    | 'oldTable'
+    | 'manyRollbacks'
+    | undefined
 }
 
 export function differences(program: Program, release: Outcome, build: Outcome): Difference[] {
   const lacking = release.invoices.filter(({ id }) => !build.invoices.some((row) => row.id === id))
   const stored: Difference[] = []
   if (lacking.length > 0) {
-    const failure = build.documents.findLast((one) => !isStored(one))?.tries.at(-1)
+    const failed = build.documents.findLast((one) => !isStored(one))
+    const failure = failed?.tries.at(-1)
+    const isUnreported = program.style.passesError === false && program.style.form === 'hook'
+    const isTypedIn = build.typedIn.some((number) => failure?.numbers?.includes(number))
     stored.push({
       rule: 'stored',
       text: `invoices ${lacking.map(({ id }) => id).join(' ')} are not stored: ${failure?.message ?? failure?.error}`,
+      about: failed?.isJob && isUnreported && isTypedIn ? 'unreportedError' : undefined,
     })
   }
   const always = [
@@ -54,7 +71,7 @@ export function differences(program: Program, release: Outcome, build: Outcome):
     ...always,
     ...newErrors(release, build),
     // Without a pause, chance decides whether a returned number is back before the next try.
-    ...(program.retriesAtOnce ? [] : moreTries(release, build)),
+    ...(program.retriesAtOnce ? [] : moreTries(program, release, build)),
     ...worseNumbers(release, build, ['doubt', 'setAside', 'hole']),
   ]
 }
@@ -113,15 +130,19 @@ function errorsOf({ documents, processErrors }: Outcome): Map<string, string> {
   return new Map([...ofDocuments, ...processErrors.map((text) => [text, text] as const)])
 }
 
-function moreTries(release: Outcome, build: Outcome): Difference[] {
+function moreTries({ tables, events }: Program, release: Outcome, build: Outcome): Difference[] {
   const [was, is] = [release, build].map(
     ({ documents }) =>
       documents.flatMap(({ kind, tries }) => (kind === 'faulty' ? [] : tries.filter(isFailure))).length,
   ) as [number, number]
   // Users who work at the same time meet a taken number more or less often.
-  return is > 2 * was + 2
-    ? [{ rule: 'tries', text: `sound invoices fail ${is} times, and failed ${was} times` }]
-    : []
+  if (is <= 2 * was + 2) return []
+  const isUnclear =
+    tables.ordersAhead !== undefined &&
+    events.some((event) => event.kind === 'typedIn' && event.hasOrder) &&
+    troublesOf(release).setAside.length > troublesOf(build).setAside.length
+  const text = `sound invoices fail ${is} times, and failed ${was} times`
+  return [{ rule: 'tries', text, about: isUnclear ? 'unclearRow' : undefined }]
 }
 
 function otherSettlements(release: Outcome, build: Outcome): Difference[] {

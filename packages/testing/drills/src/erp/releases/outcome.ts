@@ -26,5 +26,7 @@ export interface Document {
   readonly name: string
   /** `faulty` documents are meant to fail. */
   readonly kind: 'invoice' | 'faulty' | SavepointUse
+  /** Each try has its own process, which closes directly after it. */
+  readonly isJob?: boolean
   readonly tries: readonly Answer[]
 }

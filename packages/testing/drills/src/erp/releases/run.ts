@@ -134,7 +134,7 @@ export class Run {
   ): Promise<void> {
     if (this.#hasStopped) return
     const tries: Answer[] = []
-    this.#documents.push({ name, kind, tries })
+    this.#documents.push({ name, kind, isJob: ends, tries })
     const sequence = { name: SEQUENCE, company: '', width: WIDTH }
     while (tries.length < triesMax) {
       const driver = await this.#work()
