@@ -63,7 +63,14 @@ export class Namespace {
       this.name,
     ]
     const { code, stderr } = await trancaEnd(args, { addresses, tls: members.tls, build })
-    if (code > 1) throw new Error(`tranca ${args.join(' ')}: exit code ${code}: ${stderr}`)
+    // The command refuses two tables with the exit code of a wrong argument.
+    if (code > 1 && !(code === 2 && (await this.#hasTwoTables())))
+      throw new Error(`tranca ${args.join(' ')}: exit code ${code}: ${stderr}`)
+  }
+
+  async #hasTwoTables(): Promise<boolean> {
+    const { databases } = await this.rig.admin.request({ op: 'sequence.databases', namespace: this.name })
+    return databases.some(({ twinMs }) => twinMs !== undefined)
   }
 
   /** The wait ends without an error, because the judge reports the numbers that stay. */
