@@ -112,8 +112,15 @@ export class SettleQueue {
    * @param isRowGone asks the caller's own connection, and never rejects. It is called at once if the pool is full.
    */
   addRolledBack(number: Reservation, isRowGone: () => Promise<boolean> | undefined): Promise<Settlement> {
+    const { caller } = this.#parts
+    const result = this.#keepsFailing(number) ? this.add(number, true) : this.#returnSoon(number, isRowGone)
+    // Only this process knows the cause. Without it, a job would fail on a stored number in each of its runs.
+    const wait = () => this.briefly(result, () => 'pending')
+    return result.finally(beforeClose(caller, { wait, abandon: () => undefined }))
+  }
+
+  #returnSoon(number: Reservation, isRowGone: () => Promise<boolean> | undefined): Promise<Settlement> {
     const { source, clock, table } = this.#parts
-    if (this.#keepsFailing(number)) return this.add(number, true)
     // A look for a stored document needs the pool anyway.
     const needsPool =
       number.sequence.hasDocument !== undefined ||

@@ -227,6 +227,22 @@ for (const [engine, server] of [
     connection.release()
   })
 
+  await t.test(`${engine}: a job that ends after its failure reports the stored number`, async (t) => {
+    const table = 'CREATE TABLE invoice (number varchar(20) PRIMARY KEY)'
+    const typeIn = "INSERT INTO invoice VALUES ('000001')"
+    const database = await createDatabase(server, table, typeIn)
+    const job = await startProgram(t, server, database, 1)
+    const connection = await job.take()
+    const number = await job.play(connection, ['BEGIN', 'draw'])
+    const error = await connection.query(typeIn).catch((error: unknown) => error)
+    await connection.query('ROLLBACK')
+    number.settleLater({ committed: false, error })
+    connection.release()
+    await job.tranca.close()
+    const next = await startProgram(t, server, database, 1)
+    t.equal(await next.post('invoice', ["('#')"]), '2')
+  })
+
   await t.test(`${engine}: only the number's own key sets it aside`, async (t) => {
     const table =
       'CREATE TABLE invoice (number varchar(20) PRIMARY KEY, order_no varchar(20) UNIQUE, note text)'
