@@ -30,7 +30,7 @@ export interface Difference {
    * - `undone`: a draw that a savepoint has undone
    * - `typedIn`: a number that was typed in
    * - `unclearRow`: a typed-in row whose order has the form of an invoice's number
-   * - `unreportedError`: a job that fails on a typed-in number, and does not pass its error to the library
+   * - `unreportedError`: a job that fails on a typed-in number, and does not pass its error on, or closes its pool first
    * - `oldTable`: an old table whose missing numbers the release has made gaps
    * - `manyRollbacks`: the warning after many rollbacks in a row
    */
@@ -47,15 +47,17 @@ export interface Difference {
 export function differences(program: Program, release: Outcome, build: Outcome): Difference[] {
   const lacking = release.invoices.filter(({ id }) => !build.invoices.some((row) => row.id === id))
   const stored: Difference[] = []
-  if (lacking.length > 0) {
+  // If both stand at the same typed-in number for good, only the order of returned numbers decides which invoice meets it.
+  const standsAlike = stopOf(build) >= 0 && stopOf(build) === stopOf(release)
+  if (lacking.length > 0 && !standsAlike) {
     const failed = build.documents.findLast((one) => !isStored(one))
     const failure = failed?.tries.at(-1)
-    const isUnreported = program.style.passesError === false && program.style.form === 'hook'
-    const isTypedIn = build.typedIn.some((number) => failure?.numbers?.includes(number))
+    const isUnreported =
+      program.style.form === 'hook' && (program.style.passesError === false || program.closesPoolFirst)
     stored.push({
       rule: 'stored',
       text: `invoices ${lacking.map(({ id }) => id).join(' ')} are not stored: ${failure?.message ?? failure?.error}`,
-      about: failed?.isJob && isUnreported && isTypedIn ? 'unreportedError' : undefined,
+      about: failed?.isJob && isUnreported && stopOf(build) >= 0 ? 'unreportedError' : undefined,
     })
   }
   const always = [
@@ -74,6 +76,12 @@ export function differences(program: Program, release: Outcome, build: Outcome):
     ...(program.retriesAtOnce ? [] : moreTries(program, release, build)),
     ...worseNumbers(release, build, ['doubt', 'setAside', 'hole']),
   ]
+}
+
+/** The index of the typed-in number at which a user has given up, or -1. */
+function stopOf({ hasStopped, documents, typedIn }: Outcome): number {
+  const drawn = documents.findLast((one) => !isStored(one))?.tries.at(-1)?.numbers ?? []
+  return hasStopped ? typedIn.findIndex((number) => drawn.includes(number)) : -1
 }
 
 /** A timer delays each try of one kind, and the load of the machine only some. So the build's fastest try is compared with the release's median. */
