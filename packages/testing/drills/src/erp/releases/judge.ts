@@ -8,6 +8,8 @@ import { numberText } from './statements.ts'
 
 /** The shortest timer of the clients has 100 ms. */
 const WAIT_MS = 50
+/** A wait that the release has too may be longer by this factor, because its timer can begin before the try does. */
+const SAME_TIMER = 1.2
 /** Fewer readings of the clock say more about the machine than about the library. */
 const READINGS_MIN = 3
 const SEVERITIES = ['ok', 'warn', 'bad']
@@ -91,7 +93,7 @@ export function newWaits(release: readonly Outcome[], build: readonly Outcome[])
     const earlier = before.get(kind)
     if (earlier === undefined) return []
     const [was, is] = [median(earlier), Math.min(...durations)]
-    if (durations.length < READINGS_MIN * build.length || is < was + WAIT_MS) return []
+    if (durations.length < READINGS_MIN * build.length || is < was * SAME_TIMER + WAIT_MS) return []
     return [
       {
         rule: 'wait',
