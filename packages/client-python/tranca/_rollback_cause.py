@@ -50,7 +50,7 @@ class Failure:
         """Whether a look may find this number stored. `can_ask`: its sequence has `has_document`."""
         if not self._key:
             return can_ask and bool(self.violation)
-        # A program may store the number as an integer, or with fewer zeros.
+        # The key may have the number without its leading zeros, as an integer column does.
         return value in self._key or re.search(rf"(?<!\d)0*{value.lstrip('0')}(?!\d)", self._key) is not None
 
     def cause(self, connection: Connection, text: str, value: str, companions: list[str], scope: list[str]) -> Cause:

@@ -99,7 +99,7 @@ class DrawnNumber:
         self._held: HeldConnection | None = None
         # A read after the reported COMMIT has not found the row. That read may have come from a replica.
         self._is_row_missing = False
-        # It has failed again and again. None: this rollback is not counted yet.
+        # Whether this number was rolled back so often that draws no longer wait for it. None: this rollback is not counted yet.
         self._keeps_failing: bool | None = None
         # The caller says that COMMIT has succeeded, and this job looks for the row.
         self._commit: _Job | None = None
@@ -220,7 +220,7 @@ class _Job:
         self.attempts = 0
         # The job of a reported COMMIT exists before the settler gets it.
         self.is_started = False
-        # It waits for other reported commits, and goes with any batch that begins before it is due.
+        # Whether this job is held back for a common read of several rows. Any batch that begins earlier takes it along.
         self.is_gathering = False
         # Whoever takes it gives the cluster the first report about a COMMIT.
         self.first_report = threading.Lock()
@@ -719,7 +719,7 @@ class Settler:
             self._finish(number, job, outcome)
 
     def _finish_missing(self, number: DrawnNumber, job: _Job | None, epoch: IntactEpoch | None) -> None:
-        """The table has a tombstone in place of the row."""
+        """Settles a number whose row is missing for good. After a reported COMMIT, it returns only if the database has lost nothing."""
         commit, number._is_row_missing = number._commit, True
         if commit is None:
             self._finish(number, job, "aborted")

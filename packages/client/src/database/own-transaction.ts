@@ -52,9 +52,9 @@ export class OwnTransaction {
   readonly #connection: Connection
   readonly #blocks: readonly Block[]
   readonly #verified = new Map<Reservation, 'kept' | 'undone'>()
-  /** The blocks with a reported COMMIT whose rows must still be looked for. */
+  /** The reservations whose COMMIT the caller has reported, and whose rows must still be read from `tranca_numbers`. */
   readonly #commits = new Map<Reservation, ReportedCommit>()
-  /** The blocks that are confirmed without a look at the table. */
+  /** The result for each reservation that was verified outside any savepoint, and so is confirmed without a read of its row. */
   readonly #confirmed = new Map<Reservation, Promise<Settlement>>()
   #isLost = false
 
@@ -103,7 +103,7 @@ export class OwnTransaction {
     if (!this.#isLost) void this.#handOver(seen, async (number) => this.#parts.queue.confirmSoon(number))
   }
 
-  /** Begins to settle each block, and gives their common result. */
+  /** Begins to settle each reservation of this draw. The result is `pending` unless all of them end in the same way. */
   async #handOver(
     { committed, error }: SettleOptions,
     confirm: (number: Reservation) => Promise<Settlement>,

@@ -63,7 +63,7 @@ export class ReportedCommit {
     else this.#isRowMissing = true
   }
 
-  /** The table has a tombstone in place of the row. */
+  /** Settles a number whose row is missing for good. It returns only if the database cannot have lost its COMMIT. */
   reportMissing(now: IntactEpoch | undefined): void {
     this.#isRowMissing = true
     if (this.#state === 'open' && hasLostNothing(this.#seen.epoch, now)) this.report('aborted')

@@ -95,7 +95,7 @@ function isValueIn(message: string, text: string): boolean {
   return new RegExp(`[(' -]${text.replace(/\W/g, '\\$&')} *[)',-]`).test(message)
 }
 
-/** A program may store the number as an integer, or with fewer zeros. */
+/** Whether the values of a violated key contain the number, also without its leading zeros, as an integer column has it. */
 function isInKey({ value }: Drawn, key: string): boolean {
   return key.includes(value) || new RegExp(`(?<!\\d)0*${value.replace(/^0+/, '')}(?!\\d)`).test(key)
 }

@@ -73,7 +73,7 @@ export class SettleQueue {
   readonly #doubts: Job[] = []
   /** Numbers of this process for which the database has not answered. */
   readonly #unanswered: Job[] = []
-  /** Reported commits that wait for others: see {@link GATHER_MS}. */
+  /** For each reported commit that is held back for a common read of the rows, a function that queues it. */
   readonly #gathered: (() => void)[] = []
   #gatherTimer: Timer | undefined
   /** Numbers that callers have rolled back, until the cluster has them again. A draw waits for them until `endMs`. */
@@ -114,7 +114,7 @@ export class SettleQueue {
   addRolledBack(number: Reservation, isRowGone: () => Promise<boolean> | undefined): Promise<Settlement> {
     const { caller } = this.#parts
     const result = this.#keepsFailing(number) ? this.add(number, true) : this.#returnSoon(number, isRowGone)
-    // Only this process knows the cause. Without it, a job would fail on a stored number in each of its runs.
+    // Closing the client waits for this rollback, because only this process can tell the cluster why the number failed.
     const wait = () => this.briefly(result, () => 'pending')
     return result.finally(beforeClose(caller, { wait, abandon: () => undefined }))
   }
@@ -133,7 +133,10 @@ export class SettleQueue {
     return result.finally(() => this.#returns.delete(number))
   }
 
-  /** Counts this rollback. If no draw could overtake such a number, its counter would stand still. */
+  /**
+   * Counts a rollback, and returns whether this number has failed so often that a stored document may have it. Draws must then
+   * take other numbers without a wait, or the counter would stand still.
+   */
   #keepsFailing(number: Reservation): boolean {
     if (this.#errors.has(number) && violationOf(this.#errors.get(number)) === undefined) return false
     const key = `${rowOf(number).counter} ${number.value}`
@@ -191,7 +194,7 @@ export class SettleQueue {
     return commit
   }
 
-  /** Ends the wait of the reported commits for others. */
+  /** Queues the reported commits that were held back for a common read of their rows. */
   lookNow(): void {
     if (this.#gatherTimer !== undefined) this.#parts.clock.clearTimer(this.#gatherTimer)
     this.#gatherTimer = undefined

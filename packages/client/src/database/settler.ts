@@ -120,7 +120,7 @@ export class Settler {
     return (await Promise.all(doubts.map(settle))).filter((result) => result === 'pending').length
   }
 
-  /** The holders of these numbers have reported a COMMIT. A row proves it, and only a person can decide about a missing one. */
+  /** Confirms each number in doubt as `commitUnproven` whose row is in `tranca_numbers`. The others stay in doubt for a person. */
   async #confirmUnproven(doubts: readonly Doubt[]): Promise<void> {
     const { table, source, queue } = this.#parts
     for (const counter of new Set(doubts.map(({ row }) => row!.counter))) {

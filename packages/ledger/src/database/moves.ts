@@ -15,7 +15,10 @@ export function isInFormerPlace({ value }: Database, observer: Observer): boolea
   return formerPlaces.some((place) => isSamePlace(place, observer))
 }
 
-/** What the ledger notes of a report from the database's own table. Call it before the report is applied. */
+/**
+ * The new `formerPlaces` and `otherCatalog` of a database, after a client's check of the table that counts as that database.
+ * Call it before `applyReport`, which overwrites the place of the previous check.
+ */
 export function changeOfPlace({ core, sessions }: State, database: Database, report: Report): DatabaseChange {
   const { checkedBy, formerPlaces = [], otherCatalog } = database.value
   const { observer } = report
@@ -33,7 +36,10 @@ export function changeOfPlace({ core, sessions }: State, database: Database, rep
   return { ...move, ...(isOver && { otherCatalog: undefined }) }
 }
 
-/** What the ledger notes of a report from another table. That table does not explain a loss that is known already. */
+/**
+ * The new `otherCatalog` of a database, after a client's check of a second table with the same id. If numbers were missing
+ * before that check, nothing is recorded, so that they can still be declared as lost.
+ */
 export function changeOfOtherPlace({ core }: State, { value }: Database, observer: Observer): DatabaseChange {
   const { checkedBy, missingSinceMs } = value
   if (core.level < MOVES_LEVEL || checkedBy === undefined || missingSinceMs !== undefined) return {}

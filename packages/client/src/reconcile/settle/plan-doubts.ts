@@ -17,7 +17,10 @@ const UNATTENDED_MS = 120_000
 export const DOUBT_AGE_MS = 3_600_000
 /** The key with which a client puts a number into doubt when its transaction was lost. */
 const TRANSACTION_LOST = 'transactionLost'
-/** The key of a number whose holder has reported a COMMIT. Its document may have left the company, so it never becomes free. */
+/**
+ * The `document` of a number in doubt whose program reported a COMMIT, but could not find the number's row. Its invoice may
+ * have been sent already, so the number is never issued again.
+ */
 const COMMIT_UNPROVEN = 'commitUnproven'
 
 /**

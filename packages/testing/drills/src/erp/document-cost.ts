@@ -1,6 +1,6 @@
 import type { LoggingServer, Statement } from './statement-log.ts'
 
-/** The periodic check of the table adds statements to a few of these documents, so the median one is counted. */
+/** How many documents are stored. Their median is reported, because the client's periodic table check adds statements to a few. */
 const DOCUMENTS = 21
 const BEGIN = /^(BEGIN|START TRANSACTION)\b/i
 const END = /^(COMMIT|ROLLBACK)$/i
@@ -46,7 +46,7 @@ function withoutHousekeeping(statements: readonly Statement[]): string[] {
   return statements.map(({ sql }) => sql).filter((sql) => !HOUSEKEEPING.some((pattern) => pattern.test(sql)))
 }
 
-/** The statements of the transaction that has stored the document. */
+/** Picks from the server's log the SQL statements of the transaction that stored the document. */
 function transactionOf(statements: readonly Statement[]): string[] {
   const insert = statements.find(({ sql }) => DOCUMENT.test(sql))
   if (insert === undefined) throw new Error(`the log has no document: ${JSON.stringify(statements)}`)

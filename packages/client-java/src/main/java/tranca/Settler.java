@@ -382,7 +382,7 @@ final class Settler {
     return (int) doubts.stream().filter(doubt -> doubt.number.outcome == null).count();
   }
 
-  /** The holders of these numbers have reported a COMMIT. A row proves it, and only a person can decide about a missing one. */
+  /** Confirms each number in doubt as `commitUnproven` whose row is in `tranca_numbers`. The others stay in doubt for a person. */
   private void confirmUnproven(List<BoundReservation> numbers) {
     withConnection(sql -> {
       table.notePresent(sql, numbers);

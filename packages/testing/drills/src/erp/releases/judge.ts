@@ -129,7 +129,7 @@ function newErrors(release: Outcome, build: Outcome): Difference[] {
     .map(([, text]) => ({ rule: 'error', text: `a new error: ${text}` }))
 }
 
-/** One example of each kind of error. Sound and faulty documents are kept apart. */
+/** One message for each kind of error in a run. An error of a correct invoice is another kind than that of a document meant to fail. */
 function errorsOf({ documents, processErrors }: Outcome): Map<string, string> {
   const ofDocuments = documents.flatMap(({ name, kind, tries }) =>
     tries.filter(isFailure).map(({ error, message = '' }) => {

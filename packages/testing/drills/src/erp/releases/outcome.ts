@@ -5,7 +5,7 @@ import type { SavepointUse } from './program.ts'
 /** What one program has seen and left behind on one build. */
 export interface Outcome {
   readonly documents: readonly Document[]
-  /** A user has given up on a sound invoice, and the later events were left out. */
+  /** Whether the program ended early, because a correct invoice failed in all of its tries. */
   readonly hasStopped: boolean
   /** The errors of processes that did not start or end well. */
   readonly processErrors: readonly string[]

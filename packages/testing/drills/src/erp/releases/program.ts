@@ -4,7 +4,7 @@ import type { Act } from '../drivers/protocol.ts'
 
 export interface Program {
   readonly seed: number
-  /** A test driver. `python` has SQLAlchemy. */
+  /** The language or database library that runs the program. `python` means Python with SQLAlchemy. */
   readonly client: 'typescript' | 'python' | 'django' | 'psycopg2' | 'psycopg'
   readonly engine: Engine
   readonly pool: number
@@ -21,7 +21,7 @@ export interface Program {
 export type Style = Pick<Act, 'form' | 'skipsVerify' | 'settlesLast' | 'passesError' | 'drawsByCallback'>
 
 export interface Tables {
-  /** The unique key of the invoices. `id`: the number is unique beside another primary key. */
+  /** The primary key of the table of invoices. With `id`, the invoice's number has a unique key of its own. */
   readonly key: 'number' | 'id' | 'series, number' | 'number, series' | 'year, number' | 'tenant, number'
   readonly series: string
   /** The program writes this text before each number. */

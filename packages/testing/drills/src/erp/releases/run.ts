@@ -124,7 +124,7 @@ export class Run {
     await Promise.all(Array.from({ length: users }, work))
   }
 
-  /** Tries a document until it is stored. With `ends`, the process closes directly after each try, as a job does. */
+  /** Tries to store a document, at most `triesMax` times. If `ends` is true, each try runs in a process that closes right after it. */
   async #post(
     name: string,
     kind: Document['kind'],
