@@ -6,7 +6,7 @@ import { nestedTransaction, notInTransaction } from './mistakes.ts'
 import { withOracleLimit } from './oracle-limit.ts'
 import { countControlCommands, transactionStatusOf } from './pg-commands.ts'
 import { placeholder, runPrepared } from './prepared.ts'
-import { watchReleases } from './releases.ts'
+import { delayRelease, watchReleases } from './releases.ts'
 import { chainAfterDeadlock, closeConnection, rollBackMssql } from './rollback.ts'
 import { type Foreign, has } from './shape.ts'
 import {
@@ -175,14 +175,14 @@ function pg(pool: Foreign): Driver {
   return {
     ...basics,
     size: pool.options?.max,
-    watch: watchPg,
+    watch: (client) => watchPg(pool, client),
     watchPool: () => watchReleases(pool),
     isFull,
     hasWaiters: () => isFull() && pool.waitingCount > 0,
   }
 }
 
-function watchPg(client: Foreign): Partial<Connection> {
+function watchPg(pool: Foreign, client: Foreign): Partial<Connection> {
   const controlCommands = countControlCommands(client)
   if (controlCommands === undefined) return {}
   transactionStatusOf(client)
@@ -194,6 +194,7 @@ function watchPg(client: Foreign): Partial<Connection> {
     isInside: () => transactionStatusOf(client) === 'T',
     // The read comes before any statement of the next user, so it does not matter who has the client now.
     isFree: () => isIdle() && transactionStatusOf(client) === 'I',
+    keepUntil: (read) => delayRelease(pool, client, read),
   }
 }
 

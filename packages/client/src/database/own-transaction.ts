@@ -160,6 +160,8 @@ export class OwnTransaction {
       .catch(() => undefined)
       .finally(() => reads.get(this.#handle) === result && reads.delete(this.#handle))
     reads.set(this.#handle, result)
-    return caller.within(result, 'query', { deadlineMs: READ_MS }).catch(() => undefined)
+    const limited = caller.within(result, 'query', { deadlineMs: READ_MS }).catch(() => undefined)
+    connection.keepUntil?.(limited)
+    return limited
   }
 }

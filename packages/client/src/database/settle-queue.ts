@@ -39,6 +39,8 @@ const STATEMENT_MS = 15_000
 const QUEUE_MAX = 10_000
 /** A number returns without its cause if a look for its document takes longer. */
 const LOOK_MS = 2_000
+/** Stands in for a pool that does not answer. The cause of a rollback is then taken from its error alone. */
+const NO_CONNECTION: Connection = { run: () => Promise.reject(new Error('the pool does not answer')) }
 
 interface Job {
   readonly number: Reservation
@@ -109,22 +111,35 @@ export class SettleQueue {
   /**
    * For a number whose caller reports a rollback. The next draw of its counter waits for it. Never rejects.
    *
-   * @param isRowGone asks the caller's own connection, and never rejects. It is called at once if the pool is full.
+   * @param isRowGone asks the caller's own connection, and never rejects. It is called at once or not at all.
    */
   addRolledBack(number: Reservation, isRowGone: () => Promise<boolean> | undefined): Promise<Settlement> {
-    const { caller } = this.#parts
-    const result = this.#keepsFailing(number) ? this.add(number, true) : this.#returnSoon(number, isRowGone)
-    // Closing the client waits for this rollback, because only this process can tell the cluster why the number failed.
-    const wait = () => this.briefly(result, () => 'pending')
-    return result.finally(beforeClose(caller, { wait, abandon: () => undefined }))
+    const { caller, table, onError } = this.#parts
+    const error = this.#errors.get(number)
+    const mayBeStored = [number, ...number.companions].some((one) => isSuspect(error, one, table.dialect))
+    // Only this process knows why the number failed. It must be able to report that after the program has closed its pool.
+    const isGone = mayBeStored ? isRowGone() : undefined
+    let lastResort: Promise<Settlement> | undefined
+    const reportIfPending = async (settlement: Settlement): Promise<Settlement> => {
+      if (settlement !== 'pending' || !(await isGone)) return settlement
+      lastResort ??= this.report(number, 'notCommitted', onError, NO_CONNECTION)
+      return lastResort
+    }
+    const queued = this.#keepsFailing(number)
+      ? this.add(number, true)
+      : this.#returnSoon(number, mayBeStored, isRowGone)
+    const wait = () => this.briefly(queued, () => 'pending').then(reportIfPending)
+    return queued.then(reportIfPending).finally(beforeClose(caller, { wait, abandon: () => undefined }))
   }
 
-  #returnSoon(number: Reservation, isRowGone: () => Promise<boolean> | undefined): Promise<Settlement> {
-    const { source, clock, table } = this.#parts
+  #returnSoon(
+    number: Reservation,
+    mayBeStored: boolean,
+    isRowGone: () => Promise<boolean> | undefined,
+  ): Promise<Settlement> {
+    const { source, clock } = this.#parts
     // A look for a stored document needs the pool anyway.
-    const needsPool =
-      number.sequence.hasDocument !== undefined ||
-      [number, ...number.companions].some((one) => isSuspect(this.#errors.get(number), one, table.dialect))
+    const needsPool = mayBeStored || number.sequence.hasDocument !== undefined
     const asked = source.isFull && !needsPool ? isRowGone() : undefined
     const result =
       asked?.then((isGone) => (isGone ? this.report(number, 'notCommitted') : this.add(number, true))) ??

@@ -22,6 +22,8 @@ export interface Connection {
   isInside?(): boolean
   /** After the transaction of a draw: whether a read can now run on this connection without entering another user's transaction. */
   isFree?(): boolean
+  /** Keeps the connection out of its pool until such a read has ended, also if the application releases it before. */
+  keepUntil?(read: Promise<unknown>): void
 }
 
 /** Options of a statement for mysql2. Only a function overrides the application's `typeCast`. */

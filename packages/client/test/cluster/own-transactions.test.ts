@@ -243,6 +243,29 @@ for (const [engine, server] of [
     t.equal(await next.post('invoice', ["('#')"]), '2')
   })
 
+  await t.test(`${engine}: jobs that close their pools first get past a stored number`, async (t) => {
+    const table = 'CREATE TABLE invoice (number varchar(20) PRIMARY KEY)'
+    const database = await createDatabase(server, table, "INSERT INTO invoice VALUES ('000001')")
+    const drawn = []
+    for (const size of [1, 2, 2]) {
+      const job = await startProgram(t, server, database, size)
+      const connection = await job.take()
+      const number = await job.play(connection, ['BEGIN', 'draw'])
+      drawn.push(number.text)
+      const insert = connection.query(`INSERT INTO invoice VALUES ('${number.text}')`)
+      const error = await insert.then(
+        () => undefined,
+        (error: unknown) => error,
+      )
+      await connection.query(error ? 'ROLLBACK' : 'COMMIT')
+      number.settleLater({ committed: !error, error })
+      connection.release()
+      await job.pool.end()
+      await job.tranca.close()
+    }
+    t.strictSame(drawn, ['000001', '000001', '000002'])
+  })
+
   await t.test(`${engine}: only the number's own key sets it aside`, async (t) => {
     const table =
       'CREATE TABLE invoice (number varchar(20) PRIMARY KEY, order_no varchar(20) UNIQUE, note text)'
