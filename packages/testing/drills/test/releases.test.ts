@@ -57,6 +57,17 @@ t.test('failed tries count, and the errors of faulty documents excuse no sound o
   t.strictSame(rules(once, { documents: [...calm.documents, faulty] }), ['error'])
 })
 
+t.test(
+  'a duplicate of a typed-in number is a new error only if the release drew that number too',
+  async (t) => {
+    const [typedIn, numbers] = [['000002'], ['000002']]
+    const withFirst = (tries: Answer[]) => [documentsOf(tries)[0]!, ...calm.documents.slice(1)]
+    const build = { typedIn, documents: withFirst([{ ...duplicate, numbers }, stored]) }
+    t.strictSame(rules(build, { typedIn }), [])
+    t.strictSame(rules(build, { typedIn, documents: withFirst([{ ...stored, numbers }]) }), ['error'])
+  },
+)
+
 t.test('one fast try shows that there is no timer', async (t) => {
   const slow = { ...calm, documents: documentsOf([{ ...stored, ms: 900 }]) }
   t.strictSame(rules({ documents: [...slow.documents.slice(0, 2), calm.documents[2]!] }), [])

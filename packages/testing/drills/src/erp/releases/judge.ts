@@ -124,18 +124,33 @@ function isStored({ tries }: Document): boolean {
 
 function newErrors(release: Outcome, build: Outcome): Difference[] {
   const known = errorsOf(release)
-  return [...errorsOf(build)]
+  // A typed-in number fails on every build that draws it. If the release never drew it, it has no error to compare with.
+  const drawn = release.documents.flatMap(({ tries }) => tries.flatMap(({ numbers = [] }) => numbers))
+  const neverDrawn = build.typedIn.filter((_, at) => !drawn.includes(release.typedIn[at] ?? ''))
+  return [...errorsOf(build, neverDrawn)]
     .filter(([kind]) => !known.has(kind))
     .map(([, text]) => ({ rule: 'error', text: `a new error: ${text}` }))
 }
 
-/** One message for each kind of error in a run. An error of a correct invoice is another kind than that of a document meant to fail. */
-function errorsOf({ documents, processErrors }: Outcome): Map<string, string> {
+/**
+ * One message for each kind of error in a run. An error of a correct invoice is another kind than that of a document meant to fail.
+ *
+ * @param excused numbers whose duplicate-key errors are left out
+ */
+function errorsOf(
+  { documents, processErrors }: Outcome,
+  excused: readonly string[] = [],
+): Map<string, string> {
+  const counts = ({ numbers = [], message = '' }: Answer): boolean =>
+    !(/duplicate/i.test(message) && numbers.some((number) => excused.includes(number)))
   const ofDocuments = documents.flatMap(({ name, kind, tries }) =>
-    tries.filter(isFailure).map(({ error, message = '' }) => {
-      const key = `${kind === 'faulty'} ${error} ${/duplicate/i.test(message)}`
-      return [key, `${name} got ${error}: ${message}`] as const
-    }),
+    tries
+      .filter(isFailure)
+      .filter(counts)
+      .map(({ error, message = '' }) => {
+        const key = `${kind === 'faulty'} ${error} ${/duplicate/i.test(message)}`
+        return [key, `${name} got ${error}: ${message}`] as const
+      }),
   )
   return new Map([...ofDocuments, ...processErrors.map((text) => [text, text] as const)])
 }
