@@ -1,4 +1,5 @@
-// How feature levels 4 to 7 guess that a document has a failing number. Their entries are still replayed, so this never changes.
+// The rules by which feature levels 4 to 7 guess that a number keeps failing because a stored document already has it.
+// Log entries of these levels are still replayed, so this behavior must never change.
 
 import type { Core } from '../core.ts'
 import { PASS_OVER_LEVEL, TRIAL_LEVEL } from '../levels.ts'
@@ -31,7 +32,10 @@ export function changeFailures({ core }: Sequences, counter: Counter, change: (a
   core.rows.mark(counter)
 }
 
-/** Changes what the counter remembers for these rules, if anything. */
+/**
+ * Applies `change` to the counter's record of failing numbers: `failures` (feature level 7) or `rollbacks` (feature
+ * level 6). Does nothing if the counter has neither.
+ */
 export function changeGuesses(
   sequences: Sequences,
   counter: Counter,
@@ -41,7 +45,10 @@ export function changeGuesses(
   if (counter.rollbacks !== undefined) changeRollbacks(sequences, counter, change)
 }
 
-/** Call it when the feature level has risen to 7. */
+/**
+ * Converts each counter's record of failing numbers from the form of feature level 6 (`rollbacks`) to the form of level
+ * 7 (`failures`). Call it when the feature level has risen to 7.
+ */
 export function endTrials({ core, withRollbacks }: Sequences): void {
   for (const counter of withRollbacks) {
     if (counter.gone || counter.rollbacks === undefined) continue
@@ -69,7 +76,10 @@ export function isGuessedInUse(
   )
 }
 
-/** Call it when the number is free again. */
+/**
+ * Records a failure of a number for the rule of feature level 7, which skips numbers that keep failing. Call it after
+ * the number has been added to the free numbers again.
+ */
 export function guessFromFailure(
   sequences: Sequences,
   { counter, value }: Reservation,
@@ -80,7 +90,11 @@ export function guessFromFailure(
     changeFailures(sequences, counter, (all) => all.noteFailure(value, failure, sinceLoss))
 }
 
-/** @param passed the reservations that a jump to `largest` has passed */
+/**
+ * Updates the counter's record of failing numbers after a program has reported `largest` as its largest used number.
+ *
+ * @param passed the reservations up to `largest` whose numbers may already be on documents
+ */
 export function guessFromJump(
   sequences: Sequences,
   counter: Counter,

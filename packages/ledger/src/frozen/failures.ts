@@ -4,47 +4,62 @@ import { FAILURES_MAX } from '../sequence/suspects.ts'
 import { type OpenNumbers, PassedOver, runField } from './passed-over.ts'
 import { FAILING_AFTER, NUMBERS_MAX, type Rollbacks } from './rollbacks.ts'
 
-/** After so many failures, a number below a used one is passed over. */
+/** A free number is skipped after it has failed this many times, if a larger number has been used in the meantime. */
 const FAILURES = 5
-/** The same, if something else also suggests that a document has the number. */
+/**
+ * The lower count of failures after which a free number is skipped, if other evidence, such as a duplicate key, also
+ * suggests that a document has the number.
+ */
 const FAILURES_OF_SUSPECT = 2
-/** While nothing succeeds, larger numbers are tried at least once in so many failures. */
+/** While no number is confirmed, the counter tries larger numbers at least once in this many failures. */
 const SEARCH_CYCLE = 256
 
 export const failuresField = record({
-  /** Failures since the last confirmation, without those of numbers that are passed over. */
+  /**
+   * The count of failures since the counter's last confirmation. Failures of numbers that are already being skipped are
+   * not counted.
+   */
   inARow: count,
-  /** The same, but failures without a draw between them count as one: their numbers were open together. */
+  /**
+   * The count of rounds of failures since the counter's last confirmation. Failures with no new reservation between
+   * them count as one round, because their numbers were reserved at the same time.
+   */
   rounds: optional(count),
-  /** A number was drawn since the last of them. */
+  /** True if a number has been reserved since the counter's last counted failure. */
   hasDrawn: optional(flag),
-  /** The counter's last number at the first of them. */
+  /** The counter's last number at the time of the first failure in the current series of failures. */
   lastBefore: text,
-  /** Confirmations since the last of them. */
+  /** The count of confirmations since the counter's last counted failure. */
   successes: count,
-  /** Draws since the last confirmation. */
+  /** The count of numbers reserved since the counter's last confirmation. */
   draws: count,
-  /** Ascending, and not passed over. */
+  /**
+   * The numbers that have failed but are not being skipped yet, in ascending order, each with its count of failures.
+   */
   numbers: list(record({ value: text, failures: count, isSuspect: flag })),
-  /** Reserved numbers that a jump has passed. */
+  /** The reserved numbers that the counter has jumped past. A document may have them, so they must not become free. */
   inUse: list(text),
   runs: list(runField),
 })
 type FailuresRow = TypeOf<typeof failuresField>
 
 /**
- * Why a reserved number comes back.
+ * The reason why a reserved number is given back.
  *
- * - `duplicateKey`: a rollback for a violated unique key with this value. Two equal lines of one order violate such a key too.
- * - `batch`: a rollback of many numbers together, or while the database refuses all writes. It says little about each.
- * - `lost`: its holder is gone.
+ * - `rollback`: an ordinary rollback.
+ * - `duplicateKey`: a rollback after a violation of a unique key that contains this number. This is no proof that a
+ *   document has the number, because two equal lines of one order violate such a key too.
+ * - `batch`: a rollback of many numbers together, or while the database refuses all writes. It says little about each
+ *   number.
+ * - `lost`: the holder of the reservation was lost.
  */
 export type Failure = 'rollback' | 'duplicateKey' | 'batch' | 'lost'
 
 /**
- * The recent failures of one counter. A number that a document already has fails for each holder, and is the first to be issued
- * again. A faulty document looks the same, so failures change only the order in which numbers are issued, and use none up.
- * Without a violated key, a lost holder or a larger number in use, the order stays too.
+ * The recent failures of one counter's numbers, under the rule of feature level 7. A number that a document already has
+ * fails for every holder, and is always the first to be issued again. A faulty document causes the same pattern, so
+ * failures only change the order in which numbers are issued, and never discard a number. The order changes only if
+ * there is also a violated unique key, a lost holder, or a larger number in use.
  */
 export class Failures {
   readonly passedOver: PassedOver
@@ -71,7 +86,7 @@ export class Failures {
     this.#inUse = row.inUse ?? []
   }
 
-  /** Continues what feature level 6 has counted. */
+  /** Creates a counter's failure record for feature level 7 from the rollbacks that feature level 6 has counted. */
   static after(counter: OpenNumbers, before: Rollbacks): Failures {
     const { inARow, numbers } = before.rowValue()
     return new Failures(counter, {
@@ -89,7 +104,9 @@ export class Failures {
     return this.#rounds >= FAILING_AFTER
   }
 
-  /** The free number of `from` .. `to` for the next draw. Undefined: it should take a larger one. */
+  /**
+   * Returns the free number in `from`..`to` that the next reservation gets; undefined if it should get a larger number.
+   */
   nextIn(from: string, to: string): string | undefined {
     const due = this.passedOver.due().find((value) => from <= value && value <= to)
     if (due !== undefined) return due
@@ -105,9 +122,10 @@ export class Failures {
   }
 
   /**
-   * Call it when the number is free again.
+   * Counts a failure of a number, and begins to skip the number if a document seems to have it. Call it after the
+   * number has been added to the free numbers again.
    *
-   * @param sinceLoss how often it has come back after its first lost holder
+   * @param sinceLoss how many times the number has been given back since its first holder was lost
    */
   noteFailure(value: string, failure: Failure, sinceLoss = 0): void {
     if (this.passedOver.has(value)) {
@@ -124,9 +142,13 @@ export class Failures {
     const before = this.#numbers.find((one) => one.value === value)
     const failures = (before?.failures ?? 0) + 1
     const isSuspect = isAbandoned || failure === 'duplicateKey' || before?.isSuspect === true
-    // An import takes numbers in a row.
+    // Fewer failures are needed to skip a number that is suspect or directly follows a skipped number, because an
+    // import of documents uses consecutive numbers.
     const needed = isSuspect || this.passedOver.follows(value) ? FAILURES_OF_SUSPECT : FAILURES
-    // A document that kills its program each time would otherwise move the counter on without end.
+    // A number that keeps failing after an earlier holder was lost (`isAbandoned`) may have been committed by that
+    // holder. Do not assume so if the current holder was lost too and the number was first issued during the current
+    // series of failures. Without this exception, a document that crashes its program each time would advance the
+    // counter forever.
     const mayBeCommitted = isAbandoned && (failure !== 'lost' || value <= this.#lastBefore)
     if (mayBeCommitted || (failures >= needed && this.#isOvertaken(value))) {
       this.#passOver(value)
@@ -146,14 +168,17 @@ export class Failures {
     this.passedOver.noteConfirmation(this.#successes)
   }
 
-  /** A program has named its largest number. It may do so because smaller ones keep failing, or at each start. */
+  /**
+   * Begins to skip the numbers below `largest` that have failed at least twice. A program reports its largest used
+   * number either because smaller numbers keep failing, or simply at each start.
+   */
   noteLargest(largest: string): void {
     for (const { value, failures } of this.#numbers) {
       if (value < largest && failures >= FAILURES_OF_SUSPECT) this.#passOver(value)
     }
   }
 
-  /** A document may have this reserved number, so it must not become free. */
+  /** Marks a reserved number that a document may already have, so that it does not become free on a rollback. */
   noteInUse(value: string): void {
     this.#inUse = [...new Set([...this.#inUse, value])].sort().slice(0, NUMBERS_MAX)
   }
@@ -162,13 +187,19 @@ export class Failures {
     return this.#inUse.includes(value)
   }
 
-  /** Somebody has moved the counter, so earlier failures say nothing about the next number. */
+  /**
+   * Resets the count of consecutive failures after the counter has jumped, because earlier failures say nothing about
+   * the next number.
+   */
   noteJump(): void {
     this.#inARow = 0
     this.#rounds = 0
   }
 
-  /** These numbers are neither free nor reserved any more. */
+  /**
+   * Deletes the failure records of the numbers `from`..`to`. Call it when these numbers are neither free nor reserved
+   * any more.
+   */
   forget(from: string, to: string): void {
     const isKept = (value: string) => value < from || value > to
     this.#numbers = this.#numbers.filter(({ value }) => isKept(value))
@@ -196,8 +227,10 @@ export class Failures {
   }
 
   /**
-   * While nothing succeeds, draws search for the end of an import: one number ahead after 2 failures, up to two after 4, up to
-   * four after 8. In between they take the smallest number, so a faulty document rarely leaves the next good one far ahead.
+   * Returns how many free numbers the next reservation skips. While every number fails, reservations search for the end
+   * of a block of imported documents: one number ahead after 2 failures, up to two after 4, and up to four after 8.
+   * Between searches they take the smallest number, so that a faulty document rarely pushes the next good document far
+   * ahead.
    */
   #skips(): number {
     const hasSuspect = this.passedOver.runs.length > 0 || this.#numbers.some(({ isSuspect }) => isSuspect)
@@ -207,7 +240,7 @@ export class Failures {
     return step < Math.min(cycle / 2, NUMBERS_MAX) ? step + 1 : 0
   }
 
-  /** Whether a larger number is neither free nor reserved. */
+  /** Returns true if the counter has issued a number above `value` that is neither free nor reserved. */
   #isOvertaken(value: string): boolean {
     const { last, free, reserved } = this.#counter
     const open = free.countIn(value, last) + [...reserved.values()].filter((one) => one.value > value).length

@@ -1,17 +1,30 @@
-// How feature level 7 shares the members' memory. Its entries are still replayed, so this file never changes.
+// The rule by which feature level 7 divides the members' memory among namespaces. Log entries of that level are still
+// replayed, so this behavior must never change.
 import type { Kind, Namespace, Totals } from '../capacity/namespace.ts'
 
-/** What a member needs without any rows: its code, buffers and caches. */
+/** The memory that a member needs with an empty ledger, for its code, buffers and caches. */
 const BASE_BYTES = 32 * 2 ** 20
-/** A member that gets a snapshot holds its old ledger, the rows and the new ledger at once. */
+/**
+ * The share of the heap that the ledger may use. It is less than half, because a member that receives a snapshot holds
+ * its old ledger, the snapshot's rows and the new ledger at the same time.
+ */
 const HEAP_SHARE = 0.4
-/** A budget begins at least this far above what the ledger holds already, so that small namespaces go on. */
+/**
+ * A new memory budget is at least this factor times the ledger's current size, so that small namespaces can keep
+ * working.
+ */
 const HEADROOM = 1.1
-/** A namespace may hold this many times what is still free. So the first one that runs away stops at 80 % of the budget. */
+/**
+ * A namespace may use at most this factor times the memory that is still free. So the first namespace that grows
+ * without limit is stopped at 80% of the memory budget.
+ */
 const FREE_TIMES = 4
-/** New namespaces leave this share to those that exist. */
+/** The share of the memory budget that is reserved for existing namespaces. New namespaces may not use it. */
 const RESERVE_SHARE = 0.05
-/** These end with their sessions. Existing counters and administration need them. */
+/**
+ * The kinds of data that are freed when their session ends. They get extra memory when the budget is nearly full,
+ * because existing counters and administrative commands need them.
+ */
 const workKinds: ReadonlySet<Kind> = new Set([
   'sessions',
   'requests',
@@ -20,9 +33,15 @@ const workKinds: ReadonlySet<Kind> = new Set([
   'codes',
   'numbers',
 ])
-/** For those kinds, at least this share of the budget counts as free. */
+/**
+ * For data that is freed with its session (`workKinds`), at least this share of the memory budget always counts as
+ * free.
+ */
 const WORK_FREE_SHARE = 0.01
-/** That exception ends when the ledger holds this many times its budget. */
+/**
+ * The extra memory for data that is freed with its session (`workKinds`) ends when the ledger's size reaches this
+ * factor times its budget.
+ */
 const WORK_BUDGET = 1.25
 
 export function budgetBytesOf(heapBytes: number, usedBytes: number): number {
@@ -32,9 +51,10 @@ export function budgetBytesOf(heapBytes: number, usedBytes: number): number {
 }
 
 /**
- * The larger the namespace is, and the more it has of a kind, the more memory it must leave free.
+ * Returns true if the namespace `name` may use `moreBytes` more memory for one kind of data. The larger the namespace
+ * is, and the more data of this kind it has, the more memory it must leave free.
  *
- * @param bytes the budget
+ * @param bytes the memory budget of the whole ledger
  */
 export function isWithinShare(
   totals: Totals,
@@ -55,7 +75,10 @@ export function isWithinShare(
   )
 }
 
-/** Refuses a new namespace when many small ones have nearly filled the budget, as with one for each order. */
+/**
+ * Returns true if a new namespace must be refused because many small namespaces have nearly filled the memory budget.
+ * That happens, for example, when a program creates one namespace for each order.
+ */
 function isOneTooMany(totals: Totals, namespace: Namespace | undefined, bytes: number): boolean {
   const isNew = namespace === undefined || namespace.totalBytes === namespace.bytes.sessions
   if (!isNew || totals.usedBytes < (1 - RESERVE_SHARE) * bytes) return false

@@ -2,28 +2,49 @@ import { count, flag, record, type TypeOf, text } from '../row-shape.ts'
 import { successor } from '../sequence/digits.ts'
 import type { FreeNumbers } from '../sequence/free-numbers.ts'
 
-/** More runs are merged, so that no number is forgotten and stops its counter again. */
+/**
+ * The maximum number of runs of skipped numbers for one counter. Beyond it, two runs are merged instead of dropping
+ * one, because a dropped number could block the counter again.
+ */
 const RUNS_MAX = 8
-/** A run with several numbers is offered up to this many times as often as a single number. */
+/**
+ * The maximum speed-up for retries of skipped numbers: a run of several skipped numbers is retried up to this many
+ * times as often as a single number.
+ */
 const PACE_MAX = 4
 const WAIT_MAX = 10_000
 
 export const runField = record({
   from: text,
   to: text,
-  /** Confirmations that the run has waited since it last changed, without those just after a failure of another number. */
+  /**
+   * How many other numbers have been confirmed since this run of skipped numbers last changed. A confirmation directly
+   * after a failure of another number is not counted.
+   */
   age: count,
-  /** Draws of other numbers until its next offer. */
+  /**
+   * How many other numbers must be reserved before a number of this run is issued again. The run is a range of free
+   * numbers that are skipped because they keep failing.
+   */
   wait: count,
-  /** The number of its last offer, or empty. Its numbers take turns. */
+  /**
+   * The value that was most recently retried from this run of skipped numbers; empty if none was retried yet. The
+   * numbers of a run are retried in turn.
+   */
   offered: text,
-  /** One of its numbers was confirmed, so the others are offered at once, until one fails. */
+  /**
+   * True if a number from this run of skipped numbers has been confirmed. The run's other numbers are then issued again
+   * without a wait, until one fails.
+   */
   isCleared: flag,
 })
 type RunRow = TypeOf<typeof runField>
 type Run = { -readonly [Field in keyof RunRow]: RunRow[Field] }
 
-/** The numbers of a counter that may still be issued or come back. */
+/**
+ * The view of a counter that the rules for failing numbers need: its last number, its free numbers and its reserved
+ * numbers.
+ */
 export interface OpenNumbers {
   readonly last: string
   readonly free: FreeNumbers
@@ -34,13 +55,17 @@ export interface OpenNumbers {
 }
 
 /**
- * The free numbers that documents may have already, and when each run of them is offered again. A wait counts draws and is
- * irregular, so a faulty document meets the offer only by chance, in whatever rhythm it is retried. Waits grow with the
- * confirmations, so they stay short while an offer has had few chances to meet a good document.
+ * The free numbers of a counter that are skipped (passed over) because documents may already have them, and when each
+ * run of them is offered again. The wait is counted in reservations and is pseudo-random, so a faulty document gets the
+ * offered number only by chance, whatever its retry pattern is. The wait grows with the count of confirmations, so it
+ * stays short while the number has had few chances to reach a good document.
  */
 export class PassedOver {
   readonly #counter: OpenNumbers
-  /** Ascending and apart. Each has a number that is free or reserved. */
+  /**
+   * The runs of skipped numbers, in ascending order and without overlap. Each run contains at least one number that is
+   * free or reserved.
+   */
   #runs: Run[]
 
   constructor(counter: OpenNumbers, rows: readonly RunRow[]) {
@@ -60,7 +85,7 @@ export class PassedOver {
     return this.#runs.some(({ to }) => successor(to, this.#counter.free.digits) === value)
   }
 
-  /** The numbers whose turn has come, one for each run. */
+  /** Returns the skipped numbers that are due to be offered again, at most one from each run. */
   due(): string[] {
     const { free } = this.#counter
     return this.#runs
@@ -70,7 +95,7 @@ export class PassedOver {
       })
   }
 
-  /** The free numbers of `from` .. `to` that are not passed over, ascending. */
+  /** Yields the free numbers in `from`..`to` that are not being skipped, in ascending order. */
   *others(from: string, to: string): Generator<string> {
     const { free } = this.#counter
     for (let value = free.firstIn(from, to); value !== undefined; ) {
@@ -94,8 +119,12 @@ export class PassedOver {
   }
 
   /**
-   * @param id of the reservation, from which the next wait is derived
-   * @param draws since the last confirmation. A transaction with many numbers fails until the wait is longer than it is.
+   * Updates the waits of the skipped runs after `value` has been reserved. If the number belongs to a run, that run
+   * gets a new pseudo-random wait. Any other number shortens all waits by one.
+   *
+   * @param id the id of the reservation, which seeds the new wait
+   * @param draws the count of reservations since the last confirmation. It lengthens the wait, because a transaction
+   *   with many numbers keeps failing until the wait is longer than the transaction.
    */
   noteDraw(value: string, id: number, draws: number, successes: number): void {
     const offered = this.#runOf(value)
@@ -114,13 +143,17 @@ export class PassedOver {
 
   noteConfirmation(successes: number): void {
     for (const run of this.#runs) {
-      // While most documents fail, a failed offer says little. An offer that is still open says nothing.
+      // A run of skipped numbers ages only if other numbers are succeeding and the run has a free number. While most
+      // documents fail, a failed retry of the run proves little, and a retry that is still reserved proves nothing.
       if (successes > 1 && this.#counter.free.firstIn(run.from, run.to) !== undefined) run.age += 1
       run.wait %= this.#longestWait(run, successes) + 1
     }
   }
 
-  /** These numbers are neither free nor reserved any more, so the rest of their runs gets a new chance. */
+  /**
+   * Updates the skipped runs that overlap `from`..`to`, after these numbers have stopped being free or reserved. The
+   * other numbers of these runs are offered again at once, and a run with no free or reserved number is deleted.
+   */
   forget(from: string, to: string): void {
     for (const run of this.#runs.filter((one) => one.from <= to && from <= one.to)) {
       run.age = 0
@@ -129,7 +162,12 @@ export class PassedOver {
     }
   }
 
-  /** @param successes confirmations since another number has failed. While none fails, no document seems to be faulty. */
+  /**
+   * Returns the upper limit for the wait, counted in reservations, before a run of skipped numbers is offered again.
+   *
+   * @param successes the count of confirmations since another number last failed. It lengthens the wait: while no other
+   *   number fails, the cause is probably the skipped number and not a faulty document.
+   */
   #longestWait({ from, to, age }: Run, successes: number): number {
     const { free } = this.#counter
     let size = 0
@@ -155,7 +193,9 @@ export class PassedOver {
   }
 }
 
-/** The finalizer of MurmurHash3: ids that grow in a fixed step give values without a pattern. */
+/**
+ * Hashes an id with the finalizer of MurmurHash3, so that ids that grow by a fixed step give values without a pattern.
+ */
 function scramble(id: number): number {
   const first = Math.imul(id ^ (id >>> 16), 0x85eb_ca6b)
   const second = Math.imul(first ^ (first >>> 13), 0xc2b2_ae35)

@@ -1,40 +1,64 @@
 import { count, flag, list, optional, record, type TypeOf, text } from '../row-shape.ts'
 
-/** After this many rollbacks of one number, its trial begins, if a larger number was confirmed meanwhile. */
+/**
+ * After this many rollbacks of one number, a trial begins, if a larger number was confirmed in the meantime. The trial
+ * tests whether the number keeps failing while other numbers succeed.
+ */
 const TRIAL_AFTER = 5
-/** In so many rounds of a trial the number must fail, and others succeed. Then it is set aside. */
+/**
+ * The number of trial rounds in which a number must fail while other numbers succeed. After them, the number is set
+ * aside (taken out of use).
+ */
 const ROUNDS = 7
-/** An import takes numbers in a row, so the successor of a number that was set aside needs fewer rounds. */
+/**
+ * The smaller number of trial rounds for a failing number that directly follows a number that was set aside (taken out
+ * of use). Fewer rounds are enough, because an import of documents uses consecutive numbers.
+ */
 const ROUNDS_OF_SUCCESSOR = 3
-/** How many numbers are remembered, and so how many a trial passes over. */
+/**
+ * The maximum count of failing numbers that are tracked for one counter, and therefore the most numbers that a
+ * reservation skips.
+ */
 export const NUMBERS_MAX = 32
-/** After so many rollbacks without a confirmation, no number seems to work. Numbers are issued in their order again. */
+/**
+ * After this many rollbacks without a confirmation, the counter counts as failing, because no number seems to work. At
+ * feature level 6, the counter then stops skipping numbers and issues them in order again.
+ */
 export const FAILING_AFTER = TRIAL_AFTER + NUMBERS_MAX
-/** While nothing is confirmed, a new trial can begin after each such count of rollbacks. */
+/**
+ * While no number is confirmed, the search for a failing number (a trial) can begin again after every `CYCLE`
+ * rollbacks.
+ */
 const CYCLE = 200
 
 export const rollbacksField = record({
-  /** Rollbacks since the last confirmation. */
+  /** The count of rollbacks since the counter's last confirmation. */
   inARow: count,
   /**
-   * Ascending. `isInUse`: a jump has passed the number while it was reserved. `isOvertaken`: a larger number was confirmed
-   * after its first rollback.
+   * The tracked numbers with their counts of rollbacks, in ascending order. `isInUse` means that the counter jumped
+   * past the number while it was reserved. `isOvertaken` means that a larger number was confirmed after the number's
+   * first rollback.
    */
   numbers: list(
     record({ value: text, rollbacks: count, isInUse: optional(flag), isOvertaken: optional(flag) }),
   ),
-  /** `waitsFor`: how many other numbers must be confirmed before this one is issued again. */
+  /**
+   * The running trial, which tests whether the number `value` keeps failing while other numbers succeed. `waitsFor` is
+   * how many other numbers must be confirmed before `value` is issued again.
+   */
   trial: optional(record({ value: text, rounds: count, waitsFor: count })),
 })
 type RollbacksRow = TypeOf<typeof rollbacksField>
 
 /**
- * The rule of feature level 6; `Failures` replaces it from level 7 on.
+ * The recent rollbacks of one counter, under the rule of feature level 6. `Failures` replaces this class from level 7
+ * on.
  *
- * The recent rollbacks of one counter. A number that a document already has fails for each holder, and is the first to be issued
- * again. A bad document and a database that is down look the same, so a trial tells them apart: the numbers that came back are
- * passed over until another one is confirmed, and then the failing number is issued again. They all stay free meanwhile.
- * Only a number that is already out of order gets a trial, so an application that draws one number at a time keeps its order.
+ * A number that a document already has fails for every holder, and is always the first to be issued again. A faulty
+ * document or a database outage causes the same pattern, so a trial tests which case it is. The rolled-back numbers
+ * stay free but are skipped until another number is confirmed, and then the failing number is issued again. A trial
+ * begins only after a larger number was confirmed, so an application that reserves one number at a time always gets its
+ * numbers in order.
  */
 export class Rollbacks {
   #inARow: number
@@ -51,12 +75,15 @@ export class Rollbacks {
     return this.#inARow === 0 && this.#numbers.length === 0
   }
 
-  /** Every number fails, so the database is down, or documents have more numbers than a trial passes over. */
+  /**
+   * True if every number of the counter seems to fail. Either the database is down, or existing documents have more
+   * numbers than the rule can skip.
+   */
   get isFailing(): boolean {
     return this.#inARow >= FAILING_AFTER
   }
 
-  /** The free numbers that the next draw leaves out. */
+  /** Returns the free numbers that the next reservation must skip, because a failing number is being tested. */
   passedOver(): readonly string[] {
     const trial = this.#trial
     if (trial === undefined) return []
@@ -65,12 +92,15 @@ export class Rollbacks {
       .filter((value) => trial.waitsFor > 0 || value !== trial.value)
   }
 
-  /** The numbers that have failed more than once. */
+  /** Returns the numbers that have been rolled back more than once. */
   repeated(): readonly string[] {
     return this.#numbers.filter(({ rollbacks }) => rollbacks > 1).map(({ value }) => value)
   }
 
-  /** Returns true if the number has lost its trial. `next` is its successor. */
+  /**
+   * Counts a rollback of `value`. Returns true if the number has failed in all rounds of its trial, and must be set
+   * aside (taken out of use). `next` is the number after `value`.
+   */
   noteRollback(value: string, next: string | undefined): boolean {
     this.#inARow += 1
     if (this.#inARow % CYCLE >= FAILING_AFTER) {
@@ -85,7 +115,8 @@ export class Rollbacks {
     if (trial === undefined) {
       if (rollbacks >= TRIAL_AFTER && before?.isOvertaken) this.#trial = { value, rounds: 0, waitsFor: 1 }
     } else if (trial.value !== value) {
-      // Other numbers fail too, so the cause may be the document.
+      // A number other than the one being tested has failed too, so the cause may be the document. Subtract one round
+      // from the trial.
       if (trial.waitsFor > 0) this.#trial = { ...trial, rounds: Math.max(0, trial.rounds - 1) }
     } else if (trial.waitsFor === 0) {
       const rounds = trial.rounds + 1
@@ -96,7 +127,8 @@ export class Rollbacks {
           : undefined
         return true
       }
-      // The wait varies, so that a bad document that is retried in a fixed rhythm does not always meet this number.
+      // The wait alternates between one and two confirmations, so that a faulty document that is retried at a fixed
+      // interval does not always get this number.
       this.#trial = { value, rounds, waitsFor: 1 + (rounds % 2) }
     }
     return false
@@ -110,7 +142,7 @@ export class Rollbacks {
     if (trial !== undefined && trial.waitsFor > 0) this.#trial = { ...trial, waitsFor: trial.waitsFor - 1 }
   }
 
-  /** A document may have this reserved number, so it must not become free. */
+  /** Marks a reserved number that a document may already have, so that it does not become free on a rollback. */
   noteInUse(value: string): void {
     this.#remember({ value, rollbacks: 0, isInUse: true })
   }
@@ -119,13 +151,19 @@ export class Rollbacks {
     return this.#find(value)?.isInUse === true
   }
 
-  /** These numbers are neither free nor reserved any more. */
+  /**
+   * Deletes the rollback counts of the numbers `from`..`to`. Call it when these numbers are neither free nor reserved
+   * any more.
+   */
   forget(from: string, to: string): void {
     this.#numbers = this.#numbers.filter(({ value }) => value < from || value > to)
     if (this.#trial !== undefined && this.#find(this.#trial.value) === undefined) this.#trial = undefined
   }
 
-  /** An administrator or a program has moved the counter, so earlier failures say nothing about the next number. */
+  /**
+   * Resets the count of consecutive rollbacks after an administrator or a program has moved the counter, because
+   * earlier failures say nothing about the next number.
+   */
   noteJump(): void {
     this.#inARow = 0
   }
@@ -138,7 +176,10 @@ export class Rollbacks {
     return this.#numbers.find((one) => one.value === value)
   }
 
-  /** The smallest numbers are kept, because they are issued first, and so is the number on trial. */
+  /**
+   * Adds or replaces the rollback record of one number. If there are too many records, it keeps those of the smallest
+   * numbers, which are issued first, and that of the number being tested (`#trial`).
+   */
   #remember(number: RollbacksRow['numbers'][number]): void {
     this.#numbers = [...this.#numbers.filter(({ value }) => value !== number.value), number]
       .sort((a, b) => (a.value < b.value ? -1 : 1))

@@ -1,11 +1,15 @@
-// How feature level 7 tells the database from another table. Its entries are still replayed, so this file never changes.
-// From level 9 on, it also judges a table in a place that the database has left.
+// The rule by which feature level 7 decides whether a client's table of numbers is the application's real database or
+// another table, such as a copy. Log entries of that level are still replayed, so this behavior must never change. From
+// level 9 on, the rule also applies to a table at a location from which the database has moved away.
 import { type Database, differ } from '../database/database.ts'
 import { isBehind, type Report } from '../database/report.ts'
 import { otherTable } from '../database/two-tables.ts'
 import type { State } from '../state.ts'
 
-/** Whether the table of this report is the database. */
+/**
+ * Returns true if the table of numbers that a client has checked for this report is the application's real database,
+ * and not a copy or a lagging replica.
+ */
 export function isDatabaseAtLevel7(
   state: State,
   database: Database,
@@ -15,14 +19,20 @@ export function isDatabaseAtLevel7(
   const { observer, latest, lacksLast } = report
   const { checkedBy, servers = [] } = database.value
   if (!isBehind(report) || checkedBy === undefined) return true
-  // It has got the latest document, or the program that has stored that document misses it.
+  // The table that the client has checked is the real database, and not a copy, if it has the number that was confirmed
+  // since the last check. The same is true if the session that committed the latest number cannot find that number in
+  // the table.
   if (latest && (latest.isFound ? latest.isNew : database.latest?.session === observer.session)) return true
-  // A server that was never seen has taken over.
+  // The table is on a database server that no check has seen before. Assume that this server has taken over as the real
+  // database.
   if (!servers.includes(observer.timeline)) return true
-  // This program has itself seen the mark that it misses now.
+  // The same session made the previous check of the table, and cannot find the marker row of that check any more. So
+  // the table is the real database, which has lost data, and not a copy.
   if (lacksLast && checkedBy.session === observer.session) return true
   if (differ(checkedBy, observer, 'timeline', 'address', 'catalog')) return false
-  // The same table has gone back. A client of 0.3.0 does not name its catalog, so the one that has seen the mark decides, if it runs.
+  // The table is at the same location as in the previous check, so the real database seems to have lost data. But a
+  // client of release 0.3.0 does not report its catalog (database name). In that case the session of the previous check
+  // decides, if that session is still open.
   const isAlone =
     !state.sessions.table.has(checkedBy.session) && otherTable(state, database, observer.seenMs) === undefined
   return isStart || (lacksLast && (isAlone || (checkedBy.catalog !== '-' && observer.catalog !== '-')))

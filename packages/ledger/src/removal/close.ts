@@ -9,8 +9,9 @@ import { labelOf } from './closures.ts'
 import { checkSessions, obstacleAt } from './obstacles.ts'
 import { checkSelection, closureName } from './selection.ts'
 
-// sequence.close: names or periods issue no more numbers, so the records that are read next are complete. With `reuse`, a removed
-// name is allowed again.
+// The operation `sequence.close` is the first step of a removal. The selected sequences or periods stop issuing
+// numbers, so the records that are exported next are complete. With `reuse`, the operation instead allows a removed
+// name again.
 
 export const sequenceClose: SessionCommand<'sequence.close'> = {
   look(state, session, request) {
@@ -18,7 +19,8 @@ export const sequenceClose: SessionCommand<'sequence.close'> = {
     const { namespace } = session
     const bad = checkSelection(request, core.wallMs)
     if (bad !== undefined) return bad
-    // The copy has taken the closures when it began, and would lack both this one and its counters.
+    // Refuse to close sequences while `sequence.copy` is copying this namespace. The copy took the list of closed
+    // sequences when it began, so it would get neither this closure nor the removed counters.
     if (core.jobs.queue.some(({ work }) => work.kind === 'copy' && work.from === namespace))
       return refuse('namespaceBusy', { namespace })
     if (request.reuse) return checkReuse(state, session, request) ?? READY

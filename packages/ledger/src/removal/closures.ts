@@ -15,14 +15,23 @@ const CLOSURES_MAX = limitTable.closuresMax.max
 const PATTERNS_MAX = limitTable.patternsMax.max
 
 export const closureShape = rowOf({
-  /** Records that were read before this order number say nothing about it. */
+  /**
+   * The value of the ledger's ever-growing order counter when these sequences or periods were last closed. A removal is
+   * refused if its records were exported at a smaller value, because they are out of date.
+   */
   order: count,
-  /** The periods that end before this one are closed. It only grows. */
+  /**
+   * The boundary of the closed periods: all periods that end before this period begins are closed. The boundary only
+   * moves forward.
+   */
   before: optional(text),
   isRemoved: optional(flag),
-  /** Only while a removal is unfinished: how many counters it has removed. */
+  /** How many counters the removal has deleted so far. It is set only while the removal is unfinished. */
   removed: optional(count),
-  /** The key of a counter that has lost some of its gap records to that removal. */
+  /**
+   * The key of a partly removed counter: the removal has deleted some of its gap records, but not yet the counter
+   * itself.
+   */
   cut: optional(text),
 })
 export type ClosureRow = TypeOf<typeof closureShape>
@@ -39,7 +48,7 @@ export function fitsScope({ company, branch }: ScopePattern, pattern: ScopePatte
   )
 }
 
-/** The name of a closure for people, such as `nf/c*` or `nf/01/till-*`. */
+/** Returns a readable label for a closure (a set of closed or removed counters), such as `nf/c*` or `nf/01/till-*`. */
 export function labelOf(key: string): string {
   return nameOf(key)
     .replace(/\0\*$/, '')
@@ -47,16 +56,25 @@ export function labelOf(key: string): string {
     .slice(0, NAME_LENGTH_MAX / 4)
 }
 
-/** Whether it is more than one name. Each draw looks at all of these. */
+/**
+ * Returns true if the name of a closure (the record of a removal) is a pattern, and not one exact sequence name: it
+ * ends with `*`, or selects companies and branches. Each request for a number must check all patterns of its namespace.
+ */
 function isWide(name: string): boolean {
   return name.endsWith('*') || name.includes('\0')
 }
 
-/** What has ended of a sequence, or of all that begin alike. Row `X/<namespace>\0<pattern>`, perhaps with `\0<company>\0<branch>`. */
+/**
+ * A closure: the record that a sequence, or all sequences that match a pattern, were removed or have closed periods.
+ * The row key is `X/<namespace>\0<pattern>`, followed by `\0<company>\0<branch>` if only some counters were removed.
+ */
 export class Closure implements Row {
   readonly key: string
   readonly pattern: string
-  /** Only the counters that fit these two patterns have ended. */
+  /**
+   * The patterns for the company and branch of the removed counters; undefined if the removal applies to all companies
+   * and branches.
+   */
   readonly scope: ScopePattern | undefined
   value: ClosureRow
   dirtyAt = -1
@@ -84,10 +102,16 @@ type Change = { readonly [K in keyof ClosureRow]?: ClosureRow[K] | undefined }
 
 const NONE: readonly Closure[] = []
 
-/** Removed names and closed periods. They outlive their counters, so that none of those begins again. */
+/**
+ * The table of removed sequence names and closed periods. Its rows outlive the deleted counters, so that none of these
+ * counters can begin again and repeat numbers.
+ */
 export class Closures {
   readonly table: NamespaceTable<Closure>
-  /** Their removals have begun, and are not finished. It is not stored. */
+  /**
+   * The closures (closed sequences or periods) whose removal has begun and is not finished. The set is kept only in
+   * memory.
+   */
   readonly unfinished = new Set<Closure>()
   readonly #patterns: NamespaceTable<Closure>
   readonly #core: Core
@@ -98,7 +122,7 @@ export class Closures {
     this.#patterns = new NamespaceTable(core.namespaces)
   }
 
-  /** Refuses a removed name. */
+  /** Returns the refusal `sequenceRemoved` if the sequence's name matches a removed name or pattern. */
   checkName(sequenceKey: string): Refusal | undefined {
     if (this.table.size === 0) return undefined
     const [pattern] = this.#of(sequenceKey)
@@ -120,7 +144,10 @@ export class Closures {
       .at(-1)
   }
 
-  /** What a program must refuse while it issues numbers without the cluster. */
+  /**
+   * Returns the closed periods and the removed companies and branches of a sequence. A program in emergency mode
+   * (without the cluster) must refuse to issue numbers for them.
+   */
   endedOf(sequenceKey: string): { closedBefore?: string; removed?: ScopePattern[] } {
     const closedBefore = this.closedBefore(sequenceKey)
     const removed = this.#of(sequenceKey)
@@ -131,8 +158,9 @@ export class Closures {
   }
 
   /**
-   * Refuses new numbers. A counter goes on until its period ends in its own time zone. One that is absent never begins, whatever
-   * becomes of clocks and time zones.
+   * Refuses new numbers for a counter that is removed or whose period is closed. An existing counter of a closed period
+   * keeps working until the period ends in the sequence's time zone. A missing counter of a closed period is always
+   * refused, whatever happens to clocks and time zones.
    */
   check(sequenceKey: string, scopeKey: string, counter: Counter | undefined): Refusal | undefined {
     if (this.table.size === 0) return undefined
@@ -165,7 +193,10 @@ export class Closures {
     })
   }
 
-  /** Refuses only if the counter is gone, or half gone. Until then, it can be read and settled. */
+  /**
+   * Refuses a closed counter only if it is deleted or partly deleted. Until then, the counter can still be read, and
+   * its numbers can be settled.
+   */
   checkGone(sequenceKey: string, scopeKey: string, counter: Counter | undefined): Refusal | undefined {
     if (this.table.size === 0) return undefined
     const isGone =
@@ -173,7 +204,10 @@ export class Closures {
     return isGone ? this.check(sequenceKey, scopeKey, undefined) : undefined
   }
 
-  /** Whether a key of `tranca_numbers` is certainly that of a closed counter. Its `_` may stand for other characters. */
+  /**
+   * Returns true if a key from the application's table `tranca_numbers` certainly belongs to a closed counter. An `_`
+   * in the key may replace another character, so the most likely characters are tried.
+   */
   hasTableKey(namespace: string, tableKey: string): boolean {
     if (this.table.in(namespace).size === 0) return false
     const shown = tableKey.slice(0, tableKey.lastIndexOf('#')).split('/')
@@ -187,7 +221,10 @@ export class Closures {
     })
   }
 
-  /** Memory is not asked: a removal is the way out of a full namespace. */
+  /**
+   * Refuses new closures (removed names or closed periods) if the namespace would have too many. The memory limit is
+   * not checked, because a removal is the way to free memory in a full namespace.
+   */
   checkRoom(namespace: string, patterns: readonly string[]): Refusal | undefined {
     const added = patterns.filter((pattern) => !this.table.has(nameKey(namespace, pattern)))
     if (this.table.in(namespace).size + added.length > CLOSURES_MAX)
@@ -196,7 +233,10 @@ export class Closures {
     return wide > PATTERNS_MAX ? refuse('namesExceeded', { max: PATTERNS_MAX }) : undefined
   }
 
-  /** Adds to what is closed already. Returns whether that is more than before. */
+  /**
+   * Records that the sequences with this key are removed, or that more of their periods are closed. Returns true if
+   * anything was closed that was not closed before.
+   */
   close(key: string, { before, isRemoved }: Change): boolean {
     const known = this.table.get(key)?.value
     const more = {
@@ -209,7 +249,10 @@ export class Closures {
     return true
   }
 
-  /** `undefined` removes a field. A closure that closes nothing goes. */
+  /**
+   * Changes fields of a closure (the record of a removed name or closed periods). The value `undefined` deletes a
+   * field. A closure that then closes nothing is deleted.
+   */
   change(closure: Closure, change: Change): void {
     const { order, before, isRemoved, removed, cut } = { ...closure.value, ...change }
     closure.value = {
@@ -238,12 +281,15 @@ export class Closures {
     return closure
   }
 
-  /** In the order of their keys. */
+  /** Returns the closures (removed names and closed periods) of a namespace, sorted by key. */
   in(namespace: string): Closure[] {
     return [...this.table.in(namespace).values()].sort((a, b) => byCodeUnits(a.key, b.key))
   }
 
-  /** In no meaningful order. */
+  /**
+   * Returns the closures (removed names and closed periods) whose name or pattern matches the sequence, in no
+   * particular order.
+   */
   #of(sequenceKey: string): readonly Closure[] {
     if (this.table.size === 0) return NONE
     const namespace = namespaceOf(sequenceKey)

@@ -11,7 +11,8 @@ import type { Counter, Sequence } from '../sequence/sequence.ts'
 import type { State } from '../state.ts'
 import { type Item, isGoing, partsOf, type Selection } from './selection.ts'
 
-// What keeps something from being removed: it is in use, or somebody must still answer for it.
+// This file finds the obstacles that prevent the removal of a sequence or counter: it is still in use, or it has open
+// work such as an undeclared gap.
 
 type Obstacle =
   | 'reserved'
@@ -63,7 +64,11 @@ export function checkItem(
   )
 }
 
-/** @param own the session of the removal */
+/**
+ * Refuses to remove a tenant's namespace while the namespace has other open sessions.
+ *
+ * @param own the id of the session that performs the removal, which is not an obstacle
+ */
 export function checkSessions(
   { core, sessions }: State,
   namespace: string,
@@ -83,7 +88,8 @@ function checkOpenNumbers({ sequences }: State, counter: Counter): Refusal | und
     const { value, owner } = [...reserved.values()].reduce((first, one) =>
       one.order < first.order ? one : first,
     )
-    // Its session has ended, and the number is on its way into doubt.
+    // The session that reserved this number has ended, and the number is about to go into doubt. So report the obstacle
+    // as `inDoubt`.
     if (owner.session.isEnding) return obstacleAt(key, 'inDoubt')
     return obstacleAt(key, 'reserved', {
       from: value,
@@ -102,7 +108,8 @@ function checkGaps({ key, gaps, free, last, sequence: { mustFile } }: Counter): 
     if (filing?.code === TWICE) return obstacleAt(key, 'twice', { gap: gap.id, from, to })
     if (mustFile && isUnfiled(gap)) return obstacleAt(key, 'unfiled', { gap: gap.id, from, to })
   }
-  // Free numbers at the end of a counter leave no hole.
+  // If gaps must be declared, a range of free numbers below the counter's last number blocks the removal. Free numbers
+  // at the very end of the counter do not, because they leave no hole in the numbering.
   const [first] = mustFile ? free.ranges() : []
   return first !== undefined && first[1] < last
     ? obstacleAt(key, 'hole', { from: first[0], to: first[1] })
@@ -114,7 +121,10 @@ function checkEmergency(entry: EmergencyEntry | undefined): Refusal | undefined 
   return obstacleAt(entry.key, 'unsettled', { from: entry.row.value })
 }
 
-/** Differences in periods that stay are no obstacle. */
+/**
+ * Refuses a removal if the last comparison with the ERP's documents found differences. Differences that lie only in
+ * periods that are not removed are allowed.
+ */
 function checkResult(one: Reconciliation | undefined, { before }: Selection): Refusal | undefined {
   if (one === undefined || one.result.differences === 0) return undefined
   const first = one.result.span?.from.split('/', 1)[0]
@@ -143,7 +153,7 @@ function checkRanges(
   return undefined
 }
 
-/** The present period would be closed too, also if it has no counter yet. */
+/** Refuses a removal that would close the sequence's current period, even if that period has no counter yet. */
 function checkEnded({ key, spec }: Sequence, { before }: Selection, wallMs: number): Refusal | undefined {
   const period = periodOf(wallMs, spec.utcOffsetMinutes, spec.reset)
   return endsBefore(period, before) ? obstacleAt(key, 'periodOpen', { period }) : undefined

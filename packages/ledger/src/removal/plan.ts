@@ -15,10 +15,14 @@ import {
   sizeOf,
 } from './selection.ts'
 
-// sequence.removal: what would go, and its records. A page visits at most `stepMax` things, or one counter with more.
+// The read `sequence.removal` shows what a removal would delete, and exports the records of it, page by page. One page
+// covers at most `stepMax` rows or records, or one counter that has more.
 
 const NAMES_MAX = 5
-/** With one more record, and three bytes for each character, a frame has room for them. */
+/**
+ * The length of exported records, in characters, at which a page ends. The page still fits into one protocol frame with
+ * one more record and three bytes for each character.
+ */
 const RECORDS_LENGTH_MAX = 150_000
 
 export const sequenceRemoval: Read<'sequence.removal'> = (state, request, namespace, wallMs) => {
@@ -61,7 +65,8 @@ export const sequenceRemoval: Read<'sequence.removal'> = (state, request, namesp
       }
     }
     const leftBefore = left
-    // A counter's records mean little without the definition, so those of a sequence that stays are there too.
+    // Export the definition of a sequence even if the sequence itself is not removed, because the records of its
+    // counters are hard to interpret without it.
     for (const record of withRecords && (goes || item.kind === 'sequence') ? recordsOf(item, offset) : []) {
       if (isFull()) return page(cursorAt(item, offset))
       records += `${JSON.stringify(record)}\n`

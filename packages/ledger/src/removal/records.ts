@@ -3,9 +3,10 @@ import type { Counter, Gap } from '../sequence/sequence.ts'
 import { copySpec } from '../sequence/spec.ts'
 import { type Item, partsOf } from './selection.ts'
 
-// What an auditor gets of a removal. Each number of a counter from `from` to `to` that is in no other record was issued.
+// This file builds the records that are exported for an auditor before counters are removed. Each number between a
+// counter record's `from` and `to` was issued, unless another record lists it as free or as a gap.
 
-/** The records of an item, without the first `offset`. */
+/** Yields the export records of one row that is selected for removal, and skips the first `offset` records. */
 export function* recordsOf(item: Item, offset: number): Generator<object> {
   const { name: sequence, company, branch, period } = partsOf(item.row.key)
   const about = { sequence, scope: { company, branch, period } }

@@ -23,16 +23,19 @@ import {
   sizeOf,
 } from './selection.ts'
 
-// sequence.remove: one batch of at most `stepMax` things. Each is checked again, because open numbers and gaps could change while
-// the records were read.
+// The operation `sequence.remove` deletes one batch of at most `stepMax` rows or records of closed sequences. Each row
+// is checked for obstacles again, because unsettled numbers and gaps may have changed while the records were exported.
 
 type Request = RequestOf<'sequence.remove'>
 
 interface Batch extends Found {
   readonly closure: Closure
-  /** All of one kind. */
+  /** The rows that this batch deletes. They are all of the same kind, such as counters or sequences. */
   readonly items: readonly Item[]
-  /** It has too many gap records for one batch, and only loses some. */
+  /**
+   * A counter that has too many gap records for one batch. This batch deletes only some of its gap records, and keeps
+   * the counter.
+   */
   readonly cut?: Counter
   readonly next: string | undefined
 }
@@ -104,7 +107,10 @@ function batchOf(state: State, namespace: string, request: Request, closure: Clo
   return { ok: true, closure, items, next: undefined }
 }
 
-/** Refuses what the records may lack, and a sequence that something still needs. */
+/**
+ * Refuses to remove a counter whose gap records have changed since it was closed, because the exported records may lack
+ * that change. Also refuses to remove a sequence that other rows still refer to.
+ */
 function checkRecorded(state: State, { revision, closedMs }: Request, item: Item): Refusal | undefined {
   const isNewer =
     item.kind === 'counter' &&
@@ -129,7 +135,11 @@ function removeItem({ sequences, emergencies, core }: State, item: Item): void {
   core.rows.remove(item.row)
 }
 
-/** The application may delete the rows of these counters now, so no check of its table may look for them. */
+/**
+ * Deletes the references to removed counters from the state of the table checks, and from clients' reports of committed
+ * numbers. The application may delete the rows of these counters from its table of numbers, so no check may search for
+ * them.
+ */
 function forgetEvidence(
   { databases, claims, core }: Sequences,
   namespace: string,
@@ -147,7 +157,10 @@ function forgetEvidence(
   }
 }
 
-/** Only sequences store that their namespace is a copy for tests. */
+/**
+ * Deletes the `testDatabases` entries of a namespace that none of its remaining sequences refers to. Only sequence rows
+ * store that a namespace is for tests, so the in-memory map must agree with them.
+ */
 function forgetTestDatabases({ testDatabases, table }: Sequences, namespace: string): void {
   const isUsed = (database: number) => {
     for (const { testDatabase } of table.in(namespace).values()) if (testDatabase === database) return true
@@ -157,7 +170,10 @@ function forgetTestDatabases({ testDatabases, table }: Sequences, namespace: str
     if (own === namespace && !isUsed(database)) testDatabases.delete(database)
 }
 
-/** Since a restore, the cluster may wait for counters that can no longer begin. */
+/**
+ * Drops closed counters from the lists of missing counters that the cluster has kept since a restore, because closed
+ * counters can never be created again.
+ */
 function forgetExpected({ core, closures }: Sequences): void {
   const { refused, floors } = core.loss ?? {}
   const isOpen = (one: NewCounter) => closures.check(one.sequenceKey, one.scopeKey, undefined) === undefined
@@ -165,7 +181,10 @@ function forgetExpected({ core, closures }: Sequences): void {
   if (floors !== undefined) changeLoss(core, { floors: floors.filter(isOpen) })
 }
 
-/** Removes some of what a tenant has besides its sequences. Returns whether there was any. */
+/**
+ * Removes one batch of a tenant's other data: clients' reports of committed numbers, databases, or semaphore
+ * definitions. Returns true if there was anything to remove.
+ */
 function removeRest(
   { sequences: { claims, databases }, semaphores, core }: State,
   namespace: string,
@@ -176,7 +195,7 @@ function removeRest(
   for (const key of claimed) claims.forget(key)
   if (claimed.length > 0) return true
   const known = databases.in(namespace).sort((a, b) => a.value.id - b.value.id)
-  // An alias goes with its database.
+  // Removing a database also removes its aliases, so skip the entries that are already deleted.
   for (const database of known.slice(0, stepMax)) if (!database.gone) databases.remove(database)
   if (known.length > 0) return true
   const defined = page(semaphores.table, namespace, asked, stepMax, ({ explicit }) => explicit).keys

@@ -12,7 +12,8 @@ import type { Counter, Sequence } from '../sequence/sequence.ts'
 import type { State } from '../state.ts'
 import { fitsScope, type ScopePattern } from './closures.ts'
 
-// The rows that a removal is about. Its plan, its records and its batches all visit them in this order.
+// This file selects the rows that a removal of sequences covers. The preview, the export of records and the deletion
+// all visit these rows in the same order.
 
 export interface Selection {
   readonly name: string
@@ -21,12 +22,18 @@ export interface Selection {
   readonly isTenant: boolean
 }
 
-/** The key of its closure, without the namespace. */
+/**
+ * Returns the key, without the namespace, of the closure (the record of a removed name or closed periods) for this
+ * selection.
+ */
 export function closureName({ name, scope }: Selection): string {
   return scope === undefined ? name : `${name}\0${scope.company}\0${scope.branch}`
 }
 
-/** A counter goes before the rules that limit it, and a sequence after all that needs it. */
+/**
+ * The kinds of rows, in the order of their removal. A counter is removed before the rows that restrict it, such as
+ * authorized ranges. A sequence is removed after all rows that depend on it.
+ */
 const kinds = ['counter', 'ranges', 'result', 'emergency', 'sequence'] as const
 
 export type Item =
@@ -36,15 +43,18 @@ export type Item =
   | { readonly kind: 'emergency'; readonly row: EmergencyEntry }
   | { readonly kind: 'sequence'; readonly row: Sequence }
 
-/** The row with which a page begins, and how many of its records the pages before have. */
+/**
+ * The position at which the next page of a removal begins: the kind (`stage`) and key of a row, and how many of that
+ * row's records the previous pages contained (`offset`).
+ */
 export interface Cursor {
   readonly stage: number
   readonly offset: number
-  /** Without the namespace. */
+  /** The key of the row at which the page begins, without the namespace. */
   readonly key: string
 }
 
-/** After all items. */
+/** The page cursor that points past the last row of a removal. */
 export const END = `${kinds.length} 0 `
 
 export function cursorAt({ kind, row }: Item, offset = 0): string {
@@ -73,7 +83,10 @@ export function checkSelection(
   return isWritten && before <= today ? undefined : invalid('before', before, expect('begunPeriod'))
 }
 
-/** All rows with a fitting name, also those that stay. No table may change meanwhile. */
+/**
+ * Yields, from `cursor` on, all rows whose sequence name matches the selection, including rows that will not be
+ * removed. No table may change during the iteration.
+ */
 export function* itemsOf(
   { sequences, emergencies }: State,
   namespace: string,
@@ -95,7 +108,8 @@ export function* itemsOf(
     const first = begin === '' ? undefined : tables[kind].get(begin)
     if (first !== undefined && fits(first)) yield { kind, row: first } as Item
     for (const row of tables[kind].from(prefix, begin)) {
-      // Longer names follow all rows of a name.
+      // Stop at the first row whose sequence name does not match. All rows of one name sort before the rows of longer
+      // names, so no match can follow.
       if (!fits(row)) break
       yield { kind, row } as Item
     }
@@ -104,20 +118,26 @@ export function* itemsOf(
 
 export function isGoing({ before, scope }: Selection, item: Item): boolean {
   if (scope !== undefined) {
-    // A sequence and its binding belong to no company.
+    // The row of a sequence and the row of its database binding have no company in their key, so a removal by company
+    // and branch never deletes them.
     const [, , company, branch = ''] = item.row.key.split('\0')
     return company !== undefined && fitsScope({ company, branch }, scope)
   }
   return before === undefined || (item.kind === 'counter' && endsBefore(item.row.period, before))
 }
 
-/** How many records it has, and so how much work it is. */
+/**
+ * Returns how many export records a row has. The count is used as the measure of the work to export or remove the row.
+ */
 export function sizeOf(item: Item): number {
   if (item.kind === 'counter') return 1 + item.row.free.rangeCount + item.row.gaps.length
   return item.kind === 'ranges' ? item.row.ranges.length : 1
 }
 
-/** Parts that a key does not have are empty. */
+/**
+ * Splits a row key into namespace, sequence name, company, branch and period. Parts that the key does not have are
+ * empty strings.
+ */
 export function partsOf(key: string) {
   const [namespace = '', name = '', company = '', branch = '', period = ''] = key.split('\0')
   return { namespace, name, company, branch, period }

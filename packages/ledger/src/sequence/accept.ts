@@ -12,13 +12,14 @@ import type { Counter } from './sequence.ts'
 import { placeOf, type Sequences, scopeOf } from './sequences.ts'
 import { countersByTableKey } from './table-keys.ts'
 
-// sequence.accept: after a restore, an administrator takes it on himself that no number of a sequence was issued by
-// what was lost. Without a name: of any sequence of the namespace, also of those that do not exist yet.
+// The operation `sequence.accept`. After a restore, an administrator declares that the lost log entries issued no
+// number of a sequence, so its counters may issue numbers again. With an empty name, the declaration covers every
+// sequence of the namespace, including sequences that do not exist yet.
 
 interface Looked extends Found {
-  /** The key of the sequence, or the namespace. */
+  /** The key of the accepted sequence, or the name of the namespace if all its sequences are accepted. */
   readonly parent: string
-  /** The whole namespace is accepted, which it was not before. */
+  /** True if the request accepts the whole namespace for the first time since the restore. */
   readonly isNew: boolean
 }
 
@@ -57,7 +58,11 @@ export const sequenceAccept: SessionCommand<'sequence.accept', Looked> = {
   },
 }
 
-/** A counter stays held if something has spoken against it since the administrator's word. */
+/**
+ * Runs one step of a large `sequence.accept`: releases the next batch of counters that a restore has put on hold. A
+ * counter stays on hold if its hold began after the administrator's request, or if a client has reported a committed
+ * number above the counter's last number.
+ */
 export const acceptStep: Step<'accept'> = ({ sequences, core }, work) => {
   const max = heavyStepMax(core.limits)
   const counters = sequences.heldCounters.table.take(work.prefix, work.after, max)
@@ -73,7 +78,10 @@ function release(sequences: Sequences, counter: Counter): void {
   sequences.claims.answer(counter)
 }
 
-/** A client knows that a held counter has issued more. The refusal names the first such counter. */
+/**
+ * Refuses to release counters that are on hold if a client has reported a committed number above the last number of one
+ * of them. The refusal names the first of these counters.
+ */
 function checkClaims(sequences: Sequences, namespace: string, prefix: string): Refusal | undefined {
   const committedOf = (counter: Counter) => sequences.claimAt(placeOf(counter))
   const claimed = [...sequences.claims.table.in(namespace).keys()].map(nameOf)

@@ -10,10 +10,10 @@ import type { Counter } from './sequence.ts'
 import { cap, type Sequences, scopeOf } from './sequences.ts'
 import { checkPeriod } from './settle.ts'
 
-// sequence.attest: what an auditor wants to see of one counter, written by the ledger itself. Its digest stays here, so
-// nobody can change the file afterwards without being found out.
+// The operation `sequence.attest`. The ledger writes a report on the numbers of one counter for an auditor. The ledger
+// stores the report's digest, so any later change to the report file can be detected.
 
-/** A frame has room for it. */
+/** The maximum length of an audit report, in characters. A report of this length fits into one protocol frame. */
 const REPORT_LENGTH_MAX = 500_000
 
 interface Looked extends Found {
@@ -44,12 +44,18 @@ export const sequenceAttest: SessionCommand<'sequence.attest', Looked> = {
   },
 }
 
-/** A report that is much too long is not even written: this would hold up every member. */
+/**
+ * Estimates the minimum length of a counter's audit report. With this estimate, a report that is much too long is
+ * refused before it is built, because building it would block every member.
+ */
 function leastLengthOf({ gaps, free, reserved, inDoubt }: Counter): number {
   return gaps.length * 200 + free.rangeCount * 45 + reserved.size * 9 + inDoubt * 100
 }
 
-/** The same state always gives the same bytes, except for the time. */
+/**
+ * Builds the audit report of a counter as JSON text. The same ledger state always gives the same bytes, except for the
+ * time of the report.
+ */
 function reportOf(
   counter: Counter,
   { doubts, databases }: Sequences,
@@ -98,9 +104,11 @@ function reportOf(
     from,
     to: last,
     numbers: issued,
-    // Numbers that were in use before the cluster began to count are among them.
+    // The count of confirmed numbers also includes the numbers that were in use before the cluster took over the
+    // counter.
     confirmed: Math.max(0, issued - gapCount - open),
-    // They are among the confirmed numbers. Only feature level 6 knows any, so the reports of earlier levels keep their bytes.
+    // `missing` lists confirmed numbers that a database has lost; `confirmed` still counts them. The field is left out
+    // when empty, so reports below feature level 6, which detects no lost numbers, keep the same bytes.
     ...(missing.length > 0 && { missing }),
     gaps,
     ...(used.length > 0 && {

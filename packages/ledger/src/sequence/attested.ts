@@ -3,16 +3,21 @@ import type { Core } from '../core.ts'
 import { CAPACITY_LEVEL } from '../levels.ts'
 import type { Row, RowKey } from '../rows.ts'
 
-/** The digest of a report. Row `Q/<digest>`. */
+/**
+ * The stored digest of an audit report, with which the report file can be verified later. The row key is `Q/<digest>`.
+ */
 export class Attested implements Row {
   readonly digest: string
   readonly order: number
   readonly name: string
   readonly by: string
   readonly wallMs: number
-  /** Undefined below feature level 7. */
+  /** The namespace in which the audit report was made. It is undefined for reports made below feature level 7. */
   readonly namespace: string | undefined
-  /** An administrator has handed it in, with the records of a removal. The ledger did not write that file. */
+  /**
+   * True if an administrator has supplied this digest for the file with the records of removed counters. The ledger did
+   * not write that file itself.
+   */
   readonly isRemoval: boolean
   dirtyAt = -1
   stored = false
@@ -55,12 +60,15 @@ export class Attested implements Row {
   }
 }
 
-/** Below feature level 7, the cluster keeps no more. */
+/** The maximum number of audit report digests that the cluster keeps below feature level 7. */
 const ATTESTED_MAX = 10_000
-/** Tax authorities may ask for ten years after the end of a year. */
+/**
+ * How long the digest of an audit report is kept: 11 years. Tax authorities may ask for a report until ten years after
+ * the end of its year.
+ */
 const KEPT_MS = 11 * 366 * 86_400_000
 
-/** The digests of all reports, the oldest first. */
+/** The table of the digests of all audit reports, the oldest first. */
 export class Attestations {
   readonly #core: Core
   readonly #table = new Map<string, Attested>()
@@ -81,7 +89,10 @@ export class Attestations {
     return this.#table.values()
   }
 
-  /** Keeps a digest that is new, and forgets the oldest one if its time is over. */
+  /**
+   * Stores the digest of an audit report, unless it is already stored. Then deletes the oldest digest if it has expired
+   * or, below feature level 7, if there are too many.
+   */
   add(
     digest: string,
     name: string,

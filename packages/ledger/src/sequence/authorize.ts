@@ -10,7 +10,8 @@ import { countBetween, isValue } from './digits.ts'
 import { checkHandedOver, withClusters } from './hand-over.ts'
 import { cap, type Place, type Sequences } from './sequences.ts'
 
-// sequence.authorize: the administrator copies what the authority has authorized. What was issued stays as it is.
+// The operation `sequence.authorize`. An administrator enters the ranges of numbers that the tax authority has
+// authorized for a counter. Numbers that were already issued are not affected.
 
 const ATTACHMENT_LENGTH_MAX = 512
 
@@ -25,7 +26,8 @@ export const sequenceAuthorize: SessionCommand<'sequence.authorize', Place> = {
     if (digits !== 'decimal') return invalid('spec.digits', digits, expect('decimalRanges'))
     if (reset !== 'never') return invalid('spec.reset', reset, expect('neverReset'))
     const before = rangesAt(sequences, place)
-    // A program that counts on from its database would not know the ranges.
+    // A sequence that is bound to a database cannot get authorized ranges. In emergency mode, a program continues the
+    // numbering from that database, which does not contain the ranges.
     const bad =
       emergencies.checkDatabase(name, place.sequenceKey, undefined) ??
       checkReason(reason) ??

@@ -8,23 +8,38 @@ export interface AuthorizedRange {
   readonly prefix: string
   readonly from: string
   readonly to: string
-  /** Days, such as 2026-11-21. */
+  /**
+   * The first day on which the authorized range is valid, such as 2026-11-21. `validUntil` is the last day, in the same
+   * format.
+   */
   readonly validFrom: string
   readonly validUntil: string
   readonly attachment: string
-  /** Another cluster has these numbers. */
+  /**
+   * The name of the site (another cluster) to which this range of numbers is assigned. It is absent if the local
+   * cluster issues the range.
+   */
   readonly site?: string
-  /** Which one: it took them over. */
+  /**
+   * The id of the cluster that has taken this range of numbers over for its site. It is absent until the range is
+   * handed over.
+   */
   readonly cluster?: string
 }
 
 interface AuthorizationRow {
   readonly ranges: readonly AuthorizedRange[]
-  /** When the first number of the current range was issued: from this follows when it will run out. */
+  /**
+   * The first number that was issued from the current authorized range, and when it was issued. Both are used to
+   * forecast when the range will run out.
+   */
   readonly begun?: { readonly value: string; readonly wallMs: number } | undefined
 }
 
-/** The ranges of one counter, ascending and apart. Row `R/<counter>`. The counter itself may not exist yet. */
+/**
+ * The ranges of numbers that the tax authority has authorized for one counter, in ascending order and without overlap.
+ * The counter itself may not exist yet. The row key is `R/<counter>`.
+ */
 export class Authorization implements Row {
   readonly key: string
   ranges: readonly AuthorizedRange[]
@@ -48,7 +63,10 @@ export class Authorization implements Row {
     return begun === undefined ? { ranges } : { ranges, begun }
   }
 
-  /** A new number was issued. */
+  /**
+   * Records a newly issued number and the current time in `begun`, if the number is the first one issued from its
+   * authorized range.
+   */
   issued(core: Core, value: string): void {
     const range = rangeOf(this, value)
     if (range === undefined || (this.begun !== undefined && this.begun.value >= range.from)) return
@@ -58,8 +76,9 @@ export class Authorization implements Row {
 }
 
 /**
- * The same list with ranges of this cluster in it. If only other sites have some, all numbers between them are its own, without a
- * last day.
+ * Returns a counter's authorized ranges, including the implicit ranges of the local cluster. If every listed range is
+ * assigned to another site, all numbers outside these ranges belong to the local cluster, and are added as ranges that
+ * never expire. Any other list is returned unchanged.
  */
 export function withOwn(ranges: readonly AuthorizedRange[]): readonly AuthorizedRange[] {
   const width = ranges[0]?.from.length ?? 0
@@ -79,11 +98,17 @@ export function withOwn(ranges: readonly AuthorizedRange[]): readonly Authorized
   return all
 }
 
-/** Numbers that will not be issued because of the ranges. */
+/**
+ * A run of numbers that the counter will never issue, because no valid authorized range of the local cluster contains
+ * them.
+ */
 export interface Unusable {
   readonly from: string
   readonly to: string
-  /** `expired`: the rest of a range. `unauthorized`: between two ranges, or at another site. */
+  /**
+   * Why the numbers cannot be issued. `expired`: they are the unused rest of an expired range. `unauthorized`: they lie
+   * between two authorized ranges, or are assigned to another site.
+   */
   readonly kind: 'expired' | 'unauthorized'
   readonly why: string
 }
@@ -92,25 +117,29 @@ export interface Drawn {
   readonly value: string
   readonly prefix: string
   readonly isFree: boolean
-  /** Free numbers of expired ranges. */
+  /** The free (returned) numbers that can never be issued again, because their authorized range has expired. */
   readonly freeLost: readonly Unusable[]
-  /** Numbers that the counter passes over. */
+  /** The expired or unauthorized numbers that the counter skips to reach the drawn number. */
   readonly skipped: readonly Unusable[]
 }
 
-/** Which free number of a range is next. */
+/**
+ * A function that chooses the next free (returned) number to issue between `from` and `to`. It returns undefined if it
+ * chooses none.
+ */
 type Choice = (from: string, to: string) => string | undefined
 
 export interface Ended {
   readonly cause: 'rangeExpired' | 'rangeExhausted'
-  /** The first day of a range that comes later. */
+  /** The day on which the next authorized range becomes valid, if that day is in the future. */
   readonly opensOn?: string
 }
 
 /**
- * The next number: the smallest that came back, if its range is still valid, else a new one.
+ * Chooses the next number of a counter that has authorized ranges: the smallest free (returned) number of a valid
+ * range, or else a new number. Returns the cause if no number can be issued.
  *
- * @param next the number after the last; undefined: none was issued yet, or there is none
+ * @param next the first number that the counter has not issued yet; undefined if the counter has run out of numbers
  */
 export function draw(
   authorization: Pick<Authorization, 'ranges'>,
@@ -141,7 +170,8 @@ export function draw(
     const isElsewhere = range.site !== undefined
     if (range.validFrom > day && !isElsewhere) return { cause: 'rangeExhausted', opensOn: range.validFrom }
     if (at < range.from) {
-      // What was before the first range of a new counter was never this counter's.
+      // A new counter records no gap for the numbers before its first authorized range, because they never belonged to
+      // this counter.
       if (!isNew || skipped.length > 0) {
         const to = advance(at, countBetween(at, range.from, 'decimal') - 2n, 'decimal')!
         skipped.push({ from: at, to, kind: 'unauthorized', why: gapReasons.unauthorized })
@@ -175,8 +205,9 @@ function expiredFree(ranges: readonly AuthorizedRange[], free: FreeNumbers, day:
 }
 
 /**
- * The smallest free number of a valid range. One that is in no range stays free: the authority may have authorized it after
- * all, or somebody declares it as a gap.
+ * Returns the smallest free (returned) number that lies in an authorized range that is valid on `day`. A free number
+ * outside all ranges stays free, because the tax authority may still turn out to have authorized it, or an
+ * administrator may declare it as a gap.
  */
 function firstUsable(
   ranges: readonly AuthorizedRange[],

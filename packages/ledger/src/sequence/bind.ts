@@ -6,8 +6,10 @@ import { type Found, invalid, refuse } from '../result.ts'
 import type { Sequence } from './sequence.ts'
 import { copySpec } from './spec.ts'
 
-// sequence.bind: every new number of the sequence goes through the table of one database. Only then can a program that has
-// lost the cluster count on from that table. The table knows nothing of hashes, authorized ranges or other sites.
+// The operation `sequence.bind` binds a sequence to one database, so that every new number is recorded in that
+// database's table of numbers. Only then can a program that cannot reach the cluster continue the numbering from the
+// table (emergency mode). The table stores no document hashes, authorized ranges or ranges of other sites, so a
+// sequence that uses these cannot be bound.
 
 interface Looked extends Found {
   readonly sequence: Sequence

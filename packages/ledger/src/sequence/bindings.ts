@@ -1,6 +1,9 @@
 import type { Binding } from './sequence.ts'
 
-/** Open numbers by the id of their database, so that its clients need not look at those of other databases. It is not stored. */
+/**
+ * An in-memory index of unsettled numbers (reserved or in doubt) by the id of the application database that records
+ * them. With it, a request about one database need not scan the numbers of other databases. The index is not stored.
+ */
 export class Bindings<Open> {
   size = 0
   readonly #byDatabase = new Map<number, Set<Open>>()
@@ -19,7 +22,7 @@ export class Bindings<Open> {
     this.size -= 1
   }
 
-  /** Of all namespaces, in no meaningful order. */
+  /** Returns the unsettled numbers of the given databases, from all namespaces and in no particular order. */
   of(databases: readonly number[]): Open[] {
     return ([] as Open[]).concat(...databases.map((database) => [...(this.#byDatabase.get(database) ?? [])]))
   }

@@ -3,11 +3,18 @@ import { nameOf } from '../names.ts'
 import type { State } from '../state.ts'
 import type { Counter, Sequence } from './sequence.ts'
 
-// The history has each change of a sequence's settings, by `sequence.configure` or by `sequence.define`.
+// This file writes changes of sequences and counters to the cluster's history. Each change of a sequence's settings is
+// recorded, whether `sequence.configure` or `sequence.define` made it.
 
-/** Members of an older version do not write these lines. */
+/**
+ * The feature level from which changes of a sequence's settings are written to the history. Members of older versions
+ * do not write these entries.
+ */
 const CHANGES_LEVEL = 4
-/** A word of the wire has 512 bytes. Two prefixes of 64 bytes and all other settings may be longer. */
+/**
+ * The length at which the description of changed settings is cut. The protocol limits this text field to 512 bytes, and
+ * a description with two prefixes of 64 bytes and all other settings could be longer.
+ */
 const TEXT_LENGTH_MAX = 380
 
 type Settings = Readonly<Record<string, string | number | boolean>>
@@ -20,7 +27,10 @@ export function settingsOf(
   return { ...named, jumpMax: jumpMax ?? core.limits.jumpMax, mustFile, chained: isChained }
 }
 
-/** Writes one line if a setting differs from `before`. */
+/**
+ * Writes one history entry that lists the settings of the sequence that differ from `before`. Writes nothing if no
+ * setting has changed.
+ */
 export function recordChanges(state: State, session: Session, sequence: Sequence, before: Settings): void {
   if (state.core.level < CHANGES_LEVEL) return
   const changes = Object.entries(settingsOf(state, sequence))
@@ -36,7 +46,10 @@ export function recordChanges(state: State, session: Session, sequence: Sequence
   })
 }
 
-/** Writes one line about a counter: `01/0101/2026: 000500 -> 000900`. */
+/**
+ * Writes one history entry about a change of a counter. The text begins with company, branch and period, as in
+ * `01/0101/2026: 000500 -> 000900`.
+ */
 export function recordCounter(
   { history }: State,
   kind: 'sequence.set' | 'sequence.gap' | 'sequence.documented',

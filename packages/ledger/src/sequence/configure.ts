@@ -9,7 +9,8 @@ import { recordChanges, settingsOf } from './changes.ts'
 import type { Sequence } from './sequence.ts'
 import { isWhole } from './spec.ts'
 
-// sequence.configure: a client's own words about a sequence (`spec`) never change this.
+// The operation `sequence.configure` changes an administrator's settings of a sequence, such as `jumpMax` and
+// `mustFile`. The definition (`spec`) that a client sends with its requests never changes these settings.
 
 interface Looked extends Found {
   readonly sequence: Sequence

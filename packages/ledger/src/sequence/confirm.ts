@@ -9,7 +9,7 @@ import { setFailing } from './failing.ts'
 import type { Counter, Reservation } from './sequence.ts'
 import { findOpen, remember, type Settled } from './settle.ts'
 
-// sequence.confirm: the reserved number is used for good.
+// The operation `sequence.confirm` marks a reserved number as permanently used.
 
 export const sequenceConfirm: SessionCommand<'sequence.confirm', Settled> = {
   look({ sequences }, session, request) {
@@ -24,7 +24,10 @@ export const sequenceConfirm: SessionCommand<'sequence.confirm', Settled> = {
   },
 }
 
-/** Confirms those of the numbers that are open under their ids, each in the name of its holder. Returns how many. */
+/**
+ * Confirms each listed number that is still reserved or in doubt under the given reservation id, in the name of the
+ * owner that reserved it. Returns how many numbers were confirmed.
+ */
 export function confirmAll(
   state: State,
   session: Session,
@@ -55,7 +58,9 @@ export function endConfirmed(
 ): void {
   if (open instanceof Doubt) sequences.doubts.remove(open)
   else sequences.endReservation(open)
-  // A person who confirms a held number knows that the table lacks it. Its holder does not.
+  // A number is kept in doubt (`isHeld`) when its database may have lost rows. A person who confirms that number from
+  // another session knows that the database lacks its row, so later checks of the database must not expect the row. A
+  // confirmation by the session that reserved the number is treated as usual.
   const isExplained = open instanceof Doubt && isHeld(open) && open.session !== session.id
   if (open.binding !== undefined && !isExplained)
     sequences.databases.noteConfirmed(session, open.counter, value, open.binding)

@@ -12,8 +12,9 @@ import { Counter, type Sequence } from './sequence.ts'
 import type { Sequences } from './sequences.ts'
 import { checkSameForm } from './spec.ts'
 
-// sequence.copy: the session's namespace serves a copy of another one's database. The original has issued every number in that
-// copy, so the counters begin after the original's. Only a namespace that this operation has begun is ever reset.
+// The operation `sequence.copy` prepares the session's namespace for a test copy of another namespace's database. The
+// original namespace has issued every number in that copy, so the test counters continue after the original's counters.
+// The operation only resets a namespace whose sequences an earlier `sequence.copy` has created.
 
 interface Looked extends Found {
   readonly originals: readonly Sequence[]
@@ -45,7 +46,8 @@ export const sequenceCopy: SessionCommand<'sequence.copy', Looked> = {
       sequences.reconciliations.delete(result.key)
       core.rows.remove(result)
     }
-    // The copy of the database has the documents of closed periods and removed sequences too.
+    // Copy the records of closed periods and removed sequences to the test namespace, because the copied database also
+    // contains their documents.
     for (const { key, value } of sequences.closures.in(namespace))
       sequences.closures.close(nameKey(session.namespace, nameOf(key)), value)
     for (const sequence of own) {
@@ -58,7 +60,8 @@ export const sequenceCopy: SessionCommand<'sequence.copy', Looked> = {
     const counters = sequences.counters.in(namespace).size
     const isLong = counters + sequences.counters.in(session.namespace).size > core.limits.stepMax
     if (isLong && core.level >= CAPACITY_LEVEL) {
-      // A sequence stores that the namespace is for tests.
+      // Only a sequence row stores that its namespace is for tests. So create one sequence at once, before the
+      // background job copies the rest.
       if (own.length === 0) defineLike(state, session.namespace, originals[0]!, database)
       const after = nameKey(session.namespace, '')
       core.jobs.add({ kind: 'copy', namespace: session.namespace, after, from: namespace, database })
@@ -79,7 +82,10 @@ export const sequenceCopy: SessionCommand<'sequence.copy', Looked> = {
   },
 }
 
-/** First the namespace's own counters are reset, and then those of the original are copied. */
+/**
+ * Runs one step of a large `sequence.copy`. The steps first reset the counters of the test namespace, and then copy the
+ * counters of the original namespace.
+ */
 export const copyStep: Step<'copy'> = (state, work) => {
   const { sequences, core } = state
   const { namespace, from, database } = work
@@ -132,7 +138,10 @@ function checkRoom({ core, counters, table }: Sequences, from: string, to: strin
   return moreBytes > 0 ? namespaces.check(to, 'counters', moreBytes) : undefined
 }
 
-/** A copy for tests must not take the numbers of production, nor production those of a copy. */
+/**
+ * Refuses a request if its database is a test copy that belongs to another namespace, or if the production database
+ * uses a test namespace. A test copy must not take production's numbers, and production must not take test numbers.
+ */
 export function checkTestCopy(
   { core, testCopies, testDatabases, databases }: Sequences,
   { namespace }: Session,
@@ -154,7 +163,11 @@ function sequencesOf({ table }: Sequences, namespace: string): Sequence[] {
   return [...table.in(namespace).values()]
 }
 
-/** Nobody declares the gaps of tests, and an authority gave its ranges to the original alone. */
+/**
+ * Creates or updates the test copy of a sequence, with the settings of the original. The duty to declare gaps
+ * (`mustFile`) is not copied, because gaps in tests are never declared. Authorized ranges are not copied, because the
+ * tax authority granted them only to the original.
+ */
 function defineLike(
   { sequences, core }: State,
   namespace: string,
@@ -175,7 +188,10 @@ function defineLike(
   return sequence
 }
 
-/** A counter never goes back, so the same command without a new copy of the database does no harm. */
+/**
+ * Creates or moves a test counter so that it continues after the last number of the given counter. The test counter
+ * never moves back, so repeating `sequence.copy` without a fresh copy of the database does no harm.
+ */
 function beginAfter(sequences: Sequences, sequence: Sequence, { scopeKey, last, hash }: Counter): void {
   const known = sequence.counters.get(scopeKey)
   if (known === undefined && sequences.closures.check(sequence.key, scopeKey, undefined) !== undefined) return
@@ -187,7 +203,7 @@ function beginAfter(sequences: Sequences, sequence: Sequence, { scopeKey, last, 
   sequences.core.rows.mark(counter)
 }
 
-/** It keeps only its last number. */
+/** Resets a test counter: deletes its gap records and its free and unsettled numbers, but keeps its last number. */
 function reset(sequences: Sequences, counter: Counter): void {
   sequences.removeCounter(counter)
   beginAfter(sequences, counter.sequence, counter)

@@ -12,8 +12,9 @@ import { byMonth, issuedMs } from './gap-dates.ts'
 import { type Counter, Gap } from './sequence.ts'
 import { cap } from './sequences.ts'
 
-// sequence.declareLost: a database went back in time, and the documents of these numbers are gone. They become gap records
-// that can be declared. The same range again changes nothing.
+// The operation `sequence.declareLost`. A database was set back to an earlier state, and has lost the documents with a
+// range of numbers. These numbers become gap records, which can be declared to the tax authority. Repeating the
+// operation for the same range changes nothing.
 
 interface Looked extends Found {
   readonly counter: Counter
@@ -68,7 +69,10 @@ export const sequenceDeclareLost: SessionCommand<'sequence.declareLost', Looked>
   },
 }
 
-/** Numbers whose use was unknown or assumed become a declared gap, which keeps their date. Returns how many. */
+/**
+ * Turns the parts of gap records within `range` into declared gaps, if their use was unknown (kind `lost`) or only
+ * assumed (filing state `used`). The new records keep the date of the old ones. Returns how many numbers were changed.
+ */
 function redeclare(
   state: State,
   counter: Counter,
@@ -84,7 +88,8 @@ function redeclare(
     if (part === undefined) continue
     cutOut(state, counter, gap, part)
     const count = cap(countBetween(part.from, part.to, digits))
-    // An auditor must still find what the authority has said.
+    // Keep the protocol (receipt) number of an earlier declaration, so that an auditor can still find the tax
+    // authority's answer.
     const kept = filing?.protocol ? { filing: { ...filing, state: 'reopened' as const } } : {}
     const declared = { ...record, ...part, ...author, count, kind: 'declared' as const, ...kept }
     state.sequences.gaps.add(counter, new Gap(counter.key, state.core.nextOrder(), declared))
@@ -95,7 +100,7 @@ function redeclare(
   return total
 }
 
-/** The parts of a range that no gap record covers. */
+/** Returns the parts of the range `from`..`to` that no gap record of the counter covers. */
 function withoutGaps({ gaps, sequence }: Counter, from: string, to: string): { from: string; to: string }[] {
   const { digits } = sequence.spec
   const covered = gaps

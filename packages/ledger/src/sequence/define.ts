@@ -8,8 +8,10 @@ import { recordChanges, settingsOf } from './changes.ts'
 import { checkPrefix, checkPrefixChange, periodPrefixesOf, sharedPrefixOf, withPrefixKind } from './prefix.ts'
 import { checkSameForm, checkSpec, isSameSpec } from './spec.ts'
 
-// sequence.define: the same again is fine. Once there are numbers, or an authority has authorized some, their form (kind,
-// digits, width, reset) stays; prefix, start of new scopes, TTL, offset and warning may change.
+// The operation `sequence.define` creates a sequence or changes its definition. Repeating the same definition is
+// allowed. Once the sequence has issued numbers or has authorized ranges, its kind, digits, width and reset period are
+// fixed. The prefix, the start value of new counters, the reservation TTL, the UTC offset and the warning threshold can
+// still change.
 
 export const sequenceDefine: SessionCommand<'sequence.define'> = {
   look({ sequences }, session, { name, spec }) {

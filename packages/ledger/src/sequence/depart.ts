@@ -5,8 +5,9 @@ import { invalid } from '../result.ts'
 import { Doubt } from './doubts.ts'
 import { findOpen, type Settled } from './settle.ts'
 
-// sequence.depart: the document with the number leaves the house. Whatever happens to its owner from now on, the number
-// does not return by itself (O25).
+// The operation `sequence.depart` reports that the document with a reserved number is being sent out, for example to
+// the tax authority. The number is then in doubt: whatever happens to its owner, the number never becomes free
+// automatically (rule O25 in docs/internals/invariants.md).
 
 interface Leaving extends Settled {
   readonly open: NonNullable<Settled['open']>

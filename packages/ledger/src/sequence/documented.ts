@@ -12,8 +12,8 @@ import { type Counter, Gap } from './sequence.ts'
 import { cap } from './sequences.ts'
 import { checkPeriod } from './settle.ts'
 
-// sequence.documented: the application's documents have numbers that a table lacks, or that somebody has declared as lost.
-// No number becomes free by this.
+// The operation `sequence.documented` reports that the application's documents do have certain numbers, although the
+// database's table of numbers lacks them or they were declared as lost. The operation never makes a number free.
 
 interface Looked extends Found {
   readonly counter: Counter
@@ -58,7 +58,11 @@ export const sequenceDocumented: SessionCommand<'sequence.documented', Looked> =
   },
 }
 
-/** Takes the range out of the open gap records, and returns the parts that it has taken. */
+/**
+ * Removes the numbers of `range` from the counter's open gap records, because documents have these numbers. A record is
+ * open if it was never filed with the tax authority, or was rejected or reopened. Returns the parts that it has
+ * removed.
+ */
 function withdraw(state: State, { client }: Session, counter: Counter, range: Range): Range[] {
   const { core } = state
   const { digits } = counter.sequence.spec
@@ -70,12 +74,14 @@ function withdraw(state: State, { client }: Session, counter: Counter, range: Ra
     const [part] = new Ranges(digits, [record.from, record.to]).take(range)
     if (part === undefined) continue
     cutOut(state, counter, gap, part)
-    // An undo takes back one record, and that is no longer the whole jump.
+    // Disable `sequence.undo` for the counter's last jump. An undo deletes one gap record, and after this split one
+    // record may not cover the whole jump.
     counter.jumpedFrom = undefined
     core.rows.mark(counter)
     taken.push(part)
     const { protocol = '', code = '' } = record.filing ?? {}
-    // If the authority has seen the declaration, an auditor must still find its protocol.
+    // A confirmed number that was declared lost by mistake needs no gap record, unless the tax authority has received
+    // the declaration. In that case a record stays, so that an auditor can find the protocol (receipt) number.
     if (record.wasConfirmed && protocol === '') continue
     const filing = { state: 'used', protocol, code, client, owner: RECONCILE, wallMs: core.wallMs } as const
     const count = cap(countBetween(part.from, part.to, digits))

@@ -7,32 +7,46 @@ import { Bindings } from './bindings.ts'
 import type { Binding, Counter, Reservation } from './sequence.ts'
 
 /**
- * A number that may be on a document: the document was sent, or the holder was lost. Nobody holds it: it outlives its owner, its session and every TTL, and
- * ends when somebody says what became of the document. Row `D/<id>`.
+ * A number in doubt: a number that may be on a document, because the document was sent out or the holder of the
+ * reservation was lost. The number has no holder, so it outlives its owner, its session and every TTL. The doubt ends
+ * when a client or an administrator reports what happened to the document. The row key is `D/<id>`.
  */
 export class Doubt implements Row {
   readonly counter: Counter
   readonly value: string
-  /** That of the reservation; a new one if the number was set aside. */
+  /**
+   * The id of this number in doubt. It is the id of the original reservation, or a new id if the number was set aside
+   * (taken out of use because a document seems to have it already).
+   */
   readonly id: number
-  /** Who sent the document. The session may have ended. */
+  /** The id of the session that reserved the number before it went into doubt. The session may have ended. */
   readonly session: number
   readonly client: string
   readonly owner: string
   document: string
-  /** Wall clock, epoch ms. */
+  /** The wall-clock time at which the number went into doubt, in milliseconds since the epoch. */
   readonly sinceMs: number
   /**
-   * It comes from a restored state. A lost entry may have settled it and issued the number again, so the number never
-   * becomes free.
+   * True if the number was in doubt when the cluster was restored to an earlier state. Lost log entries may have
+   * settled the number and issued it again, so the number must never become free.
    */
   isRestored = false
   readonly prefix: string | undefined
-  /** The database that knows what became of it. A document that was sent needs other evidence, so it has none. */
+  /**
+   * The application database whose table shows whether this number was committed. It is undefined after the document
+   * was sent out, because then the database is not enough evidence.
+   */
   binding: Binding | undefined
-  /** It stalled its counter: see `Suspect`. */
+  /**
+   * True if the number was taken out of use because a stored document seems to have it already, so that issuing it
+   * again would block its counter. See `Suspect`.
+   */
   readonly isSetAside: boolean
-  /** Of a suspect number that waits for its database. It stays suspect if it comes back. */
+  /**
+   * How many later holders failed to use this number after an earlier holder was lost. It is set only for such a
+   * suspect number while it waits for its database's answer, so that the number is still suspect if it becomes free
+   * again.
+   */
   readonly failures: number | undefined
   dirtyAt = -1
   stored = false
@@ -87,20 +101,23 @@ interface DoubtFields
   readonly failures?: number | undefined
 }
 
-/** Why a reservation goes into doubt. */
+/**
+ * The reason why a reserved number goes into doubt: its document was sent out, its database must show whether it was
+ * committed, or it is set aside because a document seems to have it.
+ */
 export type DoubtCause =
   | { readonly document: string }
   | { readonly binding: Binding; readonly failures: number | undefined }
   | { readonly binding: Binding; readonly failures: number | undefined; readonly document: string }
   | { readonly isSetAside: true }
 
-/** All numbers in doubt. */
+/** The table of all numbers in doubt (numbers that may or may not be on a document). */
 export class Doubts {
   readonly #core: Core
-  /** By counter and value. */
+  /** The numbers in doubt, sorted by counter key and then by value. */
   readonly #table: SortedTable<Doubt>
   readonly #setAside: NamespaceTable<Doubt>
-  /** Those that wait for a database. */
+  /** The numbers in doubt that wait for their application database to show whether they were committed. */
   readonly bound = new Bindings<Doubt>()
 
   constructor(core: Core) {
@@ -113,7 +130,10 @@ export class Doubts {
     return this.#table.size
   }
 
-  /** Wall clock of the oldest one, epoch ms. Looks at all of them. */
+  /**
+   * The wall-clock time at which the oldest number in doubt went into doubt, in milliseconds since the epoch; undefined
+   * if there is none. The getter scans all numbers in doubt.
+   */
   get oldestMs(): number | undefined {
     let oldest: Doubt | undefined
     this.#forEach((doubt) => {
@@ -126,7 +146,10 @@ export class Doubts {
     return this.#setAside.size
   }
 
-  /** Those that a client library has put in doubt because their transactions ended early. Looks at all of them. */
+  /**
+   * The count of numbers that a client library has put in doubt because their database transactions ended early. The
+   * getter scans all numbers in doubt.
+   */
   get ofLostTransactions(): number {
     let count = 0
     this.#forEach(({ document }) => {
@@ -139,7 +162,10 @@ export class Doubts {
     if (this.size > 0) for (const name of this.#table.namespaces()) this.#table.in(name).forEach(visit)
   }
 
-  /** In no meaningful order. */
+  /**
+   * Returns the numbers of a namespace that were set aside because a document seems to have them already, in no
+   * particular order.
+   */
   setAsideIn(namespace: string): Iterable<Doubt> {
     return this.#setAside.in(namespace).values()
   }
@@ -148,7 +174,10 @@ export class Doubts {
     return this.#table.values()
   }
 
-  /** By counter and value. */
+  /**
+   * Returns a namespace's numbers in doubt whose sequence name begins with `namePrefix`, sorted by counter and then by
+   * value.
+   */
   in(namespace: string, namePrefix = ''): Doubt[] {
     return this.#table.take(nameKey(namespace, namePrefix))
   }
@@ -157,17 +186,20 @@ export class Doubts {
     return this.#table.in(namespace).size
   }
 
-  /** By value. */
+  /** Returns a counter's numbers in doubt, in ascending order. */
   of(counter: Counter): Doubt[] {
     return counter.inDoubt === 0 ? [] : this.#table.take(`${counter.key}\0`)
   }
 
-  /** The first `max` of them whose values are above `after`. */
+  /** Returns a counter's first `max` numbers in doubt whose values are above `after`. */
   take({ key, inDoubt }: Counter, after: string, max: number): Doubt[] {
     return inDoubt === 0 ? [] : this.#table.take(`${key}\0`, `${key}\0${after}`, max)
   }
 
-  /** Its database no longer decides about it. */
+  /**
+   * Detaches a number in doubt from its application database, so that the database's table cannot settle the number any
+   * more.
+   */
   unbind(doubt: Doubt): void {
     if (doubt.binding === undefined) return
     this.bound.delete(doubt, doubt.binding)
@@ -179,7 +211,7 @@ export class Doubts {
     return counter.inDoubt === 0 ? undefined : this.#table.get(keyOf(counter, value))
   }
 
-  /** The reservation has ended already. */
+  /** Puts the number of a reservation in doubt. The caller must have ended the reservation already. */
   add({ counter, value, order, owner, prefix }: Reservation, cause: DoubtCause): void {
     const { session } = owner
     const who = { session: session.id, client: session.client, owner: owner.name }
@@ -192,7 +224,8 @@ export class Doubts {
       isRestored: false,
       ...cause,
     }
-    // The reservation of a number that is set aside has ended, so a repeated rollback of it must not find the doubt.
+    // A number that is set aside (taken out of use) gets a new id. Its reservation has ended, so a repeated rollback
+    // with the old reservation id must not match this doubt and free the number.
     const doubt = new Doubt(counter, row, 'isSetAside' in cause ? this.#core.nextOrder() : order)
     this.link(doubt)
     this.#core.rows.mark(doubt)

@@ -9,23 +9,38 @@ import type { Row, RowKey } from '../rows.ts'
 import type { Gap } from './sequence.ts'
 import type { Place } from './sequences.ts'
 
-/** The filing code of numbers that may be on two documents. A new filing of the record ends the alarm. */
+/**
+ * The filing code that marks a gap record whose numbers may be on two documents. The code raises an alarm, which ends
+ * when the record is filed again with `sequence.file`.
+ */
 export const TWICE = 'twice'
 
 export interface EmergencyRow {
-  /** Of a sequence: it issues numbers only for this database. */
+  /**
+   * The id of the only database for which the sequence issues numbers. It is set only in the row of a whole sequence.
+   */
   readonly database?: number | undefined
-  /** Of a company and branch: an emergency issued this value, and the sequence has no such number. */
+  /**
+   * A value that a program issued in emergency mode (without the cluster), and that is not a valid number of the
+   * sequence. It is set only in the row of a company and branch.
+   */
   readonly value?: string | undefined
-  /** An administrator has set the counter since. The same value does not stop it again. */
+  /**
+   * True if an administrator has set the counter after the invalid emergency number was reported. Another report of the
+   * same value then does not stop the counter again.
+   */
   readonly isResolved?: boolean | undefined
-  /** Of a counter that was removed: an emergency has issued numbers of this range all the same. */
+  /**
+   * The range of numbers that programs issued in emergency mode for a counter that has been removed, and the time of
+   * the report. It is set only in the row of a removed counter.
+   */
   readonly afterEnd?: { readonly from: string; readonly to: string; readonly reportedMs: number } | undefined
 }
 
 /**
- * Row `E/<sequence>` is a binding, and row `E/<sequence>\0<company>\0<branch>` a value that could not be settled. With
- * `\0<period>` after that, it is about a counter that was removed.
+ * One stored row about emergency mode, in which programs issue numbers without the cluster. Row `E/<sequence>` binds a
+ * sequence to a database. Row `E/<sequence>\0<company>\0<branch>` holds a reported value that is not a valid number of
+ * the sequence. The same key followed by `\0<period>` holds numbers that were reported for a removed counter.
  */
 export class EmergencyEntry implements Row {
   readonly key: string
@@ -48,23 +63,38 @@ export class EmergencyEntry implements Row {
   }
 }
 
-/** A counter that needs an administrator after an emergency. */
+/**
+ * An alarm about a counter that needs an administrator after programs have issued numbers without the cluster
+ * (emergency mode).
+ */
 export interface EmergencyAlarm {
   readonly namespace: string
   readonly name: string
   readonly company: string
   readonly branch: string
   readonly value: string
-  /** Only of numbers that were issued twice: the id of their gap record, and how many it has. */
+  /**
+   * The id of the gap record of numbers that were issued twice, and how many numbers the record has. It is absent in
+   * other kinds of alarm.
+   */
   readonly twice?: { readonly gap: number; readonly count: number }
-  /** Only of a counter that was removed. Its numbers begin with `value`. */
+  /**
+   * Set only if emergency numbers were reported for a removed counter: the counter's period, the last of these numbers,
+   * and the time of the report. The alarm's `value` is the first of the numbers.
+   */
   readonly afterEnd?: { readonly period: string; readonly to: string; readonly reportedMs: number }
 }
 
-/** What the cluster keeps about numbers that programs issue without it. */
+/**
+ * The cluster's state for emergency mode, in which programs issue numbers without the cluster: the sequences that are
+ * bound to a database, and reported numbers that need an administrator.
+ */
 export class Emergencies {
   readonly entries: SortedTable<EmergencyEntry>
-  /** Records that had the code {@link TWICE}. It is not stored: a start finds them among the gaps. */
+  /**
+   * The gap records that have, or once had, the filing code {@link TWICE} (numbers issued twice). The set is not
+   * stored: a member rebuilds it from the gap records when it starts.
+   */
   readonly twice = new Set<Gap>()
   readonly #core: Core
 
@@ -73,7 +103,11 @@ export class Emergencies {
     this.entries = new SortedTable(core.namespaces, 'reports', rowBytes.report)
   }
 
-  /** Refuses a number that an emergency may have issued, or may issue without knowing of this one. */
+  /**
+   * Refuses a request for a number that could collide with a number issued in emergency mode (without the cluster).
+   * That is the case if the company and branch have an unresolved emergency report, or if the sequence is bound to a
+   * database that the request does not name.
+   */
   checkDraw(
     name: string,
     { sequenceKey, scopeKey }: Place,
@@ -86,7 +120,7 @@ export class Emergencies {
     return this.checkDatabase(name, sequenceKey, database)
   }
 
-  /** Refuses if the sequence is bound to another database. */
+  /** Returns a refusal if the sequence is bound to a database other than `given`. */
   checkDatabase(name: string, sequenceKey: string, given: number | undefined): Refusal | undefined {
     const database = this.entries.get(sequenceKey)?.row.database
     return database === undefined || database === given
@@ -94,12 +128,12 @@ export class Emergencies {
       : refuse('databaseOnly', { name, database })
   }
 
-  /** Whether one more entry fits. */
+  /** Returns a refusal if the namespace has no capacity for one more row about emergency mode. */
   checkRoom(namespace: string): Refusal | undefined {
     return checkNames(this.#core, this.entries, namespace, 'reports')
   }
 
-  /** Undefined ends the binding. */
+  /** Binds a sequence to a database. If `database` is undefined, the binding is removed. */
   bind(sequenceKey: string, database: number | undefined): void {
     const entry = this.entries.get(sequenceKey)
     if (entry?.row.database === database) return
@@ -111,7 +145,10 @@ export class Emergencies {
     this.#core.rows.remove(entry!)
   }
 
-  /** Stops the counters of a company and branch. Returns false if an administrator has dealt with this value already. */
+  /**
+   * Stops the counters of a company and branch, because a program has issued the invalid number `value` in emergency
+   * mode. Returns false, and stops nothing, if an administrator has already resolved this value.
+   */
   stop(sequenceKey: string, scope: Scope, value: string): boolean {
     const key = keyOf(sequenceKey, scope)
     const before = this.entries.get(key)?.row
@@ -120,7 +157,10 @@ export class Emergencies {
     return true
   }
 
-  /** Keeps the range of numbers that no counter can take any more. The other periods go on. */
+  /**
+   * Records the range of numbers that programs issued in emergency mode for a removed counter. The counters of other
+   * periods are not stopped.
+   */
   noteAfterEnd(sequenceKey: string, scope: Scope, values: readonly string[]): void {
     const key = `${keyOf(sequenceKey, scope)}\0${scope.period ?? ''}`
     const known = this.entries.get(key)?.row.afterEnd
@@ -130,14 +170,17 @@ export class Emergencies {
       this.#write(key, { afterEnd: { from, to, reportedMs: this.#core.wallMs } })
   }
 
-  /** An administrator has said which number is the last one in use. */
+  /**
+   * Marks the invalid emergency number of a company and branch as resolved, so that their counters work again. Call it
+   * when an administrator has set the last number in use.
+   */
   resolve(sequenceKey: string, scope: Scope): void {
     const key = keyOf(sequenceKey, scope)
     const entry = this.entries.get(key)
     if (entry !== undefined) this.#write(key, { ...entry.row, isResolved: true })
   }
 
-  /** Looks at all entries. */
+  /** Returns all open alarms about numbers that were issued in emergency mode. It scans all emergency rows. */
   alarms(): EmergencyAlarm[] {
     const alarms: EmergencyAlarm[] = []
     for (const { key, row } of this.entries.values()) {
@@ -156,7 +199,10 @@ export class Emergencies {
     return alarms
   }
 
-  /** Counters that issue nothing, and numbers that may be on two documents. */
+  /**
+   * Counts the counters that are stopped by an unresolved emergency report (`unsettled`), and the numbers that may be
+   * on two documents (`issuedTwice`).
+   */
   counts(): { readonly unsettled: number; readonly issuedTwice: number } {
     const counts = { unsettled: 0, issuedTwice: 0 }
     for (const { twice, afterEnd } of this.alarms()) {
@@ -175,7 +221,10 @@ export class Emergencies {
   }
 }
 
-/** Without the period: nobody knows it for a sequence that does not exist. */
+/**
+ * Returns the key of the emergency row of a company and branch. The key has no period, because the period cannot be
+ * determined for a sequence that does not exist.
+ */
 function keyOf(sequenceKey: string, { company, branch }: Pick<Scope, 'company' | 'branch'>): string {
   return `${sequenceKey}\0${withoutBlankEnds(company)}\0${withoutBlankEnds(branch)}`
 }

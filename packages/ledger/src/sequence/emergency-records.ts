@@ -7,28 +7,37 @@ import { TWICE } from './emergencies.ts'
 import { type Counter, Gap } from './sequence.ts'
 import { cap } from './sequences.ts'
 
-/** The owner of the records that an emergency leaves in the gap ledger. */
+/** The owner name on the gap records that are written for numbers issued in emergency mode (without the cluster). */
 export const EMERGENCY = 'emergency'
 
 export type Verdict = 'used' | 'unused' | 'twice'
 
 const reasons: Readonly<Record<Verdict, string>> = gapReasons.emergency
 
-/** Neighboring numbers with the same verdict. */
+/**
+ * A run of consecutive numbers that were issued in emergency mode (without the cluster) and have the same outcome:
+ * used, unused or issued twice.
+ */
 export interface Run {
   readonly from: string
   to: string
   readonly verdict: Verdict
-  /** The record that has these numbers so far. */
+  /** The existing gap record that contains this run of numbers; undefined if there is none. */
   readonly gap?: Gap | undefined
 }
 
-/** An emergency has used the numbers of the record, and nobody else has. */
+/**
+ * Returns true if the gap record says that its numbers were used in emergency mode, and were not also issued by the
+ * cluster.
+ */
 export function isPlainlyUsed({ record }: Gap): boolean {
   return record.owner === EMERGENCY && record.reason === reasons.used
 }
 
-/** Writes a run into the gap ledger. Runs out of one record must come in ascending order. */
+/**
+ * Writes a gap record for a run of numbers that were issued in emergency mode. Runs that are cut out of the same
+ * existing record must be passed in ascending order.
+ */
 export function recordRun(state: State, session: Session, counter: Counter, run: Run): void {
   const { sequences, emergencies, core } = state
   const { from, to, verdict, gap } = run
@@ -42,7 +51,8 @@ export function recordRun(state: State, session: Session, counter: Counter, run:
     session,
     EMERGENCY,
   )
-  // An undo takes back one record, and that is no longer the whole jump.
+  // Disable `sequence.undo` for the counter's last jump. An undo deletes one gap record, and one record may not cover
+  // the whole jump any more.
   counter.jumpedFrom = undefined
   core.rows.mark(counter)
   if (verdict === 'unused') return
@@ -54,7 +64,10 @@ export function recordRun(state: State, session: Session, counter: Counter, run:
   if (verdict === 'twice') emergencies.twice.add(made)
 }
 
-/** The numbers before the run get a new record. The old record keeps those after it, so later runs still find it. */
+/**
+ * Removes a run of numbers from a gap record. The numbers before the run get a new record. The old record keeps the
+ * numbers after the run, so that later runs can be cut out of the same record.
+ */
 export function cutOut(
   { core, sequences }: State,
   counter: Counter,

@@ -2,7 +2,10 @@ import { count, flag, ms, optional, record, rowOf, text } from '../row-shape.ts'
 import type { Table } from '../table.ts'
 import { EmergencyEntry, type EmergencyRow, TWICE } from './emergencies.ts'
 
-/** It is restored after the gaps. */
+/**
+ * The stored rows about emergency mode. This table must be restored after the gap records, because it searches them for
+ * numbers that were issued twice.
+ */
 export const emergencyTable: Table<'E', EmergencyRow> = {
   shape: rowOf({
     database: optional(count),

@@ -14,22 +14,29 @@ import type { Counter, Gap, Reservation } from './sequence.ts'
 import { nextNew, type Place } from './sequences.ts'
 import { remember } from './settle.ts'
 
-// sequence.emergencyUse: programs issued numbers without the cluster, and the cluster must never issue them. Each machine
-// reports what it knows, in any order and any number of times. A number about which nobody has reported yet counts as used:
-// a gap that is overlooked does less harm than a document whose number is declared as unused.
+// The operation `sequence.emergencyUse` reports numbers that programs have issued without the cluster, so that the
+// cluster never issues them. Each machine reports its own numbers, in any order and any number of times. A skipped
+// number that no machine has reported yet counts as used, because an overlooked gap does less harm than declaring the
+// number of a real document as unused.
 
 type Request = RequestOf<'sequence.emergencyUse'>
 
 interface Looked extends Found {
-  /** Undefined: the sequence is unknown. */
+  /**
+   * The sequence and counter that the emergency report is about; undefined if the sequence does not exist or the
+   * counter was removed.
+   */
   readonly place: Place | undefined
-  /** The first value that is no number of the sequence. */
+  /** The first reported value that is not a valid number of the sequence; undefined if all values are valid. */
   readonly misfit: string | undefined
-  /** The counter was removed. */
+  /** True if the counter that the emergency report is about has been removed. */
   readonly isGone?: true
 }
 
-/** The counter that a report is about, and who reports. */
+/**
+ * The context for processing one report of emergency numbers: the counter that it is about, and the session that sent
+ * it.
+ */
 interface Report {
   readonly state: State
   readonly session: Session
@@ -37,12 +44,13 @@ interface Report {
   readonly isRecorded: boolean
 }
 
-/** In these states of a gap, the authority may have its numbers as unused. */
+/** The filing states in which a gap may already have been declared to the tax authority as unused numbers. */
 const declared: ReadonlySet<string | undefined> = new Set(['exported', 'filed', 'accepted'])
 
 export const sequenceEmergencyUse: SessionCommand<'sequence.emergencyUse', Looked> = {
   look({ core, sequences, emergencies }, session, request) {
-    // The numbers are on documents, whether or not their counter was closed meanwhile.
+    // From feature level 8 on, a report of emergency numbers is accepted even if the counter was closed in the
+    // meantime, because the numbers are on documents anyway.
     const takesClosed = core.level >= EMERGENCY_CLOSURE_LEVEL
     const found = takesClosed ? sequences.locate(session, request) : sequences.locateOpen(session, request)
     if (takesClosed && !found.ok && (found.cause === 'periodClosed' || found.cause === 'sequenceRemoved'))
@@ -72,7 +80,10 @@ export const sequenceEmergencyUse: SessionCommand<'sequence.emergencyUse', Looke
   },
 }
 
-/** Returns the numbers that were issued twice. */
+/**
+ * Applies a report of emergency numbers to its counter: moves the counter past them, and records which are used and
+ * which are unused. Returns the numbers that were issued twice.
+ */
 function settle(state: State, session: Session, request: Request, place: Place): string[] {
   const sorted = (values: readonly string[]) =>
     [...new Set(values)].filter((value) => fits(value, place)).sort(byCodeUnits)
@@ -91,21 +102,26 @@ function settle(state: State, session: Session, request: Request, place: Place):
   return twice
 }
 
-/** Moves the counter to the largest number. All new numbers up to it count as used. */
+/**
+ * Moves the counter forward to the largest number that was issued in emergency mode. All numbers that the counter skips
+ * are recorded as used.
+ */
 function moveOn(state: State, session: Session, place: Place, largest: string): Counter {
   const before = place.counter?.last
   if (before !== undefined && before >= largest) return place.counter!
   const next = nextNew(place.counter, place.spec)!
   const counter = state.sequences.moveTo(place, largest, session, EMERGENCY)
   recordRun(state, session, counter, { from: next < largest ? next : largest, to: largest, verdict: 'used' })
-  // A fallback with a bug can end a sequence. An administrator reopens the record and takes the jump back.
+  // A bug in a program's emergency numbering could move the counter to its last possible number. So remember the
+  // previous position: an administrator can then reopen the gap record and undo the jump.
   if (before !== undefined && counter.heldFrom === 0) counter.jumpedFrom = before
   return counter
 }
 
 /**
- * A fallback counts on from the last document. So it may have issued the numbers at the end of the counter that the cluster has
- * as free or reserved, on a machine that has not reported yet. Returns them as ranges, none with more than one reservation.
+ * Returns the free, reserved and in-doubt numbers at the end of the counter, up to `largest`. In emergency mode, a
+ * program continues after the last stored document, so a machine that has not reported yet may have issued these
+ * numbers. The result is a list of ranges, in which each reserved or in-doubt number is a separate range.
  */
 function openEnd({ sequences }: State, counter: Counter, largest: string): (readonly [string, string])[] {
   const top = largest < counter.last ? largest : counter.last
@@ -121,7 +137,10 @@ function openEnd({ sequences }: State, counter: Counter, largest: string): (read
   return found
 }
 
-/** What is still free or open of the range counts as used. The sender of a document settles its number in doubt. */
+/**
+ * Records the numbers of the range that are still free, reserved or in doubt as used in emergency mode. A number whose
+ * document was sent out stays in doubt, because the sender of the document must settle it.
+ */
 function retire({ state, session, counter }: Report, from: string, to: string): void {
   const open = openOf(state, counter, from)
   if (open !== undefined) {
@@ -139,12 +158,17 @@ function retire({ state, session, counter }: Report, from: string, to: string): 
   }
 }
 
-/** Takes a used number away from whoever has it. Undefined: it needs no new record. */
+/**
+ * Handles one number that a program reports as used in emergency mode: removes it from the free numbers, or ends its
+ * reservation or doubt. Returns `used`, or `twice` if the number conflicts with the cluster's records, or undefined if
+ * it needs no new gap record.
+ */
 function judgeUsed(report: Report, value: string, gap: Gap | undefined): Verdict | undefined {
   const { state, session, counter, isRecorded } = report
   if (gap !== undefined) {
     const { owner, kind, filing } = gap.record
-    // After a restore, the document of this very emergency may have been found before its report came.
+    // After a restore, a comparison with the documents (`reconcile`) may have marked this number as used before the
+    // emergency report arrived. Both refer to the same document, so the number was not issued twice.
     const isFound = kind === 'lost' && filing?.owner === RECONCILE && state.core.level >= EVIDENCE_LEVEL
     if (filing?.state === 'used') return owner === EMERGENCY || isFound ? undefined : 'twice'
     return declared.has(filing?.state) || kind === 'unauthorized' ? 'twice' : 'used'
@@ -154,15 +178,22 @@ function judgeUsed(report: Report, value: string, gap: Gap | undefined): Verdict
     return 'used'
   }
   const open = openOf(state, counter, value)
-  // A program that draws through the table confirms each number that it finds there.
+  // The number that was reported from emergency mode is already confirmed in the cluster. If the database's table of
+  // numbers recorded it (`isRecorded`), that is no conflict, because a program confirms each number that it finds in
+  // the table. Without the table, the number was issued twice.
   if (open === undefined) return isRecorded ? undefined : 'twice'
   end(state, open)
-  // Without the table, the holder may be about to store a second document: its confirmation must fail.
+  // A number that was used in emergency mode was also reserved in the cluster. Record that reservation as confirmed
+  // only if the database's table of numbers prevents duplicates (`isRecorded`). Without the table, the holder may be
+  // about to store a second document with the number, so the holder's confirmation must fail.
   if (isRecorded) remember(state.sequences, open, 'confirmed', session, EMERGENCY, '')
   return !isRecorded && isSent(open) ? 'twice' : 'used'
 }
 
-/** Records the verdicts about ascending values, one record for each run. Returns those that were issued twice. */
+/**
+ * Calls `judge` for each of the ascending `values`, and writes one gap record for each run of consecutive values with
+ * the same verdict. Returns the values that were issued twice.
+ */
 function recordAll(
   { state, session, counter }: Report,
   values: readonly string[],
@@ -178,7 +209,8 @@ function recordAll(
     (state.core.level < LEFT_OUT_LEVEL || !near.some(({ record }) => to < record.from && record.from < value))
   for (const value of values) {
     const gap = near.find(({ record }) => record.from <= value && value <= record.to)
-    // Counting with letters leaves some values out. The cluster has not issued those.
+    // A sequence that counts with letters skips some values. Ignore such a value inside a gap record, because the
+    // cluster has never issued it.
     if (gap !== undefined && !reaches(gap.record.from, value, digits)) continue
     const verdict = judge(value, gap)
     if (verdict === undefined) continue
@@ -195,7 +227,7 @@ function openOf({ sequences }: State, counter: Counter, value: string): Reservat
   return counter.reserved.get(value) ?? sequences.doubts.get(counter, value)
 }
 
-/** A document with the number has left, or probably exists. */
+/** Returns true if the number is in doubt because a document with it was sent out, or probably exists. */
 function isSent(open: Reservation | Doubt): boolean {
   return open instanceof Doubt && (open.binding === undefined || isHeld(open))
 }

@@ -8,11 +8,12 @@ import { JUMP_LEVEL, jump, lookAtJump } from './jump.ts'
 import { hasSeed, isOfEarlierPeriod, noteSeed } from './seeds.ts'
 import { cap, nextNew, type Place, type Sequences } from './sequences.ts'
 
-// sequence.ensureAtLeast: `value` is in use elsewhere, so new numbers come after it. The numbers jumped
-// over become one gap record. `takeInUse` says what becomes of smaller numbers that came back.
-// A counter that does not exist yet begins after the value, as with a seed: nothing is jumped over. A client that names
-// a wrong value must not end the sequence, so it may not skip too many.
-// A value of an earlier period begins no counter, and is not refused: a program may report its largest number at each start.
+// The operation `sequence.ensureAtLeast` reports that `value` is already in use, so new numbers must come after it. The
+// skipped numbers become one gap record. `takeInUse` decides what happens to smaller free numbers.
+// A counter that does not exist yet simply begins after the value, and no gap is recorded. The size of a jump is
+// limited, so that a client with a wrong value cannot use up the sequence.
+// A value that belongs to an earlier period creates no counter. It is not refused either, because a program may report
+// its largest number at each start.
 
 interface Looked extends Place {
   readonly isOutdated?: true
@@ -30,7 +31,9 @@ export const sequenceEnsureAtLeast: SessionCommand<'sequence.ensureAtLeast', Loo
     if (counter !== undefined && tooFar === undefined) return place
     if (!isOfEarlierPeriod(sequences, place, request.value)) return tooFar ?? place
     if (!request.scope.period) return { ...place, isOutdated: true }
-    // The program insists on the seed that its draw has sent in vain, as the Python client does for `after`.
+    // Do not refuse the jump as too large if the program has already sent the same value as a seed (its last used
+    // number), and the seed was ignored. The program then insists on the value, as the Python client does for its
+    // option `after`.
     return counter !== undefined && hasSeed(counter, request.value) ? place : (tooFar ?? place)
   },
 

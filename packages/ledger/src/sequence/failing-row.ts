@@ -1,13 +1,13 @@
 import { count, ms, record, type TypeOf, text } from '../row-shape.ts'
 
-/** The smallest open number of a counter that has come back. */
+/** The stored failure counts of a counter's smallest number that was rolled back and is still free or reserved. */
 export const failingField = record({
   value: text,
   sinceMs: ms,
   rollbacks: count,
-  /** Those with a violated unique key. */
+  /** How many rollbacks of the number were caused by a violated unique key. */
   violations: count,
-  /** Those whose holder has named no cause. */
+  /** How many rollbacks of the number came without a cause from the client. */
   unexplained: count,
 })
 export type Failing = TypeOf<typeof failingField>

@@ -6,7 +6,8 @@ import type { Counter, Reservation } from './sequence.ts'
 import type { Sequences } from './sequences.ts'
 import { FAILURES_MAX } from './suspects.ts'
 
-// How often a counter's next number has come back. It changes no order: `stops/failing-counters.ts` judges it.
+// This file counts how often the next number of a counter has been rolled back. The counts do not change the order in
+// which numbers are issued. `stops/failing-counters.ts` uses them to report a failing counter.
 
 export type RollbackCause = RequestOf<'sequence.rollback'>['cause']
 
@@ -22,7 +23,10 @@ export function setFailing({ core, withFailing }: Sequences, counter: Counter, f
   core.rows.mark(counter)
 }
 
-/** Call it when the number is free again. */
+/**
+ * Counts one more failure (rollback or lost holder) of a reserved number. Call it after the number has been added to
+ * the free numbers again.
+ */
 export function countFailure(
   sequences: Sequences,
   reservation: Reservation,
@@ -31,7 +35,9 @@ export function countFailure(
   cause: RollbackCause,
 ): void {
   const { counter, value } = reservation
-  // Released programs cannot look, and count on getting past a violated key and the number of a lost holder.
+  // Clients of earlier releases cannot check whether a stored document has the number. They rely on the cluster to skip
+  // a number that violates a unique key or whose holder was lost. So the older rule that skips numbers still applies,
+  // unless the client gives a definite cause.
   const isKnown = cause === 'numberStored' || cause === 'other'
   const isHinted = !isKnown && (failure === 'duplicateKey' || (sinceLoss ?? 0) >= FAILURES_MAX)
   if (isHinted || counter.failures?.passedOver.has(value))
@@ -53,7 +59,10 @@ export function countFailure(
   })
 }
 
-/** Released programs also name their largest number to get past a smaller one that has failed again. */
+/**
+ * Makes the counter skip its failing number if that number is below `largest` and has failed more than once. Clients of
+ * earlier releases report their largest used number in order to get past a smaller number that keeps failing.
+ */
 export function passOverBelow(sequences: Sequences, counter: Counter, largest: string): void {
   const failing = failingOf(counter)
   if (failing !== undefined && failing.value < largest && failing.violations + failing.unexplained > 1)

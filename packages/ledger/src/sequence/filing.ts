@@ -8,21 +8,29 @@ import type { Filing, Gap } from './sequence.ts'
 import type { Sequences } from './sequences.ts'
 import { strandedOf } from './stranded.ts'
 
-// sequence.file: the gap itself never changes, only what the authority knows of it.
+// The operation `sequence.file` records the state of a gap's declaration to the tax authority, such as filed, accepted
+// or rejected. The numbers of the gap never change.
 
-/** Later comparisons expect a document for each number that this owner has marked as used. */
+/**
+ * The owner name with which the comparison with the ERP's documents (`reconcile`) marks gap numbers as used. Later
+ * comparisons expect a document for each number that is marked with this name.
+ */
 export const RECONCILE = 'reconcile'
 
 type State = RequestOf<'sequence.file'>['state']
 
-/** From which states each one can be reached; '' = open. The same again is fine: an answer may have been lost. */
+/**
+ * For each filing state of a gap, the states from which it can be reached. The empty string means that the gap has not
+ * been filed. Setting the same state again is allowed, because a client may retry after a lost response.
+ */
 const from: { readonly [S in State]: readonly (State | '')[] } = {
   exported: ['', 'exported', 'rejected', 'reopened'],
   filed: ['', 'exported', 'filed', 'rejected', 'reopened'],
   accepted: ['exported', 'filed', 'accepted'],
   rejected: ['exported', 'filed', 'rejected'],
   reopened: ['accepted', 'rejected', 'exported', 'filed', 'reopened', 'used'],
-  // Not from `accepted`: the authority has the numbers as unused, so somebody must look at that first.
+  // An `accepted` gap cannot be marked as `used` directly. The tax authority has registered its numbers as unused, so a
+  // person must review and reopen the gap first.
   used: ['', 'exported', 'filed', 'rejected', 'reopened', 'used'],
 }
 
@@ -58,7 +66,8 @@ export const sequenceFile: SessionCommand<'sequence.file', Looked> = {
     const value = gaps.map(({ id }) => id).join(' ')
     history.record('sequence.filed', session, { name, value, reason: state, namespace })
     for (const gap of gaps) {
-      // What the authority has said stays until it says something else.
+      // If the request has no protocol (receipt) number from the tax authority, the gap keeps its previous one, unless
+      // the gap is exported anew.
       const before = gap.record.filing
       const filing: Filing = {
         state,
@@ -77,11 +86,15 @@ export const sequenceFile: SessionCommand<'sequence.file', Looked> = {
 
 export interface Unfiled {
   readonly count: number
-  /** Of these, how many should have been declared by now. */
+  /** How many of the undeclared gaps are past the deadline for their declaration to the tax authority. */
   readonly overdue: number
 }
 
-/** Gaps and runs of stranded numbers that nobody has declared yet, in sequences whose gaps must be. Looks at all of them. */
+/**
+ * Counts the undeclared gaps in the sequences whose gaps must be declared to the tax authority. Each run of stranded
+ * numbers (free numbers that no document will get) counts as a gap too. It scans all counters that have gaps or free
+ * numbers.
+ */
 export function unfiledGaps(sequences: Sequences, wallMs: number): Unfiled {
   let count = 0
   let overdue = 0
@@ -100,18 +113,26 @@ export function unfiledGaps(sequences: Sequences, wallMs: number): Unfiled {
   return { count, overdue }
 }
 
-/** Nobody could issue unauthorized numbers, so no authority waits for them. */
+/**
+ * Returns true if the gap still has to be declared to the tax authority. A gap of unauthorized numbers needs no
+ * declaration, because these numbers could never be issued.
+ */
 export function isUnfiled({ record: { kind, filing } }: Gap): boolean {
   const state = filing?.state
   return kind !== 'unauthorized' && state !== 'accepted' && state !== 'filed' && state !== 'used'
 }
 
-/** In any other state, the authority may have the numbers as unused, or they are recorded as used. */
+/**
+ * Returns true if a gap was never filed, or its declaration was rejected or reopened. In any other state, the tax
+ * authority may have registered the numbers as unused, or they are recorded as used.
+ */
 export function isOpenFiling(filing: Filing | undefined): boolean {
   return filing === undefined || filing.state === 'rejected' || filing.state === 'reopened'
 }
 
-/** Brazil: the 10th of the month after. */
+/**
+ * Returns the deadline for declaring a gap of the given month. In Brazil, it is the 10th day of the following month.
+ */
 export function dueDay(month: string): string {
   const [year = 0, number = 0] = month.split('-').map(Number)
   const next = number === 12 ? `${year + 1}-01` : `${year}-${String(number + 1).padStart(2, '0')}`

@@ -9,12 +9,12 @@ import { advance, countBetween, reaches, successor } from './digits.ts'
 const RANGES_PER_BLOCK_MAX = 128
 
 /**
- * The numbers of one counter that came back and wait for the next request. They are ranges in order, in
- * blocks of limited size. Each block is a separate row, so a change of one number rewrites only a small row.
- * Invariant: ranges ascend and are never adjacent; no block is empty.
+ * The free numbers of one counter: numbers that were given back and wait to be issued again. They are kept as sorted
+ * ranges, in blocks of limited size. Each block is a separate row, so a change of one number rewrites only a small row.
+ * Invariant: the ranges are in ascending order and never adjacent, and no block is empty.
  */
 export class FreeNumbers {
-  /** How many numbers. */
+  /** The count of free numbers in all ranges. */
   size = 0
   readonly #core: Core
   readonly #counterKey: string
@@ -39,7 +39,7 @@ export class FreeNumbers {
     return this.#blocks[0]?.from[0]
   }
 
-  /** The smallest one of `from` .. `to` that is not among `except`. */
+  /** Returns the smallest free number in `from`..`to` that is not listed in `except`; undefined if there is none. */
   firstIn(from: string, to: string, except: readonly string[] = []): string | undefined {
     for (const [first, last] of this.ranges()) {
       if (last < from) continue
@@ -51,7 +51,10 @@ export class FreeNumbers {
     return undefined
   }
 
-  /** The smallest one above `value`, which the counter has issued, and up to `to`. */
+  /**
+   * Returns the smallest free number that is above `value` and not above `to`; undefined if there is none. `value` must
+   * be a number that the counter has issued.
+   */
   firstAfter(value: string, to: string): string | undefined {
     const [blockAt, at] = this.#locate(value)
     const [nextBlockAt, nextAt] = this.#after(blockAt, at)
@@ -80,7 +83,7 @@ export class FreeNumbers {
     return value
   }
 
-  /** Takes out one number, which is nearly always the first. */
+  /** Removes one number from the free numbers. It is nearly always the smallest one, which has a fast path. */
   take(value: string): void {
     if (this.first() === value) this.takeFirst()
     else this.remove(value, value)
@@ -90,7 +93,7 @@ export class FreeNumbers {
     return this.hasAll(value, value)
   }
 
-  /** Whether all of `from` .. `to` are free numbers, and both are among them. */
+  /** Returns true if every number from `from` to `to`, including both ends, is free. */
   hasAll(from: string, to: string): boolean {
     const [blockAt, at] = this.#locate(from)
     const block = this.#blocks[blockAt]
@@ -122,7 +125,10 @@ export class FreeNumbers {
     }
   }
 
-  /** Takes out a range of which all numbers are free. Returns how many. */
+  /**
+   * Removes the range `from`..`to` from the free numbers, and returns how many numbers it has. All of them must be
+   * free.
+   */
   remove(from: string, to: string): bigint {
     assert(this.hasAll(from, to), `${from} to ${to} are not all free in ${this.#counterKey}`)
     const [blockAt, at] = this.#locate(from)
@@ -144,12 +150,15 @@ export class FreeNumbers {
     return count
   }
 
-  /** Takes out all of them, range by range, each with the count of its numbers. */
+  /**
+   * Removes the free numbers range by range. Yields the first number, the last number and the size of each removed
+   * range.
+   */
   *takeAll(): Generator<readonly [string, string, bigint]> {
     for (const [from, to] of [...this.ranges()]) yield [from, to, this.remove(from, to)]
   }
 
-  /** All rows. */
+  /** Returns the blocks of free numbers, each of which is one stored row. */
   blocks(): readonly Row<'f', readonly string[]>[] {
     return this.#blocks
   }
@@ -160,7 +169,7 @@ export class FreeNumbers {
     }
   }
 
-  /** Blocks come in the order of their first number. */
+  /** Loads one stored block of free numbers, and inserts it so that the blocks stay sorted by their first number. */
   restore(id: number, ranges: readonly string[]): void {
     const block = new Block(this.#counterKey, id)
     for (let at = 0; at < ranges.length; at += 2) {
@@ -174,7 +183,10 @@ export class FreeNumbers {
     this.#blocks.splice(before < 0 ? this.#blocks.length : before, 0, block)
   }
 
-  /** The last range that begins at or before `value`: [block, range]; range -1 if there is none. */
+  /**
+   * Finds the last range that begins at or before `value`. Returns the index of its block and its index within the
+   * block; the second index is -1 if there is no such range.
+   */
   #locate(value: string): [number, number] {
     let low = 0
     let high = this.#blocks.length - 1
@@ -240,7 +252,7 @@ export class FreeNumbers {
   }
 }
 
-/** Row `f/<counter>\0<id>`. */
+/** One stored block of a counter's ranges of free numbers. The row key is `f/<counter>\0<id>`. */
 class Block implements Row {
   readonly counterKey: string
   readonly id: number
@@ -259,7 +271,7 @@ class Block implements Row {
     return `f/${this.counterKey}\0${this.id}`
   }
 
-  /** [from, to, from, to ...] */
+  /** Returns the block's ranges as a flat list for storage: `[from, to, from, to, ...]`. */
   rowValue() {
     return this.from.flatMap((from, at) => [from, this.to[at]!])
   }

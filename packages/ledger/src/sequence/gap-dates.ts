@@ -5,14 +5,18 @@ import { endOfPeriodMs, periodOf } from './period.ts'
 import type { MonthEnds } from './period-rows.ts'
 import type { Counter } from './sequence.ts'
 
-// The month in which a number was left out decides when its gap is due, and the year of its declaration. A counter remembers
-// how far it came in each month, so that no later step moves that date.
+// The month in which a number was skipped decides the deadline for declaring its gap to the tax authority, and the year
+// of the declaration. So each counter stores the last number that it reached in each month, and later operations cannot
+// change the date of a gap.
 
-/** This year and the last one. */
+/** The number of months for which a counter stores its last number. It covers this year and the previous year. */
 const MONTHS_MAX = 24
 const MINUTE_MS = 60_000
 
-/** Call it before a counter moves. */
+/**
+ * Records the time at which a counter advances. If a new month has begun since its previous advance, also stores the
+ * last number of that earlier month. Call it before `counter.last` changes.
+ */
 export function noteMove(counter: Counter, wallMs: number): void {
   const { movedMs, last, monthEnds } = counter
   counter.movedMs = wallMs
@@ -22,7 +26,10 @@ export function noteMove(counter: Counter, wallMs: number): void {
   counter.monthEnds = [...(monthEnds ?? []), { last, wallMs: movedMs }].slice(-MONTHS_MAX)
 }
 
-/** Holes from a lower feature level keep the date that they had. Call it once, when the level has risen. */
+/**
+ * Preserves the date of holes (free numbers below the counter's last number) that arose at a lower feature level, by
+ * storing that date in `monthEnds`. Call it once for each counter, when the feature level has risen.
+ */
 export function dateHole(core: Core, counter: Counter): void {
   const { free, last, freeChangedMs: wallMs, monthEnds, sequence } = counter
   if (free.size === 0 || wallMs === undefined || monthEnds !== undefined) return
@@ -32,7 +39,10 @@ export function dateHole(core: Core, counter: Counter): void {
   core.rows.mark(counter)
 }
 
-/** By this time a larger number was issued, or the number's period or range was over. Infinity: that is not known. */
+/**
+ * Returns the time by which an unused number had become a gap: a larger number had been issued, or the number's period
+ * or authorized range had ended. Returns Infinity if none of these times is known.
+ */
 export function leftOutMs(counter: Counter, value: string, authorization: Authorization | undefined): number {
   const { utcOffsetMinutes } = counter.sequence.spec
   const range = withOwn(authorization?.ranges ?? []).find(({ from, to }) => from <= value && value <= to)
@@ -43,12 +53,14 @@ export function leftOutMs(counter: Counter, value: string, authorization: Author
   )
 }
 
-/** By this time the counter had issued the number. */
+/** Returns a wall-clock time by which the counter had already issued `value`; undefined if no such time is stored. */
 export function issuedMs(counter: Counter, value: string): number | undefined {
   return progressOf(counter).find(({ last }) => value <= last)?.wallMs
 }
 
-/** Divides issued numbers by their months, because a gap record has one date. */
+/**
+ * Splits the range `from`..`to` by the months in which its numbers were issued, because a gap record has only one date.
+ */
 export function byMonth(
   { monthEnds = [], sequence }: Counter,
   from: string,

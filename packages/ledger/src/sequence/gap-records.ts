@@ -3,12 +3,15 @@ import type { Core } from '../core.ts'
 import { namespaceOf } from '../names.ts'
 import type { Counter, Gap } from './sequence.ts'
 
-/** Gap records come and go only here, so that their rows and their memory are counted. */
+/**
+ * Adds and removes the gap records of counters. All additions and removals must use this class, so that the rows are
+ * stored and their memory is counted.
+ */
 export class GapRecords {
   readonly #core: Core
   readonly #irregular: Set<Counter>
 
-  /** @param irregular gets each counter that has a record */
+  /** @param irregular the set to which each counter is added when it gets a gap record */
   constructor(core: Core, irregular: Set<Counter>) {
     this.#core = core
     this.#irregular = irregular

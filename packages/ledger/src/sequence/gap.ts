@@ -14,8 +14,9 @@ import type { Counter } from './sequence.ts'
 import type { Place, Sequences } from './sequences.ts'
 import { checkPeriod } from './settle.ts'
 
-// sequence.gap: numbers that will not be issued again, because their gap is declared (the Brazilian inutilização: a
-// range, with a reason of 15 to 255 characters). They are free, or a seed has left them out, or it is one number in doubt.
+// The operation `sequence.gap` declares a range of numbers as a gap, so that they are never issued again. This is the
+// Brazilian inutilização, which needs a reason of 15 to 255 characters. The range must consist of free numbers, of
+// numbers that a seed (a client's initial value for the counter) has skipped, or of one number in doubt.
 
 interface Looked extends Found {
   readonly counter: Counter
@@ -35,7 +36,8 @@ export const sequenceGap: SessionCommand<'sequence.gap', Looked> = {
     ) {
       return refuse('notFree', { name, from, to })
     }
-    // Settling a doubt frees as much as its record takes.
+    // Skip the memory check for a number in doubt, because deleting the doubt frees as much memory as the new gap
+    // record needs.
     const full = doubt === undefined ? sequences.core.namespaces.check(session.namespace, 'gaps') : undefined
     return full ?? { ok: true, counter, doubt }
   },
@@ -49,7 +51,8 @@ export const sequenceGap: SessionCommand<'sequence.gap', Looked> = {
     else {
       counter.first = from
       counter.isStartSuspect = false
-      // An undo would remove the counter, and leave this record behind.
+      // Disable `sequence.undo` for the jump that created this counter. An undo would remove the counter, and leave the
+      // new gap record without it.
       counter.jumpedFrom = undefined
       state.core.rows.mark(counter)
     }
@@ -67,14 +70,21 @@ export const sequenceGap: SessionCommand<'sequence.gap', Looked> = {
   },
 }
 
-/** The range must reach the counter's first number, because every number after a gap counts as issued. */
+/**
+ * Returns true if the range consists of numbers that a seed (a client's initial value for the counter) has skipped, and
+ * has no gap record yet. The range must end just before the counter's first number, because every number after a gap
+ * counts as issued.
+ */
 function isLeftOutBySeed(counter: Counter, from: string, to: string): boolean {
   const late = lateStartOf(counter)
   if (late?.to !== to || from < late.from || !reaches(from, to, counter.sequence.spec.digits)) return false
   return !counter.gaps.some(({ record }) => record.from <= to && from <= record.to)
 }
 
-/** Checks the reason and the form of a range that is to be declared. */
+/**
+ * Validates a request that declares a range of numbers as a gap: the reason, the kind of sequence and the format of the
+ * range. Returns the located counter, or a refusal.
+ */
 export function lookAtGap(
   sequences: Sequences,
   session: Session,

@@ -4,10 +4,14 @@ import { invalid, type Refusal } from '../result.ts'
 import type { Authorization, AuthorizedRange } from './authorized.ts'
 import type { Sequences } from './sequences.ts'
 
-// Numbers of documents that a site takes over from the center. What it has once is its own for good: only the site knows which
-// numbers are on documents.
+// This file hands ranges of document numbers from the central cluster over to a site (another cluster). A range that
+// was handed over belongs to the site permanently, because only the site has a record of which numbers are on
+// documents.
 
-/** All that the site may have, and from now on nobody else. First come those that it did not know yet. */
+/**
+ * Returns the ranges of numbers that are assigned to `site`, and marks them as taken over by `cluster`, so that no
+ * other cluster gets them. The list has a size limit, so ranges that the site has not received before come first.
+ */
 export function handOver({ core, authorized, table }: Sequences, site: string, cluster: string) {
   const own: { authorization: Authorization; range: AuthorizedRange }[] = []
   for (const authorization of authorized.values()) {
@@ -35,7 +39,10 @@ export function handOver({ core, authorized, table }: Sequences, site: string, c
   })
 }
 
-/** Whether a new list of ranges would let two clusters issue one number. */
+/**
+ * Refuses a new list of authorized ranges if it would let two clusters issue the same number. The list must keep every
+ * range that a site has taken over, and must not assign already issued numbers to a site.
+ */
 export function checkHandedOver(
   before: readonly AuthorizedRange[],
   ranges: readonly AuthorizedRange[],
@@ -52,7 +59,10 @@ export function checkHandedOver(
   return undefined
 }
 
-/** The ranges as somebody gives them know nothing of what was taken over. */
+/**
+ * Copies `cluster` (the cluster that has taken a range over) from the previous ranges to the matching new ranges,
+ * because the ranges in a request do not have this field.
+ */
 export function withClusters(
   before: readonly AuthorizedRange[],
   ranges: readonly AuthorizedRange[],

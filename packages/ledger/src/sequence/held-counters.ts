@@ -3,7 +3,10 @@ import type { Namespaces } from '../capacity/namespaces.ts'
 import { namespaceOf } from '../names.ts'
 import type { Counter } from './sequence.ts'
 
-/** The held counters by namespace and period, so that a report need not visit a million of them. It is not stored. */
+/**
+ * An in-memory index of the held counters (counters that issue no numbers after a restore), grouped by namespace and
+ * period. With the groups, a status report need not visit a million counters. The index is not stored.
+ */
 export class HeldCounters {
   readonly table: SortedTable<Counter>
   readonly #groups = new Map<string, Set<Counter>>()
@@ -12,7 +15,7 @@ export class HeldCounters {
     this.table = new SortedTable(namespaces)
   }
 
-  /** Call it after each change of `heldFrom`. */
+  /** Adds a counter to the index of held counters, or removes it. Call it after each change of `counter.heldFrom`. */
   update(counter: Counter): void {
     if (counter.heldFrom === 0 && this.#groups.size === 0) return
     if (counter.heldFrom > 0) this.table.set(counter.key, counter)
@@ -24,7 +27,7 @@ export class HeldCounters {
     else if (group.delete(counter) && group.size === 0) this.#groups.delete(key)
   }
 
-  /** None of them is empty. */
+  /** Returns the held counters as one set for each namespace and period. No set is empty. */
   groups(): Iterable<ReadonlySet<Counter>> {
     return this.#groups.values()
   }

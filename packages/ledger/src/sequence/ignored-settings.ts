@@ -5,16 +5,28 @@ import { SEED_LEVEL } from '../levels.ts'
 import type { IgnoredSettings } from './period-rows.ts'
 import type { Counter } from './sequence.ts'
 
-// The `spec` of a draw changes no sequence that exists. If it would give other texts, the administrator is told.
+// The definition (`spec`) that a client sends with a request for a number never changes an existing sequence. If that
+// definition would produce different numbers or prefixes, this file records the difference as a warning for the
+// administrator.
 
 const SETTINGS_MAX = 8
 const HOUR_MS = 3_600_000
-/** After this time without such a draw, the program seems to be corrected. */
+/**
+ * How long a warning about a program's ignored sequence settings is reported after the last request with these
+ * settings. After this time, the program is assumed to be corrected.
+ */
 const REPORTED_MS = 7 * 24 * HOUR_MS
-/** As in the protocol's definition of a sequence. */
+/**
+ * The default UTC offset of a sequence, in minutes. It must equal the default in the protocol's definition of a
+ * sequence.
+ */
 const UTC_OFFSET_DEFAULT = -180
 
-/** A program that names no prefix or offset leaves them to the administrator. */
+/**
+ * Records the settings in a client's definition (`want`) that differ from the existing sequence and are therefore
+ * ignored. An empty prefix or the default UTC offset is no difference, because the program then leaves that setting to
+ * the administrator.
+ */
 export function noteIgnoredSettings(
   core: Core,
   session: Session,

@@ -9,7 +9,10 @@ import type { Doubt } from './doubts.ts'
 import type { Reservation } from './sequence.ts'
 import { type Sequences, scopeOf } from './sequences.ts'
 
-/** In the order of their ids, so the oldest reservation comes first. */
+/**
+ * The read `sequence.inDoubt` lists the numbers in doubt in the order of their ids, so the oldest reservation comes
+ * first.
+ */
 export const sequenceInDoubt: Read<'sequence.inDoubt'> = (
   { sequences, core },
   request,
@@ -31,7 +34,8 @@ export const sequenceInDoubt: Read<'sequence.inDoubt'> = (
   }
   const size = pageSize(limit, core.limits.listMax)
   const found: Listed[] = []
-  // A crashed billing run leaves 100,000 numbers. Only those that can still be on this page, or begin the next, are looked at.
+  // A crashed billing run can leave 100,000 numbers in doubt. To avoid sorting them all, `lastId` excludes the ids that
+  // are too large to be on this page or to begin the next page.
   let lastId = Number.POSITIVE_INFINITY
   const offer = (doubt: Listed): void => {
     if (isWanted(doubt) && found.push(doubt) > 2 * size) lastId = keepFirst(found, size + 1)
@@ -61,8 +65,9 @@ export const sequenceInDoubt: Read<'sequence.inDoubt'> = (
 }
 
 /**
- * The newest numbers whose holders reported a COMMIT that they could not prove. They are bound to no database, so that a missing
- * row cannot return them. But the id of a reservation is unique, so its row proves the COMMIT in any database.
+ * Returns the newest numbers in doubt whose holders reported a COMMIT that they could not prove. These numbers are
+ * bound to no database, so that a missing row cannot free them. But a reservation id is unique, so a row with that id
+ * proves the COMMIT in any database.
  */
 function unprovenOf(sequences: Sequences, namespace: string, prefix: string, size: number) {
   return sequences.doubts
@@ -82,7 +87,7 @@ function byId(a: Listed, b: Listed): number {
   return a.id - b.id
 }
 
-/** Returns the largest id that is kept. */
+/** Sorts `doubts` by id, and truncates the array to its first `count` items. Returns the largest id that is kept. */
 function keepFirst(doubts: Listed[], count: number): number {
   doubts.sort(byId).length = count
   return doubts[count - 1]!.id
@@ -103,7 +108,11 @@ function asDoubt({ order: id, counter, value, prefix, binding, owner }: Reservat
   }
 }
 
-/** @param database the id by which the client knows the table */
+/**
+ * Converts a number in doubt into an item of the `sequence.inDoubt` response.
+ *
+ * @param database the id that the requesting client uses for its database; it replaces the stored id in the response
+ */
 function viewOf(sequences: Sequences, doubt: Listed, database: number | undefined) {
   const { id, counter, value, document, session, client, owner, sinceMs, binding, isSetAside } = doubt
   return {
@@ -126,13 +135,20 @@ function viewOf(sequences: Sequences, doubt: Listed, database: number | undefine
   }
 }
 
-/** For a number that was issued before level 4, which did not store the prefix. */
+/**
+ * Returns the prefix that a number would get with the current settings. It is used for numbers that were issued below
+ * feature level 4, which did not store the prefix.
+ */
 function presentPrefix({ authorized }: Sequences, { counter, value }: Listed): string {
   const range = authorized.get(counter.key)?.ranges.find(({ from, to }) => from <= value && value <= to)
   return range?.prefix || prefixOf(counter.sequence.spec, scopeOf(counter).period)
 }
 
-/** It looks at all namespaces: they share the table, and any of their clients prunes it. */
+/**
+ * Returns the time before which all reservations for a database are settled, so that clients may delete older rows from
+ * its table of numbers. It checks all namespaces, because they share that table and a client of any namespace deletes
+ * old rows.
+ */
 function settledBeforeMs({ bound, doubts, core, databases }: Sequences, database: number): number {
   let oldestMs = core.wallMs
   const ids = databases.idsLike(database)

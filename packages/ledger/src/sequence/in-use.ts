@@ -6,13 +6,18 @@ import type { Counter } from './sequence.ts'
 import type { Sequences } from './sequences.ts'
 
 /**
- * Somebody has found `value` on a document. If the counter has not issued that document, another program writes numbers, and
- * smaller free numbers may be on documents too: they become gap records of the jump. If the value is one of the counter's own,
- * as with a program that reports its largest number at each start, they stay free, and those that have failed repeatedly are
- * passed over. Only feature level 6 takes those too.
- * A reserved number is set aside if it is given back. Call it before the counter moves.
+ * Updates a counter's free and reserved numbers after a client has found `value` on a document. Call it before the
+ * counter moves.
  *
- * @returns the first and the last free number that it took
+ * If `value` is free or above the counter's last number, another program is writing numbers, and smaller free numbers
+ * may be on documents too. They become gap records of the kind `jump`. A smaller reserved number is set aside (taken
+ * out of use) if it is rolled back later.
+ *
+ * If the counter itself has issued `value`, as when a program reports its largest number at each start, smaller free
+ * numbers stay free. Those that have failed repeatedly are skipped by later draws; only at feature level 6 do they
+ * become gap records too.
+ *
+ * @returns the first and the last free number that became a gap; undefined if none did
  */
 export function takeInUse(
   sequences: Sequences,

@@ -10,14 +10,18 @@ import { takeInUse } from './in-use.ts'
 import type { Counter } from './sequence.ts'
 import { nextNew, type Place, type Sequences } from './sequences.ts'
 
-// What sequence.ensureAtLeast and sequence.set share: a counter goes on after a value that is in use elsewhere.
+// The code that `sequence.ensureAtLeast` and `sequence.set` share. Both make a counter jump, so that it continues after
+// a value that is already in use.
 
-/** Members of an older version do not limit jumps, and cannot take them back. */
+/**
+ * The feature level from which the forward jump of a counter is limited in size and can be undone. Members of older
+ * versions support neither.
+ */
 export const JUMP_LEVEL = 3
 
 type Jump = RequestOf<'sequence.ensureAtLeast' | 'sequence.set'>
 
-/** Whether the counter may be moved to the value. */
+/** Validates a request to move a counter to a value. Returns the located sequence and counter, or a refusal. */
 export function lookAtJump(sequences: Sequences, session: Session, request: Jump): Place | Refusal {
   const { owner, value, reason } = request
   if (!isOwner(owner)) return invalid('owner', owner, OWNER_EXPECTED)
@@ -27,7 +31,8 @@ export function lookAtJump(sequences: Sequences, session: Session, request: Jump
   const place = sequences.locate(session, request)
   if (!place.ok) return place
   const { sequenceKey, scopeKey, counter } = place
-  // A closed counter that a restore holds cannot be removed until an administrator has set it.
+  // Allow `sequence.set` on a closed counter if it is on hold after a restore, because the counter cannot be removed
+  // until an administrator has set it.
   const isRelease =
     request.op === 'sequence.set' && counter !== undefined && sequences.isHeldOrClaimed(counter)
   const closed = isRelease ? undefined : sequences.closures.check(sequenceKey, scopeKey, counter)
@@ -37,12 +42,15 @@ export function lookAtJump(sequences: Sequences, session: Session, request: Jump
   return sequences.checkRoom(place) ?? place
 }
 
-/** Numbers that were skipped while a counter was held. The lost entries may have issued them. */
+/**
+ * Returns the reason text for a gap of numbers that were skipped while a counter was on hold after a restore. The log
+ * entries that the restore has lost may have issued these numbers.
+ */
 export function lostReason(heldFrom: number, reason: string): string {
   return gapReasons.restored(heldFrom, reason).slice(0, REASON_LENGTH_MAX)
 }
 
-/** Moves the counter, and writes down what it jumped over. */
+/** Moves the counter forward to `value`, and writes a gap record for the skipped numbers. */
 export function jump(
   sequences: Sequences,
   session: Session,
@@ -58,7 +66,8 @@ export function jump(
   const counter = sequences.moveTo(place, value, session, owner)
   if (taken !== undefined) counter.jumpGapsFrom = gapsFrom
   sequences.noteFirst(place, counter, successor(value, spec.digits))
-  // What was held since a restore is not known well enough to go back to.
+  // Store the previous position so that the jump can be undone, unless the counter is on hold after a restore. The
+  // previous position of a held counter is not reliable enough to return to.
   if (counter.heldFrom === 0 && sequences.core.level >= JUMP_LEVEL) counter.jumpedFrom = before
   if (from === undefined || numbers === 0n) return counter
   const { heldFrom } = counter

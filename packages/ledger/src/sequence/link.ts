@@ -4,8 +4,8 @@ import { invalid } from '../result.ts'
 import { endConfirmed } from './confirm.ts'
 import { findOpen, type Settled } from './settle.ts'
 
-// sequence.link: some countries want the hash of each document in the next one. So the confirmation brings the hash, and the
-// next reservation gets it.
+// The operation `sequence.link` confirms a number and stores the hash of its document. The next reservation receives
+// that hash, because some countries require each document to contain the hash of the previous one.
 
 const HASH_LENGTH_MAX = 512
 

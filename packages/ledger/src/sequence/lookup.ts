@@ -9,7 +9,10 @@ import type { Sequences } from './sequences.ts'
 
 type Fate = Omit<ResultOf<'sequence.lookup'>, 'name' | 'scope' | 'value'>
 
-/** What became of one number. */
+/**
+ * The read `sequence.lookup` returns the state of one number, such as reserved, in doubt, confirmed, free, in a gap or
+ * never issued.
+ */
 export const sequenceLookup: Read<'sequence.lookup'> = ({ sequences }, { name, scope, value }, namespace) => {
   const sequence = sequences.table.get(nameKey(namespace, name))
   if (sequence === undefined) return sequences.unknown(namespace, name)

@@ -2,14 +2,20 @@ import { type Refusal, refuse } from '../result.ts'
 import { isValue, successor } from './digits.ts'
 import type { Place } from './sequences.ts'
 
-/** A seed counts only for a counter that does not exist yet. */
+/**
+ * Refuses a seed (the last used number, after which a new counter begins) that is not a valid number of the sequence.
+ * The seed is ignored if the counter already exists.
+ */
 export function checkSeed(place: Place, seed: string | undefined): Refusal | undefined {
   if (place.counter !== undefined || seed === undefined) return undefined
   const { digits, width } = place.spec
   return isValue(seed, digits, width) ? undefined : refuse('badSeed', { seed, digits, width })
 }
 
-/** The first number not issued yet; undefined after the last. */
+/**
+ * Returns the first number that the counter has not issued yet; undefined if the counter has reached the largest
+ * possible number.
+ */
 export function firstNew(place: Place, seed: string | undefined): string | undefined {
   const before = place.counter?.last ?? seed
   return before === undefined ? place.spec.start : successor(before, place.spec.digits)

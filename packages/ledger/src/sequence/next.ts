@@ -11,7 +11,8 @@ import { noteSeed, seedOf } from './seeds.ts'
 import type { Place } from './sequences.ts'
 import { isWhole } from './spec.ts'
 
-// sequence.next: one number, or a block, of a fast sequence. It never returns.
+// The operation `sequence.next` issues one number, or a block of numbers, from a sequence of the kind `fast`. These
+// numbers cannot be given back.
 
 interface Looked extends Found {
   readonly place: Place

@@ -7,10 +7,16 @@ import { holesOf } from './stranded.ts'
 
 type Run = ResultOf<'sequence.numbers'>['runs'][number]
 
-/** A frame has room for them. */
+/**
+ * The number of runs (ranges of numbers with the same state) in one page of the response. A page of this size fits into
+ * one protocol frame.
+ */
 const RUNS_MAX = 5_000
 
-/** Pages divide the values, so the state of each number is read at one moment, although the counter moves on. */
+/**
+ * The read `sequence.numbers` lists the states of a counter's numbers, page by page. The pages are divided by value, so
+ * the state of each number is read at a single moment, even if the counter changes between pages.
+ */
 export const sequenceNumbers: Read<'sequence.numbers'> = ({ sequences }, request, namespace, nowMs) => {
   const { name, scope, sinceMs, after = '' } = request
   const sequence = sequences.table.get(nameKey(namespace, name))
@@ -40,7 +46,10 @@ export const sequenceNumbers: Read<'sequence.numbers'> = ({ sequences }, request
   return { ok: true, value: withNext(page, size < found.length ? runs.at(-1)!.to : undefined) }
 }
 
-/** A stranded number is also in a free run. */
+/**
+ * Yields the runs of a counter's numbers that are free, stranded, reserved or in doubt. A stranded number (a free
+ * number that no document will get) appears in both a `free` run and a `stranded` run.
+ */
 function* openRuns(sequences: Sequences, counter: Counter, nowMs: number): Generator<Run> {
   for (const [from, to] of counter.free.ranges()) yield { from, to, state: 'free' }
   for (const { from, to } of holesOf(sequences, counter, nowMs)) yield { from, to, state: 'stranded' }

@@ -1,11 +1,15 @@
 import { count, flag, list, ms, oneOf, record, type TypeOf, text } from '../row-shape.ts'
 
-// The parts of the rows of sequences and counters that carry knowledge from one period to the next.
+// The stored fields of sequences and counters that carry information from one period (year, month or day) to the next,
+// such as the seeds (initial values) that clients have sent.
 
 export const seedsField = list(record({ value: text, session: count }))
 export type Seeds = TypeOf<typeof seedsField>
 
-/** The counter had reached `last` at `wallMs`. Ascending. */
+/**
+ * The stored list of a counter's position at the end of each month, in ascending order. Each item says that the counter
+ * had reached the number `last` at the time `wallMs`.
+ */
 export const monthEndsField = list(record({ last: text, wallMs: ms }))
 export type MonthEnds = TypeOf<typeof monthEndsField>
 
@@ -14,7 +18,10 @@ export const ignoredField = list(
     field: oneOf('prefix', 'start', 'utcOffsetMinutes'),
     want: text,
     client: text,
-    /** The counter with which it is listed. */
+    /**
+     * The company, branch and period of the counter with which `sequence.list` shows this warning about an ignored
+     * setting.
+     */
     scopeKey: text,
     seenMs: ms,
     isDismissed: flag,

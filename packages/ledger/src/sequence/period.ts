@@ -3,7 +3,10 @@ import type { ResetPeriod } from '../contract.ts'
 const DAY_MS = 86_400_000
 const MINUTE_MS = 60_000
 
-/** The period of a moment: `''`, `2026`, `2026-11` or `2026-11-21`, by the calendar at the offset. */
+/**
+ * Returns the period that contains the time `wallMs` at the given UTC offset. Depending on `reset`, it looks like
+ * `2026`, `2026-11` or `2026-11-21`, or is empty for `never`.
+ */
 export function periodOf(wallMs: number, utcOffsetMinutes: number, reset: ResetPeriod): string {
   if (reset === 'never') return ''
   const { year, month, day } = civilDay(Math.floor((wallMs + utcOffsetMinutes * MINUTE_MS) / DAY_MS))
@@ -13,13 +16,16 @@ export function periodOf(wallMs: number, utcOffsetMinutes: number, reset: ResetP
   return reset === 'month' ? monthText : `${monthText}-${two(day)}`
 }
 
-/** Whether a text is written as `periodOf` writes it. */
+/** Returns true if `text` is a valid period for `reset`, in exactly the format that `periodOf` returns. */
 export function isPeriod(text: string, reset: ResetPeriod): boolean {
   const startMs = Date.parse(text)
   return Number.isFinite(startMs) && periodOf(startMs, 0, reset) === text
 }
 
-/** The last moment of a year, month or day at the offset. Infinity for any other text: such a period never ends. */
+/**
+ * Returns the last millisecond of a year, month or day at the given UTC offset. Returns Infinity if `period` is any
+ * other text, because that period never ends.
+ */
 export function endOfPeriodMs(period: string, utcOffsetMinutes: number): number {
   if (!/^\d{4}(-\d\d){0,2}$/.test(period)) return Number.POSITIVE_INFINITY
   const [year = 0, month = 12, day] = period.split('-').map(Number)
@@ -28,8 +34,8 @@ export function endOfPeriodMs(period: string, utcOffsetMinutes: number): number 
 }
 
 /**
- * The proleptic Gregorian date of a day counted from 1970-01-01. Years are counted from March, so that a
- * leap day is the last of its year; 400 years are 146 097 days.
+ * Converts a count of days since 1970-01-01 to a date of the proleptic Gregorian calendar. The calculation begins each
+ * year in March, so that a leap day is the last day of its year. A cycle of 400 years has 146,097 days.
  */
 function civilDay(days: number): { year: number; month: number; day: number } {
   const fromEra = days + 719_468 // days from 0000-03-01 to 1970-01-01

@@ -21,7 +21,11 @@ const placeholders = {
   day: '{year} {month} {day}',
 } as const
 
-/** A prefix that the sequence has already keeps its meaning. In a new one, placeholders count. */
+/**
+ * Returns `spec` with `hasPeriodPrefix` set if placeholders such as `{year}` in its prefix are to be replaced. An
+ * unchanged prefix keeps its previous meaning. In a new prefix, placeholders are recognized if the feature level
+ * supports them.
+ */
 export function withPrefixKind({ level }: Core, spec: SequenceSpec, before?: SequenceSpec): SequenceSpec {
   const hasPeriodPrefix =
     before?.prefix === spec.prefix
@@ -32,7 +36,11 @@ export function withPrefixKind({ level }: Core, spec: SequenceSpec, before?: Seq
   return hasPeriodPrefix ? { ...plain, hasPeriodPrefix } : plain
 }
 
-/** With less than the whole period, two numbers would have one text. More than the period is not known of a number. */
+/**
+ * Refuses a prefix whose placeholders (`{year}`, `{month}`, `{day}`) do not match the sequence's reset period exactly.
+ * With too few, numbers of two periods would have the same text. With too many, the prefix needs a part of the date
+ * that is not stored for a number.
+ */
 export function checkPrefix(core: Core, spec: SequenceSpec, before?: SequenceSpec): Refusal | undefined {
   const { prefix, reset, hasPeriodPrefix } = withPrefixKind(core, spec, before)
   if (hasPeriodPrefix !== true) return undefined
@@ -46,7 +54,10 @@ export function checkPrefix(core: Core, spec: SequenceSpec, before?: SequenceSpe
   return invalid('spec.prefix', prefix, expected)
 }
 
-/** Refuses a prefix with a period that would give one period the texts that an earlier prefix gave to another. */
+/**
+ * Refuses a new prefix with placeholders such as `{year}` if it would produce, for one period, the same text that an
+ * earlier prefix produced for another period.
+ */
 export function checkPrefixChange(sequence: Sequence, spec: SequenceSpec): Refusal | undefined {
   if (spec.hasPeriodPrefix !== true || spec.prefix === sequence.spec.prefix) return undefined
   for (const period of periodsOf(sequence)) {
@@ -60,18 +71,25 @@ export function checkPrefixChange(sequence: Sequence, spec: SequenceSpec): Refus
   return undefined
 }
 
-/** A printed prefix that numbers of two periods may share after this change. */
+/**
+ * Returns a prefix text that numbers of two different periods may share after the sequence gets the definition `spec`,
+ * for a warning. Returns undefined if there is no such risk.
+ */
 export function sharedPrefixOf(sequence: Sequence, spec: SequenceSpec): string | undefined {
   const { spec: before } = sequence
   if (spec.reset === 'never' || spec.prefix === before.prefix || sequence.counters.size === 0)
     return undefined
   if (spec.hasPeriodPrefix !== true) return spec.prefix
-  // Nobody knows which periods have used the fixed prefix.
+  // If the previous prefix was fixed text, the ledger has no record of which periods used it. So find the period for
+  // which the new prefix produces that same text, and assume that every other period has used it.
   const own = before.hasPeriodPrefix === true ? undefined : periodWith(spec, before.prefix)
   return own !== undefined && periodsOf(sequence).some((period) => period !== own) ? before.prefix : undefined
 }
 
-/** The prefixes with a period that the sequence has or had, the present one last. */
+/**
+ * Returns the sequence's recent prefixes that have placeholders such as `{year}`. If the current prefix has
+ * placeholders, it comes last.
+ */
 export function periodPrefixesOf({ spec, pastPrefixes }: Sequence): readonly string[] {
   if (spec.hasPeriodPrefix !== true) return pastPrefixes
   return [...pastPrefixes.filter((one) => one !== spec.prefix), spec.prefix].slice(-PAST_PREFIXES_MAX)

@@ -6,7 +6,10 @@ import { periodOf } from './period.ts'
 import type { Counter } from './sequence.ts'
 import { cap } from './sequences.ts'
 
-/** What an administrator wants to know before the last number is gone. */
+/**
+ * The read `sequence.ranges` lists a counter's authorized ranges with their state, the count of numbers left, and a
+ * forecast of the day on which the current range runs out.
+ */
 export const sequenceRanges: Read<'sequence.ranges'> = (
   { sequences, licenses },
   { name, scope },
@@ -53,7 +56,10 @@ function leftOf({ from, to }: AuthorizedRange, next: string, counter: Counter | 
 
 const FORECAST_MS_MAX = 20 * 366 * 86_400_000
 
-/** Numbers go as fast as since the first one of the range. */
+/**
+ * Estimates the time at which an authorized range runs out, from the average rate since its first number was issued.
+ * Returns undefined if there is too little data, or if that time is more than 20 years away.
+ */
 function runsOutMs(
   authorization: Authorization,
   range: AuthorizedRange,

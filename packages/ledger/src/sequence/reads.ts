@@ -11,7 +11,10 @@ import type { Counter, Gap, Sequence } from './sequence.ts'
 import { cap, nextFree, nextNew, type Sequences, scopeOf } from './sequences.ts'
 import { holesOf, strandedOf } from './stranded.ts'
 
-/** A faulty document rarely keeps a good number passed over for so many confirmations. */
+/**
+ * A free number that is skipped because it keeps failing is reported after this many confirmations of other numbers. If
+ * the failures came from a faulty document and not from the number, the number is rarely skipped for so long.
+ */
 const REPORTED_AGE = 20
 
 export const sequenceGet: Read<'sequence.get'> = ({ sequences }, { name, scope }, namespace) => {
@@ -101,7 +104,11 @@ function startOf(counter: Counter) {
   }
 }
 
-/** The numbers that have been passed over for a while, or that will get no more offers: how many, and the smallest one. */
+/**
+ * Returns the count and the smallest of a counter's free numbers that are skipped because they keep failing. It
+ * includes only numbers that have been skipped for a while, or that will not be offered again. Returns undefined if
+ * there are none.
+ */
 function passedOverOf(sequences: Sequences, counter: Counter, wallMs: number) {
   const { failures, free } = counter
   if (failures === undefined) return undefined
@@ -112,7 +119,10 @@ function passedOverOf(sequences: Sequences, counter: Counter, wallMs: number) {
   return value === undefined ? undefined : { count, value }
 }
 
-/** For each counter with numbers that are set aside: how many, and the smallest one. */
+/**
+ * Returns, for each counter of the namespace, the count and the smallest of its numbers that were set aside because a
+ * document seems to have them already.
+ */
 function setAsideOf({ doubts }: Sequences, namespace: string) {
   const found = new Map<Counter, { count: number; value: string; id: number }>()
   for (const { counter, value, id } of doubts.setAsideIn(namespace)) {
@@ -129,18 +139,25 @@ function roomOf({ last, sequence: { spec } }: Counter) {
 }
 
 function isNearlyUsedUp(counter: Counter, wallMs: number): boolean {
-  // The last tenth begins with a nine or later, with any digits. This spares most counters the arithmetic.
+  // The last tenth of a counter's numbers begins with `9` or a letter, for both kinds of digits. This check saves the
+  // arithmetic for most counters.
   if (counter.last < '9') return false
-  // Nothing could end a finding about a period that is over.
+  // Do not warn that the counter of a past period is nearly used up, because no action could clear that warning.
   if (endOfPeriodMs(scopeOf(counter).period, counter.sequence.spec.utcOffsetMinutes) < wallMs) return false
   const { left, capacity } = roomOf(counter)
   return left * 10 < capacity
 }
 
-/** Begins a cursor within the stranded numbers. */
+/**
+ * The prefix of a page cursor that points into the stranded numbers (free numbers that no document will get), which are
+ * listed after the gap records.
+ */
 const STRANDED = 'stranded '
 
-/** In the order in which they were recorded; `after` is the number of the last one shown. Stranded numbers follow them. */
+/**
+ * The read `sequence.gaps` lists gap records in the order in which they were recorded. The cursor `after` is the id of
+ * the last record of the previous page. Stranded numbers (free numbers that no document will get) follow the records.
+ */
 export const sequenceGaps: Read<'sequence.gaps'> = ({ sequences }, request, namespace, wallMs) => {
   const { name, scope, after, limit } = request
   const sequence = sequences.table.get(nameKey(namespace, name))
@@ -179,8 +196,9 @@ export const sequenceGaps: Read<'sequence.gaps'> = ({ sequences }, request, name
 }
 
 /**
- * `reconcile` of 0.3.0 frees a doubt that is newer than the last record of lost documents, and reads that time from `wallMs`.
- * So while such a doubt from before the record is open, the record is not listed as older than it.
+ * Returns the time to list as `wallMs` for a gap record. The `reconcile` command of release 0.3.0 frees a number in
+ * doubt that is newer than the `wallMs` of the last record of lost documents. So while a doubt from before such a
+ * record is open, the record is listed with a time no earlier than that doubt.
  */
 function listedMs({ counters, doubts }: Sequences, { record, counterKey }: Gap): number {
   let { wallMs } = record
@@ -209,7 +227,10 @@ function viewOf(
   return heldFrom === 0 ? view : { ...view, heldFrom }
 }
 
-/** Without a period: all periods of the company and branch. */
+/**
+ * Returns true if a counter's scope key matches the company, branch and period of `scope`. If `scope` has no period,
+ * every period matches.
+ */
 function isInScope(scopeKey: string, scope: { company: string; branch: string; period?: string }): boolean {
   const [company, branch, period] = scopeKey.split('\0')
   if (withoutBlankEnds(company!) !== withoutBlankEnds(scope.company)) return false

@@ -8,9 +8,13 @@ import { Reconciliation, type ReconciliationRow, type Span } from './reconciliat
 import type { Counter, Sequence } from './sequence.ts'
 import { type Sequences, scopeOf } from './sequences.ts'
 
-// sequence.reconciled: a client has compared the sequence with the documents. Only a summary is kept, for `doctor`.
+// The operation `sequence.reconciled` reports that a client has compared a sequence's numbers with the ERP's documents.
+// The ledger keeps only a summary, which the command `tranca doctor` shows.
 
-/** Below feature level 7, the cluster keeps no more, whatever they say. */
+/**
+ * The maximum number of stored results of comparisons with the ERP's documents below feature level 7. Beyond it, the
+ * oldest results are deleted, even if they report differences.
+ */
 const RECONCILIATIONS_MAX = 10_000
 
 interface Looked extends Found {
@@ -91,7 +95,10 @@ function isCovered({ differences, span }: Differences, within: Span | undefined)
   return span !== undefined && within.from <= span.from && span.to <= within.to
 }
 
-/** Where the spans overlap, both may have counted the same numbers. */
+/**
+ * Merges the differences that two comparisons with the documents have found. If their spans of numbers overlap, both
+ * may have counted the same numbers, so the larger count is used instead of the sum.
+ */
 function joined(one: Differences, other: Differences): Differences {
   const [a, b] = [one.span, other.span]
   const larger = Math.max(one.differences, other.differences)
@@ -107,7 +114,10 @@ function keyOf({ key }: Sequence, company: string, branch: string): string {
   return `${key}\0${withoutBlankEnds(company)}\0${withoutBlankEnds(branch)}`
 }
 
-/** How far a company and branch has counted, by the key of its result. */
+/**
+ * Returns a function that gives the current position (latest period and last number) of a company and branch in the
+ * sequence. The function takes the key of their stored comparison result.
+ */
 function positionsOf({ counters }: Sequences, sequence: Sequence): (key: string) => string {
   const padded = new Map<string, string>()
   for (const scopeKey of [...sequence.padded.values()].flat()) {

@@ -1,26 +1,38 @@
 import type { Row, RowKey } from '../rows.ts'
 
-/** Positions of the form `period/value`. */
+/** A span of a sequence's numbers that may cross periods. Both ends have the form `period/value`. */
 export interface Span {
   readonly from: string
   readonly to: string
 }
 
 export interface ReconciliationRow {
-  /** Below feature level 7, the oldest one goes first when there are too many. */
+  /**
+   * The creation order of this comparison result. Below feature level 7, the oldest result is deleted first when there
+   * are too many.
+   */
   readonly order: number
   readonly documents: number
   readonly differences: number
-  /** From the first difference to the last. Absent: there is none, or they may be anywhere. */
+  /**
+   * The span from the first to the last number that differs from the ERP's documents. It is absent if there is no
+   * difference, or if the positions of the differences are unknown.
+   */
   readonly span?: Span
   readonly inFlight: number
   readonly client: string
   readonly wallMs: number
-  /** `period \0 last` of the latest counter of its company and branch at that time; '' without a counter. */
+  /**
+   * The position of the latest counter of this company and branch at the time of the comparison, as
+   * `<period>\0<last number>`. It is empty if there was no counter.
+   */
   readonly position: string
 }
 
-/** The last comparison with the documents of one company and branch. Row `C/<sequence>\0<company>\0<branch>`. */
+/**
+ * The result of the last comparison between a sequence's numbers and the ERP's documents, for one company and branch.
+ * The row key is `C/<sequence>\0<company>\0<branch>`.
+ */
 export class Reconciliation implements Row {
   readonly key: string
   result: ReconciliationRow

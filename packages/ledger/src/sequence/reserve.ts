@@ -21,8 +21,10 @@ import { Reservation } from './sequence.ts'
 import { nextFree, nextFreeIn, type Place } from './sequences.ts'
 import { isWhole } from './spec.ts'
 
-// sequence.reserve: the smallest number that came back, else a new one. It is the owner's until it is confirmed, rolled
-// back or sent away, its TTL ends (O18), or the owner does. If ranges are authorized, it is a number of one of them.
+// The operation `sequence.reserve` reserves the smallest free (returned) number of a counter, or else a new number. The
+// owner holds the number until it is confirmed or rolled back, its document is sent out, the owner ends, or the TTL
+// expires (rule O18 in docs/internals/invariants.md). If the counter has authorized ranges, the number comes from one
+// of them.
 
 interface Looked extends Found {
   readonly place: Place
@@ -129,7 +131,10 @@ export const sequenceReserve: SessionCommand<'sequence.reserve', Looked> = {
   },
 }
 
-/** The numbers after the first one, up to the first refusal. */
+/**
+ * Reserves the second and later numbers of a request that asks for several. Stops at the first refusal, and returns the
+ * numbers reserved until then.
+ */
 function reserveMore(state: State, session: Session, request: RequestOf<'sequence.reserve'>): More {
   const { count, others = [], confirm: _confirm, spec: _spec, ...terms } = request
   const more: More = []
@@ -145,7 +150,11 @@ function reserveMore(state: State, session: Session, request: RequestOf<'sequenc
   return more
 }
 
-/** The table has no place for the hash of a chained document. And each bound reservation may become a doubt. */
+/**
+ * Checks that a reservation can be recorded in the application's database. A chained sequence is refused, because the
+ * table of numbers has no column for a document's hash. The limit on numbers in doubt applies too, because each of
+ * these reservations may go into doubt.
+ */
 function checkBindable(
   { sequences }: State,
   session: Session,
@@ -156,7 +165,10 @@ function checkBindable(
   return sequences.checkDoubts(session, true)
 }
 
-/** Undefined: no ranges are authorized, so every number is. */
+/**
+ * Chooses the next number from the counter's authorized ranges, or returns a refusal. Returns undefined if the counter
+ * has no authorized ranges, so that any number may be issued.
+ */
 function drawAuthorized(
   { sequences, licenses }: State,
   name: string,
@@ -177,7 +189,8 @@ function drawAuthorized(
     ...position,
     choose: (from, to) => counter && nextFreeIn(counter, from, to),
   })
-  // If no other number is authorized, none is passed over.
+  // The first attempt skipped the free numbers that keep failing. If it found no authorized number, try again without
+  // skipping them.
   const drawn = 'cause' in other ? draw(authorization, position) : other
   if ('cause' in drawn) {
     const { cause, opensOn } = drawn

@@ -12,8 +12,9 @@ import { Doubt } from './doubts.ts'
 import { lostReason } from './jump.ts'
 import { findOpen, remember, type Settled } from './settle.ts'
 
-// sequence.rollback: the reserved number was not used; the next reserve takes it. A number in doubt needs evidence of
-// that (O25), or the word of the database that it was reserved for.
+// The operation `sequence.rollback` gives back a reserved number that was not used, so that the next reservation gets
+// it. A number in doubt is given back only with evidence that no document has it (rule O25 in
+// docs/internals/invariants.md), or on a report from the database for which it was reserved.
 
 export const sequenceRollback: SessionCommand<'sequence.rollback', Settled> = {
   look({ sequences }, session, request) {

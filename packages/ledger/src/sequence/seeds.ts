@@ -7,8 +7,10 @@ import { periodOf } from './period.ts'
 import type { Counter } from './sequence.ts'
 import { type Place, placeOf, type Sequences, scopeOf } from './sequences.ts'
 
-// Programs send their seed with every draw, and each period is a new counter. A seed that the branch knows from an earlier period
-// begins no counter. Any other one may be on a document of the new period, so it counts, and the administrator is warned.
+// A seed is a program's last used number, after which a new counter begins. Programs send their seed with every
+// request, and each period has a new counter. So a seed that is known from an earlier period of the same company and
+// branch is ignored. Any other seed may be on a document of the new period, so it is applied, and the administrator is
+// warned.
 
 const SEEDS_MAX = 16
 
@@ -17,7 +19,10 @@ interface Seeded {
   readonly seedIfAbsent?: string | undefined
 }
 
-/** The seed that counts for a counter that does not exist yet. */
+/**
+ * Returns the request's seed (the last used number, after which a new counter begins). Returns undefined if the request
+ * names no period and the seed belongs to an earlier period.
+ */
 export function seedOf(
   sequences: Sequences,
   place: Place,
@@ -26,19 +31,25 @@ export function seedOf(
   return seed !== undefined && !scope.period && isOfEarlierPeriod(sequences, place, seed) ? undefined : seed
 }
 
-/** Whether an earlier counter of the branch began after the value, got it as a seed, or ended with it. */
+/**
+ * Returns true if `value` seems to be a number of an earlier period: an earlier counter of the same company and branch
+ * began just after the value, received it as a seed (initial value), or ended at it.
+ */
 export function isOfEarlierPeriod(sequences: Sequences, place: Place, value: string): boolean {
   const { level, loss } = sequences.core
   const { digits, width, utcOffsetMinutes, reset } = place.spec
   const earlier = level < SEED_LEVEL ? [] : earlierCounters(sequences, place)
   if (earlier.length === 0) return false
   const seeds = earlier.flatMap((counter) => counter.seeds ?? []).map((seed) => seed.value)
-  // Nobody has checked the program's seeds while its counter existed. And a period without documents has no largest number.
+  // A malformed seed (a program's last used number) is treated as left over from an earlier period in two cases. First,
+  // if the seed is empty or all zeros, because a period without documents has no largest number. Second, if an earlier
+  // counter also received a malformed seed, because seeds are not validated while a counter exists.
   if (!isValue(value, digits, width))
     return /^0*$/.test(value) || seeds.some((seed) => !isValue(seed, digits, width))
   const next = successor(value, digits)
   if (next !== undefined && earlier.some(({ first }) => first === next)) return true
-  // A restore may have lost this period's counter. Then a value from the program's table is all that is left of it.
+  // A restore may have lost the counter of this period. The value from the program's own table is then the only trace
+  // of that counter, so do not treat it as a value of an earlier period.
   if (
     place.counter === undefined &&
     loss !== undefined &&
@@ -49,7 +60,10 @@ export function isOfEarlierPeriod(sequences: Sequences, place: Place, value: str
   return seeds.includes(value) || endsWith(earlier.at(-1)!, value) || endsWith(longest, value)
 }
 
-/** Call it after `noteFirst`, with the same place. */
+/**
+ * Stores the request's seed (initial value) in the counter of a period, and flags a new counter whose seed may come
+ * from an earlier period. Call it after `noteFirst`, with the same `place`.
+ */
 export function noteSeed(
   sequences: Sequences,
   session: Session,
@@ -76,17 +90,25 @@ export function hasSeed({ seeds = [] }: Counter, value: string): boolean {
   return seeds.some((seed) => seed.value === value)
 }
 
-/** The numbers that a seed may have left out by mistake. */
+/**
+ * Returns the range of numbers before the counter's first number, if a wrong seed (initial value) may have skipped
+ * them; otherwise undefined.
+ */
 export function lateStartOf(counter: Counter): { from: string; to: string } | undefined {
   return counter.isStartSuspect ? numbersBefore(counter) : undefined
 }
 
-/** Lower feature levels let a seed begin every period. Call it once, when the level has risen. */
+/**
+ * Flags a counter that may have begun at a seed (initial value) from an earlier period, because feature levels below 7
+ * applied a seed in every period. Call it once for each counter, when the feature level has risen.
+ */
 export function findLateStart(sequences: Sequences, counter: Counter): void {
-  // A counter that was only imported has issued nothing.
+  // Skip counters that have no period or are already flagged. Also skip a counter that was only imported (`jumpedFrom`
+  // is empty), because it has issued no number.
   if (counter.period === '' || counter.jumpedFrom === '' || counter.isStartSuspect) return
   if (numbersBefore(counter) === undefined) return
-  // Those levels remember no seeds, so it is enough that the branch has drawn in an earlier period, or began alike there.
+  // Feature levels below 7 stored no seeds (initial values). So the counter's start is suspect if the same company and
+  // branch issued a number in an earlier period, or began at the same number in an earlier period.
   counter.isStartSuspect = earlierCounters(sequences, placeOf(counter)).some(
     ({ first = '', last }) => first <= last || first === counter.first,
   )
@@ -100,7 +122,7 @@ function numbersBefore({ first, sequence }: Counter): { from: string; to: string
   return { from: start, to: advance(start, steps, digits)! }
 }
 
-/** Of the same company and branch, the oldest first. */
+/** Returns the counters of earlier periods for the same sequence, company and branch, the oldest first. */
 function earlierCounters(sequences: Sequences, place: Place): Counter[] {
   const { sequence } = place
   if (sequence === undefined) return []

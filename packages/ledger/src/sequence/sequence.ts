@@ -16,29 +16,47 @@ import { copySpec } from './spec.ts'
 
 const NOT_PADDED: ReadonlyMap<string, readonly string[]> = new Map()
 
-/** A named sequence: its form, and a counter for each scope. Row `q/<namespace>\0<name>`. */
+/**
+ * A named sequence of document numbers: its definition, and one counter for each company, branch and period. The row
+ * key is `q/<namespace>\0<name>`.
+ */
 export class Sequence implements Row {
   readonly key: string
   spec: SequenceSpec
-  /** By `company \0 branch \0 period`. */
+  /** The counters of the sequence, by their scope key `<company>\0<branch>\0<period>`. */
   readonly counters = new Map<string, Counter>()
-  /** Keys of counters that an earlier version made with blanks at the ends of company or branch, by the key without them. */
+  /**
+   * Maps a trimmed scope key (company, branch and period) to the keys of counters that an earlier version created with
+   * leading or trailing spaces in the company or branch.
+   */
   padded: ReadonlyMap<string, readonly string[]> = NOT_PADDED
-  /** How many counters each period has. */
+  /** The number of counters that the sequence has in each period, by period. */
   readonly periods = new Map<string, number>()
-  /** What programs have asked for in vain with their `spec`. */
+  /**
+   * The settings that programs sent in their definition (`spec`) and that were ignored, because the existing sequence
+   * has other values.
+   */
   ignored: IgnoredSettings | undefined
-  /** Passing this value leaves fewer than `warnBelow` values; '' = off, or passed from the start. */
+  /**
+   * The threshold for the warning that a counter is running out: once a counter passes this value, fewer than
+   * `warnBelow` numbers are left. It is empty if the warning is off, or if the whole sequence has too few numbers to
+   * reach the threshold.
+   */
   lowAfter: string
-  /** How many numbers a client may skip at once; undefined: as many as the limits say. */
+  /**
+   * The maximum count of numbers that a client may skip in one jump; undefined if the cluster's default limit applies.
+   */
   jumpMax: number | undefined
-  /** Its gaps must be declared to the tax authority. Undefined: nobody has said. */
+  /**
+   * True if the gaps of this sequence must be declared to the tax authority; undefined if no administrator has
+   * configured that.
+   */
   mustFile: boolean | undefined
-  /** Each document has the hash of the one before. */
+  /** True if the sequence is chained: each document contains the hash of the previous document. */
   isChained = false
-  /** The last prefixes with a period that it had before. */
+  /** The most recent earlier prefixes of the sequence that had placeholders such as `{year}`. */
   pastPrefixes: readonly string[] = []
-  /** Only in a namespace for tests: the id of the copy of the database. */
+  /** The id of the test copy of the database that this sequence serves. It is set only in a test namespace. */
   testDatabase: number | undefined
   dirtyAt = -1
   stored = false
@@ -91,56 +109,77 @@ function lowAfter({ warnBelow, width, digits }: SequenceSpec): string {
 }
 
 /**
- * The numbers of one scope. Row `c/<key>`.
- * Invariant: each number up to `last` was issued or explained: it is reserved, or free, or in the gap
- * ledger, or in doubt, or was in use before the counter began, or else is confirmed. Confirmed numbers need no
- * memory.
+ * The counter of one sequence for one company, branch and period. The row key is `c/<key>`.
+ * Invariant: each number up to `last` is confirmed, unless it is reserved, free, in a gap record or in doubt, or was in
+ * use before the counter began. So confirmed numbers need no memory.
  */
 export class Counter implements Row {
   readonly sequence: Sequence
-  /** `company \0 branch \0 period`. */
+  /** The key of the counter within its sequence: `<company>\0<branch>\0<period>`. */
   readonly scopeKey: string
-  /** `namespace \0 name \0 company \0 branch \0 period`. */
+  /** The full key of the counter: `<namespace>\0<sequence name>\0<company>\0<branch>\0<period>`. */
   readonly key: string
-  /** The largest number issued or jumped over. */
+  /** The largest number that the counter has issued or skipped. */
   last: string
-  /** Smaller numbers were in use before it began. Undefined: that is not known. */
+  /**
+   * The number at which the counter began. Smaller numbers were in use before the counter existed. It is undefined if
+   * the first number is not known.
+   */
   first: string | undefined
-  /** It may have begun after a seed of an earlier period, and nobody has looked at that yet. */
+  /**
+   * True if the counter may have begun too high, after a seed (initial value) from an earlier period, and no
+   * administrator has reviewed that yet.
+   */
   isStartSuspect = false
-  /** Only of a period: the last seed of each of the last sessions. */
+  /**
+   * The last seed (initial value for the counter) that each recent session has sent. Only counters of a period store
+   * seeds.
+   */
   seeds: Seeds | undefined
-  /** Wall clock at which `last` last grew. */
+  /** The wall-clock time at which the counter's last number most recently increased. */
   movedMs: number | undefined
   monthEnds: MonthEnds | undefined
-  /** Wall clock at which a number last came back or was issued again. */
+  /**
+   * The wall-clock time at which a number of this counter was most recently given back, or a free number was issued
+   * again.
+   */
   freeChangedMs: number | undefined
   /**
-   * Above 0: restored from this index, and numbers after `last` may have been issued since. Nothing is issued until
-   * an administrator has said up to where.
+   * The log index from which entries were lost in a restore, while the counter is on hold; 0 if it is not on hold. The
+   * lost entries may have issued numbers after `last`, so the counter issues nothing until an administrator has stated
+   * the last number in use.
    */
   heldFrom = 0
   /**
-   * Its last change was a jump from this number ('': it had none), and can be taken back. Undefined as soon as a number
-   * was issued.
+   * The counter's last number before its most recent jump, as long as that jump can be undone. It is empty if the jump
+   * created the counter. It becomes undefined as soon as a new number is issued.
    */
   jumpedFrom: string | undefined
-  /** If the last jump took free numbers: the gap records from this id on belong to it. Counts only with `jumpedFrom`. */
+  /**
+   * The id from which gap records belong to the counter's last jump, if that jump turned free numbers into gaps. It is
+   * meaningful only while `jumpedFrom` is set.
+   */
   jumpGapsFrom: number | undefined
   failing: Failing | undefined
-  /** What the rule of feature level 7 remembers. */
+  /** The state of the rule of feature level 7, which skips free numbers that keep failing. */
   failures: Failures | undefined
-  /** The same at feature level 6. */
+  /** The state of the rule of feature level 6, which detects free numbers that keep failing. */
   rollbacks: Rollbacks | undefined
-  /** Of a chained sequence: that of the last confirmed document. */
+  /**
+   * The hash of the last confirmed document, if the sequence is chained (each document contains the hash of the
+   * previous one).
+   */
   hash = ''
   readonly free: FreeNumbers
-  /** By value. */
+  /** The open reservations of the counter, by the reserved number. */
   readonly reserved = new HashTable<Reservation>()
   readonly gaps: Gap[] = []
-  /** How many of its numbers are in doubt. */
+  /** How many numbers of the counter are in doubt. */
   inDoubt = 0
-  /** In which order this member met the counters. Below feature level 7, a hold follows it. */
+  /**
+   * The position of this counter in the order in which this member loaded or created the counters. Below feature level
+   * 7, counters are put on hold in this order after a restore.
+   */
   linkOrder = 0
   #tableKey: string | undefined
   dirtyAt = -1
@@ -168,7 +207,7 @@ export class Counter implements Row {
     return this.scopeKey.slice(this.scopeKey.lastIndexOf('\0') + 1)
   }
 
-  /** Its key in the application's table of numbers. */
+  /** The key that identifies this counter in the table of numbers (`tranca_numbers`) in the application's database. */
   get tableKey(): string {
     if (this.#tableKey === undefined) {
       const [company = '', branch = '', period = ''] = this.scopeKey.split('\0')
@@ -203,26 +242,35 @@ export class Counter implements Row {
   }
 }
 
-/** The application's database that records whether a reservation was committed. */
+/** The link from a reservation to the application database that records whether the reserved number was committed. */
 export interface Binding {
   readonly database: number
-  /** Wall clock, epoch ms. */
+  /** The wall-clock time at which the number was reserved, in milliseconds since the epoch. */
   readonly reservedMs: number
 }
 
-/** A number held until it is confirmed, rolled back or sent away. Its order is its id. Row `r/<order>`. */
+/**
+ * A number that an owner holds until it is confirmed or rolled back, or its document is sent out. The field `order` is
+ * the id of the reservation. The row key is `r/<order>`.
+ */
 export class Reservation extends Holding implements Row, Timed {
   readonly timer = 'reservation'
   readonly counter: Counter
   readonly value: string
-  /** Cluster time; -1 = as long as its owner. */
+  /** The cluster time at which the reservation expires; -1 if it lasts as long as its owner. */
   readonly deadlineMs: number
-  /** As it was issued; undefined if a version before level 4 issued it. */
+  /** The prefix with which the number was issued; undefined if it was issued below feature level 4. */
   prefix: string | undefined
   binding: Binding | undefined
-  /** Only of a suspect number: how many holders after the lost one did not use it. */
+  /**
+   * How many later holders have failed to use this number after an earlier holder was lost; undefined if the number
+   * never had a lost holder.
+   */
   failures: number | undefined
-  /** A jump has passed it, so it must not become free. */
+  /**
+   * True if the counter has jumped past this reserved number because another program uses these numbers. A document may
+   * have the number, so it must not become free on a rollback.
+   */
   isInUse = false
   heapAt = -1
   dirtyAt = -1
@@ -263,8 +311,10 @@ export class Reservation extends Holding implements Row, Timed {
 export type Filing = NonNullable<GapRecord['filing']>
 
 /**
- * An entry of the gap ledger. Row `g/<counter>\0<id>`. It goes if its jump is taken back, if a report of an emergency
- * replaces it, or with its counter: by `sequence.remove`, and by `sequence.copy` in a namespace for tests.
+ * A gap record: a range of numbers that the counter will not issue, with the reason. The row key is
+ * `g/<counter>\0<id>`.
+ * The record is deleted if the jump that caused it is undone, or if a report of emergency numbers replaces it. It is
+ * also deleted with its counter, by `sequence.remove` or, in a test namespace, by `sequence.copy`.
  */
 export class Gap implements Row {
   readonly counterKey: string

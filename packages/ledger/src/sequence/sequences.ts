@@ -41,7 +41,10 @@ import { checkSameForm, checkSpec } from './spec.ts'
 import { Suspects } from './suspects.ts'
 import { TestCopies } from './test-copies.ts'
 
-/** Where an operation counts. `sequence` and `counter` are absent until something is issued. */
+/**
+ * The sequence and counter to which a request refers, with their keys. `sequence` and `counter` are undefined if they
+ * do not exist yet.
+ */
 export interface Place {
   readonly ok: true
   readonly sequence: Sequence | undefined
@@ -58,37 +61,51 @@ interface Asked {
   readonly spec?: SequenceSpec
 }
 
-/** All sequences, and the few ways in which one changes. Each operation has its own file. */
+/**
+ * The state of all sequences and counters, with the basic changes that operations make to them. The rules of each
+ * operation are in a separate file.
+ */
 export class Sequences {
   readonly core: Core
   readonly table: SortedTable<Sequence>
-  /** The counters that have `rollbacks`, which only feature level 6 gives them. */
+  /**
+   * The counters whose `rollbacks` field is set. Only the rule for failing numbers of feature level 6 sets that field.
+   */
   readonly withRollbacks = new Set<Counter>()
-  /** The counters that have `failing`. */
+  /** The counters whose `failing` field is set, which counts the rollbacks of their next number. */
   readonly withFailing = new Set<Counter>()
-  /** By their own key, for restore, lists and jobs. */
+  /** The counters of all sequences, sorted by their full key. Restores, listings and background jobs use this table. */
   readonly counters: SortedTable<Counter>
-  /** Counters that issue nothing since a restore. */
+  /** The counters that are on hold: after a restore, they issue no numbers until they are released. */
   readonly heldCounters: HeldCounters
-  /** It has each counter with gap records or free numbers, and some that had them. It is not stored. */
+  /**
+   * An in-memory set of every counter that has gap records or free numbers. It may also contain counters that had them
+   * earlier. The set is not stored.
+   */
   readonly irregular = new Set<Counter>()
   readonly gaps: GapRecords
   readonly attested: Attestations
   readonly reconciliations: SortedTable<Reconciliation>
-  /** Authorized ranges, by the key of their counter. */
+  /** The ranges of numbers that the tax authority has authorized, by the key of their counter. */
   readonly authorized: SortedTable<Authorization>
-  /** One namespace for each database that is a copy for tests. It decides only below feature level 8: a restart may change it. */
+  /**
+   * Maps the id of each test copy of a database to one test namespace. Requests are checked against this map only below
+   * feature level 8, because its content may differ after a restart.
+   */
   readonly testDatabases = new Map<number, string>()
   readonly testCopies: TestCopies
   readonly doubts: Doubts
   readonly suspects: Suspects
-  /** The reservations that a database records. */
+  /** The reservations that are recorded in an application database, indexed by the id of that database. */
   readonly bound = new Bindings<Reservation>()
   readonly settlements: Settlements
   readonly databases: Databases
   readonly claims: Claims
   readonly closures: Closures
-  /** The last scope that was asked for, and its key: most requests are about the same one as the request before. */
+  /**
+   * A cache of the last requested company, branch and period with their scope key. Most requests use the same scope as
+   * the previous request.
+   */
   #lastScope = { company: '', branch: '', period: '', key: '\0\0' }
   #linked = 0
 
@@ -115,7 +132,10 @@ export class Sequences {
     return this.heldCounters.table.size
   }
 
-  /** Finds sequence and counter; with a spec, a missing sequence is not an error. Changes nothing. */
+  /**
+   * Validates the name and scope of a request, and finds its sequence and counter. A missing sequence is not an error
+   * if the request includes a definition (`spec`). Changes no state.
+   */
   locate(session: Session, { name, scope, spec }: Asked): Place | Refusal {
     if (!isPart(name) || !isName(name)) return invalid('name', name, expect('noNul'))
     if (!isPart(scope.company)) return invalid('scope.company', scope.company, expect('textWithoutNul'))
@@ -144,20 +164,27 @@ export class Sequences {
     return gone ?? { ok: true, sequence, sequenceKey, spec: inForce, counter, scopeKey, period }
   }
 
-  /** As {@link locate}, for an operation that moves the counter: it must not be closed. */
+  /**
+   * Finds the sequence and counter like {@link locate}, and also refuses a counter that is closed for removal. Use it
+   * for operations that move the counter.
+   */
   locateOpen(session: Session, asked: Asked): Place | Refusal {
     const place = this.locate(session, asked)
     return (place.ok && this.closures.check(place.sequenceKey, place.scopeKey, place.counter)) || place
   }
 
-  /** Why there is no such sequence. */
+  /**
+   * Returns the refusal for a sequence that does not exist: `sequenceRemoved` if an administrator has removed the name,
+   * or else `unknownSequence`.
+   */
   unknown(namespace: string, name: string): Refusal {
     return this.closures.checkName(nameKey(namespace, name)) ?? refuse('unknownSequence', { name })
   }
 
   /**
-   * Blanks at the ends of company and branch do not count: with two counters, one number would be on two documents. A counter
-   * that an earlier version made with blanks goes on, also for other spellings that have no counter of their own.
+   * Returns the key of the counter for a company, branch and period. Leading and trailing spaces in company and branch
+   * are ignored, because two counters for one branch would put the same number on two documents. A counter that an
+   * earlier version created with such spaces stays in use, also for other spellings that have no counter.
    */
   scopeKeyOf(
     sequence: Sequence | undefined,
@@ -188,8 +215,9 @@ export class Sequences {
   }
 
   /**
-   * Each period has a counter of its own, so a period that no clock comes to would repeat numbers. A counter that an earlier
-   * version made for one goes on.
+   * Refuses a period text that is not a valid period of the sequence. Each period has a separate counter, so an invalid
+   * period would create an extra counter that repeats numbers. Only new counters are checked, so a counter that an
+   * earlier version created for such a period stays in use.
    */
   #checkPeriod(given: string, { reset, utcOffsetMinutes }: SequenceSpec): Refusal | undefined {
     if (this.core.level < SCOPE_LEVEL || isPeriod(given, reset)) return undefined
@@ -203,7 +231,10 @@ export class Sequences {
     return periodOf(this.core.wallMs, spec.utcOffsetMinutes, spec.reset)
   }
 
-  /** In a chained sequence, one document is under way at a time: the next one needs its hash. */
+  /**
+   * Refuses a new reservation in a chained sequence while another number of the counter is reserved or in doubt. Each
+   * document needs the hash of the previous one, so only one can be in progress.
+   */
   checkChain(name: string, { sequence, counter }: Place): Refusal | undefined {
     if (sequence?.isChained !== true || counter === undefined) return undefined
     let reservation: Reservation | undefined
@@ -226,7 +257,7 @@ export class Sequences {
     })
   }
 
-  /** Whether a new sequence and counter still fit. */
+  /** Returns a refusal if the request would create a sequence or counter for which the namespace has no capacity. */
   checkRoom(place: Place): Refusal | undefined {
     if (place.counter !== undefined) return undefined
     const { core, counters } = this
@@ -246,7 +277,10 @@ export class Sequences {
     return false
   }
 
-  /** Whether one more number may go into doubt. Below level 7, the whole cluster shares the limit. */
+  /**
+   * Returns a refusal if the limit on numbers in doubt is reached. The limit applies to each namespace, or to the whole
+   * cluster below feature level 7.
+   */
   checkDoubts({ account, namespace }: Session, withBound: boolean): Refusal | undefined {
     const { core, doubts, bound } = this
     const { doubtsMax: max } = core.limits
@@ -255,17 +289,24 @@ export class Sequences {
     return core.level >= CAPACITY_LEVEL && own < max ? undefined : refuse('doubtsExceeded', { max })
   }
 
-  /** Refuses to issue numbers that may have been issued already by entries that a restore lost. */
+  /**
+   * Refuses to issue numbers from a counter that is on hold after a restore, because the lost log entries may have
+   * issued these numbers already.
+   */
   checkHeld(name: string, place: Place): Refusal | undefined {
     const { sequenceKey, counter } = place
-    // A client knows that this counter began after the restored state, so it is not a new one.
+    // The counter does not exist, but a client has reported a committed number of it. So the restore has lost the
+    // counter, and it must not begin again as a new one.
     const isClaimed = counter === undefined && this.claimAt(place) !== undefined
     const heldFrom = isClaimed ? this.core.loss!.index : this.heldFrom(sequenceKey, counter)
     if (heldFrom === 0) return undefined
     return refuse('sequenceHeld', { name, heldFrom, ...(counter && { last: counter.last }) })
   }
 
-  /** Since a restore, it waits for an administrator's word on its last number. */
+  /**
+   * Returns true if an administrator must still state the counter's last number after a restore: the counter is on
+   * hold, or a client has reported a committed number that the cluster had lost.
+   */
   isHeldOrClaimed(counter: Counter): boolean {
     if (counter.heldFrom > 0) return true
     const namespace = namespaceOf(counter.key)
@@ -275,7 +316,10 @@ export class Sequences {
     )
   }
 
-  /** The largest number that a client saw committed, if the counter has not come that far. */
+  /**
+   * Returns the largest number that a client has reported as committed after a restore, if it is above the counter's
+   * last number; otherwise undefined.
+   */
   claimAt(place: Pick<Place, 'sequenceKey' | 'spec' | 'counter' | 'scopeKey'>): string | undefined {
     const { sequenceKey, spec, counter } = place
     if (this.claims.table.size === 0) return undefined
@@ -286,7 +330,10 @@ export class Sequences {
     return isAbove && isValue(value, spec.digits, spec.width) ? value : undefined
   }
 
-  /** 0, or the index from which a counter was restored; one that does not exist may have begun after it. */
+  /**
+   * Returns the log index of the restore that keeps a counter on hold, or 0 if the counter may issue numbers. A counter
+   * that does not exist can be on hold too, because the lost log entries may have created it.
+   */
   heldFrom(sequenceKey: string, counter: Counter | undefined): number {
     if (counter !== undefined) return counter.heldFrom
     const { loss } = this.core
@@ -298,7 +345,8 @@ export class Sequences {
   hold(counter: Counter, heldFrom: number): void {
     counter.heldFrom = heldFrom
     this.heldCounters.update(counter)
-    // What was lost may have issued numbers after the jump.
+    // The last jump of a counter on hold cannot be undone, because the lost log entries may have issued numbers after
+    // that jump.
     if (heldFrom > 0) counter.jumpedFrom = undefined
     this.core.rows.mark(counter)
   }
@@ -317,7 +365,10 @@ export class Sequences {
     this.counters.set(counter.key, counter)
   }
 
-  /** Removes it with all that belongs to it. Numbers that were open in it are forgotten. */
+  /**
+   * Removes a counter with its reservations, numbers in doubt, free numbers and gap records. No record of its unsettled
+   * numbers is kept.
+   */
   removeCounter(counter: Counter): void {
     for (const reservation of [...counter.reserved.values()]) this.endReservation(reservation)
     for (const doubt of this.doubts.of(counter)) this.doubts.remove(doubt)
@@ -332,7 +383,10 @@ export class Sequences {
     this.core.rows.remove(counter)
   }
 
-  /** Call it when a sequence of this namespace gets its `testDatabase`. */
+  /**
+   * Registers `namespace` as a test namespace for a copy of a database. Call it when a sequence of the namespace gets
+   * its `testDatabase`.
+   */
   noteTestCopy(database: number, namespace: string): void {
     this.testDatabases.set(database, namespace)
     this.testCopies.add(database, namespace)
@@ -343,7 +397,10 @@ export class Sequences {
     this.irregular.add(counter)
   }
 
-  /** Moves the counter, made if absent, to `value`, and warns when it comes near its end. */
+  /**
+   * Sets the counter's last number to `value`, and first creates the sequence and the counter if they do not exist.
+   * Emits the event `sequence.low` when the counter begins to run out of numbers.
+   */
   moveTo(place: Place, value: string, session: Session, owner: string): Counter {
     const sequence = place.sequence ?? this.define(place.sequenceKey, place.spec)
     let { counter } = place
@@ -367,7 +424,9 @@ export class Sequences {
     return counter
   }
 
-  /** Call it after `moveTo` with the same place. A counter that was made there remembers its first number. */
+  /**
+   * Stores the first number of a counter that `moveTo` has just created. Call it after `moveTo`, with the same `place`.
+   */
   noteFirst(place: Place, counter: Counter, first: string | undefined): void {
     if (place.counter === undefined && this.core.level >= RECONCILE_LEVEL) counter.first = first
   }
@@ -384,12 +443,15 @@ export class Sequences {
     if (failing !== undefined && from <= failing.value && failing.value <= to) setFailing(this, counter)
   }
 
-  /** The record of the last jump; undefined: it jumped over nothing. */
+  /** Returns the gap record of the counter's last jump; undefined if the jump skipped no number. */
   jumpOf({ gaps, last }: Counter): Gap | undefined {
     return gaps.findLast(({ record }) => record.to === last)
   }
 
-  /** Takes the last jump back: nothing was issued since. A counter that began with it is as if it had never been. */
+  /**
+   * Undoes the counter's last jump, and returns the deleted gap record. The caller must check that no number was issued
+   * after the jump. If the jump created the counter, the counter is removed.
+   */
   takeBack(counter: Counter): GapRecord | undefined {
     const { jumpedFrom = '' } = counter
     const gap = this.jumpOf(counter)
@@ -416,7 +478,7 @@ export class Sequences {
     if (reservation.deadlineMs >= 0) this.core.timers.set(reservation)
   }
 
-  /** The reservation ends; what becomes of its number is the caller's to say. */
+  /** Ends a reservation. The caller decides whether the number becomes confirmed, free or in doubt. */
   endReservation(reservation: Reservation): void {
     const { counter, owner } = reservation
     this.core.timers.clear(reservation)
@@ -430,7 +492,7 @@ export class Sequences {
     owner.removeHolding(reservation)
   }
 
-  /** The number of a reservation goes into doubt. */
+  /** Ends a reservation and puts its number in doubt (the number may or may not be on a document). */
   doubt(
     reservation: Reservation,
     cause: DoubtCause,
@@ -454,8 +516,10 @@ export class Sequences {
   }
 
   /**
-   * A reservation ends without a confirmation. With any reason but `rolledBack`, its holder was lost and may have committed
-   * the number. If a database can tell, the number waits for that answer. Otherwise it becomes free again, as a suspect.
+   * Ends a reservation that was not confirmed. Any `reason` other than `rolledBack` means that the holder was lost and
+   * may have committed the number. If a database records that reservation, the number stays in doubt until the database
+   * answers; without a database, it becomes free and is marked as suspect.
+   * A number that a stored document seems to have already is set aside instead of becoming free.
    */
   giveBack(
     reservation: Reservation,
@@ -495,14 +559,21 @@ export class Sequences {
     )
   }
 
-  /** There are numbers, or ranges of them: in another form, no range would say anything about the next number. */
+  /**
+   * Returns true if the sequence's kind, digits, width and reset period must not change, because it has counters,
+   * authorized ranges or closed periods. Existing ranges would be meaningless for numbers of another format.
+   */
   isFormFixed({ key, counters, spec }: Sequence): boolean {
-    // With another kind of period, the numbers of a closed one would come again.
+    // A sequence with closed periods must keep its reset period. With another kind of period, the numbers of a closed
+    // period would be issued again.
     if (spec.reset !== 'never' && this.closures.closedBefore(key) !== undefined) return true
     return counters.size > 0 || this.authorized.lastBelow(key) !== undefined
   }
 
-  /** An empty list: every number may be issued. */
+  /**
+   * Replaces the authorized ranges of the counter with this key. An empty list removes the restriction, so that every
+   * number may be issued.
+   */
   authorize(key: string, ranges: readonly AuthorizedRange[]): void {
     const before = this.authorized.get(key)
     if (ranges.length === 0) {
@@ -523,14 +594,23 @@ export class Sequences {
     this.recordGap(counter, { from, to, kind, reason, numbers }, session, owner)
   }
 
-  /** Enters numbers that will never be issued into the gap ledger. */
+  /**
+   * Writes a gap record for a range of numbers that the counter will never issue. Returns how many numbers the record
+   * has.
+   */
   recordGap(
     counter: Counter,
     gap: Pick<GapRecord, 'from' | 'to' | 'kind' | 'reason' | 'wasConfirmed'> & {
       readonly numbers: bigint
-      /** The numbers were without a document at this time already. */
+      /**
+       * A wall-clock time at which the numbers were already without a document. The gap record is dated no later than
+       * this time.
+       */
       readonly sinceMs?: number | undefined
-      /** Documents have the numbers, so they were never left out. */
+      /**
+       * True if documents have these numbers. They were never skipped, so the gap record gets the current time and is
+       * not backdated.
+       */
       readonly isUsed?: boolean
     },
     session: Pick<Session, 'id' | 'client' | 'namespace'>,
@@ -582,12 +662,18 @@ export function placeOf(counter: Counter): Place {
   return { ok: true, sequence, sequenceKey, spec, counter, scopeKey, period: scopeOf(counter).period }
 }
 
-/** The next new number of the sequence; undefined after the last value. */
+/**
+ * Returns the number after the counter's last number, or the sequence's start value if the counter does not exist.
+ * Returns undefined if the counter has run out of numbers.
+ */
 export function nextNew(counter: Counter | undefined, spec: SequenceSpec): string | undefined {
   return counter === undefined ? spec.start : successor(counter.last, spec.digits)
 }
 
-/** The free number for the next draw. If there is no new number, none is passed over. */
+/**
+ * Returns the free (returned) number that the next reservation gets; undefined if it should get a new number. Free
+ * numbers that keep failing are skipped, unless the counter has run out of new numbers.
+ */
 export function nextFree(counter: Counter | undefined): string | undefined {
   if (counter === undefined || (counter.failures ?? counter.rollbacks) === undefined)
     return counter?.free.first()
@@ -596,7 +682,10 @@ export function nextFree(counter: Counter | undefined): string | undefined {
   return nextFreeIn(counter, '', last) ?? (hasNew ? undefined : free.first())
 }
 
-/** The same within a range. Undefined: the draw should take a larger number. A chain keeps its order, whatever fails. */
+/**
+ * Returns the free (returned) number in `from`..`to` that the next reservation gets; undefined if it should get a
+ * larger number. Free numbers that keep failing are skipped, except in a chained sequence, which must keep its order.
+ */
 export function nextFreeIn(
   { free, failures, rollbacks, sequence }: Counter,
   from: string,
@@ -615,7 +704,7 @@ export function scopeOf({ scopeKey }: Pick<Counter, 'scopeKey'>): {
   return { company, branch, period }
 }
 
-/** Counts are exact up to 2^53 - 1. */
+/** Converts a count to a `number`. The result is exact up to 2^53 - 1, and larger counts are capped at that value. */
 export function cap(count: bigint): number {
   const max = BigInt(Number.MAX_SAFE_INTEGER)
   return Number(count < max ? count : max)

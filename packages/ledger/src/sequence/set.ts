@@ -7,9 +7,11 @@ import { takeInUse } from './in-use.ts'
 import { jump, lookAtJump } from './jump.ts'
 import type { Place, Sequences } from './sequences.ts'
 
-// sequence.set: the administrator's. As sequence.ensureAtLeast, but a smaller value is refused: it would repeat
-// numbers. A free or reserved number counts as not reached yet. A counter that is held since a restore or an emergency goes on after the value.
-// A number that a client saw committed counts as reached.
+// The operation `sequence.set`, with which an administrator states the last number in use. It works like
+// `sequence.ensureAtLeast`, but refuses a value below the counter's last number, because that would repeat numbers. A
+// smaller value is allowed if that number is free or reserved. A value below a number that a client has reported as
+// committed is refused too.
+// A counter that is stopped after a restore or after emergency mode is released, and continues after the value.
 
 export const sequenceSet: SessionCommand<'sequence.set', Place> = {
   look({ sequences }, session, request) {
@@ -22,7 +24,8 @@ export const sequenceSet: SessionCommand<'sequence.set', Place> = {
       return refuse('backwards', { name, last: committed, value, committed })
     const last = place.counter?.last
     const isFree = sequences.core.level >= TRIAL_LEVEL && place.counter?.free.has(value) === true
-    // A queue that retries a failing number has it most of the time.
+    // Accept a value that is currently reserved, because a job queue that retries a failing number keeps that number
+    // reserved most of the time.
     const isReserved = sequences.core.level >= STORED_NUMBER_LEVEL && place.counter?.reserved.has(value)
     return last !== undefined && value < last && !isFree && !isReserved
       ? refuse('backwards', { name, last, value })
@@ -37,7 +40,7 @@ export const sequenceSet: SessionCommand<'sequence.set', Place> = {
     const reached = place.counter !== undefined && value <= place.counter.last ? place.counter : undefined
     if (!isPassed) takeInUse(sequences, session, request, reached)
     const counter = reached ?? jump(sequences, session, request, place)
-    // The administrator has said up to where numbers are in use.
+    // Release a counter that is on hold after a restore, because the administrator has stated the last number in use.
     if (counter.heldFrom > 0) sequences.hold(counter, 0)
     sequences.claims.answer(counter)
     emergencies.resolve(place.sequenceKey, request.scope)
@@ -46,7 +49,10 @@ export const sequenceSet: SessionCommand<'sequence.set', Place> = {
   },
 }
 
-/** A client has reported this number, and the counter is working beyond it. To name it only ends the report. */
+/**
+ * Returns true if `value` is the number that a client reported as committed after a restore, and the counter is active
+ * and already past it. Setting the counter to that value then only clears the client's report.
+ */
 function isPassedClaim({ core, claims }: Sequences, { counter }: Place, value: string): boolean {
   if (core.level < EVIDENCE_LEVEL || counter?.heldFrom !== 0 || value >= counter.last) return false
   return claims.largestOf(namespaceOf(counter.key), counter.tableKey) === value

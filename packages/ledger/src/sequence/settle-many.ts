@@ -9,7 +9,8 @@ import { sequenceDepart } from './depart.ts'
 import { endRolledBack, sequenceRollback } from './rollback.ts'
 import { checkPeriod } from './settle.ts'
 
-// sequence.settle: one confirmation, rollback or departure after another, each by the rules of its own operation.
+// The operation `sequence.settle` confirms many numbers, rolls them back, or marks their documents as sent. Each number
+// is handled in turn, by the rules of `sequence.confirm`, `sequence.rollback` or `sequence.depart`.
 
 type Request = RequestOf<'sequence.settle'>
 
@@ -27,7 +28,10 @@ export const sequenceSettle: SessionCommand<'sequence.settle'> = {
   },
 }
 
-/** False: the number's own request would be refused, or would leave it in doubt. */
+/**
+ * Settles one number of a batch. Returns false if a single request for this number would be refused, or if a rollback
+ * leaves the number in doubt.
+ */
 function settle(
   state: State,
   session: Session,
@@ -47,6 +51,7 @@ function settle(
   const why = database === undefined ? { evidence } : { evidence, database }
   const request = { op: 'sequence.rollback', owner, name, scope, value, id, ...why } as const
   const found = sequenceRollback.look(state, session, request)
-  // One billing run that fails would otherwise look like a counter of which every number fails.
+  // Mark the rollback as part of a batch, so that it is not counted as a failure of the number. Without that, one
+  // failed billing run would look like a counter whose numbers all fail.
   return found.ok && endRolledBack(state, session, request, found, 'batch').held !== true
 }

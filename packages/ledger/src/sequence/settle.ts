@@ -9,20 +9,25 @@ import type { Counter, Reservation } from './sequence.ts'
 import type { Place, Sequences } from './sequences.ts'
 import type { Settlement } from './settlements.ts'
 
-// The common part of sequence.confirm, sequence.rollback and sequence.depart.
+// The code that the operations `sequence.confirm`, `sequence.rollback` and `sequence.depart` share to find and settle a
+// reserved number.
 
 export interface Settled extends Found {
-  /** Undefined: this reservation was settled in the same way before. */
+  /**
+   * The reservation or number in doubt that the request settles. It is undefined if the request is a retry, and the
+   * reservation was already settled in the same way.
+   */
   readonly open: Reservation | Doubt | undefined
 }
 
 type Request = RequestOf<'sequence.confirm' | 'sequence.link' | 'sequence.rollback' | 'sequence.depart'>
 
 /**
- * The number that the request means, if it is still open: by the id of its reservation, from any session, or else the
- * asking owner's.
+ * Finds the reservation or number in doubt that a request wants to settle, or returns a refusal. With a reservation id,
+ * any session may settle the number. Without an id, only the owner that reserved the number may.
  *
- * @param end how the request would settle it
+ * @param end the outcome that the request asks for; it is used to recognize a retry of a request that has already
+ *   succeeded
  */
 export function findOpen(
   sequences: Sequences,
@@ -46,21 +51,22 @@ export function findOpen(
     const isSame = before?.end === end && before.value === value && before.counter === counter?.key
     if (isSame) return { ok: true, open: undefined }
   }
-  // Too late: the number went back when the reservation ended (O18), and may be another's by now.
+  // The request may be too late: when the reservation ended, its number was given back, and another owner may have it
+  // by now (rule O18 in docs/internals/invariants.md).
   const isLost = open !== undefined || (counter !== undefined && isReturned(counter, value))
   return refuse(isLost ? 'reservationLost' : 'notReserved', { name, value })
 }
 
 /**
- * A number that was issued belongs to the period in which it was issued. The current period may be a later one, in
- * which the same value is another number.
+ * Refuses a request that names no period, if the sequence restarts in each period. A number belongs to the period in
+ * which it was issued. The current period may be a later one, in which the same value is a different number.
  */
 export function checkPeriod({ spec }: Place, { scope }: Pick<Request, 'scope'>): Refusal | undefined {
   if (spec.reset === 'never' || (scope.period !== undefined && scope.period !== '')) return undefined
   return invalid('scope.period', scope.period ?? '', expect('period'))
 }
 
-/** Writes down who settled the number, and how. */
+/** Records which session and owner settled a number, and whether it was confirmed or rolled back. */
 export function remember(
   sequences: Sequences,
   open: Reservation | Doubt,

@@ -3,9 +3,11 @@ import type { Row, RowKey } from '../rows.ts'
 
 const PER_BLOCK = 64
 
-/** How a reservation ended, and who said so. */
+/**
+ * The record of a settled reservation: whether its number was confirmed or rolled back, and by which session and owner.
+ */
 export interface Settlement {
-  /** Of the reservation. */
+  /** The id of the settled reservation. */
   readonly id: number
   readonly counter: string
   readonly value: string
@@ -13,18 +15,24 @@ export interface Settlement {
   readonly session: number
   readonly client: string
   readonly owner: string
-  /** Wall clock, epoch ms. */
+  /** The wall-clock time at which the reservation was settled, in milliseconds since the epoch. */
   readonly wallMs: number
-  /** Why a number in doubt was given back. */
+  /**
+   * The evidence given with a rollback, such as the reason why a number in doubt is on no document. It is empty if none
+   * was given.
+   */
   readonly evidence: string
-  /** Reservations from this id on were made after it. Undefined below feature level 5. */
+  /**
+   * All reservations with this id or a larger one were made after this settlement. It is undefined below feature level
+   * 5.
+   */
   readonly laterId: number | undefined
 }
 
 /**
- * The last reservations that were settled. So a confirmation that is repeated by another session gets the same answer,
- * and people see who confirmed a number. They are kept in blocks, because a row for each number would cost a
- * checkpoint more than the number itself.
+ * The records of the most recently settled reservations. With them, a confirmation that another session repeats gets
+ * the same response, and administrators can see who confirmed a number. They are stored in blocks, because one row for
+ * each number would make checkpoints more expensive than issuing the numbers.
  */
 export class Settlements {
   readonly #core: Core
@@ -35,8 +43,8 @@ export class Settlements {
   }
 
   /**
-   * Only repeated requests ask for it. So it looks at the blocks that may have the id, and there is no table of all ids,
-   * which every number would have to enter and leave.
+   * Returns the settlement of the reservation with this id, by scanning the blocks whose id range contains it. Only
+   * retried requests need this lookup, so there is no index by id, which would have to be updated for every number.
    */
   get(id: number): Settlement | undefined {
     for (let at = this.#blocks.length - 1; at >= 0; at -= 1) {
@@ -47,7 +55,10 @@ export class Settlements {
     return undefined
   }
 
-  /** The last one of this number. Looks at all of them. */
+  /**
+   * Returns the most recent settlement (confirmation or rollback) of one number of a counter. It may scan all stored
+   * settlements.
+   */
   find(counter: string, value: string): Settlement | undefined {
     for (let at = this.#blocks.length - 1; at >= 0; at -= 1) {
       const found = this.#blocks[at]!.list.findLast((one) => one.value === value && one.counter === counter)
@@ -67,7 +78,10 @@ export class Settlements {
     this.#core.rows.mark(block)
   }
 
-  /** Settlements up to this time may be forgotten; undefined: none is. */
+  /**
+   * The wall-clock time up to which records of settled reservations may have been deleted; undefined if none has been
+   * deleted.
+   */
   get forgottenMs(): number | undefined {
     const [first] = this.#blocks
     return first === undefined || first.id === 1 ? undefined : first.list[0]?.wallMs
@@ -77,7 +91,7 @@ export class Settlements {
     return this.#blocks
   }
 
-  /** Blocks come in the order of their numbers. */
+  /** Loads one stored block of settlements. The blocks must be loaded in ascending order of their ids. */
   restore(id: number, row: BlockRow): void {
     const block = new Block(id)
     block.stored = true
@@ -109,7 +123,10 @@ export class Settlements {
   }
 }
 
-/** [id, counter, value, isConfirmed, session, client, owner, wallMs, evidence, laterId] */
+/**
+ * The stored form of a block of settlements. Each tuple is
+ * `[id, counter, value, isConfirmed, session, client, owner, wallMs, evidence, laterId]`.
+ */
 export type BlockRow = readonly (readonly [
   number,
   string,
@@ -123,11 +140,11 @@ export type BlockRow = readonly (readonly [
   (number | undefined)?,
 ])[]
 
-/** Row `z/<id>`. */
+/** One stored block of records of settled reservations. The row key is `z/<id>`. */
 class Block implements Row {
   readonly id: number
   readonly list: Settlement[] = []
-  /** Of the reservations in it. */
+  /** The smallest reservation id in this block. `maxId` is the largest. */
   minId = Number.POSITIVE_INFINITY
   maxId = 0
   dirtyAt = -1

@@ -1,20 +1,27 @@
 import type { Counter } from './sequence.ts'
 
-// Sets of decimal numbers. They are compared by value, because two clusters may write a number with different widths.
+// This file has set operations on ranges of decimal numbers. The numbers are compared by numeric value, because two
+// clusters may write the same number with different widths.
 
 export interface Span {
   readonly from: string
   readonly to: string
 }
 
-/** First and last number of each run, ascending and apart. */
+/**
+ * A set of numbers, written as the first and last number of each run. The runs are in ascending order, and neither
+ * overlap nor touch.
+ */
 export type Runs = readonly (readonly [bigint, bigint])[]
 
 export function isDecimal(value: string): boolean {
   return /^\d+$/.test(value)
 }
 
-/** Leaves out what is not decimal: only decimal sequences have ranges. */
+/**
+ * Converts spans of numbers to sorted, merged runs. Spans that are not decimal are dropped, because only decimal
+ * sequences have authorized ranges.
+ */
 export function runsOf(spans: readonly Span[]): Runs {
   const sorted = spans
     .filter(({ from, to }) => isDecimal(from) && isDecimal(to))
@@ -52,7 +59,7 @@ export function common(one: Runs, other: Runs): Runs {
   return without(one, without(one, other))
 }
 
-/** The numbers that a counter has issued, and that are confirmed or in doubt. */
+/** Returns the numbers that a counter has issued and that are confirmed or in doubt. */
 export function issuedBy(
   { first, last, free, gaps, reserved, sequence }: Counter,
   begin = sequence.spec.start,

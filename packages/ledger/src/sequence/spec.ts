@@ -4,7 +4,10 @@ import { PREFIX_LENGTH_MAX, UTC_OFFSET_MINUTES_MAX, WAIT_MS_MAX, WIDTH_MAX } fro
 import { invalid, type Refusal, refuse } from '../result.ts'
 import { isValue } from './digits.ts'
 
-/** What decides the form of the numbers: fixed as soon as there are numbers. */
+/**
+ * The fields of a sequence's definition that decide the format of its numbers. They cannot change once the sequence has
+ * numbers.
+ */
 const FIXED = ['kind', 'digits', 'width', 'reset'] as const
 const FIELDS = [...FIXED, 'prefix', 'start', 'utcOffsetMinutes', 'reservationTtlMs', 'warnBelow'] as const
 
@@ -36,7 +39,7 @@ export function checkSpec(spec: SequenceSpec): Refusal | undefined {
   return undefined
 }
 
-/** Refuses another form of numbers than the one in force. */
+/** Returns a refusal if two definitions of a sequence differ in kind, digits, width or reset period. */
 export function checkSameForm(have: SequenceSpec, want: SequenceSpec): Refusal | undefined {
   const isSame = have.kind === want.kind && have.digits === want.digits && have.width === want.width
   if (isSame && have.reset === want.reset) return undefined
@@ -52,7 +55,7 @@ export function isSameSpec(a: SequenceSpec, b: SequenceSpec): boolean {
   return FIELDS.every((field) => a[field] === b[field])
 }
 
-/** A copy that holds the known fields only. */
+/** Returns a copy of a sequence's definition that has only the known fields. */
 export function copySpec(spec: SequenceSpec): SequenceSpec {
   const { kind, digits, width, prefix, start, reset, utcOffsetMinutes, reservationTtlMs, warnBelow } = spec
   const copy = { kind, digits, width, prefix, start, reset, utcOffsetMinutes, reservationTtlMs, warnBelow }

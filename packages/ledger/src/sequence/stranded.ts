@@ -8,10 +8,17 @@ import { cap, type Sequences, scopeOf } from './sequences.ts'
 
 export type Stranded = NonNullable<ResultOf<'sequence.gaps'>['stranded']>[number]
 
-/** A counter that is in use takes its free numbers first. After a week, nobody seems to draw from it. */
+/**
+ * The time (one week) after which a counter with unchanged free numbers counts as idle. An active counter issues its
+ * free numbers first, so they would not wait that long.
+ */
 const IDLE_MS = 7 * 86_400_000
 
-/** The holes that can be declared. A document may have a number that is passed over, so only a comparison decides about it. */
+/**
+ * Returns a counter's stranded numbers: free numbers that no document will get, and that can be declared as a gap.
+ * Numbers that are skipped because they keep failing are excluded. A document may have them, and only a comparison with
+ * the documents can decide that.
+ */
 export function strandedOf(sequences: Sequences, counter: Counter, wallMs: number): Stranded[] {
   return holesOf(sequences, counter, wallMs).filter(
     ({ from, to }) => !counter.failures?.passedOver.has(from, to),
@@ -19,8 +26,9 @@ export function strandedOf(sequences: Sequences, counter: Counter, wallMs: numbe
 }
 
 /**
- * Free numbers that no document will get, although a later number is in use: holes without a gap record. They stay free,
- * because a backdated document may still take one. Free numbers at the end of a counter leave no hole.
+ * Returns a counter's holes: free numbers below its last number that no document will get, because the period or
+ * authorized range has ended or the counter is idle. Holes have no gap record and stay free, because a backdated
+ * document may still take one. Free numbers at the very end of the counter are not holes.
  */
 export function holesOf({ authorized }: Sequences, counter: Counter, wallMs: number): Stranded[] {
   const { free, last, freeChangedMs = Number.POSITIVE_INFINITY } = counter

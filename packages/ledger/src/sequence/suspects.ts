@@ -5,17 +5,21 @@ import type { Core } from '../core.ts'
 import { namespaceOf } from '../names.ts'
 import type { Row, RowKey } from '../rows.ts'
 
-/** After this many holders could not use a suspect number, it is passed over. Below level 7, it is set aside. */
+/**
+ * A free number whose holder was lost is skipped after this many later holders have failed to use it. Below feature
+ * level 7, the number is set aside (put in doubt) instead.
+ */
 export const FAILURES_MAX = 3
 
 /**
- * A free number whose holder was lost. That holder may have committed it just before. Then the unique key of the application
- * refuses every later holder, and the number would come back first for ever. Row `T/<counter>\0<value>`.
+ * A free number whose holder was lost, and may have committed the number just before. In that case the application's
+ * unique key rejects every later use, and the number would be rolled back and issued first forever. The row key is
+ * `T/<counter>\0<value>`.
  */
 export class Suspect implements Row {
   readonly counterKey: string
   readonly value: string
-  /** How many holders after the lost one did not use it. */
+  /** How many later holders have failed to use this number since its holder was lost. */
   readonly failures: number
   dirtyAt = -1
   stored = false
@@ -38,10 +42,13 @@ export class Suspect implements Row {
 
 type ByValue = InstanceType<typeof sortedBtree.default<string, Suspect>>
 
-/** The suspect numbers of all counters. While one is reserved, its reservation carries the failures. */
+/**
+ * The suspect numbers of all counters: free numbers whose holder was lost. While a suspect number is reserved again, it
+ * leaves this table, and the reservation stores its count of failures.
+ */
 export class Suspects {
   readonly #core: Core
-  /** By the key of the counter, then by value. */
+  /** The suspect numbers (free numbers whose holder was lost), by counter key and then by value. */
   readonly #table: NamespaceTable<ByValue>
 
   constructor(core: Core) {
@@ -68,7 +75,10 @@ export class Suspects {
     this.#table.set(suspect.counterKey, suspects)
   }
 
-  /** The number is no longer free. Returns its failures; undefined: it was not suspect. */
+  /**
+   * Removes a number from the suspect numbers (free numbers whose holder was lost) when it stops being free. Returns
+   * its count of failures; undefined if the number was not suspect.
+   */
   take(counterKey: string, value: string): number | undefined {
     const suspects = this.#table.get(counterKey)
     const suspect = suspects?.get(value)
@@ -84,15 +94,21 @@ export class Suspects {
     this.#core.namespaces.open(namespaceOf(counterKey)).charge('numbers', bytes)
   }
 
-  /** These numbers will never be issued again. */
+  /**
+   * Removes the numbers `from`..`to` from the suspect numbers (free numbers whose holder was lost). Call it when these
+   * numbers will never be issued again.
+   */
   forget(counterKey: string, from: string, to: string): void {
     for (const [value] of this.#table.get(counterKey)?.getRange(from, to, true) ?? [])
       this.take(counterKey, value)
   }
 
-  /** Forgets the `max` smallest ones of a counter. Returns how many there were. */
+  /**
+   * Removes up to `max` of a counter's numbers from the suspect numbers (free numbers whose holder was lost), the
+   * smallest first. Returns how many it has removed.
+   */
   forgetSome(counterKey: string, max: number): number {
-    // The library returns one more than it is asked for.
+    // The B-tree library's `toArray(max)` returns one item too many, so the result is cut with `slice`.
     const suspects = this.#table.get(counterKey)?.toArray(max).slice(0, max) ?? []
     for (const [value] of suspects) this.take(counterKey, value)
     return suspects.length

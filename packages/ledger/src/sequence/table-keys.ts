@@ -3,7 +3,10 @@ import { nameKey, nameOf } from '../names.ts'
 import type { Counter } from './sequence.ts'
 import type { Sequences } from './sequences.ts'
 
-/** The counters of a namespace that have these keys in a table. Only those whose names look like the key are hashed. */
+/**
+ * Returns the counters of a namespace that have the given keys in the application's table of numbers. Each key has a
+ * readable part and a hash. The hash is computed only for counters whose names match the readable part.
+ */
 export function countersByTableKey(
   { counters, table }: Sequences,
   namespace: string,
@@ -11,7 +14,8 @@ export function countersByTableKey(
 ): Counter[] {
   const found: Counter[] = []
   for (const tableKey of tableKeys) {
-    // A long key is cut, and `_` may stand for any character.
+    // Split the readable part of the table key into sequence name and scope. That part is truncated if it is long, and
+    // each `_` in it may replace any character.
     const [name = '', ...scope] = tableKey.slice(0, tableKey.lastIndexOf('#')).split('/')
     for (const sequence of table.from(nameKey(namespace, plainBeginning(name)))) {
       const shown = readablePart(nameOf(sequence.key))

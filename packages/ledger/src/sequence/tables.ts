@@ -34,7 +34,7 @@ import type { BlockRow } from './settlements.ts'
 import { checkSpec } from './spec.ts'
 import { Suspect } from './suspects.ts'
 
-/** What is stored besides the definition. */
+/** The fields that the stored row of a sequence has in addition to its definition (`spec`). */
 const settings = rowOf({
   jumpMax: optional(count),
   mustFile: optional(flag),
@@ -122,14 +122,14 @@ export const counterTable: Table<'c', CounterRow> = {
   },
 }
 
-/** from, to, from, to ... */
+/** The stored form of a list of number ranges: a flat list `[from, to, from, to, ...]`. */
 const ranges: Field<readonly string[]> = {
   is: (value): value is readonly string[] => list(text).is(value) && value.length % 2 === 0,
   expected: 'a list of texts, two by two',
 }
 export type FreeRow = TypeOf<typeof ranges>
 
-/** Numbers that came back. Keys: `f/<counter>\0<id>`. */
+/** The stored blocks of free numbers (numbers that were given back). The row keys are `f/<counter>\0<id>`. */
 export const freeTable: Table<'f', FreeRow> = {
   shape: rowIs(ranges),
   *rows({ sequences }) {
@@ -170,7 +170,8 @@ export const gapTable: Table<'g', GapRecord> = {
       }),
     ),
   }),
-  // There may be very many of one counter, so none looks for its place.
+  // Restore the gap records in the order of their ids, so that each one is simply appended. A counter may have too many
+  // records to search for the position of each.
   order: ({ key }) => splitLast(key)[1],
   *rows({ sequences }) {
     for (const counter of sequences.counters.values()) yield* counter.gaps
@@ -202,7 +203,7 @@ const authorizationShape = rowOf({
 })
 type AuthorizationRow = TypeOf<typeof authorizationShape>
 
-/** By the key of the counter, which may not exist yet. */
+/** The stored authorized ranges of numbers, by the key of their counter. The counter may not exist yet. */
 export const authorizationTable: Table<'R', AuthorizationRow> = {
   shape: authorizationShape,
   rows: ({ sequences }) => sequences.authorized.values(),
@@ -224,7 +225,7 @@ const attestedShape = rowOf({
   isRemoval: optional(flag),
 })
 
-/** Digests of reports, by digest. */
+/** The stored digests of audit reports. The digest is the row key. */
 export const attestedTable: Table<'Q', TypeOf<typeof attestedShape>> = {
   shape: attestedShape,
   order: ({ value }) => value.order,

@@ -4,10 +4,16 @@ import type { Sequence } from './sequence.ts'
 
 const NONE: readonly string[] = []
 
-/** Finds the namespaces for tests by their copy of the database. Their sequences store it, so only those decide. */
+/**
+ * An index from the id of a test copy of a database to the test namespaces that use it. The sequences store this id
+ * (`testDatabase`), so each lookup verifies the index against them.
+ */
 export class TestCopies {
   readonly #sequences: SortedTable<Sequence>
-  /** A namespace stays here until a look-up finds that it has another database, or no sequences. */
+  /**
+   * The possible test namespaces of each database id. A namespace is removed only when a lookup finds that none of its
+   * sequences has that database id.
+   */
   readonly #candidates = new Map<number, Set<string>>()
 
   constructor(sequences: SortedTable<Sequence>) {
@@ -18,7 +24,7 @@ export class TestCopies {
     this.#candidates.set(database, (this.#candidates.get(database) ?? new Set<string>()).add(namespace))
   }
 
-  /** In the order of their names. */
+  /** Returns the test namespaces that use this copy of a database, sorted by name. */
   namespacesOf(database: number): readonly string[] {
     const candidates = this.#candidates.get(database)
     if (candidates === undefined) return NONE

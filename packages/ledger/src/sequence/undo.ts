@@ -7,8 +7,9 @@ import { isOpenFiling } from './filing.ts'
 import type { Counter, Gap } from './sequence.ts'
 import { checkPeriod } from './settle.ts'
 
-// sequence.undo: somebody moved a counter by mistake, for example to its last number. As long as nothing after that was
-// issued, the counter goes back to where it was, and the gap record of the jump goes with it.
+// The operation `sequence.undo` reverts a jump that was made by mistake, for example to the largest possible number. If
+// no number has been issued after the jump, the counter returns to its previous position, and the gap record of the
+// jump is deleted.
 
 interface Looked extends Found {
   readonly counter: Counter
@@ -58,7 +59,7 @@ export const sequenceUndo: SessionCommand<'sequence.undo', Looked> = {
   },
 }
 
-/** The records of the free numbers that the last jump took. */
+/** Returns the gap records that the counter's last jump made from free numbers. */
 function freeNumbersTaken({ gaps, jumpGapsFrom, jumpedFrom = '' }: Counter): Gap[] {
   if (jumpGapsFrom === undefined) return []
   return gaps.filter(

@@ -7,9 +7,12 @@ import { findLateStart } from './seeds.ts'
 import type { Counter } from './sequence.ts'
 import type { Sequences } from './sequences.ts'
 
-// What a rise of the feature level changes in each counter.
+// This file migrates the counters when the cluster's feature level rises.
 
-/** Call it when the level has risen from `before`. */
+/**
+ * Migrates all counters, partly in a background job. Call it when the feature level has risen from `before` to its
+ * current value.
+ */
 export function upgradeCounters(state: State, before: number): void {
   const { core, sequences } = state
   if (core.level < CAPACITY_LEVEL) {
@@ -21,7 +24,10 @@ export function upgradeCounters(state: State, before: number): void {
   }
 }
 
-/** It adds only dates and warnings, so the counters go on working meanwhile. */
+/**
+ * Migrates the next batch of counters after the feature level has risen. The migration only adds dates and warnings, so
+ * the counters keep working while it runs.
+ */
 export const upgradeStep: Step<'upgrade'> = ({ core, sequences }, work) => {
   const counters = sequences.counters.takeOfAll(work.after, core.limits.stepMax)
   for (const counter of counters) {
@@ -32,7 +38,10 @@ export const upgradeStep: Step<'upgrade'> = ({ core, sequences }, work) => {
   return counters.length < core.limits.stepMax ? undefined : { ...work, after: counters.at(-1)!.key }
 }
 
-/** Numbers that came back at a lower feature level have no date. They wait from now on. */
+/**
+ * Sets `freeChangedMs` to the current time if a counter has free numbers without a date. Lower feature levels did not
+ * store when a number was given back.
+ */
 function dateFreeNumbers(sequences: Sequences, counter: Counter): void {
   if (counter.free.size > 0 && counter.freeChangedMs === undefined) sequences.noteFreeChanged(counter)
 }

@@ -2,14 +2,21 @@ import { FAILING_AFTER } from '../frozen/rollbacks.ts'
 import { failingOf } from '../sequence/failing.ts'
 import type { Counter } from '../sequence/sequence.ts'
 
-// What the leader makes of a number that keeps coming back. No entry depends on it.
+// This file decides when the leader reports a counter as failing, because its next number is rolled back again and
+// again. The result is only for reports: no log entry depends on it.
 
-/** A user tries a few times, and then calls for help. */
+/**
+ * The number of unique-key violations of one number after which its counter is reported as stuck. It is small, because
+ * a user retries only a few times before calling for help.
+ */
 const VIOLATIONS_MIN = 5
-/** A counter on which nothing has failed for this long is not failing, although nobody has drawn since. */
+/**
+ * The time (one day) after the last rollback at which a counter stops being reported as failing, even if no number has
+ * been requested since.
+ */
 const FAILING_MS = 86_400_000
 
-/** Whether its next number keeps coming back, for whatever cause. */
+/** Returns true if the counter's next number has recently been rolled back again and again, for any cause. */
 export function isFailing(counter: Counter, wallMs: number): boolean {
   const isRepeated =
     (failingOf(counter)?.rollbacks ?? 0) >= FAILING_AFTER ||
@@ -18,8 +25,8 @@ export function isFailing(counter: Counter, wallMs: number): boolean {
 }
 
 /**
- * Whether the counter's next number keeps violating a unique key. Rollbacks without a cause do not count, because a queue that
- * retries one faulty document causes those too.
+ * Returns true if the counter's next number keeps violating a unique key. Rollbacks without a cause are not counted,
+ * because a job queue that retries one faulty document produces them too.
  */
 export function isStuck(counter: Counter, wallMs: number): boolean {
   return (failingOf(counter)?.violations ?? 0) >= VIOLATIONS_MIN && isRecent(counter, wallMs)

@@ -18,17 +18,23 @@ export interface RefusedRequest {
   readonly clients: Set<string>
 }
 
-/** Of counters, products or clients in one stop. */
+/**
+ * The maximum number of counters, products or clients that are listed in one stop (a report that a service is blocked).
+ */
 export const NAMED_MAX = 10
 const REQUESTS_MAX = 256
 const MINUTE_MS = 60_000
 const HOUR_MS = 60 * MINUTE_MS
-/** A chain is open with every document. It is stuck if one document keeps the next one out for this time. */
+/**
+ * The time after which a chained sequence is reported as stuck, if one unfinished document keeps blocking the next one.
+ * A short block is normal, because a chained sequence handles one document at a time.
+ */
 const CHAIN_STUCK_MS = 5 * MINUTE_MS
 
 /**
- * The causes that only an administrator can end, and how long a refusal counts if nobody asks again: the ERP may have gone on
- * to another series. A full pool, a rule and a program's mistake are not among them.
+ * The refusal causes that only an administrator can fix, each with the time for which a refusal is reported if the
+ * request is not repeated. The time is limited because the ERP may have switched to another invoice series. Refusals
+ * for a full license pool, a license rule or a programming mistake are not listed.
  */
 const MEMORY_MS: Readonly<Partial<Record<Refusal['cause'], number>>> = {
   sequenceHeld: 24 * HOUR_MS,
@@ -49,17 +55,26 @@ const MEMORY_MS: Readonly<Partial<Record<Refusal['cause'], number>>> = {
   metricExceeded: HOUR_MS,
 }
 
-/** The draws and check-outs that a leader has refused. They prove that somebody wants what is stopped. Nothing here is replicated. */
+/**
+ * The recent requests for numbers and licenses that this leader has refused. They show that a client really needs the
+ * blocked service. This state is not replicated.
+ */
 export class RefusedRequests {
   readonly #state: State
-  /** By what was asked for. The one that was not repeated for the longest time comes first. */
+  /**
+   * The refused requests, by the counter or license that they asked for. The least recently repeated request comes
+   * first.
+   */
   readonly #all = new Map<string, RefusedRequest>()
 
   constructor(state: State) {
     this.#state = state
   }
 
-  /** Returns whether this refusal is a new one. */
+  /**
+   * Stores a refused request if only an administrator can fix the cause. Returns true if the refusal was stored and
+   * does not repeat a known one.
+   */
   note(sessionId: number, command: CommandRequest, refusal: Refusal): boolean {
     if (MEMORY_MS[refusal.cause] === undefined) return false
     const { core, sequences, sessions } = this.#state
@@ -70,7 +85,8 @@ export class RefusedRequests {
     const key = keyOf(session, request)
     const known = this.#all.get(key)
     const before = known && isSame(known, refusal, core.wallMs) ? known : undefined
-    // Only a restore can have lost a sequence. Otherwise the name is wrong.
+    // An unknown sequence is reported only if a restore may have lost it. In any other case, the client has simply used
+    // a wrong name.
     const mayBeLost =
       before !== undefined || sequences.heldFrom(nameKey(session.namespace, ''), undefined) > 0
     if (refusal.cause === 'unknownSequence' && !mayBeLost) return false
@@ -82,7 +98,10 @@ export class RefusedRequests {
     return before === undefined
   }
 
-  /** Those that would be refused again now. The others are forgotten. */
+  /**
+   * Returns the stored refused requests that would be refused again now for the same cause. Deletes the requests that
+   * would not, and those that have expired.
+   */
   lasting(wallMs: number): RefusedRequest[] {
     for (const [key, refused] of this.#all) {
       const found = look(this.#state, refused)
@@ -94,7 +113,11 @@ export class RefusedRequests {
   }
 }
 
-/** A cluster whose key is only for tests serves nothing else, so its tests count as its work. */
+/**
+ * Returns true if a namespace or installation type is only for tests, so that its refusals are not reported as an
+ * outage. If the cluster's license key covers only a test installation, that installation counts as production, because
+ * the cluster serves nothing else.
+ */
 export function isForTests(
   { licenses, sequences }: State,
   namespace: string,
@@ -104,7 +127,11 @@ export function isForTests(
   return [...sequences.testDatabases.values()].includes(namespace)
 }
 
-/** The request for one number, or as a mere question. A block may be refused while single numbers are left. */
+/**
+ * Returns the smallest form of a refused request, for checking it again later: a request for one number, or a license
+ * query that takes no unit. A block of numbers may be refused while single numbers are still available. Returns
+ * undefined for requests that are not tracked.
+ */
 function smallestOf(command: CommandRequest, { detail }: Refusal): Request | undefined {
   const request = (
     command.op === 'bundle' ? { ...command.parts[Number(detail.part)], owner: command.owner } : command
@@ -133,7 +160,11 @@ function isSame({ refusal, lastMs }: RefusedRequest, { cause, detail }: Refusal,
   return cause === refusal.cause && detail.id === refusal.detail.id && wallMs - lastMs <= MEMORY_MS[cause]!
 }
 
-/** It must change nothing, because only the leader does it. A refused question is not written down. */
+/**
+ * Checks whether a refused request would be refused again, without executing it. The check must change no state,
+ * because only the leader runs it. A refused license query is not recorded as a denial, so the check is safe for
+ * licenses too.
+ */
 function look(state: State, { session, request }: RefusedRequest): Found | Refusal {
   if (request.op === 'license.checkout') return licenseCheckout.look(state, session, request)
   if (request.op === 'sequence.next') return sequenceNext.look(state, session, request)

@@ -14,7 +14,10 @@ import { isForTests, NAMED_MAX, type RefusedRequest } from './refused-requests.t
 export type Stop = NonNullable<ResultOf<'node.examine'>['examination']['stops']>[number]
 type CounterName = NonNullable<Stop['counters']>[number]
 
-/** What the ledger refuses until somebody acts: one stop for each service and cause. It does not visit all counters. */
+/**
+ * Returns the stops: the conditions in which the ledger refuses numbers, locks or licenses until a person acts. There
+ * is one stop for each service and cause. The function does not scan all counters.
+ */
 export function stopsOf(state: State, refused: readonly RefusedRequest[], wallMs: number): Stop[] {
   const stops = new Map<string, Stop>()
   for (const stop of [
@@ -45,7 +48,8 @@ function joined(one: Stop, other: Stop): Stop {
     ...one,
     ...(Number.isFinite(sinceMs) && { sinceMs }),
     ...(one.count !== undefined && { count: one.count + (other.count ?? 0) }),
-    // Those that somebody has asked for come first.
+    // When two outage reports are merged, list the counters of `other` first. Reports from refused requests are merged
+    // last, so the counters that clients have asked for come first.
     ...(other.counters && { counters: both(other.counters, one.counters) }),
     ...(other.products && { products: both(one.products, other.products) }),
     ...(other.clients && { clients: both(one.clients, other.clients) }),
@@ -62,7 +66,11 @@ function hardlockStops({ core, hardlocks }: State): Stop[] {
   return ['numbers', 'locks'].map((service) => ({ service, ...stop }))
 }
 
-/** A cluster without a key may be meant for locks and numbers, so that takes a refusal. */
+/**
+ * Reports the license service as stopped if the license key allows no check-outs, for example because it has expired. A
+ * missing key is reported only after a refused check-out, because a cluster without a key may be meant only for locks
+ * and numbers.
+ */
 function keyStops({ core, hardlocks, licenses: { validity } }: State): Stop[] {
   const cause = validity.refusal()
   if (cause === undefined || cause === 'notLicensed') return []
@@ -72,7 +80,10 @@ function keyStops({ core, hardlocks, licenses: { validity } }: State): Stop[] {
   ]
 }
 
-/** At a site. It stops everybody if no product has a unit left. */
+/**
+ * Reports the products for which this site's lease of license units from the central cluster has ended. The stop is
+ * total if no product has a unit left.
+ */
 function leaseStops({ licenses }: State): Stop[] {
   const pools = licenses.catalog.poolList.filter(
     ({ installation, listed }) => installation === 'production' && listed,
@@ -99,12 +110,16 @@ function heldStops(state: State, wallMs: number): Stop[] {
   const { loss } = core
   const of = sequences.counters.size
   const stop = { service: 'numbers', cause: 'sequenceHeld', isTotal: count === of, count, of }
-  // A counter that a table has stopped later has no date.
+  // The outage of the held counters is dated from the restore that put them on hold. If a later check of a database put
+  // the first listed counter on hold, the time is unknown, and 0 is used.
   const sinceMs = loss !== undefined && named[0]!.heldFrom <= loss.index ? loss.wallMs : 0
   return [{ ...stop, ...since(sinceMs), counters: named.map(counterNameOf) }]
 }
 
-/** While other counters work, nobody misses one of a past period or for tests. */
+/**
+ * Returns true if a stopped counter is worth reporting. A counter of a past period or of a test namespace is not,
+ * unless all counters are on hold.
+ */
 function isNeeded(state: State, counter: Counter, wallMs: number): boolean {
   if (state.sequences.held === state.sequences.counters.size) return true
   const endMs = endOfPeriodMs(scopeOf(counter).period, counter.sequence.spec.utcOffsetMinutes)
@@ -127,7 +142,8 @@ function failingStops(state: State, wallMs: number): Stop[] {
     .filter((counter) => isStuck(counter, wallMs) && isNeeded(state, counter, wallMs))
     .map((counter) => {
       const { value, sinceMs } = counter.failing!
-      // Of a block of numbers, only the last one is counted.
+      // When a block of numbers is rolled back, only the failures of its last number are counted. So report the
+      // counter's next free number if that is smaller.
       const next = nextFree(counter) ?? value
       const counters = [{ ...counterNameOf(counter), value: next < value ? next : value }]
       return {
@@ -170,7 +186,7 @@ function refusalStops(state: State, refused: RefusedRequest, wallMs: number): St
   if (request.op === 'license.checkout') {
     if (cause === licenses.validity.refusal()) return [{ ...stop, service: 'licenses', isTotal: true }]
     if (detail.leaseEnded === true) return [{ ...stop, service: 'licenses', cause: 'leaseEnded' }]
-    // The customer has not bought this feature.
+    // A check-out of a feature that the customer has not bought is not reported as an outage.
     if (cause === 'notLicensed') return []
     const products = ((detail.tried ?? []) as readonly LicenseTried[])
       .filter(({ outcome }) => outcome === cause)
@@ -188,7 +204,7 @@ function refusalStops(state: State, refused: RefusedRequest, wallMs: number): St
   const ofCounter = { ...stop, service: 'numbers', count: 1, counters }
   if (cause !== 'sequenceHeld' && cause !== 'unknownSequence') return [ofCounter]
   if (counter === undefined) return [{ ...ofCounter, cause: 'counterMissing' }]
-  // One that is needed is counted among the held ones already.
+  // Use a count of 0 if `heldStops` already counts this held counter, so that it is not counted twice.
   return [{ ...ofCounter, count: isNeeded(state, counter, wallMs) ? 0 : 1, of: sequences.counters.size }]
 }
 
