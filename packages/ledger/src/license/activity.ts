@@ -3,10 +3,14 @@ import type { Session } from '../graph.ts'
 import { ACTIVITY_LEVEL } from '../levels.ts'
 import type { Grant } from './grant.ts'
 
-// An owner that works with locks, semaphores, codes or numbers is active with all its grants. Only the owner's oldest grant
-// stores the time, and an idle timer reads it when it is due. So a command costs the same with any number of grants.
+// When an owner uses locks, semaphores, codes or numbers, all its license grants count as active, so they do not reach
+// their idle timeout. Only the owner's oldest grant stores the time of this activity, and an idle timer reads that time
+// when it fires. So the cost of a command does not depend on the number of grants.
 
-/** A command about licenses counts only for the grant that it names, because one owner may hold the grants of many users. */
+/**
+ * Returns true if the operation counts as activity for all license grants of its owner. A license operation does not:
+ * it keeps only the grant that it names active, because one owner may hold the grants of many users.
+ */
 export function isWork(op: string): boolean {
   return ['lock', 'semaphore', 'code', 'sequence', 'bundle'].includes(op.split('.')[0]!)
 }
@@ -19,7 +23,10 @@ export function noteWork(core: Core, session: Session, owner: string): void {
   core.rows.mark(grant)
 }
 
-/** When the oldest grant of an owner ends, the next one stores the time. */
+/**
+ * Moves the time of the owner's last activity to the owner's next grant, if the grant that is ending is the oldest one.
+ * Only the oldest grant of an owner stores this time.
+ */
 export function passOnWork(core: Core, grant: Grant): void {
   const { owner, worked } = grant
   if (owner.oldestGrant !== grant) return

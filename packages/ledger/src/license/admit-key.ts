@@ -5,15 +5,21 @@ import { type Found, invalid, type Refusal, refuse } from '../result.ts'
 import { KeyPlan } from './key-plan.ts'
 import type { Validity } from './validity.ts'
 
-/** Each key that waits is stored whole. */
+/**
+ * The limit on installed license keys whose first day is in the future. There is a limit because each of these keys is
+ * stored in full.
+ */
 const WAITING_MAX = 24
 
 interface Admitted extends Found {
-  /** With the new key. Absent below the level at which keys wait. */
+  /**
+   * The schedule of license keys, including the new key. Absent below `SCHEDULE_LEVEL`, the feature level from which a
+   * key can wait for its first day.
+   */
   readonly plan?: KeyPlan
 }
 
-/** A license key is accepted if it will be in force on some day from today on. */
+/** Decides whether a license key may be installed. A key is accepted if it will be in force today or on a later day. */
 export function admitKey(validity: Validity, key: LicenseKey): Admitted | Refusal {
   const { serial, validUntil } = key
   const stored = validity.licenseKeys(key.installationId)
@@ -25,7 +31,8 @@ export function admitKey(validity: Validity, key: LicenseKey): Admitted | Refusa
   if (serial < have && (plan?.periodOf(key) === undefined || wasReplaced(validity, key))) {
     return refuse('keyOlder', { have, got: serial })
   }
-  // What failed its check may be replaced by itself, as the vendor signed it.
+  // Refuse a license key whose serial number is already installed, unless the stored key has failed its integrity
+  // check. In that case the vendor's original file may be installed again.
   if (others.length < stored.length && validity.restriction === '') {
     return refuse('keyReplayed', { kind: 'license', serial })
   }
@@ -40,12 +47,16 @@ export function admitKey(validity: Validity, key: LicenseKey): Admitted | Refusa
   return { ok: true, ...(plan && { plan }) }
 }
 
-/** Earlier releases kept only the last key, even one that had not begun. The history still shows the keys before it. */
+/**
+ * Returns true if a license key was already replaced by a key of which only the history entry is left. Earlier releases
+ * stored only the last installed key in full, even if that key had not begun.
+ */
 function wasReplaced(validity: Validity, key: LicenseKey): boolean {
   const { utcOffsetMinutes } = key
   const forgotten = validity.keys
     .filter(({ view, license }) => view.kind === 'license' && license === undefined)
-    // The history has no day of issue, so only the first day counts.
+    // The key history does not store the date of issue. With a date in 1970, only the first valid day of each key
+    // affects the result.
     .map(({ view }) => ({ ...view, utcOffsetMinutes, issuedAt: new Date(0).toISOString() }))
   return replacedMsOf(key, forgotten) <= validity.nowMs()
 }

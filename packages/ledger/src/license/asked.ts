@@ -8,7 +8,7 @@ import type { Subject } from './rules.ts'
 import type { Seat } from './seat.ts'
 import type { Verdict } from './verdict.ts'
 
-/** A check-out, as the pools see it. */
+/** A license check-out request, resolved against the license key into the form that the pools evaluate. */
 export class Asked implements Found {
   readonly ok = true
   readonly session: Session
@@ -17,26 +17,45 @@ export class Asked implements Found {
   readonly units: number
   readonly priority: number
   readonly feature: string
-  /** Of the session's installation type, in the order of the list; those that the customer has. */
+  /**
+   * The pools that can serve the request, in the order of the requested feature's product list. They are the pools of
+   * the session's installation type, and only of products that the customer has.
+   */
   readonly pools: readonly Pool[]
-  /** The group that the application says. */
+  /** The business group that the application sent. It can differ from the group that the license key assigns. */
   readonly callerGroup: string
-  /** Every part of a consumer key must be there, and an on-demand product that is over its limit ends the list. */
+  /**
+   * True if the stricter counting rules apply. The request must then give every field by which a product identifies a
+   * consumer (such as user and group). Also, an on-demand product that is over its limit blocks the later products in
+   * the request's list.
+   */
   readonly isStrict: boolean
-  /** Named units only for users who have one. */
+  /** True if a named-user product serves this request only when the user already has an assigned unit. */
   readonly isAssignedOnly: boolean
   readonly isGroupFromKey: boolean
-  /** A unit that goes with its user, who is counted whatever the product counts by. */
+  /**
+   * True if the request borrows a unit for offline use. Such a loan is counted per user, even if the product normally
+   * counts by other fields, such as the host.
+   */
   readonly isBorrow: boolean
-  /** Of a loan: the seat of its user that it shares. */
+  /**
+   * Only for a request to borrow a unit: the user's existing seat (the units that one consumer uses), which the loan
+   * will share.
+   */
   readonly seat: Seat | undefined
-  /** Units that a host hands out by itself. */
+  /**
+   * True if the request is for a lease: a block of units that a program on one host takes at once and distributes
+   * itself.
+   */
   readonly isLease: boolean
-  /** Pools in which a unit of the same user and business group may be. */
+  /**
+   * The pools in which the same user may already have a unit for the same business group. The request can share such a
+   * unit.
+   */
   readonly groupPools: readonly Pool[]
   readonly module: number | undefined
   readonly about: About | undefined
-  /** What was decided about it last; undefined: no pool gives anything. */
+  /** The pool that the latest decision chose for this request. Undefined if no pool can grant the request. */
   chosen: Pool | undefined = undefined
   verdict: Verdict = 'notInContract'
   #userGroup: string | undefined = undefined
@@ -62,21 +81,27 @@ export class Asked implements Found {
   }
 
   /**
-   * The part of the pool's consumer key that is missing. Without it all who leave it out would share one unit.
+   * Returns the first field (such as user or host) by which the pool identifies a consumer and which the request leaves
+   * empty. Returns undefined if none is missing. Without this check, all requests that omit the field would share one
+   * unit.
    */
   missingIn(pool: Pool): ConsumerPart | undefined {
     if (!this.isStrict || this.subject.isRequest) return undefined
     const { consumerKey } = pool.spec
     for (const part of consumerKey) {
       if (part === 'session' || part === 'owner') continue
-      // A key without modules knows no business groups: a user without a group is still one consumer.
+      // A license key without modules defines no business groups. The group may then be empty, if another field still
+      // identifies the consumer.
       if (part === 'group' && !this.isGroupFromKey && consumerKey.length > 1) continue
       if ((part === 'callerGroup' ? this.callerGroup : this.subject[part]) === '') return part
     }
     return undefined
   }
 
-  /** Whether a contracted on-demand product before this pool is over its limit: then the list ends there. */
+  /**
+   * Returns true if an earlier product in the request's list is an on-demand product whose metric (such as the number
+   * of employees) is over the contract's limit. The later products of the list are then not tried.
+   */
   isBlockedBefore(pool: Pool): boolean {
     if (!this.isStrict) return false
     for (const each of this.pools) {
@@ -86,12 +111,18 @@ export class Asked implements Found {
     return false
   }
 
-  /** Several units mean nothing where a product counts users or nothing. */
+  /**
+   * Returns the number of units that the request needs in this pool. That is always 1 if the product counts named users
+   * or counts no units.
+   */
   unitsOf(pool: Pool): number {
     return pool.hasUnits ? this.units : 1
   }
 
-  /** The consumer, by the product's template; undefined where each request counts by itself. */
+  /**
+   * Returns the consumer key of the request in this pool: the values of the fields by which the product counts, such as
+   * user and group. Requests with the same key share units. Returns undefined if each request is counted separately.
+   */
   keyIn(pool: Pool): string | undefined {
     const { consumerKey } = pool.spec
     const { subject } = this
@@ -100,7 +131,8 @@ export class Asked implements Found {
       this.#userGroup ??= `${subject.user}\0${subject.group}`
       return this.#userGroup
     }
-    // One part more than others have, so it is nobody else's.
+    // If the product does not count by user, a loan gets a special consumer key with the user's name. This key has one
+    // more NUL-separated part than a normal key, so the two never collide.
     if (this.isBorrow && !consumerKey.includes('user')) return '\0'.repeat(consumerKey.length) + subject.user
     let key = ''
     for (const part of consumerKey) {
@@ -113,7 +145,10 @@ export class Asked implements Found {
     return key
   }
 
-  /** When its cool-down ends; undefined: it has none. */
+  /**
+   * Returns the cluster time at which the consumer's cool-down in this pool ends, or undefined if there is none. A
+   * cool-down blocks a consumer after an administrator has taken its unit away.
+   */
   coolDownEndIn(pool: Pool): number | undefined {
     const key = this.coolKeyIn(pool)
     const everywhereMs = pool.coolDowns.get(key)?.deadlineMs
@@ -121,9 +156,13 @@ export class Asked implements Found {
     return hereMs === undefined ? everywhereMs : Math.max(hereMs, everywhereMs ?? 0)
   }
 
-  /** What a cool-down holds on to. */
+  /**
+   * Returns the key under which the pool stores a cool-down (a temporary block after a forced release) for the consumer
+   * of this request.
+   */
   coolKeyIn(pool: Pool): string {
-    // Two parts more than others have: the host is kept from leases, and nobody from check-outs.
+    // The cool-down key of a lease has the host's name, and two more NUL-separated parts than a consumer's key. So the
+    // cool-down blocks only leases of this host, and no ordinary check-out.
     if (this.isLease) return '\0'.repeat(pool.spec.consumerKey.length + 1) + this.subject.host
     return this.keyIn(pool) ?? this.subject.user
   }

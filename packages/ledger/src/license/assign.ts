@@ -8,7 +8,8 @@ import type { Pool } from './pool.ts'
 import { subjectOf } from './rules.ts'
 import { noteServed } from './unmet-demand.ts'
 
-// license.assign: a named user's unit before the first check-out, which otherwise does the same while units are free.
+// `license.assign` gives a unit of a named-user product to a user before that user's first check-out. Without this
+// operation, the first check-out assigns a unit if one is free.
 
 export const licenseAssign: SessionCommand<'license.assign', NamedPool> = {
   look({ licenses }, session, request) {
@@ -43,7 +44,8 @@ export const licenseAssign: SessionCommand<'license.assign', NamedPool> = {
       licenses.seats.hold(seat)
       licenses.seats.assign(seat, session.who)
     }
-    // An administrator's session may be in any namespace, so it does not say whose user this is.
+    // Record the user's namespace on the unit only if the session's credential is limited to namespaces. An
+    // unrestricted administrator can connect in any namespace, so that namespace says nothing about the user.
     if (rights) licenses.seats.addNamespace(pool.seats.get(user)!, namespace)
     return countsOf(pool)
   },

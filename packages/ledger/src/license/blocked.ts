@@ -11,13 +11,22 @@ import type { LicenseCaller } from './pool.ts'
 type Blocked = NonNullable<ResultOf<'license.denials'>['blocked']>[number]
 type Group = { -readonly [field in keyof Blocked]: Blocked[field] }
 
-/** Somebody who has not tried for this time has gone on to other work. */
+/**
+ * The time for which a refused user is reported as blocked. A user who has not retried within this time is assumed to
+ * have given up.
+ */
 const RECENT_MS = 15 * 60_000
-/** So many requests of one queue, and so many refusals, are decided again. */
+/**
+ * The limit on license requests that are evaluated again to report who is blocked. It applies to the waiting requests
+ * of each queue, and separately to the recent refusals.
+ */
 const DECIDED_MAX = 500
 const GROUPS_MAX = 100
 
-/** The requests that wait, and the users who were refused a short time ago and would be refused again. */
+/**
+ * Returns the license requests that are blocked now, grouped by product and cause. These are the waiting requests, and
+ * the users who were refused recently and would be refused again.
+ */
 export function blockedNow(licenses: Licenses, nowMs: number, mayUse: MayUse = () => true): Blocked[] {
   const groups = new Map<string, Group>()
   const groupOf = (asked: Asked, product: number, self?: LicenseCaller): Group => {
@@ -30,7 +39,8 @@ export function blockedNow(licenses: Licenses, nowMs: number, mayUse: MayUse = (
     let group: Group | undefined
     let seen = 0
     for (const { caller } of pool.queue.places()) {
-      // A request is in the queue of each product of its list.
+      // A request waits in the queue of every product that could serve it. Count the request only for its first
+      // product, and only if the caller may see its namespace.
       if (caller.asked.pools[0] !== pool || !mayUse(caller.asked.session.namespace)) continue
       seen += 1
       if (group === undefined || seen <= DECIDED_MAX) group = groupOf(caller.asked, pool.product, caller)
@@ -43,7 +53,8 @@ export function blockedNow(licenses: Licenses, nowMs: number, mayUse: MayUse = (
     const asked = askedAgain(licenses, denial)
     if (asked === undefined || licenses.canGive(asked, undefined)) continue
     const group = groupOf(asked, denial.product)
-    // A refused lease or loan lacks fields that a check-out needs.
+    // Skip a refusal that becomes `invalid` only when it is repeated as a check-out. That happens for a refused lease
+    // or loan, which lacks fields that a check-out needs.
     if (group.cause === 'invalid' && denial.cause !== 'invalid') continue
     people.set(group, (people.get(group) ?? new Set<string>()).add(denial.user || denial.host))
   }
@@ -51,7 +62,10 @@ export function blockedNow(licenses: Licenses, nowMs: number, mayUse: MayUse = (
   return [...groups.values()].filter(({ waiting, refused }) => waiting + refused > 0).slice(0, GROUPS_MAX)
 }
 
-/** Where a user of production found no unit a short time ago, and would find none now. */
+/**
+ * Returns the namespaces in which a production user was recently refused for lack of license units, and would still be
+ * refused now.
+ */
 export function shortNamespaces(licenses: Licenses, nowMs: number): ReadonlySet<string> {
   const short = new Set<string>()
   for (const denial of lastAttempts(licenses, nowMs - RECENT_MS, () => true)) {
@@ -96,7 +110,11 @@ function newGroup(licenses: Licenses, asked: Asked, wanted: number, self: Licens
   return { product, name, installation, cause, waiting: 0, waitedMs: 0, refused: 0, example }
 }
 
-/** A full product has its own finding. It must not hide the rule that closes another product of the feature. */
+/**
+ * Chooses which of the products that a refused request tried is reported as the cause. A product that a `reserve` or
+ * `max` rule blocks is preferred. A product without free units has a separate health warning, and must not hide a rule
+ * that blocks another product of the same feature.
+ */
 function closedByRule(tried: readonly LicenseTried[], isWaiting: boolean): LicenseTried | undefined {
   return (
     tried.find(({ outcome }) => outcome === 'reservedForOthers' || outcome === 'overMax') ??
@@ -104,7 +122,7 @@ function closedByRule(tried: readonly LicenseTried[], isWaiting: boolean): Licen
   )
 }
 
-/** The latest refusal of each user for each thing that was asked for. */
+/** Returns the latest refusal since `fromMs` for each combination of user and requested module, feature or product. */
 function lastAttempts({ denials }: Licenses, fromMs: number, mayUse: MayUse): Iterable<DenialView> {
   const attempts = new Map<string, DenialView>()
   for (const denial of denials.list(undefined, denials.size, mayUse).denials) {

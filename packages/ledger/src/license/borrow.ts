@@ -20,9 +20,11 @@ import type { Seat } from './seat.ts'
 import { namespaceField } from './tenants.ts'
 import { noteServed } from './unmet-demand.ts'
 
-// license.borrow: the unit goes with its user. It stays counted until it is returned or its time is over,
-// also if the session ends. The end is a moment of the calendar, and never after the end of what is in force.
-// At a site, a loan is shortened to the lease, because the center gives the unit to others afterwards.
+// `license.borrow` lends a unit to a user for offline use. The unit counts as used until it is returned or the loan
+// ends, even if the session ends. The loan's end is a time on the ledger's calendar, and is never after the end of the
+// license.
+// At a site (a cluster that leases units from a central cluster), the loan is shortened to the lease, because the
+// central cluster gives the unit to others afterwards.
 
 export const licenseBorrow: SessionCommand<'license.borrow', Asked> = {
   look({ licenses }, session, { owner, product, user: given, untilWallMs, group }) {
@@ -73,7 +75,8 @@ export const licenseBorrow: SessionCommand<'license.borrow', Asked> = {
     licenses.usage.checkedOut(licenses.tally.accountOf(seat))
     const sinceMs = nowOf(licenses)
     const deadlineMs = core.timeMs + (untilWallMs - sinceMs)
-    // Nobody can guess the rest of the session's key from these digits.
+    // The secret part of the loan's ticket is the beginning of the session's key. These few digits do not reveal the
+    // rest of that key.
     const secret = licenses.isStrict ? session.key.slice(0, SECRET_LENGTH) : ''
     const entry = new Borrow(seat, core.nextOrder(), {
       sinceMs,
@@ -83,7 +86,8 @@ export const licenseBorrow: SessionCommand<'license.borrow', Asked> = {
       ...namespaceField(core, session),
     })
     lend(licenses, entry)
-    // A site gives the unit to users of its own, so it is nobody's here when it comes back.
+    // Check whether the borrower is a site (another cluster of the customer). A site gives the unit to its own users,
+    // so a named-user unit must not stay assigned to the site after the loan ends.
     const share = licenses.sites.share(user, pool.product)
     if (licenses.isStrict && share !== undefined) licenses.seats.unassign(seat)
     if (isChecked && share?.site?.used.has(pool.product) === false) {
@@ -104,7 +108,11 @@ export const licenseBorrow: SessionCommand<'license.borrow', Asked> = {
 
 const SECRET_LENGTH = 12
 
-/** Rules see a loan as they see the sign-in whose unit it shares. Without a sign-in, they see its user and a group. */
+/**
+ * Returns the identity (user, group, company, host) to which the license rules are applied for a loan, and the seat
+ * (counted units) that the loan shares. If the user is signed in, the loan takes the identity of that sign-in. If not,
+ * the rules see the user's name and a business group.
+ */
 function borrowerOf(
   licenses: Licenses,
   pool: Pool | undefined,
@@ -144,7 +152,10 @@ function checkEnd(licenses: Licenses, untilWallMs: number, endMs: number): Refus
   return invalid('untilWallMs', untilWallMs, expect('beforeLicenseEnd', { min: nowMs + 1, max: lastMs, end }))
 }
 
-/** Few are borrowed at a time, so counting them by looking is cheap. */
+/**
+ * Returns the `borrowMax` rule that one more loan would break, or undefined if there is none. Few units are borrowed at
+ * a time, so a scan of all loans is cheap.
+ */
 function brokenLimit(licenses: Licenses, pool: Pool, asked: Asked): LicenseRule | undefined {
   if (pool.rules === undefined) return undefined
   for (const { rule } of [...pool.rules.match(asked.subject)]) {

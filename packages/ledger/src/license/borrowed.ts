@@ -3,24 +3,33 @@ import type { Deadline } from './deadline.ts'
 import type { BorrowRow } from './row-shapes.ts'
 import type { Seat } from './seat.ts'
 
-/** A unit that went with its user. Row `b/<id>`. */
+/** A loan: a license unit that a user has borrowed for offline use. Stored as row `b/<id>`. */
 export class Borrow implements Row {
-  /** Everybody may know it. */
+  /** The public id of the loan. It is not a secret. */
   readonly id: string
   readonly order: number
   seat: Seat
-  /** Nobody can guess it: who has the ticket has borrowed the unit. Empty for units lent below the level that knows it. */
+  /**
+   * The unguessable part of the loan's ticket, so that the ticket proves who borrowed the unit. Empty for loans made
+   * below feature level 3.
+   */
   readonly secret: string
-  /** Of the session that borrowed it. Undefined below feature level 8. */
+  /** The namespace of the session that borrowed the unit. Undefined below feature level 8. */
   readonly namespace: string | undefined
-  /** The calendar of the ledger at both ends: tokens are made from them, the same by whoever leads. */
+  /**
+   * The start (`sinceMs`) and the end (`untilWallMs`) of the loan, on the ledger's calendar. The loan's signed token is
+   * built from these times, so every leader builds the same token.
+   */
   readonly sinceMs: number
   readonly untilWallMs: number
-  /** The same end in cluster time. It follows the calendar. */
+  /** The end of the loan in cluster time. It is recomputed when the ledger's calendar changes. */
   deadlineMs: number
-  /** A token was handed out: whoever has a copy can use the unit until the end, and nobody can call it back. */
+  /**
+   * True once a signed offline token has been issued for the loan. Anyone with a copy of the token can use the unit
+   * until the loan ends, and the token cannot be revoked.
+   */
   isOut: boolean
-  /** It was given back, and counts until its end. */
+  /** True if the loan was returned early. Its unit still counts as used until the original end of the loan. */
   isReturned: boolean
   deadline: Deadline | undefined = undefined
   dirtyAt = -1

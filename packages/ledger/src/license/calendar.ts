@@ -4,26 +4,34 @@ import { HOUR_MS } from './hours.ts'
 import type { ValidityRow } from './row-shapes.ts'
 
 const JUMP_MS_MAX = 25 * HOUR_MS
-/** How far two looks may differ, and how early the second may come. */
+/**
+ * The tolerance for confirming a forward jump of the clocks. The second clock report may differ from the first by this
+ * much, apart from the time between them. It may also arrive this much earlier than the required hour.
+ */
 const AGREE_MS = 10 * 60_000
 
 type CalendarValue = Pick<ValidityRow, 'calendarMs' | 'calendarAtMs' | 'pending' | 'told'>
 type Look = NonNullable<CalendarValue['pending']>
 
 /**
- * The date by which keys are valid: the largest time that leaders have told, and cluster time since then. It never goes
- * back by itself, so that a clock that is set back prolongs nothing. A jump ahead by more than a day and an hour is not
- * believed until a second look, an hour of cluster time later, agrees with it (O11).
+ * The ledger's calendar: the date and time that decide whether license keys are valid. It is the latest wall-clock time
+ * that a leader has reported, plus the cluster time since that report. The calendar never goes back by itself, so
+ * setting a clock back does not extend a license. A forward jump of more than 25 hours is accepted only when a second
+ * report, one hour of cluster time later, confirms it (rule O11 in docs/internals/invariants.md).
  *
- * A calendar that ran ahead is mended only by something that the vendor has signed: the time in an online validation, or a
- * newer license. Before the first license there is nothing to protect, so the calendar follows the clocks both ways.
+ * Only data that the vendor has signed can correct a calendar that ran ahead: the time in an online validation, or a
+ * newer license key. Before the first license key there is nothing to protect, so the calendar follows the clocks in
+ * both directions.
  */
 export class Calendar {
   readonly #core: Core
   #ms = 0
   #atMs = 0
   #pending: Look | undefined = undefined
-  /** What the clocks of the members said last, believed or not. */
+  /**
+   * The latest wall-clock time that the members reported, with the cluster time of the report. It is stored even if the
+   * calendar did not accept it.
+   */
   #told: Look | undefined = undefined
 
   constructor(core: Core) {
@@ -38,18 +46,28 @@ export class Calendar {
     return this.exists ? this.#ms + (this.#core.timeMs - this.#atMs) : this.#core.wallMs
   }
 
-  /** What the clocks of the members say, believed or not: for times that began by the same clocks. */
+  /**
+   * Returns the current time according to the members' clocks, even if the calendar has not accepted that time. Use it
+   * for periods whose start was measured by the same clocks.
+   */
   clocksMs(): number {
     const { timeMs, wallMs } = this.#core
     return this.#told === undefined ? wallMs : this.#told.wallMs + (timeMs - this.#told.timeMs)
   }
 
-  /** The time by clocks that jumped ahead, while the second look is still to come. */
+  /**
+   * Returns the time of the members' clocks while their forward jump is not yet confirmed by a second report. Returns
+   * undefined if no jump is pending.
+   */
   unconfirmedMs(): number | undefined {
     return this.#pending && this.clocksMs()
   }
 
-  /** @returns whether it is believed */
+  /**
+   * Updates the calendar with the wall-clock time that the members report.
+   *
+   * @returns false if the time is a large forward jump that is not confirmed yet, and true if it was accepted
+   */
   tell(wallMs: number, hasKey: boolean): boolean {
     const { level, timeMs } = this.#core
     if (level >= COUNTING_LEVEL) this.#told = { wallMs, timeMs }
@@ -71,22 +89,29 @@ export class Calendar {
     return true
   }
 
-  /** A license may be months old, so from `SCHEDULE_LEVEL` on it does not refute a jump of the clocks. */
+  /**
+   * Sets the calendar when a license key is installed. From `SCHEDULE_LEVEL` on, an unconfirmed forward jump of the
+   * clocks stays pending, because the key may be months old and so does not disprove the jump.
+   */
   setByLicense(ms: number): void {
     const pending = this.#pending
     this.set(ms)
     if (this.#core.level >= SCHEDULE_LEVEL) this.#pending = pending
   }
 
-  /** The time now, if the vendor has just signed this one. Small differences are none: clocks are never quite the same. */
+  /**
+   * Returns the time that the calendar should have after the vendor has signed `signedMs` as the current time. A
+   * difference of up to 25 hours is ignored, because clocks never agree exactly.
+   */
   afterSigned(signedMs: number): number {
     const now = this.nowMs()
     return Math.abs(signedMs - now) > JUMP_MS_MAX ? signedMs : now
   }
 
   /**
-   * The time from a newer license on. It is not before the vendor signed the license. If the calendar ran ahead of the
-   * clocks, it follows them again.
+   * Returns the time that the calendar should have once a newer license key, signed at `issuedMs`, is installed. The
+   * result is never before `issuedMs`. A calendar that is more than 25 hours ahead of the members' clocks goes back to
+   * these clocks.
    */
   afterIssue(issuedMs: number): number {
     const clocksMs = this.clocksMs()

@@ -6,21 +6,27 @@ import type { ProductSpec } from './product-spec.ts'
 import { WaitQueue } from './queue.ts'
 
 /**
- * The content of the current key: pools by product and installation type, and the features with their lists
- * of products.
+ * The content of the current license key: the pools (one for each product and installation type), and the features with
+ * the products that can serve them.
  */
 export class Catalog {
   readonly pools = new Map<string, Pool>()
-  /** By product, then installation type. */
+  /** All pools, sorted by product and then by installation type. */
   poolList: readonly Pool[] = []
   readonly features = new Map<string, Feature>()
   readonly modules = new Map<number, Module>()
   readonly #namespaces = new Map<string, Installation>()
-  /** The key says the business groups. If not, the application does. */
+  /**
+   * True if the license key defines the business groups of the ERP's modules. If false, the group that the application
+   * sends is used.
+   */
   hasGroups = false
-  /** `ANA` and `ana` are two users. */
+  /** True if user names are case-sensitive, so that `ANA` and `ana` are two users. */
   isCaseSensitive = false
-  /** What `poolsOf` found, until pools or features change. */
+  /**
+   * A cache of the pool lists that `poolsOf` and `poolsOfGroup` have computed. It is cleared when pools or features
+   * change.
+   */
   readonly #lists: { readonly [installation in Installation]: Lists } = {
     production: newLists(),
     homologation: newLists(),
@@ -31,7 +37,7 @@ export class Catalog {
     return this.pools.get(poolId(product, installation))
   }
 
-  /** The pool, made if absent. */
+  /** Returns the pool of a product and an installation type, and creates the pool if it does not exist. */
   openPool(spec: ProductSpec, installation: Installation): Pool {
     const known = this.pool(spec.id, installation)
     if (known !== undefined) return known
@@ -41,7 +47,10 @@ export class Catalog {
     return pool
   }
 
-  /** Features and modules of the key; the pools are there already. */
+  /**
+   * Loads the features, modules and namespace settings of a license key. The pools of the key's products must already
+   * exist.
+   */
   read({ features, modules = [], namespaces = [], caseSensitiveUsers = false }: LicenseKey): void {
     this.isCaseSensitive = caseSensitiveUsers
     this.features.clear()
@@ -54,22 +63,29 @@ export class Catalog {
     this.arrange()
   }
 
-  /** The key says which namespaces are not production. */
+  /** True if the license key assigns installation types (production, homologation or development) to namespaces. */
   get bindsNamespaces(): boolean {
     return this.#namespaces.size > 0
   }
 
-  /** The type of all sessions, if the key binds the namespace `*`: the whole cluster is of this type. */
+  /**
+   * The installation type that the license key assigns to the namespace `*`, which makes the whole cluster that type.
+   * Undefined if the key does not list `*`.
+   */
   get soleInstallation(): Installation | undefined {
     return this.#namespaces.get('*')
   }
 
-  /** @param said by the client: it counts only if the key says nothing about namespaces */
+  /**
+   * Returns the installation type (production, homologation or development) of a session in this namespace.
+   *
+   * @param said the type that the client requested. It is used only if the license key lists no namespaces.
+   */
   installationOf(namespace: string, said: Installation): Installation {
     return this.bindsNamespaces ? (this.#namespaces.get(namespace) ?? 'production') : said
   }
 
-  /** After pools or features changed. */
+  /** Sorts the list of pools again and clears the cached lists. Call it after pools or features have changed. */
   arrange(): void {
     this.poolList = [...this.pools.values()].sort(
       (a, b) =>
@@ -83,13 +99,19 @@ export class Catalog {
     }
   }
 
-  /** The products that a feature or a product id stands for; undefined if the key has no such feature. */
+  /**
+   * Returns the ids of the products that can serve a request: `product` itself if it is not 0, or else the products of
+   * the feature. Returns undefined if the license key has no such feature.
+   */
   productsOf(feature: string, product: number): readonly number[] | undefined {
     if (product !== 0) return [product]
     return this.features.get(feature)?.products
   }
 
-  /** Those of them that the customer has. */
+  /**
+   * Returns the pools of the requested feature or product, without the products that the customer does not have.
+   * Returns undefined if the license key has no such feature.
+   */
   poolsOf(installation: Installation, feature: string, product: number): readonly Pool[] | undefined {
     const { byFeature, byProduct } = this.#lists[installation]
     const known = product === 0 ? byFeature.get(feature) : byProduct.get(product)
@@ -101,7 +123,7 @@ export class Catalog {
       const pool = this.pool(id, installation)
       if (pool !== undefined) pools.push(pool)
     }
-    // An unknown product must not fill the memory.
+    // Do not cache an empty result, so that requests for unknown products cannot fill the memory.
     if (pools.length === 0) return pools
     if (product === 0) byFeature.set(feature, pools)
     else byProduct.set(product, pools)
@@ -109,8 +131,8 @@ export class Catalog {
   }
 
   /**
-   * The pools in which a user has one unit for all modules of a business group: whoever has a unit in one of them shares it
-   * in the others.
+   * Returns the pools in which one unit covers all of a user's modules of this business group. A user who has a unit in
+   * one of these pools shares that unit with requests for the others.
    */
   poolsOfGroup(installation: Installation, group: string): readonly Pool[] {
     if (group === '') return []

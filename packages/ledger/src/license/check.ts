@@ -5,8 +5,8 @@ import type { Pool } from './pool.ts'
 import { unfilledOf } from './rules.ts'
 import type { Seat } from './seat.ts'
 
-// Everything that must be true of licenses between two steps. Returns the number of timers that they have
-// set.
+// Asserts the invariants of licenses, which must hold between any two steps of the ledger. Returns the number of timers
+// that licenses have set.
 
 export function checkLicenses(licenses: Licenses): number {
   let timers = licenses.validity.deadline === undefined ? 0 : 1
@@ -84,7 +84,8 @@ function checkPool(pool: Pool): { readonly timers: number; readonly grants: numb
   assert.equal(count.assigned, pool.assigned, `${where} has as many named users as counted`)
   assert.equal(count.borrowed, pool.borrowed, `${where} lent as many units as counted`)
   assert.equal(count.keyed, pool.seats.size, `each consumer of ${where} has one seat`)
-  // The invariant of the whole: what is in use never exceeds what is in force.
+  // The main invariant: the units in use, plus those kept for reuse, never exceed the licensed number. The exception is
+  // a pool that a new key has reduced below its use, where `ceiling` is the limit.
   assert(
     pool.used + pool.resting <= Math.max(pool.inForce, pool.ceiling),
     `${where}: ${pool.used} in use and ${pool.resting} resting, ${pool.inForce} in force`,

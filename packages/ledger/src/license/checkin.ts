@@ -1,11 +1,13 @@
 import type { Answer, SessionCommand } from '../operation.ts'
 import { type OwnGrant, ownGrant } from './own-grant.ts'
 
-// license.checkin: the grant is given back. Never someone else's.
+// `license.checkin` ends a license grant. An owner can end only its own grants.
 
 type Status = (Answer<'license.checkin'> & { readonly ok: true })['value']['status']
 
-/** The answers of nearly every check-in; shared, so never changed. */
+/**
+ * The prebuilt responses of a check-in, by status. All check-ins share these objects, so they must never be modified.
+ */
 const ANSWERS = {
   released: answer('released'),
   shared: answer('shared'),

@@ -26,13 +26,14 @@ import { requestFieldsOf, subjectIn } from './rules.ts'
 import { noteShortage } from './site-demand.ts'
 import { noteServed, noteUnmet, noteWaitEnded } from './unmet-demand.ts'
 
-// license.checkout: one look-up for each product of the list that the customer has. Refusals tell all;
-// grants tell little and are fast.
+// `license.checkout` requests license units. It does one look-up for each requested product that the customer has. A
+// refusal is explained in full detail; a successful response has few fields, so that it is fast.
 
 type Checkout = RequestOf<'license.checkout'>
 
 /**
- * The request together with its decision: a pool that grants the units, or no pool if the request must wait.
+ * The handler of `license.checkout`. `look` returns the request with its decision: the pool that grants the units, or
+ * no pool if the request must wait.
  */
 export const licenseCheckout: SessionCommand<'license.checkout', Asked> = {
   look({ licenses }, session, request) {
@@ -61,7 +62,10 @@ export const licenseCheckout: SessionCommand<'license.checkout', Asked> = {
   },
 }
 
-/** A question is not a denial. */
+/**
+ * Builds the refusal of a check-out. A check-out in mode `query` only asks whether a unit is available, so its refusal
+ * is not recorded in the log of denials.
+ */
 function refusal(licenses: Licenses, asked: Asked, products: readonly number[], { mode }: Checkout): Refusal {
   if (mode === 'use') return deny(licenses, asked, products)
   const { detail } = explain(licenses, asked, products)
@@ -100,7 +104,8 @@ function granted({ order, pool, seat, status, token }: Grant): Answer<'license.c
 function wait(licenses: Licenses, session: Session, id: number, asked: Asked, request: Checkout): undefined {
   const { core } = licenses
   const { waitMs, priority, owner } = request
-  // A request that waits while the level rises stays what it was: its row does not have the newer fields.
+  // Remove the fields that the current feature level ignores, so that the stored row of the waiting request does not
+  // have them. The request then keeps its meaning if the level rises while it waits.
   const { isRequest: _, hostAddress: __, ...older } = request
   const operation = { ...older, ...requestFieldsOf(asked.subject) }
   const waiter = new CheckoutWaiter(licenses, session.owner(owner), asked, operation, {
@@ -118,7 +123,10 @@ function wait(licenses: Licenses, session: Session, id: number, asked: Asked, re
   licenses.waiters.start(waiter)
 }
 
-/** A waiting license.checkout: in the queue of each product of its list, and content with any. */
+/**
+ * A `license.checkout` request that waits for units. It is in the queue of every product that can serve it, and accepts
+ * units from any of them.
+ */
 export class CheckoutWaiter extends Waiter implements LicenseCaller {
   readonly #licenses: Licenses
   readonly operation: Checkout
@@ -170,7 +178,10 @@ export class CheckoutWaiter extends Waiter implements LicenseCaller {
     noteWaitEnded(this.#licenses, this)
   }
 
-  /** The products of its list may have changed. Gives a refusal if the key does not know any more what it waits for. */
+  /**
+   * Resolves the pools of the waiting request again, because a new license key may have changed them. Returns a refusal
+   * if the key no longer has the requested feature or module.
+   */
   lookAgain(): Refusal | undefined {
     const asked = askedBy(this.#licenses, this.owner.session, this.operation)
     this.asked = asked.ok ? asked : askedNothing(this.owner, this.operation)
@@ -185,7 +196,10 @@ export class CheckoutWaiter extends Waiter implements LicenseCaller {
     return this.#licenses.canGive(this.asked, this)
   }
 
-  /** Right after isFree: what it decided still stands, though the queues have been left. */
+  /**
+   * Grants the units to the waiting request. Call it directly after `isFree`: it uses the pool that `isFree` chose, and
+   * that choice stays valid although the request has left the queues.
+   */
   take(): Answer<'license.checkout'> {
     return granted(give(this.#licenses, this.asked, this.asked.chosen!, this.operation))
   }
@@ -229,7 +243,10 @@ export class CheckoutWaiter extends Waiter implements LicenseCaller {
   }
 }
 
-/** With a new key it may stand for nothing: then no pool can give it anything. */
+/**
+ * Builds a request without any pool, for a waiting check-out whose feature or module is not in the current license key.
+ * No pool can grant such a request.
+ */
 function askedNothing({ session, name }: Owner, operation: Checkout): Asked {
   const { units, priority, feature } = operation
   return new Asked(session, name, [], { subject: subjectIn(operation), units, priority, feature })
@@ -266,7 +283,10 @@ function check(operation: Checkout): Refusal | undefined {
 
 export const TEXT_EXPECTED = expect('plainText', { min: 0, max: NAME_LENGTH_MAX })
 
-/** Parts of consumer keys are parted by NUL. */
+/**
+ * Returns true if the value is a string within the length limit for names, and has no NUL. NUL is forbidden because it
+ * separates the fields in the key that identifies a consumer.
+ */
 export function isText(text: unknown): text is string {
   return typeof text === 'string' && text.length <= NAME_LENGTH_MAX && !text.includes('\0')
 }

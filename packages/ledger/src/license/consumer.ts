@@ -8,12 +8,16 @@ import { Asked } from './asked.ts'
 import type { Licenses } from './licenses.ts'
 import { requestFieldsOf } from './rules.ts'
 
-// Who asks, and for what. What the key says goes before what the application says: nobody can make two consumers
-// one, or one business group another, by saying less or something else.
+// This file determines which consumer a check-out counts for, and which pools can serve it. The license key takes
+// precedence over the fields that the application sends. So an application cannot merge two consumers, or change a
+// business group, by omitting or altering a field.
 
 type Asking = Omit<RequestOf<'license.checkout'>, 'op' | 'mode' | 'waitMs'>
 
-/** A check-out as the pools see it, or why the key cannot tell what it is for. */
+/**
+ * Resolves a check-out request against the license key, into its consumer and its pools. Returns a refusal if there is
+ * no license key, or if the key lacks the requested feature or module.
+ */
 export function askedBy(licenses: Licenses, session: Session, request: Asking): Asked | Refusal {
   const { catalog } = licenses
   const isStrict = licenses.isStrict
@@ -33,7 +37,8 @@ export function askedBy(licenses: Licenses, session: Session, request: Asking): 
   const isGroupFromKey = isStrict && catalog.hasGroups
   const group = isGroupFromKey ? groupOf(licenses, module, feature, request.product) : request.group
   const ofRequest = licenses.core.level >= REQUEST_LEVEL ? requestFieldsOf(request) : undefined
-  // A request that names a product gets no other one.
+  // Only a request for a feature may share a unit of another product in the same business group. A request that names a
+  // product gets only that product.
   const mayShare = isGroupFromKey && feature !== '' && ofRequest === undefined
   return new Asked(session, owner, pools, {
     subject: licenses.subjectOf({ user, group, company, host, ...ofRequest }),
@@ -50,7 +55,7 @@ export function askedBy(licenses: Licenses, session: Session, request: Asking): 
   })
 }
 
-/** The business groups in which the key offers a product. */
+/** Returns the business groups for which the license key offers this product. */
 export function groupsOf({ catalog }: Licenses, product: number): string[] {
   const groups = new Set<string>()
   for (const { group, products } of catalog.features.values()) {
@@ -62,7 +67,11 @@ export function groupsOf({ catalog }: Licenses, product: number): string[] {
   return [...groups]
 }
 
-/** The group of a loan that names none: that of a sign-in for the product, or the only one in which the key offers it. */
+/**
+ * Returns the business group for a loan (a borrowed unit) whose request names no group. If the license key offers the
+ * product in only one group, the result is that group. If not, it is the group that a check-out of the product would
+ * get.
+ */
 export function defaultGroupOf(licenses: Licenses, product: number): string {
   if (!licenses.catalog.hasGroups) return ''
   const groups = groupsOf(licenses, product)

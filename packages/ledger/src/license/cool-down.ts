@@ -3,7 +3,10 @@ import type { Deadline } from './deadline.ts'
 import type { Pool } from './pool.ts'
 import type { CoolDownRow } from './row-shapes.ts'
 
-/** A consumer that was put out and may not come back yet. Row `o/<pool>\0<key>`. */
+/**
+ * A temporary block on a consumer whose license unit an administrator has taken away. The consumer gets no unit of the
+ * pool until the deadline. Stored as row `o/<pool>\0<key>`.
+ */
 export class CoolDown implements Row {
   readonly pool: Pool
   readonly key: string
@@ -30,7 +33,10 @@ export class CoolDown implements Row {
   }
 }
 
-/** The key of a cool-down that holds in one namespace only. It has more parts than any consumer's key. */
+/**
+ * Returns the key of a cool-down (a temporary block on a consumer) that applies in one namespace only. The result has
+ * more NUL-separated parts than any consumer's key, so the two never collide.
+ */
 export function keyInNamespace(key: string, namespace: string): string {
   return key + '\0'.repeat(16) + namespace
 }

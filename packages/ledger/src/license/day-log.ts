@@ -7,17 +7,23 @@ import type { Pool } from './pool.ts'
 import type { Validity } from './validity.ts'
 
 export const DAY_MS = 24 * HOUR_MS
-/** Thirteen months. */
+/** The number of days for which daily license usage is kept: thirteen months. */
 export const DAYS_KEPT = 397
-/** With more than 125 pools in use, fewer days are kept. */
+/**
+ * The limit on rows of daily usage. There is one row for each pool and day, so fewer days are kept if more than 125
+ * pools are in use.
+ */
 const ROWS_MAX = 50_000
 
-/** The days of each pool with units, from its first use on. They go by count and not by age, so a wrong clock deletes no year. */
+/**
+ * The daily usage records of each pool that counts units, from the pool's first use on. Old days are deleted when there
+ * are too many, and not by their age, so a wrong clock cannot delete a year of records.
+ */
 export class DayLog {
   readonly #core: Core
   readonly #keeping: Keeping
   readonly #validity: Pick<Validity, 'key'>
-  /** By day, by id of the pool. */
+  /** The daily usage rows, by day and then by pool id. */
   readonly #days = new Map<number, Map<string, DayRow>>()
   #rowCount = 0
 
@@ -31,19 +37,25 @@ export class DayLog {
     return Math.floor((this.#core.wallMs + (this.#validity.key?.utcOffsetMinutes ?? 0) * 60_000) / DAY_MS)
   }
 
-  /** Today's row, if there is one. */
+  /** Returns the pool's usage row for today, or undefined if there is none yet. */
   find(pool: Pool): DayRow | undefined {
     return this.#days.get(this.today)?.get(pool.id)
   }
 
-  /** Today's row; undefined if none is kept. */
+  /**
+   * Returns the pool's usage row for today, and creates the row if needed. Returns undefined if no daily usage is
+   * recorded for this pool.
+   */
   open(pool: Pool): DayRow | undefined {
     if (this.#core.level < DAILY_USE_LEVEL || this.#keeping.usageDays === 0 || !pool.isCounted)
       return undefined
     return this.find(pool) ?? this.#begin(pool)
   }
 
-  /** After the use or the contract of a pool changed. */
+  /**
+   * Updates the pool's usage row for today. Call it after the pool's units in use, or its contracted units, have
+   * changed.
+   */
   measure(pool: Pool): void {
     const row = this.#days.get(this.today)?.get(pool.id) ?? this.open(pool)
     if (row?.measure(pool)) this.#core.rows.mark(row)
@@ -60,7 +72,7 @@ export class DayLog {
     return row
   }
 
-  /** Also for restore. */
+  /** Adds a daily usage row to the in-memory index. It is also used when the ledger is restored from stored rows. */
   add(value: DayValue): DayRow {
     const row = new DayRow(value)
     this.#days.set(value.day, (this.#days.get(value.day) ?? new Map<string, DayRow>()).set(row.pool, row))
@@ -68,7 +80,7 @@ export class DayLog {
     return row
   }
 
-  /** An administrator who keeps no usage keeps no days either. */
+  /** Deletes all daily usage rows if the administrator has turned usage records off (`usageDays` is 0). */
   forgetUnwanted(): void {
     if (this.#keeping.usageDays === 0) for (const day of this.#days.keys()) this.#forget(day)
   }

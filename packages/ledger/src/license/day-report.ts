@@ -9,7 +9,11 @@ type Report = ResultOf<'license.days'>
 
 const dayText = (day: number): string => dayOf(day * DAY_MS, 0)
 
-/** Only products of today's key, and no homologation beside production: nobody buys more of the others. */
+/**
+ * `license.days` reports the daily use of each product against the contract. The report helps to decide whether to buy
+ * more units. So it omits products that the current license key lacks, and homologation (test) pools unless the whole
+ * cluster is for homologation.
+ */
 export const licenseDays: Read<'license.days'> = ({ licenses }, request) => {
   const { today } = licenses.days
   const first = today - DAYS_KEPT + 1

@@ -2,11 +2,14 @@ import { count, flag, list, oneOf, rowOf, type TypeOf, tuple, whole } from '../r
 import type { Row, RowKey } from '../rows.ts'
 import { INSTALLATIONS, type Pool, poolId } from './pool.ts'
 
-/** Entries of `lacking`. Each checkpoint writes them all. */
+/**
+ * The limit on the refused consumers and waiting requests that one daily usage row tracks in `lacking`. There is a
+ * limit because each checkpoint writes the whole list.
+ */
 const LACKING_MAX = 5_000
 
 export const dayShape = rowOf({
-  /** Since 1970, in the time zone of the key. */
+  /** The number of the day since 1970, in the time zone of the license key. */
   day: whole,
   product: count,
   installation: oneOf(...INSTALLATIONS),
@@ -17,16 +20,23 @@ export const dayShape = rowOf({
   refused: count,
   isFull: flag,
   isCut: flag,
-  /** Units by consumer (a hash; 0 units: it got in) or by waiting request (its order, negated). Empty once the day is over. */
+  /**
+   * The unmet demand, as pairs of an id and the missing units. The id is the hash of a refused consumer, or the negated
+   * order number of a waiting request. A consumer with 0 units was served later. The list is emptied when the day is
+   * over.
+   */
   lacking: list(tuple(whole, count)),
 })
 export type DayValue = TypeOf<typeof dayShape>
 
-/** One day of a pool, against its contract. It has no names. Row `N/<day>/<pool>`. */
+/**
+ * The use of one pool on one day, compared with the contracted units. It stores no user names. Stored as row
+ * `N/<day>/<pool>`.
+ */
 export class DayRow implements Row {
   readonly facts: { -readonly [F in Exclude<keyof DayValue, 'lacking'>]: DayValue[F] }
   #lacking: Map<number, number> | undefined
-  /** The sum of `lacking`. */
+  /** The total number of units that refused consumers and waiting requests still lack on this day. */
   lackedUnits = 0
   dirtyAt = -1
   stored = false
@@ -42,7 +52,11 @@ export class DayRow implements Row {
     return poolId(this.facts.product, this.facts.installation)
   }
 
-  /** @returns whether the row changed */
+  /**
+   * Updates the day's peaks and contracted units from the current state of the pool.
+   *
+   * @returns whether the row changed
+   */
   measure({ used, total, listed, inForce }: Pool): boolean {
     const { facts } = this
     const contract = listed ? total : 0
@@ -77,7 +91,11 @@ export class DayRow implements Row {
     else this.#lacking.set(id, units)
   }
 
-  /** The day is over. @returns whether the row changed */
+  /**
+   * Drops the list of consumers that lack units, because the day is over.
+   *
+   * @returns whether the row changed
+   */
   close(): boolean {
     const wasOpen = this.#lacking !== undefined
     this.#lacking = undefined

@@ -1,13 +1,13 @@
 import type { Core } from '../core.ts'
 import type { Timed, Timers } from '../timers.ts'
 
-/** A time-out of a part of the licenses. Its action is given when it is made. */
+/** A timer for a license timeout. It runs the callback `fire` at the cluster time `deadlineMs`. */
 export class Deadline implements Timed {
   readonly timer = 'license'
   readonly deadlineMs: number
   readonly order: number
   readonly fire: () => void
-  /** The same moment in the pool's own list of when units come free. */
+  /** A copy of this timer, with the same time, in the pool's own list of timers that free units. */
   twin: Deadline | undefined = undefined
   heapAt = -1
 
@@ -18,12 +18,15 @@ export class Deadline implements Timed {
   }
 }
 
-/** What a time-out needs to know of a pool: when its units come free. */
+/** The part of a pool that timers need: its list of the timers that will free units. */
 interface DuePool {
   readonly dues: Timers
 }
 
-/** Sets a time-out that frees units of the pool. */
+/**
+ * Sets a timer that will free units of the pool. The timer is also added to the pool's own list, so that a refusal can
+ * say when a unit may become free.
+ */
 export function arm(
   core: Core,
   pool: DuePool,

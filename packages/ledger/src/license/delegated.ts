@@ -4,35 +4,51 @@ import type { Row, RowKey } from '../rows.ts'
 import { Deadline } from './deadline.ts'
 import type { DelegatedRow } from './row-shapes.ts'
 
-/** A unit that another cluster of the customer has lent for some time. */
+/** A license unit that the customer's central cluster has lent to this cluster for a limited time. */
 export interface DelegatedUnit {
   readonly product: number
-  /** Which one of the product's units at this site. */
+  /** The number of this unit among the units of the product that are lent to this cluster. */
   readonly unit: number
-  /** When the center gave it, by its own calendar: an older word about the same unit does not count. */
+  /**
+   * The time at which the central cluster lent the unit, by that cluster's calendar. A message about the same unit with
+   * an earlier or equal time is ignored.
+   */
   readonly issuedMs: number
-  /** Its end by the clocks of the members, which go on while the cluster is off. */
+  /** The end of the unit's lease by the members' wall clocks, which keep running while the cluster is stopped. */
   readonly untilMs: number
-  /** Its end in cluster time, which no wrong clock can prolong. The earlier end counts. */
+  /**
+   * The end of the unit's lease in cluster time, which a wrong wall clock cannot extend. The lease ends at this time or
+   * at `untilMs`, whichever comes first.
+   */
   readonly endMs: number
 }
 
 /**
- * Units that the center has lent to this site. They add to those of the key, in production. When their time is over, the center
- * may give them to others; so nothing new is granted from them here, whether the center can be reached or not. Row `G/units`.
+ * The license units that the center (the customer's central cluster) has lent to this cluster, a site. They are added
+ * to the production units of the site's own license key. When a unit's lease ends, the center may give the unit to
+ * others. So the site stops granting that unit, whether or not it can reach the center. Stored as row `G/units`.
  */
 export class Delegated implements Row<'G', DelegatedRow> {
   readonly #core: Core
   readonly #clocksMs: () => number
   readonly #lend: (product: number, count: number) => void
-  /** Also those whose time is over: what was said about them before must not be said again. */
+  /**
+   * The units lent by the central cluster, by `<product>/<unit>`. Units whose lease has ended stay in the map, so that
+   * an old message about them cannot be replayed.
+   */
   readonly #units = new Map<string, DelegatedUnit>()
   readonly #inForce = new Map<number, number>()
-  /** How often units were given back before their time was over. */
+  /** The number of times that this cluster has returned units to the central cluster before their lease ended. */
   #returns = 0
-  /** Units that the center gave before are refused. */
+  /**
+   * The earliest accepted issue time of a lent unit. Units that the central cluster issued before this time are
+   * ignored.
+   */
   #notBeforeMs = 0
-  /** The result of the last contact with the center. Undefined: none was stored yet. */
+  /**
+   * The settings and results that were stored at the last contact with the central cluster, such as the lease duration
+   * and the wanted units. Undefined if none have been stored yet.
+   */
   terms: DelegatedRow['terms']
   #deadline: Deadline | undefined
   dirtyAt = -1
@@ -40,8 +56,8 @@ export class Delegated implements Row<'G', DelegatedRow> {
   gone = false
 
   /**
-   * @param clocksMs what the clocks of the members say
-   * @param lend so many units of the product are lent now
+   * @param clocksMs returns the current time according to the members' wall clocks
+   * @param lend receives a product and the number of its units that the central cluster currently lends to this cluster
    */
   constructor(core: Core, clocksMs: () => number, lend: (product: number, count: number) => void) {
     this.#core = core
@@ -54,7 +70,11 @@ export class Delegated implements Row<'G', DelegatedRow> {
     return this.#notBeforeMs > 0 && this.#core.level >= ORDER_LEVEL
   }
 
-  /** @returns how many of them are news */
+  /**
+   * Stores units that the central cluster has lent or renewed. Outdated and repeated ones are ignored.
+   *
+   * @returns the number of units that were stored
+   */
   add(units: readonly DelegatedUnit[]): number {
     let count = 0
     for (const unit of units) {
@@ -78,10 +98,12 @@ export class Delegated implements Row<'G', DelegatedRow> {
   }
 
   /**
-   * Before their time is over. The center may give them to others at once, so nothing here uses them.
+   * Gives leased units back to the central cluster before their lease ends. That cluster may give them to others at
+   * once, so only units that are not in use are given back.
    *
-   * @param free how many units of the product nobody uses
-   * @param isNeeded whether a loan would outlast the units that are left without these
+   * @param free returns the number of unused units of a product
+   * @param isNeeded returns true if an offline loan would outlast the units that remain without the given ones
+   * @returns the number of units that were given back
    */
   giveBack(
     units: readonly Pick<DelegatedUnit, 'product' | 'unit'>[],
@@ -102,11 +124,16 @@ export class Delegated implements Row<'G', DelegatedRow> {
     return given.length
   }
 
-  /** Also those in use: the site came back from an old copy, and had given some of them back already. */
+  /**
+   * Gives up all units leased from the central cluster, even those in use, and returns their number. This is needed
+   * when this cluster was started from an old copy of its data, and had already returned some of these units after the
+   * copy was made.
+   */
   giveUpAll(returns: number, calendarMs: number): number {
     if (calendarMs > this.#notBeforeMs) {
       this.#notBeforeMs = calendarMs
-      // Members of earlier levels store it only with the next change, and all must have the same rows.
+      // Below `ORDER_LEVEL`, `#notBeforeMs` is stored only with the next change of this row. Older releases do that,
+      // and all members must have identical rows.
       if (this.#core.level >= ORDER_LEVEL) this.#core.rows.mark(this)
     }
     const alive = this.list().filter((one) => this.leftMs(one) > 0)
@@ -122,14 +149,18 @@ export class Delegated implements Row<'G', DelegatedRow> {
     this.follow()
   }
 
-  /** What is lent now: after another key, a change of the calendar, or an end. */
+  /**
+   * Recounts the units that the central cluster currently lends to this cluster, and updates the pools. Call it after
+   * the license key or the calendar has changed, or a lease has ended.
+   */
   follow(): void {
     if (!this.exists) return
     const counts = new Map([...this.#inForce.keys()].map((product) => [product, 0]))
     for (const unit of this.#units.values()) {
       if (this.leftMs(unit) > 0) counts.set(unit.product, (counts.get(unit.product) ?? 0) + 1)
     }
-    // A smaller pool frees its resting seats, and that makes events.
+    // From `ORDER_LEVEL` on, update the pools in the order of their product numbers. The order matters, because a pool
+    // that shrinks frees the units that it kept for reuse, and that emits events.
     const inOrder = this.#core.level < ORDER_LEVEL ? counts : [...counts].sort(([a], [b]) => a - b)
     for (const [product, count] of inOrder) {
       if (this.#inForce.get(product) !== count) this.#core.rows.mark(this)
@@ -140,29 +171,39 @@ export class Delegated implements Row<'G', DelegatedRow> {
     this.#arm()
   }
 
-  /** Call it when the feature level has risen. It stores what earlier levels have left unstored, and orders the timer. */
+  /**
+   * Stores the row of leased units, which earlier feature levels may have left outdated. It also sets the timer for the
+   * next lease end again, so that the timer gets the tie-break order of the new level. Call it when the feature level
+   * has risen.
+   */
   upgrade(): void {
     if (this.#core.level < ORDER_LEVEL || !this.exists) return
     this.#core.rows.mark(this)
     this.#arm()
   }
 
-  /** For how long the unit is still lent; 0: no longer. */
+  /** Returns the time until the lease of this unit ends, or 0 if it has ended. */
   leftMs({ endMs, untilMs }: DelegatedUnit): number {
     return Math.max(0, Math.min(endMs - this.#core.timeMs, untilMs - this.#clocksMs()))
   }
 
-  /** The units of a product that are still lent. */
+  /** Returns the units of a product that are leased from the central cluster and whose lease has not ended. */
   aliveOf(product: number): DelegatedUnit[] {
     return [...this.#units.values()].filter((one) => one.product === product && this.leftMs(one) > 0)
   }
 
-  /** How many units of a product the site keeps renewing. Undefined: that is not known. */
+  /**
+   * Returns the number of units of a product whose lease this cluster keeps renewing with the central cluster. Returns
+   * undefined if that number has not been stored yet.
+   */
   wantedOf(product: number): number | undefined {
     return this.terms && (this.terms.products.find((one) => one.product === product)?.units ?? 0)
   }
 
-  /** Whether the site has lost all units of a product without giving them back, and still wants some. */
+  /**
+   * Returns true if all leased units of a product have expired, although this cluster did not return them and still
+   * wants some.
+   */
   hasEnded(product: number): boolean {
     const first = this.#units.get(`${product}/1`)
     if (first === undefined || first.endMs === 0) return false
@@ -174,7 +215,8 @@ export class Delegated implements Row<'G', DelegatedRow> {
     if (this.#deadline !== undefined) this.#core.timers.clear(this.#deadline)
     this.#deadline = undefined
     if (left.length === 0) return
-    // The timer of the key's validity has the order 0, and may be due at the same time.
+    // Timers that are due at the same time fire by their order. The timer of the license key's validity has order 0, so
+    // from `ORDER_LEVEL` on this timer uses -1 to avoid a tie.
     const order = this.#core.level < ORDER_LEVEL ? 0 : -1
     this.#deadline = new Deadline(this.#core.timeMs + Math.min(...left), order, () => {
       this.#deadline = undefined
@@ -187,7 +229,7 @@ export class Delegated implements Row<'G', DelegatedRow> {
     return [...this.#units.values()].sort((a, b) => a.product - b.product || a.unit - b.unit)
   }
 
-  /** After the pools. */
+  /** Restores the leased units from their stored row. The pools must be restored first. */
   restore({ units, inForce, returns = 0, notBeforeMs = 0, terms }: DelegatedRow): void {
     this.terms = terms
     this.#returns = returns

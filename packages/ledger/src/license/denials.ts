@@ -5,7 +5,7 @@ import type { Row, RowKey } from '../rows.ts'
 import { type Keeping, keptFromMs } from './keeping.ts'
 import { ticketOf } from './ticket.ts'
 
-/** A check-out that was refused. Row `e/<id>`. */
+/** The record of a refused license check-out. Stored as row `e/<id>`. */
 class Denial implements Row {
   readonly view: DenialView
   dirtyAt = -1
@@ -27,9 +27,12 @@ class Denial implements Row {
 
 const ticketLevel = 3
 
-/** The latest refusals, at most `denialsMax`, as many days as usage is kept. */
+/**
+ * The log of the latest refused license check-outs. It keeps at most `denialsMax` records, for as many days as usage
+ * records are kept.
+ */
 export class DenialLog {
-  /** A user was refused because a product had no unit. */
+  /** The callback that runs when a user is refused because a product has too few units. */
   onShortage: (session: Session, product: string, user: string) => void = () => {}
   readonly #core: Core
   readonly #keeping: Keeping
@@ -46,17 +49,23 @@ export class DenialLog {
     return this.#ring.size
   }
 
-  /** @returns the ticket of the refusal; undefined if refusals are not kept */
+  /**
+   * Records a refused check-out.
+   *
+   * @returns the ticket (the code with which the user can look up the refusal), or undefined if refusals are not kept
+   */
   add(session: Session, denial: Omit<DenialView, 'id' | 'atMs' | 'ticket'>): string | undefined {
     const { denialsMax } = this.#core.limits
     if (denialsMax === 0 || this.#keeping.usageDays === 0) return undefined
-    // A member that starts again knows only the numbers in its rows: if there are none, all members begin anew.
+    // Restart the ids at 1 when the log is empty. A member that restarts derives the last id from the stored rows, so
+    // without rows all members must begin again to stay identical.
     if (this.#ring.size === 0 && this.#core.level >= ticketLevel) {
       this.#oldest = 1
       this.#last = 0
     }
     this.#last += 1
-    // Members of the version before do not write it, and their rows must be the same.
+    // Create the refusal's ticket (its look-up code) only from feature level 3 on. Older releases do not store a
+    // ticket, and all members must have identical rows.
     const ticket = this.#core.level >= ticketLevel ? ticketOf(session, this.#last) : undefined
     const entry = new Denial({
       id: this.#last,
@@ -83,7 +92,7 @@ export class DenialLog {
     this.#oldest += 1
   }
 
-  /** The latest first. */
+  /** Returns one page of the refused check-outs, newest first. */
   list(after: number | undefined, limit: number, mayUse: MayUse = () => true) {
     const denials: DenialView[] = []
     let id = after === undefined ? this.#last : Math.min(after - 1, this.#last)
@@ -98,7 +107,7 @@ export class DenialLog {
     yield* this.#ring.values()
   }
 
-  /** In the order of ids. */
+  /** Restores one stored refusal. Refusals must be restored in the order of their ids. */
   restore(view: DenialView): void {
     const entry = new Denial(view)
     entry.stored = true

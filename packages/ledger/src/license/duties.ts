@@ -8,7 +8,8 @@ import { noteDay } from './unmet-demand.ts'
 import { waitingFor } from './waiting.ts'
 
 /**
- * What the clocks of the members say. It comes hourly and at the start of a leader, and decides the validity of keys.
+ * Updates the ledger's calendar, which decides whether license keys are valid, with the time of the members' clocks.
+ * The leader proposes this command every hour, and when it becomes the leader.
  */
 export const licenseCalendar: Duty<'license.calendar'> = ({ licenses }, { wallMs }) => {
   const { validity } = licenses
@@ -20,7 +21,7 @@ export const licenseCalendar: Duty<'license.calendar'> = ({ licenses }, { wallMs
   return { ok: true, value: { accepted, calendarMs: validity.nowMs(), validity: validity.state } }
 }
 
-/** An online validation succeeded. */
+/** Records that the vendor's online service has validated the license key. */
 export const licenseValidated: Duty<'license.validated'> = (state, { wallMs, successions, ...more }) => {
   const { licenses } = state
   const { validity } = licenses
@@ -33,7 +34,7 @@ export const licenseValidated: Duty<'license.validated'> = (state, { wallMs, suc
   return { ok: true, value: { validity: validity.state } }
 }
 
-/** An online validation failed. */
+/** Records that the validation of the license key by the vendor's online service has failed. */
 export const licenseNotValidated: Duty<'license.notValidated'> = (
   { licenses },
   { cause, reason, nextMs },
@@ -42,7 +43,10 @@ export const licenseNotValidated: Duty<'license.notValidated'> = (
   return DONE
 }
 
-/** The key failed its check of integrity, or passes it again (reason ''). */
+/**
+ * Restricts the license because its key has failed the integrity check. An empty `reason` lifts the restriction,
+ * because the key passes the check again.
+ */
 export const licenseRestrict: Duty<'license.restrict'> = ({ licenses }, { reason }) => {
   if (typeof reason !== 'string' || reason.length > REASON_LENGTH_MAX) {
     return invalid('reason', typeof reason, expect('length', { min: 0, max: REASON_LENGTH_MAX }))
@@ -51,7 +55,10 @@ export const licenseRestrict: Duty<'license.restrict'> = ({ licenses }, { reason
   return DONE
 }
 
-/** A token leaves the cluster: its unit counts until the end. */
+/**
+ * Records that a signed offline token is issued for a borrowed unit. From then on the unit counts as used until the end
+ * of the loan, even if it is returned early.
+ */
 export const licenseTokenIssued: Duty<'license.tokenIssued'> = (
   { licenses, core },
   { borrow, byAdmin = false },

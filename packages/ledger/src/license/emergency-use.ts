@@ -1,8 +1,9 @@
 import type { SessionCommand } from '../operation.ts'
 import { READY } from '../result.ts'
 
-// license.emergencyUse: what programs gave while no member answered is usage like any other. Its rows name the journal in the
-// place of a user, so that a report which is sent twice counts once.
+// `license.emergencyUse` records, as ordinary usage, the license units that programs granted themselves while the
+// cluster was unreachable. The usage rows have the id of the program's journal in place of a user name, so a report
+// that is sent twice counts once.
 
 const DAY_MS = 86_400_000
 

@@ -18,10 +18,14 @@ import { namespaceField } from './tenants.ts'
 import { noteUnmet } from './unmet-demand.ts'
 import type { Verdict } from './verdict.ts'
 
-// Why a check-out is refused: what was tried, who holds it, which rule decided, when it may come free.
-// Costs as much as the list is long, not as the pools are full.
+// This file explains why a license check-out is refused: which products were tried, who holds their units, which rule
+// decided, and when a unit may become free. The cost depends on the number of products tried, and not on the number of
+// units in use.
 
-/** Of several products' answers the one that helps most: waiting, or asking the administrator. */
+/**
+ * The causes of a refusal, most useful first. If several products refuse a request, the earliest cause in this list is
+ * reported, because it best shows whether the user should wait or ask the administrator.
+ */
 const RANK: readonly LedgerCause[] = [
   'exhausted',
   'reservedForOthers',
@@ -35,36 +39,46 @@ const RANK: readonly LedgerCause[] = [
   'notInContract',
 ]
 const WAITABLE: readonly LedgerCause[] = ['exhausted', 'reservedForOthers', 'overMax']
-/** Names of holders that a denial keeps. */
+/** The limit on the names of current unit holders that are stored with a refused check-out. */
 const HOLDERS_KEPT_MAX = 3
-/** Seats looked at in one pool for holders; and if only some of them matter. */
+/**
+ * The limits on the seats (units of one consumer) that are scanned in one pool to list the holders in a refusal.
+ * `SEATS_SEEN_MAX` is the normal limit. `SEATS_COMPARED_MAX` applies when only the holders under a `max` limit are
+ * listed.
+ */
 const SEATS_SEEN_MAX = 64
 const SEATS_COMPARED_MAX = 2_048
 
-/** The detail of a refused check-out. */
+/** The details that the refusal of a license check-out returns to the client. */
 type RefusalDetail = {
   readonly cause: LedgerCause
   readonly feature: string
   readonly tried: readonly LicenseTried[]
   readonly rule?: LicenseRule
   readonly holders: readonly LicenseHolder[]
-  /** Of cause `invalid`: the part of the consumer key that is missing, and the product that counts by it. */
+  /**
+   * Only for the cause `invalid`: the required request field that is empty. `expected` then names the product that
+   * counts by this field.
+   */
   readonly field?: string
   readonly value?: string
   readonly expected?: string
   readonly queued: number
-  /** The place in the queue that waiting would have given, or gave. */
+  /** The position that the request has in the pool's queue, or would have if it waited. The first position is 1. */
   readonly place?: number
-  /** From now, cluster time: the first moment at which a time-out may free a unit. */
+  /** The time from now, in cluster time, until the earliest timeout that may free a unit. */
   readonly earliestFreeMs?: number
-  /** At a site: the product has too few units because the lease has ended. */
+  /** True if the product has too few units because this cluster's lease of units from the central cluster has ended. */
   readonly leaseEnded?: true
 }
 
-/** A pool that may give something later. */
+/** A pool that has refused the request now, but may grant it if the request waits. */
 interface Looked {
   readonly pool: Pool
-  /** Of a MAX: whose units count for it. */
+  /**
+   * Only if a `max` limit caused the refusal: the consumers whose units count toward that limit, and the sum of these
+   * units.
+   */
   readonly limited: Limited | undefined
 }
 
@@ -75,11 +89,14 @@ interface Limited {
 
 interface Explained {
   readonly detail: RefusalDetail
-  /** The product whose answer is the cause. */
+  /** The product whose refusal is reported as the cause. */
   readonly product: number
 }
 
-/** `self`: a waiting check-out that ends; it is in the queues. */
+/**
+ * Explains why a license check-out cannot be granted now. If the check-out has been waiting and is still in the queues,
+ * pass it as `self`.
+ */
 export function explain(
   licenses: Licenses,
   asked: Asked,
@@ -110,7 +127,8 @@ export function explain(
       bestRank = rank
       best = tried.length - 1
     }
-    // The rest of the list is for customers without this product.
+    // Stop at an on-demand product that is over its limit. The later products in the list are only for customers who do
+    // not have this product.
     if (asked.isStrict && pool?.isOverMetric === true) break
   }
   const decider = tried[best]
@@ -144,7 +162,10 @@ export function explain(
   }
 }
 
-/** What has reached its MAX: those whom a rule is about, or the units of one machine. */
+/**
+ * Returns a filter for the consumers whose units count toward the limit that the request has reached, and the sum of
+ * these units. The limit is a `max` rule, or else the product's limit for one host.
+ */
 function limitedBy(pool: Pool, asked: Asked): Limited {
   const bound = holdOf(pool, asked, 'overMax')?.bound
   if (bound !== undefined)
@@ -156,13 +177,14 @@ function limitedBy(pool: Pool, asked: Asked): Limited {
 function missingPart(asked: Asked, pool: Pool): Pick<RefusalDetail, 'field' | 'value' | 'expected'> {
   const part = asked.missingIn(pool)
   const { id, name } = pool.spec
-  // The key says the business group, so the application can only say the module.
+  // If the license key derives the business group from the module, report `module` as the missing field, because the
+  // application cannot set the group directly.
   const isFromKey = part === 'group' && asked.isGroupFromKey
   const field = isFromKey ? 'module' : part === 'callerGroup' ? 'group' : (part ?? '')
   return { field, value: '', ...expecting(expect('countedValue', { product: id, name })) }
 }
 
-/** The refusal, remembered as a denial. */
+/** Builds the refusal of a license request, and records it in the log of denials and in the usage statistics. */
 export function deny(
   licenses: Licenses,
   asked: Asked,
@@ -182,7 +204,8 @@ export function deny(
     { subject, feature, poolId: poolId(product, installation), lacked },
     cause,
   )
-  // A loan takes host and company from the sign-in whose unit it would share.
+  // A loan request copies host and company from the sign-in whose unit it would share. Store the denial under the
+  // session's namespace only if these values do not come from another namespace.
   const isOwn =
     asked.seat === undefined || asked.seat.firstGrant?.owner.session.namespace === session.namespace
   const ticket = licenses.denials.add(session, {
@@ -220,7 +243,10 @@ export function deny(
   } as Detail)
 }
 
-/** With these fields, `license.explain` can repeat the request of a denial. */
+/**
+ * Returns the additional request fields that are stored with a refused check-out, so that `license.explain` can repeat
+ * the request.
+ */
 function restOfRequest(asked: Asked): Pick<DenialView, 'module' | 'callerGroup' | 'priority'> {
   const { module, callerGroup, priority, subject } = asked
   return {
@@ -230,7 +256,10 @@ function restOfRequest(asked: Asked): Pick<DenialView, 'module' | 'callerGroup' 
   }
 }
 
-/** What an administrator asks later, when the units have gone to others. */
+/**
+ * Returns the circumstances that are stored with a refused check-out: the deciding rule, some holders of the units, and
+ * the time waited. An administrator needs them later, when other users have the units.
+ */
 function circumstancesOf(
   { rule, holders }: RefusalDetail,
   waitedMs: number | undefined,
@@ -286,7 +315,10 @@ function holdersOf(looked: readonly Looked[]): LicenseHolder[] {
   return holders
 }
 
-/** Of a seat that nobody uses now (lingering, assigned, borrowed) only the consumer is known. */
+/**
+ * Describes the holder of a seat (the units of one consumer). If the seat has no grant, because it is only kept,
+ * assigned or borrowed, the session, client and owner are empty.
+ */
 function holderOf(pool: Pool, seat: Seat): LicenseHolder {
   const grant = seat.firstGrant
   const session = grant?.owner.session
@@ -319,7 +351,7 @@ function earliestFreeMs(
   return earliest === undefined ? undefined : earliest - core.timeMs
 }
 
-/** The causes for which a check-out may wait, among what was tried. */
+/** Returns true if a check-out that is refused with this cause may wait in the queue for a unit. */
 export function isWaitable(cause: LedgerCause): boolean {
   return WAITABLE.includes(cause)
 }

@@ -10,9 +10,10 @@ import type { Licenses } from './licenses.ts'
 import type { Pool } from './pool.ts'
 import { namespaceField } from './tenants.ts'
 
-// license.forceRelease: the administrator takes a unit away. All who share it lose it, else it would not
-// come free; and its consumer is kept out for a while, so that the program cannot silently take it back.
-// A credential that is limited to namespaces does both only there.
+// `license.forceRelease` lets an administrator take a license unit away. All grants that share the unit end, because
+// the unit would not become free otherwise. The consumer is then blocked for a cool-down time, so that its program
+// cannot silently take the unit again. A credential that is limited to namespaces ends grants and blocks the consumer
+// only in those namespaces.
 
 interface Looked extends Found {
   readonly grant: Grant
@@ -72,7 +73,10 @@ function keepOut(licenses: Licenses, pool: Pool, key: string, deadlineMs: number
   core.rows.mark(coolDown)
 }
 
-/** Of a grant whose seat has no consumer, or that only asked: the key under which its next request is looked up. */
+/**
+ * Returns the key under which to store the cool-down (temporary block) for a grant that has no consumer key, such as a
+ * lease or a query. The next request of the same consumer is looked up under this key.
+ */
 function coolKeyOf({ isStrict }: Licenses, { owner, pool, subject, taken }: Grant): string {
   if (!isStrict) return subject.user
   const fields = { subject, units: 1, priority: 0, feature: '', isLease: taken !== undefined }

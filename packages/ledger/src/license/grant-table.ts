@@ -2,8 +2,8 @@ import { IdMap } from '../id-map.ts'
 import type { Grant } from './grant.ts'
 
 /**
- * All grants: found by their number, walked in the order in which they were made. A Map does both, but costs
- * several times as much to change once it holds a million.
+ * All license grants, with look-up by id and iteration in the order of creation. A `Map` could do both, but its updates
+ * cost several times as much once it holds a million entries.
  */
 export class GrantTable {
   readonly #byId = new IdMap<Grant>()
@@ -18,7 +18,7 @@ export class GrantTable {
     return this.#byId.get(id)
   }
 
-  /** Its number must be larger than those of all others. */
+  /** Adds a grant. Its id must be larger than the ids of all grants in the table. */
   add(grant: Grant): void {
     this.#byId.add(grant)
     grant.previousGrant = this.#last
@@ -38,13 +38,15 @@ export class GrantTable {
     grant.nextGrant = undefined
   }
 
-  /** In order, from the first one whose number is larger than `after`. Nothing may be deleted meanwhile. */
+  /** Yields the grants whose id is larger than `after`, oldest first. No grant may be deleted during the iteration. */
   *from(after = 0): Generator<Grant> {
     let grant = this.#byId.get(after)?.nextGrant ?? this.#first
     for (; grant !== undefined; grant = grant.nextGrant) if (grant.order > after) yield grant
   }
 
-  /** The latest first, from the first one whose number is smaller than `before`. Nothing may be deleted meanwhile. */
+  /**
+   * Yields the grants whose id is smaller than `before`, newest first. No grant may be deleted during the iteration.
+   */
   *back(before = Number.POSITIVE_INFINITY): Generator<Grant> {
     let grant = this.#byId.get(before)?.previousGrant ?? this.#last
     for (; grant !== undefined; grant = grant.previousGrant) if (grant.order < before) yield grant

@@ -8,36 +8,48 @@ import { requestFieldsOf, type Subject } from './rules.ts'
 import type { Seat } from './seat.ts'
 
 /**
- * A grant: the part of a pool that an owner holds. It is the row `d/<order>`, and the order is the number of
- * the grant.
+ * A grant: the result of one successful license check-out, which an owner holds in a pool. Stored as row `d/<order>`,
+ * where `order` is the id of the grant.
  */
 export class Grant extends Holding implements Row {
   readonly pool: Pool
-  /** undefined: asked only. */
+  /**
+   * The seat (the counted units of one consumer) that this grant uses. Undefined for a grant in mode `query`, which
+   * takes no unit.
+   */
   readonly seat: Seat | undefined
   subject: Subject
   readonly feature: string
   readonly status: GrantStatus
-  /** Units asked for. */
+  /** The number of license units that the check-out requested. */
   readonly units: number
   readonly token: number
-  /** Wall clock, epoch ms. */
+  /** The wall-clock time at which the grant was made, in milliseconds since 1970. */
   readonly sinceMs: number
   readonly lingerMs: number
-  /** As asked; 0 = none. A rule may make it shorter. */
+  /**
+   * The idle timeout that the check-out requested, or 0 for none. An administrator's rule may make the effective
+   * timeout shorter.
+   */
   readonly idleMs: number
   readonly module: number | undefined
   readonly about: About | undefined
   idle: Deadline | undefined = undefined
-  /** Wall clock of the last renewal. */
+  /** The wall-clock time at which the grant was last renewed. Undefined if it never was. */
   renewedMs: number | undefined = undefined
-  /** When its owner last worked. Only the owner's oldest grant has it. */
+  /**
+   * The time at which the grant's owner last used a lock, semaphore, code or number. Only the owner's oldest grant
+   * stores this time.
+   */
   worked: GrantRow['worked'] = undefined
-  /** A lease's holders. */
+  /**
+   * Only for a lease (a block of units that a program distributes itself): the names of the holders that have one of
+   * its units.
+   */
   taken: Set<string> | undefined = undefined
   previousOfSeat: Grant | undefined = undefined
   nextOfSeat: Grant | undefined = undefined
-  /** Neighbors among all grants. */
+  /** The links to the previous and the next grant in the list of all grants. */
   previousGrant: Grant | undefined = undefined
   nextGrant: Grant | undefined = undefined
   dirtyAt = -1
@@ -76,7 +88,10 @@ export class Grant extends Holding implements Row {
     return (this.owner.oldestGrant as Grant | undefined)?.worked
   }
 
-  /** Wall clock of the last activity; undefined: there was none since the check-out. */
+  /**
+   * The wall-clock time of the grant's last renewal or of its owner's last activity, whichever is later. Undefined if
+   * there was neither since the check-out.
+   */
   get activeMs(): number | undefined {
     const workedMs = this.ownerWorked?.wallMs ?? 0
     return workedMs > (this.renewedMs ?? this.sinceMs) ? workedMs : this.renewedMs

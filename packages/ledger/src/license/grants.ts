@@ -33,7 +33,7 @@ export interface Terms {
   readonly idleMs: number
 }
 
-/** The grants of owners: how they get units of the pools, and how a grant ends. */
+/** Creates and ends the license grants of owners, and manages their idle timeouts. */
 export class Grants {
   readonly #core: Core
   readonly #waiters: Waiters
@@ -66,7 +66,7 @@ export class Grants {
     this.#sharers = parts.sharers
   }
 
-  /** Gives a check-out what a pool said yes to. */
+  /** Creates the grant for a check-out that the pool has accepted, and takes or shares the units for it. */
   give(asked: Asked, owner: Owner, pool: Pool, verdict: Verdict, terms: Terms): Grant {
     const usedBefore = pool.used
     const borrower = this.#loans.separate(pool, asked)
@@ -82,14 +82,14 @@ export class Grants {
     return grant
   }
 
-  /** Asked only. */
+  /** Creates a grant with the status `query`, which takes no license unit. */
   note(asked: Asked, owner: Owner, pool: Pool, terms: Terms): Grant {
     const grant = this.#newGrant(asked, owner, pool, undefined, 'query', terms)
     this.#granted(grant, 0)
     return grant
   }
 
-  /** Units that the owner hands out by itself. */
+  /** Creates the grant for a lease: a block of license units that the owner distributes itself. */
   lease(asked: Asked, owner: Owner, pool: Pool, seat: Seat): Grant {
     const grant = this.#newGrant(asked, owner, pool, seat, 'inUse', { lingerMs: 0, idleMs: 0 })
     grant.taken = new Set()
@@ -130,7 +130,7 @@ export class Grants {
       if (ofFeature !== undefined) this.#usage.checkedOut(ofFeature)
     }
     this.#tally.measure(pool)
-    // A second check-out of one consumer that waits shares the unit now.
+    // Wake the waiting check-outs of the same consumer, because they can now share the unit that was just granted.
     if (seat?.key !== undefined) {
       this.#nominateSame(pool, seat.key)
       for (const caller of this.#sharers.of(asked)) this.#waiters.nominate(caller)
@@ -143,7 +143,10 @@ export class Grants {
     for (const { caller } of queue.sameConsumer(key)) this.#waiters.nominate(caller)
   }
 
-  /** Also for restore, in the order of grants. */
+  /**
+   * Adds a grant to its seat (counted units), its owner and the table of grants. It is also used when the ledger is
+   * restored, where grants must be linked in the order of their ids.
+   */
   link(grant: Grant): void {
     const { owner } = grant
     grant.seat?.addGrant(grant)
@@ -169,7 +172,10 @@ export class Grants {
     )
   }
 
-  /** Ends a grant. A seat that nobody has any more lingers, rests or is freed. */
+  /**
+   * Ends a license grant. If nothing else holds the grant's units, they stay with the consumer for a while
+   * (`lingering`), are kept for reuse (`resting`), or are freed (`released`).
+   */
   end(grant: Grant, reason: EndReason, kept?: Kept): 'released' | 'shared' | 'resting' | 'lingering' {
     const core = this.#core
     const { pool, owner, seat } = grant
@@ -184,14 +190,16 @@ export class Grants {
     if (seat !== undefined) {
       seat.removeGrant(grant)
       if (reason !== 'undone') this.#seats.noteUse(seat)
-      // Whoever has borrowed from it has one unit.
+      // Check whether another grant or a loan still uses the seat (the consumer's units). If so, the seat can be
+      // reduced to the units that these still need. From feature level `COUNTING_LEVEL` on, a loan needs one unit.
       const isShared = seat.borrows === 0 ? seat.grantCount > 0 : this.#core.level >= COUNTING_LEVEL
       if (isShared && seat.units > 1 && grant.units === seat.units) this.#seats.shrink(seat)
       if (seat.grantCount > 0) status = 'shared'
       else if (kept?.seat === seat && seat.borrows === 0) status = this.#seats.keepAgain(kept)
       else if (seat.isIdle) {
         const isTaken = reason === 'forced' || reason === 'excluded'
-        // Taking a named unit away by force is no way around its waiting time.
+        // Free the unit at once after an undo, a forced release or an exclusion by a rule. But a named-user unit with a
+        // waiting time before reassignment (`reassignMs`) is not freed, so that force cannot bypass that time.
         const isGone = reason === 'undone' || (isTaken && pool.spec.reassignMs === undefined)
         status = isGone ? this.#seats.release(seat) : this.#seats.retire(seat, grant)
       }
@@ -220,7 +228,10 @@ export class Grants {
     return status
   }
 
-  /** Names are compared in another way from now on: also those of who has a grant already. */
+  /**
+   * Normalizes the names (user, group, company, host) in all existing grants with `spell`. Call it when the way of
+   * comparing names has changed.
+   */
   respell(spell: (subject: Subject) => Subject): void {
     for (const grant of this.table) {
       const subject = spell(grant.subject)
@@ -230,13 +241,19 @@ export class Grants {
     }
   }
 
-  /** What `undo` needs besides, if this check-out succeeds. */
+  /**
+   * Returns the state that `undo` needs to restore, if this check-out would take over units that are still kept for its
+   * consumer (lingering). Call it before the check-out is granted.
+   */
   keptBefore(asked: Asked): Kept | undefined {
     if (asked.chosen === undefined || this.#core.level < COUNTING_LEVEL) return undefined
     return this.#seats.keptFor(asked, asked.chosen)
   }
 
-  /** Takes a grant of this step back, with an assignment that came with it. */
+  /**
+   * Rolls back a grant that was made in the current step of the ledger. If that check-out also assigned a new
+   * named-user unit, the assignment is rolled back too.
+   */
   undo(id: number, orderBefore: number, kept: Kept | undefined): void {
     const grant = this.table.get(id)!
     const { seat, pool } = grant
@@ -248,17 +265,21 @@ export class Grants {
     this.#seats.releaseIdle(seat)
   }
 
-  /** Idle time of a grant: the shortest of what was asked and the rules; 0 = none. */
+  /**
+   * Returns the idle timeout of a grant: the shorter of the requested timeout and the one from the rules. Returns 0 if
+   * there is no timeout.
+   */
   idleOf(grant: Pick<Grant, 'pool' | 'subject' | 'idleMs'>): number {
     const { rules, spec } = grant.pool
-    // A machine uses its cores without telling the cluster.
+    // A machine uses its licensed processor cores without sending commands, so it always looks idle. For such a
+    // product, only an idle rule that names the product applies.
     const isCores = spec.nature === 'processing' && this.#core.level >= ACTIVITY_LEVEL
     const byRule = rules?.idleMs(grant.subject, isCores) ?? 0
     if (byRule === 0 || grant.idleMs === 0) return Math.max(byRule, grant.idleMs)
     return Math.min(byRule, grant.idleMs)
   }
 
-  /** The grant is in use: its idle time begins again. */
+  /** Records that the grant is still in use, and restarts its idle timeout. */
   renew(grant: Grant): void {
     const core = this.#core
     const idleMs = this.idleOf(grant)
@@ -268,7 +289,10 @@ export class Grants {
     core.rows.mark(grant)
   }
 
-  /** Cluster time until which the work of its owner keeps a grant. */
+  /**
+   * Returns the cluster time until which the owner's last activity (such as taking a lock) protects the grant from its
+   * idle timeout. Returns 0 if no activity is recorded.
+   */
   busyUntilMs(grant: Grant): number {
     const worked = grant.ownerWorked
     return worked === undefined ? 0 : worked.timeMs + this.idleOf(grant)
@@ -278,7 +302,8 @@ export class Grants {
     const core = this.#core
     const untilMs = this.busyUntilMs(grant)
     if (core.level >= ACTIVITY_LEVEL && this.idleOf(grant) === 0) {
-      // The timer is of an earlier level or key.
+      // The grant has no idle timeout any more, so cancel the timer. It was set under an earlier feature level or
+      // license key.
       this.disarmIdle(grant)
       core.rows.mark(grant)
     } else if (untilMs > core.timeMs) this.armIdle(grant, untilMs)

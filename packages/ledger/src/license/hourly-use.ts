@@ -6,15 +6,18 @@ import { poolsOfPart } from './usage-part.ts'
 
 const HOURS = 24
 
-/** A product in the hours of one day: the most units in use, and the units that refused users lacked. Each list has 24 numbers. */
+/**
+ * The use of one product in each hour of a day. `peaks` has the most units in use, and `denied` has the units that
+ * refused users lacked. Each list has 24 numbers.
+ */
 export interface HourlyUse {
   readonly peaks: number[]
   readonly denied: number[]
 }
 
 /**
- * By product, in the 24 hours from `fromMs` on. Production and development add up, as in the contract. An hour in which nothing
- * changed has the units that were in use.
+ * Returns the hourly license use of each product for the 24 hours from `fromMs` on. Production and development are
+ * added together, as in the contract. An hour without any change reports the units that stayed in use.
  */
 export function hourlyUse(licenses: Licenses, fromMs: number): Map<number, HourlyUse> {
   const { usage, catalog, core } = licenses
@@ -39,10 +42,12 @@ export function hourlyUse(licenses: Licenses, fromMs: number): Map<number, Hourl
   for (const [hour, rows] of usage.hours()) {
     const at = hour - first
     if (at < 0 || at >= HOURS) continue
-    // A user has a row for each company and installation type.
+    // The units that refused users lacked in this hour, by product, user and machine. A user has a usage row for each
+    // company and installation type, but must count only once.
     const lacking = new Map<string, { readonly product: number; readonly units: number }>()
     for (const row of rows) {
-      // Product 0 has the peaks of all together.
+      // Skip the rows of product 0, which hold the peaks over all products, and the pools that the contract does not
+      // count.
       if (row.product === 0 || !isCounted(row.pool)) continue
       if (row.isPeak) raise(row.pool, row.product, at, row.peak)
       if (row.denials === undefined) continue
@@ -68,8 +73,9 @@ export function hourlyUse(licenses: Licenses, fromMs: number): Map<number, Hourl
 }
 
 /**
- * The units of refused requests, by `HOUR PRODUCT USER`. Below level 5, usage keeps only the users, so they come from the latest refusals. Repeated
- * attempts count once, and each machine that lacks cores counts for itself.
+ * Returns the units that refused requests asked for, with the key `HOUR PRODUCT USER`. Below feature level 5, usage
+ * rows store only which users were refused, so the units come from the log of recent refusals. Repeated attempts count
+ * once, but each machine that lacks processor licenses counts separately.
  */
 function unitsAskedFor(
   { denials, catalog }: Licenses,

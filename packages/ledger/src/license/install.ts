@@ -21,9 +21,10 @@ import { type Changes, laterChanges, replaceCatalog } from './replace-catalog.ts
 import { followSuccessions, successionRefusal } from './successions.ts'
 import { joinQueues, leaveQueues } from './waiting.ts'
 
-// key.installed: the node has checked the whole key file before it proposed this. Whether the key is the right one, and
-// when it is in force, is decided here, once for all members. Units in use that a smaller key does not cover stay
-// with their holders; nothing more is granted until it fits.
+// `key.installed` installs a license key or an emergency key. The leader has verified the whole key file before
+// proposing the command. The ledger decides, in the same way on all members, whether the key is the right one and when
+// it is in force. If the new key has fewer units than are in use, the holders keep their units, and no more are granted
+// until the use fits.
 
 type KeyFile = RequestOf<'key.installed'>
 type Installed = Answer<'key.installed'>
@@ -34,7 +35,8 @@ export const keyInstalled: Duty<'key.installed'> = (state, file) => {
   if (!read.ok) return refuse('keyDamaged', { ...read.detail })
   const key = read.body
   const have = licenses.validity.key
-  // An activated cluster has left its installation with a hardlock, whose key may still be installed.
+  // The installation id from the online activation takes precedence over that of the installed license key. That key
+  // may still belong to the earlier installation, which used a hardlock (USB or TPM key).
   const expected = activation.installationId ?? have?.installationId ?? key.installationId
   if (expected !== key.installationId) {
     return refuse('keyForOther', { installationId: key.installationId, expected })
@@ -53,7 +55,8 @@ export const keyInstalled: Duty<'key.installed'> = (state, file) => {
 
 function installLicense(licenses: Licenses, key: LicenseKey, file: KeyFile): Installed {
   const { validity } = licenses
-  // A member of the version before cannot read such a product, and refuses the key as well.
+  // Find a product that counts by `callerGroup`. An older release cannot read such a product and refuses the license
+  // key, so below feature level 3 every member must refuse it.
   const tooNew = key.products.find(({ consumerKey }) => consumerKey?.includes('callerGroup') === true)
   if (!licenses.isStrict && tooNew !== undefined) {
     return refuse('keyDamaged', { field: 'consumerKey', value: String(tooNew.id), expected: NO_CALLER_GROUP })
@@ -88,9 +91,10 @@ function installEmergency(licenses: Licenses, key: EmergencyKey, file: KeyFile):
   const isKnown = validity.keys.some(({ view }) => view.kind === 'emergency' && view.serial === key.serial)
   if (isKnown) return refuse('keyReplayed', { kind: 'emergency', serial: key.serial })
   const days = validity.recentDays(key.day)
-  // Days are counted, not keys: a second key for the same day opens nothing more.
+  // The limit on emergency keys counts days, and not keys. A second key for the same day adds no day, so the limit does
+  // not apply to it.
   const isSameDay = licenses.isStrict && days.includes(key.day)
-  // The vendor may allow more. Then it has signed a larger number.
+  // The vendor can allow more emergency days than the default, by signing a larger `number` into the emergency key.
   const max = licenses.isStrict ? Math.max(EMERGENCY_KEYS_MAX, key.number) : EMERGENCY_KEYS_MAX
   if (days.length >= max && !isSameDay) {
     return refuse('emergencyExceeded', { max, months: 3, days })
@@ -111,7 +115,10 @@ function done(
   return { ok: true, value: { kind, serial, ...changes, validity: licenses.validity.state } }
 }
 
-/** The feature level rose: what is in use or waits is counted by the rules that hold now. */
+/**
+ * Recounts the license units in use and re-evaluates the waiting check-outs, by the rules of the new feature level.
+ * Call it when the level has risen.
+ */
 export function countAnew(licenses: Licenses): void {
   const waiting = leaveQueues(licenses)
   licenses.bindSessions()

@@ -7,8 +7,8 @@ import { type Bound, overMax, unfilledOf } from './rules.ts'
 import type { Verdict } from './verdict.ts'
 
 /**
- * The answer of one pool to a check-out now. It changes nothing, and its cost does not depend on the number
- * of units in use.
+ * Decides whether one pool can grant a check-out now, and returns how it can or why it cannot. The function changes
+ * nothing, and its cost does not depend on the number of units in use.
  */
 export function judge(pool: Pool, asked: Asked): Verdict {
   if (!pool.listed) return 'notInContract'
@@ -26,7 +26,8 @@ export function judge(pool: Pool, asked: Asked): Verdict {
   let need = units
   const seat = ownSeat(pool, asked)
   const forLoan = isLentToOther(seat, asked) ? 1 : 0
-  // A named unit that lingers is no longer its user's: the user was unassigned.
+  // A named-user unit in the state `lingering` does not count as assigned. Its user was unassigned, and the unit only
+  // waits until it may go to another user.
   const isAssigned = seat !== undefined && seat.state !== 'lingering'
   const isUnnamed =
     pool.spec.nature === 'named' &&
@@ -48,20 +49,23 @@ export function judge(pool: Pool, asked: Asked): Verdict {
 
 function isOverHost(pool: Pool, asked: Asked, need: number): boolean {
   const { limitPerHost } = pool.spec
-  // Nobody knows to which host a borrowed unit goes.
+  // The limit of units for one host does not apply to a loan, because the host that will use a borrowed unit is
+  // unknown.
   return (
     limitPerHost > 0 && !asked.isBorrow && (pool.hosts.get(asked.subject.host) ?? 0) + need > limitPerHost
   )
 }
 
 /**
- * The rule that holds a request back, after a look that said so. Thousands may wait for one rule: with this, the next looks
- * pass them over at little cost.
+ * Returns the `max` rule or the reservation that blocks a waiting request, given the verdict that `judge` has just
+ * returned. Thousands of requests may wait because of one rule, and with this result later scans of the queue can skip
+ * them cheaply. Returns undefined if no such simple reason exists.
  */
 export function holdOf(pool: Pool, asked: Asked, verdict: Verdict): Hold | undefined {
   const { rules } = pool
   if (rules === undefined || (verdict !== 'overMax' && verdict !== 'reservedForOthers')) return undefined
-  // With a loan, the answer depends on more than one rule.
+  // Do not cache the reason for blocking if a borrowed unit is involved, because the decision then depends on more than
+  // one rule.
   if (pool.loans.has(asked.subject.user) || isLentToOther(ownSeat(pool, asked), asked)) return undefined
   const need = asked.unitsOf(pool) - unitsHad(pool, asked)
   const bounds = rules.match(asked.subject)
@@ -72,7 +76,10 @@ export function holdOf(pool: Pool, asked: Asked, verdict: Verdict): Hold | undef
   return bounds.some(({ rule }) => rule.kind === 'reserve') ? undefined : { rules, bound: undefined, need }
 }
 
-/** `judge` would still say no, and not for want of units. */
+/**
+ * Returns true if the cached rule or reservation still blocks a waiting request. `judge` would then still refuse the
+ * request, and not for lack of units.
+ */
 export function isHeld(pool: Pool, { rules, bound, need }: Hold): boolean {
   if (rules !== pool.rules) return false
   if (bound !== undefined) return bound.used + need > bound.rule.amount!
@@ -80,13 +87,16 @@ export function isHeld(pool: Pool, { rules, bound, need }: Hold): boolean {
   return need <= left && need > left - rules.unfilled
 }
 
-/** Units that the consumer has already. */
+/** Returns the number of units that the request's consumer already has in this pool. */
 export function unitsHad(pool: Pool, asked: Asked): number {
   const seat = ownSeat(pool, asked)
   return seat === undefined || seat.state === 'resting' ? 0 : seat.units
 }
 
-/** Units kept for others than those whom `bounds` name. */
+/**
+ * Returns the number of unused units that are reserved for other consumers. `bounds` are the rules that match the
+ * requester, whose own reservations are left out.
+ */
 function reservedFor(pool: Pool, bounds: readonly Bound[]): number {
   let reserved = pool.rules!.unfilled
   if (reserved === 0) return 0
@@ -94,7 +104,10 @@ function reservedFor(pool: Pool, bounds: readonly Bound[]): number {
   return reserved
 }
 
-/** How many units a lease could take at once. */
+/**
+ * Returns the number of units that a lease could take from the pool now, within the limit for one host, the `max` rules
+ * and the reservations for others.
+ */
 export function roomFor(pool: Pool, asked: Pick<Asked, 'subject'>): number {
   let room = pool.inForce - pool.used
   const { limitPerHost } = pool.spec
@@ -105,7 +118,7 @@ export function roomFor(pool: Pool, asked: Pick<Asked, 'subject'>): number {
   return Math.min(room, pool.inForce - pool.used - reservedFor(pool, bounds))
 }
 
-/** The rule that decided. */
+/** Returns the administrator's rule that caused this refusal, or undefined if no rule caused it. */
 export function decidingRule(pool: Pool, asked: Asked, verdict: Verdict): LicenseRule | undefined {
   const { rules } = pool
   if (rules === undefined) return undefined

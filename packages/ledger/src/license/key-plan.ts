@@ -3,27 +3,42 @@ import { type KeyPeriod, keyDuring, scheduleOf, startMsOf, stateAt } from '@tran
 import type { ResultOf } from '@tranca/protocol'
 import { quantityChanges } from './quantities.ts'
 
-/** An answer lists so many of the coming periods. */
+/** The limit on the upcoming periods of license keys that a response lists. */
 const LISTED_MAX = 24
 
 type PlanView = Pick<ResultOf<'license.validity'>, 'coveredUntil' | 'upcoming'>
 
-/** What the installed keys mean at one moment: the key that counts, and what follows it. */
+/**
+ * The schedule of the installed license keys, evaluated at one moment: the key that is in force, and the periods that
+ * follow. A period is a time in which one key is in force with the same units.
+ */
 export class KeyPlan {
   readonly atMs: number
-  /** The period of this moment. In a gap it is the one before, and before the first key begins it is the first one. */
+  /**
+   * The current period: the time range around `atMs` in which one license key is in force with the same units. In a gap
+   * between keys it is the previous period, and before the first key begins it is the first period.
+   */
   readonly period: KeyPeriod
-  /** The later periods. */
+  /** The future periods (time ranges in which one license key is in force with the same units), in order of time. */
   readonly upcoming: readonly KeyPeriod[]
-  /** The last period that follows without a gap. */
+  /**
+   * The last period (a time in which one license key is in force) before the first gap in the license. It is the
+   * current period if no other period follows directly.
+   */
   readonly last: KeyPeriod
-  /** Its list of hardlocks counts. A key that has waited must not bring back a device that a newer key has replaced. */
+  /**
+   * The license key whose list of hardlocks (USB or TPM keys) applies: the newest key that has begun. An older key that
+   * comes into force later must not bring back a device that a newer key has replaced.
+   */
   readonly hardlockKey: LicenseKey
   readonly #keys: readonly LicenseKey[]
   readonly #periods: readonly KeyPeriod[]
   #view: PlanView | undefined
 
-  /** Undefined if none of the keys has a valid day. With the keys of the plan before, it has the same periods. */
+  /**
+   * Builds the schedule of these license keys at the time `atMs`. Returns undefined if none of the keys has a valid
+   * day. If the plan `before` has the same keys, its period objects are reused.
+   */
   static of(keys: readonly LicenseKey[], atMs: number, before?: KeyPlan): KeyPlan | undefined {
     const isSame =
       before !== undefined &&
@@ -50,8 +65,10 @@ export class KeyPlan {
   }
 
   /**
-   * After an outage or a restore, the calendar is behind for an hour. Meanwhile the period that the clocks show counts, if
-   * it gives something that this one does not. Nothing expires by such a time, and corrected clocks undo it.
+   * Returns the schedule of license keys at the time of the members' clocks, if the key at that time grants something
+   * that the current key does not. In all other cases it returns this schedule.
+   * After an outage or a restore, the ledger's calendar is behind the clocks for an hour, until their jump is
+   * confirmed. The unconfirmed time never makes a license expire, and correcting the clocks undoes its effect.
    */
   aheadAt(clocksMs: number | undefined): KeyPlan {
     if (clocksMs === undefined || clocksMs <= this.atMs) return this
@@ -64,13 +81,19 @@ export class KeyPlan {
     return this.period.startMs <= this.atMs && this.atMs < this.period.endMs
   }
 
-  /** The key as it counts at this moment. */
+  /**
+   * Returns the license key in force, with the quantities of the current period and the list of hardlocks (USB or TPM
+   * keys) that applies.
+   */
   effectiveKey(): LicenseKey {
     const { hardlock } = this.hardlockKey
     return { ...keyDuring(this.period), ...(hardlock && { hardlock }) }
   }
 
-  /** Keys that follow each other without a gap count as one: only the end of the last one is announced. */
+  /**
+   * Returns the validity of the license at the time of this schedule. Keys that follow each other without a gap count
+   * as one, so the expiry warning is only for the end of the last key.
+   */
   validity(): Validity {
     const { atMs, period, last } = this
     const { validFrom } = period.key
@@ -79,12 +102,14 @@ export class KeyPlan {
     return { ...moments, state: stateAt({ ...moments, wallMs: atMs }) }
   }
 
-  /** The first period of a key that has not ended. */
+  /**
+   * Returns the first current or future period in which this license key is in force, or undefined if there is none.
+   */
   periodOf(key: LicenseKey): KeyPeriod | undefined {
     return [this.period, ...this.upcoming].find((each) => each.key === key && each.endMs > this.atMs)
   }
 
-  /** The key as it counts just before one of the upcoming periods. */
+  /** Returns the license key, with its quantities, that is in force in the period before the given upcoming period. */
   keyBefore(period: KeyPeriod): LicenseKey {
     return keyDuring(this.upcoming[this.upcoming.indexOf(period) - 1] ?? this.period)
   }
@@ -106,7 +131,10 @@ export class KeyPlan {
   }
 }
 
-/** Whether a key may admit somebody whom the key before it refuses. Removals and smaller quantities do not. */
+/**
+ * Returns true if the license key `key` may grant a request that the key `before` refuses. Removed products and smaller
+ * quantities never have that effect.
+ */
 function givesMore(before: LicenseKey, key: LicenseKey): boolean {
   const { changed, features } = diffKeys(before, key, [])
   const had = new Map(before.products.map((product) => [product.id, distributionOf(product)]))

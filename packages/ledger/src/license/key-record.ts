@@ -3,18 +3,18 @@ import type { RequestOf } from '@tranca/protocol'
 import type { KeyView } from '../contract.ts'
 import type { Row, RowKey } from '../rows.ts'
 
-/** The stored part of a key file. It is enough to check the signature of the vendor again. */
+/** The part of a license key file that the ledger stores. It is enough to verify the vendor's signature again. */
 export type KeyFile = Pick<RequestOf<'key.installed'>, 'body' | 'signature' | 'keyId'>
 
 const NO_FILE: KeyFile = { body: '', signature: '', keyId: '' }
 
-/** A key that was installed. Row `i/<order>`. */
+/** The record of an installed license key or emergency key. Stored as row `i/<order>`. */
 export class KeyRecord implements Row {
   readonly order: number
   readonly view: KeyView
-  /** Without a body: a later license key has taken its place. */
+  /** The signed content of the key file. Its fields are empty once a later license key has replaced this key. */
   file: KeyFile
-  /** The body of the file, if it is a license. */
+  /** The parsed license key. Undefined for an emergency key, and after the content of a replaced key was dropped. */
   license: LicenseKey | undefined
   dirtyAt = -1
   stored = false

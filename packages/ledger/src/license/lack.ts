@@ -6,9 +6,9 @@ import { ownSeat } from './own-seat.ts'
 import type { Pool } from './pool.ts'
 
 /**
- * The stuck owners that prevent a waiting check-out from ever being granted. Empty if some product of its
- * list could still get enough units: if all other owners returned theirs, or without any owner, when a
- * cool-down ends.
+ * Returns, for deadlock detection, the stuck owners whose license units a waiting check-out needs. Returns an empty
+ * list if one of the requested products could still get enough units. That is the case if the owners that are not stuck
+ * could return enough, or if the check-out only waits for a cool-down (a temporary block) to end.
  */
 export function lackOf(asked: Asked, self: Owner, isStuck: (owner: Owner) => boolean): readonly Lack[] {
   const found: Lack[] = []
@@ -19,14 +19,20 @@ export function lackOf(asked: Asked, self: Owner, isStuck: (owner: Owner) => boo
   return found
 }
 
-/** Gives nothing, whoever gives back what. */
+/**
+ * Returns true if the pool refuses this request no matter how many units are returned, for example because a rule
+ * excludes the user.
+ */
 function isClosed(pool: Pool, asked: Asked): boolean {
   if (!pool.listed || !pool.distributed || asked.missingIn(pool) !== undefined) return true
   if (asked.isBlockedBefore(pool) || (asked.subject.isRequest && pool.spec.nature === 'named')) return true
   return pool.rules?.exclusion(pool.rules.match(asked.subject)) !== undefined
 }
 
-/** It could not give so many units if nobody had any. A site may still fetch more from its center. */
+/**
+ * Returns true if the request asks for more units than the pool has in total. It is always false at a site (a cluster
+ * that leases units from a central cluster), because a site can lease more.
+ */
 export function isTooSmall({ core, validity }: Licenses, pool: Pool, asked: Asked): boolean {
   return (
     asked.unitsOf(pool) > pool.inForce &&
@@ -35,12 +41,16 @@ export function isTooSmall({ core, validity }: Licenses, pool: Pool, asked: Aske
   )
 }
 
-/** Nothing of its list will ever give it what it asks for, whoever gives units back. */
+/** Returns true if none of the request's pools can ever grant it, no matter how many units are returned. */
 export function isOutOfReach(licenses: Licenses, asked: Asked): boolean {
   return asked.pools.every((pool) => isClosed(pool, asked) || isTooSmall(licenses, pool, asked))
 }
 
-/** Seats that a stuck owner has a part of, or the asking owner itself, stay; any other may come free. */
+/**
+ * Returns true if the pool would still have too few units for the request after all units that can become free were
+ * returned. Units cannot become free if an owner that is stuck in a possible deadlock, or the requesting owner itself,
+ * holds or shares them. The stuck owners are added to `found`.
+ */
 function isShort(
   pool: Pool,
   asked: Asked,
@@ -50,7 +60,7 @@ function isShort(
 ): boolean {
   const own = ownSeat(pool, asked)
   let lacking = asked.unitsOf(pool) - (pool.inForce - pool.used)
-  // It would be made larger, not taken anew.
+  // Subtract the units that the consumer already has, because the request would only add to them.
   if (own !== undefined && own.state !== 'resting') lacking -= own.units
   for (let seat = pool.firstSeat; seat !== undefined && lacking > 0; seat = seat.next) {
     if (seat === own || seat.state === 'resting') continue

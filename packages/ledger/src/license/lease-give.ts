@@ -3,7 +3,8 @@ import type { SessionCommand } from '../operation.ts'
 import type { OwnGrant } from './own-grant.ts'
 import { countsOf, ownLease } from './own-lease.ts'
 
-// license.leaseGive: the holder may have given it back before.
+// `license.leaseGive` returns one holder's unit to the lease (a block of units that a program distributes itself). It
+// also succeeds if the holder has already returned the unit.
 
 export const licenseLeaseGive: SessionCommand<'license.leaseGive', OwnGrant> = {
   look: ({ licenses }, session, request) => ownLease(licenses, session, request),

@@ -4,7 +4,8 @@ import { refuse } from '../result.ts'
 import type { OwnGrant } from './own-grant.ts'
 import { countsOf, ownLease } from './own-lease.ts'
 
-// license.leaseTake: the same holder again takes nothing more.
+// `license.leaseTake` gives one unit of a lease (a block of units that a program distributes itself) to a holder. A
+// repeated request for the same holder takes no second unit.
 
 export const licenseLeaseTake: SessionCommand<'license.leaseTake', OwnGrant> = {
   look({ licenses }, session, request) {

@@ -12,8 +12,8 @@ import type { Pool } from './pool.ts'
 import { subjectOf } from './rules.ts'
 import { noteServed } from './unmet-demand.ts'
 
-// license.lease: the lease of the DBAccess master: all that is free, at most `max`, with
-// one check-out. Who gets one of them is the lease owner's own business; the ledger only keeps count.
+// `license.lease` takes all free units of a product, up to `max`, in one check-out. The master of DBAccess (the ERP's
+// database gateway) uses it. The owner of the lease decides who gets each unit, and the ledger only counts them.
 
 interface Looked extends Found {
   readonly pool: Pool

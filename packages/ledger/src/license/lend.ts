@@ -3,7 +3,10 @@ import type { Borrow } from './borrowed.ts'
 import { arm, disarm } from './deadline.ts'
 import type { Licenses } from './licenses.ts'
 
-/** Also for restore. */
+/**
+ * Registers a loan (a unit borrowed for offline use), and sets the timer for its end. It is also used when the ledger
+ * is restored.
+ */
 export function lend(licenses: Licenses, entry: Borrow): void {
   entry.seat.borrows += 1
   entry.seat.pool.borrowed += 1
@@ -18,7 +21,10 @@ function armEnd(licenses: Licenses, entry: Borrow): void {
   entry.deadline = arm(core, entry.seat.pool, entry.deadlineMs, entry.order, end)
 }
 
-/** The calendar was told anew: a unit counts as long as its token is good, by the same calendar. */
+/**
+ * Recomputes the ends of offline loans and of units leased from the central cluster, after the ledger's calendar has
+ * changed. A borrowed unit must count as used for as long as its token is valid by that calendar.
+ */
 export function followCalendar(licenses: Licenses): void {
   licenses.delegated.follow()
   if (!licenses.isStrict) return
@@ -39,21 +45,28 @@ export function followCalendar(licenses: Licenses): void {
   }
 }
 
-/** By its ticket. */
+/**
+ * Returns the loan that has exactly this ticket, including the ticket's secret part. Returns undefined if there is
+ * none, or if it was returned.
+ */
 export function borrowedBy(licenses: Licenses, ticket: string): Borrow | undefined {
   const entry = borrowedAs(licenses, ticket)
   return entry?.ticket === ticket ? entry : undefined
 }
 
-/** By its id, or a ticket that is not checked. One that was given back is nobody's any more. */
+/**
+ * Returns the loan with this id. A full ticket is also accepted, but its secret part is not checked. Returns undefined
+ * for a loan that was already returned.
+ */
 export function borrowedAs({ borrows }: Licenses, id: string): Borrow | undefined {
   const entry = borrows.get(id.split('-', 1)[0]!)
   return entry?.isReturned === true ? undefined : entry
 }
 
 /**
- * Before its time is over. A token cannot be called back, so its unit counts until the end, whoever says that all copies are
- * gone: else borrowing and giving back in turns would make any number of good tokens from one unit.
+ * Handles the early return of a borrowed unit. An offline token cannot be revoked, so if one was issued, the unit
+ * counts as used until the loan's end, even if the user claims to have deleted all copies. Without this rule, repeated
+ * borrowing and returning would make any number of valid tokens from one unit.
  */
 export function giveBack(licenses: Licenses, entry: Borrow): ResultOf<'license.returnBorrowed'> {
   const { pool, subject } = entry.seat
@@ -64,7 +77,8 @@ export function giveBack(licenses: Licenses, entry: Borrow): ResultOf<'license.r
   }
   entry.isReturned = true
   licenses.core.rows.mark(entry)
-  // If the user has given back another one, the one that ends last is enough to keep the unit.
+  // Find another returned loan on the same unit. If there is one, only the loan that ends last is kept, because that is
+  // enough to keep the unit counted.
   const isOther = (each: Borrow) => each !== entry && each.seat === entry.seat && each.isReturned
   const other = [...licenses.borrows.values()].find(isOther)
   if (other === undefined) return { ...value, countsUntilMs: entry.untilWallMs }

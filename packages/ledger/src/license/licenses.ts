@@ -29,12 +29,16 @@ import { Tally } from './tally.ts'
 import { UsageLog } from './usage.ts'
 import { Validity } from './validity.ts'
 
-/** From this feature level, a key that binds the namespace `*` gives the whole cluster one installation type. */
+/**
+ * From this feature level on, a license key that lists the namespace `*` gives the whole cluster one installation type,
+ * such as homologation (test).
+ */
 const SOLE_INSTALLATION_LEVEL = 4
 
 /**
- * All licenses. The key lists products (`catalog`). Their units in use are `seats`, and the `tally` counts
- * them. Owners hold `grants`. Each operation has its own file.
+ * The root object of all license state. `catalog` has the products of the license key. `seats` are the units that
+ * consumers use, and `tally` counts them. `grants` are the check-outs that owners hold. Each operation is implemented
+ * in a separate file.
  */
 export class Licenses {
   readonly core: Core
@@ -86,18 +90,28 @@ export class Licenses {
     })
   }
 
-  /** Whether a check-out can be met now. While there is no hardlock, only one that needs no further unit can. */
+  /**
+   * Returns true if a check-out can be granted now. While the required hardlock (USB or TPM key) is missing, only a
+   * check-out that shares a unit already in use can be granted.
+   */
   canGive(asked: Asked, self: Waiter | undefined): boolean {
     if (this.validity.refusal() === undefined) return this.decide(asked, self)
     return this.validity.allowsSharing && this.decide(asked, self) && asked.verdict === 'shared'
   }
 
-  /** All members know the rules that need nobody's good will. */
+  /**
+   * True from feature level `COUNTING_LEVEL` on, when all members apply the stricter rules for counting licenses. These
+   * rules do not trust the application: for example, the license key decides the business group and the installation
+   * type.
+   */
   get isStrict(): boolean {
     return this.core.level >= COUNTING_LEVEL
   }
 
-  /** The installation type of a session. */
+  /**
+   * Returns the installation type (production, homologation or development) of a session in this namespace. The license
+   * key can override `said`, the type that the client requested.
+   */
   installationOf(namespace: string, said: Installation): Installation {
     return this.#soleInstallation ?? (this.isStrict ? this.catalog.installationOf(namespace, said) : said)
   }
@@ -106,7 +120,10 @@ export class Licenses {
     return this.core.level >= SOLE_INSTALLATION_LEVEL ? this.catalog.soleInstallation : undefined
   }
 
-  /** After another key, or when all members know this rule. */
+  /**
+   * Sets the installation type of each open session to the type that the license key assigns. Call it after the key has
+   * changed or the feature level has risen.
+   */
   bindSessions(): void {
     for (const session of this.sessions.table.values()) {
       const installation = this.installationOf(session.namespace, session.installation)
@@ -116,19 +133,26 @@ export class Licenses {
     }
   }
 
-  /** `ANA` and `ana` are one user, unless the key says otherwise. */
+  /**
+   * Returns the normalized form of a user name. `ANA` and `ana` are one user, unless the license key makes names
+   * case-sensitive.
+   */
   userOf(user: string): string {
     return this.isStrict ? spelledUser(user, this.catalog.isCaseSensitive) : user
   }
 
-  /** Who asks, as it is counted. */
+  /**
+   * Returns the requester's identity (user, group, company, host) with normalized names, as it is used to count
+   * licenses.
+   */
   subjectOf(subject: Subject): Subject {
     return this.isStrict ? spelled(subject, this.catalog.isCaseSensitive) : subject
   }
 
   /**
-   * Finds the product for a check-out: one whose unit the consumer has already, else the first of the list
-   * that has one to give and nobody waiting before. The check-out keeps what was decided.
+   * Chooses the pool for a check-out, stores the choice in `asked`, and returns false if no pool can grant it. A pool
+   * in which the consumer already has a unit is preferred. The next choice is the first pool in the request's list that
+   * has free units and no waiting request ahead.
    */
   decide(asked: Asked, self: Waiter | undefined): boolean {
     asked.chosen = undefined
@@ -154,23 +178,31 @@ export class Licenses {
     return asked.chosen !== undefined
   }
 
-  /** Before `refit`, which does the same for what counts. */
+  /**
+   * Normalizes the user, group, company and host names in all grants again. Call it before `refit`, which normalizes
+   * these names in the counted units.
+   */
   respellGrants(): void {
     if (this.isStrict) this.grants.respell((subject) => this.subjectOf(subject))
   }
 
-  /** Totals and rules of a pool anew; what is in use is counted again by them (O22). */
+  /**
+   * Recomputes the limits and rules of a pool, and recounts the units in use against them. A new policy also applies to
+   * earlier grants (rule O22 in docs/internals/invariants.md).
+   */
   refit(pool: Pool): void {
     const spell = (subject: Subject): Subject => this.subjectOf(subject)
     this.seats.respell(pool, spell)
     this.loans.reindex(pool, this.borrows.values())
     const rules = pool.listed ? this.book.of(pool.product) : []
-    // A cluster for homologation has no units of production, also none to lend.
+    // If the license key gives the whole cluster one installation type, such as homologation (test), the pools of the
+    // other types get no units from the key. So a test cluster has no production units to use or to lend.
     if ((this.#soleInstallation ?? pool.installation) !== pool.installation) {
       pool.total = pool.delegated
       pool.distributed = pool.delegated > 0
     }
-    // Lent units open no overdraft.
+    // Allow the overdraft (extra units beyond the contract) only if the pool has units from its own license key. Units
+    // leased from the central cluster give no right to an overdraft.
     let overdraft = pool.total > pool.delegated ? pool.spec.overdraft : 0
     for (const rule of rules) if (rule.kind === 'overdraft') overdraft = Math.min(overdraft, rule.amount!)
     pool.overdraft = overdraft
@@ -184,7 +216,10 @@ export class Licenses {
     this.waiters.touchLine(pool)
   }
 
-  /** So many units of another cluster add to those of the key. */
+  /**
+   * Sets the number of units of a product that the central cluster has lent to this cluster. They are added to the
+   * production units of the license key.
+   */
   #lend(product: number, count: number): void {
     const pool = this.catalog.pool(product, 'production')
     if (pool === undefined || pool.delegated === count || !pool.isCounted) return
@@ -197,7 +232,10 @@ export class Licenses {
     for (const pool of this.catalog.poolList) this.waiters.touchLine(pool)
   }
 
-  /** What was used until now is told by the rules of until now. */
+  /**
+   * Writes the time for which each unit has been in use so far to the usage log. Call it before the rules change, so
+   * that past use is recorded under the old settings.
+   */
   settleUsage(): void {
     for (const pool of this.catalog.poolList) {
       for (let seat = pool.firstSeat; seat !== undefined; seat = seat.next) {
@@ -206,7 +244,7 @@ export class Licenses {
     }
   }
 
-  /** Usage and denials that are older than they may be kept. */
+  /** Deletes the usage records and refused check-outs that are older than the retention time. */
   forgetOld(): void {
     this.usage.forgetOld()
     this.denials.forgetOld()

@@ -5,8 +5,9 @@ import type { Licenses } from './licenses.ts'
 import type { Pool } from './pool.ts'
 
 /**
- * The latest end of a new loan. A token cannot be called back, so a loan ends with the license, or on the first day on which
- * other users' loans take all units that are left.
+ * Returns the latest allowed end for a new offline loan. A loan's token cannot be revoked, so the loan must end with
+ * the license. It must end earlier if a future license key has so few units that the loans of other users take them
+ * all.
  */
 export function loanEndMs(licenses: Licenses, pool: Pool | undefined, user: string): number {
   const { validity } = licenses
@@ -20,20 +21,30 @@ export function loanEndMs(licenses: Licenses, pool: Pool | undefined, user: stri
   return validity.endMs
 }
 
-/** At a site: the first moment at which no unit is left for this user's loan, because leased units have ended. */
+/**
+ * Returns the first time at which no unit is left for this user's offline loan, because units leased from the central
+ * cluster have expired. Returns infinity if there is no such time.
+ */
 export function leasedLoanEndMs(licenses: Licenses, pool: Pool, user: string): number {
   const others = loanEndsOf(licenses, pool, user)
   const full = supplyOf(licenses, pool, []).find(({ fromMs, units }) => countAfter(others, fromMs) >= units)
   return full?.fromMs ?? Number.POSITIVE_INFINITY
 }
 
-/** At a site, users keep their units after a lease has ended. They cannot borrow one that the site has lost. */
+/**
+ * Returns true if the user must not borrow a unit, because leased units have expired and the loans of other users take
+ * all remaining units. Signed-in users keep their units after the lease from the central cluster ends, but they cannot
+ * borrow these units.
+ */
 export function isLostToCenter(licenses: Licenses, pool: Pool, user: string): boolean {
   if (!licenses.delegated.exists || pool.used <= pool.inForce) return false
   return loanEndsOf(licenses, pool, user).length >= pool.inForce
 }
 
-/** At a site: how many borrowers would be without a unit if no lease were renewed, and these units went back now. */
+/**
+ * Returns the number of borrowers who would have no unit if this cluster renewed none of its leases from the central
+ * cluster, and returned the units in `without` now.
+ */
 export function uncoveredLoans(
   licenses: Licenses,
   pool: Pool,
@@ -48,10 +59,17 @@ export function uncoveredLoans(
   )
 }
 
-/** The calendar and the end of a lease follow the clocks in steps, so the same two ends may differ a little later. */
+/**
+ * The tolerance for comparing the end of an offline loan with the end of a leased unit. The calendar and the lease are
+ * adjusted to the clocks in steps, so two ends that were equal may differ a little later.
+ */
 const ROUNDING_MS = 60_000
 
-/** The units of a site from each moment on at which a lease ends or another key begins. Empty if it has no leased unit. */
+/**
+ * Returns how many units the pool will have from each future moment at which a leased unit expires or another license
+ * key begins. The units in `without` are left out. The list is empty if the pool has no units leased from the central
+ * cluster.
+ */
 function supplyOf({ validity, delegated }: Licenses, pool: Pool, without: readonly DelegatedUnit[]) {
   if (pool.delegated === 0) return []
   const ends = delegated
@@ -75,7 +93,10 @@ function unitsOfKey(key: LicenseKey, day: string, pool: Pool): number {
   return product === undefined ? 0 : unitsInForce(productOn(product, day), pool.installation)
 }
 
-/** The last end of each borrower's loans. */
+/**
+ * Returns, for each user who has borrowed a unit of the pool, the end of that user's last loan. The user `except` is
+ * left out.
+ */
 function loanEndsOf({ borrows }: Licenses, pool: Pool, except?: string): number[] {
   const ends = new Map<string, number>()
   for (const { seat, untilWallMs } of borrows.values()) {

@@ -10,9 +10,10 @@ import type { Seat } from './seat.ts'
 import type { Seats } from './seats.ts'
 
 /**
- * Keeps the loans of a user on one seat: one with which only this user is signed in, if there is any. Otherwise the seat
- * has no consumer key and no host, and the user's next sign-in takes it over. Below the level of shared loans,
- * `pool.loans` is empty, so nothing happens here.
+ * Keeps all offline loans of a user in one pool on one seat (the counted units of one consumer). If the user is signed
+ * in with a seat that no other user shares, the loans use that seat. If not, their seat has no consumer key and no
+ * host, and the user's next sign-in takes it over. Below `SHARED_LOAN_LEVEL`, `pool.loans` is empty, so this class does
+ * nothing.
  */
 export class Loans {
   readonly #core: Core
@@ -27,7 +28,10 @@ export class Loans {
     this.#catalog = catalog
   }
 
-  /** Also for restore. Loans must come oldest first. */
+  /**
+   * Adds a loan to the pool's index of loans by user. It is also used when the ledger is restored. Loans must be added
+   * oldest first.
+   */
   add(loan: Loan): void {
     if (this.#core.level < SHARED_LOAN_LEVEL) return
     const { pool, subject } = loan.seat
@@ -43,14 +47,19 @@ export class Loans {
     if (grantCount > 0) this.#wakeWaiters(loan.seat)
   }
 
-  /** Builds the pool's index again, because the level or the spelling of names may have changed. */
+  /**
+   * Rebuilds the pool's index of loans by user, because the feature level or the normalization of user names may have
+   * changed.
+   */
   reindex(pool: Pool, all: Iterable<Loan>): void {
     if (pool.borrowed === 0) return
     pool.loans.clear()
     for (const loan of all) if (loan.seat.pool === pool) this.add(loan)
   }
 
-  /** The seat that a new loan of this user shares. */
+  /**
+   * Returns the existing seat (counted units) of this user that a new loan would share, or undefined if there is none.
+   */
   seatToShare(pool: Pool, user: string): Seat | undefined {
     const lent = pool.loans.get(user)?.[0]?.seat
     if (lent !== undefined) return lent
@@ -59,9 +68,10 @@ export class Loans {
   }
 
   /**
-   * Before a check-out joins a seat with another user's loans, these get a seat of their own.
+   * Moves another user's loans to a new seat (counted unit), if the check-out is about to share the seat that these
+   * loans use. A borrowed unit serves only its borrower.
    *
-   * @returns the user whose loans have moved
+   * @returns the user whose loans were moved, or undefined if none were
    */
   separate(pool: Pool, asked: Asked): string | undefined {
     const seat = pool.loans.size === 0 ? undefined : ownSeat(pool, asked)
@@ -73,7 +83,10 @@ export class Loans {
     return subject.user
   }
 
-  /** Puts the loans of a user in their place, after a new loan, a sign-in or a sign-out. */
+  /**
+   * Moves all loans of a user to one seat (counted unit), and prefers the seat with which the user is signed in. Call
+   * it after a new loan, a sign-in or a sign-out.
+   */
   settle(pool: Pool, user: string | undefined): void {
     const loans = user === undefined ? undefined : pool.loans.get(user)
     if (user === undefined || loans === undefined) return
@@ -93,12 +106,19 @@ export class Loans {
     this.#wakeWaiters(seat)
   }
 
-  /** Loans of earlier levels begin to share. */
+  /**
+   * Makes all existing loans share a unit with their user's sign-in. Call it when the feature level has risen, because
+   * loans of earlier levels were counted separately.
+   */
   settleAll(): void {
     for (const pool of this.#catalog.poolList) for (const user of pool.loans.keys()) this.settle(pool, user)
   }
 
-  /** A seat with loans always names their user. It also takes the user's group and host, if the limits allow that. */
+  /**
+   * Makes a seat (counted unit) with loans count for the borrower given in `subject`. The seat always gets the
+   * borrower's user name. It also gets the group, company and host, unless that would break a `max` rule or the limit
+   * for one host.
+   */
   countFor(seat: Seat, subject: Subject): void {
     const next = fitsLimits(seat, subject, seat.units) ? subject : { ...seat.subject, user: subject.user }
     this.#seats.transfer(seat, seat.key, next)
@@ -111,7 +131,10 @@ export class Loans {
     this.#core.rows.mark(loan)
   }
 
-  /** A waiting check-out may share the seat now, whatever its queue and its place are. */
+  /**
+   * Wakes the waiting check-outs of this seat's user or consumer. They may now be able to share the seat's units,
+   * whichever queue and position they are in.
+   */
   #wakeWaiters({ pool, key, subject }: Seat): void {
     for (const each of this.#catalog.poolList) {
       if (each.isEmpty || each.installation !== pool.installation) continue
@@ -126,12 +149,15 @@ export class Loans {
   }
 }
 
-/** Nobody knows to which host a borrowed unit goes. */
+/** Returns the identity of a borrower with an empty host, because the host that will use a borrowed unit is unknown. */
 function offline(subject: Subject): Subject {
   return { ...subject, host: '' }
 }
 
-/** The counted seats that serve only this user. It visits the whole pool, so it is called only for borrowers. */
+/**
+ * Returns the seats (counted units) of the pool that only this user uses. The function scans the whole pool, so it is
+ * called only for borrowers.
+ */
 function seatsOf(pool: Pool, user: string): Seat[] {
   const found: Seat[] = []
   for (let seat = pool.firstSeat; seat !== undefined; seat = seat.next) {

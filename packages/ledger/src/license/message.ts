@@ -3,7 +3,8 @@ import { type Found, refuse } from '../result.ts'
 import type { Grant } from './grant.ts'
 import { namespaceField } from './tenants.ts'
 
-// license.message: the ledger only passes it on. The application of the user watches events, and shows it.
+// `license.message` sends a text to the user of a license grant. The ledger only forwards the text as an event. The
+// user's application watches the events and shows the text.
 
 interface Looked extends Found {
   readonly grant: Grant

@@ -2,11 +2,15 @@ import type { ResultOf } from '@tranca/protocol'
 import type { Licenses } from './licenses.ts'
 import type { Reported } from './pool.ts'
 
-// A company has one value of a metric in the whole cluster. If two namespaces report for it, only the later value counts.
+// A company has one value of a license metric (such as its number of employees) in the whole cluster. If two namespaces
+// report different values for the same company, only the later value counts.
 
 export type MetricConflict = NonNullable<ResultOf<'node.examine'>['examination']['metricConflicts']>[number]
 
-/** The later report counts. It keeps the latest report of another namespace that differs from it. */
+/**
+ * Merges a new report of a company's metric with the stored one. The report with the later time counts. The result also
+ * keeps, in `other`, the latest report of another namespace whose value differs.
+ */
 export function withReport(known: Reported | undefined, fresh: Reported): Reported {
   const isRepeated =
     known?.value === fresh.value && known.atMs === fresh.atMs && known.namespace === fresh.namespace

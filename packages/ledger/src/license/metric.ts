@@ -9,18 +9,23 @@ import type { Licenses } from './licenses.ts'
 import { withReport } from './metric-reports.ts'
 import type { Pool } from './pool.ts'
 
-// license.metric: any number of users, but no more items than the contract allows. Each company has its own value, and
-// the sum counts. What would raise the sum above its limit is refused; what lowers it is always taken, even if it stays
-// above. A value carries the moment at which it was counted, so a report that comes late or twice changes nothing.
+// `license.metric` reports the metric (such as the number of employees) of an on-demand product. Such a product allows
+// any number of users, but the contract limits the metric. Each company reports its own value, and the limit applies to
+// the sum. A report that would raise the sum above the limit is refused. A report that lowers the sum is always
+// accepted, even if the sum stays above the limit. Each value has the time of its measurement, so a late or repeated
+// report changes nothing.
 
-/** How far a report may be ahead of the leader's clock: a value from next year would hide all others until then. */
+/**
+ * The limit on how far the time of a metric report may be ahead of the leader's clock. The latest report counts, so a
+ * report dated next year would hide all others until then.
+ */
 const AHEAD_MS_MAX = 86_400_000
 
 interface Looked extends Found {
   readonly pool: Pool
   readonly company: string
   readonly atMs: number
-  /** The company's value from now on. */
+  /** The value of the company's metric after this request. */
   readonly value: number
   readonly sum: number
 }
@@ -34,7 +39,8 @@ export const licenseMetric: SessionCommand<'license.metric', Looked> = {
       return refuse('unknownProduct', { product })
     const { nature, metric } = pool.spec
     if (nature !== 'onDemand') return refuse('wrongNature', { product, nature, expected: 'onDemand' })
-    // Members of the version before do not see these two fields.
+    // Ignore the fields `company` and `atMs` below feature level 3, because members with an older release do not read
+    // them.
     const { company: given = '', atMs = core.wallMs } = licenses.isStrict ? more : {}
     const company = isText(given) ? withoutBlankEnds(given) : given
     const bad = checkSource(licenses, pool, company, atMs)
@@ -56,7 +62,8 @@ export const licenseMetric: SessionCommand<'license.metric', Looked> = {
     if (knowsTenants || (licenses.isStrict && (known?.value !== value || known.atMs !== atMs))) {
       const { who: by, namespace } = session
       const report = { value: request.value, atMs: request.atMs ?? core.wallMs, by, namespace }
-      // The first company that reports ends the value for all of them together.
+      // The first report for a single company deletes the combined value for all companies, which is stored under the
+      // empty name.
       if (company !== '') pool.metrics.delete('')
       pool.metrics.set(company, knowsTenants ? withReport(known, report) : { value, atMs, by })
       core.rows.mark(pool)
@@ -86,7 +93,10 @@ function checkSource({ core }: Licenses, pool: Pool, company: string, atMs: numb
   return undefined
 }
 
-/** What companies have reported counts while the key has the product, also if a key in between did not have it. */
+/**
+ * Recomputes the pool's metric after a change of the license key: the sum of the companies' reports if the key has the
+ * product, and 0 if not. So the reports count again when a later key brings the product back.
+ */
 export function followMetric({ isStrict, tally }: Licenses, pool: Pool): void {
   if (!isStrict || pool.metrics.size === 0) return
   const metric = pool.listed ? sumOf(pool) : 0
@@ -95,11 +105,12 @@ export function followMetric({ isStrict, tally }: Licenses, pool: Pool): void {
   tally.measure(pool)
 }
 
-/** Of all companies but one. */
+/** Returns the sum of the metric values that the companies have reported, without the company `except`. */
 function sumOf({ metrics }: Pool, except?: string): number {
   let sum = 0
   for (const [company, { value }] of metrics) {
-    // Before a company reports for itself, there is one value for all together.
+    // The empty name holds one combined value for all companies. Leave it out when a single company is reporting,
+    // because that report replaces the combined value.
     if (except === undefined || (company !== except && company !== '')) sum += value
   }
   return sum

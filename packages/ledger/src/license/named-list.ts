@@ -8,7 +8,8 @@ import type { Licenses } from './licenses.ts'
 import { INSTALLATIONS, type Pool } from './pool.ts'
 import { namespacesOfSeat, type Seat } from './seat.ts'
 
-// license.named: who has a unit of a named product, by product, in the order in which the users came.
+// `license.named` lists the users who have a unit of a named-user product. The list is sorted by product, and then by
+// the order in which the users got their units.
 
 type View = ResultOf<'license.named'>['named'][number]
 
@@ -21,7 +22,8 @@ export const licenseNamed: Read<'license.named'> = ({ licenses }, request, _name
   const named: View[] = []
   let next = ''
   for (const pool of licenses.catalog.poolList) {
-    // The pool at which the last page ended may be gone: the list goes on behind its place.
+    // Compare this pool's sort position with that of the pool at which the previous page ended. That pool may have been
+    // deleted since, and the list then continues after its position.
     const distance = pool.product - last.product || INSTALLATIONS.indexOf(pool.installation) - last.type
     if (distance < 0) continue
     if (pool.spec.nature !== 'named' || (product !== undefined && product !== pool.product)) continue
@@ -38,10 +40,13 @@ export const licenseNamed: Read<'license.named'> = ({ licenses }, request, _name
   return { ok: true, value: { named } }
 }
 
-/** Where a page ended: `4016/production#812`. */
+/**
+ * The parsed pagination cursor: the product, installation type and seat id at which the previous page ended. Its text
+ * form is `4016/production#812`.
+ */
 interface Place {
   readonly product: number
-  /** Of installation. */
+  /** The installation type, as an index into `INSTALLATIONS`. */
   readonly type: number
   readonly seat: number
 }

@@ -7,7 +7,7 @@ import { isText } from './checkout.ts'
 import type { Licenses } from './licenses.ts'
 import type { Pool } from './pool.ts'
 
-// What license.assign and license.unassign share.
+// This file has the helper functions that `license.assign` and `license.unassign` share.
 
 type Naming = 'license.assign' | 'license.unassign'
 

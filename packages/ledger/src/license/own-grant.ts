@@ -7,7 +7,10 @@ export interface OwnGrant extends Found {
   readonly grant: Grant
 }
 
-/** A grant by its number, if it is the asking owner's. */
+/**
+ * Returns the license grant with the given id. Returns a refusal if the grant does not exist, or does not belong to the
+ * requesting session and owner.
+ */
 export function ownGrant(
   licenses: Licenses,
   session: Session,

@@ -8,7 +8,8 @@ import type { Grant } from './grant.ts'
 import type { Licenses } from './licenses.ts'
 import { type OwnGrant, ownGrant } from './own-grant.ts'
 
-// What license.leaseTake and license.leaseGive share: one unit of a lease for one holder, and back.
+// This file has the helper functions that `license.leaseTake` and `license.leaseGive` share. These operations give one
+// unit of a lease to a holder, and take it back.
 
 type Handing = 'license.leaseTake' | 'license.leaseGive'
 

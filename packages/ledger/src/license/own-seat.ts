@@ -3,9 +3,13 @@ import type { Pool } from './pool.ts'
 import type { Subject } from './rules.ts'
 import type { Seat } from './seat.ts'
 
-// Which seat a request would use. These functions change nothing.
+// The functions in this file find the existing seat (the counted units of one consumer) that a request would use. They
+// change no state.
 
-/** The seat of the request's consumer, or else a unit that its user has borrowed and is not signed in with. */
+/**
+ * Returns the existing seat (counted units) that a request would use. That is the seat of the request's consumer, or
+ * else a unit that the user has borrowed and is not signed in with. Returns undefined if there is neither.
+ */
 export function ownSeat(pool: Pool, asked: Asked): Seat | undefined {
   if (asked.seat !== undefined) return asked.seat
   const key = asked.keyIn(pool)
@@ -15,20 +19,27 @@ export function ownSeat(pool: Pool, asked: Asked): Seat | undefined {
   if (lent === undefined || lent.grantCount > 0) return seat
   const units = asked.unitsOf(pool)
   if (seat !== undefined && seat.state !== 'resting') {
-    // Two borrowers on one host need a third unit for the host. If none is free, each works with the borrowed one.
+    // If a product counts hosts, two borrowers who sign in on one host need a third unit for that host. If the pool has
+    // no free unit, each borrower signs in with their own borrowed unit instead.
     const isFull = pool.used + (pool.rules?.unfilled ?? 0) >= pool.inForce
     if (!isFull || !isLentToOther(seat, asked)) return seat
   }
   return fitsLimits(lent, asked.subject, units) ? lent : seat
 }
 
-/** A borrowed unit serves only its user. If another user joins its seat, the loan needs a unit of its own. */
+/**
+ * Returns true if the seat (counted units) is borrowed by a user other than the requester. A borrowed unit serves only
+ * its borrower, so the loan needs a separate unit if the requester shares this seat.
+ */
 export function isLentToOther(seat: Seat | undefined, asked: Asked): boolean {
   if (seat === undefined || seat.borrows === 0) return false
   return seat.subject.user !== asked.subject.user && seat.pool.loans.has(seat.subject.user)
 }
 
-/** Whether the seat can count for another subject without breaking a `max` rule or the limit of a host. */
+/**
+ * Returns true if the units of a seat can be counted for another identity (user, group, company, host) without breaking
+ * a `max` rule or the limit for one host.
+ */
 export function fitsLimits({ pool, subject: before }: Seat, subject: Subject, units: number): boolean {
   const { rules, hosts, spec } = pool
   const isNewHost = spec.limitPerHost > 0 && subject.host !== before.host

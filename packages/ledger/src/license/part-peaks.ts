@@ -5,8 +5,9 @@ import type { PeakMeter } from './peak-meter.ts'
 type UsageView = ResultOf<'license.usage'>['rows'][number]
 
 /**
- * The hourly peaks of one part of the use. The ledger stores peaks for each pool and for all pools together, so a part
- * gets the smaller of two bounds: the peak of all, and the sum of the peaks of its own pools.
+ * Estimates the hourly peaks of license use for a subset of the pools, such as the homologation (test) pools. The
+ * ledger stores peaks only for each pool and for all pools together. So the estimate is the smaller of two upper
+ * bounds: the peak of all pools, and the sum of the peaks of the subset's pools.
  */
 export class PartPeaks {
   readonly #hasUnits: (product: number) => boolean
@@ -29,7 +30,10 @@ export class PartPeaks {
     for (let hour = firstHour; hour <= lastHour; hour++) this.add(hour, product, nowUnits, nowConnections)
   }
 
-  /** Takes rows that have the peaks of all pools. Hours in which only the other part was used are left out. */
+  /**
+   * Takes hourly report rows that have the peaks of all pools, and caps each peak at the sum for the selected pools.
+   * Hours in which only other pools were used are left out.
+   */
   limit(rows: readonly UsageView[]): UsageView[] {
     return rows.flatMap((row) => {
       const sum = this.#hours.get(Date.parse(row.key) / HOUR_MS)

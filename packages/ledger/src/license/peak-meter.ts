@@ -1,10 +1,16 @@
 import type { PoolRow } from './row-shapes.ts'
 import type { UsageRow } from './usage-row.ts'
 
-/** `hour`: the last one in which they changed. */
+/**
+ * The stored peaks of license use. `hour` is the last hour in which the use was measured, as the number of hours since
+ * 1970.
+ */
 export type PeakValue = PoolRow['peaks']
 
-/** The highest counts of a pool or of all: ever, and in the running hour. */
+/**
+ * Tracks the highest numbers of license units and connections, for one pool or for all pools together. It has the
+ * all-time peaks, and the usage row with the peaks of the current hour.
+ */
 export class PeakMeter {
   readonly key: string
   readonly product: number
@@ -13,7 +19,7 @@ export class PeakMeter {
   connections = 0
   connectionsMs = 0
   hour = -1
-  /** Counts now. */
+  /** The number of license units in use at the latest measurement. */
   nowUnits = 0
   nowConnections = 0
   row: UsageRow | undefined = undefined

@@ -1,21 +1,30 @@
 import type { LicenseCaller, Pool } from './pool.ts'
 import type { Bound, PoolRules } from './rules.ts'
 
-/** What holds a request back, while units are free. */
+/**
+ * The cached reason why a license rule blocks a waiting request, regardless of free units: a `max` rule, or a
+ * reservation for others.
+ */
 export interface Hold {
   readonly rules: PoolRules
-  /** Its MAX; undefined: the units that are left are reserved for others, and it has no reservation. */
+  /**
+   * The `max` rule that blocks the request. Undefined if the request is blocked because the remaining units are
+   * reserved for others and it has no reservation itself.
+   */
   readonly bound: Bound | undefined
-  /** Units that it needs besides those of its consumer. */
+  /** The number of units that the request needs in addition to those that its consumer already has. */
   readonly need: number
 }
 
-/** A place in one pool's queue. */
+/** The entry of a waiting check-out in the queue of one pool. */
 export class Place {
   readonly caller: LicenseCaller
   readonly pool: Pool
   readonly key: string | undefined
-  /** As found at the last look. The units of its consumer are as they were then. */
+  /**
+   * The rule that blocked this waiting request when it was last evaluated, or undefined. The cached value is cleared
+   * when the units of the request's consumer change.
+   */
   hold: Hold | undefined = undefined
   previous: Place | undefined = undefined
   next: Place | undefined = undefined

@@ -13,24 +13,27 @@ import type { PoolRules } from './rules.ts'
 import type { Seat } from './seat.ts'
 import type { Account } from './usage.ts'
 
-// A Pool is a product in one installation type. A Seat is what counts in it: some units of one consumer.
-// A Grant is what an owner holds: it asks only, has a seat, or shares one.
+// A `Pool` is a product in one installation type. A `Seat` is the units that one consumer uses in a pool. A `Grant` is
+// one check-out that an owner holds: it has a seat, shares a seat, or is only a query and takes no unit.
 
 export const INSTALLATIONS: readonly Installation[] = ['production', 'homologation', 'development']
 
-/** A loan, as a pool sees it. */
+/** The part of a loan (a unit borrowed for offline use) that a pool needs. */
 export interface Loan extends Row {
   seat: Seat
 }
 
-/** One who waits, as queues see it. */
+/** The part of a waiting license check-out that the queues of pools need. */
 export interface LicenseCaller extends Waiter {
   readonly asked: Asked
-  /** It can only get its units from another product of its list. */
+  /**
+   * Returns true if the request asks for more units than this pool has in total, so that only another product can serve
+   * it.
+   */
   isTooLargeFor(pool: Pool): boolean
 }
 
-/** The queue of a pool. Another file makes it. */
+/** The queue of the check-outs that wait for a pool. `WaitQueue` in `queue.ts` implements it. */
 export interface PoolQueue {
   readonly size: number
   add(place: Place): void
@@ -44,71 +47,84 @@ export interface PoolQueue {
   places(): Iterable<Place>
 }
 
-/** What a company has said about a metric. */
+/** One company's report of a license metric, such as its number of employees. */
 export interface Reported {
   readonly value: number
   readonly atMs: number
-  /** For people. */
+  /** The name of the client that sent the report. It is only for display. */
   readonly by: string
   readonly namespace?: string | undefined
-  /** The latest report of another namespace, if its value differs. */
+  /** The latest report for the same company from another namespace, if its value differs. */
   readonly other?: (Pick<Reported, 'value' | 'atMs' | 'by'> & { readonly namespace: string }) | undefined
 }
 
 /**
- * A product in one installation type. Row `p/<product>/<installation>`.
- * Invariant: `used + resting <= inForce`, unless a new key took units away that were in use; then nothing
- * is granted until it fits again.
+ * The license units of one product in one installation type (production, homologation or development). Stored as row
+ * `p/<product>/<installation>`.
+ * Invariant: `used + resting <= inForce`. The exception is a new license key with fewer units than are in use; then no
+ * further unit is granted until the use fits.
  */
 export class Pool implements Row, Line {
   readonly product: number
   readonly installation: Installation
   readonly id: string
-  /** The product's id as events show it. */
+  /** The product's id as a string, for events. */
   readonly label: string
   readonly queue: PoolQueue
   readonly peaks: PeakMeter
   spec: ProductSpec
-  /** The key in force has the product. */
+  /** True if the current license key has this product. */
   listed = true
-  /** This installation type may use it. */
+  /** True if the pool's installation type (such as development) is allowed to use the product. */
   distributed = true
-  /** Units that another cluster has lent; part of `total`. */
+  /** The number of units that the central cluster has lent to this cluster. They are included in `total`. */
   delegated = 0
   total = 0
   overdraft = 0
-  /** total + overdraft, or Infinity where nothing is counted. */
+  /** The number of units that may be in use: `total + overdraft`, or Infinity for a product that counts no units. */
   inForce = 0
-  /** onDemand: the largest metric. */
+  /** Only for an on-demand product: the largest allowed value of its metric, such as the number of employees. */
   metricMax = 0
-  /** Most units that may be in use: more than `inForce` only while a reduced pool shrinks. */
+  /**
+   * The upper bound on the units in use. It exceeds `inForce` only after the pool was reduced below its use, and then
+   * falls as units are returned.
+   */
   ceiling = 0
-  /** Units held, lingering, assigned or borrowed. */
+  /**
+   * The number of units that count as used. It includes units that are checked out, assigned to a named user, borrowed,
+   * or still kept for their last consumer (lingering).
+   */
   used = 0
   resting = 0
   lingering = 0
   borrowed = 0
   assigned = 0
   lastUnit = 0
-  /** onDemand: active items of all companies. */
+  /**
+   * Only for an on-demand product: the current value of its metric (such as the number of employees), summed over all
+   * companies.
+   */
   metric = 0
-  /** By company; '' = all together. Empty until somebody reports at the level that knows companies. */
+  /**
+   * The latest metric report of each company. The key '' holds one combined value for all companies. The map is empty
+   * until the first report at feature level 3 or higher.
+   */
   readonly metrics = new Map<string, Reported>()
   inUseCount = 0
   waivedCount = 0
   queryCount = 0
   readonly seats = new HashTable<Seat>()
-  /** By user, oldest first. Empty below the level of shared loans. */
+  /** The offline loans of each user, oldest first. The map is empty below feature level `SHARED_LOAN_LEVEL`. */
   readonly loans = new Map<string, readonly Loan[]>()
   firstSeat: Seat | undefined = undefined
   lastSeat: Seat | undefined = undefined
   firstResting: Seat | undefined = undefined
   lastResting: Seat | undefined = undefined
   rules: PoolRules | undefined = undefined
-  /** Units by host, if the product has a limit per host. */
+  /** The number of units in use on each host. It is filled only if the product has a limit per host. */
   readonly hosts = new Map<string, number>()
   readonly coolDowns = new Map<string, CoolDown>()
-  /** Time-outs that free units; for `earliestFreeMs`. */
+  /** The timers that will free units of this pool. A refusal reports the earliest one as `earliestFreeMs`. */
   readonly dues = new Timers()
   readonly accounts = new HashTable<Account>()
   touched = false
@@ -131,27 +147,42 @@ export class Pool implements Row, Line {
     return this.inUseCount + this.waivedCount + this.queryCount
   }
 
-  /** Whether units are limited: not by a metric, nor a yes or no. */
+  /**
+   * True if the product limits a number of units. False for an on-demand product, which limits a metric, and for an
+   * enabling product, which is only on or off.
+   */
   get isCounted(): boolean {
     return this.spec.nature !== 'onDemand' && this.spec.nature !== 'enabling'
   }
 
-  /** What stands against the contract: units in use, or the active items of an on-demand product. */
+  /**
+   * The amount that is compared with the contract: the units in use, or the metric (such as the number of employees) of
+   * an on-demand product.
+   */
   get consumption(): number {
     return this.spec.nature === 'onDemand' ? this.metric : this.used
   }
 
-  /** A contracted metric is over its limit. */
+  /**
+   * True if this is an on-demand product of the current contract, and its metric (such as the number of employees) is
+   * over the limit.
+   */
   get isOverMetric(): boolean {
     return this.spec.nature === 'onDemand' && this.listed && this.distributed && this.metric > this.metricMax
   }
 
-  /** Somebody has something of it, or must not have it yet. */
+  /**
+   * True while the pool has a seat (units of a consumer), a grant or a cool-down (a blocked consumer). Such a pool is
+   * kept even if the license key no longer has the product.
+   */
   get isNeeded(): boolean {
     return this.firstSeat !== undefined || this.connections > 0 || this.coolDowns.size > 0
   }
 
-  /** A lease, several units and cores make sense only where units are. */
+  /**
+   * True if the product counts concurrent users or processor cores. Only such products support leases and requests for
+   * more than one unit.
+   */
   get hasUnits(): boolean {
     return this.spec.nature === 'concurrent' || this.spec.nature === 'processing'
   }
@@ -166,7 +197,7 @@ export class Pool implements Row, Line {
     return this.queue.size === 0
   }
 
-  /** Who waits here and may go on now. */
+  /** Returns the first check-out in this pool's queue that can be granted now, or undefined if there is none. */
   nominate(): Waiter | undefined {
     return this.queue.nominate(this)
   }

@@ -7,33 +7,50 @@ import {
 } from '@tranca/license-key'
 import type { Installation } from '../contract.ts'
 
-/** A product of the key with all defaults filled in, as its pools use it and their rows keep it. */
+/**
+ * The settings of a product from the license key, with all defaults filled in. The product's pools use them and store
+ * them in their rows.
+ */
 export interface ProductSpec {
   readonly id: number
   readonly name: string
   readonly nature: Nature
-  /** Of the whole contract; onDemand: the metric's limit. */
+  /**
+   * The number of units in the whole contract. For an on-demand product, it is the limit of the metric (such as the
+   * number of employees).
+   */
   readonly quantity: number
   readonly consumerKey: readonly ConsumerPart[]
-  /** 0 = no reuse. */
+  /** The time for which a returned unit is kept for reuse by the next request, or 0 if units are not kept. */
   readonly reuseMs: number
   readonly reuseFrom: 'acquire' | 'release'
-  /** 0 = none. */
+  /** The most units that one host may use, or 0 for no limit. */
   readonly limitPerHost: number
   readonly overdraft: number
   readonly metric: string
   readonly production: number
   readonly development: number
-  /** Whether an installation type may use it at all. */
+  /**
+   * True if development installations may use the product at all. `inProduction` says that for production and
+   * homologation (test) installations.
+   */
   readonly inDevelopment: boolean
   readonly inProduction: boolean
-  /** named: how long the unit of an unassigned user stays away from others; absent: not at all. */
+  /**
+   * Only for a named-user product: the time after a user is unassigned before another user can get the unit. Absent if
+   * there is no waiting time.
+   */
   readonly reassignMs?: number
 }
 
 const DAY_MS = 86_400_000
 
-/** @param isStrict whether all members know the newer fields: rows must be the same at all of them */
+/**
+ * Converts a product of the license key into the settings of its pools, with all defaults filled in.
+ *
+ * @param isStrict true if the feature level allows the field `reassignMs`. Older releases do not store it, and all
+ *   members must have identical rows.
+ */
 export function specOf(product: Product, isStrict: boolean): ProductSpec {
   const { id, name, nature, quantity, reuse, limitPerHost = 0, overdraft = 0, metric = '' } = product
   const { reassignDays = 0 } = product

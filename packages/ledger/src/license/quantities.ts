@@ -1,12 +1,15 @@
 import { distributionOf, type LicenseKey } from '@tranca/license-key'
 import type { KeyView } from '../contract.ts'
 
-/** From this level on, the history of keys says how the numbers of units changed. */
+/** From this feature level on, the history of license keys records how each key changed the numbers of units. */
 export const QUANTITIES_LEVEL = 4
-/** A key may have thousands of products, and the history has a row for each key. */
+/**
+ * The limit on changed product quantities that are recorded for one license key. A key may have thousands of products,
+ * and the history stores a row for each key.
+ */
 const QUANTITIES_MAX = 50
 
-/** Products of which the installation has another number of units with the new key, in the order of their numbers. */
+/** Returns the products whose number of units differs between two license keys, sorted by product number. */
 export function quantityChanges(
   before: LicenseKey | undefined,
   after: LicenseKey,
@@ -31,7 +34,8 @@ function unitsOf(key: LicenseKey | undefined): ReadonlyMap<number, { name: strin
   return new Map(
     counted.map((product) => {
       const { production, development } = distributionOf(product)
-      // A leader refuses such a key, but the ledger must not store a row that it cannot read again.
+      // Cap the sum at the largest safe integer. A leader refuses a license key with larger quantities, but the ledger
+      // must never store a row that it cannot read back.
       const units = Math.min(production + development, Number.MAX_SAFE_INTEGER)
       return [product.id, { name: product.name, units }]
     }),

@@ -4,12 +4,16 @@ import type { Hold, Place } from './place.ts'
 import type { LicenseCaller, Pool, PoolQueue } from './pool.ts'
 import type { Verdict } from './verdict.ts'
 
-/** Different holds that one rank remembers. */
+/**
+ * The limit on the distinct blocking reasons (a rule and a number of units) that are cached for the waiting requests of
+ * one priority.
+ */
 const HOLDS_MAX = 16
 
 /**
- * Those of one priority, in the order in which they came. A rule may hold back thousands of them. So the rank remembers up to
- * which place all are held back, and by what: as long as that is so, nobody looks at them again.
+ * The waiting check-outs of one priority, in order of arrival. One license rule may block thousands of them. So this
+ * class caches how far from the front all requests are blocked, and by which rules. While these rules still block,
+ * scans of the queue skip those requests.
  */
 class Rank {
   readonly priority: number
@@ -23,7 +27,10 @@ class Rank {
     this.priority = priority
   }
 
-  /** The first one that may not be held back. */
+  /**
+   * Returns the queue entry at which a scan starts. It skips the entries at the front that the cached rules still
+   * block.
+   */
   start(pool: Pool): Place | undefined {
     if (this.#held === undefined) return this.first
     if (this.#holds.every((hold) => isHeld(pool, hold))) return this.#held.next
@@ -31,7 +38,10 @@ class Rank {
     return this.first
   }
 
-  /** The pool's answer to one who waits; undefined: still held back. */
+  /**
+   * Returns the pool's decision for a waiting request. Returns undefined, without a new evaluation, if the cached rule
+   * still blocks the request.
+   */
   look(pool: Pool, place: Place): Verdict | undefined {
     let verdict: Verdict | undefined
     if (place.hold === undefined || !isHeld(pool, place.hold)) {
@@ -61,19 +71,22 @@ class Rank {
 }
 
 /**
- * The requests that wait for a pool. Larger priorities go first, then first come, first served. If a request
- * waits for more units than are free, nobody overtakes it. If a request waits because of a rule about its own
- * consumer, or for more units than the pool has, it blocks nobody.
+ * The queue of the license check-outs that wait for a pool. Higher priorities go first, and equal priorities go in
+ * order of arrival. A request that waits for more units than are free cannot be overtaken. A request blocks no others
+ * if it waits because of a rule about its own consumer, or for more units than the pool has in total.
  */
 export class WaitQueue implements PoolQueue {
-  /** Largest priority first; few. */
+  /**
+   * One list of waiting requests for each priority, highest priority first. There are only a few different priorities.
+   */
   readonly #ranks: Rank[] = []
   readonly #byKey = new Map<string, Place[]>()
   size = 0
 
   add(place: Place): void {
     const rank = this.#rankOf(place.caller.priority)
-    // Restore adds in the order of arrival as well, so the end is the place.
+    // Append the request to the list of its priority. That is also correct when the ledger is restored, because waiting
+    // requests are restored in order of arrival.
     place.previous = rank.last
     if (rank.last === undefined) rank.first = place
     else rank.last.next = place
@@ -106,12 +119,15 @@ export class WaitQueue implements PoolQueue {
     if (same.length === 0) this.#byKey.delete(place.key)
   }
 
-  /** Those of the same consumer: they share a unit that it was given. */
+  /** Returns the waiting requests of the consumer with this key. They can share a unit once that consumer gets one. */
   sameConsumer(key: string): readonly Place[] {
     return this.#byKey.get(key) ?? NONE
   }
 
-  /** The units of a consumer changed: its other requests need more or fewer than before. */
+  /**
+   * Clears the cached blocking rules of one consumer's waiting requests. Call it when the consumer's units have
+   * changed, because these requests then need more or fewer units than before.
+   */
   forgetHolds(key: string): void {
     for (const place of this.sameConsumer(key)) this.forgetHold(place)
   }
@@ -121,7 +137,10 @@ export class WaitQueue implements PoolQueue {
     for (const rank of this.#ranks) rank.forget()
   }
 
-  /** The first who can go on, unless someone ahead waits for units. */
+  /**
+   * Returns the first waiting request that the pool can grant now. Returns undefined if there is none, or if a request
+   * ahead of it is waiting for free units.
+   */
   nominate(pool: Pool): LicenseCaller | undefined {
     for (const rank of this.#ranks) {
       for (let place = rank.start(pool); place !== undefined; place = place.next) {
@@ -134,9 +153,10 @@ export class WaitQueue implements PoolQueue {
   }
 
   /**
-   * Whether one who waits comes before a newcomer of this priority, or before `self`, and needs units.
+   * Returns true if a waiting request that needs units is ahead of a new request with this priority, or ahead of
+   * `self`.
    *
-   * @param self no rule holds it back now
+   * @param self the request itself, if it is already in the queue. No rule may be blocking it at this moment.
    */
   isBehind(pool: Pool, priority: number, self: Waiter | undefined): boolean {
     for (const rank of this.#ranks) {
@@ -151,7 +171,10 @@ export class WaitQueue implements PoolQueue {
     return false
   }
 
-  /** How many come before a newcomer of this priority, or before `self`. */
+  /**
+   * Returns the queue position of the waiting request `self`, or the position that a new request with this priority
+   * would get. The first position is 1.
+   */
   placeOf(priority: number, self: Waiter | undefined): number {
     let ahead = 0
     for (const rank of this.#ranks) {

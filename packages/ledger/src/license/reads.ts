@@ -159,7 +159,10 @@ export function usageOf(licenses: Licenses, read: RequestOf<'license.usage'>): R
   return { ...report, usageDays, installations, ...(Number.isFinite(dataFromMs) && { dataFromMs }) }
 }
 
-/** Infinite if there is no data. Units that have been in use without any change have no rows yet. */
+/**
+ * Returns the wall-clock time from which license usage data exists, or infinity if there is none. The result also
+ * covers units that have been in use without any change, which have no usage rows yet.
+ */
 function firstDataMs({ usage, tally, core, book }: Licenses): number {
   const [oldest] = usage.hours()
   const rowsMs = (oldest?.[0] ?? Number.POSITIVE_INFINITY) * HOUR_MS
@@ -167,7 +170,10 @@ function firstDataMs({ usage, tally, core, book }: Licenses): number {
   return Math.min(rowsMs, Math.max(tally.overall.meter.hour * HOUR_MS, keptFromMs(core, book)))
 }
 
-/** Use that is not in the log yet, as far back as the log will have it. */
+/**
+ * Yields the ongoing use of license units that is not yet written to the usage log. Each duration is capped at the
+ * log's retention time.
+ */
 function* runningOf(licenses: Licenses, pools: Licenses['catalog']['poolList']): Generator<Running> {
   const { timeMs, wallMs } = licenses.core
   const longestMs = wallMs - keptFromMs(licenses.core, licenses.book)
@@ -218,7 +224,10 @@ export const keyShow: Read<'key.show'> = ({ licenses }, _request, _namespace, _w
   }
 }
 
-/** A key may name namespaces. Without those of others, its signature no longer fits. */
+/**
+ * Returns the body of the license key without the namespaces that the caller may not see. The signature is then empty,
+ * because it no longer matches. Returns undefined if nothing has to be hidden.
+ */
 function withOwnNamespaces(body: string, mayUse: MayUse): { body: string; signature: string } | undefined {
   if (body === '' || mayUse('')) return undefined
   const key: LicenseKey = JSON.parse(body)
@@ -293,8 +302,8 @@ function borrowView({ id, seat, sinceMs, untilWallMs, isReturned }: Borrow): Bor
 }
 
 /**
- * The answer that an owner of the session would get. Without an owner, consumer keys by session or owner are
- * treated as new.
+ * `license.explain` returns the result that a check-out would have now, without making it. If the request names no
+ * session or owner, a product that counts by session or owner treats it as a new consumer.
  */
 export const licenseExplain: Read<'license.explain'> = ({ licenses }, read, namespace) => {
   const { feature, product, user, group, company, host, units = 1, owner = '', priority = 0 } = read

@@ -3,7 +3,7 @@ import { type Found, refuse } from '../result.ts'
 import type { Borrow } from './borrowed.ts'
 import { borrowedAs, giveBack } from './lend.ts'
 
-// license.recall: an administrator needs no ticket.
+// `license.recall` lets an administrator return a borrowed unit by the loan's id, without the borrower's secret ticket.
 
 interface Looked extends Found {
   readonly entry: Borrow

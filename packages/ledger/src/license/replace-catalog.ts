@@ -12,7 +12,7 @@ export type Changes = Pick<
   'added' | 'removed' | 'changed' | 'reducedBelowUse' | 'quantities'
 >
 
-/** Makes the pools as a key says. */
+/** Creates, updates and removes pools so that they match a license key, and returns what has changed. */
 export function replaceCatalog(licenses: Licenses, key: LicenseKey): Changes {
   const { core } = licenses
   const added: number[] = []
@@ -40,7 +40,8 @@ export function replaceCatalog(licenses: Licenses, key: LicenseKey): Changes {
     if (pool.listed && pool.installation === 'production') removed.push(pool.product)
     pool.listed = false
     core.rows.mark(pool)
-    // The next key may have it again, and companies report when their numbers change.
+    // Keep the pool of a removed product while it is in use or has metric reports. A later license key may have the
+    // product again, and companies report only when their values change.
     if (pool.isNeeded || (licenses.isStrict && pool.metrics.size > 0)) continue
     licenses.catalog.pools.delete(pool.id)
     core.rows.remove(pool)
@@ -65,7 +66,10 @@ export function replaceCatalog(licenses: Licenses, key: LicenseKey): Changes {
   }
 }
 
-/** What counts is another thing now, and units that were kept for named users are anybody's. */
+/**
+ * Changes what a pool counts (its nature, such as concurrent users or named users) to that of the new product settings.
+ * Units that were assigned to named users become available to all users.
+ */
 function changeNature({ seats, tally }: Licenses, pool: Pool, spec: ProductSpec): void {
   const wasNamed = pool.spec.nature === 'named'
   tally.leaveOut(pool)
@@ -75,7 +79,10 @@ function changeNature({ seats, tally }: Licenses, pool: Pool, spec: ProductSpec)
   tally.measure(pool)
 }
 
-/** What a waiting key will change, compared with the key before it and with the use of today. */
+/**
+ * Returns the changes that a license key with a future first day will cause. The key is compared with the key before
+ * it, and with the units in use today.
+ */
 export function laterChanges({ catalog }: Licenses, before: LicenseKey, key: LicenseKey): Changes {
   const diff = diffKeys(
     before,

@@ -3,7 +3,8 @@ import { type Found, refuse } from '../result.ts'
 import type { Borrow } from './borrowed.ts'
 import { borrowedBy, giveBack } from './lend.ts'
 
-// license.returnBorrowed: before its time is over, by whoever has the ticket.
+// `license.returnBorrowed` returns a borrowed unit before the loan ends. Any client that has the loan's ticket may do
+// this.
 
 interface Looked extends Found {
   readonly entry: Borrow

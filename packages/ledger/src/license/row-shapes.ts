@@ -20,7 +20,8 @@ import {
 import { about } from '../wait/claims.ts'
 import type { ProductSpec } from './product-spec.ts'
 
-// The stored rows of licenses: their shapes, and the types that follow from them. `tables.ts` stores and restores them.
+// This file defines the schemas of the stored license rows, and the types derived from them. `tables.ts` stores and
+// restores the rows.
 
 const installation = oneOf('production', 'homologation', 'development')
 const subject = {
@@ -33,7 +34,10 @@ const subject = {
 }
 const peaks = { units: count, unitsMs: ms, connections: count, connectionsMs: ms, hour: whole }
 
-/** Without its signature a key is restricted, not unreadable. */
+/**
+ * The schema of a stored license key. The signature is optional, so that a row without it can still be loaded; the
+ * license then becomes restricted.
+ */
 export const keyShape = rowOf({
   kind: oneOf('license', 'emergency'),
   serial: count,
@@ -67,7 +71,10 @@ export const validityShape = rowOf({
   successions: optional(
     list(record({ predecessor: text, successor: text, signature: text, countersignature: text })),
   ),
-  /** The moment of the calendar for which the key in force was chosen. */
+  /**
+   * The time on the ledger's calendar at which the schedule of license keys was last evaluated to choose the key in
+   * force.
+   */
   plannedMs: optional(ms),
   restriction: text,
   state: oneOf('unlicensed', 'valid', 'contingency', 'expired', 'restricted', 'emergency'),
@@ -86,7 +93,7 @@ const conflict = { kind: text, site: text, other: text, ...counter, ...span, ran
 
 export const delegatedShape = rowOf({
   units: list(record({ product: count, unit: count, issuedMs: ms, untilMs: ms, endMs: ms })),
-  /** By product. */
+  /** Pairs of a product and the number of its units that the central cluster currently lends to this cluster. */
   inForce: list(tuple(count, count)),
   returns: optional(count),
   notBeforeMs: optional(ms),
@@ -107,7 +114,10 @@ export const siteShape = rowOf({
   cluster: text,
   returns: count,
   contactMs: ms,
-  /** Product, min and max. */
+  /**
+   * The limits on the units that the site (another cluster of the customer) may lease, as tuples of product, minimum
+   * and maximum.
+   */
   shares: list(tuple(count, count, count)),
   used: list(tuple(count, count)),
   leaseMs: optional(ms),
@@ -129,11 +139,11 @@ const rules = list(rule)
 export const rulesShape = rowOf({ version: count, rules, usageDays: optional(count) })
 export type RulesRow = TypeOf<typeof rulesShape>
 
-/** Its id is the version. */
+/** The schema of one stored version of the license rules. `id` is the version number. */
 export const ruleVersionShape = numbered(rowOf({ id: count, atMs: ms, by: text, rules, usageDays: count }))
 export type RuleVersionRow = TypeOf<typeof ruleVersionShape>
 
-/** The namespace that has reported the metric of a company. */
+/** The schema that records which namespace reported a company's metric (such as its number of employees). */
 const reporter = record({
   company: text,
   namespace: text,
@@ -238,7 +248,10 @@ export const denialShape = numbered(
     client: text,
     owner: text,
     units: count,
-    /** Absent before all members know them. */
+    /**
+     * The ticket: the code with which a user can look up this refusal. It is absent in rows of feature levels below 3.
+     * The optional fields after it are also absent at the levels that predate them.
+     */
     ticket: optional(text),
     waitedMs: optional(ms),
     rule: optional(rule),

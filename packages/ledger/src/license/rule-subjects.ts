@@ -1,4 +1,7 @@
-/** Whether a name fits a pattern, given as the texts between its stars. It never searches a part twice. */
+/**
+ * Returns true if a name matches a wildcard pattern. `parts` is the pattern split at each `*`. The search never
+ * backtracks.
+ */
 export function fitsPattern(parts: readonly string[], name: string): boolean {
   if (name === '' || !name.startsWith(parts[0]!)) return false
   let from = parts[0]!.length
@@ -11,7 +14,10 @@ export function fitsPattern(parts: readonly string[], name: string): boolean {
   return name.length - last.length >= from && name.endsWith(last)
 }
 
-/** A server that listens for both families reports its IPv4 clients as `::ffff:10.1.2.3`. Other hosts stay as they are. */
+/**
+ * Converts an IPv4-mapped IPv6 address such as `::ffff:10.1.2.3` to plain IPv4, and returns any other host unchanged. A
+ * server that listens on both IPv4 and IPv6 reports its IPv4 clients in the mapped form.
+ */
 export function unmapped(host: string): string {
   if (!host.includes(':')) return host
   const found = /^\[?(?:::|(?:0{1,4}:){5})ffff:(?:([\d.]{7,15})|([\da-f]{1,4}):([\da-f]{1,4}))\]?$/i.exec(

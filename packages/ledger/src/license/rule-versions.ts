@@ -4,10 +4,13 @@ import { RULE_VERSIONS_MAX } from '../limits.ts'
 import type { Row, RowKey } from '../rows.ts'
 import type { RuleVersionRow } from './row-shapes.ts'
 
-/** Rules of all kept versions together: two of the largest books. */
+/**
+ * The limit on the total number of license rules in all stored versions. It is enough for two versions of the largest
+ * allowed size.
+ */
 const VERSIONED_RULES_MAX = 20_000
 
-/** One version of the rules. Row `V/<version>`. */
+/** One stored version of the administrator's license rules. Stored as row `V/<version>`. */
 class RuleVersion implements Row<'V', RuleVersionRow> {
   readonly view: RuleVersionRow
   dirtyAt = -1
@@ -27,14 +30,17 @@ class RuleVersion implements Row<'V', RuleVersionRow> {
   }
 }
 
-/** The last versions of the administrator's rules, with the one in force: people can see who changed what, and go back. */
+/**
+ * The latest versions of the administrator's license rules, including the current one. They let administrators see who
+ * changed what, and return to an earlier version.
+ */
 export class RuleVersions {
-  /** The oldest first. */
+  /** The stored versions of the license rules, oldest first. */
   readonly #versions: RuleVersion[] = []
   #rules = 0
 
   record(core: Core, view: RuleVersionRow): void {
-    // Members of an older version do not write these rows.
+    // Store no version below `HISTORY_LEVEL`, because members with an older release do not write these rows.
     if (core.level < HISTORY_LEVEL) return
     const version = new RuleVersion(view)
     this.#add(version)
@@ -46,7 +52,7 @@ export class RuleVersions {
     }
   }
 
-  /** The latest first. */
+  /** Returns the stored versions of the license rules, newest first. */
   list(): readonly RuleVersionRow[] {
     return this.#versions.map(({ view }) => view).reverse()
   }
@@ -55,7 +61,7 @@ export class RuleVersions {
     return this.#versions
   }
 
-  /** In the order of versions. */
+  /** Restores one stored version of the license rules. Versions must be restored oldest first. */
   restore(view: RuleVersionRow): void {
     const version = new RuleVersion(view)
     version.stored = true

@@ -9,19 +9,31 @@ import type { RulesRow } from './row-shapes.ts'
 import { fitsPattern, unmapped } from './rule-subjects.ts'
 import { RuleVersions } from './rule-versions.ts'
 
-/** The consumer for which a unit is requested. All objects that belong to the request share it. */
+/**
+ * The identity for which a license unit is requested: user, business group, company and host. All objects that belong
+ * to one request share the same instance.
+ */
 export interface Subject {
   readonly user: string
   readonly group: string
   readonly company: string
   readonly host: string
-  /** A request to a service, and no person: it shares no unit, and has no named one. */
+  /**
+   * True if the unit is for one call to a service, such as an HTTP request, and not for a person. Such a call never
+   * shares a unit, and cannot use a named-user unit.
+   */
   readonly isRequest?: boolean
-  /** Of a request: rules for hosts and networks apply to this address as they do to `host`. */
+  /**
+   * Only if `isRequest` is true: the network address of the caller. License rules for hosts and networks apply to this
+   * address as well as to `host`.
+   */
   readonly hostAddress?: string
 }
 
-/** The fields of a subject that only a request has. */
+/**
+ * Returns the fields `isRequest` and `hostAddress` if the unit is for one call to a service. Returns undefined if it is
+ * for a person.
+ */
 export function requestFieldsOf({
   isRequest,
   hostAddress,
@@ -29,7 +41,7 @@ export function requestFieldsOf({
   return isRequest === true ? { isRequest, ...(hostAddress !== undefined && { hostAddress }) } : undefined
 }
 
-/** The subject among the fields of a row. */
+/** Extracts the requester's identity (user, group, company, host) from a stored row or a request. */
 export function subjectIn(row: Omit<Subject, keyof RequestFields> & Partial<RequestFields>): Subject {
   const { user, group, company, host } = row
   return { user, group, company, host, ...requestFieldsOf(row) }
@@ -38,7 +50,10 @@ export function subjectIn(row: Omit<Subject, keyof RequestFields> & Partial<Requ
 type RequestFields = { readonly isRequest: boolean | undefined; readonly hostAddress: string | undefined }
 type Named = 'user' | 'group' | 'host' | 'company'
 
-/** A rule within one pool, with the units that its subject uses there. */
+/**
+ * A license rule as applied to one pool, with the number of units that the consumers matching the rule use in that
+ * pool.
+ */
 export interface Bound {
   readonly rule: LicenseRule
   used: number
@@ -51,8 +66,8 @@ const KINDS: readonly RuleKind[] = [...WITH_AMOUNT, ...WITH_MS, 'include', 'excl
 const TYPES: readonly string[] = ['user', 'group', 'host', 'company', 'network', 'all']
 
 /**
- * The rules of one pool, found by the subject in a few look-ups, so that a thousand rules for a thousand
- * users cost a check-out no more than one.
+ * The license rules of one pool, indexed by user, group, company and host. A check-out finds its rules in a few
+ * look-ups, so a thousand rules for a thousand users cost no more than one rule.
  */
 export class PoolRules {
   readonly #byUser = new Map<string, Bound[]>()
@@ -64,13 +79,16 @@ export class PoolRules {
   readonly #isPatternLevel: boolean
   readonly #all: Bound[] = []
   readonly bounds: readonly Bound[]
-  /** Whether only those who are included may use the product. */
+  /** True if the pool has an `include` rule. Only consumers that match such a rule may then use the product. */
   readonly includes: boolean
-  /** Sum over all reservations of what their subjects do not use yet. */
+  /** The number of reserved units that are not in use, summed over all `reserve` rules of the pool. */
   unfilled = 0
   readonly #found: Bound[] = []
 
-  /** @param spell how names are compared */
+  /**
+   * @param spell normalizes the names in the rules (such as their letter case), so that they match the names in
+   *   requests
+   */
   constructor(rules: readonly LicenseRule[], spell: (subject: Subject) => Subject, level: number) {
     this.#isPatternLevel = level >= PATTERN_LEVEL
     this.bounds = rules.map((rule) => ({ rule, used: 0 }))
@@ -89,7 +107,10 @@ export class PoolRules {
     }
   }
 
-  /** The rules about a subject; the list is used again by the next call. */
+  /**
+   * Returns the rules that apply to this identity (user, group, company, host). The next call overwrites the returned
+   * array.
+   */
   match(subject: Subject): readonly Bound[] {
     const { user, group, company } = subject
     const host = this.#hostOf(subject.host)
@@ -114,7 +135,10 @@ export class PoolRules {
     return this.#networks.filter(({ network }) => isIn(network, address)).map(({ bound }) => bound)
   }
 
-  /** A rule that is about the name of a host and about its address counts once. */
+  /**
+   * Adds the host and network rules that match this address to the result of `match`. A rule that matches both the name
+   * and the address of a host is added only once.
+   */
   #addRulesOf(address: string): void {
     const patterns = this.#patterns.filter(
       ({ type, parts }) => type === 'host' && fitsPattern(parts, address),
@@ -125,7 +149,10 @@ export class PoolRules {
     }
   }
 
-  /** Whether `match` would give this one; cheaper, for a look at many subjects. */
+  /**
+   * Returns true if the rule `bound` applies to this identity. It is cheaper than `match` when many identities are
+   * tested against one rule.
+   */
   isAbout(bound: Bound, subject: Subject): boolean {
     const { type, value } = bound.rule.subject
     if (type === 'all') return true
@@ -135,7 +162,10 @@ export class PoolRules {
     return this.#mapOf(type).get(name)?.includes(bound) === true
   }
 
-  /** Counts units that a subject takes, or gives back (less than 0). */
+  /**
+   * Adds `units` to the counter of each rule that applies to this identity. `units` is negative when units are
+   * returned.
+   */
   count(subject: Subject, units: number): void {
     for (const bound of this.match(subject)) {
       const before = unfilledOf(bound)
@@ -144,7 +174,11 @@ export class PoolRules {
     }
   }
 
-  /** The rule that keeps a subject out. */
+  /**
+   * Returns the rule that forbids a requester to use the product, given the rules that match the requester. That is a
+   * matching `exclude` rule, or an `include` rule if the requester matches none. Returns undefined if the requester is
+   * allowed.
+   */
   exclusion(bounds: readonly Bound[]): LicenseRule | undefined {
     let isIncluded = !this.includes
     for (const { rule } of bounds) {
@@ -154,7 +188,10 @@ export class PoolRules {
     return isIncluded ? undefined : this.bounds.find(({ rule }) => rule.kind === 'include')!.rule
   }
 
-  /** The shortest idle time for a subject; 0 = none. With `needsProduct`, rules for all products do not count. */
+  /**
+   * Returns the shortest timeout of the `idle` rules that apply to this identity, or 0 if there is none. If
+   * `needsProduct` is true, only rules that name a specific product count.
+   */
   idleMs(subject: Subject, needsProduct = false): number {
     let found = 0
     for (const { rule } of this.match(subject)) {
@@ -164,7 +201,10 @@ export class PoolRules {
     return found
   }
 
-  /** The longest time for which a subject's unit lingers; 0 = none. */
+  /**
+   * Returns the longest time for which the `linger` rules keep a returned unit for this identity, or 0 if no such rule
+   * applies.
+   */
   lingerMs(subject: Subject): number {
     let found = 0
     for (const { rule } of this.match(subject)) {
@@ -188,7 +228,7 @@ export function unfilledOf({ rule, used }: Bound): number {
   return rule.kind === 'reserve' ? Math.max(0, rule.amount! - used) : 0
 }
 
-/** The MAX rule that `need` more units would break. */
+/** Returns the `max` rule that `need` more units would break, or undefined if there is none. */
 export function overMax(bounds: readonly Bound[], need: number): LicenseRule | undefined {
   for (const { rule, used } of bounds) {
     if (rule.kind === 'max' && used + need > rule.amount!) return rule
@@ -233,7 +273,10 @@ function isIn({ base, bits }: Network, address: number): boolean {
   return Math.floor(base / size) === Math.floor(address / size)
 }
 
-/** Names the first rule that makes no sense (O20: validated before anything changes). */
+/**
+ * Validates license rules, and returns a refusal that names the first invalid one. All rules are validated before
+ * anything changes (rule O20 in docs/internals/invariants.md).
+ */
 export function checkRules(rules: readonly LicenseRule[]): Refusal | undefined {
   if (!Array.isArray(rules) || rules.length > RULES_MAX) {
     return invalid(
@@ -249,7 +292,10 @@ export function checkRules(rules: readonly LicenseRule[]): Refusal | undefined {
   return undefined
 }
 
-/** Undefined: as before. */
+/**
+ * Validates the number of days for which usage records are kept. An undefined value is valid, and leaves the setting
+ * unchanged.
+ */
 export function checkUsageDays(usageDays: unknown): Refusal | undefined {
   if (usageDays === undefined || isWhole(usageDays, 0, USAGE_DAYS_MAX)) return undefined
   return invalid('usageDays', usageDays, expect('range', { min: 0, max: USAGE_DAYS_MAX }))
@@ -286,11 +332,13 @@ function isWhole(value: unknown, min: number, max: number): boolean {
   return Number.isSafeInteger(value) && (value as number) >= min && (value as number) <= max
 }
 
-/** All license settings of an administrator. Row `u/rules`. */
+/**
+ * The administrator's license settings: the rules, and the retention time of usage records. Stored as row `u/rules`.
+ */
 export class RuleBook implements Row {
   version = 0
   rules: readonly LicenseRule[] = []
-  /** Days that usage and denials are kept. */
+  /** The number of days for which usage records and refused check-outs are kept. */
   usageDays: number
   readonly versions = new RuleVersions()
   dirtyAt = -1
@@ -301,7 +349,12 @@ export class RuleBook implements Row {
     this.usageDays = usageDays
   }
 
-  /** @param next `version` is larger than the present one; `by`: who asked for it */
+  /**
+   * Replaces all license rules and the retention time, and records the new version.
+   *
+   * @param next the new settings. `version` must be larger than the current version, and `by` names who made the
+   *   change.
+   */
   replace(core: Core, next: Required<RulesRow> & { readonly by: string }): void {
     this.version = next.version
     this.rules = next.rules.map(plainRule)
@@ -331,14 +384,17 @@ export class RuleBook implements Row {
   }
 }
 
-/** Only what belongs to the rule, in one order: rows must be equal on every member. */
+/**
+ * Returns a copy of a rule with only the fields that its kind uses, in a fixed order, because stored rows must be
+ * identical on every member.
+ */
 function plainRule({ kind, product, subject, amount, ms }: LicenseRule): LicenseRule {
   const rule = { kind, product, subject: { type: subject.type, value: subject.value } }
   if (WITH_AMOUNT.includes(kind)) return { ...rule, amount: amount! }
   return WITH_MS.includes(kind) ? { ...rule, ms: ms! } : rule
 }
 
-/** A person or program without more about it. */
+/** Returns a requester's identity with only a user and optionally a host. Group and company are empty. */
 export function subjectOf(user: string, host = ''): Subject {
   return { user, group: '', company: '', host }
 }

@@ -7,54 +7,84 @@ import { requestFieldsOf, type Subject } from './rules.ts'
 import type { Account } from './usage.ts'
 
 /**
- * What a seat is doing. `held`: it has grants, or is assigned or borrowed. `lingering`: it stays with its
- * consumer for a while and counts. `resting`: in the reuse queue; it gives way to whoever needs its units.
+ * The state of a seat (the license units of one consumer).
+ * - `held`: the seat has grants, is assigned to a named user, or is borrowed.
+ * - `lingering`: the seat was released, but stays with its consumer for a while and still counts as used.
+ * - `resting`: the seat was released and is kept for reuse. It is freed as soon as another request needs its units.
  */
 export type SeatState = SeatRow['state']
 
-/** The counted units of one consumer. Row `t/<id>`. */
+/**
+ * A seat: the license units that one consumer uses in a pool. Several grants of the consumer can share it. Stored as
+ * row `t/<id>`.
+ */
 export class Seat implements Row {
   readonly id: number
   readonly pool: Pool
-  /** undefined: each request by itself. */
+  /**
+   * The key of the consumer, built from fields such as user and group. Requests with the same key share these units.
+   * Undefined if each request is counted separately.
+   */
   key: string | undefined
   subject: Subject
   units: number
-  /** Running number of the (first) unit in the pool. */
+  /**
+   * The serial number of the seat's unit within the pool. If the seat has several units, it is the number of the first.
+   */
   readonly unit: number
-  /** Cluster time at which the unit was taken: its age for reuse. */
+  /**
+   * The cluster time at which the unit was first taken. If the product has `reuseFrom: 'acquire'`, the window in which
+   * the unit is kept for reuse begins at this time.
+   */
   readonly takenMs: number
-  /** Wall clock. */
+  /** The wall-clock time at which the consumer took these units, or at which they were assigned to the named user. */
   sinceMs: number
   state: SeatState = 'held'
-  /** Assigned to a named user. */
+  /** True while the unit is assigned to a named user. */
   assigned = false
-  /** Who assigned it, for people; '': nobody, or it was before all members knew this. */
+  /**
+   * The name of the client that assigned the unit to its named user, for display. Empty if the unit was never assigned,
+   * or was assigned below feature level 3.
+   */
   assignedBy = ''
-  /** Of a named unit: where its user has signed in, or was assigned by a credential that is limited to namespaces. */
+  /**
+   * Only for a named-user unit: the namespaces in which its user has signed in, or was assigned by a credential that is
+   * limited to namespaces.
+   */
   namespaces: readonly string[] | undefined = undefined
-  /** Assigned by an administrator, and the user has never worked with it. */
+  /** True if an administrator assigned the unit to a named user who has never used it. */
   isUnused = false
   borrows = 0
-  /** Units of a pool lease. */
+  /** True if the units belong to a lease: a block of units that one program takes at once and distributes itself. */
   isLease = false
   grantCount = 0
   firstGrant: Grant | undefined = undefined
   lastGrant: Grant | undefined = undefined
-  /** End of the rest or the lingering. */
+  /**
+   * The timer that frees the units of a released seat, while the seat is kept for its consumer (`lingering`) or for
+   * reuse (`resting`).
+   */
   deadline: Deadline | undefined = undefined
-  /** While it lingers longer because of a rule: what the application had asked for. */
+  /**
+   * The time for which the application asked to keep the unit after its release. It is set only while a `linger` rule
+   * keeps the unit for longer than that.
+   */
   askedLingerMs: number | undefined = undefined
-  /** Place in the reuse queue. */
+  /**
+   * The sort key of the seat in the pool's queue of units kept for reuse. It is 0 while the seat is not in that queue.
+   */
   restOrder = 0
   previousResting: Seat | undefined = undefined
   nextResting: Seat | undefined = undefined
   previous: Seat | undefined = undefined
   next: Seat | undefined = undefined
-  /** Cluster time up to which its use is in the usage log. */
+  /** The cluster time up to which the use of these units has been written to the usage log. */
   accruedMs: number
   account: Account | undefined = undefined
-  /** The feature that took the units, for usage; '': none, or it was before all members knew this. */
+  /**
+   * The feature whose check-out took the units, for usage reports. Empty if the check-out named no feature, or was made
+   * below feature level 4.
+   */
   feature = ''
   featureAccount: Account | undefined = undefined
   dirtyAt = -1
@@ -73,7 +103,7 @@ export class Seat implements Row {
     this.accruedMs = fields.accruedMs
   }
 
-  /** Nobody needs it any more. */
+  /** True if no grant, named user or loan holds these units. */
   get isIdle(): boolean {
     return this.grantCount === 0 && !this.assigned && this.borrows === 0
   }
@@ -145,7 +175,10 @@ export type SeatFields = {
   readonly accruedMs: number
 }
 
-/** The namespaces that have the user of a named unit, and those in which the user is signed in. */
+/**
+ * Returns the namespaces to which the user of a named-user unit belongs: those stored with the unit, and those in which
+ * the user is signed in now.
+ */
 export function namespacesOfSeat(seat: Seat): readonly string[] {
   const all = new Set(seat.namespaces)
   for (let grant = seat.firstGrant; grant !== undefined; grant = grant.nextOfSeat)

@@ -11,7 +11,10 @@ import { namespacesOfSeat, Seat } from './seat.ts'
 import type { Tally } from './tally.ts'
 import type { Verdict } from './verdict.ts'
 
-/** A seat that was kept for its consumer without a grant, as it was before a check-out. */
+/**
+ * A snapshot of a lingering seat (released units that are still kept for their consumer), taken before a check-out so
+ * that the check-out can be rolled back.
+ */
 export interface Kept {
   readonly seat: Seat
   readonly units: number
@@ -22,7 +25,10 @@ export interface Kept {
   readonly askedLingerMs: number | undefined
 }
 
-/** How seats come, linger, rest and go. */
+/**
+ * Manages the life cycle of seats. A seat is the license units of one consumer. After its release it may be kept for
+ * that consumer (`lingering`) or for reuse (`resting`) before it is freed.
+ */
 export class Seats {
   readonly #core: Core
   readonly #tally: Tally
@@ -32,17 +38,21 @@ export class Seats {
     this.#tally = tally
   }
 
-  /** The consumer's units in a pool that said yes. */
+  /**
+   * Returns the seat (the consumer's counted units) for a request that the pool has accepted. It shares, enlarges or
+   * reuses an existing seat, or creates a new one.
+   */
   seatFor(asked: Asked, pool: Pool, verdict: Verdict): Seat {
     const seat = this.#seatFor(asked, pool, verdict)
     if (seat.assigned) this.addNamespace(seat, asked.session.namespace)
     return seat
   }
 
-  /** The user of an assigned unit is one of this namespace too. */
+  /** Records that the user of an assigned named-user unit also belongs to this namespace. */
   addNamespace(seat: Seat, namespace: string): void {
     if (this.#core.level < TENANT_LEVEL) return
-    // A unit of an earlier level has no list yet, but its user may be signed in.
+    // A unit that was assigned at an earlier feature level has no list of namespaces yet. Start its list with the
+    // namespaces in which its user is signed in.
     const known = seat.namespaces ?? namespacesOfSeat(seat)
     if (seat.namespaces?.includes(namespace) || known.length >= SEAT_NAMESPACES_MAX) return
     seat.namespaces = [...new Set([...known, namespace])]
@@ -72,7 +82,8 @@ export class Seats {
       resting.units = units
       resting.subject = asked.subject
       resting.namespaces = undefined
-      // The consumer who had the seat must not find it again, and share it with the request.
+      // When a request for one service call (not for a person) reuses a license unit, remove the previous consumer's
+      // key from the unit. That consumer would otherwise find the unit again and share it with the call.
       if (asked.subject.isRequest && resting.key !== undefined) {
         pool.seats.delete(resting.key)
         resting.key = undefined
@@ -86,7 +97,7 @@ export class Seats {
     return seat
   }
 
-  /** A user signs in with the unit that they have borrowed. */
+  /** Makes a unit that a user has borrowed also serve that user's sign-in, so that the sign-in needs no second unit. */
   #takeOver(seat: Seat, asked: Asked): void {
     const { pool } = seat
     const key = asked.keyIn(pool)
@@ -97,7 +108,10 @@ export class Seats {
     if (pool.spec.nature === 'named') this.assign(seat, asked.session.who)
   }
 
-  /** A counted seat goes to another consumer. No other seat may have the key. */
+  /**
+   * Transfers a seat (counted units) to another consumer, and updates the counters. No other seat of the pool may have
+   * the consumer key `key`.
+   */
   transfer(seat: Seat, key: string | undefined, subject: Subject, feature = seat.feature): void {
     const { pool } = seat
     const { ceiling } = pool
@@ -114,7 +128,10 @@ export class Seats {
     this.#core.rows.mark(seat)
   }
 
-  /** What a check-out in this pool would take out of its waiting time. */
+  /**
+   * Returns a snapshot of the lingering seat (released units still kept for their consumer) that this check-out would
+   * take again. Returns undefined if the consumer has no such seat.
+   */
   keptFor(asked: Asked, pool: Pool): Kept | undefined {
     const key = asked.keyIn(pool)
     const seat = key === undefined ? undefined : pool.seats.get(key)
@@ -123,7 +140,10 @@ export class Seats {
     return { seat, units, deadlineMs: deadline.deadlineMs, assignedBy, namespaces, sinceMs, askedLingerMs }
   }
 
-  /** The check-out is taken back: nobody got the seat, and its waiting time goes on. */
+  /**
+   * Rolls back a check-out that took a lingering seat (released units still kept for their consumer). The seat lingers
+   * again, until its original deadline.
+   */
   keepAgain({ seat, units, deadlineMs, assignedBy, namespaces, sinceMs, askedLingerMs }: Kept): 'lingering' {
     const { pool } = seat
     if (seat.assigned) {
@@ -144,7 +164,10 @@ export class Seats {
     return 'lingering'
   }
 
-  /** A seat that is in use or kept for its consumer from now on does not end by itself. */
+  /**
+   * Cancels the timer that would free a lingering seat (released units still kept for their consumer), because the seat
+   * is used or assigned again.
+   */
   hold(seat: Seat): void {
     if (seat.state === 'lingering') this.#stopLingering(seat)
   }
@@ -170,7 +193,10 @@ export class Seats {
     return seat
   }
 
-  /** The unit is the user's until somebody unassigns it. `by`: who wants that, for people. */
+  /**
+   * Assigns a unit to its named user, who keeps it until it is unassigned. `by` names the client that caused the
+   * assignment, for display.
+   */
   assign(seat: Seat, by: string): void {
     const { pool, subject } = seat
     if (seat.assigned) return
@@ -185,7 +211,10 @@ export class Seats {
     this.#core.emitValue('license.assigned', '', pool.label, 0, '', subject.user)
   }
 
-  /** The unit comes free when nobody uses it, and after the time that the key asks for. */
+  /**
+   * Removes the assignment of a unit to its named user. The unit becomes free once it is no longer in use and the
+   * waiting time from the license key (`reassignMs`) has passed.
+   */
   unassign(seat: Seat): void {
     const { pool, subject } = seat
     if (!seat.assigned) return
@@ -197,23 +226,26 @@ export class Seats {
   }
 
   /**
-   * After an unassignment or the end of a borrow. If nobody has the seat any more, the next user gets it after the time that
-   * the key asks for, so that one named unit does not serve many people in turns. A seat that was never used served nobody:
-   * it was a mistake, and is free at once.
+   * Releases a seat (counted unit) after an unassignment or the end of a loan, if nothing else holds it. Another user
+   * gets the unit only after the waiting time from the license key, so that many people cannot take turns with one
+   * named-user unit. A unit that was never used is free at once, because its assignment was a mistake.
    */
   leave(seat: Seat): void {
     if (!seat.isIdle) return
     if (seat.isUnused || !this.#lingers(seat, seat.pool.spec.reassignMs)) this.releaseIdle(seat)
   }
 
-  /** From now on its named user counts as one who has worked with it. */
+  /** Records that the named user has used the assigned unit, by clearing `isUnused`. */
   noteUse(seat: Seat): void {
     if (!seat.isUnused) return
     seat.isUnused = false
     this.#core.rows.mark(seat)
   }
 
-  /** The product is not for named users any more: a unit that was kept for one is free as soon as nobody uses it. */
+  /**
+   * Removes all assignments of named users from a pool whose product no longer counts named users. Each such unit
+   * becomes free as soon as it is not in use.
+   */
   forgetNames(pool: Pool): void {
     let next: Seat | undefined
     for (let seat = pool.firstSeat; seat !== undefined; seat = next) {
@@ -223,7 +255,11 @@ export class Seats {
     }
   }
 
-  /** @param askedMs for how long the application wanted it, if a rule has made that longer */
+  /**
+   * Keeps a released seat (counted units) for its consumer for `ms`. Returns false, and does nothing, if `ms` is 0.
+   *
+   * @param askedMs the time that the application requested, if a rule has made the time longer
+   */
   #lingers(seat: Seat, ms = 0, askedMs?: number): boolean {
     if (ms === 0) return false
     const { pool } = seat
@@ -236,8 +272,9 @@ export class Seats {
   }
 
   /**
-   * Names are compared in another way from now on. If two seats turn out to be of one consumer, the later one counts
-   * by itself until its grants end, and a user who was named twice keeps one of the units.
+   * Normalizes the names in all seats (counted units) of a pool with `spell`, after the way of comparing names has
+   * changed. If two seats then belong to one consumer, one of them counts separately until its grants end. A named user
+   * who had two units keeps one.
    */
   respell(pool: Pool, spell: (subject: Subject) => Subject): void {
     let next: Seat | undefined
@@ -256,7 +293,8 @@ export class Seats {
       const parts = key.split('\0')
       for (const [place, part] of pool.spec.consumerKey.entries()) {
         if (part !== 'user' && part !== 'group' && part !== 'company' && part !== 'host') continue
-        // Else it is a key of other terms: it was taken before the product counted by this part.
+        // Replace this part of the consumer key only if it equals the old name. If it differs, the key was built before
+        // the product began to count by this field.
         if (parts[place] === before[part]) parts[place] = subject[part]
       }
       const wanted = parts.join('\0')
@@ -274,14 +312,17 @@ export class Seats {
     }
   }
 
-  /** Resting units give way until `need` more fit. */
+  /** Frees units that are kept for reuse, oldest first, until the pool has capacity for `need` more units. */
   makeRoom(pool: Pool, need: number): void {
     while (pool.used + pool.resting + need > pool.inForce && pool.firstResting !== undefined) {
       this.#free(pool.firstResting)
     }
   }
 
-  /** The seat's last grant went. */
+  /**
+   * Handles a seat (counted units) whose last grant has ended. The seat is kept for its consumer (`lingering`), kept
+   * for reuse (`resting`), or freed (`released`).
+   */
   retire(seat: Seat, { lingerMs: asked, subject }: Grant): 'released' | 'resting' | 'lingering' {
     const core = this.#core
     const { pool } = seat
@@ -304,21 +345,27 @@ export class Seats {
     return 'resting'
   }
 
-  /** A seat in use gives its units back at once. */
+  /** Frees the units of a seat that counts as used, at once and without keeping them for reuse. */
   release(seat: Seat): 'released' {
     this.#tally.vacate(seat)
     this.#free(seat)
     return 'released'
   }
 
-  /** For those whose seat was kept without a grant: unassigned, returned. */
+  /**
+   * Frees the units of a seat if no grant, named user or loan holds them. It is used after an unassignment or the end
+   * of a loan.
+   */
   releaseIdle(seat: Seat): void {
     if (!seat.isIdle) return
     this.release(seat)
     this.#tally.measure(seat.pool)
   }
 
-  /** The largest of those who still share it counts. */
+  /**
+   * Reduces the units of a shared seat to the largest number that one of its remaining grants needs, but to no less
+   * than 1.
+   */
   shrink(seat: Seat): void {
     let most = 1
     for (let grant = seat.firstGrant; grant !== undefined; grant = grant.nextOfSeat) {
@@ -327,10 +374,15 @@ export class Seats {
     if (most < seat.units) this.#tally.resize(seat, most)
   }
 
-  /** The rules are new: a unit that lingers does so for no longer than they say, and not for one whom they exclude (O22). */
+  /**
+   * Applies new rules to the lingering units of a pool (released units still kept for their consumer). A unit is kept
+   * no longer than the new rules allow, and is freed at once if they exclude its consumer (rule O22 in
+   * docs/internals/invariants.md).
+   */
   obeyRules(pool: Pool): void {
     const { rules, spec } = pool
-    // No rule is a way around the waiting time of a named unit.
+    // Skip a named-user product that has a waiting time before a unit can be reassigned, because no rule may shorten
+    // that time.
     if (spec.reassignMs !== undefined) return
     const nowMs = this.#core.timeMs
     let next: Seat | undefined
@@ -356,7 +408,10 @@ export class Seats {
     seat.deadline = arm(this.#core, seat.pool, deadlineMs, seat.id, () => this.#lingerOver(seat))
   }
 
-  /** Not in the pool's list: a resting unit is free for who needs it. */
+  /**
+   * Sets the timer that frees a unit kept for reuse. The timer is not added to `pool.dues`, the list of times at which
+   * units become available, because any request can already take this unit.
+   */
   armRest(seat: Seat, deadlineMs: number): void {
     seat.deadline = new Deadline(deadlineMs, seat.id, () => this.#free(seat))
     this.#core.timers.set(seat.deadline)
@@ -386,7 +441,7 @@ export class Seats {
     this.#disarm(seat)
   }
 
-  /** A seat that counts no more vanishes. */
+  /** Deletes a seat and its stored row. The seat's units must already have been subtracted from the units in use. */
   #free(seat: Seat): void {
     const { pool } = seat
     if (seat.state === 'resting') this.#wake(seat)

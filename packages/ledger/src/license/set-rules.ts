@@ -5,10 +5,14 @@ import type { Licenses } from './licenses.ts'
 import { checkRules, checkUsageDays } from './rules.ts'
 import { refuseExcluded } from './waiting.ts'
 
-// license.rules: replaces all rules at once, and checks them before anything changes (O20). The new rules
-// also apply to earlier grants (O22): they count the units in use, excluded consumers lose their grants, and
-// idle times get shorter, and so do the times for which units linger. Whoever waits and is excluded is refused. If a MAX is smaller than the number in use, nobody gets new units until the number
-// fits. Usage records that are now too old are deleted.
+// `license.rules` replaces all license rules at once, and validates them before anything changes (rule O20 in
+// docs/internals/invariants.md). The new rules also apply to earlier grants (O22):
+// - The units in use are counted against the new rules.
+// - Excluded consumers lose their grants, and their waiting requests are refused.
+// - Idle timeouts, and the times for which released units are kept, can become shorter.
+// - If a `max` is below the units in use, its consumers get no new units until the use fits.
+//
+// Usage records that are older than the new retention time are deleted.
 
 export const licenseRules: SessionCommand<'license.rules'> = {
   look({ licenses }, _session, { rules, version, usageDays }) {
@@ -21,7 +25,9 @@ export const licenseRules: SessionCommand<'license.rules'> = {
 
   take({ licenses, core, history }, session, { rules, version, usageDays }) {
     const { book } = licenses
-    // Each hour of each unit would be a row. That only matters where nothing was kept, and then there are none.
+    // Close the running periods of license use before the settings change. If usage records were off, this keeps the
+    // past use out of the log. If they were on, the step is skipped from feature level 3 on, because it would write a
+    // row for each hour of each unit in use.
     if (book.usageDays === 0 || !licenses.isStrict) licenses.settleUsage()
     book.replace(core, { version, rules, usageDays: usageDays ?? book.usageDays, by: session.who })
     for (const pool of licenses.catalog.poolList) licenses.refit(pool)
@@ -32,7 +38,10 @@ export const licenseRules: SessionCommand<'license.rules'> = {
   },
 }
 
-/** In the order of the grants, which is the same on every member. */
+/**
+ * Applies the new license rules to existing grants and waiting requests, and returns the number of grants that were
+ * ended. Grants are processed in the order of their ids, which is the same on every member.
+ */
 function obey(licenses: Licenses): number {
   const { core } = licenses
   const ending: Grant[] = []

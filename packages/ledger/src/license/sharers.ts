@@ -2,8 +2,8 @@ import type { Asked } from './asked.ts'
 import type { LicenseCaller } from './pool.ts'
 
 /**
- * Check-outs that wait, by user and business group. If one of the group's modules gives the user a unit, they share it, in
- * whatever queue they are.
+ * An index of the waiting check-outs by user and business group. When the user gets a unit for one module of the group,
+ * these check-outs can share that unit, whichever queue they are in.
  */
 export class Sharers {
   readonly #callers = new Map<string, Set<LicenseCaller>>()

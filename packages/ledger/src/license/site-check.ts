@@ -3,7 +3,8 @@ import { leaseTroubles, PATIENCE_MS } from './site-leases.ts'
 import { issuedAtSite, openConflicts, unfetchedRanges } from './site-numbers.ts'
 import { sitesOf } from './tenants.ts'
 
-// site.check, at a center and at a site.
+// `site.check` reports problems with leased license units, and conflicts of document numbers, between a customer's
+// clusters. It works on the central cluster and on a site (a cluster that leases units from the central one).
 
 export const siteCheck: Read<'site.check'> = (state, { own }, _namespace, wallMs, mayUse) => {
   const { core, licenses, sequences } = state

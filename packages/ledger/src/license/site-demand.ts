@@ -4,15 +4,22 @@ import type { Licenses } from './licenses.ts'
 import type { Pool } from './pool.ts'
 import { subjectIn } from './rules.ts'
 
-// At a site: users who got no unit, so that the site can fetch units for them.
+// This file runs on a site (a cluster that leases license units from a central cluster). It finds the users who got no
+// unit, so that the site can fetch more units for them.
 
-/** More units from the center help against these causes. */
+/** The causes of refusal that more license units from the central cluster would fix. */
 const SHORT: readonly string[] = ['exhausted', 'reservedForOthers', 'notDistributed', 'timeout']
-/** Somebody who still wants to get in tries again within this time. */
+/**
+ * The time for which a refusal counts as demand for more units. A user who still wants to sign in is assumed to retry
+ * within this time.
+ */
 const RECENT_MS = 60_000
 const DENIALS_SEEN_MAX = 2_000
 
-/** Wakes the program that fetches units. */
+/**
+ * Emits the event `site.short` if this cluster leases units from a central cluster and has too few. The event wakes the
+ * program that fetches more units.
+ */
 export function noteShortage({ core, validity }: Licenses, pool: Pool | undefined, cause: string): void {
   if (validity.key?.delegation === undefined || core.level < SITE_CHECK_LEVEL) return
   if (pool?.installation === 'production' && SHORT.includes(cause))
@@ -20,13 +27,22 @@ export function noteShortage({ core, validity }: Licenses, pool: Pool | undefine
 }
 
 interface UnmetDemand {
-  /** By the product that the refusal names. Agents of release 0.4.0 know only this list. */
+  /**
+   * The missing units, by the product that the refusal names. In release 0.4.0, the program that fetches units from the
+   * central cluster reads only this list.
+   */
   readonly refused: { product: number; units: number }[]
-  /** By the products that would serve the users. The agent knows which of them can grow. */
+  /**
+   * The missing units, by the set of products that could serve the refused users. The program that fetches units from
+   * the central cluster chooses a product of which it can get more.
+   */
   readonly demand: { products: number[]; units: number }[]
 }
 
-/** Each user counts once, however often they try, and only until they get in with any product of their feature. */
+/**
+ * Returns the license units that recently refused users still need. Each user counts once, however often they retry,
+ * and only until they get a unit of any product of the requested feature.
+ */
 export function unmetDemand(licenses: Licenses, wallMs: number): UnmetDemand {
   const refused = new Map<number, UnmetDemand['refused'][number]>()
   const demand = new Map<string, UnmetDemand['demand'][number]>()
@@ -48,7 +64,10 @@ export function unmetDemand(licenses: Licenses, wallMs: number): UnmetDemand {
   return { refused: [...refused.values()], demand: [...demand.values()] }
 }
 
-/** The latest first. */
+/**
+ * Returns the recent production check-outs that were refused for lack of units, newest first. The list is empty unless
+ * this cluster leases units from a central cluster.
+ */
 function recentShortages({ denials, validity }: Licenses, wallMs: number): DenialView[] {
   if (validity.key?.delegation === undefined) return []
   return denials
@@ -57,7 +76,9 @@ function recentShortages({ denials, validity }: Licenses, wallMs: number): Denia
     .filter(({ installation }) => installation === 'production')
 }
 
-/** The pools of the request, without those from which a rule excludes its user. */
+/**
+ * Returns the production pools that could serve a refused request, without those from which a rule excludes its user.
+ */
 function poolsFor(licenses: Licenses, denial: DenialView): readonly Pool[] {
   const { catalog } = licenses
   const pools =

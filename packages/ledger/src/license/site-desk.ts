@@ -9,8 +9,9 @@ import type { Pool } from './pool.ts'
 import { Site, type Sites } from './sites.ts'
 import { sitesOf } from './tenants.ts'
 
-// At the center: an administrator says which sites there are, and how many units each of them may have. The sites fetch
-// them (site-report.ts).
+// This file has the operations with which an administrator of the central cluster registers sites (other clusters of
+// the customer), and sets how many license units each may lease. `site-report.ts` handles the requests of the sites
+// themselves.
 
 interface Known extends Found {
   readonly site: Site
@@ -118,13 +119,17 @@ function productsOf({ sites, catalog }: Licenses, site: Site) {
       name: catalog.pool(product, 'production')?.spec.name ?? '',
       ...(site.shares.get(product) ?? { min: 0, max: 0 }),
       ...held,
-      // The site's last report may be older than the end of its lease.
+      // Cap the use that the site (a remote cluster) last reported at the units that it still leases, because a lease
+      // may have ended since that report.
       used: Math.min(site.used.get(product) ?? 0, held.lent),
     }
   })
 }
 
-/** What a site has of one product, or of all. */
+/**
+ * Returns how many license units are lent to a site (another cluster of the customer), and when the last lease ends.
+ * Without `product`, it counts all products.
+ */
 function stillLent(sites: Sites, name: string, product?: number): { lent: number; untilMs: number } {
   const units = sites
     .unitsOf(name)

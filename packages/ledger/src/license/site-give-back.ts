@@ -4,7 +4,8 @@ import { READY } from '../result.ts'
 import type { DelegatedUnit } from './delegated.ts'
 import { uncoveredLoans } from './loan-end.ts'
 
-// site.giveBack, at a site.
+// `site.giveBack` runs on a site (a cluster that leases license units from a central cluster). It gives up leased units
+// before their lease ends.
 
 export const siteGiveBack: SessionCommand<'site.giveBack'> = {
   look: () => READY,

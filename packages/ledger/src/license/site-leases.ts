@@ -4,14 +4,21 @@ import { uncoveredLoans } from './loan-end.ts'
 import type { Pool } from './pool.ts'
 import type { Site } from './sites.ts'
 
-// What is wrong with leases, as a site and its center each see it alone. Nothing here changes the ledger.
+// This file detects problems with the license units that a site (a remote cluster) leases from the central cluster.
+// Each of the two clusters detects them from its own data. These functions do not change the ledger.
 
 type Lease = ResultOf<'site.check'>['leases'][number]
 
-/** A site tries every 30 seconds. A change of leader or a restart takes less than this time. */
+/**
+ * The time for which a site (a remote cluster) may fail to contact the central cluster before a problem is reported. A
+ * site tries every 30 seconds, and a change of leader or a restart takes less than this time.
+ */
 export const PATIENCE_MS = 10 * 60_000
 
-/** A site renews a unit when a third of its time is over. */
+/**
+ * Returns true if the renewal of a leased license unit is overdue. A unit is normally renewed when a third of its lease
+ * has passed, and some delay is tolerated.
+ */
 function isLate(leftMs: number, leaseMs: number): boolean {
   return leftMs < (leaseMs * 2) / 3 - Math.min(PATIENCE_MS, leaseMs / 6)
 }
@@ -21,7 +28,12 @@ export function hasLeaseEnded({ delegated, validity }: Licenses, pool: Pool | un
   return pool.listed && delegated.hasEnded(pool.product)
 }
 
-/** @param wallMs the time now: that of the ledger stands still between two entries */
+/**
+ * Returns the problems with license units leased between clusters, such as a late renewal or an expired lease.
+ *
+ * @param wallMs the current wall-clock time. It is a parameter because the ledger's own time does not advance between
+ *   log entries.
+ */
 export function leaseTroubles(licenses: Licenses, wallMs: number, sites = licenses.sites.list()): Lease[] {
   const own = licenses.validity.key?.delegation?.site
   return licenses.catalog.poolList
@@ -55,7 +67,8 @@ function atSite(licenses: Licenses, pool: Pool, wallMs: number): Trouble[] {
     units.length === 0 ? 0 : Math.floor(core.wallMs + Math.min(...units.map((one) => delegated.leftMs(one))))
   const renewedEndMs = endOf(alive.filter(({ unit }) => unit <= wanted))
   const loans = pool.borrowed === 0 ? 0 : uncoveredLoans(licenses, pool)
-  // Without any unit, named users are refused too.
+  // The number of named users beyond the available units. It is 0 if the pool has no units at all, because the named
+  // users are then refused like all other users, and use no units.
   const named = pool.distributed ? pool.assigned - pool.inForce : 0
   return [
     ...(hasLeaseEnded(licenses, pool) ? [{ kind: 'ended', endMs: 0, count: 0 }] : []),
@@ -71,7 +84,8 @@ function atCenter({ core, sites, validity }: Licenses, site: Site, pool: Pool, w
   const share = site.shares.get(pool.product)
   const used = site.used.get(pool.product)
   if (site.cluster === '' || share === undefined || used === undefined) return []
-  // The site may let the units above these end.
+  // The number of units that the site (a remote cluster) is expected to keep renewing. The site may let its other units
+  // expire.
   const wanted = Math.min(share.max, Math.max(1, share.min, used))
   const units = sites
     .unitsOf(site.name)
@@ -84,7 +98,7 @@ function atCenter({ core, sites, validity }: Licenses, site: Site, pool: Pool, w
   const nowMs = validity.nowMs() + (wallMs - core.wallMs)
   const late = [...new Map(units.map(({ unit, entry }) => [unit, entry])).values()].find(
     ({ sinceMs, untilWallMs }) =>
-      // No lease is renewed beyond the end of the license.
+      // A lease that lasts until the end of the license is never late, because it cannot be renewed beyond that end.
       untilWallMs < validity.endMs &&
       isLate(untilWallMs - nowMs, Math.min(untilWallMs - sinceMs, site.leaseMs ?? untilWallMs)),
   )

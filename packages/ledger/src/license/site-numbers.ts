@@ -17,8 +17,10 @@ import {
 } from '../sequence/spans.ts'
 import type { Site, Sites } from './sites.ts'
 
-// Once any site has a range of a sequence, each site reports what its counters of that sequence have issued, and the center compares
-// that with each other place. Nothing is refused: a counter that only one place uses needs no range.
+// This file detects document numbers that two clusters of one customer have both issued. Once any site (a remote
+// cluster) has a range of a sequence, each site reports the numbers that it has issued of that sequence. The central
+// cluster compares them with its own numbers and those of the other sites. Nothing is refused, because a counter that
+// only one cluster uses needs no range.
 
 type Issued = NonNullable<RequestOf<'site.report'>['issued']>
 type Terms = RequestOf<'site.terms'>
@@ -27,10 +29,13 @@ type Conflict = ResultOf<'site.check'>['conflicts'][number]
 type Stored = Site['conflicts'][number]
 type CounterName = Pick<Reported, 'namespace' | 'name' | 'company' | 'branch'>
 
-/** A dismissed conflict that is forgotten comes back, so there is room for several of each counter. */
+/**
+ * The limit on the stored conflicts of document numbers for one site (a remote cluster). It allows several for each
+ * counter, because a dismissed conflict would be reported again if it were dropped.
+ */
 const KEPT_MAX = 5 * SITE_COUNTERS_MAX
 
-/** The sequences of which any site has or had a range. */
+/** Returns the sequences of which a range of numbers is or was given to a site (another cluster of the customer). */
 export function dividedSequences({ authorized }: Sequences): Terms['sequences'] {
   const found = [...authorized.values()].filter(({ ranges }) => ranges.some(({ site }) => site !== undefined))
   return [...new Set(found.map(({ key }) => key.split('\0', 2).join('\0')))]
@@ -40,14 +45,18 @@ export function dividedSequences({ authorized }: Sequences): Terms['sequences'] 
     })
 }
 
-/** At a site. If there are too many counters, those that have moved last are reported. */
+/**
+ * Returns the numbers that this cluster has issued, by counter, for its report to the central cluster. If there are too
+ * many counters, only the most recently used ones are reported.
+ */
 export function issuedAtSite(sequences: Sequences, terms: Pick<Terms, 'ranges' | 'sequences'>): Reported[] {
   const { ranges } = terms
   const found = new Map<string, { counter: Counter; name: CounterName }>()
   for (const { namespace, name } of new Map(
     [...terms.sequences, ...ranges].map((one) => [nameKey(one.namespace, one.name), one]),
   ).values()) {
-    // Of a counter with periods, the last period comes last.
+    // Visit all counters of the sequence. If it has one counter for each period (such as a year), the latest period
+    // comes last, and so replaces the earlier ones in `found`.
     for (const counter of sequences.counters.from(`${nameKey(namespace, name)}\0`)) {
       if (counter.heldFrom > 0 || !isDecimal(counter.last)) continue
       const { company, branch } = scopeOf(counter)
@@ -59,7 +68,8 @@ export function issuedAtSite(sequences: Sequences, terms: Pick<Terms, 'ranges' |
     .sort((a, b) => (b.counter.movedMs ?? 0) - (a.counter.movedMs ?? 0))
     .slice(0, SITE_COUNTERS_MAX)
     .map(({ counter, name }) => {
-      // A counter of an early release does not know its first number.
+      // A counter created by an early release has not stored its first number, so the start of its assigned range is
+      // used instead.
       const begin = ranges.find((one) => keyOf(one) === keyOf(name))?.from
       const runs = issuedBy(counter, begin)
       const half = SITE_SPANS_MAX / 2
@@ -68,7 +78,11 @@ export function issuedAtSite(sequences: Sequences, terms: Pick<Terms, 'ranges' |
     })
 }
 
-/** At the center. A conflict stays until an administrator dismisses it, and comes back if it grows. */
+/**
+ * Compares the numbers that a site (a remote cluster) has issued with those of this central cluster and of the other
+ * sites, and stores the conflicts. A conflict stays until an administrator dismisses it, and is reported again if it
+ * grows.
+ */
 export function compareNumbers(
   sequences: Sequences,
   sites: Sites,
@@ -83,7 +97,8 @@ export function compareNumbers(
       .flatMap((range) => conflictOf('unknownRange', site, range, runsOf([range]), range.to.length)),
   ]
   const all = new Map(site.conflicts.map((one) => [idOf(one), one]))
-  // The center has learned such a range again.
+  // Delete each `unknownRange` conflict (the remote cluster has a range of numbers that this cluster has no record of)
+  // that this report no longer causes. The range has been recorded again.
   for (const [id, { kind }] of all)
     if (kind === 'unknownRange' && !found.some((one) => idOf(one) === id)) all.delete(id)
   const grown = found.filter((one) => {
@@ -93,7 +108,8 @@ export function compareNumbers(
   for (const one of grown) all.delete(idOf(one))
   const rank = ({ kind, isDismissed }: Stored) => (isDismissed ? 2 : Number(kind !== 'twice'))
   site.conflicts = [...grown, ...all.values()].sort((a, b) => rank(a) - rank(b)).slice(0, KEPT_MAX)
-  // What a counter had issued is remembered while it is held or gone.
+  // Keep the issued numbers from earlier reports for the counters that this report omits. The reporting cluster omits a
+  // counter that is on hold or was removed.
   const reported = new Set(counters.map(keyOf))
   site.counters = [...counters, ...site.counters.filter((one) => !reported.has(keyOf(one)))].slice(
     0,
@@ -148,7 +164,11 @@ function conflictOf(
   ]
 }
 
-/** The conflicts that nobody has dismissed. Before them come the numbers of the site that the center would issue next. */
+/**
+ * Returns the conflicts of document numbers with a site (a remote cluster) that no administrator has dismissed. The
+ * list begins with the conflicts, dismissed or not, in which this cluster's next number is one that the site has
+ * already issued.
+ */
 export function openConflicts(sequences: Sequences, site: Site): Conflict[] {
   const next = site.conflicts.filter((one) => isNext(sequences, one))
   const open = site.conflicts.filter((one) => !one.isDismissed && !next.includes(one))
@@ -161,7 +181,10 @@ export function openConflicts(sequences: Sequences, site: Site): Conflict[] {
   )
 }
 
-/** No dismissal helps against this. It ends when the center's counter has passed the numbers. */
+/**
+ * Returns true if this cluster's next number lies among the numbers that a site (a remote cluster) has issued outside
+ * its ranges. Such a conflict cannot be dismissed. It ends when this cluster's counter has passed those numbers.
+ */
 function isNext(sequences: Sequences, conflict: Stored): boolean {
   const last = conflict.kind === 'outside' ? ownCounter(sequences, conflict)?.last : undefined
   if (last === undefined || !isDecimal(last)) return false
@@ -172,7 +195,10 @@ function isUsableBy(site: Site, range: AuthorizedRange): boolean {
   return isAt(range, site.name) && (range.cluster ?? site.cluster) === site.cluster
 }
 
-/** Until a site has fetched a range, it issues the same numbers as the center. */
+/**
+ * Returns, as conflicts, the number ranges that were given to a site (a remote cluster) and that it has not fetched
+ * yet. Until the site fetches a range, it issues the same numbers as the central cluster.
+ */
 export function unfetchedRanges({ authorized }: Sequences, site: Site): Conflict[] {
   return [...authorized.values()].flatMap(({ key, ranges }) => {
     const [namespace = '', name = '', company = '', branch = ''] = key.split('\0')
@@ -192,7 +218,10 @@ export function unfetchedRanges({ authorized }: Sequences, site: Site): Conflict
   })
 }
 
-/** The site's range of another counter of the sequence, if it is unused in this one. */
+/**
+ * Suggests a range of numbers to give to a site (a remote cluster) for this counter. It is a range that the site has in
+ * another counter of the same sequence, and that is still unused in this counter. Returns undefined if there is none.
+ */
 function rangeToGive(sequences: Sequences, site: Site, counter: CounterName): Span | undefined {
   const taken = runsOf(rangesAt(sequences, counter))
   const last = ownCounter(sequences, counter)?.last ?? ''
@@ -203,7 +232,10 @@ function rangeToGive(sequences: Sequences, site: Site, counter: CounterName): Sp
   return range && { from: range.from, to: range.to }
 }
 
-/** A sequence with ranges has no periods. */
+/**
+ * Returns the key of this cluster's counter for a sequence, company and branch. The period part is empty, because a
+ * sequence with ranges never restarts by period.
+ */
 function ownKeyOf(sequences: Sequences, counter: CounterName): string {
   const key = nameKey(counter.namespace, counter.name)
   return `${key}\0${sequences.scopeKeyOf(sequences.table.get(key), counter, '')}`

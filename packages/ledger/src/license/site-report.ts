@@ -10,8 +10,9 @@ import { knownSite } from './site-desk.ts'
 import { compareNumbers, dividedSequences, openConflicts } from './site-numbers.ts'
 import type { Site } from './sites.ts'
 
-// site.report, at the center. A unit that a site gives back is free at once: the ledger of the site has given it up before,
-// and takes no token of that time again.
+// `site.report` runs on the central cluster, and handles the periodic report of a site (a cluster that leases license
+// units). A unit that the site returns is free at once. This is safe because the site's ledger has already given the
+// unit up, and does not accept the old token for it again.
 
 interface Known extends Found {
   readonly site: Site
@@ -57,7 +58,10 @@ export const siteReport: SessionCommand<'site.report', Known> = {
   },
 }
 
-/** A token that was signed later may be on its way to the site: its unit stays. */
+/**
+ * Ends the loans of a license unit that a site (a remote cluster) has returned. A loan that began after `issuedMs`
+ * stays, because its token may still be on its way to the site.
+ */
 function free(
   licenses: Licenses,
   site: Site,
@@ -69,7 +73,10 @@ function free(
   }
 }
 
-/** Each renewal borrows the unit again. The one before counts for nothing if it ends first. */
+/**
+ * Ends the loans of a site (a remote cluster) that a renewal has superseded. Each renewal creates a new loan of the
+ * same unit, so an earlier loan that does not end later is no longer needed.
+ */
 function dropRenewed(licenses: Licenses, site: Site): void {
   const units = ownUnits(licenses, site).map(({ entry }) => entry)
   for (const entry of units) {
@@ -94,7 +101,10 @@ function sharesOf(licenses: Licenses, site: Site) {
   }))
 }
 
-/** Not those of a cluster that was this site before. */
+/**
+ * Returns the license units that are lent to the cluster currently registered as this site. Units of an earlier cluster
+ * with the same site name are left out.
+ */
 function ownUnits({ sites }: Licenses, site: Site) {
   return sites.unitsOf(site.name).filter(({ cluster }) => cluster === site.cluster)
 }

@@ -1,7 +1,8 @@
 import type { SessionCommand } from '../operation.ts'
 import { DONE, READY } from '../result.ts'
 
-// site.terms, at a site.
+// `site.terms` runs on a site (a cluster that leases license units). It stores the results of the latest contact with
+// the central cluster, such as the wanted units, number ranges and conflicts.
 
 export const siteTerms: SessionCommand<'site.terms'> = {
   look: () => READY,

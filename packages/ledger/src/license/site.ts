@@ -1,7 +1,10 @@
 import type { Duty, Read } from '../operation.ts'
 import { unmetDemand } from './site-demand.ts'
 
-/** The center has lent units to this cluster: its license key says who may. */
+/**
+ * Stores the license units that the central cluster has lent to this cluster. This cluster's license key names the
+ * cluster that may lend units to it.
+ */
 export const siteLent: Duty<'site.lent'> = ({ core, licenses: { delegated, validity } }, { units }) => {
   const now = validity.clocksMs()
   const news = units.map(({ leftMs, ...unit }) => {

@@ -3,28 +3,52 @@ import type { Row, RowKey } from '../rows.ts'
 import type { Borrow } from './borrowed.ts'
 import type { SiteRow } from './row-shapes.ts'
 
-/** How many units of a product a site may have. */
+/**
+ * The minimum and maximum number of units of one product that a site (another cluster of the customer) leases from this
+ * cluster.
+ */
 export interface Share {
   readonly min: number
   readonly max: number
 }
 
-/** Another cluster of the customer, which gets units of this contract. Row `S/<name in lower case>`. */
+/**
+ * A site: another cluster of the customer, which leases license units from this cluster's contract. Stored as row
+ * `S/<name in lower case>`.
+ */
 export class Site implements Row<'S', SiteRow> {
   readonly name: string
-  /** Which cluster it is; '': none has reported yet. Another one with the same name gets nothing. */
+  /**
+   * The id of the cluster that is registered as this site, or '' if none has reported yet. Another cluster that uses
+   * the same site name gets no units.
+   */
   cluster = ''
-  /** How often it has given units back. A smaller number comes from an old copy of the site. */
+  /**
+   * The number of times that the site (a remote cluster) has returned units. A report with a smaller number shows that
+   * the site runs from an old copy of its data.
+   */
   returns = 0
   contactMs = 0
   readonly shares = new Map<number, Share>()
-  /** Has each product of which the site had units at its last contact. */
+  /**
+   * The units in use at the site (a remote cluster), by product. The map has an entry for each product of which the
+   * site had units at its last contact.
+   */
   readonly used = new Map<number, number>()
-  /** For how long it asks for units. Undefined: its release does not say that. */
+  /**
+   * The lease duration that the site (a remote cluster) requests for its units. Undefined if the site's release does
+   * not report it.
+   */
   leaseMs: number | undefined
-  /** Where it reports, if its credential is limited to namespaces. */
+  /**
+   * The namespace in which the site (a remote cluster) sends its reports. It is set only if the site's credential is
+   * limited to namespaces.
+   */
   namespace: string | undefined
-  /** What it has issued of the sequences that it shares with the center. */
+  /**
+   * The numbers that the site (a remote cluster) has issued, for each counter of the sequences that it shares with this
+   * cluster.
+   */
   counters: NonNullable<SiteRow['counters']> = []
   conflicts: NonNullable<SiteRow['conflicts']> = []
   dirtyAt = -1
@@ -56,7 +80,10 @@ export class Site implements Row<'S', SiteRow> {
   }
 }
 
-/** One unit of a site, as the user of a borrowed unit: `site:NAME/CLUSTER/1`. */
+/**
+ * Identifies one license unit that is lent to a site (a remote cluster). The unit is stored as a loan whose user name
+ * has the form `site:NAME/CLUSTER/1`.
+ */
 interface SiteUnit {
   readonly site: string
   readonly cluster: string
@@ -65,7 +92,10 @@ interface SiteUnit {
 
 const SITE_USER = /^site:([^/]+)\/([^/]+)\/([1-9]\d{0,5})$/i
 
-/** The sites of a center. What they have are borrowed units, whose users name site, cluster and unit. */
+/**
+ * The registry of sites: the other clusters that lease license units from this cluster. Their units are stored as
+ * ordinary loans, whose user name has the site, the cluster and the unit number.
+ */
 export class Sites {
   readonly core: Core
   readonly #borrows: ReadonlyMap<string, Borrow>
@@ -84,7 +114,7 @@ export class Sites {
     return this.#table.get(keyOf(name))
   }
 
-  /** In the order of their names. */
+  /** Returns all sites (clusters that lease units from this one), sorted by name. */
   list(): readonly Site[] {
     return [...this.#table].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, site]) => site)
   }
@@ -98,7 +128,10 @@ export class Sites {
     this.core.rows.remove(site)
   }
 
-  /** An administrator has dealt with the present conflicts of a sequence. */
+  /**
+   * Marks the current conflicts of document numbers in a sequence as dismissed, for all sites (remote clusters). An
+   * administrator does this after resolving them.
+   */
   dismissConflicts(namespace: string, name: string): void {
     for (const site of this.list()) {
       site.conflicts = site.conflicts.map((one) =>
@@ -108,7 +141,11 @@ export class Sites {
     }
   }
 
-  /** Whether a user of borrowed units is a site, and may have this one. Undefined: it is a person. */
+  /**
+   * Checks whether a borrower's user name stands for a unit of a site (a remote cluster). If so, it returns the site
+   * and its maximum for the product; `max` is 0 if the site may not have this unit. Returns undefined if the borrower
+   * is a person.
+   */
   share(
     user: string,
     product: number,
@@ -121,7 +158,10 @@ export class Sites {
     return { site, max: one.unit <= max ? max : 0 }
   }
 
-  /** The borrowed units of a site, also those of a cluster that it was before. */
+  /**
+   * Returns the license units that are lent to a site (a remote cluster), including those of an earlier cluster with
+   * the same site name.
+   */
   unitsOf(
     name: string,
   ): readonly { readonly entry: Borrow; readonly cluster: string; readonly unit: number }[] {

@@ -1,15 +1,18 @@
 import { withoutBlankEnds } from '../names.ts'
 import type { Subject } from './rules.ts'
 
-// ERPs and people write one name in several ways. All of them are one consumer: else a user or a machine counts twice, or all
-// whose name is blank count once.
+// This file normalizes names, because ERPs and people write the same name in different ways. All spellings must count
+// as one license consumer. Without this, a user or a machine could count twice, and all users whose name is only spaces
+// would count as one.
 
-/** The same subject if nothing changes. */
+/**
+ * Returns the identity with normalized user, group, company and host names. Returns the same object if no name changes.
+ */
 export function spelled(subject: Subject, isCaseSensitive: boolean): Subject {
   const user = spelledUser(subject.user, isCaseSensitive)
   const group = plain(subject.group)
   const company = plain(subject.company)
-  // Names of machines have no case.
+  // Host names are never case-sensitive.
   const host = foldCase(plain(subject.host))
   const isSame =
     user === subject.user && group === subject.group && company === subject.company && host === subject.host
@@ -22,8 +25,9 @@ export function spelledUser(user: string, isCaseSensitive: boolean): string {
 }
 
 /**
- * Without blanks at the ends. An accent is a part of its letter (NFC), also if it comes after it as a character of its own
- * (NFD), as macOS writes it. Only accents that every version of Unicode knows: all members must come to the same text.
+ * Returns a name without spaces at its ends, and with each accent composed into its letter (NFC). macOS writes an
+ * accent as a separate character (NFD). Only accents that exist in every Unicode version are composed, because all
+ * members must get the same result.
  */
 function plain(name: string): string {
   const text = withoutBlankEnds(name)
@@ -33,7 +37,10 @@ function plain(name: string): string {
 const ACCENT = /[\u0300-\u036f]/
 const ACCENTED = /[A-Za-zÀ-ÿ][\u0300-\u036f]+/g
 
-/** Only letters whose lower case is the same in every version of Unicode: all members must come to the same text. */
+/**
+ * Converts a name to lower case. Only letters whose lower case is the same in every Unicode version are converted,
+ * because all members must get the same result.
+ */
 function foldCase(name: string): string {
   return UPPER.test(name) ? name.replace(UPPERS, (letter) => letter.toLowerCase()) : name
 }

@@ -3,13 +3,20 @@ import { expect } from '@tranca/messages'
 import { invalid } from '../result.ts'
 import type { State } from '../state.ts'
 
-// The leader has verified the successions that it proposes. The ledger keeps them, so that each later leader trusts the same
-// keys of the vendor.
+// A succession is a signed statement that the vendor has replaced one signing key with another. The leader verifies
+// each succession before proposing it. The ledger stores them, so that every later leader trusts the same vendor keys.
 
-/** An administrator may configure a key that has other predecessors, so the cluster has room for several chains. */
+/**
+ * The limit on stored successions (replacements of the vendor's signing key). It allows several chains, because an
+ * administrator may configure a vendor key that has different predecessors.
+ */
 const FOLLOWED_MAX = 4 * SUCCESSIONS_MAX
 
-/** Why the cluster cannot follow these successions. Another one may have come since the leader has looked. */
+/**
+ * Returns a refusal if the offered successions (replacements of the vendor's signing key) contradict a stored one or
+ * exceed the limit. The ledger checks this itself, because another succession may have been stored since the leader
+ * checked.
+ */
 export function successionRefusal({ licenses }: State, offered: readonly Succession[] = []) {
   const followed = licenses.validity.successions
   for (const { predecessor, successor } of offered) {

@@ -44,7 +44,7 @@ import { subjectIn } from './rules.ts'
 import { Seat } from './seat.ts'
 import { Site } from './sites.ts'
 
-/** Keys in the order of their installation. */
+/** The table of installed license keys and emergency keys, in the order in which they were installed. */
 export const keyTable: Table<'i', KeyRow> = {
   shape: keyShape,
   order: byKey,
@@ -60,7 +60,10 @@ export const keyTable: Table<'i', KeyRow> = {
   },
 }
 
-/** Two rows: `v/validity`, and `v/peaks` with the peaks over all pools. */
+/**
+ * The table with two rows: `v/validity` has the validity of the license, and `v/peaks` has the peaks of use over all
+ * pools.
+ */
 export const validityTable: Table<'v', ValidityRow | OverallRow> = {
   shape: (key, value) => (key === 'v/validity' ? validityShape(key, value) : overallShape(key, value)),
   *rows({ licenses: { validity, tally } }) {
@@ -131,7 +134,8 @@ export const poolTable: Table<'p', PoolRow> = {
   rows: ({ licenses }) => licenses.catalog.poolList,
   restore({ licenses }, rows, { atEnd }) {
     const { validity, catalog } = licenses
-    // The key is the one source of what it lists: a pool's row cannot make more of it.
+    // Take the settings of each product from the signed license key, and not from the pool's stored row. So an edited
+    // row cannot add units.
     const listed = new Map(
       validity.key?.products.map((product) => [product.id, specOf(product, licenses.isStrict)]),
     )
@@ -155,7 +159,10 @@ export const poolTable: Table<'p', PoolRow> = {
   },
 }
 
-/** The counts that depend on the grants. They are computed after the grants are linked. */
+/**
+ * Recomputes the counters that depend on the license grants, when the ledger is restored. It must run after all grants
+ * have been linked.
+ */
 function countRestored(licenses: Licenses): void {
   for (const pool of licenses.catalog.poolList) {
     pool.ceiling = Math.max(pool.inForce, pool.used)
@@ -216,7 +223,10 @@ export const seatTable: Table<'t', SeatRow> = {
   },
 }
 
-/** Keys: `o/<pool>\0<consumer>`. */
+/**
+ * The table of cool-downs (temporary blocks on consumers after a forced release). The row keys are
+ * `o/<pool>\0<consumer>`.
+ */
 export const coolDownTable: Table<'o', CoolDownRow> = {
   shape: coolDownShape,
   *rows({ licenses }) {
@@ -235,7 +245,8 @@ export const coolDownTable: Table<'o', CoolDownRow> = {
 
 export const borrowTable: Table<'b', BorrowRow> = {
   shape: borrowShape,
-  // As they were lent: those that end in one step end in this order at all members.
+  // Restore loans in the order in which they were made, so that loans that end in the same step end in the same order
+  // on all members.
   order: ({ value }) => value.order,
   rows: ({ licenses }) => licenses.borrows.values(),
   restore({ licenses }, rows) {

@@ -4,7 +4,10 @@ import { followCalendar } from './lend.ts'
 import type { Licenses } from './licenses.ts'
 import { replaceCatalog } from './replace-catalog.ts'
 
-/** The calendar has reached another key, or a day on which extra units begin or end. */
+/**
+ * Applies a scheduled change of the license to the pools. It is called when the calendar reaches the first day of
+ * another license key, or a day on which temporary extra units begin or end.
+ */
 export function takeOver(licenses: Licenses, history: History, key: LicenseKey): void {
   const value = String(key.serial)
   const isSameKey = key.serial === licenses.validity.key?.serial

@@ -11,7 +11,7 @@ import type { Subject } from './rules.ts'
 import type { Seat } from './seat.ts'
 import type { Account, UsageLog } from './usage.ts'
 
-/** Peaks over all pools. Row `v/peaks`. */
+/** The peaks of license use over all pools together, and the peak number of sessions. Stored as row `v/peaks`. */
 class Overall implements Row {
   readonly meter = new PeakMeter('all', 0)
   sessions = 0
@@ -36,7 +36,10 @@ class Overall implements Row {
   }
 }
 
-/** How many units are in use: of each pool, consumer, rule and host, and of all; and for how long. */
+/**
+ * Counts the license units in use: for each pool, consumer, rule and host, and in total. It also records for how long
+ * they are used.
+ */
 export class Tally {
   readonly #core: Core
   readonly #waiters: Waiters
@@ -45,7 +48,7 @@ export class Tally {
   readonly #grants: GrantTable
   readonly #days: DayLog
   readonly overall = new Overall()
-  /** Over all pools. */
+  /** The number of license units in use, summed over all pools. */
   units = 0
 
   constructor(
@@ -69,7 +72,13 @@ export class Tally {
     return seat.account
   }
 
-  /** @param feature default: the one that took the seat, for which its time counts */
+  /**
+   * Returns the record that sums the use of the seat's pool for one feature. Returns undefined if the use is not
+   * counted for a feature.
+   *
+   * @param feature by default the feature whose check-out took the units, because their time of use counts for that
+   *   feature
+   */
   featureAccountOf(seat: Seat, feature = seat.feature): Account | undefined {
     if (this.#usage.countedFeature(feature) === '') return undefined
     if (feature !== seat.feature) return this.#usage.featureAccountOf(seat.pool, feature)
@@ -77,7 +86,7 @@ export class Tally {
     return seat.featureAccount
   }
 
-  /** The seat begins to count. */
+  /** Starts to count the units of a seat (one consumer's units) as used, and starts to measure their time of use. */
   occupy(seat: Seat, feature: string): void {
     seat.accruedMs = this.#core.timeMs
     seat.sinceMs = this.#core.wallMs
@@ -87,7 +96,9 @@ export class Tally {
     this.count(seat, seat.units)
   }
 
-  /** The seat counts no more. */
+  /**
+   * Stops counting the units of a seat (one consumer's units) as used, and writes their time of use to the usage log.
+   */
   vacate(seat: Seat): void {
     this.accrue(seat)
     this.count(seat, -seat.units)
@@ -103,7 +114,10 @@ export class Tally {
     this.#core.rows.mark(seat.pool)
   }
 
-  /** Also for restore. */
+  /**
+   * Adds `by` units, which may be negative, to all counters that the seat affects: pool, consumer, feature, rules and
+   * host. It is also used when the ledger is restored.
+   */
   count(seat: Seat, by: number): void {
     const { pool } = seat
     pool.used += by
@@ -114,11 +128,15 @@ export class Tally {
     this.#countSubject(pool, seat.subject, by)
     if (by < 0 && pool.ceiling > pool.inForce) pool.ceiling = Math.max(pool.inForce, pool.used)
     if (seat.key !== undefined && pool.queue.size > 0) pool.queue.forgetHolds(seat.key)
-    // Also when more is in use: one who waited for units may be held back by a rule now, and block nobody.
+    // Recheck the pool's queue even when more units are in use. A request that waited for free units may now be blocked
+    // by a rule instead, and then it no longer blocks the requests behind it.
     this.#waiters.touchLine(pool)
   }
 
-  /** Around a change of what the pool counts. */
+  /**
+   * Subtracts the pool's units from the total over all pools. Call it before changing what the pool counts (its
+   * nature), and call `include` afterwards.
+   */
   leaveOut(pool: Pool): void {
     if (pool.isCounted) this.units -= pool.used
   }
@@ -127,7 +145,10 @@ export class Tally {
     if (pool.isCounted) this.units += pool.used
   }
 
-  /** The pool's rules are new: what is in use is counted by them (O22). */
+  /**
+   * Counts the pool's units in use against its new rules and for each host. New rules also apply to earlier grants
+   * (rule O22 in docs/internals/invariants.md).
+   */
   countAgain(pool: Pool): void {
     pool.hosts.clear()
     for (let seat = pool.firstSeat; seat !== undefined; seat = seat.next) {
@@ -143,7 +164,7 @@ export class Tally {
     else pool.hosts.set(subject.host, units)
   }
 
-  /** Writes the seat's use until now into the usage log. */
+  /** Writes the time for which a seat (one consumer's units) has been used since the last write to the usage log. */
   accrue(seat: Seat): void {
     const ms = this.#core.timeMs - seat.accruedMs
     if (ms <= 0) return
@@ -154,7 +175,7 @@ export class Tally {
     this.#core.rows.mark(seat)
   }
 
-  /** After what is in use changed. */
+  /** Updates the hourly, daily and all-time peaks. Call it after the use of a pool has changed. */
   measure(pool: Pool): void {
     const { overall } = this
     const core = this.#core

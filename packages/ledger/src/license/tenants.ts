@@ -11,19 +11,26 @@ import type { Licenses } from './licenses.ts'
 import { namespacesOfSeat } from './seat.ts'
 import type { Site } from './sites.ts'
 
-// To which namespaces the parts of licenses belong. Units are counted for the whole cluster.
+// This file determines to which namespaces the grants, loans, named-user units and sites belong, for access control.
+// License units themselves are counted for the whole cluster.
 
 interface State {
   readonly licenses: Licenses
   readonly sequences: Sequences
 }
 
-/** The field that says whose a row is. */
+/**
+ * Returns the `namespace` field that records to which namespace a stored row belongs. Returns an empty object below
+ * `TENANT_LEVEL`.
+ */
 export function namespaceField({ level }: Core, { namespace }: Session): { readonly namespace?: string } {
   return level >= TENANT_LEVEL ? { namespace } : {}
 }
 
-/** Those of its ranges of numbers. Without ranges, the one in which a limited credential reports for it. */
+/**
+ * Returns the namespaces to which a site (a remote cluster) belongs: those in which it has number ranges. A site
+ * without ranges belongs to the namespace in which it reports, if its credential is limited to namespaces.
+ */
 function namespacesOfSite({ sequences }: State, site: Site | undefined): readonly string[] {
   if (site === undefined) return []
   const all = new Set<string>()
@@ -42,7 +49,10 @@ type Naming = RequestOf<
   'site.report' | 'license.borrow' | 'license.returnBorrowed' | 'license.borrowToken' | 'license.unassign'
 >
 
-/** The namespaces of the grant, loan, named unit or site that a request names. `''` stands for all namespaces. */
+/**
+ * Returns the namespaces of the grant, loan, named-user unit or site that a request refers to. `''` stands for all
+ * namespaces.
+ */
 export function namespacesOfLicense(
   state: State,
   asked: { readonly op: string },
@@ -68,7 +78,8 @@ export function namespacesOfLicense(
       const seat = licenses.catalog
         .pool(request.product, installation)
         ?.seats.get(licenses.userOf(request.user))
-      // Nothing says whose user this is.
+      // If an assigned unit has no recorded namespace, its user could belong to any. Return `''`, so that unassigning
+      // it requires access to all namespaces.
       return seat?.assigned && namespacesOfSeat(seat).length === 0 ? [''] : []
     }
     default:

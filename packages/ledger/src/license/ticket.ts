@@ -1,12 +1,12 @@
 import { createHash } from 'node:crypto'
 import type { Session } from '../graph.ts'
 
-/** Crockford's alphabet: nothing that people confuse when they read it to each other. */
+/** Crockford's Base32 alphabet. It omits the characters that people confuse when they read a code to each other. */
 const letters = '0123456789ABCDEFGHJKMNPQRSTVWXYZ'
 
 /**
- * The ticket of a refusal: `K7Q2-M4PX`. Who has it may see why the user was refused, so nobody may find out the ticket of
- * somebody else. It is made from the key of the session, which only its client knows.
+ * Returns the ticket of a refused check-out, such as `K7Q2-M4PX`. Anyone who has the ticket can see why the user was
+ * refused, so it must not be guessable. It is derived from the session's key, which only the session's client has.
  */
 export function ticketOf(session: Session, denial: number): string {
   const digest = createHash('sha256').update(`ticket ${session.key} ${denial}`).digest()

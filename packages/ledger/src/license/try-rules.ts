@@ -4,7 +4,10 @@ import { checkRules, PoolRules } from './rules.ts'
 
 const shownMax = 20
 
-/** license.rulesTry: the grants that new rules would end, found as `license.rules` finds them. */
+/**
+ * `license.rulesTry` is a dry run of `license.rules`. It returns the grants that the proposed rules would end, and
+ * changes nothing.
+ */
 export const licenseRulesTry: Read<'license.rulesTry'> = ({ licenses }, { rules }) => {
   const bad = checkRules(rules)
   if (bad !== undefined) return bad

@@ -2,8 +2,9 @@ import type { SessionCommand } from '../operation.ts'
 import { countsOf, type NamedPool, namedPool } from './named.ts'
 import { namespacesOfSeat } from './seat.ts'
 
-// license.unassign: the unit comes free when the user's last grant has ended. Namespaces share the unit of a user's name, so a
-// credential that is limited to some of them leaves it to the others.
+// `license.unassign` takes a named-user unit away from its user. The unit becomes free only after the user's last grant
+// has ended. All namespaces share one unit for the same user name. So a credential that is limited to some namespaces
+// removes only those, and the unit stays assigned for the others.
 
 export const licenseUnassign: SessionCommand<'license.unassign', NamedPool> = {
   look: ({ licenses }, session, request) => namedPool(licenses, session, request),

@@ -5,10 +5,14 @@ import { judge, unitsHad } from './judge.ts'
 import type { Licenses } from './licenses.ts'
 import type { LicenseCaller, Pool } from './pool.ts'
 
-// Nobody knows how long a refused consumer would have worked. So it counts until it gets a unit or the day ends: with that many
-// units more, everybody would have been served.
+// This file records the daily demand for license units that was not met. It is unknown how long a refused consumer
+// would have worked, so the consumer counts as lacking units until it gets them or the day ends. With that many
+// additional units, all consumers would have been served.
 
-/** A request is refused, or waits as `waiter`. */
+/**
+ * Records, in today's usage row, the units that a refused or waiting request lacks. `waiter` is given if the request
+ * waits.
+ */
 export function noteUnmet(licenses: Licenses, asked: Asked, waiter?: LicenseCaller): void {
   const pool = poolToEnlarge(licenses, asked, waiter)
   const row = pool && licenses.days.open(pool)
@@ -18,7 +22,8 @@ export function noteUnmet(licenses: Licenses, asked: Asked, waiter?: LicenseCall
   if (waiter === undefined || lastingKey(pool, asked) !== undefined) {
     row.setLack(consumer, Math.max(units, row.lackOf(consumer)))
   } else {
-    // Requests that wait at the same time are no repeated attempts.
+    // Count this waiting request separately from others of the same user, because requests that wait at the same time
+    // are not retries of each other.
     row.setLack(consumer, 0)
     row.setLack(-waiter.order, units)
   }
@@ -26,7 +31,10 @@ export function noteUnmet(licenses: Licenses, asked: Asked, waiter?: LicenseCall
   licenses.core.rows.mark(row)
 }
 
-/** A request leaves the queue. Its consumer lacks the units until it is served. */
+/**
+ * Moves the unmet demand of a request that leaves the queue to the request's consumer. The consumer counts as lacking
+ * these units until it is served.
+ */
 export function noteWaitEnded({ days, core }: Licenses, { asked, order }: LicenseCaller): void {
   for (const pool of asked.pools) {
     const row = days.find(pool)
@@ -39,7 +47,10 @@ export function noteWaitEnded({ days, core }: Licenses, { asked, order }: Licens
   }
 }
 
-/** Before a request gets its units, from whichever product of its list. */
+/**
+ * Clears today's unmet demand of the request's consumer, in all pools that could serve the request. Call it before the
+ * request gets its units from any of them.
+ */
 export function noteServed({ days, core }: Licenses, asked: Asked): void {
   for (const pool of asked.pools) {
     const row = days.find(pool)
@@ -51,13 +62,21 @@ export function noteServed({ days, core }: Licenses, asked: Asked): void {
   }
 }
 
-/** Hourly, and with each key: a quiet day is known too, and requests may wait since yesterday. */
+/**
+ * Updates today's usage row of each pool that has ever been used, and records the demand of the waiting requests. It
+ * runs every hour and at each change of the license key. So a day without changes also gets a row, and requests that
+ * have waited since yesterday count for today.
+ */
 export function noteDay(licenses: Licenses, waiting: readonly LicenseCaller[]): void {
   for (const pool of licenses.catalog.poolList) if (pool.peaks.units > 0) licenses.days.measure(pool)
   for (const waiter of waiting) noteUnmet(licenses, waiter.asked, waiter)
 }
 
-/** Undefined: a rule or the key is in the way. A named unit stays with one person, so it is the last choice. */
+/**
+ * Returns the pool that would need more units to serve this request. Returns undefined if more units would not help,
+ * because a rule or the license key blocks the request. A named-user product is the last choice, because its unit stays
+ * with one person.
+ */
 function poolToEnlarge(
   { core, validity }: Licenses,
   asked: Asked,
@@ -72,13 +91,16 @@ function poolToEnlarge(
   return short.find(({ spec }) => spec.nature !== 'named') ?? short[0]
 }
 
-/** The consumer key, unless the next attempt may come with another one. */
+/**
+ * Returns the key that identifies the request's consumer in this pool. Returns undefined if the key contains the
+ * session or the owner, because a retry may then have a different key.
+ */
 function lastingKey(pool: Pool, asked: Asked): string | undefined {
   const isPassing = pool.spec.consumerKey.some((part) => part === 'session' || part === 'owner')
   return isPassing ? undefined : asked.keyIn(pool)
 }
 
-/** The same number for all attempts of one consumer. */
+/** Returns a hash that identifies the consumer of a request, and is the same for all retries of that consumer. */
 function consumerOf(pool: Pool, asked: Asked): number {
   const { user, host, isRequest } = asked.subject
   const person = user || `${host}\0${isRequest ? '' : asked.owner}`

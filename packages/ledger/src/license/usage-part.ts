@@ -1,9 +1,16 @@
 import type { Licenses } from './licenses.ts'
 
-/** `counted`: what the vendor takes as the use of this installation. `homologation`: the rest, which no contract counts. */
+/**
+ * A part of the license usage in reports. `counted` is the use that the vendor counts for this installation.
+ * `homologation` is the rest: use in test installations, which no contract counts.
+ */
 export type UsagePart = 'counted' | 'homologation'
 
-/** Whether a pool belongs to this part, by its id. The vendor knows if a whole cluster is for homologation. */
+/**
+ * Returns a function that tests whether a pool belongs to the given part of the license usage, `counted` or
+ * `homologation` (test). If the whole cluster is for homologation, all pools are `counted`, because the vendor already
+ * has a record that this cluster is for tests.
+ */
 export function poolsOfPart({ catalog }: Licenses, part: UsagePart): (poolId: string) => boolean {
   const isMixed = catalog.soleInstallation !== 'homologation'
   return (id) => (isMixed && id.endsWith('/homologation')) === (part === 'homologation')

@@ -9,34 +9,37 @@ import type { Consumer, UsageRow } from './usage-row.ts'
 type By = RequestOf<'license.usage'>['by']
 type UsageView = ResultOf<'license.usage'>['rows'][number]
 
-/** A seat's use that is not in the log yet. */
+/** The ongoing use of one consumer's license units that is not yet written to the usage log. */
 export interface Running extends Consumer {
   readonly product: number
   readonly units: number
-  /** For so long until now. */
+  /** The duration of the use, which lasts until now. */
   readonly ms: number
 }
 
 export interface UsageReportOptions {
   readonly read: RequestOf<'license.usage'>
-  /** By the id of a pool. */
+  /** Returns true if the report includes the pool with this id. */
   readonly isIncluded: (poolId: string) => boolean
   readonly nameOf: (product: number) => string
-  /** Whether the peak of a product is a number of units, and not a metric. */
+  /**
+   * Returns true if the peak of this product is a number of license units, and not a metric such as the number of
+   * employees.
+   */
   readonly hasUnits: (product: number) => boolean
   readonly running: Iterable<Running>
-  /** Of each pool, and of all together. */
+  /** The trackers of peak use: one for each pool, and one for all pools together. */
   readonly meters: Iterable<PeakMeter>
-  /** Nothing older is known. */
+  /** The wall-clock time from which usage records are kept. There is no data before it. */
   readonly keptFromMs: number
-  /** Wall clock. */
+  /** The current wall-clock time. */
   readonly nowMs: number
   readonly limit: number
 }
 
 /**
- * Sums by the wanted key, over the rows of hours that begin in the range. They include the use that is still
- * running.
+ * Builds one page of a license usage report, grouped by the requested key (such as product, user or hour). It sums the
+ * hours that begin within the requested time range, and includes use that is still ongoing.
  */
 export function usageReport(
   log: UsageLog,
@@ -64,7 +67,8 @@ export function usageReport(
       from = to
     }
   }
-  // An hour in which nothing changed had what is in use.
+  // An hour without any change has no usage row. For such hours in the requested range, report the units that stayed in
+  // use as the peak.
   const firstHour = Math.ceil(Math.max(read.fromMs, keptFromMs) / HOUR_MS)
   const lastHour = Math.min(Math.floor(nowMs / HOUR_MS), Math.ceil(read.toMs / HOUR_MS) - 1)
   for (const meter of meters) {
@@ -94,7 +98,7 @@ interface Sum {
   peak: number
   peakConnections: number
   readonly denials: { [cause: string]: number }
-  /** Refused users, by cause. */
+  /** The names of the refused users, by cause of refusal. */
   refused?: Map<string, Set<string>>
 }
 
@@ -131,7 +135,7 @@ class Sums {
 
   addUnchanged({ product, nowUnits, nowConnections }: PeakMeter, firstHour: number, lastHour: number): void {
     if (!this.#hasPeakOf(product) || (nowUnits === 0 && nowConnections === 0)) return
-    // Of a product, all hours are one row.
+    // In a report by product, all hours go into the same row, so it is enough to process one hour.
     const last = this.#by === 'hour' ? lastHour : Math.min(firstHour, lastHour)
     for (let hour = firstHour; hour <= last; hour++) {
       const sum = this.#sumOf({ product, user: '', company: '' }, hour)
@@ -140,12 +144,16 @@ class Sums {
     }
   }
 
-  /** Peaks of consumers do not add up: a pool has its own, and so have all together (product 0). */
+  /**
+   * Returns true if this report uses the stored peaks of the given product. A report by product uses the peaks of each
+   * pool, and a report by hour uses those of all pools together (product 0). These peaks are stored separately, because
+   * the peaks of single consumers cannot be added up.
+   */
   #hasPeakOf(product: number): boolean {
     return product === 0 ? this.#by === 'hour' : this.#by === 'product'
   }
 
-  /** In the order of keys; products by number. */
+  /** Returns the report rows whose key comes after `after`, sorted by key. Product keys are sorted as numbers. */
   after(after: string | undefined): UsageView[] {
     const isNumeric = this.#by === 'product'
     const isAfter = (key: string): boolean =>

@@ -1,18 +1,21 @@
 import type { Row, RowKey } from '../rows.ts'
 import type { UsageRowValue } from './row-shapes.ts'
 
-/** The consumer to which the use belongs. */
+/** The user and company, or the feature, for which license usage is recorded. */
 export interface Consumer {
   readonly user: string
   readonly company: string
-  /** The use counts for this feature. The company is empty then, and so is the user, except in refusals. */
+  /**
+   * The feature, if this record counts license usage by feature. The company is then empty. The user is empty too,
+   * except in records of refusals.
+   */
   readonly feature?: string | undefined
 }
 
 /**
- * The use of a pool by one consumer in one hour, or the peaks of the pool in that hour. Row
- * `h/<hour>/<pool>/<user>\0<company>`, or without consumer for peaks. The same use is counted a second time by feature, in
- * `h/<hour>/<pool>/<user>\0\0<feature>`.
+ * The use of a pool by one consumer in one hour, or the peaks of the pool in that hour. Stored as row
+ * `h/<hour>/<pool>/<user>\0<company>`; a row of peaks has no user and company in its key. The same use is counted a
+ * second time by feature, in row `h/<hour>/<pool>/<user>\0\0<feature>`.
  */
 export class UsageRow implements Row {
   readonly key: string
@@ -27,7 +30,10 @@ export class UsageRow implements Row {
   peak = 0
   peakConnections = 0
   denials: { [cause: string]: number } | undefined = undefined
-  /** The most units that a refused request has lacked, by machine if cores are counted, else under ''. Absent: not kept. */
+  /**
+   * The largest number of units that one refused request lacked. The map's key is the host for a product that counts
+   * processor cores, and '' for other products. Undefined if no such refusal was recorded.
+   */
   lacked: Map<string, number> | undefined = undefined
   dirtyAt = -1
   stored = false
@@ -43,7 +49,7 @@ export class UsageRow implements Row {
     this.isPeak = consumer === undefined
   }
 
-  /** Id of its pool. */
+  /** The id of the pool to which this usage row belongs. */
   get pool(): string {
     return this.key.split('/', 2).join('/')
   }

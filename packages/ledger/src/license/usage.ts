@@ -8,33 +8,39 @@ import type { PeakMeter } from './peak-meter.ts'
 import type { UsageRowValue } from './row-shapes.ts'
 import { type Consumer, UsageRow } from './usage-row.ts'
 
-// What was used, hour by hour of the wall clock: a row for each consumer of a pool in each hour in which
-// something happened, and one for the peaks of each pool, and of all of them (product 0). A duration that
-// crosses hours is split over them when it ends, so nothing runs at the turn of an hour.
+// This file records license usage for each wall-clock hour. There is a row for each consumer of a pool in each hour
+// with activity. There is also a row for the peaks of each pool, and one for the peaks of all pools (product 0). A use
+// that spans several hours is split among them when it ends, so no work is needed at the start of an hour.
 
-/** What usage needs to know of a pool. */
+/** The fields of a pool that the usage log needs. */
 interface UsedPool {
   readonly id: string
   readonly product: number
   readonly accounts: HashTable<Account>
 }
 
-/** What usage needs to know of a refused request. */
+/** The fields of a refused request that the usage log needs. */
 interface Refused {
   readonly subject: Consumer
   readonly feature: string
-  /** Id of the pool, also if the key has no such product. */
+  /** The id of the requested pool. It is set even if the license key has no such product. */
   readonly poolId: string
-  /** Absent: more units would not have helped. */
+  /**
+   * The number of units that the request lacked, and its host if the product counts processor cores. Absent if more
+   * units would not have helped.
+   */
   readonly lacked?: { readonly machine: string; readonly units: number } | undefined
 }
 
-/** Usage belongs to no namespace. With a row for so many bytes of the budget, it takes about a quarter on top of it. */
+/**
+ * The divisor that limits the license usage log: it may have one row for each 1,500 bytes of the cluster's memory
+ * budget. Usage rows are not charged to any namespace, so a full log adds about 25% on top of that budget.
+ */
 const BUDGET_PER_ROW = 1_500
-/** Machines that one row of refusals keeps apart. Further ones share an entry. */
+/** The limit on hosts whose missing units one usage row records separately. Further hosts share one entry. */
 const MACHINES_MAX = 256
 
-/** What was given in one hour while no member answered. */
+/** The license usage of one hour that a program granted itself in emergency mode, while the cluster was unreachable. */
 export interface UseAlone {
   readonly hourMs: number
   readonly unitMs: number
@@ -42,7 +48,11 @@ export interface UseAlone {
   readonly peak: number
 }
 
-/** A consumer's use of one pool, while it has units or the hour is not over. Rebuilt from seats and rows. */
+/**
+ * The in-memory usage record of one consumer in one pool: its units in use, and its row for the current hour. It exists
+ * while the consumer has units, and until the hour is over. It is not stored, but rebuilt from the stored seats and
+ * usage rows.
+ */
 export class Account {
   readonly user: string
   readonly company: string
@@ -64,9 +74,9 @@ export class Account {
 export class UsageLog {
   readonly #core: Core
   readonly #keeping: Keeping
-  /** Rows by hour, by key. */
+  /** The usage rows, by hour and then by row key. */
   readonly #hours = new Map<number, Map<string, UsageRow>>()
-  /** The hours, oldest first. */
+  /** The hours that have usage rows, oldest first. */
   readonly #order: number[] = []
   rowCount = 0
   #hour = 0
@@ -96,17 +106,20 @@ export class UsageLog {
     return account
   }
 
-  /** The feature under which use is counted; '': none, or not all members count by features. */
+  /**
+   * Returns the feature under which usage is recorded. Returns '' if the request has no feature, or if the feature
+   * level is too low to record usage by feature.
+   */
   countedFeature(feature: string): string {
     return this.#core.level >= FEATURE_LEVEL ? feature : ''
   }
 
-  /** The use of a pool by all who asked for a feature. */
+  /** Returns the record that sums the use of a pool over all users who requested this feature. */
   featureAccountOf(pool: UsedPool, feature: string): Account {
     return this.accountOf(pool, { user: '', company: '', feature })
   }
 
-  /** A check-out of `units` more units. */
+  /** Counts one check-out in the account's usage row for the current hour, and updates the row's peak. */
   checkedOut(account: Account): void {
     const row = this.#rowOf(account)
     if (row === undefined) return
@@ -115,7 +128,10 @@ export class UsageLog {
     this.#core.rows.mark(row)
   }
 
-  /** Units were in use for `ms` until now. */
+  /**
+   * Records that `units` license units were in use for the last `ms` milliseconds. The time is split among the hours
+   * that it covers.
+   */
   accrue(account: Account, units: number, ms: number): void {
     const { wallMs } = this.#core
     if (this.#keeping.usageDays === 0 || units === 0 || ms <= 0) return
@@ -146,7 +162,8 @@ export class UsageLog {
       const machine = row.lacked.size < MACHINES_MAX || row.lacked.has(lacked.machine) ? lacked.machine : ''
       row.lacked.set(machine, Math.max(lacked.units, row.lacked.get(machine) ?? 0))
     }
-    // With the user, because reports count people.
+    // Record the refusal a second time, under its feature. This row keeps the user's name, because reports count the
+    // refused users.
     if (this.countedFeature(feature) !== '')
       this.#denied(id, product, { user: subject.user, company: '', feature }, cause)
   }
@@ -161,9 +178,10 @@ export class UsageLog {
   }
 
   /**
-   * Units that somebody gave without this cluster. Said again, it changes nothing.
+   * Records one hour of license usage that a program granted itself while the cluster was unreachable. Repeating the
+   * same report changes nothing.
    *
-   * @returns false if this hour is not kept
+   * @returns false if no usage is kept for that hour
    */
   gaveAlone(pool: UsedPool & { readonly peaks: PeakMeter }, by: string, use: UseAlone): boolean {
     const { wallMs } = this.#core
@@ -182,7 +200,10 @@ export class UsageLog {
     return true
   }
 
-  /** The counts of a meter changed; true if its stored part did. */
+  /**
+   * Updates the hourly and all-time peaks with the current numbers of units and connections. Returns true if the stored
+   * fields of the meter have changed.
+   */
   measure(meter: PeakMeter, units: number, connections: number): boolean {
     const { hour } = this
     let rose = false
@@ -213,7 +234,10 @@ export class UsageLog {
     return rose
   }
 
-  /** A new hour begins with what is in use; hours in which nothing changed had just that. */
+  /**
+   * Moves a peak meter to a new hour. The units that are still in use become the initial peak of that hour, and the
+   * peak of each skipped hour in which nothing changed.
+   */
   #turn(meter: PeakMeter, hour: number): void {
     const { usageDays } = this.#keeping
     const before = meter.hour
@@ -276,7 +300,7 @@ export class UsageLog {
     this.#forget(keptFromMs(this.#core, this.#keeping) / HOUR_MS)
   }
 
-  /** Hours before `before`. */
+  /** Deletes the usage rows of all hours before the hour `before`. */
   #forget(before: number): void {
     while (this.#order.length > 0 && this.#order[0]! < before) {
       const hour = this.#order.shift()!
@@ -290,7 +314,10 @@ export class UsageLog {
     for (const rows of this.#hours.values()) yield* rows.values()
   }
 
-  /** Oldest first. The rows of features count the same use again, so a reader gets either them or all others. */
+  /**
+   * Yields each hour with its usage rows, oldest first. The rows by feature count the same use a second time, so
+   * `byFeature` selects either only those rows or only the others.
+   */
   *hours({ byFeature = false } = {}): Generator<readonly [hour: number, rows: Iterable<UsageRow>]> {
     for (const hour of this.#order) yield [hour, this.#rowsOf(hour, byFeature)]
   }
@@ -322,7 +349,10 @@ export class UsageLog {
   }
 }
 
-/** No name has a NUL, so the key of a feature is never that of a user. */
+/**
+ * Returns the key of a usage record, by user and company or by feature. Names never contain NUL, so a key with a
+ * feature (two NULs) never equals a key with a company (one NUL).
+ */
 function accountKey({ user, company, feature }: Consumer): string {
   return feature === undefined ? `${user}\0${company}` : `${user}\0\0${feature}`
 }

@@ -28,28 +28,46 @@ export type ValidityState = ValidityRow['state']
 type KeyChanges = Pick<KeyView, 'added' | 'removed' | 'quantities'>
 type Failure = NonNullable<ValidityRow['failure']>
 
-/** Whether licenses may be given out. Row `v/validity`. */
+/**
+ * The installed license keys and their validity, which decides whether license units may be granted. Stored as row
+ * `v/validity`.
+ */
 export class Validity implements Row {
   readonly #core: Core
   readonly #hardlocks: Hardlocks
   readonly #changed: () => void
   readonly keys: KeyRecord[] = []
-  /** The license key as it counts today, with the extra units of today. */
+  /**
+   * The license key that is in force today, including today's temporary extra units. Undefined before the first key is
+   * installed.
+   */
   key: LicenseKey | undefined = undefined
-  /** Called just before the calendar changes `key`. */
+  /**
+   * The callback that runs just before `key` changes because the calendar has reached another license key or other
+   * quantities.
+   */
   onTakeOver: (key: LicenseKey) => void = () => {}
   #plan: KeyPlan | undefined = undefined
   emergency: EmergencyKey | undefined = undefined
   readonly #calendar: Calendar
-  /** From here on the days without a validation count: the last one, or the installation of the first key. */
+  /**
+   * The time from which the days without an online validation are counted. It is the time of the last validation, or
+   * else of the installation of the first license key.
+   */
   #validatedMs = 0
-  /** The last validation by the vendor; 0 = none yet. */
+  /** The time of the last successful online validation by the vendor, or 0 if there has been none. */
   #onlineMs = 0
-  /** The first day, counted from 1970 in UTC, whose usage the vendor does not have; 0 = none was sent. */
+  /**
+   * The first day whose license usage has not been sent to the vendor, in days since 1970 (UTC). It is 0 if no usage
+   * was ever sent.
+   */
   #sentDay = 0
-  /** What the accepted terms of use said about usage; '' = the vendor has not said it. */
+  /**
+   * Whether the vendor's terms of use, as accepted, require usage reports: `required`, `notRequired`, or `withheld`
+   * (required, but sending is turned off). It is '' if the vendor has not stated this.
+   */
   #usageTerms = ''
-  /** Why the last online validation failed. */
+  /** The reason why the last online validation of the license key failed. Undefined if it did not fail. */
   #failure: Failure | undefined = undefined
   #successions: readonly Succession[] = []
   #restriction = ''
@@ -61,7 +79,10 @@ export class Validity implements Row {
   stored = false
   gone = false
 
-  /** `changed` is called when check-outs may succeed that did not before. */
+  /**
+   * @param changed called when the license becomes usable again, so that check-outs that were blocked can be tried
+   *   again
+   */
   constructor(core: Core, hardlocks: Hardlocks, changed: () => void) {
     this.#core = core
     this.#calendar = new Calendar(core)
@@ -73,17 +94,17 @@ export class Validity implements Row {
     return this.#state
   }
 
-  /** Something was told to it, so it has a row. */
+  /** True once the calendar has been set for the first time. From then on, this object has a stored row. */
   get exists(): boolean {
     return this.#calendar.exists
   }
 
-  /** Why the key failed its check of integrity; '' if it did not. */
+  /** The reason why the license key failed its integrity check, or '' if it did not fail. */
   get restriction(): string {
     return this.#restriction
   }
 
-  /** The changes of the vendor's key that the cluster has followed. */
+  /** The replacements of the vendor's signing key that the cluster has accepted. */
   get successions(): readonly Succession[] {
     return this.#successions
   }
@@ -93,24 +114,36 @@ export class Validity implements Row {
     this.#core.rows.mark(this)
   }
 
-  /** Whether keys wait for their day. If not, the last installed key counts. */
+  /**
+   * True if the feature level lets an installed license key wait for its first day. If false, the last installed key is
+   * in force at once.
+   */
   get hasSchedule(): boolean {
     return this.#core.level >= SCHEDULE_LEVEL
   }
 
-  /** The periods that begin later: a waiting key takes over, or extra units begin or end. */
+  /**
+   * The future periods of the license. A new period begins when a waiting license key comes into force, or when
+   * temporary extra units begin or end.
+   */
   get upcoming(): readonly KeyPeriod[] {
     return this.#plan?.upcoming ?? []
   }
 
-  /** The stored license keys of an installation. Another installation has its own serials. */
+  /**
+   * Returns the stored license keys of one installation, one for each serial number. Serial numbers of different
+   * installations cannot be compared.
+   */
   licenseKeys(installationId: string | undefined): readonly LicenseKey[] {
     const keys = this.hasSchedule ? this.keys.map(({ license }) => license) : [this.key]
     const own = keys.filter((key) => key !== undefined).filter((key) => key.installationId === installationId)
     return [...new Map(own.map((key) => [key.serial, key])).values()]
   }
 
-  /** End of what is in force, and of the keys that follow it without a gap; 0 = nothing is. */
+  /**
+   * The time at which the license ends, including the keys that follow the current one without a gap. It is 0 if no key
+   * is installed.
+   */
   get endMs(): number {
     return this.#endMs
   }
@@ -123,30 +156,41 @@ export class Validity implements Row {
     return this.#calendar.nowMs()
   }
 
-  /** See {@link Calendar.clocksMs}. */
+  /** Returns the current time according to the members' wall clocks. See {@link Calendar.clocksMs}. */
   clocksMs(): number {
     return this.#calendar.clocksMs()
   }
 
-  /** Why nothing is given out, if so. */
+  /**
+   * Returns the reason why no new license units may be granted, such as an expired key. Returns undefined if units may
+   * be granted.
+   */
   refusal(): LedgerCause | undefined {
     if (this.#lacksHardlock) return 'noHardlock'
     return this.#refusalOfKey()
   }
 
-  /** Nothing new is given out, and yet whoever has a unit may take it again. */
+  /**
+   * True if the license key is valid but the hardlock (USB or TPM key) is missing. No new units are granted then, but a
+   * consumer that already has a unit may share it with further check-outs.
+   */
   get allowsSharing(): boolean {
     const isKnown = this.#core.level >= COUNTING_LEVEL
     return isKnown && this.#lacksHardlock && this.#refusalOfKey() === undefined
   }
 
-  /** The leader said so, or has not proved the contrary. */
+  /**
+   * True if the leader has reported that it has no hardlock (USB or TPM key), or if it must prove that it has one and
+   * has not done so.
+   */
   get #lacksHardlock(): boolean {
     const hardlocks = this.#hardlocks
     return hardlocks.isMissing || (hardlocks.isUnproved && !hardlocks.isExcused && this.asksForHardlock)
   }
 
-  /** The license key does, and no emergency key does without it today. */
+  /**
+   * True if the license key requires a hardlock (USB or TPM key), and no emergency key waives that requirement today.
+   */
   get asksForHardlock(): boolean {
     const { key } = this
     if (key?.hardlock === undefined) return false
@@ -160,7 +204,10 @@ export class Validity implements Row {
     return this.#state === 'unlicensed' ? 'notLicensed' : this.#state
   }
 
-  /** What the clocks of the members say. True if it is believed. */
+  /**
+   * Updates the calendar with the time of the members' clocks, and re-evaluates the validity of the license. Returns
+   * true if the calendar accepted the time.
+   */
   tell(wallMs: number): boolean {
     const isBelieved = this.#calendar.tell(wallMs, this.key !== undefined)
     this.#core.rows.mark(this)
@@ -168,7 +215,10 @@ export class Validity implements Row {
     return isBelieved
   }
 
-  /** The vendor has validated the key, and signed the time. */
+  /**
+   * Records a successful online validation of the license key. The time that the vendor signed in its response can
+   * correct the calendar.
+   */
   validated(
     wallMs: number,
     {
@@ -192,7 +242,10 @@ export class Validity implements Row {
     this.refresh()
   }
 
-  /** Usage of this day has come after the vendor got the day. */
+  /**
+   * Makes the cluster send its license usage to the vendor again from this day on. Call it when usage is added to a day
+   * that may already have been sent.
+   */
   sendAgainFrom(day: number): void {
     if (day >= this.#sentDay) return
     this.#sentDay = day
@@ -204,10 +257,11 @@ export class Validity implements Row {
     this.#core.rows.mark(this)
   }
 
-  /** The calendar if this license were installed now. */
+  /** Returns the time that the ledger's calendar would have if this license key were installed now. */
   nowWith(license: LicenseKey): number {
     if (this.#core.level < COUNTING_LEVEL) return this.nowMs()
-    // An old key and a clock that is set back must not bring back past days.
+    // A license key that is older than an installed one never adjusts the calendar. An old key, together with a clock
+    // that was set back, could otherwise move the calendar into the past.
     const isOlder = this.licenseKeys(license.installationId).some(({ serial }) => serial > license.serial)
     return isOlder ? this.nowMs() : this.#calendar.afterIssue(Date.parse(license.issuedAt))
   }
@@ -219,7 +273,7 @@ export class Validity implements Row {
     this.refresh()
   }
 
-  /** A key came into force. */
+  /** Stores a license key or an emergency key, and puts it in force at once. */
   install(body: KeyBody, file: KeyFile, changes: KeyChanges, plan?: KeyPlan): void {
     this.#store(body, file, changes)
     if (body.kind === 'license') {
@@ -233,21 +287,23 @@ export class Validity implements Row {
     this.refresh()
   }
 
-  /** A key will come into force on a later day. */
+  /** Stores a license key that will come into force on a later day. */
   installWaiting(body: LicenseKey, file: KeyFile, changes: KeyChanges): void {
     this.#store(body, file, changes)
     this.refresh()
   }
 
   #changeKey(key: LicenseKey): void {
-    // (Members of the version before write no such thing into their rows.)
+    // Check whether this is the first license key that requires a hardlock (USB or TPM key). The current leader is then
+    // excused from proving one, but only if the feature level uses proofs, because older releases do not store the
+    // excuse.
     const isNew = key.hardlock !== undefined && this.key?.hardlock === undefined
     if (isNew && this.#hardlocks.needsProofs) this.#hardlocks.excuse()
     this.#hardlocks.dropEscrows()
     this.key = key
   }
 
-  /** Makes `key` what the stored keys and the calendar say. */
+  /** Sets `key` to the license key that is in force at the calendar's current time, among the stored keys. */
   #followSchedule(): void {
     const before = this.#plan
     const keys = this.licenseKeys(this.key?.installationId)
@@ -261,7 +317,8 @@ export class Validity implements Row {
       key.serial !== serial || (before !== undefined && before.period.key !== plan.period.key)
     if (isOtherKey || key.products.some(({ quantity }, at) => quantity !== products[at]?.quantity))
       this.onTakeOver(key)
-    // A leader that was elected just now has made its proof for the verifiers of the key before.
+    // When another license key takes over, excuse the current leader from proving its hardlock (USB or TPM key). A
+    // leader that was just elected has made its proof for the previous license key.
     if (isOtherKey && key.hardlock !== undefined) this.#hardlocks.excuse()
     if (isOtherKey || key.hardlock !== hardlock) this.#changeKey(key)
     else this.key = key
@@ -296,8 +353,9 @@ export class Validity implements Row {
   }
 
   /**
-   * Keys are renewed every day, and a large one has 256 KiB. Of the replaced ones, the history is enough. A take-over drops
-   * nothing: if the calendar ran ahead and is corrected, the earlier key is still there.
+   * Deletes the content of the license keys that have been replaced, and keeps only their history entries. Keys are
+   * renewed every day, and a large one has 256 KiB. This runs only when a key is installed, and not when a waiting key
+   * comes into force. So if the calendar ran ahead and is corrected, the earlier key is still there.
    */
   #dropReplacedBodies(newest: LicenseKey): void {
     const keys = this.hasSchedule ? this.licenseKeys(newest.installationId) : [newest]
@@ -309,14 +367,17 @@ export class Validity implements Row {
     }
   }
 
-  /** The license keys that are not replaced, and emergency keys of the last three months, which count. */
+  /**
+   * Returns true if the record of a key must be kept. That is the case for a license key that is not replaced, and for
+   * an emergency key of the last three months, which counts toward the limit on emergency days.
+   */
   #isInForce(record: KeyRecord): boolean {
     if (this.hasSchedule && record.license !== undefined) return true
     if (record.view.kind === 'license') return record.view.serial === this.key?.serial
     return this.recentDays(dayOf(this.nowMs(), 0)).includes(record.view.validFrom)
   }
 
-  /** Days of emergency keys within the three months before `day`. */
+  /** Returns the days that had an emergency key, within the three months up to and including `day`. */
   recentDays(day: Day): Day[] {
     const before = addMonths(day, -3)
     const days = this.keys
@@ -325,7 +386,10 @@ export class Validity implements Row {
     return this.#core.level >= COUNTING_LEVEL ? [...new Set(days)] : days
   }
 
-  /** The record of a newer key than the current one, if its list of hardlocks counts. */
+  /**
+   * Returns the record of the license key whose list of hardlocks (USB or TPM keys) applies, if that is a newer key
+   * than the one in force. Returns undefined in all other cases.
+   */
   hardlockRecord(): KeyRecord | undefined {
     const plan = this.#plan
     if (plan === undefined || plan.hardlockKey === plan.period.key) return undefined
@@ -341,7 +405,7 @@ export class Validity implements Row {
     return undefined
   }
 
-  /** Finds the state again and sets the time at which it may change by itself. */
+  /** Recomputes the validity state of the license, and sets a timer for the next time at which the state may change. */
   refresh(): void {
     const core = this.#core
     const was = this.#state
@@ -366,7 +430,10 @@ export class Validity implements Row {
     this.#core.timers.set(this.#deadline)
   }
 
-  /** Sets state, reason and end; returns when to look again. */
+  /**
+   * Sets the validity state of the license, its reason and its end. Returns the next calendar time at which the state
+   * may change, or undefined if there is none.
+   */
   #judge(): number | undefined {
     const { key } = this
     if (key === undefined) {
@@ -387,7 +454,8 @@ export class Validity implements Row {
     const { emergency } = this
     if (emergency !== undefined) {
       const day = validityAt(emergency, now)
-      // A key that is not what the vendor signed stays shut: its quantities may be anybody's.
+      // An emergency key does not enable a license key that has failed its integrity check, because the quantities in
+      // that license key may be forged.
       const isDoubtful = this.#core.level >= COUNTING_LEVEL && this.#restriction !== ''
       const isUseless = this.#state === 'valid' || this.#state === 'contingency' || isDoubtful
       if (!isUseless && day.state === 'valid') this.#become('emergency', emergency.day, day.endMs)
@@ -455,7 +523,10 @@ export class Validity implements Row {
     }
   }
 
-  /** After the keys, which come in the order of their numbers. */
+  /**
+   * Restores the validity from its stored row. The license keys must be restored first, in the order of their
+   * installation.
+   */
   restore(row: ValidityRow): void {
     this.#calendar.restore(row)
     this.#onlineMs = row.onlineMs ?? 0

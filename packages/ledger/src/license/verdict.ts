@@ -1,6 +1,9 @@
 import type { LedgerCause } from '@tranca/protocol'
 
-/** Why one pool says no. All but the first four are about the asking consumer or the pool as a whole. */
+/**
+ * The reasons why one pool refuses a check-out. The first four can end when units are returned or a temporary block is
+ * over. The others concern the requesting consumer or the pool as a whole.
+ */
 type No = Extract<
   LedgerCause,
   | 'exhausted'
@@ -15,5 +18,8 @@ type No = Extract<
   | 'invalid'
 >
 
-/** `shared` needs no unit that is not counted already; `reused` takes one of the reuse queue. */
+/**
+ * The decision of one pool on a check-out. `free` takes a free unit, `shared` uses a unit that is already counted, and
+ * `reused` takes a unit that was kept for reuse. All other values are refusals.
+ */
 export type Verdict = 'free' | 'shared' | 'reused' | No

@@ -4,10 +4,13 @@ import { deny } from './explain.ts'
 import { isOutOfReach } from './lack.ts'
 import type { Licenses } from './licenses.ts'
 
-// Check-outs that wait while the key or the rules change. Whoever has nothing left to wait for hears so at once, like one who
-// asks now.
+// This file handles the check-outs that are waiting when the license key or the rules change. A request that can no
+// longer be granted is refused at once, as a new request would be.
 
-/** Lists of products change under those who wait: they leave, and queue again in their old order. */
+/**
+ * Removes all waiting check-outs from their queues, and returns them in order of arrival. Call it before the product
+ * lists of features change; `joinQueues` then queues the requests again in the same order.
+ */
 export function leaveQueues(licenses: Licenses): readonly CheckoutWaiter[] {
   const waiting = waitingFor(licenses)
   for (const waiter of waiting) waiter.leave()
@@ -21,19 +24,20 @@ export function joinQueues(licenses: Licenses, waiting: readonly CheckoutWaiter[
     else if (isHopeless(licenses, waiter)) refuse(licenses, waiter)
     else {
       waiter.join()
-      // The key may have made a group in which its user has a unit: the queues that it waits in do not tell.
+      // Re-evaluate the waiting request directly. The new license key may put it in a business group in which its user
+      // already has a unit, and a scan of its queues would not detect that.
       licenses.waiters.nominate(waiter)
     }
   }
 }
 
-/** After new rules. */
+/** Refuses the waiting check-outs that no pool can ever grant. Call it after the license rules have changed. */
 export function refuseExcluded(licenses: Licenses): void {
   if (!licenses.isStrict) return
   for (const waiter of waitingFor(licenses)) if (isHopeless(licenses, waiter)) refuse(licenses, waiter)
 }
 
-/** In the order in which they came. */
+/** Returns all waiting license check-outs, in order of arrival. */
 export function waitingFor(licenses: Licenses): readonly CheckoutWaiter[] {
   const waiting = new Set<Waiter>()
   for (const { queue } of licenses.catalog.poolList)
