@@ -1,6 +1,6 @@
 import { type Sentence, SentenceError } from '@tranca/tool/sentences'
 
-/** Stable codes for errors in a node, in addition to the expected refusals. */
+/** The stable codes of the errors that a cluster member throws. Expected refusals of requests have separate codes. */
 export type NodeErrorCode =
   | 'CONFIG_INVALID'
   | 'INSECURE_LISTENER'
@@ -20,7 +20,10 @@ export type NodeErrorCode =
   | 'TERM_IMPOSSIBLE'
   | 'OUTDATED'
 
-/** An error of the outside world. The message names the object, its value and what was expected. */
+/**
+ * An error with an external cause, such as a bad configuration or a failed disk. The message names the object, its
+ * value and what was expected.
+ */
 export class NodeError extends SentenceError {
   readonly code: NodeErrorCode
 

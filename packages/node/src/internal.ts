@@ -1,4 +1,4 @@
-// Only for the other packages of this project.
+// The exports of this file are only for the other packages of this project. They are not public API.
 export { adminPages } from './admin/pages.ts'
 export { waitForRoom } from './admin/wait-for-room.ts'
 export { recoverySettings } from './config/common-settings.ts'

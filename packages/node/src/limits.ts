@@ -1,358 +1,693 @@
 import { limits as wireLimits } from '@tranca/protocol'
 
-/** Bounds of one node. Each queue, frame, retry and list has its name here. Sizes in bytes, times in ms. */
+/**
+ * The limits of one cluster member. Each limit on a queue, frame, retry or list has a name in this object. Sizes are in
+ * bytes, and times are in milliseconds.
+ */
 export const limits = {
-  /** Devices of one member. */
+  /** The maximum number of hardlocks (USB or TPM keys) of one member. */
   hardlocksMax: 4,
-  /** What takes longer counts as gone. A slow dongle needs 300 ms for an answer. */
+  /** The timeout for checking that a hardlock (USB or TPM key) is present. A slower device is treated as missing. */
   hardlockPresenceMs: 1_000,
+  /** The timeout for a hardlock (USB or TPM key) to answer a challenge. A slow USB key needs 300 ms. */
   hardlockAnswerMs: 3_000,
   hardlockOpenMs: 10_000,
-  /** While a device is held that does not count, another one is looked for this often. */
+  /**
+   * The interval at which a member searches for another hardlock (USB or TPM key) while the open device is not valid,
+   * for example because the license key does not list it.
+   */
   hardlockOtherMs: 10_000,
-  /** Between two questions to one device, so that nobody keeps it busy. */
+  /**
+   * The minimum time between two challenges to one hardlock (USB or TPM key), so that other members cannot keep the
+   * device busy.
+   */
   hardlockPauseMs: 200,
-  /** Members tell each other what they could prove this often; after the other time it counts no more. */
+  /**
+   * The interval at which each member reports to the other members which hardlock (USB or TPM key) it can prove to
+   * have.
+   */
   hardlockReportMs: 5_000,
+  /** The age after which another member's report about its hardlocks (USB or TPM keys) is ignored. */
   hardlockReportAgeMs: 15_000,
-  /** After a term has begun, proofs for the next one wait this long: signatures would hold up the returning clients. */
+  /**
+   * The delay between the start of a Raft term and the signing of hardlock (USB or TPM key) proofs for the next term.
+   * Signing at once would slow down the clients that are reconnecting.
+   */
   hardlockNewTermMs: 300,
-  /** A leader leaves a new challenge for the time after it. */
+  /**
+   * The interval at which the leader commits a new challenge for the hardlocks (USB or TPM keys). Candidates in later
+   * elections must answer such a challenge.
+   */
   hardlockEscrowMs: 300_000,
-  /** Election time-outs without a leader, after which a voter takes one that has no hardlock. */
+  /**
+   * The number of election timeouts without a leader after which a voter accepts a candidate that has no hardlock (USB
+   * or TPM key).
+   */
   caretakerElections: 2,
-  /** An answer of one device to another, how many times it may be missing, and who is not asked any more. */
+  /** The timeout for the response when one member challenges the hardlock (USB or TPM key) of another member. */
   hardlockMeetingMs: 3_000,
+  /**
+   * The number of periodic challenges that another member's hardlock (USB or TPM key) may miss and still be considered
+   * present.
+   */
   hardlockMeetingsMissed: 1,
   hardlockMessageSizeMax: 1_024,
   hardlockQuestionsPerMinute: 10,
+  /**
+   * The number of wrong responses after which another member's hardlock (USB or TPM key) is not challenged for
+   * `hardlockQuarantineMs`.
+   */
   hardlockFailuresMax: 5,
   hardlockQuarantineMs: 600_000,
-  /** How often leadership is offered when somebody has asked for it. Clients wait meanwhile. */
+  /** The maximum number of attempts at a requested transfer of leadership. Clients wait during the attempts. */
   handOverAttempts: 3,
-  /** One that fails again and again is written into the history once in this time. */
+  /**
+   * The minimum time between two entries in the cluster's history about an automatic transfer of leadership that fails
+   * repeatedly.
+   */
   handOverToldMs: 3_600_000,
-  /** Commands of one turn go into entries of at most this size (docs/internals/requests.md, "How a request flows"). */
+  /**
+   * The maximum size of a Raft entry that batches the commands of one event loop turn (docs/internals/requests.md, "How
+   * a request flows").
+   */
   entrySizeMax: 1024 * 1024,
-  /** Commands, parts of bundles, locks and reserved numbers in one entry of several commands. A turn can end only between entries. */
+  /**
+   * The maximum work in a Raft entry that has several commands. A command is one unit of work, or one unit for each
+   * lock, reserved number or bundled command that it contains. The limit exists because a member can yield to the event
+   * loop only between entries.
+   */
   entryWorkMax: 256,
-  /** An entry that has been on its way for longer may be followed by others before it is committed. */
+  /**
+   * The time for which an uncommitted Raft entry stays the only one in flight. After this time, the leader may propose
+   * further entries without waiting for the commit.
+   */
   entryAloneMs: 5,
-  /** Those who were just answered have so long to ask again, where so many work at a time; this share is enough. */
+  /**
+   * The maximum time for which a busy leader delays the next Raft entry, so that clients that just got a response can
+   * add their next request to that entry.
+   */
   gatherMs: 2,
+  /**
+   * The minimum number of just applied and queued commands at which the leader delays the next Raft entry to batch more
+   * commands.
+   */
   gatherMin: 20,
+  /** The fraction of the active clients' commands that must be queued to end the leader's batching delay early. */
   gatherShare: 0.9,
-  /** Entries that leave without such a pause, at most, after pauses in vain. */
+  /**
+   * The upper limit of the backoff for batching delays: the number of Raft entries that the leader proposes without a
+   * delay after earlier delays collected too few commands.
+   */
   gatherSparedMax: 255,
-  /** Proposals that wait for a place in the log; beyond it, the node stops reading from its clients. */
+  /**
+   * The maximum total size of the commands that wait to be appended to the Raft log. Above this size, the member stops
+   * reading from its clients.
+   */
   proposalBacklogSizeMax: 16 * 1024 * 1024,
-  /** Entries proposed and not yet committed. */
+  /** The maximum total size of the Raft entries that are proposed but not yet committed. */
   uncommittedSizeMax: 32 * 1024 * 1024,
-  /** Entries handed out for applying at a time, so that a long catch-up leaves turns for others. */
+  /**
+   * The maximum size of the committed entries that Raft returns for applying in one batch, so that a long catch-up does
+   * not block the event loop.
+   */
   committedSizePerReadyMax: 128 * 1024,
-  /** After this long a turn ends, even if there is more to apply. */
+  /** The time budget for applying Raft entries in one event loop turn. The remaining entries wait for the next turn. */
   turnMs: 20,
-  /** What clients' requests may take of one turn altogether, and the reads that are answered in it. */
+  /** The time budget for the requests of all clients together in one event loop turn. */
   clientTurnMs: 10,
+  /** The time budget for answering confirmed reads in one event loop turn. */
   readsTurnMs: 10,
-  /** One connection's part of a turn, in time and in requests; the clock is read once in so many. */
+  /** The time budget for the requests of one client connection in one event loop turn. */
   shareMs: 2,
+  /** The maximum number of requests of one client connection that are handled in one event loop turn. */
   shareRequestsMax: 1_000,
+  /** The number of requests that are handled between two readings of the clock, when a time budget is enforced. */
   shareLook: 16,
-  /** Reads of one connection that have no answer yet; until they have, its next requests wait. */
+  /**
+   * The maximum number of unanswered reads on one client connection. At this limit, the connection's next requests
+   * wait.
+   */
   connectionReadsMax: 1_000,
-  /** How often an answer that waits for a job of the ledger is tried again. */
+  /**
+   * The polling interval for a response that must wait until a job of the ledger (long work, done in steps) has
+   * finished.
+   */
   jobLookMs: 20,
-  /** A read without a session waits only so long for a job: a page or a report goes on without that namespace. */
+  /**
+   * The maximum time that a read without a session waits for a job of the ledger (long work, done in steps) in one
+   * namespace. After this time, the web page or report continues without that namespace.
+   */
   jobReadWaitMs: 2_000,
-  /** A number in doubt for longer is a warning: by then the receiver of its document has long answered. */
+  /**
+   * The age at which a number in doubt (an invoice number whose use is unknown) causes a warning. By then, the receiver
+   * of the document has long since responded.
+   */
   doubtAgeMs: 3_600_000,
   stuckLock: {
-    /** Requests have waited this long for one hold. */
+    /** A lock is reported as stuck when requests have waited this long for the same holder to release it. */
     waitMs: 600_000,
-    /** A wait that begins within this time after the end of another one continues it. */
+    /**
+     * The maximum gap between two waits for a lock that the detection of stuck locks still treats as one continuous
+     * wait.
+     */
     pauseMs: 300_000,
-    /** One hold has turned requests away that came this far apart. */
+    /**
+     * A lock is reported as stuck when requests that are this far apart in time have failed because of the same holder.
+     */
     refusingMs: 3_600_000,
-    /** A hold of this age has refused a request, such as the next run of a nightly job. */
+    /**
+     * A lock is reported as stuck when it has been held this long and a request for it is refused, such as the next run
+     * of a nightly job.
+     */
     oldHoldMs: 12 * 3_600_000,
-    /** A refusal counts this long, so that a nightly job repeats it in time. */
+    /**
+     * The time for which a refused lock request remains evidence of a stuck lock. It is longer than a day, so that a
+     * nightly job is refused again before the evidence expires.
+     */
     refusalMemoryMs: 26 * 3_600_000,
-    /** Holds whose refusals a member remembers. */
+    /** The maximum number of held locks for which a member remembers the refused requests. */
     holdsMax: 4_096,
-    /** Holders in one namespace whose stuck locks an examination can name or count. */
+    /**
+     * The maximum number of holders in one namespace whose stuck locks the `node.examine` diagnostic lists or counts.
+     */
     namedMax: 100,
-    /** Bytes of the further names of one holder. They must fit into a command that people paste. */
+    /**
+     * The maximum total size of the additional lock names that a report of stuck locks lists for one holder. The names
+     * must fit into a command line that people paste.
+     */
     namesSizeMax: 3_000,
   },
-  /** A report of this age is good enough for whoever asks next. */
+  /** The time for which a member caches its status report and reuses it for further requests. */
   statusAgeMs: 50,
-  /** When memory is tight, the report of who takes it walks the largest tables. It is reused for this time. */
+  /**
+   * The cache time of the report of what uses the ledger's memory. When memory is low, building this report scans the
+   * largest tables.
+   */
   capacityAgeMs: 3_000,
-  /** While memory is tight and nobody asks, it is made this often, for the log. */
+  /**
+   * The interval at which a member rebuilds the report of memory use while memory is low, so that the log gets a
+   * warning even if nobody requests the report.
+   */
   capacityTightLookMs: 30_000,
-  /** The log says again that memory is tight only after it was not for this time. */
+  /** The time for which memory must have been sufficient before the log warns of low memory again. */
   capacityCalmMs: 600_000,
-  /** A walk over all namespaces that takes `quickMs` or more is followed by a rest of `restFactor` times as long. */
+  /**
+   * The throttling of scans over all namespaces. If a scan takes `quickMs` or more, its result is cached for
+   * `restFactor` times its duration, but at most for `restMsMax`.
+   */
   walk: { quickMs: 10, restFactor: 200, restMsMax: 60_000 },
   /**
-   * Bytes of entries in one append message, if it has several. A member reads a message in one go: a thousand small entries
-   * take it a tenth of a second, and a mebibyte of them longer than the others wait for a sign of life.
+   * The maximum size of the entries in one Raft append message that has several entries. A member processes a message
+   * without yielding. A thousand small entries take it 0.1 s, and a mebibyte of them would take longer than the other
+   * members wait for a heartbeat.
    */
   appendSizeMax: 128 * 1024,
-  /** Append messages on their way to one peer. */
+  /** The maximum number of unacknowledged Raft append messages to one member. */
   inflightMessagesMax: 256,
-  /** Bytes of appends on their way to one peer. */
+  /** The maximum total size of the unacknowledged Raft append messages to one member. */
   inflightSizeMax: 16 * 1024 * 1024,
-  /** A heartbeat's time in ticks of Raft's clock: at most so many, each at least so long. */
+  /** The maximum number of Raft clock ticks into which one heartbeat interval is divided. */
   ticksPerHeartbeatMax: 5,
+  /** The minimum duration of one Raft clock tick, when a heartbeat interval is divided into ticks. */
   tickMsMin: 5,
-  /** Cluster time after which the next entry is followed by a checkpoint, so that members compare their ledgers. */
+  /**
+   * The interval between checkpoints, in cluster time (the replicated clock). The first entry of each interval triggers
+   * a checkpoint, so that members compare their ledgers regularly.
+   */
   checkpointMs: 10_000,
-  /** A member says that it has all of a snapshot, and does not follow: pause before it is tried again. */
+  /**
+   * The delay before a snapshot is sent again to a member that reported already having the snapshot's data, but whose
+   * log made no progress.
+   */
   snapshotInVainMs: 10_000,
-  /** A member that has got a snapshot and does not go on from there for so long: the log is not kept for it any more. */
+  /**
+   * The time for which the leader keeps log entries for a member that has received a snapshot but makes no further
+   * progress.
+   */
   snapshotFollowMs: 30_000,
-  /** Rows that one checkpoint takes in one go, which takes 30 µs each during a full collection; fewer would write again what soon changes again. */
+  /**
+   * The number of changed ledger rows that triggers a checkpoint. Collecting the rows blocks the process, for 30 µs per
+   * row during a full garbage collection. A smaller number would write frequently changing rows too often.
+   */
   changedRowsMax: 5_000,
-  /** Followers hear of a commit after so long, if no append or heartbeat has told them before. */
+  /**
+   * The delay after which the leader sends the new commit index to its followers, unless an append or a heartbeat has
+   * already carried it.
+   */
   commitTellMs: 5,
-  /** A peer whose socket holds more unsent bytes than this gets no further messages until it drains. */
+  /**
+   * The maximum number of unsent bytes in the socket to another member. Above this size, that member gets no further
+   * messages until the socket drains.
+   */
   peerBacklogSizeMax: 32 * 1024 * 1024,
   /**
-   * Read from one member in one turn of the event loop: whoever sends all that was missed must not keep this node from
-   * giving signs of life.
+   * The maximum number of bytes read from another member in one event loop turn. A member that sends a large backlog
+   * must not prevent this member from sending heartbeats.
    */
   peerTurnSizeMax: 128 * 1024,
-  /** One frame between peers: an append message with its head. */
+  /** The maximum size of one frame between members. A Raft append message with its header must fit. */
   peerFrameSizeMax: 8 * 1024 * 1024,
-  /** A greeting between members. Until it has come, nothing longer is kept for a connection. */
+  /**
+   * The maximum size of the greeting (handshake message) between members. Until the greeting has arrived, a connection
+   * accepts no larger frame.
+   */
   greetingSizeMax: 8 * 1024,
-  /** Terms, and indexes of entries: more no cluster gets to. Whatever follows from one fits into a message. */
+  /** The largest valid Raft term. No real cluster reaches it, and the terms that follow it still fit into a message. */
   termMax: 2 ** 40,
+  /**
+   * The largest valid Raft log index. No real cluster reaches it, and the indexes that follow it still fit into a
+   * message.
+   */
   indexMax: 2 ** 46,
-  /** The last moment that a date can say, epoch milliseconds. */
+  /** The largest time that a JavaScript `Date` can represent, in epoch milliseconds. */
   wallMsMax: 8.64e15,
-  /** Clocks of members that are further apart are spoken of. */
+  /** The largest tolerated difference between the wall clocks of members. A larger difference causes a warning. */
   clockOffsetMs: 30_000,
-  /** The clock of a member that was silent for longer does not count. */
+  /**
+   * The maximum age of another member's last report of its wall clock. The clock of a member that was silent for longer
+   * is ignored.
+   */
   clockHeardMs: 60_000,
-  /** A term so far above one's own comes from no election: a member that holds some log refuses it. */
+  /**
+   * The maximum distance by which a received Raft term may exceed the member's own term. Elections cannot cause a
+   * larger jump, so a member that has committed entries rejects the message.
+   */
   termsAheadMax: 1_000_000,
-  /** One that sent what cannot be true is refused for so long, and twice as long each time that follows soon. */
+  /**
+   * The initial time for which a member is refused after it sent an invalid or impossible message. The time doubles, up
+   * to `distrustMsMax`, each time that this happens again soon.
+   */
   distrustMsMin: 1_000,
   distrustMsMax: 60_000,
-  /** Connections to the port for members: each needs one, and one for a snapshot. */
+  /**
+   * The maximum number of connections to the port for members. Each other member needs one connection, and one more for
+   * a snapshot.
+   */
   peerConnectionsMax: 256,
-  /** Pause between two questions what another member's log holds, while a doubt keeps this node from taking part. */
+  /**
+   * The minimum time between two queries about the logs of the other members. A member repeats the query while it
+   * suspects that another member has lost entries, because it cannot take part until that is resolved.
+   */
   historyAskMs: 1_000,
-  /** A disk hangs if writes of the log wait and none is finished for so long. A slow disk finishes some. */
+  /**
+   * The disk is considered hung if writes to the Raft log are pending and none finishes within this time. A disk that
+   * is merely slow finishes some.
+   */
   diskHangsMs: 15_000,
-  /** After so long without a write, an examination of the leader causes one. */
+  /**
+   * The time without a disk write after which the `node.examine` diagnostic makes the leader write an empty entry, to
+   * test the disk.
+   */
   diskIdleMs: 30_000,
-  /** Backups that are read at a time, and how long one may be left alone: it keeps old rows on the disk. */
+  /** The maximum number of backups that clients may download at the same time. */
   backupsMax: 2,
+  /** The idle timeout for the download of a backup. An open download keeps old ledger rows on the disk. */
   backupIdleMs: 60_000,
-  /** Before a scheduled backup that is due already; and after one that failed. */
+  /** The minimum delay before a scheduled backup starts, even if the backup is already due. */
   backupPauseMs: 60_000,
+  /** The delay before a scheduled backup that has failed is tried again. */
   backupRetryMs: 600_000,
-  /** A stop waits so long for what its disk still has to write. */
+  /** The maximum time that a stopping member waits for its remaining disk writes. */
   closeMs: 10_000,
-  /** The same for each part, such as one whose hardlock hangs. */
+  /**
+   * The maximum time that a stopping member waits for each of its parts (components) to stop. For example, a part may
+   * hang on its hardlock (USB or TPM key).
+   */
   partStopMs: 8_000,
-  /** A stop waits for a backup that is being written, and for no drive that hangs. */
+  /**
+   * The maximum time that a stopping member waits for a backup that is being written, so that a hung drive cannot block
+   * the stop.
+   */
   backupStopMs: 5_000,
-  /** An examination waits so long for a look at the backups. If the look takes far longer, they cannot be read. */
+  /** The maximum time that the `node.examine` diagnostic waits for the check that the last backup is readable. */
   backupLookMs: 2_000,
+  /** The backups are considered unreadable if the check of the last backup takes longer than this time. */
   backupHangsMs: 60_000,
-  /** A last good backup that is older than so many intervals is warned of. */
+  /** The age of the last successful backup, in backup intervals, at which a warning is reported. */
   backupOverdue: 2,
-  /** Ids that greeted and are in nobody's list of members: what is remembered of them is bounded. */
+  /**
+   * The maximum number of ids that are remembered for processes that connected as members but are not in the list of
+   * members.
+   */
   strangersMax: 64,
-  /** The shortest and the longest silence that a member may ask the others to bear. */
+  /** The shortest idle timeout that a member may request for its connections to other members. */
   silenceMsMin: 1_000,
+  /** The longest idle timeout that a member may request for its connections to other members. */
   silenceMsMax: 120_000,
-  /** On the only path to a member, there are two beats in an election time-out, but they are at least so far apart. */
+  /**
+   * The minimum interval between keep-alive frames to a member that has only one network path. Unless this minimum
+   * applies, two are sent per election timeout.
+   */
   beatMsMin: 250,
-  /** Such beats of one end in the silence that the other end bears. */
+  /**
+   * The idle timeout of a connection between members, as a multiple of the usual interval between keep-alive frames
+   * (beats).
+   */
   beatsPerSilence: 8,
-  /** A beat may be late by this share of its interval, to leave together with other frames. */
+  /**
+   * The fraction of its interval by which a keep-alive frame (beat) may be delayed, so that it shares a packet with
+   * other frames.
+   */
   beatSlack: 0.25,
-  /** On the only path to a member, one in so many beats asks for an echo. */
+  /** The number of keep-alive frames (beats) per echo request (ping) to a member that has only one network path. */
   beatsPerEcho: 2,
-  /** An idle follower answers only every second heartbeat, if an election time-out has at least so many. */
+  /**
+   * The minimum number of heartbeats per election timeout at which an idle follower may answer only every second
+   * heartbeat.
+   */
   sparseAnswersHeartbeatsMin: 10,
-  /** Addresses of one member for the others: one for each path between the machines. */
+  /**
+   * The maximum number of addresses at which the other members reach one member. There is one address for each network
+   * path between the machines.
+   */
   pathsMax: 4,
-  /** Beats in an election time-out where there are two paths: a cut must be noticed long before anybody stands. */
+  /**
+   * The number of keep-alive frames (beats) per election timeout if members have several network paths. A broken path
+   * must be detected long before an election starts.
+   */
   beatsPerElection: 10,
-  /** A path is left when its answers are this many beats further behind than those of another. */
+  /**
+   * A member switches to another network path when the path in use has this many more unanswered pings than the other
+   * path. One ping is sent with each keep-alive frame (beat).
+   */
   lateBeats: 3,
-  /** The first path of the list is used again after it was good for this time: each change costs a moment. */
+  /**
+   * The time for which the preferred (first) network path must have worked before a member switches back to it. Each
+   * switch causes a short delay.
+   */
   pathTrustMs: 10_000,
   /**
-   * In election time-outs. A leader that answers again after such a silence counts as slow for some time, and gets extra time.
-   * With the turns of the candidates, the whole wait stays below two time-outs, as `timing.electionMs` promises.
+   * The extra wait for a slow leader; all values are in election timeouts. A leader that responds again after a silence
+   * of `afterElections` is considered slow for `forElections`. During that time, followers wait `extraElections` longer
+   * before an election. Including the staggered start of the candidates, the whole wait stays below two timeouts, as
+   * `timing.electionMs` promises.
    */
   slowLeader: { afterElections: 0.5, forElections: 60, extraElections: 0.8 },
-  /** Probes of a silent leader's machine are so many to an election time-out. */
+  /**
+   * The number of probe intervals in one election timeout. A probe is a TCP connect by which a follower checks whether
+   * the machine of a silent leader is still up.
+   */
   probeGapsPerElection: 50,
-  /** Each has at least so many round trips for its answer. The next one does not wait for that. */
+  /**
+   * The minimum time, in network round trips, that a follower allows for the response to a probe (TCP connect) of the
+   * leader's machine. The next probe is sent without waiting for that response.
+   */
   probeAnswerRoundTrips: 1.5,
-  /** They begin after so many of these gaps, and when a heartbeat is at least so many ticks late. */
+  /**
+   * The silence of the leader, in probe intervals, after which a follower starts to probe the leader's machine with TCP
+   * connects.
+   */
   probeAfterGaps: 7,
+  /**
+   * The number of Raft ticks by which a heartbeat must be late before a follower probes the leader's machine with TCP
+   * connects.
+   */
   probeLateTicks: 2,
-  /** The machine is gone after so many probes without an answer. With 5 % loss each way, all fail once in 100,000 times. */
+  /**
+   * The number of unanswered probes (TCP connects) after which the leader's machine is considered down. With 5 % packet
+   * loss in each direction, all probes fail by chance once in 100,000 times.
+   */
   probes: 5,
-  /** The same for `lossyElections` election time-outs after a probe was lost. */
+  /**
+   * The number of unanswered probes (TCP connects) after which the leader's machine is considered down if the network
+   * has recently lost a probe.
+   */
   probesLossy: 12,
+  /**
+   * The number of election timeouts for which the network is considered lossy after a probe (TCP connect) of the leader
+   * was lost.
+   */
   lossyElections: 20,
-  /** Later probes also go to the port for clients. */
+  /**
+   * The number of probes (TCP connects to a silent leader) that use only the port for members. Later probes also use
+   * the port for clients.
+   */
   probesAtOnePort: 3,
-  /** The last probe has so many gaps for its answer. */
+  /**
+   * The time, in probe intervals, that a follower waits for the response to its last probe (TCP connect) of the
+   * leader's machine.
+   */
   probeLastGaps: 2,
-  /** The round trip to a member is the shortest of so many. */
+  /**
+   * The number of recent round-trip measurements that are kept for each member. The shortest one is used as the
+   * round-trip time.
+   */
   roundTrips: 4,
-  /** While nobody leads, an attempt to reach a member is given up after one election time-out, but not before. */
+  /**
+   * The minimum timeout for connecting to another member. While there is no leader, the timeout is one election
+   * timeout, but never less than this value.
+   */
   dialMsMin: 500,
-  /** One of another incarnation that was met counts in health for this time, and is spoken of once in that. */
+  /**
+   * The time for which the health report shows that a member of another incarnation (the cluster before or after a
+   * restore) was contacted.
+   */
   strangerRememberedMs: 15_000,
+  /**
+   * The minimum time between two log lines about a member of another incarnation (the cluster before or after a
+   * restore).
+   */
   strangerSaidMs: 60_000,
-  /** A snapshot's stream that brings nothing for so long is given up: its sender may be gone without a word. */
+  /** The idle timeout for receiving a snapshot. The sender may have died without closing the connection. */
   snapshotIdleMs: 15_000,
-  /** Answers to so many connections leave together: while they are read there, the next ones are made here. */
+  /**
+   * The number of client connections with pending responses at which the member flushes them together. Those clients
+   * can then read while the member produces the next responses.
+   */
   unsentConnectionsMax: 16,
-  /** File descriptors that clients never take: the log, the ledger, members, the admin port. */
+  /**
+   * The number of file descriptors that client connections may never use. They are reserved for the Raft log, the
+   * ledger, the other members and the admin port.
+   */
   descriptorsReserve: 192,
-  /** Before a hand-over clients get this time to connect to the next leader: the first, some more for each, and no more than the last. */
+  /** The base time that clients get to connect to the next leader before leadership is transferred. */
   noticeMsMin: 50,
+  /**
+   * The additional time, per client, that clients get to connect to the next leader before leadership is transferred.
+   */
   noticeClientMs: 5,
+  /** The maximum time that clients get to connect to the next leader before leadership is transferred. */
   noticeMsMax: 1_000,
-  /** A connection that stands by hears this late that another member leads, or none. */
+  /**
+   * The minimum delay before a member notifies its standby connections (spare client connections without a session)
+   * that another member leads, or that there is no leader.
+   */
   standbyNewsMs: 200,
-  /** The failover of many takes longer: so long for each, and at most. */
+  /**
+   * The delay, per standby (spare client) connection, before these connections are notified of a change of leader. A
+   * failover with many clients takes longer.
+   */
   standbyNewsEachMs: 1,
+  /** The maximum delay before standby (spare client) connections are notified of a change of leader. */
   standbyNewsMsMax: 1_000,
-  /** So many of them hear in one turn. */
+  /**
+   * The maximum number of standby (spare client) connections that are notified of a change of leader in one event loop
+   * turn.
+   */
   standbyNewsPerTurn: 32,
-  /** Client connections of one node, where the system gives that many descriptors. */
+  /** The maximum number of client connections of one member, if the operating system allows enough file descriptors. */
   connectionsMax: 20_000,
-  /** A client's socket that holds more unsent bytes gets no others until it drains: they gather in one piece. */
+  /**
+   * The number of unsent bytes in a client's socket above which the member stops writing to it. Further responses
+   * collect in one buffer until the socket drains.
+   */
   clientSocketSizeMax: 64 * 1024,
-  /** A client that reads so slowly that this much waits for it is disconnected; its session lives on. */
+  /**
+   * The number of unsent bytes at which a client that reads too slowly is disconnected. The client's session stays
+   * alive.
+   */
   clientBacklogSizeMax: 16 * 1024 * 1024,
-  /** Clients that one member relays to the leader, and that a leader takes by others; and the time to reach the leader. */
+  /**
+   * The maximum number of clients that a follower relays (proxies) to the leader. It also limits the relayed clients
+   * that a leader accepts.
+   */
   relaysMax: 1_000,
+  /** The initial timeout for a follower to reach the leader on behalf of a client that it relays (proxies). */
   relayDialMs: 500,
   relayAddressLengthMax: 100,
-  /** Time for a new connection to say hello. */
+  /** The time within which a new connection must send its `hello` (handshake) message. */
   helloTimeoutMs: 5_000,
-  /** A hello without good credentials is answered so late, and only for so many at a time; others get no answer. */
+  /** The delay before a member responds to a client's `hello` (handshake) that has invalid credentials. */
   helloDeniedMs: 250,
+  /**
+   * The maximum number of delayed responses to invalid credentials that may be pending. Further clients with invalid
+   * credentials are disconnected without a response.
+   */
   helloDeniedMax: 64,
-  /** While the minimum life of a session runs, the log gets the cluster time at least so often. */
+  /**
+   * The maximum interval at which the leader writes the cluster time to the Raft log while a session is within its
+   * minimum lifetime. A new leader needs that time to know how much lifetime is left.
+   */
   timeNoteMs: 60_000,
-  /** Lines of one kind that others can cause are written once in this time, with how often; kinds beyond a number are one. */
+  /**
+   * The rate limit for log lines that remote processes can trigger: one line of each kind in this time, with the number
+   * of occurrences.
+   */
   rareLogMs: 1_000,
+  /**
+   * The maximum number of kinds of log lines that are rate-limited separately. All further kinds share one rate limit.
+   */
   rareLogKindsMax: 256,
-  /** Log lines that wait for their destination, in characters; a full pipe and one that fails are tried again after this. */
+  /** The maximum number of characters of log lines that are buffered until the log's destination accepts them. */
   logBacklogSizeMax: 4 * 1024 * 1024,
+  /** The delay before log lines are written again to a pipe that was full. */
   logFullPauseMs: 50,
+  /** The delay before log lines are written again after a write error. */
   logRetryMs: 500,
-  /** Pause before an address that is not there yet, or still in use, is tried again. */
+  /** The delay before a member tries again to listen on an address that does not exist yet or is still in use. */
   listenRetryMs: 1_000,
-  /** A frame before the hello is answered: only a hello makes sense. */
+  /**
+   * The maximum size of a client's frame before the handshake is complete. Only a `hello` message is valid at that
+   * time.
+   */
   helloSizeMax: 8 * 1024,
-  /** Bytes of frames that have not come to their end, of all clients together; the oldest frame goes first. */
+  /**
+   * The maximum total size of the partly received frames of all clients. Above this size, the connection with the
+   * oldest partial frame is closed first.
+   */
   unfinishedSizeMax: 64 * 1024 * 1024,
-  /** A frame that began must end within this time. */
+  /** The time within which a client must finish sending a frame that it has started. */
   frameTimeoutMs: 30_000,
   frameLookMs: 1_000,
-  /** Connections to the admin port: beyond it the one that was idle longest goes. A balancer needs one at a time. */
+  /**
+   * The maximum number of connections to the admin port. Above it, the connection that was idle longest is closed. A
+   * load balancer needs only one at a time.
+   */
   adminConnectionsMax: 100,
-  /** Time for a handshake, and for the head of a request; for a whole request; between two; how often it is looked at. */
+  /** The timeout on the admin port for a TLS handshake, and for the headers of an HTTP request. */
   adminHeadersMs: 2_000,
+  /** The timeout on the admin port for receiving a whole HTTP request. */
   adminRequestMs: 5_000,
+  /** The time for which the admin port keeps an idle connection open between two HTTP requests. */
   adminIdleMs: 15_000,
+  /** The interval at which the admin port checks its connections for timeouts. */
   adminLookMs: 500,
-  /** Sessions that one principal has here at a time. */
+  /**
+   * The maximum number of sessions that one principal (the name in a certificate or token) may have on this member at
+   * the same time.
+   */
   principalSessionsMax: 10_000,
-  /** The key of a session, as the ledger knows it. */
+  /** The size of a session's key as the ledger stores it. */
   sessionKeySize: wireLimits.sessionKeySize,
-  /** A client's connection that brings nothing for so long is asked by the system whether it is still there. */
+  /** The idle time after which TCP keep-alive checks whether a client is still connected. */
   keepAliveMs: 15_000,
-  /** The end of a certificate is warned of so long before. */
+  /** The time before the expiry of a certificate at which warnings begin. */
   certificateWarningMs: 30 * 86_400_000,
   certificateWarningPauseMs: 86_400_000,
-  /** Clients whose last certificate a node remembers, and for how long: longer than from one nightly job to the next. */
+  /** The maximum number of clients whose last certificate a member remembers. */
   clientCertificatesMax: 1_000,
+  /**
+   * The time for which a member remembers a client's last certificate. It is longer than the time between two runs of a
+   * nightly job.
+   */
   clientCertificateMemoryMs: 2 * 86_400_000,
   renewalNoticeSizeMax: 65_536,
-  /** Tokens in one configuration, and certificates that count no longer. */
+  /** The maximum number of access tokens in one configuration. */
   tokensMax: 1_000,
-  /** Names by which browsers may call the gateway, in one configuration. */
+  /** The maximum number of host names in one configuration by which browsers may call the HTTP gateway. */
   hostsMax: 100,
+  /** The maximum number of revoked certificates in one configuration. */
   revokedMax: 10_000,
-  /** Entries of `access.rights`, and namespaces in one. */
+  /** The maximum number of entries in the setting `access.rights`, and of namespaces in one entry. */
   rightsMax: 1_000,
-  /** Reads that wait for one round of ReadIndex. */
+  /** The maximum number of reads that may wait for Raft's ReadIndex confirmation. */
   readsMax: 100_000,
-  /** Events kept in memory for watches that resume. */
+  /** The maximum number of events kept in memory, so that a client can resume a watch (subscription to events). */
   watchEventsMax: 65_536,
-  /** Requests of one connection that wait for the answer to the same call. */
+  /**
+   * The maximum number of retries on one connection that may wait for the result of the same `session.call` (a command
+   * sent for an HTTP client's session).
+   */
   callsPerWaitMax: 16,
-  /** A watch hears this soon how far the node has looked for it. */
+  /**
+   * The delay after which a watch (subscription to events) is notified of the revision up to which the member has
+   * checked events for it.
+   */
   watchProgressMs: 200,
-  /** Marks of one connection that wait until this node serves. A gateway shows those of its callers. */
+  /**
+   * The maximum number of marks (signed records of how far the cluster has come) that are queued for one connection
+   * until this member serves as leader. An HTTP gateway presents the marks of all its callers.
+   */
   unjudgedMarksMax: 64,
-  /** Watches of one connection. */
+  /** The maximum number of watches (subscriptions to events) on one connection. */
   watchesPerConnectionMax: 64,
-  /** A starting member waits no longer for the word of a member that is there and does not answer. */
+  /**
+   * The maximum time that a starting member waits for the response of another member that accepts the connection but
+   * does not respond.
+   */
   voicesMs: 3_000,
-  /** Who answers at an address is asked; no answer within this time is none. */
+  /** The timeout for the query that asks which process listens at a member's address. */
   askTimeoutMs: 1_500,
-  /** A process that was not heard from for so many election time-outs, and is not where it was, is gone. */
+  /**
+   * The number of election timeouts of silence after which a member's process is considered dead, if it also does not
+   * respond at its last address.
+   */
   goneElections: 3,
-  /** Greetings of one process that wait until it is known whether it is the member. */
+  /**
+   * The maximum number of greetings (handshakes) from one process that may wait for the check that the process really
+   * is the member it claims to be.
+   */
   trialWaitersMax: 8,
-  /** Pause before an address that a member claims is dialed again, if it was not met there. */
+  /** The delay before the new address that a member claims is checked again, after the member did not respond there. */
   moveRetryMs: 5_000,
-  /** What stays wrong with a member is said again after this pause. */
+  /** The interval at which a lasting problem with the connection to a member is logged again. */
   troubleLogMs: 60_000,
-  /** Pause between attempts to reach a peer. */
+  /** The initial delay between attempts to connect to another member. The delay doubles up to `redialMsMax`. */
   redialMsMin: 20,
   redialMsMax: 500,
-  /** The same while nobody leads. */
+  /** The maximum delay between attempts to connect to another member while the cluster has no leader. */
   redialMsUnled: 100,
   /**
-   * The same, and for how many attempts, when a connection has just been lost. The system closes the connections of a process
-   * that is killed before its port: until then an attempt is taken and ends at once, and says nothing.
+   * The delay between the first attempts to reconnect after the connection to a member was lost. When a process is
+   * killed, the operating system closes its connections before its listening port. In between, an attempt is accepted
+   * and closed at once, which does not show whether the process is dead.
    */
   redialMsLost: 2,
+  /**
+   * The number of attempts to reconnect that use the short delay `redialMsLost` after the connection to a member was
+   * lost.
+   */
   redialsLost: 10,
-  /** A duty timer later than this means that the process stood still: silence of clients is not theirs. */
+  /**
+   * If the leader's periodic timer fires more than this late, the process was paused. The silence of clients during the
+   * pause is then not counted against their sessions.
+   */
   stallMs: 250,
-  /** Digests of the ledger remembered for comparison between members. */
+  /**
+   * The maximum number of log indexes for which digests (hashes) of the ledger are kept for comparison between members.
+   */
   digestsMax: 64,
-  /** The vendor's answer to an online validation. */
+  /** The maximum size of the vendor's response to an online validation of the license key. */
   validationAnswerSizeMax: 16 * 1024,
-  /** Pause between two words in the log on whom this node waits for. */
+  /** The interval between the log lines that say which other members this member is waiting for. */
   waitingLogMs: 10_000,
-  /** The virtual address's lifetime in the kernel, unless one is configured. */
+  /** The default lifetime of the virtual IP address in the kernel. The configuration can override it. */
   addressLifetimeMs: 3_000,
-  /** Its lease, in election time-outs: a pause that costs no election must not cost the address. */
+  /**
+   * The duration of the leader's lease on the virtual IP address, in election timeouts. A pause that is too short to
+   * cause an election must not make the leader lose the address.
+   */
   addressLeaseElections: 1.4,
   addressLeaseMsMin: 700,
-  /** No process starts and becomes the leader faster. */
+  /** A lower bound on the time that a member's process needs to start and become the leader. */
   processStartMsMin: 30,
-  /** Heartbeats between two tries of a leader whose machine cannot have the virtual address to hand over. */
+  /**
+   * The number of heartbeats between two attempts to transfer leadership, when the leader's machine cannot take the
+   * virtual IP address.
+   */
   addressHandOverTicks: 100,
-  /** Where a program takes the address, the first try comes after so many times `commandSeconds`. */
+  /**
+   * The time that a new leader waits for the administrator's program to assign the virtual IP address, as a multiple of
+   * `commandSeconds`. Only after this time may the leader try to transfer leadership.
+   */
   addressProgramTimes: 1.5,
-  /** For this time health speaks of a helper process for the address that died. */
+  /** The time for which the health report warns that the helper process for the virtual IP address has died. */
   addressHelperMs: 600_000,
-  /** Members of one cluster. */
+  /** The maximum number of members in one cluster. */
   membersMax: wireLimits.membersMax,
-  /** Numbers that a new member may pass over: those below the largest are never used, so a slip must not use them up. */
+  /**
+   * The maximum number of ids that the id of a new member may skip. Ids below the largest one are never assigned later,
+   * so a typing mistake must not use them all up.
+   */
   memberIdsSkippedMax: 100,
 } as const

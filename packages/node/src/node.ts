@@ -32,13 +32,16 @@ import type { RefusedClients } from './security/refused-clients.ts'
 import type { Security } from './security/security.ts'
 
 /**
- * One running member. It starts the parts that `assembly/` builds, and stops them in order. It has no rules.
- * `parts/part.ts` explains what a part is, and the README of this package how to add one.
+ * One running cluster member. This class starts the parts (components) that `assembly/` builds, and stops them in
+ * order. It contains no business rules. `parts/part.ts` explains what a part is, and `parts/README.md` explains how to
+ * add one.
  */
 export class Node {
   /** Resolves when the node has stopped: with the error that stopped it, or undefined after `close`. */
   readonly whenStopped: Promise<Error | undefined>
-  /** The gateway beside this node reports here whom it has refused. */
+  /**
+   * The record of refused clients. The HTTP gateway that runs beside this member adds the clients that it has refused.
+   */
   readonly refusedClients: RefusedClients
   readonly #context: NodeContext
   readonly #security: Security
@@ -47,9 +50,15 @@ export class Node {
   #ledger: Ledger
   #replica: Replica | undefined
   #ticker: Ticker | undefined
-  /** `leaving`: it is to stop, and hands leadership over first. */
+  /**
+   * The lifecycle state of the member. `leaving` means that the member was asked to stop and first transfers
+   * leadership.
+   */
   #status: 'opening' | 'open' | 'leaving' | 'closing' | 'closed' = 'opening'
-  /** The other members have made clear how this node takes part, before it listened at all its addresses. */
+  /**
+   * The ledger with which the member will start Raft, if the other members admitted it before it listened on all its
+   * addresses. `start` uses this ledger when all listeners are open.
+   */
   #early: Ledger | undefined
   #resolveStopped: (error: Error | undefined) => void = () => {}
 
@@ -124,7 +133,9 @@ export class Node {
     this.refusedClients = this.#assembly.refusedClients
   }
 
-  /** Where this node listens; ports are real ones even if the configuration said 0. */
+  /**
+   * The addresses on which this member listens. They have the actual ports, even if the configuration specifies port 0.
+   */
   get addresses(): { client: string; admin?: string } {
     const { admin, client } = listenAddresses(this.#context.config)
     const at = (address: string, { port }: { port: number }) => address.replace(/\d+$/, String(port))
@@ -134,7 +145,11 @@ export class Node {
     }
   }
 
-  /** @param patience until it says stop, addresses that are not there yet are waited for */
+  /**
+   * Opens the member's listeners, and starts its parts (components) and its timer.
+   *
+   * @param patience if given, an address that is not available yet is retried until this signal aborts
+   */
   async start(patience?: AbortSignal): Promise<void> {
     const { config, environment, logger, storage } = this.#context
     const { clock } = environment
@@ -145,7 +160,7 @@ export class Node {
     } catch (cause) {
       throw new NodeError('LISTEN_FAILED', `cannot listen: ${(cause as Error).message}`, { cause })
     }
-    // Its disk may have failed meanwhile.
+    // A disk failure may have stopped the member while its listeners were opening.
     if (this.#status !== 'opening') return
     this.#status = 'open'
     const listen = listenAddresses(config)
@@ -160,12 +175,13 @@ export class Node {
         this.#replica.tick()
         for (const part of this.#parts.with('raftTick')) part.raftTick()
       }
-      // What a leader's parts send shares the packets of its heartbeat.
+      // On a leader, run the components' `tick` hooks together with the Raft heartbeat, so that their messages share
+      // its packets.
       const { role, ticksUntilDue } = this.#replica.raft
       ticks = role === 'leader' && ticksUntilDue === heartbeatTick ? 0 : (ticks + 1) % heartbeatTick
       if (ticks === 0) for (const part of this.#parts.with('tick')) part.tick()
     }
-    // Reads by lease rely on the time of each tick.
+    // Lease-based reads need each Raft tick to run on time, so ticks are not batched in that mode.
     const ticksUntilDue = (): number =>
       config.reads.mode === 'lease' ? 1 : (this.#replica?.raft.ticksUntilDue ?? 1)
     this.#ticker = new Ticker(clock, tickMs, tick, ticksUntilDue)
@@ -173,8 +189,9 @@ export class Node {
   }
 
   /**
-   * Takes over what a running node can: tokens, revoked certificates, the level of the log, new certificate files. A
-   * mistake in the configuration changes nothing, and is a warning until a reload succeeds.
+   * Reads the configuration again and applies the settings that can change at run time: tokens, revoked certificates,
+   * the log level and new certificate files. An invalid configuration changes nothing, and causes a warning until a
+   * reload succeeds.
    */
   reload(read: () => Config): void {
     const { logger } = this.#context
@@ -192,12 +209,12 @@ export class Node {
     logger.info({ ...(restart.length > 0 && { restart }) }, 'configuration read again')
   }
 
-  /** Stops in order: a leader hands over first. */
+  /** Stops the member gracefully. A leader first transfers leadership. */
   async close(): Promise<void> {
     if (this.#status === 'opening' || this.#status === 'open') {
       this.#status = 'leaving'
       if (this.#replica?.isServing) await this.#assembly.admin.handOver('stopping')
-      // Its disk may have failed meanwhile.
+      // A disk failure may already have stopped the member during the transfer of leadership.
       if (this.#isLeaving) return this.#stop(undefined)
     }
     await this.whenStopped
@@ -223,7 +240,8 @@ export class Node {
             .settle()
             .catch((cause: unknown) => logger.warn({ err: cause }, 'the last commit index is not written'))
         : Promise.resolve()
-    // Nothing that the disk has not confirmed was promised to anybody.
+    // It is safe to stop without waiting for a hung disk, because no write was acknowledged before the disk confirmed
+    // it.
     const closed = settled.then(() => storage.close())
     await this.#inTime(closed, limits.closeMs, 'the disk does not answer: the node stops without it')
     this.#status = 'closed'
@@ -231,7 +249,10 @@ export class Node {
     this.#resolveStopped(error)
   }
 
-  /** A disk or a device that hangs must not keep the process. */
+  /**
+   * Waits for `closed`, but at most for `limitMs`, and logs `message` on a timeout. A hung disk or device must not
+   * prevent the process from exiting.
+   */
   async #inTime(closed: Promise<void>, limitMs: number, message: string): Promise<void> {
     let cancel: Cancel | undefined
     const late = new Promise<void>((resolve) => {
@@ -244,7 +265,10 @@ export class Node {
     cancel?.()
   }
 
-  /** Whoever asked for the removal of this member is answered first, and a leader hands over. */
+  /**
+   * Stops this member after its removal from the cluster. The stop is delayed by two heartbeats, so that the request
+   * for the removal gets its response. A leader transfers leadership first.
+   */
   #retire(): void {
     const { config, environment } = this.#context
     environment.clock.after(2 * config.timing.heartbeatMs, () => {
@@ -262,7 +286,7 @@ export class Node {
     for (const part of this.#parts.with('membersChanged')) part.membersChanged()
   }
 
-  /** The node takes part in its cluster from here on, with this ledger. */
+  /** Starts Raft with the given ledger, so that the member takes part in its cluster. */
   #enter(ledger: Ledger): void {
     if (this.#status === 'opening') this.#early = ledger
     if (this.#status !== 'open') return

@@ -14,22 +14,27 @@ import type { Probe } from './parts/probe.ts'
 import { makeSecurity } from './security/security.ts'
 
 export interface NodeOptions {
-  /** Default: JSON lines on stdout, at the configured level. */
+  /** The member's logger. The default writes JSON lines to stdout, at the configured level. */
   readonly logger?: Logger
   readonly environment?: Partial<Environment>
-  /** Looks on from within: for simulators. */
+  /** An observer of the member's internal events, for simulators. */
   readonly probe?: Probe
-  /** An address that is not there yet, or still in use, is waited for until this says stop. Default: it is a failure. */
+  /**
+   * If given, listening on an address that does not exist yet or is still in use is retried until this signal aborts.
+   * By default, such an address makes the start fail.
+   */
   readonly patience?: AbortSignal
 }
 
 /**
- * Starts one member of a cluster. Resolves when it listens; it takes part as soon as a quorum vouches for it.
+ * Starts one member of a cluster, and resolves when the member listens. The member takes part in Raft as soon as a
+ * quorum has confirmed that its data is not an old copy.
  *
- * @throws {NodeError} and the storage's `StorageRefusal`, with what to do
+ * @throws {NodeError} or the storage's `StorageRefusal`, with a message that says what to do
  */
 export async function openNode(config: Config, options: NodeOptions = {}): Promise<Node> {
-  // A node with its own clock is simulated: what it does must not depend on the heap of this process.
+  // A member with an injected clock runs in a simulation, so its behavior must not depend on the real heap of this
+  // process.
   const heap = options.environment?.clock ? {} : { heapBytes: heapBytesOf(), collector: ownCollector() }
   const environment = { ...machine, ...heap, ...options.environment }
   const self = config.members.find((member) => member.id === config.id)
@@ -76,7 +81,8 @@ export async function openNode(config: Config, options: NodeOptions = {}): Promi
   try {
     node = new Node(parts)
   } catch (error) {
-    // What the directory holds is damaged, or of a newer version: whoever is to mend it needs it free.
+    // The data directory is damaged or was written by a newer version. Close the storage, so that a repair tool can
+    // open the directory.
     await storage.close()
     throw error
   }

@@ -4,16 +4,19 @@ import type { Config } from './config/schema.ts'
 import { readSource } from './recovery/source.ts'
 
 /**
- * Sets a node's directory aside (it is kept) and makes an empty one, with which the node rejoins
- * without a vote until it has caught up. The node must be stopped.
+ * Moves a member's data directory aside, without deleting it, and creates an empty one. The member then rejoins the
+ * cluster, and has no vote until it has caught up. The member must be stopped.
  *
- * @returns where the old directory lies now (absent: there was none), and how many starts it knew of
+ * @returns the new path of the old directory (absent if there was none), and the number of starts that it recorded
  */
 export async function repairNode(config: Config): Promise<{ setAside?: string; starts: number }> {
   return resetForRejoin({ directory: config.data, clusterId: config.cluster, nodeId: String(config.id) })
 }
 
-/** The clients that a directory knows as revoked: a restore on another machine may not. Empty if it is damaged. */
+/**
+ * Returns the clients that a data directory records as revoked, or an empty list if the directory is damaged. A restore
+ * on another machine may lack these revocations.
+ */
 export async function revokedIn(directory: string): Promise<string[]> {
   const source = await readSource(directory).catch(() => undefined)
   return source === undefined ? [] : [...laterRevocations([], [source.rows]).keys()]

@@ -1,2 +1,2 @@
-/** Version of the software, as nodes report it. A test keeps it equal to package.json. */
+/** The software version that members report. A test checks that it equals the version in package.json. */
 export const VERSION = '0.5.0'

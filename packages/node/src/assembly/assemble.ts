@@ -40,12 +40,15 @@ import { buildServices, type ServiceOptions, type ServiceParts } from './service
 type Built = PeerParts & ReplicationParts & ServiceParts
 
 export interface Assembly extends Built {
-  /** In this order they are told, asked and stopped. */
+  /** The member's parts (components), in the order in which their hooks are called and in which they are stopped. */
   readonly parts: Parts
   readonly replicaPorts: ReplicaPorts
 }
 
-/** Builds the parts of a node in three steps, and then connects the events of the first two to all of them. */
+/**
+ * Builds the parts (components) of a member in three steps: peers, replication and services. Then routes the events of
+ * the peers and of replication to all parts.
+ */
 export function assemble(context: NodeContext, node: NodeControl, options: ServiceOptions): Assembly {
   const peers: PeerParts = buildPeers(context, node, options.security, {
     handlers: () => handlers,
@@ -76,9 +79,11 @@ function partsOf(context: NodeContext, node: NodeControl, security: Security, bu
   const memoryGuard = new MemoryGuard(context, heapReports)
   return new Parts([
     watchedBy(context.probe),
-    // Before all that goes by cluster time: it notices when this process stood still.
+    // `sessions` must come before all components that use the cluster time, because it detects that this process was
+    // paused.
     sessions,
-    // It leaves this machine before anything else stops.
+    // The virtual IP address comes early in the list, so that this machine releases it before the other components
+    // stop.
     ...(address ? [address] : []),
     waiting,
     membership,
@@ -138,7 +143,7 @@ function partsOf(context: NodeContext, node: NodeControl, security: Security, bu
   ])
 }
 
-/** Where the messages of other members go. */
+/** Returns the handlers that route the messages and connection events of other members to this member's components. */
 function peerHandlersOf(context: NodeContext, node: NodeControl, built: Built): PeerHandlers {
   const { config, environment, fail, logger, members, replica, storage } = context
   const { membership, snapshots, traffic, failover, address, clients } = built
@@ -181,7 +186,7 @@ function peerHandlersOf(context: NodeContext, node: NodeControl, built: Built): 
   }
 }
 
-/** Where the events of the replica go. */
+/** Returns the callbacks that route the events of the Raft replica to this member's components. */
 function replicaPortsOf({ fail }: NodeContext, node: NodeControl, built: Built): ReplicaPorts {
   const { membership, replicaReport, storing, traffic, history, licenses, hardlocks, clients } = built
   return {
@@ -214,8 +219,8 @@ function replicaPortsOf({ fail }: NodeContext, node: NodeControl, built: Built):
       if (command?.op === 'member.removed')
         for (const part of node.parts().with('memberRemoved')) part.memberRemoved(command.id)
       membership.changed(change, confState)
-      // One that starts again and does not know that the change is committed would ask members that have left. So these
-      // hear that they may go only when it is durable.
+      // Make the commit index durable before a removed member is notified that it may stop. Otherwise, after a restart,
+      // this member might not know that the change is committed, and would wait for members that have left.
       const durable = storing.settle()
       if (command?.op !== 'member.removed') node.membersChanged()
       durable.then(() => node.isOpen() && node.membersChanged()).catch(fail)

@@ -1,19 +1,25 @@
 import type { Ledger, Sink } from '@tranca/ledger'
 import type { Parts } from '../parts/part.ts'
 
-/** What the parts need from the node that runs them. Nothing may be called while they are built. */
+/**
+ * The functions that the parts (components) need from the member that runs them. None may be called while the parts are
+ * being constructed.
+ */
 export interface NodeControl {
   readonly sink: Sink
   readonly parts: () => Parts
-  /** It has started, and has not begun to stop. */
+  /** Returns true if the member has started and has not begun to stop. */
   readonly isOpen: () => boolean
-  /** The node takes part in its cluster from here on, with this ledger. */
+  /** Starts Raft with the given ledger, so that the member takes part in its cluster. */
   readonly enter: (ledger: Ledger) => void
-  /** A snapshot has replaced the ledger. */
+  /** Replaces the member's ledger with the one restored from a snapshot. */
   readonly replaceLedger: (ledger: Ledger) => void
   readonly membersChanged: () => void
-  /** Brings Raft's clock up to date before Raft gets a message. */
+  /**
+   * Runs the Raft ticks that are overdue and then calls `handle`, so that Raft's clock is up to date before Raft gets a
+   * message.
+   */
   readonly afterPassedTicks: (handle: () => void) => void
-  /** This member was removed, and stops. */
+  /** Stops this member because it was removed from the cluster. */
   readonly retire: () => void
 }

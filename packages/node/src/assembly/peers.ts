@@ -21,14 +21,20 @@ export interface PeerParts {
   readonly waiting: Waiting
 }
 
-/** What the later steps build. It is there before the first message arrives. */
+/**
+ * Getters for the objects that later steps of the member's assembly construct. The objects exist before the first
+ * message arrives.
+ */
 interface Later {
   readonly handlers: () => PeerHandlers
   readonly storing: () => Storing
   readonly report: () => ReplicaReport
 }
 
-/** The first step: connections to the other members, and whether this node is one of them. */
+/**
+ * Builds the connections to the other members, and the component that decides whether this process is a valid member.
+ * This is the first of the three steps that assemble a member.
+ */
 export function buildPeers(
   context: NodeContext,
   node: NodeControl,

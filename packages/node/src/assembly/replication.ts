@@ -13,7 +13,10 @@ export interface ReplicationParts {
   readonly traffic: RaftTraffic
 }
 
-/** The second step: the ways of Raft's entries to the disk and to the other members. */
+/**
+ * Builds the components that write Raft entries to the disk and send them to the other members. This is the second of
+ * the three steps that assemble a member.
+ */
 export function buildReplication(
   context: NodeContext,
   node: NodeControl,

@@ -60,8 +60,9 @@ export interface ServiceParts {
 }
 
 /**
- * The third step: what a member does for its cluster and its clients. `admin` passes requests to parts that also ask it
- * for a hand-over or a proposal, so some functions here name a part that is built after them.
+ * Builds the services that a member provides to its cluster and its clients. This is the last of the three steps that
+ * assemble a member. `admin` passes requests to components that in turn ask `admin` for a proposal or a transfer of
+ * leadership, so some callbacks refer to a component that is constructed later.
  */
 export function buildServices(
   context: NodeContext,

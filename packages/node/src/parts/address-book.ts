@@ -1,34 +1,43 @@
 import type { Replica } from '../replica/replica.ts'
 
-/** A member as the ledger's address book has it. */
+/** One member's entry in the ledger's list of cluster members. */
 export interface MemberEntry {
   readonly id: number
   readonly name: string
-  /** Address for the other members. */
+  /** The address at which the other members connect to this member. */
   readonly peer: string
-  /** Address for clients. */
+  /** The address at which clients connect to this member. */
   readonly client: string
   readonly drained: boolean
-  /** Wall clock at which it was drained. */
+  /** The wall-clock time at which the member was drained (set to avoid leadership, for maintenance). */
   readonly drainedMs: number
-  /** For how long; 0: until somebody undrains it. */
+  /**
+   * The duration of the member's drain (the time in which it avoids leadership). 0 means until an administrator ends
+   * the drain.
+   */
   readonly drainForMs: number
-  /** Cluster time at which that is over; 0: never. */
+  /**
+   * The cluster time at which the member's drain (the time in which it avoids leadership) ends. 0 if the drain has no
+   * time limit.
+   */
   readonly drainEndsMs: number
-  /** Wall clock at which it is to become the leader, and who wants that. */
+  /**
+   * The wall-clock time of a scheduled transfer of leadership to this member. `leadBy` names who requested the
+   * transfer.
+   */
   readonly leadAtMs?: number
   readonly leadBy?: string
-  /** Undefined: never declared. */
+  /** The location that was declared for the member's machine, such as a site. Undefined if none was ever declared. */
   readonly place?: string | undefined
   readonly witness?: boolean | undefined
   readonly preferred?: boolean | undefined
-  /** An administrator has made it the leader, although another member is preferred. */
+  /** True if an administrator has made this member the leader, although another member is the preferred leader. */
   readonly chosen?: boolean | undefined
-  /** How often it has started, as far as the ledger knows. */
+  /** The number of times that the member's process has started, as recorded in the ledger. */
   readonly starts: number
 }
 
-/** Where clients find the leader. */
+/** The id, address and name of the leader, which tell clients where to connect. */
 export interface LeaderHint {
   readonly node: number
   readonly address: string
@@ -37,7 +46,7 @@ export interface LeaderHint {
 
 type Founder = Pick<MemberEntry, 'id' | 'name' | 'peer' | 'client' | 'place' | 'witness'>
 
-/** The members: those in the ledger, or those in the configuration while the ledger has none. */
+/** The list of cluster members. It comes from the ledger, or from the configuration while the ledger has no members. */
 export class AddressBook {
   readonly #founders: readonly MemberEntry[]
   readonly #known: () => readonly MemberEntry[]
@@ -71,7 +80,10 @@ export class AddressBook {
     return this.all().find((member) => member.id === id)
   }
 
-  /** When the member was removed, in words; undefined: it was not, as far as this node knows. */
+  /**
+   * Returns a message that says when the member was removed from the cluster, or undefined if the local ledger records
+   * no removal.
+   */
   removal(id: number): string | undefined {
     const removed = this.#removed(id)
     if (!removed) return undefined
@@ -79,7 +91,10 @@ export class AddressBook {
     return `member ${id} was removed from the cluster${at}`
   }
 
-  /** Who leads and serves, as far as this node's replica knows. */
+  /**
+   * Returns the current leader according to the local Raft state. Returns undefined if no leader is known, or if this
+   * member leads but does not serve clients yet.
+   */
   leader(replica: Pick<Replica, 'isServing' | 'leadership'> | undefined): LeaderHint | undefined {
     if (!replica || replica.leadership.leader === 0) return undefined
     const { leader, role } = replica.leadership
@@ -88,12 +103,15 @@ export class AddressBook {
     return member && { node: leader, address: member.client, name: member.name }
   }
 
-  /** Where clients may go. */
+  /** Returns the addresses of all members to which clients can connect. */
   clientAddresses(): readonly string[] {
     return this.all().map((member) => member.client)
   }
 
-  /** The configuration counts until the ledger has a value: so a witness does not win the first election. */
+  /**
+   * Returns whether the member is a witness (a voter that should not lead). The configuration applies until the ledger
+   * has a value, so that a witness does not win the first election.
+   */
   isWitness(id: number): boolean {
     return this.find(id)?.witness ?? this.#founders.find((member) => member.id === id)?.witness ?? false
   }

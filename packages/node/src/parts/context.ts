@@ -8,22 +8,28 @@ import type { AddressBook } from './address-book.ts'
 import type { Metrics } from './metrics.ts'
 import type { Probe } from './probe.ts'
 
-/** Everything that each part may know about its node. */
+/** The state and services that a member shares with all of its parts (components). */
 export interface NodeContext {
   readonly config: Config
-  /** This member's name, also in each line of its log. */
+  /** This member's name, which also appears in each line of its log. */
   readonly name: string
   readonly environment: Environment
-  /** Absent in a node that ships. */
+  /** A simulator's observer of the member's internal events. Undefined in production. */
   readonly probe: Probe | undefined
   readonly logger: Logger
   readonly storage: NodeStorage
   readonly metrics: Metrics
   readonly members: AddressBook
-  /** As far as this node has applied it. A snapshot replaces it: ask each time. */
+  /**
+   * Returns the ledger with the entries that this member has applied. Do not cache the result, because a snapshot
+   * replaces the ledger object.
+   */
   readonly ledger: () => Ledger
-  /** Undefined until it is clear how this node takes part. */
+  /**
+   * Returns the member's Raft replica. Returns undefined during the start, until it is decided how the member takes
+   * part in the cluster.
+   */
   readonly replica: () => Replica | undefined
-  /** Something broke that cannot be mended while the node runs: it stops. */
+  /** Stops the member because of an error from which it cannot recover while running. */
   readonly fail: (error: Error) => void
 }

@@ -3,17 +3,18 @@ import type { Restriction } from '../security/rights.ts'
 import { VERSION } from '../version.ts'
 import { measureProcess } from './process-metrics.ts'
 
-/** One value for each set of labels. */
+/** The values of one metric: one value for each set of labels. */
 type Labelled = Iterable<readonly [labels: Readonly<Record<string, string>>, value: number]>
 
 /**
- * The metrics of one node, in the terms of the product. Each part makes its own. Values are read only when
- * somebody asks for them, so a monitoring system costs the write path nothing (O19).
+ * The Prometheus metrics of one member, named in the terms of the product. Each part (component) registers its own
+ * metrics. Values are read only on a scrape, so monitoring does not slow down writes (rule O19 in
+ * docs/internals/invariants.md).
  */
 export class Metrics {
   readonly registry = new Registry()
 
-  /** @param options.process also of the process itself: memory, processor, event loop */
+  /** @param options.process true to also register the metrics of the process: memory, processor and event loop */
   constructor(options: { readonly process: boolean }) {
     this.gaugeBy('tranca_build_info', 'Always 1; the version is its label', ['version'], () => [
       [{ version: VERSION }, 1],
@@ -21,14 +22,21 @@ export class Metrics {
     if (options.process) measureProcess(this.registry)
   }
 
-  /** The text for Prometheus. Each value has the label `cluster`, because one Prometheus may watch several. */
+  /**
+   * Returns the metrics in the text format of Prometheus. Each value has the label `cluster`, because one Prometheus
+   * server may monitor several clusters.
+   */
   async page(cluster: string, restriction?: Restriction): Promise<string> {
     const named = restriction ? await this.#visibleTo(restriction) : Registry.merge([this.registry])
     named.setDefaultLabels({ cluster })
     return named.metrics()
   }
 
-  /** A value with the label `namespace` belongs to that namespace, and its other labels may have any name there. */
+  /**
+   * Returns the metrics that a client with restricted rights may see. A value with the label `namespace` is included
+   * only if the client may use that namespace and has no restriction by name, because the other labels may contain any
+   * name in the namespace.
+   */
   async #visibleTo({ mayUse, hasNames }: Restriction): Promise<Registry> {
     const registry = new Registry()
     for (const metric of await this.registry.getMetricsAsJSON()) {
@@ -43,7 +51,7 @@ export class Metrics {
     return registry
   }
 
-  /** What its owner counts as it happens. */
+  /** Registers and returns a counter that the caller increments as events happen. */
   counter<L extends string = never>(name: string, help: string, labelNames: readonly L[] = []): Counter<L> {
     return new Counter({ name, help, labelNames, registers: [this.registry] })
   }
@@ -65,7 +73,7 @@ export class Metrics {
     })
   }
 
-  /** A count that somebody else keeps. */
+  /** Registers a counter metric whose value is kept elsewhere. Each scrape gets the value from `read`. */
   total(name: string, help: string, read: () => number): void {
     this.totalBy(name, help, [], () => [[{}, read()]])
   }

@@ -1,9 +1,9 @@
 import type { Logger } from 'pino'
 
-/** Fields of log lines that hold the number of a member. */
+/** The fields of log lines that contain the numeric id of a member. */
 const numbers = ['peer', 'member', 'leader'] as const
 
-/** A log whose lines say the names of members beside their numbers: `{"peer":2,"peerName":"n2"}`. */
+/** Returns a logger that adds the name of a member beside its id in each line: `{"peer":2,"peerName":"n2"}`. */
 export function namedLog(logger: Logger, nameOf: (id: number) => string | undefined): Logger {
   const log = (fields: object): object => {
     let named = fields

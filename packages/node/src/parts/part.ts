@@ -7,19 +7,23 @@ import type { FindingRound } from '../environment/evaluator.ts'
 import type { Leadership, Replica } from '../replica/replica.ts'
 import type { Restriction } from '../security/rights.ts'
 
-/** Opens a listener; an address that is not there yet is waited for, where the caller has patience. */
+/**
+ * A function that opens a listener by calling `open`. If the member was started with the `patience` option, the
+ * function retries while the address is not available yet.
+ */
 export type Patiently = <T>(address: string, open: () => Promise<T>) => Promise<T>
 
 /**
- * A part of a running member: sessions, clients, licenses, backups. It says by its hooks what it takes part in; the node
- * calls those of all parts, in the order of its list (`node.ts`), and knows nothing else of them.
+ * A part is one component of a running member, such as sessions, clients, licenses or backups. A part implements the
+ * hooks for the events that it needs. The member calls each hook on all parts, in the order of the list in
+ * `assembly/assemble.ts`, and depends on nothing but these hooks.
  *
- * Hooks are called synchronously, in the turn in which the thing happened, and must not throw. What can fail later ends
- * in `context.fail` (the node stops) or in the log. A part makes its own metrics when it is constructed
- * (`context.metrics`).
+ * Hooks are called synchronously, in the event loop turn of the event, and must not throw. Errors of asynchronous work
+ * go to `context.fail`, which stops the member, or to the log. A part registers its metrics in its constructor, with
+ * `context.metrics`.
  *
  * @example
- * // A lamp that is lit where clients are served, and never at two members: it goes out by itself after `lifeMs`, and is
+ * // A lamp that is lit at the leader, and never at two members at once. It goes out by itself after `lifeMs`, and is
  * // renewed only while a quorum confirms this leader.
  * class Lamp implements Part {
  *   readonly #context: NodeContext
@@ -30,7 +34,7 @@ export type Patiently = <T>(address: string, open: () => Promise<T>) => Promise<
  *     context.metrics.gauge('tranca_lamp_lit', '1 while the lamp is lit', () => Number(this.#isLit))
  *   }
  *
- *   // The first entry of this term is committed.
+ *   // The first entry of this leader's term is committed.
  *   serving() { this.#renew() }
  *
  *   tick() { this.#renew() }
@@ -39,92 +43,118 @@ export type Patiently = <T>(address: string, open: () => Promise<T>) => Promise<
  *     const replica = this.#context.replica()
  *     if (!replica?.isServing) return
  *     const askedMs = this.#context.environment.clock.nowMs()
- *     // One round to the other members, shared with the clients' reads. The life counts from the question on.
+ *     // One ReadIndex round, shared with the clients' reads. The lamp's lifetime starts when the round is requested.
  *     replica.read((isLeader) => isLeader && this.#light(askedMs + lifeMs))
  *   }
  *
  *   leadershipChanged({ role }: Leadership) { if (role !== 'leader') this.#putOut() }
  *   stop() { this.#putOut() }
  *
- *   // Without a bulb this member does not stand for election, and health says why.
+ *   // Without a bulb, this member does not become a candidate, and the health report says why.
  *   mayStand() { return hasBulb() }
  *   complaints() { return hasBulb() ? [] : [say('noBulb')] }
  *   status() { return { lamp: this.#isLit ? 'lit' : 'out' } }
  * }
  */
 export interface Part {
-  // What happens to the node
+  // The hooks in this section report the lifecycle of the local member.
 
-  /** Before the node meets anybody: opens what it listens on. A failure ends the start. */
+  /**
+   * Opens the component's listeners, before the member contacts any other member. An error aborts the member's start.
+   */
   listen?(patiently: Patiently): Promise<void>
-  /** All parts listen. */
+  /** Called at the member's start, after all components have opened their listeners. */
   start?(): void
-  /** It is clear how this node takes part in its cluster: its replica runs. */
+  /** Called when it is decided how this member takes part in its cluster, and its Raft replica has started. */
   takesPart?(replica: Replica): void
-  /** Once in a heartbeat, while the replica runs. */
+  /** Called once per heartbeat interval while the member's Raft replica runs. */
   tick?(): void
-  /** After each tick of Raft's clock, which is several times in a heartbeat. Ticks may come in a burst. */
+  /**
+   * Called after each tick of Raft's clock, which is several times per heartbeat interval. Ticks may arrive in a burst.
+   */
   raftTick?(): void
-  /** The configuration was read again; of this one, only `access` and `log` are in force. */
+  /**
+   * Called after the configuration was reloaded. Only the sections `access` and `log` of the new `config` are in
+   * effect.
+   */
   reloaded?(config: Config): void
-  /** The configuration was read again, and cannot be used. */
+  /** Called when a reload of the configuration has failed because the new configuration is invalid. */
   reloadRefused?(error: Error): void
-  /** The node stops, for whatever reason; parts stop one after the other. */
+  /** Called when the member stops, for any reason. The components are stopped one after the other. */
   stop?(): void | Promise<void>
 
-  // What happens in the cluster, as far as this node knows
+  // The hooks in this section report events in the cluster, as the local member sees them.
 
-  /** Role, term or leader is another than before. Whoever leads only may begin with `serving`. */
+  /**
+   * Called when the Raft role, term or leader has changed. Work that only a leader may do must wait for the `serving`
+   * hook.
+   */
   leadershipChanged?(now: Leadership, before: Leadership): void
-  /** This node leads, and a quorum has confirmed it: the first entry of its term is committed and applied. */
+  /**
+   * Called when this member is the leader and a quorum has confirmed it: the first entry of its term is committed and
+   * applied.
+   */
   serving?(): void
-  /** The ledger has done something, at every member alike. */
+  /** Called for each event that the ledger emits. All members get the same events. */
   event?(event: LedgerEvent): void
-  /** A client's command that had waited has its answer. */
+  /** Called when the ledger produces the result of a client's command that was waiting, for example for a lock. */
   answered?(session: number, id: number, result: Result): void
-  /** A request has ended without its lock, at every member alike. */
+  /** Called on every member when a lock request has ended without getting the lock. */
   lockMissed?(miss: LockMiss): void
-  /** A command of a leader's duties has been applied, at every member alike. */
+  /** Called on every member after the ledger has applied a duty (a command that the leader itself proposed). */
   applied?(command: DutyRequest, result: Result): void
-  /** A snapshot has replaced the ledger. */
+  /** Called when a snapshot has replaced the ledger. */
   installed?(ledger: Ledger, index: number): void
-  /** Who belongs to the cluster, or where members are, may have changed. */
+  /** Called when the list of cluster members, or their addresses, may have changed. */
   membersChanged?(): void
-  /** A member was removed, this one perhaps. Its id is never used again. */
+  /** Called when a member, possibly the local one, was removed from the cluster. Its id is never used again. */
   memberRemoved?(id: number): void
-  /** This leader has evaluated the findings, or has failed to: see `mayRemain`. */
+  /**
+   * Called on the leader after each round of health checks, with the findings (detected problems). The round may have
+   * failed, so `mayRemain` tells whether a finding that the round lacks can still exist.
+   */
   evaluated?(round: FindingRound): void
-  /** All answers of this turn of the event loop have been given. */
+  /** Called when all responses of the current event loop turn have been produced. */
   turnEnded?(): void
 
   /**
-   * What takes the messages that the parts of other members send to this one, by their kind (`FrameKind`; they leave by
-   * `PeerHub.send`). Only members are heard. It throws on what no member sends: then the connection ends, and the sender
-   * is distrusted for a while.
+   * The handlers for messages that components of other members send to this component with `PeerHub.send`, keyed by
+   * `FrameKind`. Only messages of accepted members arrive. A handler throws on an invalid message. The connection is
+   * then closed, and the sender is refused for a while.
    */
   readonly messages?: ReadonlyMap<number, (from: number, bytes: Buffer) => void>
 
-  // What the node asks of its parts
+  // The hooks in this section are queries that the member sends to its parts (components).
 
   /**
-   * Whether this node may stand for election, asked when it would, also when leadership is handed to it. One part that
-   * says no is enough; those after it in the list are not asked. The node still votes.
+   * Returns whether this member may become a candidate. Called before each election that the member would start, also
+   * when leadership is transferred to it. The first component that returns false decides, and later components are not
+   * called. The member still votes.
    */
   mayStand?(): boolean
-  /** Why the node cannot do its work, in sentences of `texts/reports.ts`: health is not ok while there is one. */
+  /**
+   * Returns the problems that prevent the member from working, as messages from `texts/reports.ts`. The health check
+   * fails while there is such a problem.
+   */
   complaints?(): readonly Sentence[]
-  /** What needs somebody, though the node does its work. */
+  /** Returns the problems that need an administrator's attention although the member still works. */
   warnings?(restriction?: Restriction): readonly Sentence[]
-  /** Its fields of `status`, and of `health`. */
+  /**
+   * Returns the fields that this component adds to the member's `status` report. The `health` hook does the same for
+   * the health report.
+   */
   status?(): object
   health?(restriction?: Restriction): object
-  /** Its fields of `node.examine`: what takes a while to find out. */
+  /**
+   * Returns the fields that this component adds to the `node.examine` diagnostic, which is for checks that take some
+   * time.
+   */
   examine?(): object | Promise<object>
 }
 
 type Hook = keyof Part
 
-/** The parts of one node, in the order in which the node calls them. */
+/** The parts (components) of one member, in the order in which the member calls their hooks. */
 export class Parts {
   readonly #all: readonly Part[]
   readonly #by = new Map<Hook, readonly Part[]>()
@@ -133,7 +163,7 @@ export class Parts {
     this.#all = all
   }
 
-  /** Those that have this hook. */
+  /** Returns the components that implement the given hook. */
   with<H extends Hook>(hook: H): readonly (Part & Required<Pick<Part, H>>)[] {
     let found = this.#by.get(hook)
     if (found === undefined) {
@@ -144,10 +174,10 @@ export class Parts {
   }
 
   /**
-   * A message of another member. Where no part takes this kind it is passed over: the other one has a part that this one
-   * does not have, by its configuration or as a newer version.
+   * Passes a message from another member to the component that handles its kind. A message without a handler is
+   * ignored, because the sender may have an additional component through its configuration or a newer version.
    *
-   * @throws what the part throws
+   * @throws any error that the handler throws
    */
   take(kind: number, from: number, bytes: Buffer): void {
     const part = this.with('messages').find(({ messages }) => messages.has(kind))

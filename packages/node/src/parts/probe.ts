@@ -3,27 +3,27 @@ import type { Leadership, Replica, ReplicaProbe } from '../replica/replica.ts'
 import type { Part } from './part.ts'
 
 /**
- * The view of a simulator into a node, to check each of its steps. It decides nothing, and it must not throw
+ * An observer through which a simulator checks each step of a member. The observer decides nothing, and must not throw
  * or change anything.
  */
 export interface Probe extends ReplicaProbe {
-  /** The node takes part: its core runs. */
+  /** Called when the member has started Raft and takes part in its cluster. */
   started(replica: Replica): void
   leadership(now: Leadership): void
-  /** It takes part without a vote, because others remember more than it has. */
+  /** Called when the member rejoins without a vote, because other members remember more of its data than it has. */
   lostVote(): void
-  /** It had rejoined without a vote, was promoted, and that is on its disk. */
+  /** Called when a member that had rejoined without a vote is promoted to voter, and the promotion is on its disk. */
   votesAgain(): void
-  /** This leader has applied the first entry of its own term, and answers clients from here on. */
+  /** Called when this leader has applied the first entry of its term, and starts to serve clients. */
   serving(): void
-  /** The answer of a request that was waiting, given by the entry that is being applied. */
+  /** Called when the Raft entry that is being applied produces the result of a request that was waiting. */
   answered(session: number, id: number, result: Result): void
   event(event: LedgerEvent): void
-  /** A snapshot has replaced the ledger. */
+  /** Called when a snapshot has replaced the ledger. */
   installed(index: number, ledger: Ledger): void
 }
 
-/** Forwards the events of the parts of a node to a probe. */
+/** Returns a part (component) that forwards the member's events to a simulator's observer, the `probe`. */
 export function watchedBy(probe: Probe | undefined): Part {
   if (probe === undefined) return {}
   return {

@@ -2,15 +2,21 @@ import { monitorEventLoopDelay } from 'node:perf_hooks'
 import { collectDefaultMetrics, Gauge, type Registry } from 'prom-client'
 
 const PREFIX = 'tranca_'
-/** Each sample wakes the process. With the 10 ms of prom-client, samples were half of the wake-ups of an idle member. */
+/**
+ * The interval for sampling the event loop delay. Each sample wakes the process. With prom-client's default of 10 ms,
+ * samples cause half of the wake-ups of an idle member.
+ */
 const SAMPLE_MS = 100
-/** The samples of prom-client cannot be switched off, and its values include their interval. */
+/**
+ * A very long interval for prom-client's own sampling of the event loop delay. That sampling cannot be disabled, and
+ * its values are not used because they include the interval.
+ */
 const UNUSED_SAMPLE_MS = 600_000
 
 /** Registers the metrics of the process itself: memory, processor and event loop. */
 export function measureProcess(register: Registry): void {
   collectDefaultMetrics({ register, prefix: PREFIX, eventLoopMonitoringPrecision: UNUSED_SAMPLE_MS })
-  // Gauges whose names say that they are counters. The same numbers are there by type.
+  // Remove the gauges whose `_total` suffix wrongly suggests a counter. Other metrics give the same numbers by type.
   for (const what of ['handles', 'requests', 'resources']) {
     register.removeSingleMetric(`${PREFIX}nodejs_active_${what}_total`)
   }
@@ -35,7 +41,7 @@ export function measureProcess(register: Registry): void {
       registers: [register],
       collect() {
         this.set(intervals.count === 0 ? 0 : readNs() / 1e9)
-        // One scrape reads all gauges before this runs.
+        // Reset the histogram in a microtask, so that one scrape reads all gauges before the reset.
         queueMicrotask(() => intervals.reset())
       },
     })
