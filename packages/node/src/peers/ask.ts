@@ -5,13 +5,16 @@ import { english } from '../texts/reports.ts'
 import { FrameKind, PeerFrameReader, peerFrame } from './frames.ts'
 import { type Ask, decodeHello, encodeGreeting, type Hello } from './greeting.ts'
 
-/** The member that answers at an address, or in words why nobody answers. */
+/**
+ * The result of asking which process listens at an address: the greeting of the member that responded, or a text that
+ * says why the query failed.
+ */
 export type Answer = { readonly who: Hello } | { readonly failure: string }
 
 /**
- * Dials an address and asks which process answers there. It changes nothing at the other end.
+ * Connects to an address and asks which member process listens there. The query changes no state at the other end.
  *
- * @returns what gives the question up: there is no answer then
+ * @returns a function that cancels the query; `answered` is then not called
  */
 export function askWho(
   options: {
@@ -19,7 +22,7 @@ export function askWho(
     clock: Clock
     address: string
     ask: Ask
-    /** Throws if whoever answers is not who it says, by its certificate. */
+    /** Throws if the certificate of the responding process does not belong to the member `id` that it claims to be. */
     prove: (stream: Stream, id: number) => void
   },
   answered: (answer: Answer) => void,

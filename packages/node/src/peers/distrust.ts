@@ -1,9 +1,14 @@
 import { limits } from '../limits.ts'
 
-/** Characters of a reason, as it is passed on. */
+/**
+ * The maximum number of characters of the reason that is sent to a member which is refused for sending impossible data.
+ */
 const wordsMax = 300
 
-/** Members that sent what cannot be true: each is refused for a while, and for longer if it does it again soon. */
+/**
+ * Tracks the members that sent impossible data. Each is refused for a while, and for longer if it soon sends such data
+ * again.
+ */
 export class Distrust {
   readonly #doubts = new Map<number, { untilMs: number; pauseMs: number; words: string }>()
 
@@ -14,7 +19,7 @@ export class Distrust {
     this.#doubts.set(id, { untilMs: nowMs + pauseMs, pauseMs, words: [...words].slice(0, wordsMax).join('') })
   }
 
-  /** Why the member is refused now; undefined: it is not. */
+  /** Returns the reason why the member is temporarily refused, or undefined if it is not refused. */
   of(id: number, nowMs: number): string | undefined {
     const doubt = this.#doubts.get(id)
     return doubt !== undefined && nowMs < doubt.untilMs ? doubt.words : undefined

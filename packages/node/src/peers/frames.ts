@@ -1,9 +1,10 @@
 import { limits } from '../limits.ts'
 
 /**
- * Kinds of frames between members. A dialer says `hello`; the other end says at once who it is (`who`), judges whether
- * the dialer is the process that it says, and answers `accepted` or `refused`. `ask` is answered by `who` alone. From then
- * on both ends `beat`. The dialer also asks for an `echo`, to measure the path.
+ * The kinds of frames between members. The connecting member sends `hello`. The other end at once identifies itself
+ * with `who`, checks that the caller really is the member it claims to be, and responds with `accepted` or `refused`.
+ * The query `ask` gets only a `who`. After `accepted`, both ends send `beat` as a keep-alive. The connecting member
+ * also sends `echo`, a ping that measures the network path.
  */
 export const FrameKind = {
   hello: 1,
@@ -38,11 +39,12 @@ export const FrameKind = {
 
 export type FrameKind = (typeof FrameKind)[keyof typeof FrameKind]
 
-/** Bytes before the body of a frame. */
+/** The size in bytes of the header before the body of a frame. */
 export const frameHeadSize = 5
 
 /**
- * Frames of one kind, in one buffer so that they leave in one write. A body is given in parts.
+ * Encodes several frames of one kind into one buffer, so that they are sent in one write. Each body is given as a list
+ * of byte arrays. A frame has this layout, with sizes in bytes:
  *
  *     frame = length(4, of what follows) kind(1) body
  */
@@ -66,21 +68,28 @@ export function peerFrame(kind: FrameKind, body: Uint8Array): Buffer {
   return peerFrames(kind, [[body]])
 }
 
-/** Cuts a stream of chunks into frames. A body is a view of the chunk where it came in one piece. */
+/**
+ * Splits the chunks of a byte stream into frames. If a frame arrived within one chunk, its body is a view of that chunk
+ * and not a copy.
+ */
 export class PeerFrameReader {
-  /** What has come of a frame that is not complete yet. */
+  /** The received chunks of a frame that is not complete yet. */
   #held: Buffer[] = []
   #heldSize = 0
-  /** Bytes needed before the next frame can be cut. */
+  /** The number of buffered bytes that are needed before the next frame can be extracted. */
   #wanted = frameHeadSize
-  /** Longer frames are refused as soon as their length has come. */
+  /** The maximum size of a frame. A longer frame is rejected as soon as its length prefix has arrived. */
   sizeMax: number
 
   constructor(sizeMax: number = limits.peerFrameSizeMax) {
     this.sizeMax = sizeMax
   }
 
-  /** @throws RangeError if a frame claims to be longer than the limit */
+  /**
+   * Adds a received chunk, and calls `onFrame` for each frame that is complete.
+   *
+   * @throws RangeError if the length prefix of a frame is 0 or above the limit
+   */
   read(chunk: Buffer, onFrame: (kind: FrameKind, body: Buffer) => void): void {
     if (this.#heldSize > 0 && this.#heldSize + chunk.length < this.#wanted) {
       this.#held.push(chunk)

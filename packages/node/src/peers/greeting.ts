@@ -4,13 +4,16 @@ import { z } from 'zod'
 import { limits } from '../limits.ts'
 import { english } from '../texts/reports.ts'
 
-/** Messages between members are plain MessagePack. */
+/** The encoder and decoder for messages between members, which are plain MessagePack. */
 export const packr = new Packr({ useRecords: false, variableMapSize: true })
 
-/** Version of the protocol between members. Another version is refused with an explanation. */
+/** The version of the protocol between members. A member with another version is refused with an explanation. */
 export const PEER_VERSION = 2
 
-/** It may be one to listen at: then the ledger, or a dial, says where the member is reached. */
+/**
+ * The schema of an address in a member's greeting. A listen address such as `0.0.0.0` is valid too. The address at
+ * which that member is reachable then comes from the ledger or from a successful connection.
+ */
 const address = z.string().refine((text) => typeof readAddress(text, { listen: true }) !== 'string')
 
 const pointSchema = z.object({ index: z.int().min(0), term: z.int().min(0), sum: z.int().min(0) }).readonly()
@@ -18,61 +21,88 @@ const pointSchema = z.object({ index: z.int().min(0), term: z.int().min(0), sum:
 const idsSchema = z.array(z.int().min(1)).max(limits.membersMax).readonly()
 
 /**
- * What a node says of itself when it meets another member.
- * `standing`: `new` has an empty directory and belongs to nothing yet; `joining` has lost what it
- * had, or was never there: it stores and acknowledges, but gives no vote until it is promoted;
- * `member` has its data.
+ * The schema of the greeting: the handshake message in which a member describes itself to another member. The field
+ * `standing` has these values:
+ *
+ * - `new`: the sender has an empty data directory and belongs to no cluster yet.
+ * - `joining`: the sender has lost its data or never had any. It stores and acknowledges entries, but does not vote
+ *   until it is promoted.
+ * - `member`: the sender has its data.
  */
 export const helloSchema = z.object({
   version: z.literal(PEER_VERSION),
-  /** What its version can do: the feature level that it knows. */
+  /** The highest feature level that the sender's software version supports. */
   level: z.int().min(1).default(1),
-  /** Version of its software, for people. */
+  /** The sender's software version, for display only. */
   software: z.string().max(64).default(''),
   cluster: z.string().max(64),
-  /** Which life of the cluster its state is of (the ledger's `incarnation`); empty if it has none yet. */
+  /**
+   * The id of the incarnation (the cluster's life between two restores) to which the sender's ledger belongs. Empty if
+   * the sender has none yet.
+   */
   incarnation: z.string().max(100),
   id: z.int().min(1).max(wireLimits.memberIdMax),
   name: z.string().max(64),
   peer: address,
   client: address,
   standing: z.enum(['new', 'joining', 'member']),
-  /** How often this node has started, this time included. */
+  /** The number of times that the sending member has started, including the current start. */
   starts: z.int().min(0),
-  /** Of its machine, as its configuration says; absent: 0. */
+  /**
+   * The generation of the sender's machine, from its configuration. It grows each time that a new machine replaces the
+   * member's old one. Absent means 0.
+   */
   generation: z.int().min(0).max(1_000_000).optional(),
-  /** Random for each start of the process. */
+  /** The id of the sender's process run: a random value for each start of the process. */
   run: z.string().max(64),
-  /** The last durable entry of its log. */
+  /** The index of the last durable entry in the sender's Raft log. */
   lastIndex: z.int().min(0),
   lastTerm: z.int().min(0),
-  /** The last term that it has seen. */
+  /** The newest Raft term that the sender has seen. */
   term: z.int().min(0).max(limits.termMax),
-  /** The furthest committed entry that it knows some member had. */
+  /** The highest committed log index that the sender remembers any member to have had. */
   remembers: z.int().min(0),
-  /** Random for each directory that is made: one that was wiped is another one. */
+  /** The random id of the sender's data directory. A directory that was wiped and created again has a new id. */
   directory: z.string().max(64),
-  /** Since which of its starts it joins, or did so last, and why. */
+  /**
+   * The sender's current or latest join of the cluster. `at` is the number of the process start at which the join
+   * began. `as` is the reason: a new member, a repaired directory, or less data than other members remember.
+   */
   joined: z.object({ at: z.int().min(0), as: z.enum(['new', 'repaired', 'less']) }),
-  /** It is decided how it takes part. */
+  /** True once the starting sender has decided how it takes part in the cluster, that is, with or without a vote. */
   takesPart: z.boolean(),
-  /** Its log's end, and as far as it knows entries to be committed: with the running checksum of all before. */
+  /**
+   * The last entry and the last known committed entry of the sender's Raft log. Each has the running checksum of the
+   * log up to that entry.
+   */
   log: z.object({ last: pointSchema, committed: pointSchema }),
-  /** Members whose logs are another history than its own; and those that take part with less than they had. */
+  /**
+   * The ids of the members whose logs have diverged from the sender's log. The next field, `doubts`, lists the members
+   * that take part with less data than they once had.
+   */
   forks: idsSchema,
   doubts: idsSchema,
-  /** Digest of the members that the configuration names: founders must agree on them. */
+  /**
+   * A hash of the list of members in the sender's configuration. All members that found a new cluster must have the
+   * same list.
+   */
   founders: z.string().max(64),
-  /** That ERP servers know, with its prefix; empty: its configuration names none. */
+  /**
+   * The virtual IP address that ERP servers use, with its prefix length. Empty if the sender's configuration has none.
+   */
   virtualAddress: z.string().max(64).default(''),
   /**
-   * Its wall clock now, and the one in the last entry of its log: a later incarnation sees from them whether it has served
-   * since the restore. Absent in greetings of feature level 3 and below.
+   * The sender's current wall-clock time, and the wall-clock time in the last entry of its log. A cluster that was
+   * restored from a backup uses both to detect whether the old cluster has served clients since the restore. Absent in
+   * greetings of feature level 3 and below.
    */
   wall: z.object({ nowMs: z.int(), writtenMs: z.int() }).optional(),
-  /** When an earlier incarnation served last; absent once the cluster has held its sequences for that. */
+  /**
+   * The time at which the old cluster, from before a restore, last served clients. Absent once the restored cluster has
+   * put its sequences on hold because of that.
+   */
   oldServedMs: z.int().min(0).max(8.64e15).optional(),
-  /** How far its ledger has come. Absent below feature level 6. */
+  /** The position in the cluster's history that the sender's ledger has reached. Absent below feature level 6. */
   position: z
     .object({
       incarnation: z.int().min(0),
@@ -82,11 +112,19 @@ export const helloSchema = z.object({
       index: z.int().min(0),
     })
     .optional(),
-  /** See `probeAfterMs`. Absent also in greetings of versions that know no probes. */
+  /**
+   * The time without a message from the sender, as leader, after which followers may probe its machine with TCP
+   * connects. Absent if the sender allows no probes, or if its version does not support them.
+   */
   probeAfterMs: z.int().min(1).optional(),
-  /** The size to which the old generation of its heap may grow. Absent in greetings of feature level 6 and below. */
+  /**
+   * The maximum size of the old generation of the sender's V8 heap. Absent in greetings of feature level 6 and below.
+   */
   heapBytes: z.int().min(1).optional(),
-  /** The voters as of the last entry that it has applied; absent if it belongs to nothing. */
+  /**
+   * The list of voters as of the last entry that the sender has applied. Absent if the sender belongs to no cluster
+   * yet.
+   */
   electorate: z
     .object({ index: z.int().min(0), voters: z.array(z.int().min(1)).max(limits.membersMax).readonly() })
     .optional(),
@@ -98,41 +136,61 @@ const pointVerdict = z.enum(['same', 'other', 'beyond', 'cut'])
 
 const memorySchema = z.object({
   starts: z.int().min(0),
-  /** Empty where it is not known. */
+  /** The id of the calling member's last known process run (one start of a member). Empty if it is unknown. */
   run: z.string().max(64),
-  /** The node had acknowledged all entries up to here, and they are committed. */
+  /**
+   * The log index up to which the calling member is remembered to have acknowledged all entries. These entries are
+   * committed.
+   */
   lastIndex: z.int().min(0),
-  /** Which of its starts was made a voter last, as far as that is committed; 0: none. */
+  /**
+   * The member's start count (how often its process had started) at its last committed promotion to voter. 0 if the
+   * member was never promoted.
+   */
   promoted: z.int().min(0),
   /**
-   * The one that remembers founded the cluster together with this very directory of the node: the directories of all
-   * founders, by number. Else empty.
+   * The member id and data directory id of each founder of the cluster, in the response to a handshake. The list is
+   * empty unless the responder founded the cluster together with the data directory that the caller has now.
    */
   founders: z.array(z.tuple([z.int().min(1), z.string().max(64)])).max(limits.membersMax),
 })
 
-/** The memory of the other member about the node that greets it (docs/internals/members.md, "What is on disk"). */
+/**
+ * What a member remembers about the member that sends it a greeting (handshake). The sender uses this to detect that it
+ * has lost data (docs/internals/members.md, "What is on disk").
+ */
 export type Memory = z.infer<typeof memorySchema>
 
-/** Asks who answers, and nothing else: what a node says here changes nothing at the other end. */
+/**
+ * The schema of the query that only asks which process listens at an address. The query changes no state at the
+ * receiver.
+ */
 const askSchema = helloSchema.pick({ version: true, cluster: true, id: true })
 
 export type Ask = z.infer<typeof askSchema>
 
 const acceptedSchema = z.object({
   memory: memorySchema,
-  /** How the log of the node that greets stands to that of the one that answers: its end `asked`, what is committed. */
+  /**
+   * The comparison of the caller's Raft log with the responder's log, in the response to a handshake. `asked` repeats
+   * the position of the caller's last entry. `last` is the result for that entry, and `committed` is the result for the
+   * caller's last committed entry.
+   */
   log: z.object({ asked: pointSchema, last: pointVerdict, committed: pointVerdict }),
 })
 
 export type Accepted = z.infer<typeof acceptedSchema>
 
 /**
- * Why a greeting changes nothing.
- * `anotherRun`: another process is this member, and answers; `removed`: this member left the cluster and will never be
- * in it again; `outdated`: its version cannot do what the cluster uses already; `otherIncarnation`: the cluster was restored between the states of the two; `unproved`: not yet known
- * which process is this member, so try again; `distrusted`: it sent what cannot be true, and is let in again after a pause;
- * `otherAddress`: its configuration names another virtual address.
+ * The schema of the refusal of a member's greeting (handshake). The codes are:
+ *
+ * - `anotherRun`: another process already runs as this member, and responds.
+ * - `removed`: the member was removed from the cluster and can never return.
+ * - `outdated`: the member's version lacks features that the cluster already uses.
+ * - `otherIncarnation`: one side has the state from before a restore of the cluster, and the other from after it.
+ * - `unproved`: it is not yet known which process is this member, so the sender should retry.
+ * - `distrusted`: the member sent impossible data, and is accepted again after a delay.
+ * - `otherAddress`: the member's configuration has another virtual IP address.
  */
 const refusedSchema = z.object({
   code: z.enum([
@@ -149,32 +207,42 @@ const refusedSchema = z.object({
 
 export type Refused = z.infer<typeof refusedSchema>
 
-/** The answer to a greeting: the identity of the other member, and its memory of this node. */
+/**
+ * The response to a greeting (handshake): the identity of the other member, and what it remembers about the local
+ * member.
+ */
 export interface Welcome {
   readonly self: Hello
   readonly memory: Memory
 }
 
-/** The same, with the comparison of the two logs. */
+/** The response to a greeting (handshake), including the comparison of the two members' Raft logs. */
 export type WholeWelcome = Welcome & Accepted
 
 export function encodeGreeting(greeting: Hello | Ask | Accepted | Refused): Buffer {
   return packr.pack(greeting)
 }
 
-/** The answer to a greeting of another version: a reader of any version finds out why it got nothing else. */
+/**
+ * Encodes the response to a greeting (handshake) of another protocol version. The response has only the version number,
+ * so that a member of any version can read why it was not accepted.
+ */
 export function encodeVersion(): Buffer {
   return packr.pack({ version: PEER_VERSION })
 }
 
-/** The other member speaks another version of the protocol between members. */
+/** The error for a member that uses another version of the protocol between members. */
 export class OtherVersionError extends RangeError {
   constructor(version: unknown) {
     super(english('otherVersion', { version: String(version), own: PEER_VERSION }))
   }
 }
 
-/** @throws on anything that is not a hello of this version */
+/**
+ * Decodes the greeting (handshake message) of another member.
+ *
+ * @throws if the bytes are not a valid greeting of this protocol version
+ */
 export function decodeHello(bytes: Uint8Array): Hello {
   return helloSchema.parse(ofThisVersion(unpack(bytes)))
 }
@@ -197,7 +265,10 @@ function ofThisVersion(greeting: unknown): unknown {
   return greeting
 }
 
-/** Hostile bytes may make msgpackr throw any error, also a TypeError. */
+/**
+ * Decodes MessagePack, and converts every failure to a RangeError. Malicious bytes can make msgpackr throw any error,
+ * even a TypeError.
+ */
 export function unpack(bytes: Uint8Array): unknown {
   try {
     return packr.unpack(bytes)

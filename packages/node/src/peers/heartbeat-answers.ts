@@ -4,17 +4,17 @@ import type { Clock } from '../environment/clock.ts'
 import { limits } from '../limits.ts'
 
 /**
- * Lets an idle follower answer only every second heartbeat. A leader needs one answer in an election time-out. An answer
- * that confirms a read is never left out, and neither is the first one after any other message.
+ * Lets an idle follower respond to only every second heartbeat, because a leader needs just one response per election
+ * timeout. A response that confirms a read is never skipped, and neither is the first response after any other message.
  */
 export class HeartbeatAnswers {
   readonly #clock: Pick<Clock, 'nowMs'>
   readonly #isSending: (to: NodeId) => boolean
-  /** An answer is needless for so long after the same one. */
+  /** The time after a heartbeat response during which another identical response may be skipped. */
   readonly #freshMs: number
   #last: { readonly term: number; readonly atMs: number } | undefined
 
-  /** @param isSending a packet leaves for this member anyway */
+  /** @param isSending returns true if a packet is about to be sent to the given member anyway */
   constructor(
     { heartbeatMs, electionMs }: Pick<Config['timing'], 'heartbeatMs' | 'electionMs'>,
     clock: Pick<Clock, 'nowMs'>,
@@ -25,7 +25,10 @@ export class HeartbeatAnswers {
     this.#freshMs = electionMs >= limits.sparseAnswersHeartbeatsMin * heartbeatMs ? 1.5 * heartbeatMs : 0
   }
 
-  /** It must see all messages that Raft sends: those of one turn to one member at a time. */
+  /**
+   * Returns true if the messages are just one heartbeat response that need not be sent. Call this with all messages
+   * that Raft sends: one call for the messages of one event loop turn to one member.
+   */
   maySkip(messages: readonly Message[]): boolean {
     const [message] = messages
     const last = this.#last

@@ -19,19 +19,25 @@ import { beatFrame, decodeEcho, echoFrame, Lifeline, type Rhythm } from './lifel
 import type { RunVerdict } from './run-judge.ts'
 import type { CurrentRuns } from './runs.ts'
 
-/** The functions that accepted connections need. */
+/** The dependencies of the code that handles incoming connections from other members. */
 export interface InboundPorts {
   readonly clock: Clock
   readonly logger: Logger
   readonly runs: CurrentRuns
   readonly rhythm: Rhythm
   hello(): Hello
-  /** Throws unless the certificate belongs to the member. */
+  /** Throws unless the connection's TLS certificate belongs to the member `id`. */
   prove(stream: Stream, id: number): void
-  /** Throws if too many ids greeted already that are not members. */
+  /**
+   * Registers the id of a connecting process. Throws if too many ids that are not cluster members have already
+   * connected.
+   */
   admit(id: number): void
   judge(hello: Hello, done: (verdict: RunVerdict) => void): void
-  /** The process is the member that it says: what this node remembers of it. */
+  /**
+   * Called when a connecting process is verified as the member it claims to be. Returns the response, with what the
+   * local member remembers about that member.
+   */
   greeted(hello: Hello, stream: Stream): Accepted
   onRaft(from: number, bytes: Buffer): void
   onMessage(kind: FrameKind, from: number, bytes: Buffer): void
@@ -40,26 +46,38 @@ export interface InboundPorts {
   closed(from: number, stream: Stream): void
 }
 
-/** An accepted connection. Nothing that it brings counts before its process is known to be the member. */
+/**
+ * The state of one incoming connection from another member. Its messages are not processed until the remote process is
+ * verified as that member.
+ */
 interface Entrance {
   readonly stream: Stream
-  /** Who it says it is; 0 until it has greeted. */
+  /** The member id that the remote process claims. 0 until its greeting (handshake) has arrived. */
   id: number
   run: string
   isAccepted: boolean
-  /** It carries a client of the member, and no message of the member itself. */
+  /**
+   * True if the connection carries the traffic of a client that the remote member relays, and no messages of that
+   * member itself.
+   */
   isRelay: boolean
-  /** What it said last. What it said before is judged no more: a verdict may take its time. */
+  /**
+   * The latest greeting (handshake) on this connection. Verifying a greeting can take time, and the result for an older
+   * greeting is ignored.
+   */
   latest: Hello | undefined
-  /** Bytes read since this stream last waited for another turn. */
+  /** The number of bytes read since this connection last yielded to the event loop. */
   readSize: number
-  /** From its acceptance on. A snapshot's stream has another, for it does not read while the disk works. */
+  /**
+   * The connection's keep-alive monitor, set when the greeting (handshake) is accepted. A snapshot connection has a
+   * separate monitor, because it stops reading during disk writes.
+   */
   lifeline: Lifeline | undefined
 }
 
 /**
- * The connections that others opened to this node. It only reads from them, and writes only the answers to
- * greetings.
+ * Handles the connections that other members opened to this member. Messages are only read from these connections. The
+ * member writes only handshake responses and keep-alive frames to them.
  */
 export class Inbound {
   readonly #ports: InboundPorts
@@ -77,12 +95,18 @@ export class Inbound {
     for (const { stream } of this.#entrances) stream.close()
   }
 
-  /** A connection by which the member has come in. */
+  /**
+   * Returns an accepted incoming connection from the member, or undefined if there is none. Connections of relayed
+   * clients are excluded.
+   */
   streamOf(id: number): Stream | undefined {
     return [...this.#entrances].find((one) => one.id === id && one.isAccepted && !one.isRelay)?.stream
   }
 
-  /** Tells all processes of a member the same, and lets them go. */
+  /**
+   * Sends the refusal on all incoming connections from member `id`, and stops accepting their messages. Closes the
+   * connections of the clients that member `id` relays.
+   */
   refuse(id: number, refusal: Refused): void {
     for (const entrance of this.#entrances) {
       if (entrance.id !== id) continue
@@ -95,7 +119,10 @@ export class Inbound {
     }
   }
 
-  /** Another run is the member now: what the one before still says counts no more. */
+  /**
+   * Closes the incoming connections from earlier processes of member `id`, because a new process has taken over that
+   * id.
+   */
   replaced(id: number): void {
     for (const { stream, id: of, run } of this.#entrances) {
       if (of === id && !this.#ports.runs.isCurrent(id, run)) stream.close()
@@ -121,7 +148,10 @@ export class Inbound {
       lifeline: undefined,
     }
     this.#entrances.add(entrance)
-    /** Takes all that follows, where the stream is not for the member's messages. */
+    /**
+     * The handler for all further frames if the connection carries a snapshot or a relayed client. Undefined for a
+     * normal connection between members.
+     */
     let eat: ((kind: FrameKind, body: Buffer) => void) | undefined
     const cancelDeadline = clock.after(limits.helloTimeoutMs, () => {
       if (!entrance.isAccepted) stream.close()
@@ -135,7 +165,8 @@ export class Inbound {
     }
     stream.onData = (chunk) => {
       entrance.lifeline?.heard()
-      // A snapshot's stream waits for the disk instead, and a client's for its turn.
+      // Limit the bytes read per event loop turn only on normal connections between members. A snapshot connection is
+      // throttled by the disk, and a relayed client by the scheduling of client requests.
       if (!eat) this.#takeTurns(entrance, chunk.length)
       try {
         frames.read(chunk, (kind, body) => {
@@ -173,7 +204,8 @@ export class Inbound {
           this.#rarely.error(`doubted ${id}`, fields, 'a member sends impossible data')
           this.#distrust.doubted(id, message, clock.nowMs())
         } else this.#rarely.warn(`refused: ${message}`, { remote, err: error }, 'peer connection refused')
-        // The other end closes when it has read the answer, or the deadline does.
+        // On a mismatch of protocol versions, send the local version and leave the connection open. The other end
+        // closes it after reading the response, or the handshake timeout does.
         if (error instanceof OtherVersionError && !isAccepted) {
           stream.onData = () => undefined
           return stream.write(peerFrame(FrameKind.who, encodeVersion()))
@@ -183,7 +215,10 @@ export class Inbound {
     }
   }
 
-  /** A member that was removed, or is not accepted for another reason, brings no clients. */
+  /**
+   * Registers a connection that carries a relayed client. Throws if the relaying member was removed or is not accepted
+   * for another reason, or if too many clients are relayed.
+   */
   #admitRelay(entrance: Entrance): void {
     if (this.streamOf(entrance.id) === undefined)
       throw new Error('a client from a member that is not accepted')
@@ -193,7 +228,10 @@ export class Inbound {
     this.#relayCount++
   }
 
-  /** The system hands over megabytes in one turn, and timers wait for its end. */
+  /**
+   * Pauses the connection until the end of the event loop turn once it has read `peerTurnSizeMax` bytes. Otherwise the
+   * operating system could deliver megabytes in one turn, which would delay all timers.
+   */
   #takeTurns(entrance: Entrance, size: number): void {
     entrance.readSize += size
     if (entrance.readSize < limits.peerTurnSizeMax) return
@@ -218,17 +256,21 @@ export class Inbound {
     })
   }
 
-  /** One that does not read its echoes has a path that is of no use. This end's beat shares the packet. */
+  /**
+   * Responds to an echo request (ping), and sends a keep-alive frame in the same packet. Sends nothing if the socket's
+   * buffer is full, because a path whose responses are not read is useless anyway.
+   */
   #echo({ stream, lifeline }: Entrance, number: number): void {
     if (stream.isFull) return
-    // The next beat waits for the next echo, so the other end must bear that much more silence.
+    // The next keep-alive frame (beat) is sent only with the next echo response, so request a correspondingly longer
+    // idle timeout from the other end.
     const { beatMs, silenceMs: usualMs } = this.#ports.rhythm
     const silenceMs = Math.min(usualMs + (limits.beatsPerEcho - 1) * beatMs, limits.silenceMsMax)
     stream.write(Buffer.concat([echoFrame(number), beatFrame({ beatMs, silenceMs })]))
     lifeline?.postpone(limits.beatsPerEcho)
   }
 
-  /** Says who answers here, and nothing else. */
+  /** Responds to an `ask` query with the identity of this process. The query changes no state. */
   #asked({ stream, id }: Entrance, body: Buffer): void {
     const ask = decodeAsk(body)
     this.#ports.prove(stream, ask.id)
@@ -242,7 +284,8 @@ export class Inbound {
     const { stream } = entrance
     const hello = this.#checkHello(entrance, greeting)
     if (stream.backlog > limits.peerBacklogSizeMax) throw new Error('it does not read its answers')
-    // Who answers here must be known before the other end can judge this node in its turn.
+    // Send this process's identity before verifying the caller, because the other end needs it for its own verification
+    // of this member.
     this.#say(stream, FrameKind.who, this.#ports.hello())
     const doubt = this.#distrust.of(hello.id, this.#ports.clock.nowMs())
     if (doubt !== undefined) {
@@ -267,7 +310,10 @@ export class Inbound {
     })
   }
 
-  /** It changes nothing here; but an administrator should know that somebody started it. */
+  /**
+   * Logs that a second process claims the id of a running member. The refused process does no harm, but an
+   * administrator should know that it was started.
+   */
   #tellCopy({ id, name, peer: claims }: Hello, { remote }: Stream, { words }: Refused): void {
     const fields = { peer: id, name, remote, claims, reason: words }
     this.#rarely.error(`copy of ${id}`, fields, 'another process says that it is this member: refused')

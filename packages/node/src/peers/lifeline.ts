@@ -3,10 +3,11 @@ import { limits } from '../limits.ts'
 import { FrameKind, peerFrame } from './frames.ts'
 
 /**
- * Detects that the other end of a stream has disappeared without a message. TCP does not report a machine
- * that lost its power. After a cut, it waits about as long again as the cut took. So both ends of a stream
- * send heartbeats, and each says how long its silence may last. A stream that is silent for longer is closed.
- * Silence is counted in heartbeats of this end, so a paused process does not think that the others are late.
+ * A keep-alive monitor that detects when the other end of a connection has disappeared without closing it. TCP does not
+ * report a machine that lost power, and after a network outage it may wait about as long again as the outage lasted. So
+ * both ends send keep-alive frames (beats), and each beat states how long its sender may be silent. A connection that
+ * is silent for longer is closed. Silence is counted in beats of the local end, so a paused process does not blame the
+ * other end.
  */
 export class Lifeline {
   readonly #clock: Clock
@@ -22,12 +23,15 @@ export class Lifeline {
   constructor(options: {
     clock: Clock
     beatMs: number
-    /** What silence is allowed until the other end says how much it needs. */
+    /** The idle timeout that applies until the other end has requested its own timeout. */
     silenceMs: number
     beat: () => void
-    /** Called once: nothing came for too long. */
+    /** Called once, when nothing was received within the idle timeout. */
     silent: () => void
-    /** This end does not read at the moment, so it cannot hear. */
+    /**
+     * Returns true while the local end is not reading from the connection. That time does not count as silence of the
+     * other end.
+     */
     isBusy?: () => boolean
   }) {
     this.#clock = options.clock
@@ -40,12 +44,16 @@ export class Lifeline {
     this.#next()
   }
 
-  /** Something came. */
+  /** Resets the idle timeout, because data was received. */
   heard(): void {
     this.#rounds = 0
   }
 
-  /** @throws RangeError on a body that is not a beat's */
+  /**
+   * Handles a received keep-alive frame (beat) by adopting the idle timeout that it requests.
+   *
+   * @throws RangeError if the body is not a valid beat
+   */
   beaten(body: Buffer): void {
     this.#silenceMs = decodeBeat(body)
   }
@@ -55,7 +63,10 @@ export class Lifeline {
     this.#cancel = undefined
   }
 
-  /** Beats now, because other frames leave. While that happens once in `beatMs`, the timer never fires. */
+  /**
+   * Sends a keep-alive frame (beat) now, so that it shares a packet with other frames. While this is called once per
+   * `beatMs`, the keep-alive timer never fires.
+   */
   beatNow(): void {
     if (this.#cancel === undefined) return
     const isDue = this.#clock.nowMs() - this.#roundMs >= (1 - limits.beatSlack) * this.#beatMs
@@ -64,7 +75,10 @@ export class Lifeline {
     else this.#beat()
   }
 
-  /** The owner has sent a beat itself, and will send the next one after so many intervals. */
+  /**
+   * Delays the keep-alive timer. The caller has sent a keep-alive frame itself, and will send the next one after the
+   * given number of intervals.
+   */
   postpone(intervals = 1): void {
     if (this.#cancel === undefined) return
     this.#cancel()
@@ -87,17 +101,23 @@ export class Lifeline {
   }
 }
 
-/** How often this node beats, and the silence that it asks the others to bear. */
+/**
+ * The keep-alive settings of this member: the interval between its keep-alive frames (beats), and the idle timeout that
+ * it asks other members to apply.
+ */
 export interface Rhythm {
   readonly beatMs: number
   readonly silenceMs: number
 }
 
 /**
- * Four election time-outs of silence mean that a process is gone. A connection must outlast the election that replaces a stalled
- * leader: that one then reports over it that it has dropped the virtual address, and on a busy machine a new one takes seconds.
+ * Computes the keep-alive interval and the idle timeout of connections between members. After four election timeouts of
+ * silence, a process is considered dead. The connection must outlast the election that replaces a stalled leader,
+ * because that leader uses it to report that it has released the virtual IP address. On a busy machine, a new
+ * connection takes seconds.
  *
- * @param hasPaths members are reached by more than one path: beats must tell in time which of them works
+ * @param hasPaths true if members have several network paths; keep-alives are then more frequent, to detect in time
+ *   which path works
  */
 export function rhythmOf(electionMs: number, hasPaths = false): Rhythm {
   const usualBeatMs = Math.max(electionMs / 2, limits.beatMsMin)
@@ -105,21 +125,25 @@ export function rhythmOf(electionMs: number, hasPaths = false): Rhythm {
   return { beatMs: hasPaths ? electionMs / limits.beatsPerElection : usualBeatMs, silenceMs }
 }
 
-/** beat = silence in ms(4) */
+/** Encodes a keep-alive frame (beat). Its body has 4 bytes: the requested idle timeout in milliseconds. */
 export function beatFrame({ silenceMs }: Rhythm): Buffer {
   const body = Buffer.alloc(4)
   body.writeUInt32BE(Math.ceil(silenceMs))
   return peerFrame(FrameKind.beat, body)
 }
 
-/** echo = number(4), sent back as it came */
+/** Encodes an echo (ping) frame. Its body is a number of 4 bytes, which the receiver sends back unchanged. */
 export function echoFrame(number: number): Buffer {
   const body = Buffer.alloc(4)
   body.writeUInt32BE(number)
   return peerFrame(FrameKind.echo, body)
 }
 
-/** @throws RangeError on a body that is not an echo's */
+/**
+ * Returns the number in the body of an echo (ping) frame.
+ *
+ * @throws RangeError if the body does not have 4 bytes
+ */
 export function decodeEcho(body: Buffer): number {
   if (body.length !== 4) throw new RangeError(`an echo of ${body.length} bytes, expected 4`)
   return body.readUInt32BE(0)

@@ -1,8 +1,8 @@
 import type { Stream } from '../environment/transport.ts'
 
 /**
- * Joins the frames of one turn for one member, in their order. Each write costs a packet, its acknowledgment, and a wake-up
- * of the other process.
+ * Combines the frames for one member within one event loop turn into one write, and keeps their order. Each write costs
+ * a packet, its acknowledgment, and a wake-up of the other process.
  */
 export class Outbox {
   readonly #stream: Pick<Stream, 'write'>
@@ -10,7 +10,7 @@ export class Outbox {
   readonly #onWrite: () => void
   readonly #waiting: Buffer[] = []
 
-  /** @param onWrite frames that have waited leave now */
+  /** @param onWrite called just before the queued frames are written to the connection */
   constructor(
     stream: Pick<Stream, 'write'>,
     afterRaftTurn: (callback: () => void) => void,
@@ -25,7 +25,7 @@ export class Outbox {
     return this.#waiting.length === 0
   }
 
-  /** They leave with the next write, at the latest at the end of this turn. */
+  /** Queues frames. They are sent with the next write, or at the latest at the end of this event loop turn. */
   add(frames: Buffer): void {
     if (this.#waiting.push(frames) === 1) this.#afterRaftTurn(() => this.flush())
   }

@@ -6,34 +6,36 @@ import type { FrameKind } from './frames.ts'
 import { type LinkPorts, PeerLink, type PeerMachine, type Trouble } from './peer-link.ts'
 import { reasonWords } from './trouble-words.ts'
 
-/** How one path to a member does. */
+/** The state of one network path to another member. */
 export interface PathState {
   readonly address: string
   readonly works: boolean
-  /** What is sent goes over it. */
+  /** True if messages to the member are currently sent over this network path. */
   readonly isUsed: boolean
-  /** Why it does not work, in words. Empty: it works. */
+  /** The reason why the network path does not work. Empty if the path works. */
   readonly reason: Sentence | string
 }
 
 /**
- * The connections to one member: one for each path between the two machines, and all stand all the time. What is sent
- * goes over one of them, until its answers are later than those of another: a cable that is pulled must cost less than an
- * election time-out. The first path is the one that the administrator prefers. It is used again after it was good for a
- * while.
+ * The outgoing connections to one member: one for each network path between the two machines, all kept open. Messages
+ * use one path until its responses lag behind those of another path, so that a pulled cable costs less than an election
+ * timeout. The first path is the one that the administrator prefers. It is used again after it has worked for a while.
  */
 export class Paths {
   readonly id: number
-  /** Not in the address book: it is called back while this connection from it stands. */
+  /**
+   * The incoming connection from a process that is not in the list of members. The outgoing connections to that process
+   * are kept only while this connection is open. Undefined for a listed member.
+   */
   guest: Stream | undefined
   readonly #links: readonly PeerLink[]
   #used: PeerLink
-  /** What was sent last went over this one. */
+  /** The connection over which the last message was sent. */
   #sentOver: PeerLink | undefined
 
   constructor(options: {
     id: number
-    /** For each path the addresses where the member may be, the likeliest first. */
+    /** For each network path, the addresses at which the member may be reachable, with the most likely one first. */
     places: readonly (readonly string[])[]
     guest: Stream | undefined
     ports: LinkPorts
@@ -46,7 +48,7 @@ export class Paths {
     this.#used = this.#links[0]!
   }
 
-  /** Where the member is reached, or is looked for. */
+  /** The member's address on the network path in use: either the connected address or the one that is being tried. */
   get address(): string {
     return this.#choose().address
   }
@@ -55,17 +57,23 @@ export class Paths {
     return this.#links.some((link) => link.isAccepted)
   }
 
-  /** The member itself has answered within the last beats: a connection also stands for a while after a cable was pulled. */
+  /**
+   * True if the member has responded to recent pings on some network path. An open connection alone proves nothing,
+   * because it stays open for a while after a cable is pulled.
+   */
   get answers(): boolean {
     return this.#links.some((link) => link.isAccepted && link.behind <= limits.lateBeats)
   }
 
-  /** Why addresses are of no use. */
+  /** The reasons why the member cannot be reached, keyed by address. */
   get troubles(): ReadonlyMap<string, Trouble> {
     return new Map(this.#links.flatMap((link) => [...link.troubles]))
   }
 
-  /** The slowest path decides how long probes wait. */
+  /**
+   * The data needed to probe the member's machine with TCP connects, or undefined if it cannot be probed. The slowest
+   * network path determines how long probes wait.
+   */
   get machine(): PeerMachine | undefined {
     const all = this.#links.flatMap((link) => link.machine ?? [])
     if (all.length < 2) return all[0]
@@ -85,14 +93,18 @@ export class Paths {
     }))
   }
 
-  /** @param places as many as before */
+  /**
+   * Updates the addresses at which the member may be reachable.
+   *
+   * @param places one list of addresses for each network path; the number of paths must not change
+   */
   setPlaces(places: readonly (readonly string[])[]): void {
     for (const [at, link] of this.#links.entries()) link.setAddresses(places[at]!)
   }
 
   /**
-   * Sends frames in one write. False: the other end is not there or does not keep up; or the path is another one than
-   * before, and what was sent last may be lost.
+   * Sends frames to the member in one write. Returns false if the member is not connected or reads too slowly. Also
+   * returns false if the network path has just changed, because the previous messages may be lost.
    */
   send(kind: FrameKind, bodies: readonly (readonly Uint8Array[])[]): boolean {
     const before = this.#sentOver ?? this.#used
@@ -101,7 +113,10 @@ export class Paths {
     return link.send(kind, bodies) && link === before
   }
 
-  /** A process has taken the last call. */
+  /**
+   * True if a process accepted the latest connection attempt on some network path, so that the member may still
+   * respond.
+   */
   get mayAnswer(): boolean {
     return this.#links.some((link) => link.isTaken)
   }

@@ -24,50 +24,82 @@ import { CurrentRuns } from './runs.ts'
 import { troubleWords } from './trouble-words.ts'
 
 export interface PeerHandlers {
-  /** This node's own greeting, as it stands now. */
+  /** Returns the local member's greeting (handshake message), with its current state. */
   hello(): Hello
-  /** Another node has introduced itself, and is the member that it says; the answer is what this node remembers of it. */
+  /**
+   * Called for the greeting (handshake) of another member whose identity is verified. Returns what the local member
+   * remembers about that member.
+   */
   onHello(hello: Hello): Accepted
-  /** The other side of an outgoing connection has accepted this node. */
+  /** Called when the other end of an outgoing connection has accepted the local member. */
   onWelcome(welcome: WholeWelcome): void
-  /** Members that the cluster has removed are told so; undefined: this one was not. */
+  /**
+   * Returns the message that tells member `id` that it was removed from the cluster, or undefined if it was not
+   * removed.
+   */
   removal(id: number): string | undefined
-  /** Why its machine is not that member's any more; undefined: it is. */
+  /**
+   * Returns the reason for refusing a process whose machine was replaced by another machine, or undefined if it was not
+   * replaced.
+   */
   replaced(who: Hello): string | undefined
-  /** Why its version cannot take part any more; undefined: it can. */
+  /**
+   * Returns the reason why the software version of the given member is too old for the cluster, or undefined if the
+   * version is sufficient.
+   */
   outdated(who: Hello): string | undefined
-  /** Why one that says who it is belongs to another incarnation of the cluster; undefined: it does not. */
+  /**
+   * Returns the reason for refusing a process that belongs to another incarnation (the cluster before or after a
+   * restore). Returns undefined if the incarnations do not conflict.
+   */
   stranger(who: Hello): string | undefined
-  /** What its configuration and this node's contradict each other in; undefined: nothing. */
+  /**
+   * Returns a description of the conflict between the given member's configuration and the local one, or undefined if
+   * there is no conflict.
+   */
   disagreement(who: Hello): string | undefined
-  /** The other side of an outgoing connection refuses this node. */
+  /** Called when the other end of an outgoing connection has refused the local member. */
   onRefused(by: Hello, refusal: Refused): void
-  /** One message of a peer that has introduced itself. The bytes are the receiver's to keep. */
+  /** Called for each Raft message from an accepted member. The handler may keep `bytes` without copying them. */
   onRaft(from: number, bytes: Buffer): void
-  /** A message for a part of the node. @throws on what no member sends */
+  /**
+   * Called for each message from another member to a local component.
+   *
+   * @throws if the message is invalid
+   */
   onMessage(kind: FrameKind, from: number, bytes: Buffer): void
-  /** A stream that carries a snapshot, its end included, belongs to the receiver: gives what eats its frames. */
+  /**
+   * Takes ownership of an incoming connection that carries a snapshot, including its closing. Returns the handler for
+   * the connection's frames.
+   */
   onSnapshotStream(from: number, stream: Stream): (kind: FrameKind, body: Buffer) => void
-  /** The same for a stream that carries a client, which the member has let in. */
+  /**
+   * Takes ownership of an incoming connection that carries a client, which member `from` has admitted and relays.
+   * Returns the handler for the connection's frames.
+   */
   onRelayStream(from: number, stream: Stream): (kind: FrameKind, body: Buffer) => void
-  /** Calls back in this turn of the event loop, after Raft has sent its messages. */
+  /** Runs the callback in this event loop turn, after Raft has sent its messages. */
   afterRaftTurn(callback: () => void): void
-  /** Some member leads, as far as this node knows. */
+  /** Returns true if the local member knows of a current leader. */
   isLed(): boolean
   /**
-   * The process at the other end is gone: its connection closed, and the next was refused or met a new run.
+   * Called when a member's process has died: its connection closed, and the next attempt was refused or reached a new
+   * process.
    *
-   * @param sinceMs the refused attempt began then: the process may run again since. `-Infinity`: it does run again.
+   * @param sinceMs the start time of the refused attempt; the member may have restarted since then. `-Infinity` if the
+   *   member is known to have restarted.
    */
   onGone(id: number, sinceMs: number): void
 }
 
 /**
- * The connections between members. Each node connects to every other member and sends on that connection. On
- * the connections that it accepted, it only reads after a greeting. Messages may be lost, because Raft
- * repeats them. The node also connects to a process that greets and is not in the address book. The reason: a
- * member that was away may not know the current leader, and if it does not answer, it never gets the entries
- * that name the leader.
+ * Manages the connections between members. Each member connects to every other member and sends its messages on that
+ * outgoing connection. On incoming connections, it only reads messages, after the greeting (handshake). Messages may be
+ * lost, because Raft repeats them.
+ *
+ * A member also connects back to a process that greets it but is not in its list of members. A member that was offline
+ * may not know the current leader, and without responding to that leader it would never get the entries that add the
+ * leader to the list.
  */
 export class PeerHub {
   readonly #self: number
@@ -79,14 +111,20 @@ export class PeerHub {
   readonly #linkPorts: LinkPorts
   readonly #inbound: Inbound
   readonly #runs: CurrentRuns
-  /** Where the configuration has each member, by each path: dialed as well, for who answers says who it is. */
+  /**
+   * The addresses of each member in the configuration, one for each network path. They are tried in addition to the
+   * ledger's address, which is safe because the responding process identifies itself.
+   */
   readonly #configured: ReadonlyMap<number, readonly string[]>
   #book: ReadonlyMap<number, string> = new Map()
-  /** Ids that greeted without being in the address book. */
+  /** The ids of the processes that sent a greeting (handshake) but are not in the list of members. */
   readonly #strangers = new Set<number>()
-  /** Members whose process is gone, as was said once: each path finds out by itself. */
+  /**
+   * The members whose process was already reported as dead. Each network path detects the death separately, and this
+   * set prevents duplicate reports.
+   */
   readonly #gone = new Set<number>()
-  /** What is asked at this moment, to be given up at the end. */
+  /** The cancel functions of the pending queries about which process listens at an address. `close` calls them. */
   readonly #questions = new Set<() => void>()
   readonly #listeners: Listener[] = []
   #closed = false
@@ -96,14 +134,19 @@ export class PeerHub {
     transport: Transport
     clock: Clock
     logger: Logger
-    /** Not called before the hub listens or dials. */
+    /** Returns the handlers for events of other members. Not called before this member starts to listen or connect. */
     handlers: () => PeerHandlers
-    /** The election time-out. */
+    /** The Raft election timeout. */
     electionMs: number
-    /** Silence after which a process that is not where it was is gone. */
+    /**
+     * The silence after which a member's process is considered dead, if it also does not respond at its last address.
+     */
     goneMs: number
     configured: ReadonlyMap<number, readonly string[]>
-    /** Throws unless a certificate belongs to the member; does nothing where there are none. */
+    /**
+     * Throws unless the certificate `identity` belongs to the member `id`. Does nothing if the cluster uses no
+     * certificates.
+     */
     prove: (identity: Identity | undefined, id: number) => void
   }) {
     const { transport, clock, logger, handlers } = options
@@ -141,7 +184,7 @@ export class PeerHub {
         handlers().onWelcome(welcome)
       },
       refused: (by, refusal) => handlers().onRefused(by, refusal),
-      // One that answers by another path is there.
+      // Report a member's process as dead only once, and not while it still responds on another network path.
       gone: (id, sinceMs) => {
         if (this.#links.get(id)?.answers || this.#gone.has(id)) return
         this.#gone.add(id)
@@ -183,14 +226,17 @@ export class PeerHub {
     })
   }
 
-  /** At one address for each path. */
+  /** Listens for other members on one address. Call this once for each network path. */
   async listen(address: string): Promise<void> {
     const listener = await this.#transport.listen(address, (stream) => this.#inbound.accept(stream))
     if (this.#closed) return listener.close()
     this.#listeners.push(listener)
   }
 
-  /** The address book: dials who is new, drops who is gone, follows who has moved. */
+  /**
+   * Sets the list of members and their addresses. Connects to new members, disconnects from removed ones, and follows
+   * changes of address.
+   */
   setPeers(book: ReadonlyMap<number, string>): void {
     const gone = [...this.#book.keys()].filter((id) => !book.has(id))
     this.#book = book
@@ -217,19 +263,25 @@ export class PeerHub {
     return this.#links.get(id)?.isAccepted ?? false
   }
 
-  /** Where a member should answer and why it does not; empty: it was reached. */
+  /**
+   * Returns one message for each address at which the member cannot be reached, with the reason. The list is empty if
+   * the member is connected.
+   */
   troublesOf(id: number): Sentence[] {
     const link = this.#links.get(id)
     const troubles = link && !link.isAccepted ? link.troubles : []
     return [...troubles].map(([address, { reason }]) => troubleWords(address, reason))
   }
 
-  /** How each path to a member does. */
+  /** Returns the state of each network path to a member. */
   pathsOf(id: number): readonly PathState[] {
     return this.#links.get(id)?.states ?? []
   }
 
-  /** Undefined: the member's machine cannot be probed now. */
+  /**
+   * Returns the data needed to probe a member's machine with TCP connects, or undefined if the machine cannot be probed
+   * now.
+   */
   machineOf(id: number): PeerMachine | undefined {
     return this.#links.get(id)?.machine
   }
@@ -238,7 +290,10 @@ export class PeerHub {
     return this.#links.get(id)?.address
   }
 
-  /** Another process than the member answers where the ledger has it, in words; undefined: not as far as is known. */
+  /**
+   * Returns a message if the member is not at the address that the ledger records: another process responds there, or
+   * the member responds elsewhere. Returns undefined if no such problem is known.
+   */
   strangerAt(id: number): Sentence | undefined {
     const [address, link] = [this.#book.get(id), this.#links.get(id)]
     if (address === undefined || !link) return undefined
@@ -250,7 +305,7 @@ export class PeerHub {
     return link.isAccepted && current !== address ? say('answersElsewhere', { current, address }) : undefined
   }
 
-  /** Asks who answers at an address; nothing changes there. */
+  /** Asks which member process listens at an address. The query changes no state at the other end. */
   ask(address: string, answered: (answer: Answer) => void): void {
     if (this.#closed) return
     const { cluster, id } = this.#handlers().hello()
@@ -272,14 +327,14 @@ export class PeerHub {
   }
 
   /**
-   * Sends frames in one write, or says no: the peer is not there or does not keep up, or what was sent before may be
-   * lost with the path that it went.
+   * Sends frames to a member in one write. Returns false if the member is not connected or reads too slowly, or if
+   * earlier messages may be lost because the network path has changed.
    */
   send(id: number, kind: FrameKind, bodies: readonly (readonly Uint8Array[])[]): boolean {
     return this.#links.get(id)?.send(kind, bodies) ?? false
   }
 
-  /** A packet leaves for this member at the end of this turn anyway. */
+  /** Returns true if queued frames will be sent to the member at the end of this event loop turn anyway. */
   isSending(id: number): boolean {
     return this.#links.get(id)?.isSending ?? false
   }
@@ -292,7 +347,10 @@ export class PeerHub {
     for (const link of this.#links.values()) link.beatNow()
   }
 
-  /** Opens a separate stream for a snapshot or for a client, already greeted. */
+  /**
+   * Opens a separate connection to a member for a snapshot or a relayed client. `onOpen` is called after the greeting
+   * (handshake) was sent.
+   */
   openStream(
     id: number,
     kind: typeof FrameKind.snapshotHello | typeof FrameKind.relayHello,
@@ -312,17 +370,23 @@ export class PeerHub {
     return stream
   }
 
-  /** Calls members again that have not taken a call yet: an earlier one may have been lost. */
+  /**
+   * Retries at once each connection attempt that has not reached its member yet, because the attempt may have been lost
+   * in the network.
+   */
   callAgain(): void {
     for (const link of this.#links.values()) link.callAgain()
   }
 
-  /** A process has taken the last call to the member, and may still answer. */
+  /** Returns true if a process accepted the latest connection attempt to the member, and may still respond. */
   mayAnswer(id: number): boolean {
     return this.#links.get(id)?.mayAnswer ?? false
   }
 
-  /** Greets everybody again, also who has not answered yet: this node's standing has changed. */
+  /**
+   * Sends the greeting (handshake) again to all members, even to those that have not responded yet. Called when the
+   * local member's membership state has changed.
+   */
   greetAgain(): void {
     for (const link of this.#links.values()) link.greetAgain()
   }
@@ -336,7 +400,10 @@ export class PeerHub {
     for (const listener of this.#listeners) await listener.close()
   }
 
-  /** For each path to a member the addresses where it may be, the likeliest first. Their number stays the same. */
+  /**
+   * Returns, for each network path to a member, the addresses at which it may be reachable, with the most likely one
+   * first. The number of paths never changes.
+   */
   #placesOf(id: number): string[][] {
     const recorded = this.#book.get(id)
     const configured = this.#configured.get(id) ?? []
@@ -357,7 +424,10 @@ export class PeerHub {
     link.close()
   }
 
-  /** It is up, so the next attempt to reach it need not wait; and it may be elsewhere than before. */
+  /**
+   * Connects back to a member that has just connected to this one. The member is evidently up, so the attempt skips the
+   * retry delay. The member's address may have changed.
+   */
   #callBack(id: number, inbound: Stream): void {
     const link = this.#links.get(id)
     if (!link) return this.#add(id, inbound)
@@ -366,19 +436,24 @@ export class PeerHub {
     link.dialSoon()
   }
 
-  /** What stands between this node and the process before is of no use. */
+  /**
+   * Closes the connections to and from a member's previous process, after a new process has taken over the member's id.
+   */
   #replaced(id: number): void {
     this.#inbound.replaced(id)
     this.#links.get(id)?.renew(this.#runs.of(id)!.run)
-    // Its greeting may have waited for this process to read it.
+    // Report that the previous process died at an unknown time (`-Infinity`), because the new process's greeting may
+    // have waited unread in the socket.
     this.#handlers().onGone(id, Number.NEGATIVE_INFINITY)
   }
 
   #stranger(who: Hello): Refused | undefined {
-    // First: another incarnation must be noticed whatever its version is.
+    // Check first whether the process belongs to another incarnation (the cluster before or after a restore), because
+    // that must be detected whatever its version is.
     const words = this.#handlers().stranger(who)
     if (words !== undefined) return { code: 'otherIncarnation', words }
-    // Every version stops for good when it hears that it was removed.
+    // Refuse a replaced machine with the code `removed`, because every software version stops permanently when it
+    // receives that code.
     const replaced = this.#handlers().replaced(who)
     if (replaced !== undefined) return { code: 'removed', words: replaced }
     const outdated = this.#handlers().outdated(who)

@@ -20,94 +20,125 @@ import { beatFrame, decodeEcho, echoFrame, Lifeline, type Rhythm } from './lifel
 import { Outbox } from './outbox.ts'
 import type { RunVerdict } from './run-judge.ts'
 
-/** The functions that a connection to a member needs. */
+/** The dependencies of an outgoing connection to another member. */
 export interface LinkPorts {
   readonly transport: Transport
   readonly clock: Clock
   readonly logger: Logger
   readonly rhythm: Rhythm
-  /** Some election time-outs: how long an attempt lasts while nobody leads. */
+  /**
+   * The timeout of a connection attempt while the cluster has no leader. It is one election timeout, but at least
+   * `limits.dialMsMin`.
+   */
   readonly dialMs: number
-  /** Some member leads, as far as this node knows. */
+  /** Returns true if the local member knows of a current leader. */
   isLed(): boolean
   afterRaftTurn(callback: () => void): void
   hello(): Hello
-  /** Throws if whoever answers is not this member, by its certificate. */
+  /** Throws if the certificate of the responding process does not belong to the member `id`. */
   prove(stream: Stream, id: number): void
-  /** A process answered there: is it the member? */
+  /**
+   * Checks whether the process that responded at `address` really is the member. Returns undefined if so, and otherwise
+   * the refusal.
+   */
   met(who: Hello, address: string): RunVerdict
   accepted(welcome: WholeWelcome): void
   refused(by: Hello, refusal: Refused): void
-  /** The process at the other end is gone: its connection closed, and the next, which began at `sinceMs`, was refused. */
+  /**
+   * Reports that a member's process has died: its connection closed, and the next attempt, which began at `sinceMs`,
+   * was refused.
+   */
   gone(id: number, sinceMs: number): void
-  /** The member is reached, be it by another path. */
+  /** Returns true if the member is connected on any network path. */
   isReached(id: number): boolean
 }
 
-/** Why an address is of no use. */
+/** The reason why a member cannot be reached at one address. */
 export interface Trouble {
   readonly reason: Sentence | string
-  /** Somebody answers there, but not the process that is the member. */
+  /** True if a process responds at the address, but is not the expected member. */
   readonly isStranger: boolean
 }
 
-/** What is needed to probe the machine of a member. */
+/** The data that a follower needs to probe, with TCP connects, whether the machine of a silent member is still up. */
 export interface PeerMachine {
-  /** Where its port for members was reached, on each path that works. */
+  /** The addresses at which the machine's port for members was reached, one for each working network path. */
   readonly addresses: readonly string[]
   readonly probeAfterMs: number
   readonly roundTripMs: number
 }
 
-/** A timer may fire that much too early. */
+/** The time by which a timer may fire too early. */
 const TIMER_GRAIN_MS = 1
 
-/** An outgoing connection to one member: dialed again and again, at each address where the member may be. */
+/**
+ * An outgoing connection to one member. It reconnects automatically, and tries in turn each address at which the member
+ * may be reachable.
+ */
 export class PeerLink {
   readonly id: number
   readonly #ports: LinkPorts
-  /** Where the member may be, the likeliest first. */
+  /** The addresses at which the member may be reachable, with the most likely one first. */
   #addresses: readonly string[]
   #at = 0
   #stream: Stream | undefined
-  /** Both belong to the stream that was accepted last. */
+  /**
+   * The send queue of the connection that the member accepted last. `#lifeline` is the keep-alive monitor of the same
+   * connection.
+   */
   #outbox: Outbox | undefined
   #lifeline: Lifeline | undefined
-  /** The greeting is on its way, or there: what has changed since must be sent as well. */
+  /**
+   * True once the greeting (handshake) was sent on the current connection. If the local state changes after that, the
+   * greeting must be sent again.
+   */
   #greeted = false
-  /** A process has taken the last attempt that came to an end, or the present one. */
+  /** True if a process accepted the current connection attempt, or the last attempt that has ended. */
   #wasTaken = false
-  /** The other end has accepted this process: messages may be sent. */
+  /** True while the other member has accepted this process's handshake, so that messages may be sent. */
   #isAccepted = false
   #who: Hello | undefined
-  /** Echoes that were asked for over this connection, and the latest that came. */
+  /** True if this connection is one of several network paths to the member. */
   readonly #isOneOfSeveral: boolean
+  /**
+   * The number of the last echo request (ping) sent on this connection. `#echoed` is the number of the last one that
+   * was answered.
+   */
   #asked = 0
   #echoed = 0
-  /** The echo whose time is being taken, and the latest of these times. */
+  /** The echo request (ping) whose round-trip time is being measured: its number, and the time at which it was sent. */
   #timed: { readonly number: number; askedMs?: number } | undefined
+  /** The latest round-trip times that were measured on this connection. */
   #roundTripsMs: number[] = []
-  /** Since when all echoes have come in time. */
+  /** The time since which all echo requests (pings) on this connection were answered promptly. */
   #goodSinceMs = 0
-  /** When the last attempt began. */
+  /** The time at which the last connection attempt began. */
   #dialedMs = 0
-  /** Attempts in a row that a machine has taken and its process has not answered in time. */
+  /**
+   * The number of consecutive connection attempts in which TCP connected, but the member's process did not respond in
+   * time.
+   */
   #slowAnswers = 0
-  /** A connection was lost, and the next attempts tell whether the process is gone. */
+  /**
+   * True after an established connection was lost, until the next attempts show whether the member's process has died.
+   */
   #lost = false
   #attemptsSinceLost = 0
   #redialMs: number = limits.redialMsMin
   #redial: Cancel | undefined
   #isClosed = false
-  /** Why each address is of no use, since the member was reached last. */
+  /** The reason for the failure at each address, since the member was last connected. */
   readonly #troubles = new Map<string, Trouble>()
-  /** When to speak of it next. */
+  /** The earliest time at which the next warning about the unreachable member may be logged. */
   #sayMs: number
 
   constructor(options: {
     id: number
     addresses: readonly string[]
-    /** There are other paths to the member: this one is measured. */
+    /**
+     * True if there are other network paths to the member. The delay of this path is then measured with each
+     * keep-alive.
+     */
     isOneOfSeveral: boolean
     ports: LinkPorts
   }) {
@@ -127,25 +158,28 @@ export class PeerLink {
     return this.#isAccepted
   }
 
-  /** Somebody is there, whatever the answer is. */
+  /** True if some process accepted the latest TCP connection, whatever it responded. */
   get isTaken(): boolean {
     return this.#wasTaken || this.#stream?.isReached === true
   }
 
   /**
-   * How many beats the answers over this connection are behind: it grows when nothing arrives there, when nothing comes
-   * back, and when both take long. It does not grow while this process stands still.
+   * The number of unanswered echo requests (pings) on this connection. It grows if requests or responses are lost or
+   * slow. It does not grow while the local process is paused.
    */
   get behind(): number {
     return this.#asked - this.#echoed
   }
 
-  /** How long the connection has been good without a break. */
+  /** The time for which the connection has worked without interruption or late pings. 0 if it is not connected. */
   get goodMs(): number {
     return this.#isAccepted ? this.#ports.clock.nowMs() - this.#goodSinceMs : 0
   }
 
-  /** Undefined: the member is not reached, allows no probes, or has sent no echo yet. */
+  /**
+   * The data needed to probe the member's machine with TCP connects. Undefined if the member is not connected, allows
+   * no probes, or has not answered a ping yet.
+   */
   get machine(): PeerMachine | undefined {
     const probeAfterMs = this.#who?.probeAfterMs
     if (!this.#isAccepted || probeAfterMs === undefined || this.#roundTripsMs.length === 0) return undefined
@@ -153,12 +187,15 @@ export class PeerLink {
     return { addresses, probeAfterMs, roundTripMs: Math.min(...this.#roundTripsMs) }
   }
 
-  /** Why the member is not reached, by address; empty while it is. */
+  /** The reasons why the member cannot be reached, keyed by address. Empty while the member is connected. */
   get troubles(): ReadonlyMap<string, Trouble> {
     return this.#troubles
   }
 
-  /** A connection that stands stays as it is. */
+  /**
+   * Replaces the addresses at which the member may be reachable. An established connection is kept if its address is
+   * still in the list.
+   */
   setAddresses(addresses: readonly string[]): void {
     const isSame =
       addresses.length === this.#addresses.length && addresses.every((one, at) => one === this.#addresses[at])
@@ -174,7 +211,7 @@ export class PeerLink {
     this.#begin()
   }
 
-  /** Sends frames in one write, or says no: the other end is not there or does not keep up. */
+  /** Sends frames in one write. Returns false if the member is not connected or reads too slowly. */
   send(kind: FrameKind, bodies: readonly (readonly Uint8Array[])[]): boolean {
     if (!this.#isAccepted || !this.#stream) return false
     if (this.#stream.backlog > limits.peerBacklogSizeMax) return false
@@ -184,7 +221,7 @@ export class PeerLink {
     return true
   }
 
-  /** A packet leaves at the end of this turn anyway. */
+  /** True if queued frames will be sent at the end of this event loop turn anyway. */
   get isSending(): boolean {
     return this.#outbox?.isEmpty === false
   }
@@ -193,18 +230,24 @@ export class PeerLink {
     if (this.#isAccepted) this.#lifeline?.beatNow()
   }
 
-  /** Greets again, also if the first greeting was not answered yet. */
+  /** Sends the greeting (handshake) again, even if the first greeting has no response yet. */
   greetAgain(): void {
     if (this.#stream && this.#greeted) this.#greet(this.#stream)
   }
 
-  /** An attempt that nobody has taken may have been lost in a cut that is over: the next one begins at once. */
+  /**
+   * Starts a new connection attempt at once, unless the current one has reached the other machine. The current attempt
+   * may have been lost in a network outage that is over.
+   */
   callAgain(): void {
     if (this.#isAccepted || (this.#stream && (this.#greeted || this.#stream.isReached))) return
     this.#begin()
   }
 
-  /** The member is up: an attempt that waits need not wait, nor one that the network seems to have lost. */
+  /**
+   * Connects at once to a member that is known to be up. Skips the retry delay, and replaces an attempt that the
+   * network seems to have lost.
+   */
   dialSoon(): void {
     const stream = this.#stream
     const waitedMs = this.#ports.clock.nowMs() - this.#dialedMs
@@ -217,7 +260,10 @@ export class PeerLink {
     this.#dial()
   }
 
-  /** This run is the member now: a connection to another is of no use. */
+  /**
+   * Reconnects after the process run `run` (one start of a member) has taken over the member's id. A connection to any
+   * other run is closed.
+   */
   renew(run: string): void {
     if (this.#who && this.#who.run !== run) this.#begin()
     else this.dialSoon()
@@ -257,7 +303,7 @@ export class PeerLink {
     this.#dialedMs = clock.nowMs()
     const stream = transport.dial(address, () => {
       try {
-        // A stranger is told nothing.
+        // Check the certificate before sending anything, so that an impostor learns nothing.
         this.#ports.prove(stream, this.id)
       } catch (error) {
         logger.error({ peer: this.id, address, err: error }, 'a stranger answers as a member')
@@ -270,7 +316,8 @@ export class PeerLink {
     this.#stream = stream
     this.#greeted = false
     this.#who = undefined
-    // The other machine may have died with the greeting: nothing is sent before the answer that could tell.
+    // Start a timeout for the handshake. The other machine may die after receiving the greeting, and TCP would not
+    // detect that, because nothing more is sent before the response.
     let cancelDeadline = clock.after(this.#ports.dialMs, () =>
       this.#unanswered(stream, (cancel) => {
         cancelDeadline = cancel
@@ -306,8 +353,9 @@ export class PeerLink {
   }
 
   /**
-   * An attempt without an answer: while nobody leads, the next one may do better at once. The system sends what was
-   * lost in a cut again after a pause that may be as long as the cut.
+   * Handles a connection attempt that has no response yet: waits longer or gives up. While there is no leader, the
+   * timeout is short, because a new attempt may succeed at once. After a network outage, TCP's own retransmission may
+   * wait as long as the outage lasted.
    */
   #unanswered(stream: Stream, again: (cancel: Cancel) => void): void {
     const { clock, dialMs, isLed } = this.#ports
@@ -321,8 +369,9 @@ export class PeerLink {
   }
 
   /**
-   * How long an attempt may last while nobody leads. If a machine has taken the connection, its process gets more time with each
-   * attempt: where all members start at once, a TLS handshake may take long, and none would ever come to its end.
+   * Returns the timeout of a connection attempt while there is no leader. If TCP has connected, the timeout doubles
+   * with each attempt. When all members start at once, TLS handshakes may be so slow that none would finish within a
+   * fixed timeout.
    */
   #patienceMs({ isReached }: Stream): number {
     const { dialMs } = this.#ports
@@ -367,7 +416,8 @@ export class PeerLink {
   }
 
   #echo(number: number): void {
-    // Never more than was asked for, whatever the other end says.
+    // Limit the number of the answered echo (ping) to the last one that was sent, in case the other end sends a wrong
+    // number.
     this.#echoed = Math.min(number, this.#asked)
     if (this.#timed?.askedMs === undefined || this.#echoed < this.#timed.number) return
     this.#roundTripsMs.push(this.#ports.clock.nowMs() - this.#timed.askedMs)
@@ -404,10 +454,10 @@ export class PeerLink {
     this.#ports.refused(by, refusal)
   }
 
-  /** Nothing good will come of this connection; the reason is kept to be spoken of. */
+  /** Closes a connection that has failed, and stores the reason for later reports. */
   #giveUp(stream: Stream, reason: Sentence | string, isStranger = false): void {
     if (this.#stream === stream) this.#troubles.set(this.address, { reason, isStranger })
-    // It is closed a moment later; what has come already says nothing any more.
+    // The connection closes asynchronously, so remove the handler to ignore data that has already arrived.
     stream.onData = undefined
     stream.close()
   }
@@ -448,7 +498,7 @@ export class PeerLink {
     if (this.#at === 0) this.#redialMs = Math.min(this.#redialMs * 2, limits.redialMsMax)
   }
 
-  /** What stays wrong is said once in a while. */
+  /** Logs why the member cannot be reached, at most once per `troubleLogMs`. */
   #speak(): void {
     const { clock, logger } = this.#ports
     if (clock.nowMs() < this.#sayMs) return

@@ -8,11 +8,11 @@ import { say } from '../texts/reports.ts'
 import type { PeerHub } from './peer-hub.ts'
 import { troubleWords } from './trouble-words.ts'
 
-/** The listener for the other members, and the connections to them. */
+/** The component that listens for the other members and maintains the connections to them. */
 export class Peers implements Part {
   readonly #context: NodeContext
   readonly #hub: PeerHub
-  /** Addresses at which this node does not listen yet, and why. */
+  /** The addresses on which this member could not listen yet, each with the reason. */
   readonly #missing = new Map<string, string>()
   #ticks = 0
   #again: Cancel | undefined
@@ -29,7 +29,10 @@ export class Peers implements Part {
     )
   }
 
-  /** One path is enough to begin with: a cable that is out may have taken its address with it. */
+  /**
+   * Listens on the addresses for the other members. One working address is enough to start, and the rest are retried,
+   * because an unplugged cable may have removed its address from the machine.
+   */
   async listen(patiently: Patiently): Promise<void> {
     const { peer } = listenAddresses(this.#context.config)
     for (const address of peer) this.#missing.set(address, '')
@@ -40,7 +43,10 @@ export class Peers implements Part {
     this.#tryLater()
   }
 
-  /** Beats share the packets of heartbeats and clocks, unless they are too frequent for that. */
+  /**
+   * Sends the keep-alive frames (beats) together with Raft heartbeats and clock reports, so that they share packets.
+   * Does nothing if keep-alives are too frequent for that.
+   */
   tick(): void {
     const heartbeats = this.#hub.beatMs / this.#context.config.timing.heartbeatMs
     if (heartbeats * limits.beatSlack >= 1 && this.#ticks++ % Math.ceil(heartbeats) === 0) this.#hub.beatNow()
@@ -60,7 +66,10 @@ export class Peers implements Part {
     })
   }
 
-  /** Nothing is lost yet; but the next cable that fails cuts a member off. */
+  /**
+   * Returns a warning for each redundant network path that does not work. The members are still connected, but the next
+   * cable failure would disconnect one.
+   */
   warnings(): Sentence[] {
     const deaf = [...this.#missing].map(([address, reason]) =>
       say('pathDeaf', { trouble: troubleWords(address, reason) }),
@@ -93,7 +102,7 @@ export class Peers implements Part {
     return this.#hub.close()
   }
 
-  /** Those to members with more than one. */
+  /** Returns the states of the network paths to those members that have more than one path. */
   #paths() {
     const { config, members } = this.#context
     return members.all().flatMap(({ id, name }) => {

@@ -3,8 +3,9 @@ import { limits } from '../limits.ts'
 import { ticksOf } from '../replica/ticks.ts'
 
 /**
- * After this silence, a member's followers may probe its machine, and replace it before the election time-out. Undefined:
- * they must not, because its reads rely on that time-out.
+ * Returns the silence after which followers may probe this leader's machine with TCP connects, and replace the leader
+ * before the election timeout. Returns undefined if probes are not allowed, because lease-based reads rely on that
+ * timeout.
  */
 export function probeAfterMs({ reads, timing }: Pick<Config, 'reads' | 'timing'>): number | undefined {
   if (reads.mode === 'lease') return undefined

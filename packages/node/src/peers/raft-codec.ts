@@ -2,16 +2,19 @@ import type { Append, Entry, EntryType, Message } from '@tranca/raft-ts'
 import { limits } from '../limits.ts'
 
 /**
- * Raft messages between members, packed by hand: a fixed head, then what the type needs.
+ * The types of Raft messages between members. A message has a custom binary format: a fixed header, and then the data
+ * that its type needs. The numbers in parentheses are sizes in bytes.
  *
  *     message = type(1) flags(1) from(4) to(4) term(6) index(6) logTerm(6) commit(6) contextLength(2) context
- *     append  = message sum(4) entry*                    sum: the sender's log up to the head's index
- *     entry   = type(1) term(6) length(4) data          indexes follow from the head's
+ *     append  = message sum(4) entry*              sum: the checksum of the sender's log up to the header's index
+ *     entry   = type(1) term(6) length(4) data     the indexes of the entries follow the header's index
  *
- * A snapshot travels on a stream of its own (snapshot-stream.ts). Proposals and reads are never
- * forwarded: clients find the leader themselves. The context of a request for a vote is the candidate's proof, that of
- * the answer what the voter demands; empty is none. The index and the term of the log in an answer are those of the last
- * committed entry; 0 is none.
+ * A snapshot uses a separate connection (snapshot-transfer.ts). Proposals and reads are never forwarded, because
+ * clients find the leader themselves.
+ *
+ * In a vote request, `context` is the candidate's proof that it has a hardlock (USB or TPM key). In a vote response,
+ * `context` is the proof that the voter demands. An empty context means none. In a vote response, `index` and `logTerm`
+ * identify the last committed entry, and 0 means none.
  */
 export const messageTypes = [
   'vote',
@@ -25,7 +28,10 @@ export const messageTypes = [
   'timeoutNow',
 ] as const
 
-/** An append as it travels: with the running checksum of the sender's log up to the entry before the first. */
+/**
+ * A Raft append message as it is sent over the network. `sum` is the running checksum of the sender's log up to the
+ * entry before the first appended entry.
+ */
 type PeerAppend = Append & { readonly sum: number }
 
 export type PeerMessage =
@@ -38,12 +44,18 @@ const SUM_SIZE = 4
 const ENTRY_HEAD_SIZE = 11
 const FLAG = 1
 
-/** Whether it travels with the others: an append does, once its checksum is known. */
+/**
+ * Returns whether a Raft message is of a type that is sent over the normal connection between members. An append is of
+ * such a type, but needs its log checksum added first.
+ */
 export function isPeerMessage(message: Message): message is Exclude<PeerMessage, PeerAppend> | Append {
   return (messageTypes as readonly string[]).includes(message.type)
 }
 
-/** The parts of one message: heads are fresh, an entry's data is shared with the log. */
+/**
+ * Encodes a Raft message as a list of buffers. The headers are newly allocated, while the data of entries is shared
+ * with the log and not copied.
+ */
 export function encodePeerMessage(message: PeerMessage): Uint8Array[] {
   const context = contextOf(message)
   const head = Buffer.allocUnsafe(message.type === 'append' ? HEAD_SIZE + SUM_SIZE : HEAD_SIZE)
@@ -132,7 +144,11 @@ function pushEntry(parts: Uint8Array[], entry: Entry): void {
   parts.push(head, entry.data)
 }
 
-/** @throws RangeError on anything but exactly one message */
+/**
+ * Decodes a Raft message from another member.
+ *
+ * @throws RangeError unless the bytes are exactly one valid message
+ */
 export function decodePeerMessage(bytes: Buffer): PeerMessage {
   if (bytes.length < HEAD_SIZE)
     throw new RangeError(`message of ${bytes.length} bytes, expected ${HEAD_SIZE}`)
@@ -210,7 +226,10 @@ function decodeEntries(bytes: Buffer, start: number, previous: number): Append['
   return entries
 }
 
-/** One that is larger would be stored, and then not fit into what follows from it. */
+/**
+ * Reads a Raft term, and throws if it exceeds `termMax`. A larger term would be stored, and the terms after it might
+ * not fit into a message.
+ */
 function termIn(bytes: Buffer, offset: number): number {
   const term = bytes.readUIntBE(offset, 6)
   if (term > limits.termMax) throw new RangeError(`term ${term}, expected at most ${limits.termMax}`)

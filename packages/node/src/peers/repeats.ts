@@ -1,12 +1,16 @@
 import type { Message } from '@tranca/raft-ts'
 
 /**
- * Messages of one turn to one member, without appends that a later one of them holds as well. Raft sends a probe again
- * for each sign of life; a member that stood still for some seconds gives hundreds of them at once when it goes on, and
- * each would be answered with the same megabyte. Any message may be lost, so this one may.
+ * Returns the Raft messages for one member without the appends whose entries a later append in the list also contains.
+ * Raft resends a probing append for each heartbeat response. A member that was paused for some seconds sends hundreds
+ * of responses at once, and each would cause the same megabyte to be sent. Dropping a message is safe, because Raft
+ * tolerates lost messages.
  */
 export function withoutRepeats(messages: readonly Message[]): readonly Message[] {
-  /** Entries that a later append brings, by the index that it begins behind. */
+  /**
+   * The number of entries in the appends that come later in the list, keyed by the log index after which each append
+   * starts.
+   */
   const later = new Map<number, number>()
   const kept: Message[] = []
   for (let at = messages.length - 1; at >= 0; at--) {

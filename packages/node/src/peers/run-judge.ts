@@ -3,32 +3,39 @@ import type { Answer } from './ask.ts'
 import type { Hello, Refused } from './greeting.ts'
 import type { CurrentRuns } from './runs.ts'
 
-/** `undefined`: it is the process that it says. */
+/**
+ * The result of verifying a process that claims to be a member: undefined if the claim is true, and otherwise the
+ * refusal.
+ */
 export type RunVerdict = Refused | undefined
 
-/** The functions that a judge needs. */
+/** The dependencies of `RunJudge`, which verifies that a connecting process really is the member it claims to be. */
 export interface JudgePorts {
   nowMs(): number
-  /** Where the ledger, or a configuration without one, has the member. */
+  /** Returns the member's address from the ledger, or from the configuration while the ledger has no members. */
   onRecord(id: number): string | undefined
-  /** Dials the address and tells who answered; calls back once. */
+  /** Connects to the address and asks which process listens there. Calls `answered` once with the result. */
   ask(address: string, answered: (answer: Answer) => void): void
-  /** Another run than before is this member now. */
+  /** Called when a new process has replaced the previous process of member `id`. */
   replaced(id: number): void
 }
 
 /**
- * Judges which process a member is (docs/internals/members.md, "Which process is a member"). A greeting proves nothing: a copy of a
- * directory greets like its original. What counts is who answers at an address, because an address holds one process:
+ * Decides which process is the real holder of a member id (docs/internals/members.md, "Which process is a member"). A
+ * greeting (handshake) proves nothing, because a process with a copy of the data directory sends the same greeting. The
+ * proof is which process responds at an address, because only one process can listen there:
  *
- * 1. whoever answers where the member was last met, or where the ledger has it, is the member;
- * 2. only if nobody of that id answers there, and nothing came from it for some election time-outs, whoever answers at
- *    the address that the greeting claims is the member, and has moved.
+ * 1. The process that responds at the member's last verified address, or at its address in the ledger, is the member.
+ * 2. If no process with that id responds there, and the member has been silent for some election timeouts, the address
+ * in the greeting is tried. If the sender responds there, it is the member and has moved.
  */
 export class RunJudge {
   readonly #runs: CurrentRuns
   readonly #ports: JudgePorts
-  /** Greetings on trial by id: one process at a time, and everybody who waits for its verdict. */
+  /**
+   * The identity checks in progress, keyed by member id. For each id, one process is checked at a time, and `waiting`
+   * has the callbacks that wait for the result.
+   */
   readonly #trials = new Map<number, { run: string; waiting: ((verdict: RunVerdict) => void)[] }>()
 
   constructor(runs: CurrentRuns, ports: JudgePorts) {
@@ -36,7 +43,10 @@ export class RunJudge {
     this.#ports = ports
   }
 
-  /** Somebody greets: calls back at once, or after some dialing. */
+  /**
+   * Verifies that the sender of a greeting (handshake) is the member it claims to be. Calls `done` at once for a known
+   * process, and otherwise after connecting to the member's address.
+   */
   judge(hello: Hello, done: (verdict: RunVerdict) => void): void {
     const { id, run } = hello
     if (this.#runs.isCurrent(id, run)) return done(undefined)
@@ -54,7 +64,10 @@ export class RunJudge {
     })
   }
 
-  /** This node dialed `address` and met a process there. */
+  /**
+   * Verifies the process that responded when the local member connected to `address`. Returns undefined if that process
+   * is accepted as the member, and otherwise the refusal.
+   */
   met(who: Hello, address: string): RunVerdict {
     const { id, run } = who
     const current = this.#runs.of(id)
@@ -82,7 +95,7 @@ export class RunJudge {
         this.#take(other, place)
         return done(other.run === run ? undefined : anotherRun(place))
       }
-      // Meanwhile this node may have met it by another path.
+      // While the query was pending, the same process may have been verified over another network path.
       if (this.#runs.isCurrent(id, run)) return done(undefined)
       const why = 'who' in answer ? `member ${answer.who.id} answers` : answer.failure
       if (peer === place) return done(unproved(`${place}: ${why}`))
@@ -96,7 +109,7 @@ export class RunJudge {
   #tryClaim(hello: Hello, done: (verdict: RunVerdict) => void): void {
     const { id, run, peer } = hello
     this.#ports.ask(peer, (answer) => {
-      // Meanwhile the one that was looked for may have been met elsewhere.
+      // While the query was pending, a process of this member may have responded at another address.
       if (!this.#runs.isSilent(id, this.#ports.nowMs())) {
         return done(this.#runs.isCurrent(id, run) ? undefined : unproved('another process was heard from'))
       }

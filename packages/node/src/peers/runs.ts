@@ -1,22 +1,26 @@
-/** The process that is a member now, as far as this node knows. */
+/** The process that the local member has verified as the current holder of another member's id. */
 export interface Current {
   readonly run: string
-  /** Where this node dialed and met it. */
+  /** The address at which the local member connected to the process and verified it. */
   readonly address: string
-  /** When something came from it last. */
+  /** The time at which the last message from the process was received. */
   heardMs: number
 }
 
 /**
- * The process that is each member. An id belongs to one run at a time (docs/internals/members.md, "Which process
- * is a member"). A run counts because this node connected to an address and met it there.
+ * Records which process currently runs as each member. A member id belongs to one process run (one start of a member)
+ * at a time (docs/internals/members.md, "Which process is a member"). A run is recorded only after the local member has
+ * connected to an address and that run has responded there.
  */
 export class CurrentRuns {
   readonly #known = new Map<number, Current>()
   readonly #startedMs: number
   readonly #goneMs: number
 
-  /** @param options.goneMs silence after which a process that is not where it was is gone */
+  /**
+   * @param options.goneMs the silence after which a member's process is considered dead, if it also does not respond at
+   *   its last address
+   */
   constructor(options: { startedMs: number; goneMs: number }) {
     this.#startedMs = options.startedMs
     this.#goneMs = options.goneMs
@@ -30,12 +34,15 @@ export class CurrentRuns {
     return this.#known.get(id)?.run === run
   }
 
-  /** Nothing came from the member for long; one that was never met may still be heard from at first. */
+  /**
+   * Returns true if nothing was received from the member for `goneMs`. For a member that was never contacted, the time
+   * is counted from the start of the local process.
+   */
   isSilent(id: number, nowMs: number): boolean {
     return nowMs - (this.#known.get(id)?.heardMs ?? this.#startedMs) >= this.#goneMs
   }
 
-  /** The run was met at the address. True: it is another than before. */
+  /** Records the verified process of member `id`. Returns true if it replaces a different process. */
   take(id: number, now: Current): boolean {
     const before = this.#known.get(id)
     this.#known.set(id, now)

@@ -23,10 +23,11 @@ import { beatFrame, Lifeline, type Rhythm } from './lifeline.ts'
 import type { PeerHub } from './peer-hub.ts'
 
 /*
- * A snapshot travels on a stream of its own, so that it holds up nothing else:
+ * The possible results of a snapshot transfer; the array index is the code in `snapshotResult`. A snapshot uses a
+ * separate connection, so that it delays no other message. The frames are:
  *
  *     sender:   snapshotHello, snapshotBegin {term, meta}, snapshotChunk*, snapshotEnd
- *     receiver: snapshotResult (0: not taken; 1: handed to Raft; 2: nothing in it is new)
+ *     receiver: snapshotResult (0: refused; 1: passed to Raft; 2: the receiver already has all of its data)
  */
 const takens = ['refused', 'taken', 'known'] as const
 
@@ -53,7 +54,10 @@ const beginSchema = z.object({
   }),
 })
 
-/** Sends the last checkpoint to a member. Each member gets at most one at the same time. */
+/**
+ * Sends the last checkpoint as a Raft snapshot to members that are behind. At most one transfer to each member runs at
+ * a time.
+ */
 export class SnapshotSender implements Part {
   readonly #hub: PeerHub
   readonly #storage: NodeStorage
@@ -64,10 +68,13 @@ export class SnapshotSender implements Part {
   readonly #sending = new Set<NodeId>()
   readonly #streams = new Map<NodeId, Stream>()
   readonly #matchOf: (id: NodeId) => number
-  /** Members that knew all of a snapshot already, and how far the leader knew their logs to reach then. */
+  /** The members that reported already having all data of a snapshot, each with its Raft match index at that time. */
   readonly #known = new Map<NodeId, number>()
   readonly #inVain = new Set<NodeId>()
-  /** Members that need the entries after the snapshot that they get: how far they are, and since when. */
+  /**
+   * The members that are catching up from a snapshot and need the log entries after it. Each has the index that it has
+   * reached, and the time of its last progress.
+   */
   readonly #followers = new Map<NodeId, { index: number; sinceMs: number }>()
 
   constructor(options: {
@@ -76,7 +83,7 @@ export class SnapshotSender implements Part {
     clock: Clock
     rhythm: Rhythm
     logger: Logger
-    /** How far a member's log is known to reach. */
+    /** Returns a member's Raft match index: how far the leader knows that member's log to be replicated. */
     matchOf: (id: NodeId) => number
     done: (to: NodeId, delivered: boolean) => void
   }) {
@@ -89,7 +96,9 @@ export class SnapshotSender implements Part {
     this.#done = options.done
   }
 
-  /** Members whose answer leads to nothing: they have all of the snapshot, by their word, and do not follow. */
+  /**
+   * The members that reported already having all data of a snapshot, but whose replication has made no progress since.
+   */
   get inVain(): readonly NodeId[] {
     return [...this.#inVain].filter((id) => this.#known.get(id) === this.#matchOf(id))
   }
@@ -99,8 +108,8 @@ export class SnapshotSender implements Part {
   }
 
   /**
-   * The log up to here is of no use to members that are being brought up to date. If it were cut further, one that takes long
-   * for a snapshot would need the next one, without an end.
+   * Returns the log index after which entries must be kept for members that are catching up from a snapshot. If the log
+   * were truncated further, a member that receives snapshots slowly would need one after another forever.
    */
   neededAfter(): number {
     const nowMs = this.#clock.nowMs()
@@ -119,7 +128,7 @@ export class SnapshotSender implements Part {
     const match = this.#matchOf(to)
     if (this.#known.get(to) !== match) this.#inVain.delete(to)
     else if (!this.#inVain.has(to)) return this.#pause(to, match)
-    // Once more after the pause: what stood in its way may be mended.
+    // After the retry delay, the snapshot is sent once more, because the member's problem may have been fixed.
     this.#inVain.delete(to)
     this.#send(message)
       .then(
@@ -137,7 +146,10 @@ export class SnapshotSender implements Part {
       .catch((error: unknown) => this.#logger.error({ err: error }, 'snapshot report failed'))
   }
 
-  /** It said that it has all of this, and is where it was: to send it again at once would go on without an end. */
+  /**
+   * Delays the next snapshot for a member that reported already having the snapshot's data, but has made no progress.
+   * Sending the snapshot again at once would cause an endless loop.
+   */
   #pause(to: NodeId, match: number): void {
     this.#inVain.add(to)
     this.#logger.error(
@@ -150,12 +162,18 @@ export class SnapshotSender implements Part {
     })
   }
 
-  /** The process that was to answer is gone: of a machine that lost its power the stream itself tells nothing. */
+  /**
+   * Aborts the snapshot transfer to a member whose process has died. The connection itself reports no error if the
+   * machine lost power.
+   */
   gone(id: NodeId): void {
     this.#streams.get(id)?.close()
   }
 
-  /** No member takes a snapshot of a leader that was replaced, and meanwhile it could not get that of the next one. */
+  /**
+   * Aborts all snapshot transfers when this member stops being the leader. No member accepts a snapshot from a replaced
+   * leader, and the transfer would block the snapshot of the next leader.
+   */
   leadershipChanged({ role }: Pick<Leadership, 'role'>): void {
     if (role === 'leader') return
     for (const stream of this.#streams.values()) stream.close()
@@ -169,7 +187,8 @@ export class SnapshotSender implements Part {
   async #send(message: InstallSnapshot): Promise<boolean> {
     const snapshot = await this.#storage.openSnapshot()
     try {
-      // A member refuses a state in which it does not occur; the checkpoint of its admission is under way.
+      // Do not send a snapshot that does not list the receiver as a member, because the receiver would refuse it. The
+      // checkpoint that includes the new member is still being written.
       const { voters, learners, learnersNext } = snapshot.meta.confState
       if (![...voters, ...learners, ...learnersNext].includes(message.to)) return false
       this.#followers.set(message.to, { index: snapshot.meta.index, sinceMs: this.#clock.nowMs() })
@@ -257,7 +276,7 @@ export class SnapshotSender implements Part {
   }
 }
 
-/** Takes a snapshot from a stream: gives what eats its frames. */
+/** Receives a snapshot from a connection. Returns the handler to call for each frame of that connection. */
 export function receiveSnapshot(options: {
   from: NodeId
   stream: Stream
@@ -265,13 +284,24 @@ export function receiveSnapshot(options: {
   clock: Clock
   rhythm: Rhythm
   logger: Logger
-  /** Before anything is stored: what the snapshot would be to this node. @throws if it cannot be true */
+  /**
+   * Decides, before anything is stored, whether an offered snapshot is new to this member, already known, or refused.
+   *
+   * @throws if the snapshot's metadata is impossible
+   */
   judge: (offer: SnapshotOffer) => 'new' | 'known' | 'refused'
-  /** @throws on rows that are no ledger's */
+  /**
+   * Builds a ledger from the rows of the snapshot.
+   *
+   * @throws if the rows are not a valid ledger
+   */
   restore: (rows: Iterable<Row>) => Ledger
-  /** True: it is Raft's from here on; false: it is dropped. */
+  /**
+   * Called with the complete snapshot. Returns true if Raft has taken over the snapshot, and false if it must be
+   * discarded.
+   */
   onReceived: (snapshot: ReceivedSnapshot) => boolean
-  /** The disk failed: the node must stop, as for any other write. */
+  /** Called if writing the snapshot to disk has failed. The member must stop, as after any other failed write. */
   failed: (error: Error) => void
 }): (kind: FrameKind, body: Buffer) => void {
   const { from, stream, storage, clock, rhythm, logger } = options
@@ -279,7 +309,8 @@ export function receiveSnapshot(options: {
   let term = 0
   let isOver = false
   let pending = 0
-  // Frames are handled one after the other; the stream pauses while the disk works.
+  // The promise chain that handles the snapshot's frames one after the other. The connection is paused during disk
+  // writes.
   let work: Promise<void> = Promise.resolve()
 
   const end = async (taken: Taken): Promise<void> => {
@@ -293,14 +324,15 @@ export function receiveSnapshot(options: {
     if (kind === FrameKind.snapshotBegin) {
       const begin = beginSchema.parse(packr.unpack(body))
       const judged = options.judge({ from, ...begin })
-      // Refusing what is known would bring it again for ever; the answer to the next append says how far this log is.
+      // Report an already known snapshot as `known` and not as `refused`, because a refused one would be resent
+      // forever. The response to the next append tells the leader how far the local log is.
       if (judged !== 'new') return end(judged)
       term = begin.term
       incoming = await storage.receiveSnapshot(begin.meta)
     } else if (kind === FrameKind.snapshotChunk && incoming) {
       await incoming.write(body)
     } else if (kind === FrameKind.snapshotEnd && incoming) {
-      // All of it is checked here: once Raft knows of it, there is no way back.
+      // Validate the whole snapshot now, because its installation cannot be undone once Raft has received it.
       const ledger = options.restore(drain(await incoming.verify()))
       await end(
         options.onReceived({ from, term, meta: incoming.meta, incoming, ledger }) ? 'taken' : 'refused',
@@ -309,7 +341,8 @@ export function receiveSnapshot(options: {
       throw new Error(`unexpected frame of kind ${kind}`)
     }
   }
-  // One snapshot at a time is received: a sender that is gone without a word must not hold that place.
+  // Close the connection if the sender is silent. Only one snapshot can be received at a time, so a sender that has
+  // died must not block the next transfer.
   const lifeline = new Lifeline({
     clock,
     ...rhythm,
@@ -352,7 +385,10 @@ export function receiveSnapshot(options: {
   }
 }
 
-/** Empties the list while it is read. The old ledger and the new one leave no room in the heap for all rows. */
+/**
+ * Yields the rows in order and removes each from the array, to free memory. The heap is too small for the old ledger,
+ * the new ledger and all rows together.
+ */
 function* drain<T>(rows: T[]): Generator<T> {
   rows.reverse()
   while (rows.length > 0) yield rows.pop()!

@@ -13,7 +13,10 @@ const reasons: Readonly<Record<string, Sentence>> = {
   ETIMEDOUT: say('ETIMEDOUT'),
 }
 
-/** Why an address is of no use, in words where the system gives a code. */
+/**
+ * Returns a message that says why an address does not work. A system error code, such as `ECONNREFUSED`, is replaced by
+ * a description.
+ */
 export function troubleWords(address: string, reason: Sentence | string): Sentence {
   return say('trouble', { address, reason: reasonWords(reason) })
 }

@@ -2,15 +2,16 @@ import { format1Mark } from '@tranca/storage'
 import { NodeError } from '../errors.ts'
 
 /**
- * What one log entry carries: all commands of one turn of the event loop, each with the
- * bytes that its client sent (docs/internals/requests.md, "How a request flows").
+ * The version of the binary format of a Raft log entry. An entry carries all commands of one event loop turn, each with
+ * the bytes that its client sent (docs/internals/requests.md, "How a request flows"). The numbers in parentheses are
+ * sizes in bytes. A duty is a command that the leader itself proposes.
  *
  *     entry    = version(1) timeMs(8) wallMs(8) item*
  *     item     = 0x01 session(6) generation(4) length(4) request-bytes
  *              | 0x02 length(4) duty-bytes
  *
- * All integers are unsigned and big-endian, both times are float64. An entry that was converted from a directory of
- * format 1 has `format1Mark` in place of the version.
+ * All integers are unsigned and big-endian, and both times are float64. An entry that was converted from a data
+ * directory of format 1 has `format1Mark` in place of the version.
  */
 const VERSION = 1
 const HEAD_SIZE = 17
@@ -23,7 +24,7 @@ export interface ClientItem {
   readonly kind: 'client'
   readonly session: number
   readonly generation: number
-  /** The request as it came, without the frame's length. */
+  /** The client's request exactly as it was received, without the length prefix of its frame. */
   readonly bytes: Uint8Array
 }
 
@@ -34,12 +35,15 @@ export interface DutyItem {
 
 export type BatchItem = ClientItem | DutyItem
 
-/** Bytes that an item adds to an entry. */
+/** Returns the number of bytes that a command adds to a Raft log entry. */
 export function itemSize(item: BatchItem): number {
   return (item.kind === 'client' ? CLIENT_HEAD_SIZE : DUTY_HEAD_SIZE) + item.bytes.length
 }
 
-/** Packs items[from..to) into the data of one entry. The only copy of a request's bytes before the log. */
+/**
+ * Encodes the commands `items[from..to)` as the data of one Raft log entry. This is the only time that a request's
+ * bytes are copied before they reach the log.
+ */
 export function encodeBatch(
   items: readonly BatchItem[],
   range: { from: number; to: number },
@@ -77,12 +81,12 @@ export interface Batch {
   readonly items: readonly BatchItem[]
 }
 
-/** The times that an entry carries, without its items. */
+/** Returns the cluster time and the wall-clock time of a Raft log entry, without decoding its commands. */
 export function batchTime(data: Uint8Array, index: number): { timeMs: number; wallMs: number } {
   if (data.length < HEAD_SIZE) throw unreadable(index, `${data.length} bytes, expected at least ${HEAD_SIZE}`)
   const view = new DataView(data.buffer, data.byteOffset, HEAD_SIZE)
   const [timeMs, wallMs] = [view.getFloat64(1), view.getFloat64(9)]
-  // A deadline counted from no number would never come.
+  // Reject times that are NaN or infinite, because a deadline computed from such a time would never expire.
   if (!Number.isFinite(timeMs) || !Number.isFinite(wallMs)) {
     throw unreadable(index, `times ${timeMs} and ${wallMs}, expected two finite numbers`)
   }
@@ -90,8 +94,8 @@ export function batchTime(data: Uint8Array, index: number): { timeMs: number; wa
 }
 
 /**
- * Reads an entry's data. Every entry was checked before it was proposed, so an unreadable one
- * was written by another version or damaged: the node must stop rather than skip it.
+ * Decodes the data of a Raft log entry. Every entry was validated before it was proposed, so an unreadable entry is
+ * damaged or was written by another version. The member must then stop rather than skip the entry.
  *
  * @throws {NodeError} ENTRY_UNREADABLE
  */

@@ -3,8 +3,8 @@ import { asV2, type ChangeType, type ConfChange, type NodeId } from '@tranca/raf
 import { dutyBytes } from './duty-bytes.ts'
 
 /**
- * Changes of members as they go through the log. Each carries, as its context, the ledger's command
- * that belongs to it, so that the address book and the configuration change in the same step.
+ * Builds a Raft membership change. Its `context` carries the matching ledger command, so that the ledger's list of
+ * members and the Raft configuration change in the same step.
  */
 function change(type: ChangeType, nodeId: NodeId, command?: DutyRequest): ConfChange {
   return {
@@ -23,12 +23,15 @@ export function addChange(
   return change('addLearner', id, { op: 'member.set', id, name, peer, client, by })
 }
 
-/** The mark says which start of the member is promoted: its own sign that it may vote again. */
+/**
+ * Builds the membership change that promotes a learner to voter. `mark` names the member and the number of its process
+ * start. The member votes again only after it sees a promotion with that start number.
+ */
 export function promoteChange(mark: RequestOf<'member.promoted'>['mark'], by?: string): ConfChange {
   return change('addNode', mark.id, { op: 'member.promoted', mark, ...(by !== undefined && { by }) })
 }
 
-/** A voter becomes a learner. */
+/** Builds the membership change that demotes a voter to a learner. */
 export function demoteChange(id: NodeId): ConfChange {
   return change('addLearner', id)
 }
@@ -37,12 +40,12 @@ export function removeChange(id: NodeId, wallMs: number, by: string): ConfChange
   return change('removeNode', id, { op: 'member.removed', id, wallMs, by })
 }
 
-/** The members that leave the cluster with a change. */
+/** Returns the ids of the members that a Raft membership change removes. */
 export function removedBy(confChange: ConfChange): NodeId[] {
   return asV2(confChange).changes.flatMap(({ type, nodeId }) => (type === 'removeNode' ? [nodeId] : []))
 }
 
-/** The ledger's command that goes with a change. */
+/** Returns the ledger command that a Raft membership change carries, or undefined if it has none. */
 export function commandOf(confChange: ConfChange): DutyRequest | undefined {
   const { context } = confChange
   if (context === undefined || context.length === 0) return undefined
@@ -50,7 +53,10 @@ export function commandOf(confChange: ConfChange): DutyRequest | undefined {
   return decoded.kind === 'duty' ? decoded.operation : undefined
 }
 
-/** Which start of `id` the change promotes to a voter; undefined if it does not. */
+/**
+ * Returns the start number (the count of process starts) with which a membership change promotes member `id` to voter.
+ * Returns undefined if the change does not promote that member.
+ */
 export function promotedStart(confChange: ConfChange, id: NodeId): number | undefined {
   if (!asV2(confChange).changes.some((one) => one.type === 'addNode' && one.nodeId === id)) return undefined
   const command = commandOf(confChange)

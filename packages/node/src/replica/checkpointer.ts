@@ -2,34 +2,43 @@ import { type Change, isLedByFormat1, type Ledger } from '@tranca/ledger'
 import type { ConfState, Entry } from '@tranca/raft-ts'
 import { limits } from '../limits.ts'
 
-/** The data of one checkpoint, for the disk and for reports. */
+/** The callback through which the checkpoint scheduler passes the data of a checkpoint to the storage. */
 export interface CheckpointPorts {
-  /** Takes the changed rows in, computes the digest, writes and then cuts the log. Calls may overlap. */
+  /**
+   * Writes a checkpoint: takes the changed ledger rows, computes the digest, stores the rows, and then truncates the
+   * Raft log. Calls may overlap.
+   */
   checkpoint(changes: readonly Change[], at: { index: number; term: number; confState: ConfState }): void
 }
 
 /**
- * Says when a checkpoint is due: at every multiple of `every.entries`, and with the first entry of each `checkpointMs`
- * of cluster time, so that all members make one at the same indexes, and their digests are compared before long; and
- * in between when this node's log has grown by
- * `every.size` since its last one, or so many rows have changed that to take them would hold up a turn.
+ * Decides when a checkpoint is due. All members make a checkpoint at the same log indexes, so that they can soon
+ * compare the digests of their ledgers: at every multiple of `every.entries`, and at the first entry in each
+ * `checkpointMs` of cluster time. A member makes an additional checkpoint when its log has grown by `every.size` since
+ * the last one, or when so many rows have changed that collecting more would block the event loop.
  */
 export class Checkpointer {
   readonly #ports: CheckpointPorts
   readonly #every: { readonly entries: number; readonly size: number }
   readonly #ledger: () => Ledger
-  /** Bytes of entries applied since the last checkpoint. */
+  /** The total size in bytes of the entries applied since the last checkpoint. */
   #size = 0
-  /** Which `checkpointMs` of cluster time it is, by the ledger: the same on all members at each index. */
+  /**
+   * The number of the `checkpointMs` interval of cluster time in which the last checkpoint was made. It is computed
+   * from the ledger's time, so all members have the same value at the same log index.
+   */
   #round: number
-  /** No checkpoint was made at entries of format 1, so the next entry makes up for it. */
+  /**
+   * True if checkpoints were skipped while entries of format 1 (the first release) were applied. The first entry of a
+   * later version then triggers a checkpoint.
+   */
   #isOwed = false
 
   constructor(options: {
     ports: CheckpointPorts
     every: { readonly entries: number; readonly size: number }
     ledger: () => Ledger
-    /** The ledger's time before the first entry. */
+    /** The ledger's cluster time before this member applies its first entry. */
     timeMs: number
   }) {
     this.#ports = options.ports
@@ -38,12 +47,13 @@ export class Checkpointer {
     this.#round = roundOf(options)
   }
 
-  /** An entry has been applied. */
+  /** Records that a Raft entry was applied, and starts a checkpoint if one is due. */
   applied(entry: Entry, confState: ConfState): void {
     this.#size += entry.data.length
-    // With every change of members too: who is new needs a snapshot in which it occurs.
+    // Every membership change also triggers a checkpoint, because a new member needs a snapshot that lists it.
     const ledger = this.#ledger()
-    // Members may differ in details until the first leader of a later version has removed them.
+    // Make no checkpoint while the last leader is of the first release (format 1). The members' ledgers may differ in
+    // details until the first leader of a later version has removed those differences.
     if (isLedByFormat1(ledger)) {
       this.#isOwed = true
       return
@@ -60,7 +70,10 @@ export class Checkpointer {
     this.#ports.checkpoint(ledger.takeChanges(), { index, term, confState })
   }
 
-  /** A snapshot was installed: the disk has what the ledger has. */
+  /**
+   * Resets the counters that decide when the next checkpoint is due. Called at each checkpoint, and after a snapshot
+   * was installed, because the disk then matches the ledger.
+   */
   restart(): void {
     this.#size = 0
     this.#isOwed = false

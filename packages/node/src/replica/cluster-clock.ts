@@ -1,42 +1,52 @@
 import type { Clock } from '../environment/clock.ts'
 
 /**
- * The time that a leader writes into entries: milliseconds that the cluster has had a leader.
- * It goes on from the ledger's time at the start of a term and follows the monotonic clock,
- * so that neither a jump of the wall clock nor a failover ends anything early (O2, O11).
+ * The source of the cluster time that a leader writes into Raft entries: the milliseconds during which the cluster has
+ * had a leader. In each term, it continues from the ledger's time and follows the monotonic clock. So neither a jump of
+ * the wall clock nor a failover makes anything expire early (rules O2 and O11 in docs/internals/invariants.md).
  */
 export class ClusterClock {
   readonly #clock: Clock
   #ledgerMs = 0
   #startedMs = 0
-  /** The next tick of this process. Until it has come, time does not go further. */
+  /**
+   * The monotonic time at which this process's next timer tick is due. The cluster time does not advance beyond it
+   * until that tick has run.
+   */
   #nextTickMs = Number.POSITIVE_INFINITY
 
   constructor(clock: Clock) {
     this.#clock = clock
   }
 
-  /** A new term begins: `ledgerMs` is the ledger's time once the first entry of the term is applied. */
+  /**
+   * Starts the cluster clock for a new term. `ledgerMs` is the ledger's time after the first entry of the term was
+   * applied.
+   */
   start(ledgerMs: number): void {
     this.#ledgerMs = ledgerMs
     this.#startedMs = this.#clock.nowMs()
   }
 
-  /** Whole milliseconds, never going back within a term. */
+  /** Returns the cluster time in whole milliseconds. The value never decreases within a term. */
   nowMs(): number {
     const nowMs = Math.min(this.#clock.nowMs(), this.#nextTickMs)
     return this.#ledgerMs + Math.max(0, Math.floor(nowMs - this.#startedMs))
   }
 
   /**
-   * This process runs. After a pause, it first reads what has waited in its sockets: the entry with that must not have
-   * the time of the pause, because the ledger's time never goes back.
+   * Records a timer tick, and lets the cluster time advance only up to `nextTickMs`. After a pause, the process first
+   * reads the requests that waited in its sockets. The time in their Raft entry must not include the pause, because the
+   * ledger's time can never be set back.
    */
   ticked(nextTickMs: number): void {
     this.#nextTickMs = nextTickMs
   }
 
-  /** The process stood still for `ms`: they do not count, since nobody could be heard meanwhile. */
+  /**
+   * Excludes a pause of this process, `ms` long, from the cluster time, because no client could reach the process
+   * during the pause.
+   */
   forget(ms: number): void {
     this.#startedMs += ms
   }

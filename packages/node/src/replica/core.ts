@@ -3,13 +3,16 @@ import type { Config } from '../config/schema.ts'
 import { limits } from '../limits.ts'
 import { ticksOf } from './ticks.ts'
 
-/** The core of Raft as a member runs it: its time-outs are the configuration's, its bounds this node's. */
+/**
+ * Creates the Raft state machine of a member, with the timeouts from the configuration and the size limits from
+ * `limits.ts`.
+ */
 export function newCore(options: {
   config: Config
   storage: Storage
-  /** The last entry that the ledger has applied. */
+  /** The index of the last entry that the ledger has applied. */
   applied: number
-  /** Ticks that this member waits longer than the election time-out, 0 .. `ticks` - 1. */
+  /** Returns the number of ticks that this member waits in addition to the election timeout, from 0 to `ticks` - 1. */
   random: (ticks: number) => number
   mayCampaign: () => boolean
   eligibility: Eligibility

@@ -1,6 +1,6 @@
 import { limits } from '../limits.ts'
 
-/** digest = index(6) digest(ASCII) */
+/** Encodes a digest (hash) of the ledger for other members: 6 bytes of log index, followed by the digest in ASCII. */
 export function encodeDigest(index: number, digest: string): Buffer {
   const out = Buffer.alloc(6 + digest.length)
   out.writeUIntBE(index, 0, 6)
@@ -13,18 +13,25 @@ export function decodeDigest(bytes: Buffer): [index: number, digest: string] {
   return [bytes.readUIntBE(0, 6), bytes.toString('latin1', 6)]
 }
 
-/** The result of a comparison of ledgers. */
+/** The result of comparing the digest (hash) of this member's ledger with those of other members. */
 export type DigestVerdict =
-  /** So far. `with`: the members whose ledgers are known at that index. */
+  /**
+   * No ledger digest received so far for this log index differs from the local one. `with` lists the members whose
+   * digests were compared.
+   */
   | { readonly kind: 'agree'; readonly index: number; readonly with: readonly number[] }
-  /** Others differ from this node, but too few to say who is wrong. */
+  /**
+   * The ledger digest of member `with` differs from the local one, but too few members differ to conclude that the
+   * local ledger is wrong.
+   */
   | { readonly kind: 'disagree'; readonly index: number; readonly with: number }
-  /** More members agree on another ledger than on this node's: this one is wrong. */
+  /** The local ledger is wrong: more members agree on another digest (`theirs`) than on the local one. */
   | { readonly kind: 'wrong'; readonly index: number; readonly digest: string; readonly theirs: string }
 
 /**
- * Digests of the ledger at the same index, from this node and the others (docs/internals/members.md, "What is on
- * disk"). All members checkpoint at the same indexes, so equal logs must give equal digests.
+ * Stores and compares the ledger digests (hashes) that this member and the others computed at the same log index
+ * (docs/internals/members.md, "What is on disk"). All members make checkpoints at the same indexes, so equal logs must
+ * give equal digests.
  */
 export class Digests {
   readonly #own = new Map<number, string>()
@@ -47,7 +54,7 @@ export class Digests {
     return this.#compare(index)
   }
 
-  /** The newest of this node. */
+  /** Returns the newest digest of this member's own ledger, with its log index. */
   latest(): { index: number; digest: string } | undefined {
     const last = [...this.#own].at(-1)
     return last && { index: last[0], digest: last[1] }
@@ -71,7 +78,7 @@ export class Digests {
   }
 }
 
-/** Maps keep the order of insertion: the oldest goes first. */
+/** Deletes the oldest entries of the map until at most `digestsMax` remain. A `Map` keeps the order of insertion. */
 function trim(map: Map<number, unknown>): void {
   while (map.size > limits.digestsMax) map.delete(map.keys().next().value as number)
 }

@@ -13,22 +13,25 @@ import { type BatchItem, decodeBatch } from './batch.ts'
 import { commandOf } from './changes.ts'
 import { openCall } from './opened-call.ts'
 
-/** One command of an entry, as the ledger takes it. */
+/** One decoded command of a Raft entry, in the form that the ledger executes. */
 export type ReadCommand =
   | { readonly kind: 'client'; readonly command: ClientCommand }
   | { readonly kind: 'duty'; readonly command: DutyRequest }
 
-/** What an entry does to the ledger: `begin` with the stamp, then the commands in order. */
+/**
+ * The decoded content of a Raft entry. To apply it, call `ledger.begin` with `stamp` (index, term and times), and then
+ * execute the commands in order.
+ */
 export interface Steps {
   readonly stamp: Stamp
   readonly commands: readonly ReadCommand[]
 }
 
 /**
- * The only place that says how a log entry becomes steps of the ledger: for members that apply it, for recovery, and for
- * the audit. `undefined`: it does nothing, and not even time advances.
+ * Decodes a Raft entry into the steps that the ledger executes. Running members, recovery and the audit all use this
+ * one function. Returns undefined if the entry has no effect on the ledger, not even on its time.
  *
- * @throws an error that names what cannot be read
+ * @throws an error that names the unreadable data
  */
 export function stepsOf(entry: Entry, levelMax = featureLevel): Steps | undefined {
   const { index, term } = entry
@@ -42,12 +45,15 @@ export function stepsOf(entry: Entry, levelMax = featureLevel): Steps | undefine
   return { stamp: { index, term, timeMs, wallMs }, commands }
 }
 
-/** Executes one command of an entry. `undefined`: the request waits. */
+/**
+ * Executes one command of a Raft entry on the ledger. Returns undefined if the request must wait and gets its result
+ * later.
+ */
 export function execute(ledger: Ledger, { kind, command }: ReadCommand): Result | undefined {
   return kind === 'client' ? ledger.apply(command) : ledger.applyDuty(command)
 }
 
-/** Applies a stored entry whole. */
+/** Applies all commands of a stored Raft entry to the ledger. */
 export function replay(ledger: Ledger, entry: Entry): void {
   const steps = stepsOf(entry)
   if (steps === undefined) return
@@ -55,7 +61,11 @@ export function replay(ledger: Ledger, entry: Entry): void {
   for (const command of steps.commands) execute(ledger, command)
 }
 
-/** @throws an error that names what cannot be read */
+/**
+ * Decodes one command of a Raft entry.
+ *
+ * @throws an error that names the unreadable data
+ */
 function readItem(item: BatchItem, index: number, levelMax: number): ReadCommand {
   const decoded = decodeOperation(item.bytes)
   mustKnow(levelUsed(decoded), index, levelMax)
@@ -88,13 +98,18 @@ function readCall(
     mustKnow(operations[operation.op].level, index, levelMax)
     return { session, generation, id, acks, body, operation, call }
   }
-  // A later version may have put an operation there that this one does not know.
+  // The nested command is invalid. First check whether it needs a higher feature level, because a newer version may
+  // have written it.
   mustKnow(levelUsed(decodeOperation(given.command)), index, levelMax)
   const { field, value, expected } = opened
   throw new NodeError('ENTRY_UNREADABLE', `log entry ${index}: ${field} is ${value}, expected ${expected}`)
 }
 
-/** @throws NodeError `OUTDATED` for what came with a later version than this one */
+/**
+ * Checks that this software version supports the feature level that a log entry uses.
+ *
+ * @throws NodeError `OUTDATED` if `used` is above `levelMax`
+ */
 function mustKnow(used: number, index: number, levelMax: number): void {
   if (used > levelMax) throw outdated(`log entry ${index}`, used, levelMax)
 }
@@ -105,15 +120,18 @@ function levelUsed(decoded: ReturnType<typeof decodeOperation>): number {
   return (decoded.kind === 'duty' ? duties[decoded.operation.op] : operations[decoded.operation.op]).level
 }
 
-/** Names both versions, and what to do. */
+/**
+ * Builds the error for a software version that is too old. The message names the required and the supported feature
+ * level, and says what to do.
+ */
 function outdated(where: string, level: number, levelMax: number): NodeError {
   const words = `${where}: the cluster uses feature level ${level}, and this version knows levels up to ${levelMax}`
   return new NodeError('OUTDATED', `${words}. Start the version that ran here before, or a newer one`)
 }
 
 /**
- * Reads entries for a member once, when they arrive. So an unreadable entry is never stored. The result is
- * kept, by the same bytes, until the entry is applied, so it is not read again.
+ * Decodes each Raft entry when it arrives, so that an unreadable entry is never stored. The result is cached, keyed by
+ * the entry's data buffer, until the entry is applied, so that no entry is decoded twice.
  */
 export class EntryReader {
   readonly #read = new WeakMap<Uint8Array, Steps | undefined>()
@@ -123,7 +141,11 @@ export class EntryReader {
     this.#levelMax = levelMax
   }
 
-  /** @throws an error that names what cannot be read */
+  /**
+   * Decodes a received Raft entry and caches the result.
+   *
+   * @throws an error that names the unreadable data
+   */
   check(entry: Entry): void {
     if (!this.#read.has(entry.data)) this.#read.set(entry.data, stepsOf(entry, this.#levelMax))
   }
@@ -131,7 +153,8 @@ export class EntryReader {
   take(entry: Entry): Steps | undefined {
     if (!this.#read.has(entry.data)) return stepsOf(entry, this.#levelMax)
     const steps = this.#read.get(entry.data)
-    // The log may keep the bytes for long.
+    // Drop the decoded entry from the weak cache explicitly, because the Raft log may keep the buffer that is its key
+    // for a long time.
     this.#read.delete(entry.data)
     return steps
   }

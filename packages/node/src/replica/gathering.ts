@@ -2,44 +2,50 @@ import type { Cancel, Clock } from '../environment/clock.ts'
 import { limits } from '../limits.ts'
 
 /**
- * Decides when the waiting commands leave as an entry. An entry costs each member a write, messages and
- * wake-ups, also if it is small. So commands gather while an entry is in flight: a single client never waits,
- * and many clients share few entries. On a fast disk, this time is too short for many commands. So if many
- * clients are active, those that were just answered get a moment to send their next request. If they do not,
- * because their users think or have left, this is tried less and less often.
+ * Decides when the leader proposes the queued commands as one Raft entry. Even a small entry costs each member a disk
+ * write, messages and wake-ups. So commands are queued while an entry is in flight: a single client never waits, and
+ * many clients share few entries.
+ *
+ * On a fast disk, that time is too short to collect many commands. So if many clients are active, the leader pauses
+ * briefly, to let the clients that just got a response send their next request. If they do not, because their users are
+ * idle or have left, the leader pauses less and less often.
  */
 export class Gathering {
   readonly #clock: Clock
   readonly #wake: () => void
-  /** Commands that a pause waits for; 0: there is none. */
+  /** The number of queued commands at which the current batching pause ends early. 0 if there is no pause. */
   #wanted = 0
-  /** Commands that waited when it began. */
+  /** The number of commands that were queued when the current batching pause began. */
   #before = 0
   #isOver = false
   #cancelPause: Cancel | undefined
-  /** How many entries went without a pause after the last one in vain, and how many still will. */
+  /**
+   * The current backoff: the number of Raft entries to propose without a batching pause. It grows after a pause that
+   * collected too few commands. `#sparedLeft` counts it down.
+   */
   #spared = 0
   #sparedLeft = 0
 
-  /** @param wake a pause is over: {@link mayLeave} is to be asked again */
+  /** @param wake called when a batching pause has timed out; the caller must then call {@link mayLeave} again */
   constructor(clock: Clock, wake: () => void) {
     this.#clock = clock
     this.#wake = wake
   }
 
   /**
-   * Whether what waits leaves now.
+   * Returns whether the queued commands should be proposed to Raft now.
    *
-   * @param commands `queued` wait; `inFlight` are in entries not yet applied; `landed` were in entries that have
-   *   been applied since the last call
-   * @param proposedMs when the oldest entry in flight was proposed
+   * @param commands counts of commands: `queued` are not proposed yet, `inFlight` are proposed but not yet applied, and
+   *   `landed` were applied since the last call
+   * @param proposedMs the time at which the oldest entry in flight was proposed
    */
   mayLeave(
     { queued, inFlight, landed }: { queued: number; inFlight: number; landed: number },
     proposedMs: number,
   ): boolean {
     if (inFlight > 0) {
-      // Distance must not bound what passes: an entry that is long on its way is followed by others as large.
+      // Network latency must not limit throughput. If an entry has been in flight for long, allow another entry once at
+      // least as many commands are queued as are in flight.
       return queued >= inFlight && this.#clock.nowMs() - proposedMs > limits.entryAloneMs
     }
     if (landed > 0 && this.#wanted === 0) this.#pause(landed, queued)
@@ -50,7 +56,7 @@ export class Gathering {
     return queued > 0
   }
 
-  /** Ends a pause; what it has learnt is forgotten. */
+  /** Ends the current batching pause, and resets the backoff that skips pauses. */
   reset(): void {
     this.#end(0)
   }
@@ -70,7 +76,10 @@ export class Gathering {
     })
   }
 
-  /** A pause is over, and so many commands wait now: was it worth it? */
+  /**
+   * Ends a batching pause and adjusts the backoff. If fewer than half of the expected commands arrived, the number of
+   * entries without a pause doubles; otherwise it is halved.
+   */
   #learn(queued: number): void {
     const isInVain = 2 * (queued - this.#before) < this.#wanted - this.#before
     this.#end(isInVain ? Math.min(2 * this.#spared + 1, limits.gatherSparedMax) : this.#spared >> 1)

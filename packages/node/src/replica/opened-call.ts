@@ -8,14 +8,17 @@ import {
   type RequestOf,
 } from '@tranca/protocol'
 
-/** The command in a `session.call`, ready for the ledger. */
+/** The command that was nested in a `session.call` request, decoded for the ledger. */
 export interface OpenedCall {
   readonly call: Call
   readonly body: number
   readonly operation: CommandRequest
 }
 
-/** Sessions are opened and resumed by connections, and calls do not nest. */
+/**
+ * The operations that a `session.call` request must not contain. Only connections open and resume sessions, and calls
+ * cannot be nested.
+ */
 const outside: ReadonlySet<string> = new Set<OperationName>([
   'session.open',
   'session.resume',
@@ -25,7 +28,10 @@ const outside: ReadonlySet<string> = new Set<OperationName>([
 
 type Detail = { readonly field: string; readonly value: unknown; readonly expected: string }
 
-/** Takes a `session.call` apart. Every member does it in the same way, from the same bytes. */
+/**
+ * Decodes the command that is nested in a `session.call` request, or returns the reason why it is invalid. Every member
+ * gets the same result from the same bytes.
+ */
 export function openCall({ command, leaseMs, request }: RequestOf<'session.call'>): OpenedCall | Detail {
   const decoded = decodeRequest(command)
   if (decoded.kind === 'unreadable') {

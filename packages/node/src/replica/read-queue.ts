@@ -6,22 +6,25 @@ type Callback = (current: boolean) => void
 
 interface Round {
   readonly callbacks: readonly Callback[]
-  /** 0: the quorum has not confirmed this leader yet. */
+  /**
+   * The log index that must be applied before the reads of this ReadIndex round are answered. 0 until a quorum has
+   * confirmed the leader.
+   */
   index: number
 }
 
 /**
- * Linearizable reads without the log: one round of ReadIndex serves all reads of a turn
+ * Provides linearizable reads without writing to the log. One ReadIndex round serves all reads of one event loop turn
  * (Raft dissertation, section 6.4).
  */
 export class ReadQueue {
   readonly #raft: RawNode
   readonly #clock: Clock
   #waiting: Callback[] = []
-  /** Rounds asked for, by context; in order. */
+  /** The pending ReadIndex rounds, keyed by their context string, in the order in which they were requested. */
   readonly #rounds = new Map<string, Round>()
   #roundCount = 0
-  /** May be answered: their turn has not come yet. */
+  /** The callbacks of the reads that are confirmed and may be answered, but have not been run yet. */
   #ready: Callback[] = []
   #size = 0
 
@@ -40,7 +43,10 @@ export class ReadQueue {
     this.#size++
   }
 
-  /** End of a turn: asks the core to confirm this leader, or says no to all. */
+  /**
+   * Starts one ReadIndex round for the reads that were queued in this event loop turn. If this member is not a serving
+   * leader, fails all reads instead.
+   */
   flush(serving: boolean): void {
     if (!serving) return this.fail()
     if (this.#waiting.length === 0) return
@@ -56,10 +62,10 @@ export class ReadQueue {
   }
 
   /**
-   * Answers the rounds that are confirmed and whose index is applied, as long as this turn has time for reads: what is
-   * answered later is answered from a newer state.
+   * Answers the reads whose ReadIndex round is confirmed and whose index is applied, until the time budget of this
+   * event loop turn is used up. A read that is answered later just sees a newer state.
    *
-   * @returns false: there are more, for another turn
+   * @returns false if confirmed reads remain for another turn
    */
   serve(applied: number): boolean {
     for (const [context, round] of this.#rounds) {
@@ -80,7 +86,7 @@ export class ReadQueue {
     return this.#ready.length === 0
   }
 
-  /** This node does not lead any more. */
+  /** Fails all pending reads, because this member is not the leader any more. */
   fail(): void {
     if (this.#size === 0) return
     const confirmed = this.#ready

@@ -1,8 +1,8 @@
 const SAMPLES = 15
 
 /**
- * The median of the latest durations. A member's first write creates a file and takes long. In an average, that one
- * write made a good disk look slow for the next twenty.
+ * Tracks the median of the latest durations of disk writes. A member's first write creates a file and is slow. With an
+ * average, that one write would make a good disk look slow for the next twenty writes.
  */
 export class RecentMedian {
   readonly #samples: number[] = []
@@ -13,7 +13,9 @@ export class RecentMedian {
     this.#next = (this.#next + 1) % SAMPLES
   }
 
-  /** Of two middle values, the smaller one. */
+  /**
+   * The median duration, or undefined without samples. With an even number of samples, it is the smaller middle value.
+   */
   get ms(): number | undefined {
     return [...this.#samples].sort((a, b) => a - b)[(this.#samples.length - 1) >> 1]
   }

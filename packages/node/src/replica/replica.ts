@@ -32,14 +32,20 @@ import { ReadQueue } from './read-queue.ts'
 import { RecentMedian } from './recent-median.ts'
 import { Stages } from './stages.ts'
 
-/** A command of a client on its way through the log, and the connection that waits for the answer here. */
+/** A client's command that the leader proposes to Raft, together with the connection that waits for the result. */
 export interface ClientProposal extends ClientCommand {
   readonly kind: 'client'
   readonly bytes: Uint8Array
-  /** Called when the command has been applied; undefined: it waits, the answer comes later. */
+  /**
+   * The connection that sent the command. `answered` is called when the command has been applied; its `result` is
+   * undefined if the command must wait and gets its result later.
+   */
   readonly origin: {
     answered(proposal: ClientProposal, result: Result | undefined): void
-    /** Leadership was lost: only a resume at the next leader tells what became of it. */
+    /**
+     * Called if leadership was lost before the command was applied. The client learns the outcome only by resuming its
+     * session at the next leader.
+     */
     dropped(proposal: ClientProposal): void
   }
 }
@@ -52,7 +58,7 @@ interface DutyProposal {
 
 type Proposal = ClientProposal | DutyProposal
 
-/** What an entry of ours holds, kept decoded until it is applied. */
+/** The commands of a Raft entry that this leader proposed. They are kept in decoded form until the entry is applied. */
 interface Proposed {
   readonly term: number
   readonly proposals: readonly Proposal[]
@@ -62,57 +68,71 @@ interface Proposed {
 export interface Leadership {
   readonly term: number
   readonly role: Role
-  /** 0: not known. */
+  /** The id of the leader, or 0 if no leader is known. */
   readonly leader: NodeId
 }
 
-/** An observer of applied entries, for checks of each step. It must not throw or change anything. */
+/**
+ * An observer of applied Raft entries, which lets tests check each step. The observer must not throw or change
+ * anything.
+ */
 export interface ReplicaProbe {
-  /** One command of the entry that is being applied; `undefined`: it waits. */
+  /**
+   * Called for each command of the Raft entry that is being applied. `result` is undefined if the command must wait.
+   */
   executed(command: ClientCommand | DutyRequest, result: Result | undefined): void
-  /** The entry is applied whole; what it executed, answered and emitted was told before. */
+  /** Called when a Raft entry is fully applied, after the callbacks for its commands, results and events. */
   applied(entry: Entry, ledger: Ledger): void
 }
 
-/** The reports of the replica to its node. All calls are synchronous and must not throw. */
+/** The callbacks from the Raft replica to the member that runs it. All calls are synchronous and must not throw. */
 export interface ReplicaPorts {
-  /** Messages of one turn to one member. */
+  /** Sends the Raft messages of one event loop turn to one member. */
   send(to: NodeId, messages: readonly Message[]): void
-  /** Role, leader or term has changed. */
+  /** Called when the Raft role, leader or term has changed. */
   leadershipChanged(now: Leadership, before: Leadership): void
-  /** For a new leader: no majority of the voters has kept running since the last term. */
+  /**
+   * Returns true if the cluster was restarted, that is, if no majority of the voters has kept running since the last
+   * term. Only a new leader calls this.
+   */
   isRestart?(): boolean
-  /** What a new leader writes into the first entry of its term, after its own start: in force before it serves. */
+  /**
+   * Returns the commands that a new leader adds to the first entry of its term, after `leader.start`. They take effect
+   * before the leader serves clients.
+   */
   firstDuties(): readonly DutyRequest[]
-  /** This leader has applied the first entry of its term: it may serve. */
+  /** Called when this leader has applied the first entry of its term, and may serve clients. */
   serving(): void
-  /** All answers of this turn have been given. */
+  /** Called when all responses of the current event loop turn have been produced. */
   turnEnded(): void
-  /** A change of members has been applied. */
+  /** Called after a Raft membership change has been applied. */
   membersChanged(change: ConfChange, confState: ConfState): void
-  /** A duty of a leader has been applied. */
+  /** Called after the ledger has applied a duty (a command that the leader itself proposed). */
   dutyApplied(command: DutyRequest, result: Result): void
-  /** `entries` are durable or `snapshot` is in force: may replace the ledger. */
+  /**
+   * Writes the request to disk. Resolves when its `entries` are durable or its `snapshot` is installed. Installing a
+   * snapshot replaces the ledger.
+   */
   store(request: StorageAppend): Promise<void>
-  /** A duty's command does not fit its own schema, and was not proposed. */
+  /** Reports a bug: a command that the leader itself created does not match its schema, and was not proposed. */
   defect(error: unknown, where: string): void
-  /** Something broke that cannot be mended while running: the node must stop. */
+  /** Reports an error from which the running member cannot recover. The member must stop. */
   failed(error: Error): void
   entriesApplied(entries: number, commands: number): void
   committed(latencyMs: number): void
 }
 
 /**
- * The replica loop joins raft-ts, the log and the ledger (docs/internals/requests.md, "How a request flows"). All
- * commands that arrive in one turn of the event loop become one entry. At the end of that turn, the loop
- * writes, sends and applies everything that the core asks for.
+ * The main loop of a member, which connects Raft, the log and the ledger (docs/internals/requests.md, "How a request
+ * flows"). All commands that arrive in one event loop turn become one Raft entry. At the end of the turn, the loop
+ * writes, sends and applies everything that Raft has ready.
  */
 export class Replica {
   readonly raft: RawNode
   ledger: Ledger
   readonly clusterClock: ClusterClock
   readonly stages: Stages
-  /** Counts the requests to store entries or a vote. */
+  /** The numbers of started and finished disk requests that store Raft entries or a vote. */
   readonly writes = { begun: 0, finished: 0 }
   readonly #syncTime = new RecentMedian()
   readonly #clock: Clock
@@ -124,22 +144,33 @@ export class Replica {
   #queue: Proposal[] = []
   #queueSize = 0
   readonly #proposed = new Map<number, Proposed>()
-  /** Commands in `#proposed`. */
+  /** The number of commands that this leader has proposed but not yet applied. */
   #inFlight = 0
-  /** Commands of `#proposed` that have been applied since the last entry might have left. */
+  /**
+   * The number of commands proposed by this leader that were applied since the last decision on whether to propose the
+   * next entry.
+   */
   #landed = 0
   readonly #gathering: Gathering
-  /** Runs while followers may not have heard yet of what is committed. */
+  /**
+   * Cancels the timer that sends the commit index to the followers. The timer runs while followers may not have the
+   * latest commit index.
+   */
   #cancelTelling: Cancel | undefined
   #leadership: Leadership
   #serving = false
-  /** What may be applied in the next turn: it came along with a write, which goes first, or this turn has no time left. */
+  /**
+   * The committed entries whose application is postponed to the next event loop turn. Either they arrived together with
+   * a disk write, which has priority, or this turn has no time left.
+   */
   #behindWrite: StorageApply[] = []
-  /** Index of this term's `leader.start`; 0 until proposed. */
+  /**
+   * The log index of the `leader.start` entry with which this leader began its term. 0 until that entry is proposed.
+   */
   #startIndex = 0
   /**
-   * Index at which this leader leaves the cluster, or 0. Nothing is proposed behind it: those who remain may still need
-   * the vote of this member, and that goes to nobody whose log is shorter.
+   * The log index of the entry that removes this leader from the cluster, or 0. The leader proposes nothing after that
+   * entry. The remaining members may still need its vote, and it would not vote for a member with a shorter log.
    */
   #leaveIndex = 0
   #scheduled = false
@@ -154,14 +185,14 @@ export class Replica {
     raft: RawNode
     ledger: Ledger
     clock: Clock
-    /** The date of the entries of this leader; left out: by this machine's clock. */
+    /** Returns the wall-clock time that this leader writes into its entries. The default is this machine's clock. */
     dateMs?: () => number
     probe?: ReplicaProbe | undefined
     ports: ReplicaPorts
     checkpointer: Checkpointer
-    /** Hexadecimal digits, random for each term. */
+    /** Returns random hexadecimal digits, which a new leader writes into the first entry of its term. */
     nonce: () => string
-    /** What this version can do. */
+    /** The highest feature level that this software version supports. */
     levelMax: number
     applied: number
     confState: ConfState
@@ -197,7 +228,10 @@ export class Replica {
     return this.#serving
   }
 
-  /** The backlog is full: stop reading from clients until `turnEnded` finds room again. */
+  /**
+   * True while the queue of commands to propose is full. The caller must stop reading from clients, and check again in
+   * `turnEnded`.
+   */
   get isFull(): boolean {
     return this.#queueSize > limits.proposalBacklogSizeMax
   }
@@ -206,12 +240,15 @@ export class Replica {
     return this.#reads.size >= limits.readsMax
   }
 
-  /** `turnEnded` is about to be called. */
+  /**
+   * True while the Raft loop runs its work for this event loop turn, which means that `turnEnded` is about to be
+   * called.
+   */
   get isInTurn(): boolean {
     return this.#isInTurn
   }
 
-  /** A snapshot has replaced the ledger. */
+  /** Switches to the ledger, applied index and membership of a snapshot that was installed. */
   installed(ledger: Ledger, index: number, confState: ConfState): void {
     this.ledger = ledger
     this.confState = confState
@@ -230,12 +267,16 @@ export class Replica {
 
   tick(): void {
     this.raft.tick()
-    // What the core would not take is tried again.
+    // Retry the queued commands that Raft refused to accept earlier.
     if (this.#queue.length > 0) this.schedule()
     else this.#scheduleIfReady()
   }
 
-  /** @throws an error that says why the entry could never be applied */
+  /**
+   * Validates a received Raft entry before it is stored.
+   *
+   * @throws an error that says why the entry could never be applied
+   */
   check(entry: Entry): void {
     this.#reader.check(entry)
   }
@@ -245,41 +286,48 @@ export class Replica {
     this.#scheduleIfReady()
   }
 
-  /** Stands for election now, unless something forbids it. */
+  /** Starts an election with this member as the candidate, unless the member is not allowed to be one. */
   campaign(): void {
     this.raft.campaign()
     this.schedule()
   }
 
-  /** The leader is known to be gone. */
+  /** Makes Raft forget the current leader. Called when the leader is known to be dead. */
   forgetLeader(): void {
     this.raft.forgetLeader()
     this.#noteLeadership()
     this.schedule()
   }
 
-  /** How far a member's log is known to reach, at the leader. */
+  /**
+   * Returns a member's Raft match index: how far the leader knows that member's log to be replicated. Returns 0 if it
+   * is unknown.
+   */
   matchOf(id: NodeId): number {
     return this.raft.status().progress.find((one) => one.id === id)?.match ?? 0
   }
 
-  /** A snapshot for a member has been taken, or has not. */
+  /** Reports to Raft whether a snapshot was delivered to a member. */
   snapshotDone(to: NodeId, isDelivered: boolean): void {
     this.raft.reportSnapshot(to, isDelivered)
     this.schedule()
   }
 
-  /** Queues a client's command. Only a leader may be asked; its answer comes through the proposal's origin. */
+  /**
+   * Queues a client's command for the Raft log. Call this only on the leader. The result is passed to
+   * `proposal.origin`.
+   */
   propose(proposal: ClientProposal): void {
     this.#enqueue(proposal)
   }
 
   /**
-   * Queues a command of the leader's own duties. One that some members cannot read yet is not proposed: a duty that came
-   * after the first version is tried again until the feature level allows it. Nor is one of a member that leads no more:
-   * it would wait here, and be done whenever this member leads again.
+   * Queues a duty (a command that the leader itself creates) for the Raft log. A duty that needs a higher feature level
+   * than the cluster has is rejected, because some members could not read it; the caller retries until the level allows
+   * it. A duty is also rejected if this member is not the leader, because it would stay queued and be executed whenever
+   * the member leads again.
    *
-   * @returns whether it is on its way
+   * @returns whether the duty was queued
    */
   proposeDuty(command: DutyRequest): boolean {
     if (this.#leadership.role !== 'leader' || levelOf(command) > this.ledger.level) return false
@@ -287,7 +335,8 @@ export class Replica {
     try {
       bytes = dutyBytes(command)
     } catch (error) {
-      // Nobody could read it from the log either: this duty is not done, and all the others are.
+      // The command cannot be encoded, so no member could read it from the log. Report the bug and skip only this
+      // command.
       this.#ports.defect(error, command.op)
       return false
     }
@@ -295,7 +344,7 @@ export class Replica {
     return true
   }
 
-  /** As {@link proposeDuty}, but ahead of all commands that are not in the log yet. */
+  /** Queues a leader's command like {@link proposeDuty}, but ahead of all commands that are not in the log yet. */
   proposeFirst(command: DutyRequest): boolean {
     if (!this.proposeDuty(command)) return false
     this.#queue.unshift(this.#queue.pop()!)
@@ -307,7 +356,7 @@ export class Replica {
     this.proposeDuty(dutyOfInternal(command))
   }
 
-  /** Adds an empty entry, so that the ledger's time moves on and timers that are due fire. */
+  /** Proposes an entry without commands, so that the ledger's time advances and the timers that are due fire. */
   proposeTime(): boolean {
     this.schedule()
     return this.#append([], { from: 0, to: 0 })
@@ -320,20 +369,29 @@ export class Replica {
     return result
   }
 
-  /** Calls back once the ledger holds all that was acknowledged before this call; false: not this node. */
+  /**
+   * Requests a linearizable read. `callback` gets true once the ledger contains everything that was acknowledged before
+   * this call. It gets false if this member cannot serve the read, for example because it is not the leader.
+   */
   read(callback: (current: boolean) => void): void {
     this.#reads.add(callback)
     this.schedule()
   }
 
-  /** Asks for the end of this turn. All outside events that touch the core end with it. */
+  /**
+   * Schedules the Raft loop for the end of this event loop turn. Every external event that changes the Raft state ends
+   * by calling this.
+   */
   schedule(): void {
     if (this.#scheduled || this.#stopped) return
     this.#scheduled = true
     this.#clock.endOfTurn(() => this.#turn())
   }
 
-  /** For what as a rule changes nothing: the third member's word on an entry that two have, say. */
+  /**
+   * Schedules the Raft loop only if Raft has work to do. Used for events that usually change nothing, such as the third
+   * member's acknowledgment of an entry that two members already have.
+   */
   #scheduleIfReady(): void {
     if (this.raft.hasReady()) this.schedule()
   }
@@ -351,7 +409,8 @@ export class Replica {
     this.#isInTurn = true
     try {
       this.#applyBehindWrite()
-      // What is in flight lands first: whether the next entry may leave depends on it.
+      // First apply the committed entries, because whether the next entry may be proposed depends on what is still in
+      // flight.
       this.#drain()
       if (this.#mayPropose()) this.#flushQueue()
       if (this.#serving || this.#reads.size > 0) this.#reads.flush(this.#serving)
@@ -373,7 +432,7 @@ export class Replica {
     return this.#gathering.mayLeave(commands, oldest?.proposedMs ?? 0)
   }
 
-  /** Makes entries of what has queued up, each at most `entrySizeMax` and `entryWorkMax`. */
+  /** Proposes the queued commands as Raft entries, each within the limits `entrySizeMax` and `entryWorkMax`. */
   #flushQueue(): void {
     let from = 0
     while (from < this.#queue.length) {
@@ -405,7 +464,10 @@ export class Replica {
     }
   }
 
-  /** False: the core takes no proposal now (a transfer, or too much uncommitted): try again later. */
+  /**
+   * Proposes a range of commands as one Raft entry. Returns false if no proposal is accepted now, for example during a
+   * transfer of leadership or with too much uncommitted data. The caller then retries later.
+   */
   #append(proposals: readonly Proposal[], range: { from: number; to: number }): boolean {
     if (this.#leaveIndex > this.#applied) return false
     const timeMs = this.#serving ? this.clusterClock.nowMs() : 0
@@ -424,11 +486,14 @@ export class Replica {
     return true
   }
 
-  /** Does what the core wants done until it wants nothing more. */
+  /**
+   * Stores, sends and applies everything that Raft has ready, until nothing is left or the time budget of this event
+   * loop turn is used up.
+   */
   #drain(): void {
     const startedMs = this.#clock.nowMs()
     while (this.raft.hasReady()) {
-      // A long replay leaves turns to everybody else.
+      // During a long replay of the log, yield to the event loop and continue in the next turn.
       if (this.#clock.nowMs() - startedMs > limits.turnMs) return this.schedule()
       const ready = this.raft.ready()
       this.#noteLeadership()
@@ -451,8 +516,9 @@ export class Replica {
   }
 
   /**
-   * A quorum waits for a follower's write and not for what it applies, so that begins when the write has been
-   * begun; where it is done in the process, when it is done and the leader has been told.
+   * Applies the committed entries that were postponed in the previous event loop turn. A quorum waits for a follower's
+   * disk write, but not for the follower to apply entries, so applying starts only after the write has started. If the
+   * write runs in the main thread, applying starts after the write is finished and acknowledged to the leader.
    */
   #applyBehindWrite(): void {
     const requests = this.#behindWrite
@@ -466,7 +532,7 @@ export class Replica {
     if (!this.#reads.serve(this.#applied)) this.schedule()
   }
 
-  /** How long the disk takes for entries. */
+  /** The median time of the recent disk writes of Raft entries. Undefined before the first write. */
   get syncMs(): number | undefined {
     return this.#syncTime.ms
   }
@@ -488,7 +554,7 @@ export class Replica {
       .catch((error: unknown) => this.#ports.failed(error as Error))
   }
 
-  /** Of ours. */
+  /** Counts the commands in these entries that this leader proposed itself. */
   #commandsIn(entries: readonly Entry[]): number {
     let commands = 0
     for (const { index } of entries) commands += this.#proposed.get(index)?.proposals.length ?? 0
@@ -504,7 +570,10 @@ export class Replica {
     for (const [to, messages] of outgoing) this.#ports.send(to, messages)
   }
 
-  /** An entry of a few bytes can be a whole step of a job, so the time decides how many are applied in one turn. */
+  /**
+   * Applies committed entries until the time budget of this event loop turn is used up, and postpones the rest. The
+   * limit is a time, not a size, because an entry of a few bytes can trigger a whole step of a long job.
+   */
   #apply(request: StorageApply, startedMs: number): void {
     const { entries } = request
     let commands = 0
@@ -512,7 +581,7 @@ export class Replica {
     while (this.#behindWrite.length === 0 && count < entries.length) {
       if (count > 0 && this.#clock.nowMs() - startedMs > limits.turnMs) break
       const entry = entries[count++]!
-      // A snapshot that overtook the request stands for these.
+      // Skip the entries that are already covered by a snapshot that was installed after Raft returned them.
       if (entry.index > this.#applied) commands += this.#applyEntry(entry)
     }
     this.#ports.entriesApplied(count, commands)
@@ -545,7 +614,10 @@ export class Replica {
     return commands
   }
 
-  /** An entry that this leader proposed: its commands are still at hand, decoded. */
+  /**
+   * Applies an entry that this leader proposed, using the decoded commands that it kept. Returns the number of
+   * commands.
+   */
   #applyOwn(entry: Entry, proposed: Proposed): number {
     const startedMs = this.#clock.nowMs()
     const { timeMs, wallMs } = batchTime(entry.data, entry.index)
@@ -554,7 +626,8 @@ export class Replica {
       if (proposal.kind === 'client') proposal.origin.answered(proposal, this.#execute(proposal))
       else {
         this.#executeDuty(proposal.command)
-        // Whether a follower may lead, or whom it talks to, can depend on it.
+        // For a duty (a command that the leader itself created), send the commit index to the followers at once. A duty
+        // can affect whether a follower may lead, or to which members it connects.
         this.raft.tellCommit(entry.index)
       }
     }
@@ -564,7 +637,10 @@ export class Replica {
     return proposed.proposals.length
   }
 
-  /** As a rule the next append tells it, and costs nothing. */
+  /**
+   * Sends the commit index to the followers after a short delay. Usually the next append message carries the index
+   * first, so that no extra message is needed.
+   */
   #tellCommitSoon(index: number): void {
     this.#cancelTelling ??= this.#clock.after(limits.commitTellMs, () => {
       this.#cancelTelling = undefined
@@ -604,7 +680,8 @@ export class Replica {
     if (steps !== undefined) {
       this.ledger.begin(steps.stamp)
       for (const step of steps.commands) {
-        // Not as an argument of the optional call: without a probe that would not be evaluated.
+        // Execute the command in a separate statement. As an argument of `this.#probe?.executed(...)`, the call would
+        // be skipped when there is no probe.
         const result = execute(this.ledger, step)
         this.#probe?.executed(step.command, result)
       }
@@ -630,7 +707,10 @@ export class Replica {
     this.#ports.leadershipChanged(this.#leadership, before)
   }
 
-  /** First entry of ours in a new term; its time is 0, which never moves the ledger's. */
+  /**
+   * Proposes this leader's first entry of a new term. The entry has the cluster time 0, which never changes the
+   * ledger's time.
+   */
   #announceTerm(): void {
     const start: DutyRequest = {
       op: 'leader.start',

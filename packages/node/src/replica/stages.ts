@@ -1,27 +1,30 @@
 import type { Clock } from '../environment/clock.ts'
 
-/** Where the time of a command goes at its leader, in the order in which it passes. */
+/** The stages in which a command spends its time at the leader, in the order in which it passes them. */
 export const stageNames = ['queue', 'log', 'replicate', 'apply', 'answer'] as const
 export type StageName = (typeof stageNames)[number]
 
 /**
- * Adds up how long commands spend in each stage at the leader, a few looks at the clock an entry. Times are
- * milliseconds, summed over commands: divided by `commands` they are means.
+ * Adds up the time that commands spend in each stage at the leader. It reads the clock only a few times per entry.
+ * Times are in milliseconds, summed over all commands; divide them by `commands` to get means.
  *
- * - `queue`: from the request to the entry that takes it, which may wait for entries in flight
- * - `log`: from there until the leader's own disk has it; not on the way if the others are quicker
- * - `replicate`: from the entry to its commit, the members' disks and the wire between them included
- * - `apply`: the entry's commands in the ledger
- * - `answer`: until the answers are with the system
+ * - `queue`: from the request until it is proposed in an entry, including the wait for entries in flight
+ * - `log`: from the proposal until the entry is on the leader's disk; this delays nothing if the followers are faster
+ * - `replicate`: from the proposal to the commit, including the members' disks and the network
+ * - `apply`: the execution of the entry's commands in the ledger
+ * - `answer`: until the responses are passed to the operating system
  */
 export class Stages {
   readonly totalMs: Record<StageName, number> = { queue: 0, log: 0, replicate: 0, apply: 0, answer: 0 }
   commands = 0
   readonly #clock: Clock
-  /** Sum of the moments at which the commands that wait were queued. */
+  /** The sum of the times at which the waiting commands were queued. */
   #queuedMs = 0
   #queued = 0
-  /** Applied in this turn: their count, and the sum of the moments. */
+  /**
+   * The number of commands applied in this event loop turn. `#appliedMs` is the sum of the times at which they were
+   * applied.
+   */
   #applied = 0
   #appliedMs = 0
 
@@ -34,7 +37,10 @@ export class Stages {
     this.#queuedMs += this.#clock.nowMs()
   }
 
-  /** `count` commands leave the queue in entries: all of them, or a share that is taken for average. */
+  /**
+   * Records the queue time of `count` commands that were proposed to Raft. If other commands remain queued, the
+   * proposed ones are assumed to have waited the average time.
+   */
   proposed(count: number): void {
     const share = this.#queued === 0 ? 0 : Math.min(1, count / this.#queued)
     const leftMs = this.#queuedMs * share
@@ -43,18 +49,24 @@ export class Stages {
     this.#queuedMs -= leftMs
   }
 
-  /** The queue was given up. */
+  /** Resets the statistics of the waiting commands, because the queue of commands was discarded. */
   dropped(): void {
     this.#queued = 0
     this.#queuedMs = 0
   }
 
-  /** The leader's disk has entries of `count` commands, which it was given at `startedMs`. */
+  /**
+   * Records the time that the leader's disk needed to store entries with `count` commands. The write began at
+   * `startedMs`.
+   */
   durable(count: number, startedMs: number): void {
     if (count > 0) this.totalMs.log += count * (this.#clock.nowMs() - startedMs)
   }
 
-  /** An entry of `count` commands was applied; it came from the core at `startedMs`. */
+  /**
+   * Records the replication time and the execution time of an applied entry with `count` commands. Raft returned the
+   * entry as committed at `startedMs`.
+   */
   applied(count: number, proposedMs: number, startedMs: number): void {
     const nowMs = this.#clock.nowMs()
     this.commands += count
@@ -64,7 +76,7 @@ export class Stages {
     this.#appliedMs += count * nowMs
   }
 
-  /** The answers of the turn are written. */
+  /** Records the time needed to write the responses of this event loop turn. Called after they are written. */
   answered(): void {
     if (this.#applied === 0) return
     this.totalMs.answer += this.#applied * this.#clock.nowMs() - this.#appliedMs

@@ -3,40 +3,43 @@ import type { ConfState, HardState, NodeId, Role, StorageAppend } from '@tranca/
 import type { IncomingSnapshot, LedgerMeta, NodeStorage } from '@tranca/storage'
 import { NodeError } from '../errors.ts'
 
-/** The facts that a sender reports about its snapshot before the first chunk. */
+/** The metadata that the sender of a snapshot transmits before the first chunk. */
 export interface SnapshotOffer {
   readonly from: NodeId
   readonly term: number
   readonly meta: LedgerMeta
 }
 
-/** A snapshot that has arrived whole, to be handed to Raft. */
+/** A snapshot that was received completely and can be passed to Raft. */
 export interface ReceivedSnapshot extends SnapshotOffer {
   readonly incoming: IncomingSnapshot
-  /** What its rows say. */
+  /** The ledger that was restored from the snapshot's rows. */
   readonly ledger: Ledger
 }
 
 export interface StoringPorts {
-  /** A snapshot is in force, in the log and on disk: the ledger is replaced. */
+  /** Called when a snapshot is installed in the log and on disk. The member must replace its ledger with `ledger`. */
   installed(ledger: Ledger, meta: ReceivedSnapshot['meta']): void
-  /** The digest of this node's ledger at `index`. */
+  /** Reports the digest (hash) of this member's ledger at the log index `index`. */
   digest(index: number, digest: string): void
   checkpointWritten(): void
   failed(error: Error): void
 }
 
-/** Does what Raft and the checkpointer want written, in order. */
+/** Writes Raft's entries, votes and snapshots, and the ledger's checkpoints, to disk in order. */
 export class Storing {
   readonly #storage: NodeStorage
   readonly #ports: StoringPorts
   #received: ReceivedSnapshot | undefined
-  /** Resolves when everything asked for so far is durable. */
+  /** Resolves when all writes that were requested so far are durable. */
   #tail: Promise<void> = Promise.resolve()
   #isInstalling = false
-  /** Requests that the log has not been given yet: a snapshot, and those that came behind it. */
+  /**
+   * The number of write requests that have not been passed to the log yet: a snapshot that is being installed, and the
+   * requests after it.
+   */
   #deferred = 0
-  /** Resolves when the last snapshot is in force. */
+  /** Resolves when the latest snapshot is installed. */
   #installed: Promise<void> = Promise.resolve()
   #hardState: HardState
 
@@ -46,31 +49,37 @@ export class Storing {
     this.#hardState = storage.log.hardState
   }
 
-  /** Whether writes may hold up the process: clients of a leader would notice. */
+  /**
+   * Allows blocking disk writes only while this member is a follower. On a leader, blocking the process would delay
+   * clients.
+   */
   leadershipChanged({ role }: { readonly role: Role }): void {
     this.#storage.log.mayBlock = role === 'follower'
   }
 
-  /** As far as the log, as it shows itself now, knows its entries to be committed. */
+  /** The commit index that belongs to the current contents of the local Raft log. It may not be on disk yet. */
   get commit(): number {
     return this.#hardState.commit
   }
 
-  /** A snapshot that has arrived whole and that Raft is about to be told of. */
+  /**
+   * Keeps a completely received snapshot until Raft decides whether to install it. A snapshot that was kept before is
+   * discarded.
+   */
   hold(snapshot: ReceivedSnapshot): void {
     const before = this.#received
     this.#received = snapshot
     before?.incoming.abort().catch((error: unknown) => this.#ports.failed(error as Error))
   }
 
-  /** Raft did not want the snapshot that was held for it. */
+  /** Discards a received snapshot that Raft has decided not to install. */
   release(snapshot: ReceivedSnapshot): void {
     if (this.#received !== snapshot || this.#isInstalling) return
     this.#received = undefined
     snapshot.incoming.abort().catch((error: unknown) => this.#ports.failed(error as Error))
   }
 
-  /** Resolves when `request`, and all before it, is durable. */
+  /** Writes a storage request of Raft to disk. Resolves when this request and all earlier ones are durable. */
   store(request: StorageAppend): Promise<void> {
     const before = this.#tail
     const isDeferred = request.snapshot !== undefined || this.#deferred > 0
@@ -83,9 +92,9 @@ export class Storing {
   }
 
   /**
-   * What comes during an installation reaches the log in its order, all of it as soon as the snapshot is in force. It does
-   * not wait for the write before it: the ledger applies entries that are not durable yet, and a checkpoint needs them in
-   * the log.
+   * Appends a write request to the log as soon as the snapshot that is being installed is in place. Such requests keep
+   * their order, but do not wait for the previous write to finish. The reason is that the ledger applies entries that
+   * are not durable yet, and a checkpoint needs those entries in the log.
    */
   async #appendBehind(request: StorageAppend, before: Promise<void>): Promise<void> {
     this.#deferred++
@@ -109,10 +118,13 @@ export class Storing {
     this.#ports.checkpointWritten()
   }
 
-  /** Resolves when it is durable, or when `before` does if nothing of it is worth a write. */
+  /**
+   * Appends the entries and Raft's hard state to the log, and resolves when they are durable. If there is no entry and
+   * no new term or vote, writes nothing and returns `before`.
+   */
   #append({ hardState, entries }: StorageAppend, before: Promise<void>): Promise<void> {
-    // A commit index that moved is not worth a write of its own (the leader will tell it again), but it goes
-    // along with the next one: what is known here as committed is what an audit may judge.
+    // A new commit index alone does not justify a disk write, because the leader will send it again. It is stored with
+    // the next write, because an audit of the data directory can check only the entries that are recorded as committed.
     const { term, vote } = this.#hardState
     const isVoteChanged = hardState && (hardState.term !== term || hardState.vote !== vote)
     if (hardState) this.#hardState = hardState
@@ -120,11 +132,15 @@ export class Storing {
     return this.#storage.log.append({ hardState: this.#hardState, entries })
   }
 
-  /** Resolves when the disk knows as well how far entries are committed: before an orderly stop, and after a change of members. */
+  /**
+   * Writes the current commit index to disk, and resolves when it is durable. Called before a graceful stop and after a
+   * membership change.
+   */
   async settle(): Promise<void> {
     await this.#tail
     const { log } = this.#storage
-    // Also if the log has been given it already: that write may still be on its way, and this one comes after it.
+    // Write the commit index even if the log has already received it. That earlier write may still be in progress, and
+    // this write finishes after it.
     const hardState = this.#hardState.commit > log.hardState.commit ? this.#hardState : log.hardState
     await log.append({ hardState, entries: [] })
   }
@@ -137,7 +153,8 @@ export class Storing {
     }
     const hardState = request.hardState ?? this.#hardState
     const { meta } = await received.incoming.finish({ hardState })
-    // Not before: the log still showed what the snapshot replaces, and others would take that for committed.
+    // Update the commit index only after the snapshot is installed. Until then, the log contains entries that the
+    // snapshot replaces, and other members would consider them committed.
     this.#hardState = hardState
     this.#received = undefined
     this.#isInstalling = false

@@ -1,18 +1,20 @@
 import type { Config } from '../config/schema.ts'
 import { limits } from '../limits.ts'
 
-/** Time as the core of Raft counts it. */
+/** The timing settings, converted to the ticks in which Raft measures time. */
 export interface Ticks {
   readonly tickMs: number
-  /** Ticks between heartbeats. */
+  /** The number of Raft ticks between two heartbeats. */
   readonly heartbeatTick: number
-  /** Ticks of silence after which the leader may be replaced. */
+  /**
+   * The election timeout: the number of Raft ticks without a message from the leader after which it may be replaced.
+   */
   readonly electionTick: number
 }
 
 /**
- * Several ticks a heartbeat: a hanging leader is replaced within a tick of the election time-out, and the next
- * candidate's turn comes a few ticks later.
+ * Converts the timing settings to Raft ticks. A heartbeat interval has several ticks, so that a hung leader is replaced
+ * within one tick of the election timeout, and the next candidate starts only a few ticks later.
  */
 export function ticksOf({ heartbeatMs, electionMs }: Config['timing']): Ticks {
   const fitting = Math.floor(heartbeatMs / limits.tickMsMin)
