@@ -4,7 +4,7 @@ import type { Connection } from './connection.ts'
 import type { CredentialChecks } from './credential-checks.ts'
 import type { HubState } from './hub-state.ts'
 
-/** Passes results to the connections that asked for them. */
+/** Sends the result of each request to the client connection that made the request. */
 export class Answers {
   readonly #hub: HubState
   readonly #credentials: CredentialChecks
@@ -14,16 +14,23 @@ export class Answers {
     this.#credentials = credentials
   }
 
-  /** The way of every answer: what it means for this node, then to the connection, which sends it with others of its turn. */
+  /**
+   * Sends a result to a client, and counts license refusals for the metrics. The connection buffers the response, and
+   * writes all responses of one turn of the event loop together.
+   */
   send(connection: Connection, operation: OperationName, id: number, result: Result): void {
     if (result.ok) return connection.answer(operation, id, result.value)
-    // A revoked client must not think that its session has merely expired.
+    // If the session is unknown and the client's credential was revoked, close the connection instead of answering. A
+    // revoked client must not conclude that its session has merely expired.
     if (result.cause === 'sessionUnknown' && this.#credentials.shutOut(connection)) return
     if (!connection.isClosed) this.#countDenial(operation, result)
     connection.refuse(id, result.cause, result.detail)
   }
 
-  /** The mark goes first, so a client that has seen the answer can prove it. */
+  /**
+   * Sends the current mark (the signed record of how far the cluster has come), and then the result. The mark is sent
+   * first, so that a client that has received the result can prove that the cluster got that far.
+   */
   sendWithMark(connection: Connection, operation: OperationName, id: number, result: Result): void {
     if (connection.keepsMarks) connection.sendMark(this.#hub.services.marks?.mark())
     this.send(connection, operation, id, result)
@@ -31,7 +38,8 @@ export class Answers {
 
   #countDenial(operation: OperationName, { cause, detail }: Refusal): void {
     const isLicense = operation === 'license.checkout' || operation === 'license.lease'
-    // A bundle may fail for other parts; only licenses say what was tried.
+    // Count the refusal only if a license was refused. A bundle (several operations in one request) can also fail
+    // because of another operation; only a license refusal has `tried` in its detail.
     if (isLicense || (operation === 'bundle' && 'tried' in detail))
       this.#hub.services.licenseDenied(cause, detail.installation === 'homologation')
   }

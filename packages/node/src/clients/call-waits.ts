@@ -8,8 +8,10 @@ interface Asked {
 }
 
 /**
- * Connections that wait for requests of sessions without a connection. Several may wait for one: its caller has sent it
- * again, perhaps through another gateway. A gateway has one connection for all its callers, so it may ask several times too.
+ * Tracks the connections that wait for the result of a `session.call`, which is a command of a session that has no
+ * connection.
+ * Several connections may wait for one command, because its caller may have sent it again, perhaps through another HTTP
+ * gateway. One connection may also wait several times, because a gateway uses one connection for all its callers.
  */
 export class CallWaits {
   readonly #asked = new Map<string, Map<Connection, Asked[]>>()
@@ -21,7 +23,8 @@ export class CallWaits {
     const known = callers.get(connection) ?? []
     callers.set(connection, known)
     known.push(asked)
-    // Whoever asks more often has given up the first ones.
+    // If one connection has repeated the same call more often than the limit allows, drop the oldest request. The
+    // caller has already given up on that request.
     if (known.length > limits.callsPerWaitMax) known.shift()
   }
 
@@ -32,7 +35,9 @@ export class CallWaits {
     return found === undefined ? [] : eachOf(found)
   }
 
-  /** This node leads no more. */
+  /**
+   * Removes and returns all waiting requests, each with its connection. Called when this node stops being the leader.
+   */
   *takeAll(): Iterable<readonly [Connection, Asked]> {
     for (const callers of this.#asked.values()) yield* eachOf(callers)
     this.#asked.clear()

@@ -33,12 +33,12 @@ import { Unfinished } from './unfinished.ts'
 import type { WatchHub } from './watch-hub.ts'
 import { WatchRequests } from './watch-requests.ts'
 
-/** For those that never become a connection. */
+/** The buffer that encodes the refusal for a socket that is rejected before it gets a `Connection` object. */
 const refusals = new Writer()
 
 /**
- * All client connections of a node: it accepts them, decides when they are read and written, and passes each request and
- * event to the class for that job.
+ * Manages all client connections of a node. The hub accepts connections, decides when they are read and written, and
+ * passes each request and event to the class that handles it.
  */
 export class ClientHub implements ConnectionHost {
   readonly #replica: () => Replica | undefined
@@ -65,17 +65,20 @@ export class ClientHub implements ConnectionHost {
   #listener: Listener | undefined
 
   constructor(options: {
-    /** Undefined as long as the node takes no part. */
+    /**
+     * Returns this node's replica (its Raft state and ledger), or undefined while the starting node does not yet take
+     * part in the cluster.
+     */
     replica: () => Replica | undefined
     services: ClientServices
     watches: WatchHub<LedgerEvent>
     clock: Clock
     transport: Transport
     access: Access
-    /** The clients that reach this node and not the leader. */
+    /** The relays that forward traffic to the leader for clients that can reach this node but not the leader. */
     relays: Relays
     logger: Logger
-    /** Default: as many as there may be. */
+    /** The limit on client connections. The default is `limits.connectionsMax`. */
     connectionsMax?: number
   }) {
     this.#replica = options.replica
@@ -167,7 +170,10 @@ export class ClientHub implements ConnectionHost {
     this.#commands.stopServing()
   }
 
-  /** End of a turn: sends what has gathered, and lets clients speak again if there is room. */
+  /**
+   * Sends the buffered responses at the end of a turn of the event loop. If reading from clients was paused and the
+   * queue of proposals has space again, resumes reading.
+   */
   flush(): void {
     this.#send()
     if (this.#paused && !this.#replica()?.isFull) {
@@ -183,7 +189,7 @@ export class ClientHub implements ConnectionHost {
     for (const connection of unsent) connection.flush()
   }
 
-  /** The backlog of proposals is full. */
+  /** Stops reading from all clients. Called when the queue of commands that wait for the Raft log is full. */
   #pause(): void {
     if (this.#paused) return
     this.#paused = true
@@ -191,7 +197,7 @@ export class ClientHub implements ConnectionHost {
     for (const each of this.#connections) each.stream.pause()
   }
 
-  // ConnectionHost
+  // The following methods implement the `ConnectionHost` interface.
 
   originOf(connection: Connection): ClientProposal['origin'] {
     return this.#commands.originOf(connection)
@@ -261,7 +267,8 @@ export class ClientHub implements ConnectionHost {
 
   accept(stream: ClientStream): void {
     const max = this.#connectionsMax
-    // One that is relayed takes two of the system's descriptors.
+    // A client that this node relays to the leader counts twice toward the connection limit, because it uses two file
+    // descriptors.
     if (this.#connections.size + this.#relays.count >= max) {
       this.#rarely.warn('full', { remote: stream.remote, max }, 'too many connections')
       encodeRefused(refusals, 0, 'busy', { field: 'connections', max })

@@ -8,7 +8,7 @@ import type { Principal } from '../security/access.ts'
 import type { RefusedClients } from '../security/refused-clients.ts'
 import type { Restriction } from '../security/rights.ts'
 
-/** The functions that the hub needs from its node. */
+/** The functions that `ClientHub`, which manages the client connections, needs from the rest of the node. */
 export interface ClientServices {
   identity(): {
     cluster: string
@@ -19,27 +19,46 @@ export interface ClientServices {
     draining: boolean
   }
   leader(): LeaderHint | undefined
-  /** The node's term, and the history in which it counts. Undefined as long as the node takes no part. */
+  /**
+   * Returns the node's Raft term, and the incarnation (the life of the cluster between two restores) to which the term
+   * belongs. Returns undefined while the starting node does not yet take part in the cluster.
+   */
   term(): { readonly term: number; readonly incarnation: string } | undefined
-  /** This end of a connection, `host:port`, is at the address that moves with the leader. */
+  /**
+   * Returns true if the local end of a connection (`host:port`) is the virtual address, the IP address that moves to
+   * whichever member leads.
+   */
   isVirtual(local: string | undefined): boolean
-  /** Where the members serve clients. */
+  /** Returns the addresses at which the members accept client connections. */
   memberAddresses(): readonly string[]
   status(): object
   health(restriction?: Restriction): object
-  /** What this node finds out about its machine. */
+  /** Runs this node's diagnostic checks of its own machine, and returns the findings. */
   examine(): Promise<Result>
-  /** The fields of `node.certificates` that are about the node itself. */
+  /**
+   * Returns the fields of the `node.certificates` response that describe this node's own certificates, not those of
+   * clients.
+   */
   ownCertificates(): object
-  /** Takes the report of an alarm job, and returns those of all members. */
+  /**
+   * Stores the report of an alarm job (the process that sends alarm notifications), and returns the alarm reports of
+   * all members.
+   */
   alarms(request: RequestOf<'node.alarms'>): object
-  /** From this node's ledger, also while the node still waits for its peers after a start. */
+  /**
+   * Reads the password record of the named user from this node's local ledger. The read also works while the node still
+   * waits for the other members after a start.
+   */
   ownPassword(name: string): Result
-  /** A piece of a backup, later; a thrown error is a defect. */
+  /** Reads one chunk of a backup. A rejected promise is treated as a bug. */
   backup(request: RequestOf<'backup.read'>): Promise<Result>
-  /** Answers later; a thrown error is a defect. `by`: who asks, for people. */
+  /**
+   * Executes an administrative request. A rejected promise is treated as a bug.
+   *
+   * @param by a human-readable description of the requester
+   */
   admin(request: AdminRequest, by: string, isAdmin: boolean): Promise<Result>
-  /** Session life as the leader's memory needs it. */
+  /** Records that the client of a session has sent something, so that the leader does not expire the session. */
   sessionHeard(session: number): void
   sessionOpened(one: {
     session: number
@@ -50,13 +69,19 @@ export interface ClientServices {
   readsServed(count: number): void
   licenseDenied(cause: string, isHomologation: boolean): void
   readonly commandRefused?: Ledger['noteRefusal']
-  /** Hears who was let in, and who was not. */
+  /** The tracker that is notified of each client whose credentials were accepted or refused. */
   readonly arrivals?: Pick<RefusedClients, 'accepted' | 'refused'>
-  /** A client has proved who it is. */
+  /** Called when a client has authenticated successfully. */
   credentialShown?(principal: Principal): void
-  /** Gets what belongs into the history, and does not pass the ledger. */
+  /**
+   * The recorder for audit trail entries that do not come from a ledger command, such as refused connections and backup
+   * downloads.
+   */
   readonly history?: Pick<HistoryNotes, 'take' | 'refused' | 'forbade' | 'backupRead'>
-  /** Signs the marks for clients, and judges those that they show. */
+  /**
+   * The service that signs marks (records of how far the cluster has come) for clients, and checks the marks that
+   * clients send back.
+   */
   readonly marks?: Pick<SetBack, 'mark' | 'judge'>
   sessionConnected?(session: number, stream: Stream): void
   helloDenied(): void

@@ -32,20 +32,26 @@ type Others = Omit<
   | 'ownPassword'
 >
 
-/** The service for clients: their listener, and the news that they get about leaders, members and events. */
+/**
+ * The part of a node that serves clients. It listens for their connections, and notifies them of leader changes, member
+ * changes and ledger events.
+ */
 export class Clients implements Part {
   readonly #context: NodeContext
   readonly #hub: ClientHub
   readonly #watches: WatchHub<LedgerEvent>
   readonly #relays: Relays
   readonly #isMutual: boolean
-  /** The state of the cluster's list by which the open connections were judged last. */
+  /**
+   * The version of the cluster's credential list, and the feature level, against which the open connections were last
+   * checked.
+   */
   #judged:
     | { readonly credentials: CredentialsView; readonly version: number; readonly level: number }
     | undefined
   #port = 0
 
-  /** @param others what other parts do for clients */
+  /** @param others the functions that other parts of the node provide for serving clients */
   constructor(context: NodeContext, security: Security, peers: Pick<PeerHub, 'openStream'>, others: Others) {
     this.#context = context
     const { config, environment, ledger, logger, members, metrics, replica } = context
@@ -92,22 +98,28 @@ export class Clients implements Part {
     metrics.gauge('tranca_watches', 'Watches served by this node', () => this.#watches.watchCount)
   }
 
-  /** Where it listens; 0 before. */
+  /** The port on which this node listens for clients, or 0 before it listens. */
   get port(): number {
     return this.#port
   }
 
-  /** A bug was contained: it is logged and counted. */
+  /** Logs a caught error that indicates a bug, and counts the error in the metrics. */
   defect(error: unknown, where: string): void {
     this.#hub.defect(error, where)
   }
 
-  /** Another member relays a client to this one: gives what eats the frames of the stream. */
+  /**
+   * Accepts a client connection that another member relays to this member. Returns the handler for the frames that
+   * arrive on the relay stream.
+   */
   relayed(from: number, stream: Stream): (kind: FrameKind, body: Buffer) => void {
     return receiveRelay(from, stream, this.#isMutual, (client) => this.#hub.accept(client))
   }
 
-  /** Clients hear who will lead. Gives the time in ms that they need to connect there; 0: there are none. */
+  /**
+   * Notifies the clients that member `to` is about to become the leader. Returns the time in ms that the clients need
+   * to connect to that member, or 0 if no client was notified.
+   */
   announce(to: number): number {
     const member = this.#context.members.find(to)
     const told = member ? this.#hub.announce({ node: to, address: member.client, name: member.name }) : 0
@@ -120,7 +132,8 @@ export class Clients implements Part {
   }
 
   takesPart({ ledger }: Replica): void {
-    // What founding a cluster did belongs to no entry, and not every member has seen it.
+    // Start the event buffer of the watches at the ledger's current revision. The events from the founding of a cluster
+    // belong to no log entry, and not every member has seen them.
     this.#watches.reset(ledger.revision)
   }
 
@@ -134,7 +147,8 @@ export class Clients implements Part {
   }
 
   applied({ op }: DutyRequest): void {
-    // The revision has jumped, as in a restore.
+    // The command `cluster.setBack` (the cluster has lost committed entries) makes the ledger's revision jump, as a
+    // restore does. In that case, reset the watches to the new revision.
     const { revision } = this.#context.ledger()
     if (op === 'cluster.setBack' && revision !== this.#watches.latest) this.#watches.reset(revision)
   }
@@ -175,7 +189,10 @@ export class Clients implements Part {
     this.#hub.flush()
   }
 
-  /** They are served, but slower, and the way between them and the leader needs a look. */
+  /**
+   * Returns a warning while this node relays clients to the leader. Relayed clients are served more slowly, and an
+   * administrator should check the network between them and the leader.
+   */
   warnings(): Sentence[] {
     const { count } = this.#relays
     if (count === 0) return []

@@ -40,97 +40,139 @@ import type { Unfinished } from './unfinished.ts'
 import type { Started } from './watch-hub.ts'
 
 /**
- * The functions that a connection needs from its hub. Requests go up and answers come down: the hub decides
- * about a request, and the connection writes the answer.
+ * The functions that a client connection needs from the hub that manages all connections. The connection passes each
+ * request to the hub, the hub handles the request, and the connection writes the response.
  */
 export interface ConnectionHost {
   readonly access: Pick<Access, 'rights'>
   readonly turns: Turns<Connection>
   readonly unfinished: Unfinished<Connection>
-  /** Who hears what became of this connection's commands. */
+  /** Returns the callbacks that receive the outcome of each command that this connection proposes. */
   originOf(connection: Connection): ClientProposal['origin']
   command(connection: Connection, proposal: ClientProposal): void
-  /** A command of a session that belongs to no connection. `key`: as the ledger has it. */
+  /**
+   * Proposes a command of a session that is not bound to any connection.
+   *
+   * @param key the session's secret key, in the form that the ledger stores
+   */
   call(connection: Connection, key: Uint8Array, proposal: ClientProposal): void
   read(connection: Connection, id: number, request: ReadRequest): void
   admin(connection: Connection, id: number, request: AdminRequest): void
   local(connection: Connection, id: number, request: LocalRequest): void
-  /** A request was refused for the client's role or rights. */
+  /** Called when a request was refused because the client lacks the required role or rights. */
   forbade(connection: Connection, op: OperationName, forbidden: Forbidden): void
-  /** Undefined as long as the node takes no part. */
+  /**
+   * Returns the ledger's lookup of which namespace or tenant owns an item, for access checks. Returns undefined while
+   * the starting node does not yet take part in the cluster.
+   */
   ownerships(): Ownerships | undefined
-  /** Bytes have arrived: the session behind them lives. */
+  /** Called when bytes arrive on a connection. Any traffic keeps the connection's session alive. */
   heard(connection: Connection): void
-  /** There is something to send at the end of this turn. */
+  /** Asks the hub to send the connection's buffered output at the end of this turn of the event loop. */
   wantsFlush(connection: Connection): void
-  /** A bug: something could not be read, done or written. It ends one request or connection, never the process. */
+  /**
+   * Reports a bug that occurred while a request was read, executed or answered. The bug ends one request or one
+   * connection, never the process.
+   */
   defect(error: unknown, where: string): void
-  /** All that had arrived is worked off: it may be read on. */
+  /**
+   * Called when the connection has processed all requests that it had received, so that reading from its socket may
+   * resume.
+   */
   worked(connection: Connection): void
   closed(connection: Connection): void
 }
 
-/** Of one id as MessagePack. */
+/** The largest size in bytes of one acknowledged request id, encoded as MessagePack. */
 const ACK_SIZE_MAX = 9
 
 type SessionRequest = RequestOf<'session.open' | 'session.resume'>
 
-/** One client connection: frames in, answers and events out, in one write a turn. */
+/**
+ * One client connection. It decodes request frames, and sends responses and events with one write for each turn of the
+ * event loop.
+ */
 export class Connection implements Worker {
-  /** Its client reads some answers in an earlier form. */
+  /**
+   * True if the client is the library of the product's first release, which expects some responses in an older format.
+   */
   isOfFirstRelease = false
-  /** Its client keeps the marks of the cluster. */
+  /**
+   * True if the client stores marks (signed records of how far the cluster has come), so that the node sends them with
+   * responses.
+   */
   keepsMarks = false
-  /** Its client can read the answer to a request that names a lock twice. */
+  /** True if the client can handle the response to a request that names the same lock twice. */
   mayRepeatLocks = false
-  /** Its client has shown the mark of a copy of this cluster. */
+  /**
+   * True if the client has presented a mark (a signed record of a cluster's progress) that was issued by a copy of this
+   * cluster.
+   */
   isFromCopy = false
   readonly stream: ClientStream
   #markSent: Uint8Array | undefined
   #session = 0
   #generation = 0
-  /** The open or resume that says for which session this connection speaks: it carries one. */
+  /**
+   * The request id and session key of the `session.open` or `session.resume` that ties this connection to a session. A
+   * connection carries only one session at a time.
+   */
   #binding: { readonly id: number; readonly key: Uint8Array } | undefined
-  /** Largest id that came here, or might have come before the session was resumed here. */
+  /**
+   * The largest request id that the client may acknowledge: the largest id received on this connection. After a resume
+   * there is no limit, because any id may have been used on an earlier connection.
+   */
   #idMax = 0
-  /** Acknowledged in requests that come into no log: the next command carries them. */
+  /**
+   * The ids of responses that the client acknowledged in requests that are not written to the Raft log, such as reads.
+   * The next command carries these ids into the log.
+   */
   #heldAcks: number[] = []
   #namespace = ''
   #principal: Principal | undefined
-  /** Carries all that comes to the leader, which answers in place of this node. */
+  /**
+   * The relay that forwards all frames of this client to the leader, which answers instead of this node. Undefined if
+   * the connection is not relayed.
+   */
   #relay: Relay | undefined
-  /** Its credentials were not good: nothing more is read from it. */
+  /** True if the client's credentials were refused. Further input from the client is ignored. */
   #isDenied = false
   #who = ''
   #vouched: Vouched | undefined
   #software = ''
-  /** The ledger knows who speaks for the session. */
+  /** True once the identity of the client that uses the session has been reported to the ledger. */
   #isNamed = false
-  /** The namespaces of its credential, as the ledger knows them. */
+  /** The namespaces that the client's credential may use, as last reported to the ledger. */
   #namedRights: readonly string[] | undefined
   #hasAsked = false
   #adminPending = 0
-  /** There is another leader, and the client has not been told yet. */
+  /**
+   * True while the notification of a leader change is held back, because the client still waits for the response to an
+   * administrative request.
+   */
   #holdsNews = false
-  /** Reads that have no answer yet. Beyond a bound the next requests wait until there are fewer. */
+  /**
+   * The number of this connection's reads that have no response yet. At the limit, further requests wait until a read
+   * finishes.
+   */
   #readsPending = 0
-  /** Requests have arrived whose turn has not come: nothing more is read meanwhile. */
+  /** True while received requests wait to be processed. Reading from the socket is paused during that time. */
   #isBehind = false
   readonly #watches = new Map<number, Started>()
-  /** A watch has more to tell than there was room for. */
+  /** True while watch events wait because the connection's send buffer is full. */
   #holdsEvents = false
   #lastWatch = 0
   readonly #clock: Pick<Clock, 'after' | 'endOfTurn'>
   readonly #cancelDeadline: Cancel
   #isClosed = false
-  /** Commands of the session that wait in the ledger, by id. */
+  /** The operation names of the session's commands that wait in the ledger (for a lock, for example), by request id. */
   readonly #waiting = new Map<number, OperationName>()
   readonly #host: ConnectionHost
   readonly #origin: ClientProposal['origin']
   readonly #frames = new FrameReader({ frameSizeMax: limits.helloSizeMax })
   readonly #writer = new Writer()
   #flushWanted = false
-  /** The last ping that has no pong yet; those before it need none. */
+  /** The nonce of the latest ping that has not been answered yet. Earlier pings need no pong. */
   #pongDue: number | undefined
 
   constructor(stream: ClientStream, host: ConnectionHost, clock: Pick<Clock, 'after' | 'endOfTurn'>) {
@@ -149,32 +191,41 @@ export class Connection implements Worker {
     }
   }
 
-  /** 0: neither opened nor resumed here. */
+  /** The id of the session that is bound to this connection, or 0 if none is. */
   get session(): number {
     return this.#session
   }
 
-  /** The session's: where reads look that name none. */
+  /** The namespace of the connection's session. It is the default for reads that name no namespace. */
   get namespace(): string {
     return this.#namespace
   }
 
-  /** Who speaks here; known since hello was answered. */
+  /** The authenticated identity of the client, or undefined until its `hello` request has been accepted. */
   get principal(): Principal | undefined {
     return this.#principal
   }
 
-  /** Undefined: it may use and see everything. */
+  /**
+   * The limits on the namespaces and names that the client may access. Undefined if the client may use and see
+   * everything.
+   */
   get restriction(): Restriction | undefined {
     return this.#principal && this.#host.access.rights.restrictionOf(this.#principal)
   }
 
-  /** For people: by its credentials, by its own word, and from where. */
+  /**
+   * A human-readable description of the client: its authenticated name, the program name that it reports, and its
+   * address.
+   */
   get who(): string {
     return this.#who
   }
 
-  /** Who answers for what this connection says about others; undefined: a member. */
+  /**
+   * The name and address of the client at the other end, such as a gateway, for the audit trail. That client is
+   * accountable when it acts on behalf of other users. Undefined if a cluster member acts on their behalf.
+   */
   get via(): string | undefined {
     return this.#vouched ? this.#vouched.via : viaOf(this.#principal?.name ?? '', this.stream.remote)
   }
@@ -183,7 +234,7 @@ export class Connection implements Worker {
     return this.stream.remote
   }
 
-  /** Library and version, by its own word. */
+  /** The name and version of the client library, as the client reports them. */
   get software(): string {
     return this.#software
   }
@@ -192,7 +243,10 @@ export class Connection implements Worker {
     return this.#principal?.role === 'admin'
   }
 
-  /** Its word about its installation type is enough, or the configuration says it. */
+  /**
+   * True if the client's installation type (such as production or test) can be trusted: the client is an administrator,
+   * or the configuration sets its type.
+   */
   get isInstallationSure(): boolean {
     return this.isAdmin || this.#principal?.installation !== undefined
   }
@@ -201,12 +255,18 @@ export class Connection implements Worker {
     return this.#isClosed
   }
 
-  /** It has only said who it is: it stands by until this node leads. */
+  /**
+   * True for a standby connection: the client has sent only `hello`, and keeps the connection open in case this node
+   * becomes the leader.
+   */
   get standsBy(): boolean {
     return this.#principal !== undefined && !this.#hasAsked && this.#relay === undefined
   }
 
-  /** It has said who it is, so that it may say more. */
+  /**
+   * Marks the client as authenticated. Stores its identity, cancels the timeout for `hello`, and allows frames of full
+   * size.
+   */
   welcome(principal: Principal, client: string, software = '', vouched?: Vouched): void {
     this.#software = software
     this.#principal = principal
@@ -217,12 +277,17 @@ export class Connection implements Worker {
     this.#frames.frameSizeMax = wireLimits.frameSizeMax
   }
 
-  /** The leader answers from now on; undefined: it could not be reached, so this node does. */
+  /**
+   * Sets the relay through which the leader answers this client. Pass undefined if the leader could not be reached, so
+   * that this node answers.
+   */
   relayBy(relay: Relay | undefined): void {
     this.#relay = relay
   }
 
-  /** The relay takes more. */
+  /**
+   * Resumes the processing of waiting requests. Called when the relay to the leader has space in its send buffer again.
+   */
   relayDrained(): void {
     if (this.#isBehind && !this.#isClosed) this.#host.turns.later(this)
   }
@@ -231,7 +296,7 @@ export class Connection implements Worker {
     this.#isDenied = true
   }
 
-  /** It speaks for this session from now on. */
+  /** Binds this connection to a session, so that the following commands belong to that session. */
   bind(one: { readonly session: number; readonly generation: number; readonly namespace: string }): void {
     this.#session = one.session
     this.#generation = one.generation
@@ -239,7 +304,10 @@ export class Connection implements Worker {
     this.#isNamed = false
   }
 
-  /** Once for each session: the ledger has not heard yet who speaks here. Again when the rights change. */
+  /**
+   * Returns true if the client's identity must be reported to the ledger, and records it as reported. The result is
+   * true once for each session, and again when the client's rights change.
+   */
   mustBeNamed(rights: readonly string[] | undefined): boolean {
     const isFirst = !this.#isNamed || rights !== this.#namedRights
     this.#namedRights = rights
@@ -247,7 +315,10 @@ export class Connection implements Worker {
     return isFirst
   }
 
-  /** The session has ended, or speaks elsewhere: another one may come. */
+  /**
+   * Detaches the connection from its session, which has ended or moved to another connection. The connection can then
+   * carry another session.
+   */
   unbind(): void {
     this.#session = 0
     this.#generation = 0
@@ -255,23 +326,32 @@ export class Connection implements Worker {
     this.#heldAcks = []
   }
 
-  /** An administrator's request is on its way: until it is answered, news of the leader waits. */
+  /**
+   * Records that an administrative request has started. Notifications of a leader change are held back until the
+   * request is answered.
+   */
   adminBegan(): void {
     this.#adminPending++
   }
 
-  /** True if there is news to tell now. */
+  /**
+   * Records that an administrative request has been answered. Returns true if a held-back notification of a leader
+   * change must be sent now.
+   */
   adminEnded(): boolean {
     return --this.#adminPending === 0 && this.#holdsNews
   }
 
-  /** A client leaves when it hears of another leader: not before it has the answer that it waits for. */
+  /**
+   * Returns true if the client may be notified of a leader change now. A notified client disconnects, so the
+   * notification is held back while the client waits for the response to an administrative request.
+   */
   mayHearOfLeader(): boolean {
     this.#holdsNews = this.#adminPending > 0
     return !this.#holdsNews
   }
 
-  /** The number under which a watch is to begin; undefined: there are as many as there may be. */
+  /** Returns the id for a new watch, or undefined if the connection has reached its limit of watches. */
   nextWatch(): number | undefined {
     return this.#watches.size < limits.watchesPerConnectionMax ? ++this.#lastWatch : undefined
   }
@@ -280,22 +360,25 @@ export class Connection implements Worker {
     this.#watches.set(watch, started)
   }
 
-  /** Whether a watch may tell more now. If not, all watches go on after the next write. */
+  /**
+   * Returns true if the send buffer has space for more watch events. If the buffer is full, all watches of the
+   * connection resume after the next write.
+   */
   hasRoom(): boolean {
     const hasRoom = this.#writer.size < limits.clientSocketSizeMax
     this.#holdsEvents ||= !hasRoom
     return hasRoom
   }
 
-  /** False: there is no such watch. */
+  /** Stops a watch. Returns false if the connection has no watch with this id. */
   endWatch(watch: number): boolean {
     this.#watches.get(watch)?.stop()
     return this.#watches.delete(watch)
   }
 
   /**
-   * Acknowledged in a request that comes into no log: the next command carries them. More than a session can have answers
-   * are not held: they can be of no use.
+   * Stores acknowledgments that arrived in a request that is not written to the Raft log, so that the next command
+   * carries them. Acknowledgments beyond the number of responses that a session can have are useless, and are dropped.
    */
   holdAcks(acks: readonly number[]): void {
     if (acks.length === 0 || this.#session === 0) return
@@ -303,19 +386,27 @@ export class Connection implements Worker {
       this.#heldAcks = this.#heldAcks.concat(acks)
   }
 
-  /** A command of the session waits in the ledger: its answer comes later. */
+  /**
+   * Records that a command of the session waits in the ledger (for a lock, for example), and will be answered later.
+   */
   waits(id: number, operation: OperationName): void {
     this.#waiting.set(id, operation)
   }
 
-  /** Which command waited under this id; undefined: none that was asked on this connection. */
+  /**
+   * Removes the waiting command with this request id, and returns its operation name. Returns undefined if no command
+   * with this id waits on this connection.
+   */
   noLongerWaits(id: number): OperationName | undefined {
     const operation = this.#waiting.get(id)
     this.#waiting.delete(id)
     return operation
   }
 
-  /** What this client may see of the result of an operation, or else of the detail of a refusal. */
+  /**
+   * Filters a value down to the data that this client's rights allow it to see. The value is the result of the
+   * operation `name`, or the detail of a refusal if `name` is absent.
+   */
   visible<T extends object>(value: T, name?: OperationName): T {
     const { restriction } = this
     if (restriction === undefined) return value
@@ -329,7 +420,8 @@ export class Connection implements Worker {
     if (this.#isClosed) return
     try {
       const value = this.visible(whole, name)
-      // The ledger's values and the schemas describe the same shapes; the names tie them together.
+      // The cast of `value` below is safe: for each operation name, the ledger's result has the shape that the
+      // protocol's schema describes.
       if (this.isOfFirstRelease) encodeFirstReleaseOk(this.#writer, name, id, value)
       else encodeOk(this.#writer, name, id, value as never)
     } catch (error) {
@@ -345,7 +437,8 @@ export class Connection implements Worker {
     try {
       encodeRefused(this.#writer, id, cause, this.visible(detail))
     } catch (error) {
-      // The cause says what became of the request, also without its detail.
+      // The detail of the refusal could not be encoded. Report the bug and send only the cause, which is enough for the
+      // client to know the outcome of the request.
       this.#host.defect(error, `detail of ${cause}`)
       encodeRefused(this.#writer, id, cause)
     }
@@ -358,32 +451,42 @@ export class Connection implements Worker {
       encodeEvent(this.#writer, event)
     } catch (error) {
       this.#host.defect(error, `event ${event.event}`)
-      // What the client believes would be wrong without it; it asks anew when it comes back.
+      // The event could not be encoded, and without the event the client's state would be wrong. Close the connection,
+      // so that the client reconnects and asks again. For a watch event, end only the watch.
       if (event.event !== 'watch') return this.close()
       this.#endWatch(event.watch, event.change.revision)
     }
     this.#wantFlush()
   }
 
-  /** Sends the mark in one write with the answer that follows, unless it is the one that was sent last. */
+  /**
+   * Buffers a mark (the signed record of how far the cluster has come), so that it is sent in one write with the next
+   * response. Skips a mark that equals the last one sent.
+   */
   sendMark(mark: Uint8Array | undefined): void {
     if (mark === undefined || mark === this.#markSent || this.#isClosed || this.#relay) return
     this.#markSent = mark
     encodeMark(this.#writer, mark)
   }
 
-  /** The event of this revision cannot be sent: the watch would have a hole, and one from here on the same. */
+  /**
+   * Ends a watch because its event at `revision` cannot be encoded, which would leave a gap. The client is advised to
+   * restart after that revision, because a watch from that revision would fail again.
+   */
   #endWatch(watch: number, revision: number): void {
     this.endWatch(watch)
     encodeEvent(this.#writer, { event: 'watchLost', watch, reason: 'internal', oldest: revision + 1 })
   }
 
-  /** What had to wait may be read on, unless its turn has not come. */
+  /** Resumes reading from the socket, unless received requests still wait to be processed. */
   goOn(): void {
     if (!this.#isBehind) this.stream.resume()
   }
 
-  /** Sends what has gathered. A client that does not read is cut off; its session can be resumed. */
+  /**
+   * Writes the buffered responses and events to the socket. A client that does not read them is disconnected; its
+   * session can be resumed.
+   */
   flush(): void {
     this.#flushWanted = false
     if (this.#isClosed || this.stream.backlog > limits.clientSocketSizeMax) return
@@ -396,7 +499,7 @@ export class Connection implements Worker {
     })
   }
 
-  /** Sends what has gathered and ends the connection. */
+  /** Writes the buffered responses and events, and closes the connection. */
   close(): void {
     if (this.#isClosed) return
     this.#write()
@@ -427,7 +530,8 @@ export class Connection implements Worker {
   }
 
   #wantFlush(): void {
-    // Few bytes may ask for many: what one turn answers is bounded like what a slow reader leaves.
+    // Disconnect the client if its buffered responses exceed the limit that also applies to slow readers. A few small
+    // requests can produce very large responses within one turn of the event loop.
     if (this.#writer.size > limits.clientBacklogSizeMax) return this.#cutOff()
     if (this.#flushWanted) return
     this.#flushWanted = true
@@ -447,13 +551,17 @@ export class Connection implements Worker {
     this.stream.pause()
   }
 
-  /** Requests in the order of their arrival, as far as this turn's share goes. */
+  /**
+   * Processes the received requests in order of arrival, until this connection's share of the current turn of the event
+   * loop is used up.
+   */
   work(share: Share): void {
     let isFurther = false
     try {
       for (;;) {
         if (this.#isClosed || this.#isDenied) return
-        // The one that answers the last of them calls again.
+        // Pause while too many reads are pending or the relay to the leader is full. Processing is scheduled again when
+        // a read finishes or the relay drains.
         if (this.#readsPending >= limits.connectionReadsMax || this.#relay?.isFull) return this.#fallBehind()
         if (!share.mayGoOn()) return this.#host.turns.later(this)
         const body = this.#frames.next()
@@ -513,7 +621,10 @@ export class Connection implements Worker {
     }
   }
 
-  /** The one place where a request meets the role of whoever asks. */
+  /**
+   * Validates a request, checks it against the client's role and rights, and dispatches it. Every request passes this
+   * one access check.
+   */
   #admit(request: DecodedRequest, body: Buffer): void {
     const { acks, id, operation } = request
     const unseen = this.#unseenIn(acks)
@@ -533,7 +644,9 @@ export class Connection implements Worker {
     this.#forbid(id, operation.op, forbidden)
   }
 
-  /** Refuses a request for the client's role or rights, and tells the audit trail. */
+  /**
+   * Refuses a request because the client lacks the required role or rights, and reports the refusal to the audit trail.
+   */
   #forbid(id: number, op: OperationName, forbidden: Forbidden): void {
     const { role } = this.#principal!
     this.refuse(id, 'denied', {
@@ -545,7 +658,11 @@ export class Connection implements Worker {
     this.#host.forbade(this, op, forbidden)
   }
 
-  /** @param session of a `session.call`, for the command in it */
+  /**
+   * Returns the reason why the client's role or rights forbid an operation, or undefined if the operation is allowed.
+   *
+   * @param session the target session, if the operation is the command inside a `session.call`
+   */
   #forbiddenIn(operation: DecodedRequest['operation'], session?: number): Forbidden | undefined {
     const needs = this.#principal && missingRole(this.#principal.role, operation.op)
     if (needs !== undefined) return { needs }
@@ -554,18 +671,25 @@ export class Connection implements Worker {
     const ledger = this.#host.ownerships()
     if (session === undefined) return forbiddenIn(operation, restriction, this, ledger)
     const namespace = ledger?.namespaceOf(session)
-    // A call for an unknown session is refused before it is proposed.
+    // An unknown session has no namespace to check. Skipping the check is safe, because a call for an unknown session
+    // is refused later, before it is proposed.
     return namespace === undefined
       ? undefined
       : forbiddenIn(operation, restriction, { session, namespace }, ledger)
   }
 
-  /** Every request is answered, be it with a refusal: from now on its id may be acknowledged. */
+  /**
+   * Records that a request id was received, so that the client may acknowledge the id from now on. Every request gets a
+   * response, even if only a refusal.
+   */
   #came(id: number): void {
     if (id > this.#idMax) this.#idMax = id
   }
 
-  /** One that no request had yet. */
+  /**
+   * Returns the first acknowledged id that is larger than every request id received so far, or undefined if all
+   * acknowledgments are valid.
+   */
   #unseenIn(acks: readonly number[]): number | undefined {
     for (let at = 0; at < acks.length; at++) if (acks[at]! > this.#idMax) return acks[at]
     return undefined
@@ -603,7 +727,10 @@ export class Connection implements Worker {
     }
   }
 
-  /** What is stored must be readable on every node: acks that would make the request too large wait for the next one. */
+  /**
+   * Adds the acknowledgments that were saved from earlier requests to a command. Those that would make the command too
+   * large wait for the next command, because every node must be able to decode the stored command.
+   */
   #withHeldAcks(acks: readonly number[], bytes: Buffer): Pick<ClientProposal, 'acks' | 'bytes'> {
     const room = Math.floor((wireLimits.frameSizeMax - bytes.length) / ACK_SIZE_MAX) - 1
     const taken = this.#heldAcks.splice(0, Math.max(0, Math.min(room, wireLimits.acksMax - acks.length)))
@@ -612,7 +739,10 @@ export class Connection implements Worker {
     return { acks: all, bytes: withAcks(bytes, all) }
   }
 
-  /** A session that belongs to no connection, so this one stays free for others. */
+  /**
+   * Proposes `session.begin`, which opens a session that is not bound to any connection. This connection therefore
+   * stays free for other sessions.
+   */
   #begin(
     request: Pick<ClientProposal, 'id' | 'acks'> & { readonly operation: RequestOf<'session.begin'> },
     bytes: Buffer,
@@ -635,7 +765,7 @@ export class Connection implements Worker {
     const opened = openCall(request)
     if (!('call' in opened)) return this.refuse(id, 'invalid', opened)
     const { name, role } = this.#principal!
-    // The role and the rights count for what is in it, too.
+    // Check the client's role and rights also for the command inside the `session.call`.
     const forbidden = this.#forbiddenIn(opened.operation, request.session)
     if (forbidden !== undefined) return this.#forbid(id, opened.operation.op, forbidden)
     this.#host.call(this, boundKey(request.key, { name, role }), {
@@ -650,7 +780,10 @@ export class Connection implements Worker {
     })
   }
 
-  /** A command that belongs to no session yet, and decides which one this connection speaks for. */
+  /**
+   * Proposes `session.open` or `session.resume`. These commands belong to no session yet, and decide which session this
+   * connection carries.
+   */
   #sessionCommand(
     request: Pick<ClientProposal, 'id' | 'acks'> & { readonly operation: SessionRequest },
     body: Buffer,

@@ -2,7 +2,10 @@ import type { Connection } from './connection.ts'
 import { seenOf } from './credential-list.ts'
 import type { HubState } from './hub-state.ts'
 
-/** Ends the connections whose credentials count no more, and tells the ledger which credentials sessions use. */
+/**
+ * Closes the client connections whose certificate or token is no longer valid, and reports to the ledger which
+ * credential each session uses.
+ */
 export class CredentialChecks {
   readonly #hub: HubState
 
@@ -10,15 +13,19 @@ export class CredentialChecks {
     this.#hub = hub
   }
 
-  /** A connection that stands by begins anew, with what the new configuration says about its client. */
+  /**
+   * Applies reloaded access settings. Closes the standby (idle) connections, so that their clients authenticate again
+   * under the new settings, and checks the credentials of all other connections again.
+   */
   accessChanged(): void {
     for (const connection of this.#hub.connections) if (connection.standsBy) connection.close()
     this.judgeAgain()
   }
 
   /**
-   * The configuration or the cluster's list may refuse others than before: their connections end. When the cluster begins
-   * to keep the list, it also learns who uses the sessions that are open already.
+   * Checks all connections again after the configuration or the cluster's credential list has changed, and closes those
+   * that are refused now. Also reports the credentials of open sessions to the ledger, which needs them when the
+   * cluster first starts to keep the list.
    */
   judgeAgain(): void {
     for (const connection of this.#hub.connections) {
@@ -32,7 +39,10 @@ export class CredentialChecks {
     })
   }
 
-  /** Ends a connection whose certificate or token counts no more. The client hears why when it comes back. */
+  /**
+   * Closes a connection if its certificate or token is no longer valid, and returns true in that case. The client
+   * learns the reason when it reconnects.
+   */
   shutOut(connection: Connection): boolean {
     const { principal, session, stream } = connection
     const why =
@@ -50,9 +60,10 @@ export class CredentialChecks {
   }
 
   /**
-   * Tells the ledger with which certificate or token a session is used, so that a revocation finds it.
+   * Reports to the ledger which certificate or token a session uses, so that a revocation of that credential finds the
+   * session.
    *
-   * @param sessionKey of a command that opens or resumes it, and that was proposed just now
+   * @param sessionKey the key from the command that opens or resumes the session, if that command was just proposed
    */
   note({ principal }: Connection, session: number, sessionKey?: Uint8Array): void {
     const replica = this.#hub.replica()

@@ -9,8 +9,9 @@ import type { Access, Principal } from '../security/access.ts'
 type Seen = RequestOf<'credential.seen'>
 
 /**
- * Fills the cluster's list with the certificates and tokens that it has not made itself: those that clients show, and the
- * tokens of the configuration. A follower keeps what it has seen until it leads.
+ * Adds certificates and tokens that the cluster did not issue itself to the cluster's credential list: those that
+ * clients present, and the tokens in the configuration. A follower keeps the credentials that it has seen in memory
+ * until it becomes the leader.
  */
 export class CredentialList implements Part {
   readonly #context: Pick<NodeContext, 'ledger' | 'replica'>
@@ -50,7 +51,10 @@ export class CredentialList implements Part {
   }
 }
 
-/** Undefined for people who have signed in, and for members. */
+/**
+ * Builds the `credential.seen` command that adds a client's certificate or token to the cluster's credential list.
+ * Returns undefined for users who have signed in, and for cluster members.
+ */
 export function seenOf({ credential, name, role }: Principal, access: Access): Seen | undefined {
   if (credential === undefined || name === PROBE_NAME) return undefined
   const { authority = '', ...fields } = credential
@@ -58,7 +62,10 @@ export function seenOf({ credential, name, role }: Principal, access: Access): S
   return { op: 'credential.seen', name, role, ...fields, session: 0, ...(issuer && { issuer }) }
 }
 
-/** A page of the list also says whom this member's configuration refuses: the ledger does not know that. */
+/**
+ * Updates a page of `credential.list` so that it also shows which credentials this member's configuration refuses. The
+ * ledger does not have that information.
+ */
 export function withConfiguration(result: Result, access: Access): Result {
   if (!result.ok) return result
   const page = result.value as ResultOf<'credential.list'>
@@ -68,7 +75,7 @@ export function withConfiguration(result: Result, access: Access): Result {
   const clients = page.clients.map((client) => ({
     ...client,
     credentials: client.credentials.map((credential) => {
-      // The file of a token does not say its role.
+      // A token's file does not contain the token's role, so take a missing role from the configured tokens.
       const role = (credential.role || roleOfToken(credential.serial)) as Role
       const why = access.whyWithdrawn({ name: client.name, role, credential })
       if (why !== undefined) return { ...credential, state: why === 'badToken' ? 'notConfigured' : 'revoked' }

@@ -1,6 +1,9 @@
 import type { AdminRequest } from '@tranca/protocol'
 
-/** What changes the cluster, for the log: the operation, and the member that it is about. */
+/**
+ * Returns the fields to log for an administrative request that changes the cluster: the operation, and the affected
+ * member. Returns undefined for a request that is not logged, such as a preview or a dry run.
+ */
 export function deedOf(
   request: AdminRequest,
 ): { readonly op: string; readonly member?: number | undefined } | undefined {

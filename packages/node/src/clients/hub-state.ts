@@ -7,9 +7,12 @@ import type { ClientServices } from './client-services.ts'
 import type { Connection } from './connection.ts'
 import type { Reception } from './reception.ts'
 
-/** What `ClientHub` shares with the classes that do its jobs. */
+/** The state that `ClientHub`, which manages the client connections, shares with its helper classes. */
 export interface HubState {
-  /** Undefined as long as the node takes no part. */
+  /**
+   * Returns this node's replica (its Raft state and ledger), or undefined while the starting node does not yet take
+   * part in the cluster.
+   */
   readonly replica: () => Replica | undefined
   readonly services: ClientServices
   readonly clock: Clock
@@ -19,7 +22,7 @@ export interface HubState {
   readonly rarely: RareLog
   readonly connections: ReadonlySet<Connection>
   readonly bySession: Map<number, Connection>
-  /** Undefined for a session that is not known here. */
+  /** Returns the namespace of a session, or undefined if this node's ledger does not have the session. */
   namespaceOf(session: number): string | undefined
   defect(error: unknown, where: string): void
 }

@@ -4,18 +4,24 @@ import { limits } from '../limits.ts'
 import type { Connection } from './connection.ts'
 import type { HubState } from './hub-state.ts'
 
-// The ledger does long work in steps, and programs shall not see that. Commands wait in the ledger. Reads, and the answer to the
-// close of a session, wait here.
+// The longest time that a read, or the response to `session.close`, is delayed while the ledger runs a long job in
+// steps. The delay hides such jobs from client programs. Commands wait in the ledger instead.
 
 const WAIT_MS = limitTable.jobWaitSeconds.max * 1_000
 
-/** How long a read may wait while its namespace is busy. Commands of the command line poll `sequence.evidence` for that. */
+/**
+ * Returns how long a read may wait while a long job of the ledger keeps its namespace busy. `sequence.evidence` never
+ * waits, because the command-line tool polls that read to detect the end of the job.
+ */
 export function readWaitMs({ session }: Connection, { op }: ReadRequest): number {
   if (op === 'sequence.evidence') return 0
   return session === 0 ? limits.jobReadWaitMs : WAIT_MS
 }
 
-/** Calls `answer` when a session that was closed holds nothing any more, or when the wait has reached its limit. */
+/**
+ * Calls `answer` when the ledger has released everything that a closed session held, or when the time limit for waiting
+ * is reached.
+ */
 export function whenClosed(hub: HubState, connection: Connection, session: number, answer: () => void): void {
   const untilMs = hub.clock.nowMs() + WAIT_MS
   const look = (): void => {

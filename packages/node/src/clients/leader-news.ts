@@ -4,13 +4,13 @@ import type { LeaderHint } from '../parts/address-book.ts'
 import type { Connection } from './connection.ts'
 import type { HubState } from './hub-state.ts'
 
-/** Tells clients which member leads, which one will, and which members there are. */
+/** Notifies clients of the current leader, of an upcoming transfer of leadership, and of the members' addresses. */
 export class LeaderNews {
   readonly #hub: HubState
-  /** Connections that have not heard of the last change of the leader. */
+  /** The connections that have not yet been notified of the latest leader change. */
   readonly #untold = new Set<Connection>()
   #cancelNews: Cancel | undefined
-  /** The members' addresses as told last. */
+  /** The members' addresses as last sent to the clients, joined into one string. */
   #membersTold = ''
 
   constructor(hub: HubState) {
@@ -26,10 +26,11 @@ export class LeaderNews {
   }
 
   /**
-   * A connection that only stands by hears a moment later about other members: the new leader tells its client first, and
-   * until then the election needs the processor.
+   * Notifies the clients of a leader change. Standby (idle) connections are notified after a delay if the change
+   * concerns other members: the new leader notifies the same clients first, and until then the election needs the
+   * processor.
    *
-   * @param isOwn this node has begun to serve, or has ceased to lead
+   * @param isOwn true if this node has begun to serve as leader, or has stopped being the leader
    */
   leaderChanged(isOwn: boolean): void {
     const mayWait = (one: Connection) => one.standsBy && !this.#hub.services.isVirtual(one.stream.local)
@@ -46,7 +47,10 @@ export class LeaderNews {
     })
   }
 
-  /** Some in each turn, so that the first clients are served while the last ones are told. */
+  /**
+   * Notifies the standby (idle) connections of the leader, a limited number in each turn of the event loop. So the
+   * first clients are already served while the last ones are notified.
+   */
   #tellStandbys(): void {
     let left = limits.standbyNewsPerTurn
     for (const connection of this.#untold) {
@@ -61,8 +65,10 @@ export class LeaderNews {
   }
 
   /**
-   * This node hands leadership over in a moment. With TLS, a connection takes longer than that, so clients make it before.
-   * Whoever came by the address that moves with the leader has no other one. Gives the number of those that were told.
+   * Notifies the clients with a session that this node is about to transfer leadership to `next`, and returns how many
+   * were notified. A TLS handshake takes longer than the transfer, so the clients connect in advance.
+   * Clients that use the virtual address (the IP address that moves with the leader) are skipped, because they have no
+   * other address.
    */
   announce(next: LeaderHint): number {
     let told = 0
@@ -74,7 +80,10 @@ export class LeaderNews {
     return told
   }
 
-  /** To be called when the members may be others than before: those who know only the old ones would be lost with them. */
+  /**
+   * Sends the members' addresses to all clients if the list has changed. A client that has only the old addresses would
+   * lose the cluster when the old members are gone. Call this method whenever the members may have changed.
+   */
   membersChanged(): void {
     const members = [...this.#hub.services.memberAddresses()]
     const told = members.join()

@@ -19,7 +19,10 @@ import { withStuckHolders } from './stuck-holders.ts'
 import type { WatchRequests } from './watch-requests.ts'
 import { withWhereabouts } from './where-from.ts'
 
-/** Answers the requests that are no commands: reads, administrators' actions, and questions to this node. */
+/**
+ * Handles the client requests that are not ledger commands: reads, administrative requests, and requests about this
+ * node itself.
+ */
 export class NodeRequests {
   readonly #hub: HubState
   readonly #answers: Answers
@@ -38,7 +41,11 @@ export class NodeRequests {
     this.#status = undefined
   }
 
-  /** @param busySinceMs when this read first found its namespace busy */
+  /**
+   * Answers a read from the ledger, after confirming that this node is still the leader.
+   *
+   * @param busySinceMs on a retry, the time at which this read first found its namespace busy with a long job
+   */
   read(connection: Connection, id: number, request: ReadRequest, busySinceMs?: number): void {
     const replica = this.#hub.replica()
     if (replica?.leadership.role !== 'leader') return this.#hub.reception.notLeader(connection, id)
@@ -71,7 +78,10 @@ export class NodeRequests {
     })
   }
 
-  /** It counts among the open reads of its connection meanwhile. */
+  /**
+   * Retries a read after a short delay, because its namespace is busy. During the delay the read counts toward the
+   * connection's limit of pending reads.
+   */
   #readAgain(connection: Connection, id: number, request: ReadRequest, busySinceMs: number): void {
     connection.readBegan()
     this.#hub.clock.after(limits.jobLookMs, () => {
@@ -83,7 +93,7 @@ export class NodeRequests {
   admin(connection: Connection, id: number, request: AdminRequest): void {
     connection.adminBegan()
     const done = () => {
-      // Administrators look at what they have just done.
+      // Drop the cached status, because an administrator who has made a change expects to see it at once.
       this.#status = undefined
       if (connection.adminEnded()) this.#hub.reception.tellLeader(connection)
     }
@@ -92,7 +102,8 @@ export class NodeRequests {
     const what = deedOf(request)
     if (what === undefined) return
     const by = connection.who
-    // What it fails with is told by the answer.
+    // Log the administrative request when it has finished. A rejected promise is ignored in this handler, because the
+    // code that sends the response reports the error.
     asked.then(
       (result) =>
         this.#hub.logger.info(
@@ -181,7 +192,9 @@ export class NodeRequests {
     return result
   }
 
-  /** Many ask at a time; it is made for all of them once in a while. */
+  /**
+   * Returns the node's status from a short-lived cache, because many clients may ask for the status at the same time.
+   */
   #statusNow(): object {
     const nowMs = this.#hub.clock.nowMs()
     if (this.#status === undefined || nowMs - this.#status.atMs >= limits.statusAgeMs)

@@ -11,7 +11,7 @@ interface Sources {
   readonly wallMs: number
 }
 
-/** The answer to a read of this client. */
+/** Executes a client's read on the ledger, within that client's rights, and returns the result. */
 export function readFor(
   connection: Connection,
   request: ReadRequest,

@@ -21,13 +21,16 @@ import { maySpeakForOthers, type Vouched, vouchedBy } from '../security/vouched.
 import type { ClientServices } from './client-services.ts'
 import type { Connection } from './connection.ts'
 
-/** Clients of all versions put this into their errors. */
+/**
+ * The explanations that are sent with a refused `hello`. Clients of all versions include this text in their error
+ * messages.
+ */
 const reasons: Partial<Record<RefusalReason, string>> = {
   revoked: "an administrator has revoked this client's certificate or token",
   certificateRevoked: "this client's certificate is in access.revoked",
 }
 
-/** Finds out who a new connection is, and says who leads. */
+/** Authenticates new client connections (the `hello` request), and informs clients which member is the leader. */
 export class Reception {
   readonly certificates: ClientCertificates
   readonly #services: ClientServices
@@ -35,7 +38,7 @@ export class Reception {
   readonly #relays: Relays
   readonly #clock: Clock
   readonly #rarely: RareLog
-  /** Connections that wait for the answer to a hello that was denied. */
+  /** The number of connections whose `hello` was denied, and that still wait for the deliberately delayed refusal. */
   #deniedCount = 0
 
   constructor(options: {
@@ -82,7 +85,8 @@ export class Reception {
       return (
         this.#access.whyWithdrawn(stream.principal, true) ?? this.#access.withInstallation(stream.principal)
       )
-    // A certificate that is bad is no less than none: the client would wonder why its name does not count.
+    // Refuse a client whose TLS certificate is not trusted, instead of treating it as a client without a certificate.
+    // Otherwise its user would wonder why the name in the certificate has no effect.
     if (stream.distrust !== undefined) return stream.refusal?.reason ?? 'unknownAuthority'
     const certificate = 'via' in stream ? undefined : stream.certificate
     return this.#access.judge({ identity: stream.identity, certificate, token, behalf })
@@ -92,7 +96,11 @@ export class Reception {
     return 'via' in stream && stream.principal ? stream.vouched : vouchedBy(this.#access, stream, hi)
   }
 
-  /** The member that a relayed client reached has noted it. With a token, the certificate proves nothing. */
+  /**
+   * Records the client's certificate for the `node.certificates` list. Skips a relayed client, because the relaying
+   * member has recorded its certificate. Also skips a client that uses a token, because its certificate proves nothing
+   * then.
+   */
   #noteCertificate(connection: Connection, hi: RequestOf<'hello'>['hi'], principal: Principal): void {
     const { stream } = connection
     const who = { name: principal.name, role: principal.role, serial: principal.credential?.serial }
@@ -106,7 +114,10 @@ export class Reception {
     }
   }
 
-  /** False: nobody leads, or this node does, so it answers itself. */
+  /**
+   * Starts to relay the client's connection to the leader. Returns false if this node must answer the client itself,
+   * for example because no leader is known or this node is the leader.
+   */
   #relay(
     connection: Connection,
     asked: {
@@ -158,7 +169,10 @@ export class Reception {
     connection.answer('hello', id, { welcome })
   }
 
-  /** Late, and few at a time: whoever tries tokens gets no further by trying fast. */
+  /**
+   * Refuses a `hello` with bad credentials. The refusal is delayed, and only a limited number of refusals are pending
+   * at a time, so that an attacker gains nothing by guessing tokens quickly.
+   */
   #deny(
     connection: Connection,
     {
@@ -172,7 +186,9 @@ export class Reception {
     const arrival = arrivalOf(stream, hi)
     const ofToken = why === 'revoked' && hi.auth !== undefined ? this.#access.nameOfToken(hi.auth) : undefined
     const refused = { ...arrival, certified: ofToken ?? arrival.certified }
-    // A gateway reports it itself: only it knows the caller's address, and whether the caller has tried at all.
+    // Do not record the refusal if an HTTP gateway sent the credentials on behalf of its caller. The gateway reports
+    // the refusal itself, because only the gateway has the caller's address and can tell whether the caller really
+    // tried to authenticate.
     const isForCaller = this.#isForCaller(stream, hi)
     if (!isForCaller) {
       this.#services.arrivals?.refused(refused, why)
@@ -195,15 +211,19 @@ export class Reception {
     })
   }
 
-  /** The hello of a gateway that has proved who it is, with the credentials of its caller. */
+  /**
+   * Returns true if the `hello` comes from an authenticated HTTP gateway and carries the credentials of the gateway's
+   * caller.
+   */
   #isForCaller(stream: ClientStream, { auth, behalf, client }: RequestOf<'hello'>['hi']): boolean {
     if (client !== GATEWAY || (auth ?? behalf) === undefined || 'via' in stream) return false
     return stream.distrust === undefined && maySpeakForOthers(this.#access, stream)
   }
 
   /**
-   * A follower may not have heard yet of a new certificate of a revoked name. It has the last word only for a client that
-   * cannot reach the leader.
+   * Returns true if this node may declare the refusal of a revoked client final. The leader always may. A follower may
+   * not yet have a new certificate of the revoked name, so its refusal is final only for a client that cannot reach the
+   * leader.
    */
   #hasLastWord({ relay }: RequestOf<'hello'>['hi']): boolean {
     const leader = this.#services.leader()?.node
@@ -223,8 +243,9 @@ export class Reception {
   }
 
   /**
-   * Whoever came by the address that moves with the leader finds the next one there, too: the members' own addresses, of
-   * which it hears as well, may be behind a firewall.
+   * Returns the leader's id and address to send to this client. A client that connected through the virtual address
+   * (the IP address that moves with the leader) gets that address again, because the members' own addresses may be
+   * behind a firewall.
    */
   #hintFor({ stream }: Connection): LeaderHint | undefined {
     const leader = this.#services.leader()

@@ -1,8 +1,9 @@
 import type { CommandRequest } from '@tranca/protocol'
 
 /**
- * The refusal's detail if a request for locks repeats a name. Older libraries send a list as they get it, and would take the
- * second count of a name for the loss of the first.
+ * Returns the detail for a refusal if a lock request names the same lock twice, or undefined if it does not. Older
+ * client libraries send such a list unchecked, and would mistake the second hold count in the response for the loss of
+ * the first hold.
  */
 export function repeatedLock(operation: CommandRequest): object | undefined {
   for (const part of operation.op === 'bundle' ? operation.parts : [operation]) {

@@ -21,13 +21,18 @@ import { whenClosed } from './job-wait.ts'
 import { repeatedLock } from './repeated-lock.ts'
 import { SessionQuota } from './session-quota.ts'
 
-/** Proposes the commands of clients, and binds each session to the connection that gets its answers and events. */
+/**
+ * Proposes the commands of clients to the Raft log, and binds each session to the connection that receives the
+ * session's responses and events.
+ */
 export class SessionCommands {
   readonly #hub: HubState
   readonly #answers: Answers
   readonly #credentials: CredentialChecks
   readonly #onFull: () => void
-  /** Drops the cached status, so that the next one shows the effect of a command. */
+  /**
+   * The callback that drops the node's cached status, so that the next `status` response shows the effect of a command.
+   */
   readonly #onStatusChange: () => void
   readonly #quota = new SessionQuota()
   readonly #callWaits = new CallWaits()
@@ -66,7 +71,8 @@ export class SessionCommands {
       connection.holdAcks(proposal.acks)
       return connection.refuse(proposal.id, 'levelTooLow', { needs, level })
     }
-    // This cluster does not know what the copy has granted to that session.
+    // Refuse to resume the session of a client that was connected to a copy of this cluster. This cluster has no record
+    // of what the copy granted to that session.
     if (operation.op === 'session.resume' && connection.isFromCopy)
       return connection.refuse(proposal.id, 'sessionUnknown', { session: operation.session })
     const opens = operation.op === 'session.open' || operation.op === 'session.begin'
@@ -97,7 +103,11 @@ export class SessionCommands {
     if (replica.isFull) this.#onFull()
   }
 
-  /** The history and the lists tell who did it, and the ledger changes only what its credential may. */
+  /**
+   * Proposes `session.named`, which stores the client's identity and allowed namespaces with its session. The audit
+   * trail and the listings then show who gave a command, and the ledger changes only what the client's credential
+   * permits.
+   */
   #name(connection: Connection, { session, call }: ClientProposal): void {
     const replica = this.#hub.replica()!
     const { restriction, who: by } = connection
@@ -110,13 +120,14 @@ export class SessionCommands {
 
   call(connection: Connection, key: Uint8Array, proposal: ClientProposal): void {
     const replica = this.#hub.replica()
-    // A new leader does not know yet which sessions there are.
+    // Refuse the call until this node serves as leader. A newly elected leader may not yet have applied all sessions.
     if (!replica?.isServing) return this.#hub.reception.notLeader(connection, proposal.id)
     const { session } = proposal
     const isOpened = replica.ledger.opensSession(session, key)
     if (isOpened === undefined) return connection.refuse(proposal.id, 'sessionUnknown', { session })
     if (!isOpened) return connection.refuse(proposal.id, 'badKey')
-    // Before it is proposed: so an expiry that comes later in the log was proposed after it, for good reason.
+    // Record the session's activity before the command is proposed. Then any expiry that follows the command in the log
+    // was decided after this activity, and is justified.
     this.#hub.services.sessionHeard(session)
     this.#credentials.note(connection, session)
     this.command(connection, proposal)
@@ -138,7 +149,9 @@ export class SessionCommands {
           : this.#hub.services.commandRefused?.(session, operation as CommandRequest, result)
         if (changesStatus) this.#onStatusChange()
         this.#applied(connection, op, session, result)
-        // A client whose close has got no answer resumes, and takes the refusal for that answer.
+        // Delay the response to a close until the ledger has released all that the session held. Delay a refused resume
+        // too: a client whose close got no response tries to resume, and treats the refusal as the response to its
+        // close.
         if (op === 'session.close' || (op === 'session.resume' && !result.ok)) {
           const closed = operation.op === 'session.resume' ? operation.session : session
           whenClosed(this.#hub, connection, closed, () =>
@@ -150,7 +163,7 @@ export class SessionCommands {
     }
   }
 
-  /** A waiting command has been granted, refused or ended by the ledger. */
+  /** Sends the result of a command that waited in the ledger, and that the ledger has now granted, refused or ended. */
   answerWaiting(session: number, id: number, result: Result): void {
     for (const [caller, asked] of this.#callWaits.take(session, id)) {
       this.#answers.sendWithMark(caller, asked.operation, asked.id, result)
@@ -160,7 +173,10 @@ export class SessionCommands {
     if (connection && operation !== undefined) this.#answers.sendWithMark(connection, operation, id, result)
   }
 
-  /** Sessions that the ledger has ended lose their connection's voice. */
+  /**
+   * Notifies a session's client of a ledger event: something that the session held was taken away, or the session has
+   * ended. An ended session is also unbound from its connection.
+   */
   ledgerEvent(event: LedgerEvent): void {
     const { kind } = event
     if (kind === 'holding.taken') {
@@ -174,7 +190,8 @@ export class SessionCommands {
       const connection = this.#hub.bySession.get(event.session)
       if (!connection || (kind === 'session.ended' && this.#credentials.shutOut(connection))) return
       this.#unbind(connection)
-      // Whoever closed it has the answer to that, and nobody else speaks for it.
+      // Send no `sessionLost` event for a normal close. The client that closed the session gets the response to its
+      // close, and no other client uses the session.
       if (kind === 'session.closed') return
       const reason = kind === 'session.ended' ? event.value || 'ended' : 'expired'
       connection.event({ event: 'sessionLost', session: event.session, reason })
@@ -182,12 +199,13 @@ export class SessionCommands {
   }
 
   /**
-   * This node serves no more: what is on its way has an unknown outcome, which only a resume at the
-   * next leader can tell. So connections with a session end, and those without one stay.
+   * Closes all connections that have a session, because this node is no longer the leader. The outcome of their pending
+   * commands is unknown, and only a resume at the next leader can reveal it. Connections without a session stay open.
    */
   stopServing(): void {
     this.#quota.clear()
-    // Their callers' requests wait on in the ledger, and are sent again to the next leader.
+    // Answer the waiting `session.call` requests with `uncertain`. Their commands keep waiting in the ledger, and the
+    // callers send them again to the next leader.
     for (const [connection, { id }] of this.#callWaits.takeAll()) connection.refuse(id, 'uncertain')
     for (const connection of [...this.#hub.bySession.values()]) connection.close()
   }
@@ -209,7 +227,10 @@ export class SessionCommands {
     }
   }
 
-  /** The life of a session comes from the ledger: the request may be a repeated one, and a later one may have changed it. */
+  /**
+   * Restarts the expiry timer of a session, with the lifetime that the ledger stores now. The lifetime in the request
+   * is not used, because the request may be a retry, and a later request may have changed the lifetime.
+   */
   #keepAlive(session: number): void {
     const live = this.#hub.replica()!.ledger.liveSession(session)
     if (live !== undefined) this.#hub.services.sessionOpened(live)
@@ -233,7 +254,10 @@ export class SessionCommands {
   }
 }
 
-/** Who gave the command is kept for people: the name of the program alone says too little. */
+/**
+ * The operations for which the ledger stores the identity of the client that gave the command. Administrators need that
+ * identity, because the program name alone says too little.
+ */
 const leavesName: ReadonlySet<OperationName> = new Set([
   ...Object.values(operations)
     .filter(isRecorded)

@@ -6,25 +6,30 @@ interface Opener {
 }
 
 /**
- * The number of sessions of each principal at this leader: sessions that were opened or resumed here, and
- * sessions that are being opened. A new leader counts only clients that come to it. The other sessions end
- * with their time to live.
+ * Limits the number of sessions of each principal (authenticated client name). It counts the sessions that were opened
+ * or resumed at this leader, and those that are being opened.
+ * A new leader counts only the sessions of clients that connect to it. The other sessions expire after their time to
+ * live.
  */
 export class SessionQuota {
   readonly #bySession = new Map<number, string>()
   readonly #counts = new Map<string, number>()
 
-  /** False: the principal has as many as it may. */
+  /**
+   * Counts a session that is about to be opened. Returns false if the principal (authenticated client name) has reached
+   * its session limit.
+   */
   begin({ principal }: Opener): boolean {
     const name = principal?.name ?? ''
     const isFull = (this.#counts.get(name) ?? 0) >= limits.principalSessionsMax
-    // Where nobody has a name, all clients of a site are one: the ledger's own bound holds for them.
+    // The session limit does not apply to clients without a name, because all anonymous clients of a site share one
+    // count. Only the ledger's overall session limit applies to them.
     if (name !== '' && isFull) return false
     this.#add(name, 1)
     return true
   }
 
-  /** An opening that has begun has an answer, or will have none. */
+  /** Stops counting a pending request to open a session, because the request was answered or will never be answered. */
   end({ principal }: Opener): void {
     this.#add(principal?.name ?? '', -1)
   }

@@ -3,10 +3,16 @@ import { limits } from '../limits.ts'
 import type { Connection } from './connection.ts'
 import type { HubState } from './hub-state.ts'
 
-/** The marks that clients show. Only a node that serves can judge them. */
+/**
+ * Checks the marks that clients present. A mark is a signed record of how far the cluster has come, and reveals whether
+ * the cluster has lost data. Only a serving leader can check marks.
+ */
 export class ShownMarks {
   readonly #hub: HubState
-  /** Marks that were shown while this node did not serve. */
+  /**
+   * The marks (signed records of the cluster's progress) that each connection presented while this node was not a
+   * serving leader. They are checked when the node begins to serve.
+   */
   readonly #unjudged = new Map<Connection, Uint8Array[]>()
 
   constructor(hub: HubState) {
@@ -17,7 +23,11 @@ export class ShownMarks {
     this.#unjudged.delete(connection)
   }
 
-  /** This node has begun to serve. Commands that came earlier still wait, so a lost mark takes effect before them. */
+  /**
+   * Checks the marks (signed records of the cluster's progress) that clients presented before this node began to serve
+   * as leader. Commands that arrived earlier are still queued, so a mark that proves a loss of data takes effect before
+   * them.
+   */
   judge(): void {
     for (const [connection, marks] of this.#unjudged) for (const mark of marks) this.#judge(connection, mark)
     this.#unjudged.clear()

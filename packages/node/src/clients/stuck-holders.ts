@@ -5,7 +5,11 @@ export type StuckLock = NonNullable<ResultOf<'node.examine'>['examination']['stu
 
 const HOLDERS_MAX = 10
 
-/** Call it on what the client may see, so that the locks of others neither count nor take the place of its own. */
+/**
+ * Shortens the list of stuck locks in a diagnostic report to one entry for each holder, up to `HOLDERS_MAX` entries,
+ * and adds the total count. Call this function after filtering by the client's rights, so that hidden locks are not
+ * counted and do not displace the client's own locks.
+ */
 export function withStuckHolders({ examination }: ResultOf<'node.examine'>): ResultOf<'node.examine'> {
   const locks = examination.stuckLocks?.locks
   if (locks === undefined) return { examination }
@@ -13,7 +17,10 @@ export function withStuckHolders({ examination }: ResultOf<'node.examine'>): Res
   return { examination: { ...examination, stuckLocks } }
 }
 
-/** The first lock of each holder, with its further ones. So a holder of many locks takes one place in a list. */
+/**
+ * Returns the first lock of each holder, with the count and names of the holder's further locks attached. So a holder
+ * of many locks takes only one entry in a list.
+ */
 function oneForEachHolder(locks: readonly StuckLock[]): StuckLock[] {
   const byHolder = new Map<string, { readonly first: StuckLock; readonly names: string[] }>()
   for (const lock of locks) {

@@ -1,13 +1,16 @@
 import type { Clock } from '../environment/clock.ts'
 import { limits } from '../limits.ts'
 
-/** Work that can be divided into parts. */
+/** An object, in practice a client connection, whose work can be spread over several turns of the event loop. */
 export interface Worker {
-  /** Works until it has nothing left, or until `mayGoOn` says no; then it comes again through `later`. */
+  /**
+   * Works until nothing is left or `share.mayGoOn()` returns false. In the second case, the worker schedules itself
+   * again with `Turns.later`.
+   */
   work(share: Share): void
 }
 
-/** One worker's part of one turn. */
+/** The budget, in time and in requests, that one connection may use in one turn of the event loop. */
 export class Share {
   readonly #turns: Turns
   #left = limits.shareRequestsMax
@@ -17,7 +20,10 @@ export class Share {
     this.#turns = turns
   }
 
-  /** To be asked before each request. The clock is read once in a while: requests are short. */
+  /**
+   * Returns true if the connection has budget left for another request in this turn of the event loop. Call it before
+   * each request. The clock is read only every few requests, because requests are short.
+   */
   mayGoOn(): boolean {
     if (this.#turns.isSpent || this.#turns.isHeld || this.#left-- <= 0) return false
     if (this.#left % limits.shareLook !== 0) return true
@@ -28,29 +34,35 @@ export class Share {
 }
 
 /**
- * Divides the turns of the event loop among connections. A connection may send any amount; the others, the
- * members and the timers still get their turn soon. Unfinished connections wait in a row, and each of them
- * gets a turn before the first one gets its next.
+ * Shares the time of the event loop fairly among client connections. However much one client sends, the other clients,
+ * the members and the timers are served soon. Connections with unprocessed requests wait in a round-robin queue.
  */
 export class Turns<W extends Worker = Worker> {
   readonly #clock: Clock
   readonly #row = new Set<W>()
-  /** 0: nothing has been done in this turn. */
+  /**
+   * The time at which the budget for client requests ends in this turn of the event loop, or 0 if no budget has been
+   * started in this turn.
+   */
   #untilMs = 0
   #isScheduled = false
-  /** All time for connections is used up in this turn. */
+  /** True when the time budget for client requests is used up in this turn of the event loop. */
   isSpent = false
-  /** Nobody works: there is no room for what it would make. */
+  /** True while no client requests are processed, because the queue of proposals for the Raft log is full. */
   isHeld = false
 
   constructor(clock: Clock) {
     this.#clock = clock
   }
 
-  /** Something has arrived for it. True: it has been worked off. */
+  /**
+   * Processes the input that has just arrived for a worker (a client connection), or queues the worker. Returns true if
+   * the worker is not left waiting in the queue.
+   */
   arrived(worker: W): boolean {
     if (this.#row.has(worker)) return false
-    // Who comes with a little is served at once, also while others wait with much.
+    // Queue the connection only if this turn's budget is used up or processing is paused. So a client with few requests
+    // is served at once, even while clients with many requests wait in the queue.
     if (this.isSpent || this.isHeld) this.later(worker)
     else worker.work(new Share(this))
     return !this.#row.has(worker)
@@ -74,7 +86,10 @@ export class Turns<W extends Worker = Worker> {
     if (this.#row.size > 0) this.#schedule()
   }
 
-  /** The time, once for all who ask within some requests. */
+  /**
+   * Returns the current time, and updates this turn's time budget for client requests. Callers read the time only once
+   * for every few requests.
+   */
   look(): number {
     const nowMs = this.#clock.nowMs()
     if (this.#untilMs === 0) {
@@ -97,7 +112,8 @@ export class Turns<W extends Worker = Worker> {
     if (this.isHeld) return
     for (const worker of [...this.#row]) {
       if (this.isSpent || this.isHeld) break
-      // Behind the others, if it does not finish.
+      // Remove the worker from the queue before it runs. If it does not finish, it adds itself again behind the other
+      // workers.
       this.#row.delete(worker)
       worker.work(new Share(this))
     }

@@ -7,25 +7,28 @@ interface Frame {
 }
 
 /**
- * The frames that have arrived only in part. They share one limit for their total size, and each must end
- * within a time. If there is no room, the oldest frame goes. A client that finishes its frames uses the room
- * only for a short time.
+ * Limits the memory for request frames that have arrived only in part. All partial frames share one size limit, and
+ * each must be completed within a time limit. When the size limit is exceeded, the connection with the oldest partial
+ * frame is closed. A client that completes its frames uses the memory only briefly.
  */
 export class Unfinished<C extends object> {
   readonly #clock: Clock
   readonly #end: (connection: C, field: string) => void
-  /** In the order of their beginning. */
+  /** The partial frame of each connection, ordered by the time at which the frame began to arrive. */
   readonly #frames = new Map<C, Frame>()
   #cancelLook: Cancel | undefined
   size = 0
 
-  /** @param end refuses and closes a connection, and says which bound was met */
+  /** @param end sends a refusal and closes a connection; its `field` argument names the limit that was exceeded */
   constructor(clock: Clock, end: (connection: C, field: string) => void) {
     this.#clock = clock
     this.#end = end
   }
 
-  /** Bytes that are held for a connection by now; `isAnother`: those before have become a whole frame. */
+  /**
+   * Records the `size` in bytes of the partial frame that is buffered for a connection. `isAnother` is true if the
+   * previous frame was completed, so that these bytes belong to a new frame.
+   */
   note(connection: C, { size, isAnother }: { readonly size: number; readonly isAnother: boolean }): void {
     const before = this.#frames.get(connection)
     if (size === 0 && before === undefined) return

@@ -11,16 +11,19 @@ export interface WatchedEvent {
 export interface WatchFilter {
   readonly namespace: string
   readonly prefix: string
-  /** Absent: all kinds. */
+  /** The event kinds that the watch receives. If absent, the watch receives all kinds. */
   readonly kinds?: readonly string[]
 }
 
-/** A watch that was accepted. */
+/** The handle of a watch (a subscription to ledger events) that was accepted. */
 export interface Started {
-  /** Delivers what there is, until the reader has no room. To be called at the beginning, and when there is room again. */
+  /**
+   * Delivers the pending events until the reader's buffer is full. Call it once after the watch starts, and whenever
+   * the buffer has space again.
+   */
   readonly goOn: () => void
   readonly stop: () => void
-  /** The last revision that was delivered or passed over. */
+  /** Returns the last revision whose event the watch has delivered, or has skipped because of its filter. */
   readonly reached: () => number
 }
 
@@ -29,30 +32,38 @@ export type WatchStart = ({ readonly ok: true } & Started) | { readonly ok: fals
 interface Watch<E> {
   readonly filter: WatchFilter
   readonly kinds: ReadonlySet<string> | undefined
-  /** False: the reader has no room for more. */
+  /** Passes one event to the reader. Returns false if the reader's buffer has no space for further events. */
   readonly deliver: (event: E) => unknown
-  /** Events that it should have had will never come here. */
+  /** Called when the watch ends because this member cannot supply events that the watch should have received. */
   readonly lost: () => void
-  /** First revision that it has not looked at. */
+  /** The revision of the next event that the watch has to examine. */
   next: number
-  /** It gets nothing until it may go on. */
+  /** True while the watch is paused. It receives no events until `goOn` is called. */
   isHeld: boolean
 }
 
 /**
- * The latest events of the ledger, and their watches. Each member applies the same log, and so has the same
- * events with the same revisions. So a watch can continue on another member without a gap. If the events are
- * gone, it gets the oldest revision that this member still has (O23).
+ * Buffers the latest ledger events, and delivers them to watches (subscriptions of clients). Each member applies the
+ * same log, and so has the same events with the same revisions. A watch can therefore continue on another member
+ * without a gap.
+ * If the requested events are no longer buffered, the watch is refused with the oldest revision that this member still
+ * has (rule O23 in docs/internals/invariants.md).
  */
 export class WatchHub<E extends WatchedEvent> {
   readonly #capacity: number
-  /** Revisions are contiguous: event r stands at r % capacity. */
+  /**
+   * The ring buffer of the latest events. Revisions have no gaps, so the event with revision r is at index r %
+   * capacity.
+   */
   readonly #ring: (E | undefined)[] = []
   readonly #watches = new Set<Watch<E>>()
   #oldest: number
   #latest: number
 
-  /** `revision`: the ledger's at the time the hub begins to listen; earlier events are unknown here. */
+  /**
+   * @param revision the ledger's revision when the hub starts to receive events; the hub has no events up to this
+   *   revision
+   */
   constructor(revision: number, capacity: number = limits.watchEventsMax) {
     this.#capacity = capacity
     this.#latest = revision
@@ -78,7 +89,10 @@ export class WatchHub<E extends WatchedEvent> {
     for (const watch of this.#watches) if (!watch.isHeld) this.#deliver(watch)
   }
 
-  /** The ledger was replaced by a snapshot: what lies between is not known here, and each watch would have a hole. */
+  /**
+   * Empties the event buffer and continues at `revision`, for example after a snapshot has replaced the ledger. If the
+   * revision has changed, all watches are ended, because they would miss the events in between.
+   */
   reset(revision: number): void {
     const ended = revision === this.#latest ? [] : [...this.#watches]
     this.#ring.length = 0
@@ -91,10 +105,11 @@ export class WatchHub<E extends WatchedEvent> {
   }
 
   /**
-   * A watch of every matching event after `afterRevision`. Absent: only of those to come. It is refused if an event in between
-   * is no longer here. A slow reader is no burden: what it has no room for stays here, as for a watch that comes back.
+   * Starts a watch that receives every matching event after `afterRevision`, or only future events if `afterRevision`
+   * is undefined. The watch is refused if a required event is no longer buffered. A slow reader costs no extra memory:
+   * its undelivered events stay in the shared buffer, as they do for a watch that resumes.
    *
-   * @param lost the watch has ended, because events were skipped
+   * @param lost called when the watch has ended because it missed events
    */
   start(
     filter: WatchFilter,

@@ -2,16 +2,16 @@ import type { Cancel, Clock } from '../environment/clock.ts'
 import { limits } from '../limits.ts'
 
 export interface QuietWatch {
-  /** The last revision that its client knows of. */
+  /** The last ledger revision that was reported to the client of this watch. */
   knownRevision: number
-  /** The last revision that was delivered or passed over. */
+  /** Returns the last revision whose event the watch has delivered, or has skipped because of its filter. */
   reached(): number
   send(revision: number): void
 }
 
 /**
- * Tells watches how far the node has looked. Otherwise one whose filter lets nothing through would come back after a break
- * with a revision that no member has any more.
+ * Reports to the client of each watch up to which revision the node has examined events. Without these reports, a watch
+ * whose filter matches nothing would resume after a disconnect from an old revision that no member still buffers.
  */
 export class WatchProgress {
   readonly #clock: Pick<Clock, 'after'>
@@ -33,7 +33,10 @@ export class WatchProgress {
     this.#cancel = undefined
   }
 
-  /** Watches may have moved on. */
+  /**
+   * Schedules a progress report to the client of each watch that has advanced. Call it whenever watches may have
+   * advanced to a later revision.
+   */
   moved(): void {
     if (this.#watches.size === 0) return
     this.#cancel ??= this.#clock.after(limits.watchProgressMs, () => {

@@ -8,7 +8,7 @@ import type { HubState } from './hub-state.ts'
 import type { WatchHub } from './watch-hub.ts'
 import { type QuietWatch, WatchProgress } from './watch-progress.ts'
 
-/** Starts and stops the watches of connections. */
+/** Handles the client requests that start and stop watches (subscriptions to ledger events). */
 export class WatchRequests {
   readonly #hub: HubState
   readonly #watches: WatchHub<LedgerEvent>
@@ -20,14 +20,15 @@ export class WatchRequests {
     this.#progress = new WatchProgress(hub.clock)
   }
 
-  /** The ledger has a new revision. */
+  /** Schedules progress reports for the watches. Called when the ledger has a new revision. */
   moved(): void {
     this.#progress.moved()
   }
 
   start(connection: Connection, id: number, request: RequestOf<'watch.start'>): void {
     const { fromRevision, kinds } = request
-    // It would never get an event. Beside a known kind, an unknown one may be that of a newer member.
+    // Refuse a watch that names only unknown event kinds, because it would never receive an event. An unknown kind
+    // beside a known one is accepted, because a member of a newer version may support it.
     if (kinds.length > 0 && !kinds.some((kind) => Object.hasOwn(eventContents, kind))) {
       const expected = expect('anyOf', { options: Object.keys(eventContents) })
       return connection.refuse(id, 'invalid', { field: 'kinds', value: kinds[0], ...expecting(expected) })
@@ -41,14 +42,16 @@ export class WatchRequests {
     const revision = afterRevision ?? this.#watches.latest
     const deliver = (event: LedgerEvent) => {
       const { restriction } = connection
-      // The right was taken away since: the client comes back, and hears why it gets nothing.
+      // The client's right to this namespace was removed after the watch started. Close the connection, so that the
+      // client reconnects and gets a refusal that explains why.
       if (restriction?.mayUse(event.namespace) === false) return connection.close()
       if (restriction?.maySee(ownershipOfEvent(event)) === false) return true
       quiet.knownRevision = event.revision
       connection.event({ event: 'watch', watch, change: event })
       return connection.hasRoom()
     }
-    // The client comes back with the last revision that it has seen: another member may have what was skipped here.
+    // If the watch misses events on this member, close the connection. The client then reconnects with the last
+    // revision that it has seen, and another member may still have the missed events.
     const started = this.#watches.start(request, afterRevision, deliver, () => connection.close())
     if (!started.ok) return connection.refuse(id, 'compacted', { oldest: started.oldest })
     const quiet: QuietWatch = {
@@ -66,12 +69,15 @@ export class WatchRequests {
       this.#progress.remove(quiet)
     }
     connection.watches(watch, { ...started, goOn, stop })
-    // The answer goes first, so that the client knows the number that the events carry.
+    // Send the response before any event, so that the client has the watch id that the events carry.
     connection.answer('watch.start', id, { watch, revision })
     goOn()
   }
 
-  /** The client has seen more than this node has. That may be: a leader makes sure that it is one before it denies it. */
+  /**
+   * Handles a watch that starts after a revision that this node has not reached. This node may simply be lagging, so it
+   * refuses the revision only after confirming that it is the current leader.
+   */
   #startAhead(
     connection: Connection,
     id: number,

@@ -1,10 +1,10 @@
 import type { Result } from '@tranca/ledger'
 import type { ReadRequest, ResultOf } from '@tranca/protocol'
 
-/** How the client of a session is connected to this node now. */
+/** The details of the current connection between a session's client and this node. */
 export interface Whereabouts {
   readonly address: string
-  /** Library and version. */
+  /** The name and version of the client library. */
   readonly software: string
 }
 
@@ -12,7 +12,10 @@ interface Row {
   readonly session: number
 }
 
-/** Lists of sessions and grants also say where their clients are: the ledger does not know connections. */
+/**
+ * Adds each client's network address to the results that list sessions or license grants, and the library version to
+ * sessions. The ledger has no data about connections.
+ */
 export function withWhereabouts(
   request: ReadRequest,
   result: Result,

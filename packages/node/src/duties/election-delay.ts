@@ -3,19 +3,21 @@ import type { Logger } from 'pino'
 import { limits } from '../limits.ts'
 
 /**
- * Makes a follower wait longer for a leader that was slow a short time ago. On a busy machine the next stall is probably a
- * false alarm too, and a failover there costs more than the stall, because the virtual address then moves slowly.
+ * Extends a follower's election timeout if the leader was slow a short time ago. On a busy machine, the leader's next
+ * stall is probably harmless too. A failover there costs more than the stall, because the virtual IP address then moves
+ * slowly.
  *
- * It only takes ticks away from Raft, which is always safe. A dead process or a lost machine is noticed without the time-out.
+ * This class only withholds ticks from Raft, which is always safe. A dead process or a lost machine is detected without
+ * the election timeout.
  */
 export class ElectionDelay {
   readonly #electionTick: number
   readonly #logger: Pick<Logger, 'info'>
-  /** The term whose leader is late now. */
+  /** The term of the leader whose messages are overdue now, or undefined if the leader is on time. */
   #lateTerm: number | undefined
-  /** For so many more ticks, the leader counts as slow. */
+  /** The number of remaining ticks during which the leader is treated as slow, and gets a longer election timeout. */
   #slowTicks = 0
-  /** During this silence. */
+  /** The number of ticks that were withheld from Raft during the leader's current silence. */
   #skippedTicks = 0
 
   constructor(electionTick: number, logger: Pick<Logger, 'info'>) {
@@ -23,7 +25,10 @@ export class ElectionDelay {
     this.#logger = logger
   }
 
-  /** Called once before each tick. Returns whether Raft must not count that tick. */
+  /**
+   * Returns true if the next tick must be withheld from Raft, which delays the election timeout. Called once before
+   * each tick.
+   */
   skipsTick({
     role,
     leader,
@@ -34,7 +39,8 @@ export class ElectionDelay {
     if (this.#slowTicks > 0) this.#slowTicks--
     if (role !== 'follower' || leader === 0) return false
     if (silentTicks < limits.slowLeader.afterElections * electionTick) {
-      // A leader that was replaced may really have hung.
+      // Treat the leader as slow only if it has recovered from its silence in the same term. A leader that was replaced
+      // may really have hung.
       if (this.#lateTerm === term) {
         if (this.#slowTicks === 0)
           this.#logger.info({ leader }, 'the leader is slow: an election waits longer')
@@ -45,7 +51,8 @@ export class ElectionDelay {
       return false
     }
     this.#lateTerm = term
-    // One tick before the time-out, Raft still refuses its vote to members that have waited less.
+    // Withhold ticks only for a slow leader, and only at the last tick before the election timeout. At that point Raft
+    // still refuses to vote for members that have waited less.
     if (this.#slowTicks === 0 || silentTicks !== electionTick - 1) return false
     return ++this.#skippedTicks <= limits.slowLeader.extraElections * electionTick
   }

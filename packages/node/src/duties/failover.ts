@@ -4,29 +4,33 @@ import type { NodeContext } from '../parts/context.ts'
 import type { Part } from '../parts/part.ts'
 import type { Leadership, Replica } from '../replica/replica.ts'
 
-/** After a split vote, the first candidate waits this long for the refusals. */
+/** The time that the first candidate waits for vote refusals, before it retries an election with a split vote. */
 const REFUSAL_MS = 5
-/** Between one candidate and the next, so that two do not split the vote. */
+/** The delay between the election attempts of one member and the next, so that two candidates do not split the vote. */
 const STAGGER_MS = 40
-/** The same where a leader hangs, in ticks. */
+/**
+ * The delay in Raft ticks between the election attempts of one member and the next, when a hanging leader is detected
+ * by the election timeout.
+ */
 const STAGGER_TICKS = 2
 
 /**
- * This node knows no leader: the process of its leader is gone (the connection closed, and the next one was
- * refused), its machine answers no probe, or this node has just started. Then an election does not need to wait for
- * the time-out: the members that may lead stand for election one after the other. PreVote keeps this safe, because a
- * member that still believes in its leader refuses. So a majority must have found the leader gone.
+ * Starts an election without waiting for the election timeout. This happens when the leader's process is gone (its
+ * connection closed, and the next one was refused), when its machine answers no probe, or when this node has just
+ * started. The members that may lead become candidates one after the other.
+ * PreVote keeps this safe: a member that still follows the leader refuses, so a majority must have detected the loss.
  */
 export class Failover implements Part {
   readonly #context: NodeContext
   readonly #cannotLead: (id: NodeId) => boolean
   readonly #sendTail: (request: VoteRequest) => void
-  /** The last pre-vote that Raft ignored, because this node still believed in its leader. */
+  /** The last pre-vote request that Raft ignored because this node still followed a leader, and its arrival time. */
   #early: { readonly request: VoteRequest; readonly atMs: number } | undefined
 
   /**
-   * @param cannotLead members that are known to be unable to: nobody waits for their turn
-   * @param sendTail gives a candidate the entries that it lacks
+   * @param cannotLead returns true for a member that is known to be unable to lead; such a member gets no turn as a
+   *   candidate
+   * @param sendTail sends a candidate the log entries that it lacks
    */
   constructor(
     context: NodeContext,
@@ -40,12 +44,16 @@ export class Failover implements Part {
 
   takesPart(replica: Replica): void {
     const { config, environment } = this.#context
-    // A leader that is there is heard of meanwhile; a cluster of one has nobody to wait for.
+    // After the start, wait two heartbeats before an election, so that an existing leader has time to contact this
+    // node. The only voter of a cluster does not need to wait.
     const isAlone = replica.confState.voters.length === 1
     environment.clock.after(isAlone ? 0 : 2 * config.timing.heartbeatMs, () => this.#standInTurn(replica, 0))
   }
 
-  /** The process of a member is gone, or its whole machine. */
+  /**
+   * Handles the loss of a member's process or of its whole machine. If that member was the leader, starts an election
+   * at once.
+   */
   gone(id: NodeId, what: 'process' | 'machine' = 'process'): void {
     const replica = this.#context.replica()
     if (!replica) return
@@ -57,16 +65,19 @@ export class Failover implements Part {
     const early = this.#early
     this.#early = undefined
     const { config, environment } = this.#context
-    // A distant member notices the loss much later than a near one, which waits a whole time-out for the answer.
+    // Replay the pre-vote request that was ignored before this node detected the loss of the leader, unless the request
+    // is older than an election timeout. A distant member detects the loss much later than a near candidate, which
+    // would otherwise wait a whole timeout for the response.
     if (early === undefined || environment.clock.nowMs() - early.atMs > config.timing.electionMs) return
     replica.step(early.request)
     this.preVoted(early.request)
   }
 
   /**
-   * Raft has seen another member's pre-vote. That member may have noticed first that the leader is gone: then the request is
-   * kept until this node notices it too. Or its log is too short to win here: then this node need not wait for its own turn.
-   * A member that should not lead, for whatever reason, sends the missing entries instead.
+   * Reacts to another member's pre-vote request, after Raft has processed it. If this node still follows a leader, the
+   * request is saved until this node also detects the loss of that leader.
+   * If the candidate's log is too short to get this node's vote, this node starts an election without waiting for its
+   * turn. If this node should not lead, it sends the candidate the missing entries instead.
    */
   preVoted(request: VoteRequest): void {
     const replica = this.#context.replica()!
@@ -76,21 +87,26 @@ export class Failover implements Part {
     else if (!reaches({ lastTerm: request.logTerm, lastIndex: request.index }, replica.raft)) {
       const isElectable = this.#isElectable(id)
       if (isElectable && role === 'follower') replica.campaign()
-      // Still a follower: something else keeps it from standing, such as a full disk.
+      // Send the candidate the log entries that it lacks if this node should not lead, or could not start an election
+      // (because its disk is full, for example).
       if (!isElectable || replica.raft.role === 'follower') this.#sendTail(request)
     }
   }
 
   /**
-   * It stands. If another member does so in the same moment, each votes for itself and nobody wins: then they stand again, one
-   * after the other, and clients do not wait for an election time-out.
+   * Schedules a retry of the election when this node becomes a candidate. If two members are candidates at the same
+   * moment, each votes for itself and neither wins. They then retry one after the other, so that clients do not wait
+   * for an election timeout.
    */
   leadershipChanged({ role }: Leadership): void {
     const replica = this.#context.replica()
     if (role === 'candidate' && replica) this.#standInTurn(replica, 0)
   }
 
-  /** This member may lead from now on: it stands in its turn, if nobody leads. */
+  /**
+   * Schedules an election attempt in this member's turn, if there is no leader. Called when this member has become
+   * eligible to lead.
+   */
   stand(): void {
     const replica = this.#context.replica()
     if (replica?.leadership.leader === 0) this.#standInTurn(replica, 0)
@@ -107,7 +123,8 @@ export class Failover implements Part {
     const { term } = replica.leadership
     const rank = electable.sort((a, b) => a - b).indexOf(replica.raft.id)
     if (rank < 0) return
-    // Twice: where only one may lead, nobody else asks again those who had not noticed yet.
+    // Schedule two election attempts. If only this member may lead, no other candidate would ask again the voters that
+    // had not yet detected the loss of the leader.
     for (const turn of [rank, electable.length + rank]) {
       environment.clock.after(firstMs + turn * STAGGER_MS, () => {
         const now = replica.leadership
@@ -120,16 +137,20 @@ export class Failover implements Part {
 }
 
 /**
- * The extra time that this node waits for a leader that hangs: 0 .. `ticks` - 1 ticks longer than the
- * election time-out. So the members also stand one after the other here. This costs less than the random time
- * of Raft (section 5.2), and votes do not split. The first member also waits one tick, because until then the
- * others may still believe in the leader and refuse.
+ * Returns how many ticks (0 to `ticks` - 1) this node waits beyond the election timeout before it becomes a candidate.
+ * The delay grows with the rank of the node's id, so the members become candidates one after the other. This is faster
+ * than Raft's random delay (section 5.2), and avoids split votes.
+ * The first member also waits one tick, because until then the others may still follow the leader and refuse their
+ * votes.
  */
 export function ticksBeforeStanding(options: {
   readonly self: NodeId
   readonly voters: readonly NodeId[]
   readonly ticks: number
-  /** Gives an integer in 0 .. n-1: for those of many voters whose turn would come too late. */
+  /**
+   * Returns a random integer from 0 to n - 1. It is used in a large cluster, for voters whose delay by rank would be
+   * too long.
+   */
   readonly random: (n: number) => number
 }): number {
   const { self, voters, ticks, random } = options

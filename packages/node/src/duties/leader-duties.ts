@@ -5,8 +5,8 @@ import type { Replica } from '../replica/replica.ts'
 import type { SessionKeeper } from './session-keeper.ts'
 
 /**
- * The regular work of a leader, checked on every tick: it expires silent sessions, fires due timers, and
- * notices when the process itself was paused.
+ * Does the periodic work of a leader on every tick: expires silent sessions, fires the ledger's due timers, and detects
+ * when the leader's own process was paused.
  */
 export class LeaderDuties {
   readonly #replica: Replica
@@ -16,7 +16,10 @@ export class LeaderDuties {
   readonly #tickMs: number
   readonly #isSilent: ((session: number) => boolean) | undefined
   #lastTickMs: number
-  /** The deadline, and the term, for which an empty entry is on its way. */
+  /**
+   * The timer deadline, and the term, for which an empty log entry was last proposed. This prevents a second entry for
+   * the same deadline.
+   */
   #proposedFor = { deadlineMs: -1, term: -1 }
 
   constructor(options: {
@@ -43,7 +46,8 @@ export class LeaderDuties {
     this.#replica.clusterClock.ticked(now + this.#tickMs)
     if (!this.#replica.isServing) return
     if (stalledMs > limits.stallMs) {
-      // Whatever was sent meanwhile still waits in our sockets: nobody's silence counts.
+      // This process was paused, and messages from that time still wait unread in its sockets. So the pause must not
+      // count toward the expiry of any session.
       this.#logger.warn({ stalledMs: Math.round(stalledMs) }, 'this process was paused')
       this.#keeper.forgive(stalledMs)
       this.#replica.clusterClock.forget(Math.floor(stalledMs))
@@ -69,7 +73,8 @@ export class LeaderDuties {
 
   #fireTimers(): void {
     const { ledger } = this.#replica
-    // A new leader goes on from the time of the last entry. In an idle cluster, a minimum life would begin anew.
+    // While a session has a minimum lifetime, write the cluster time to the log periodically. A new leader continues
+    // from the time of the last entry, so in an idle cluster the minimum lifetime would otherwise start again.
     const noteMs = this.#keeper.hasMinLife ? ledger.timeMs + limits.timeNoteMs : Number.POSITIVE_INFINITY
     const deadline = Math.min(ledger.nextDeadlineMs() ?? noteMs, noteMs)
     if (deadline > this.#replica.clusterClock.nowMs()) return

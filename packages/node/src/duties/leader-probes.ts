@@ -7,7 +7,10 @@ import { probeAfterMs } from '../peers/probe-after.ts'
 import { ticksOf } from '../replica/ticks.ts'
 import { MachineDetector } from './machine-detector.ts'
 
-/** Probes the machine of a silent leader, as `MachineDetector` decides, on all paths to it. */
+/**
+ * Sends TCP probes to the machine of a silent leader, at all its addresses, to detect quickly that the machine is down.
+ * `MachineDetector` decides when to probe.
+ */
 export class LeaderProbes implements Part {
   readonly #context: NodeContext
   readonly #peers: Pick<PeerHub, 'machineOf'>

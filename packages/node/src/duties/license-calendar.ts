@@ -2,16 +2,22 @@ import type { DutyRequest } from '@tranca/protocol'
 import type { Clock } from '../environment/clock.ts'
 import type { Replica } from '../replica/replica.ts'
 
-/** How often a leader tells the time; the ledger wants two looks an hour apart to believe a jump. */
+/**
+ * The interval at which the leader reports the date and time to the ledger. The ledger accepts a large jump of the
+ * clock only after two reports that are an hour apart.
+ */
 const TELL_MS = 3_600_000
-/** Clocks that were corrected are told at once, but not more often than this. */
+/**
+ * If the members' clocks have been changed by more than this amount, the leader reports the new time to the ledger
+ * without waiting for the hourly report.
+ */
 const CORRECTED_MS = 600_000
 const PAUSE_MS = 10_000
 
 /**
- * Reports the date to the ledger, at the start of each term and hourly. It is the median of the voters' clocks, so a leader
- * with a wrong clock changes nothing. The ledger uses it for the validity of license keys, and decides whether to believe
- * it (O11).
+ * Reports the date to the ledger, at the start of each term and then hourly. The date is the median of the voters'
+ * clocks, so a leader with a wrong clock has no effect. The ledger uses the date for the validity of license keys, and
+ * decides whether the date is plausible (rule O11 in docs/internals/invariants.md).
  */
 export class LicenseCalendar {
   readonly #replica: Pick<Replica, 'isServing' | 'leadership' | 'proposeDuty'>
@@ -25,7 +31,7 @@ export class LicenseCalendar {
   constructor(options: {
     replica: Pick<Replica, 'isServing' | 'leadership' | 'proposeDuty'>
     clock: Clock
-    /** The time by the clocks of the voters; undefined while too few are known. */
+    /** Returns the median of the voters' wall clocks, or undefined while the clocks of too few voters are known. */
     medianMs: () => number | undefined
   }) {
     this.#replica = options.replica
@@ -33,7 +39,7 @@ export class LicenseCalendar {
     this.#medianMs = options.medianMs
   }
 
-  /** The ledger has heard of the date from this leader. */
+  /** True once the ledger has applied a date report from this leader in the current term. */
   get isTold(): boolean {
     return this.#appliedTerm === this.#replica.leadership.term
   }
@@ -43,8 +49,9 @@ export class LicenseCalendar {
   }
 
   /**
-   * A new leader tells the date before it serves anybody. After an outage of the whole cluster, the ledger still has the old
-   * date, by which units count that went back to another cluster meanwhile.
+   * Returns the date report that a new leader commits before it serves any client. After an outage of the whole
+   * cluster, the ledger still has the old date. With that date, license units borrowed from another cluster would seem
+   * valid although their loan has ended.
    */
   firstDuties(): readonly DutyRequest[] {
     const duty = this.#due()

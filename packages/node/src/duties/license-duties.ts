@@ -13,8 +13,9 @@ import { LicenseIntegrity } from './license-integrity.ts'
 import { LicenseValidation } from './license-validation.ts'
 
 /**
- * Licenses at this member. The leader reports the date to the ledger. If it has the key of the vendor, it
- * also checks the installed license key. Each member logs the changes of the license key and its rules.
+ * Runs the periodic license work of this member. The leader reports the date to the ledger. If the leader has the
+ * vendor's public key, it also verifies the installed license key. Each member logs changes of the license key and of
+ * the license rules.
  */
 export class LicenseDuties implements Part {
   readonly #context: NodeContext
@@ -26,7 +27,7 @@ export class LicenseDuties implements Part {
   #validation: LicenseValidation | undefined
   #preparedSerial = 0
 
-  /** @param medianMs the time by the clocks of the voters */
+  /** @param medianMs returns the median of the given voters' wall clocks */
   constructor(
     context: NodeContext,
     vendor: Vendor | undefined,
@@ -38,17 +39,20 @@ export class LicenseDuties implements Part {
     this.#metrics = new LicenseMetrics(context.metrics, context.ledger)
   }
 
-  /** The ledger knows what day it is: after an outage, it does not until the leader has told it. */
+  /**
+   * True once this leader has reported the current date to the ledger. After an outage, the ledger's date is stale
+   * until then.
+   */
   get isCalendarTold(): boolean {
     return this.#calendar?.isTold === true
   }
 
-  /** The vendor was asked about the license. */
+  /** Counts the result of an online license validation with the vendor in the metrics. */
   asked(result: 'validated' | ValidationFailure): void {
     this.#metrics.validationEnded(result)
   }
 
-  /** A client was refused units. */
+  /** Counts a refused request for license units in the metrics. */
   denied(cause: string, isHomologation: boolean): void {
     this.#metrics.denied(cause, isHomologation)
   }
@@ -85,7 +89,10 @@ export class LicenseDuties implements Part {
     })
   }
 
-  /** What a new leader writes into the first entry of its term, if all members can read it. */
+  /**
+   * Returns the commands that a new leader writes into the first entry of its term: the date report, if the cluster's
+   * feature level allows it.
+   */
   firstDuties(): readonly DutyRequest[] {
     const { level } = this.#context.ledger()
     return (this.#calendar?.firstDuties() ?? []).filter((duty) => levelOf(duty) <= level)

@@ -9,9 +9,9 @@ import type { Replica } from '../replica/replica.ts'
 const CHECK_MS = 24 * 3_600_000
 
 /**
- * Checks the stored license key against the vendor's signature when a leader begins to serve, when another key takes
- * over, and daily. What fails restricts the licenses until a good key is installed; a check that passes again, as after
- * a mistake in the configuration was put right, lifts it.
+ * Verifies the vendor's signature on the stored license key: when a leader begins to serve, when another key takes
+ * effect, and daily. A failed check restricts the licenses until a valid key is installed, or until a later check
+ * passes (after a configuration mistake was fixed, for example).
  */
 export class LicenseIntegrity {
   readonly #replica: Pick<Replica, 'isServing' | 'leadership' | 'proposeDuty'>
@@ -22,17 +22,20 @@ export class LicenseIntegrity {
   readonly #hardlockFile: (() => StoredKey | undefined) | undefined
   #term = -1
   #checkedMs = 0
-  /** The last check, with all that its result depends on. */
+  /** The cached result of the last license key check. `checked` is the cache key, made of all inputs of the check. */
   #last: { readonly checked: string; readonly complaint: KeyComplaint } | undefined
 
   constructor(options: {
     replica: Pick<Replica, 'isServing' | 'leadership' | 'proposeDuty'>
     ledger: () => Pick<Ledger, 'identity' | 'query' | 'restriction' | 'successions'>
-    /** That of the configuration. */
+    /** The vendor's data from the configuration, including the public key that verifies license keys. */
     vendor: Vendor | undefined
     clock: Clock
     logger: Logger
-    /** A newer key whose list of hardlocks counts. */
+    /**
+     * Returns a newer license key whose list of hardlocks (USB or TPM keys) replaces the list in the current key, if
+     * there is one.
+     */
     hardlockFile?: () => StoredKey | undefined
   }) {
     this.#hardlockFile = options.hardlockFile
@@ -53,13 +56,19 @@ export class LicenseIntegrity {
     this.#check()
   }
 
-  /** Another key is in force. It may have waited on disk for months. */
+  /**
+   * Forces a new signature check because another license key has taken effect. That key may have been stored on disk
+   * for months.
+   */
   keyChanged(): void {
     this.#term = -1
     this.prepare()
   }
 
-  /** Checks in advance: a new leader's first clients would wait for it. */
+  /**
+   * Verifies the license key in advance and caches the result, so that the first clients of a new leader do not wait
+   * for the check.
+   */
   prepare(): void {
     const ledger = this.#ledger()
     const vendor = vendorInForce(this.#vendor, ledger)

@@ -24,35 +24,48 @@ export interface ValidationOptions {
     readonly ledger: Pick<Ledger, 'level' | 'successions'>
   }
   readonly validity: () => ResultOf<'license.validity'>
-  /** What was used on the days that the vendor does not know; asked for if the configuration sends it. */
+  /**
+   * Returns the license usage of the days that have not yet been reported to the vendor. Called only if the
+   * configuration enables `sendUsage`.
+   */
   readonly usage: (since: ResultOf<'license.validity'>) => UsageReport
-  /** Of the installed license key: it proves to the vendor who reports. */
+  /**
+   * Returns the signature of the installed license key, which proves to the vendor which customer sends the usage
+   * report.
+   */
   readonly keySignature: () => string
-  /** The ledger knows what day it is: after an outage, it does not until the leader has told it. */
+  /**
+   * Returns true once this leader has reported the current date to the ledger. After an outage, the ledger's date is
+   * stale until then.
+   */
   readonly isCalendarTold: () => boolean
   readonly clock: Clock
   readonly fetch: Fetch
   readonly proxy?: HttpProxy | undefined
-  /** Never the same twice; letters and digits. */
+  /** Returns a unique random string of letters and digits. */
   readonly nonce: () => string
   readonly logger: Logger
   readonly ended: (result: 'validated' | ValidationFailure) => void
 }
 
-/** How often the leader looks whether it is time. */
+/** The interval at which the leader checks whether an online license validation is due. */
 const LOOK_MS = 1_000
 const MINUTE_MS = 60_000
 const HOUR_MS = 3_600_000
 
 /**
- * Asks the vendor once a day whether the installed key of an installation with a hardlock is good: outbound only, by the leader
- * only. When it was validated last is in the ledger, so a new leader does not begin anew. The ledger also keeps the last
- * failure for people, and counts the days by itself.
+ * Asks the vendor's server once a day whether the installed license key is valid, for an installation with a hardlock
+ * (USB or TPM key). Only the leader asks, and only over an outbound connection.
+ * The ledger stores the time of the last validation, so a new leader does not start the count again. The ledger also
+ * stores the last failure for administrators, and counts the days without a validation.
  */
 export class LicenseValidation {
   readonly #options: ValidationOptions
   readonly #line: VendorLine
-  /** The key whose validation this node has seen in the log: another one is asked about at once. */
+  /**
+   * The serial number of the license key whose validation this node last applied from the log. A key with another
+   * serial number is validated at once.
+   */
   #validatedSerial = 0
   #askedSerial = 0
   #lookMs = Number.NEGATIVE_INFINITY
@@ -72,7 +85,8 @@ export class LicenseValidation {
     if (now - this.#lookMs < LOOK_MS) return
     this.#lookMs = now
     const { serial, calendarMs, installationId, validatedMs } = validity()
-    // An installation with an identity is validated by its refresh.
+    // Skip the validation if no license key is installed, or if the installation is activated (registered at the
+    // vendor). An activated installation is validated by its daily refresh with the vendor.
     if (serial === 0 || isInstallationId(installationId)) return
     const isValidated =
       serial === this.#validatedSerial && calendarMs - validatedMs < config.everyHours * HOUR_MS
@@ -81,12 +95,18 @@ export class LicenseValidation {
     this.#ask()
   }
 
-  /** A validation was written to the log, by whatever leader. */
+  /**
+   * Records that the installed license key is validated. Called when a validation is applied from the log, whichever
+   * leader wrote it.
+   */
   applied(): void {
     this.#validatedSerial = this.#options.validity().serial
   }
 
-  /** Nothing is asked or answered any more. */
+  /**
+   * Stops the communication with the vendor: no more requests are sent, and the response to a pending request is
+   * ignored.
+   */
   stop(): void {
     this.#line.stop()
   }
@@ -128,20 +148,23 @@ export class LicenseValidation {
       )
       ended(cause)
       const nextMs = calendarMs + retryMinutes * MINUTE_MS
-      // Refused as long as a member of the version before takes part.
+      // Record the failed validation in the ledger. The proposal is dropped while an older member keeps the cluster's
+      // feature level too low for this command.
       if (replica.isServing) replica.proposeDuty({ op: 'license.notValidated', cause, reason, nextMs })
       return
     }
     logger.info({ serial: request.serial }, 'license validated online')
     ended('validated')
-    // Another leader asks for itself, and another key was not asked about. The ledger's own calendar counts
-    // the days: the wall clock of this machine has no say in them.
+    // Record the validation only if this node still leads and the license key is unchanged: a new leader validates by
+    // itself, and the response does not cover another key. The recorded date comes from the ledger's calendar, not from
+    // this machine's wall clock.
     if (replica.isServing && serial === request.serial) {
       const plain = { op: 'license.validated', wallMs: calendarMs } as const
       const { signedMs, successions } = result
       const followed = successions && replica.ledger.level >= SUCCESSION_LEVEL && { successions }
       const whole = { ...plain, signedMs, ...(sentDay !== undefined && { sentDay }), ...followed }
-      // Members of the version before know only the plain one.
+      // Propose the command without its optional fields if the feature level is too low, because members of an older
+      // version can read only that form.
       replica.proposeDuty(levelOf(whole) <= replica.ledger.level ? whole : plain)
     }
   }
@@ -157,7 +180,7 @@ function readOr(
   try {
     return readAnswer(answer, request, publicKeyPem, followed)
   } catch (error) {
-    // Whatever an answer does to those who read it, it is no good one.
+    // Treat any error while parsing the vendor's response as an invalid response.
     return { ok: false, cause: 'badAnswer', reason: codeOf(error) }
   }
 }

@@ -2,52 +2,67 @@ import { limits } from '../limits.ts'
 import type { Ticks } from '../replica/ticks.ts'
 
 /**
- * What to do in this tick. `probe`: connect to the leader's port for members. `probeBoth`: also to its port for clients,
- * because a kernel does not answer at a port whose backlog is full. `gone`: no probe was answered.
+ * The action that a follower takes in this tick to check the machine of a silent leader.
+ * - `probe`: open a TCP connection to the leader's port for members.
+ * - `probeBoth`: also connect to its port for clients, because a kernel does not answer at a port whose backlog is
+ *   full.
+ * - `gone`: treat the machine as down, because no probe was answered.
  */
 export type DetectorStep = 'wait' | 'probe' | 'probeBoth' | 'gone'
 
-/** What a follower knows of its leader in one tick. */
+/** The data about a silent leader that a follower has in one tick. */
 export interface Silence {
-  /** Ticks since the leader's last message. */
+  /** The number of ticks since the leader's last message. */
   readonly ticks: number
-  /** The leader's own `probeAfterMs`. */
+  /**
+   * The length of silence after which followers may probe the leader's machine. The leader itself announces this value.
+   */
   readonly probeAfterMs: number
-  /** The shortest of the latest round trips to the leader. */
+  /** The shortest of the latest round-trip times to the leader. */
   readonly roundTripMs: number
 }
 
 /**
- * Tells a leader that is busy from one whose machine is gone: a kernel answers a TCP connect also while its process
- * pauses. It has no clock and no network.
+ * Distinguishes a busy leader from a leader whose machine is down: a kernel answers a TCP connect even while the
+ * process is paused. This class has no clock and no network.
  *
- * It counts only ticks. A process reads its sockets between two ticks, and a pause of any length is one tick. So a
- * follower that was paused or starved concludes nothing from that time.
+ * It measures time only in ticks. A process reads its sockets between two ticks, and a pause of any length is one tick.
+ * So a follower that was itself paused or starved of CPU does not blame the leader for that time.
  */
 export class MachineDetector {
   readonly #ticks: Ticks
-  /** Probes in a row without an answer. */
+  /** The number of consecutive probes of the leader's machine that got no response. */
   #unanswered = 0
-  /** So many probes leave before the answer to the first is due. */
+  /** The number of probes that are sent before the response to the first probe is due. */
   #inFlightMax = 1
-  /** Ticks since the last probe. */
+  /** The number of ticks since the last probe was sent. */
   #waited = 0
-  /** The silence at the last tick, and at the last answer. */
+  /**
+   * `#silentTicks` is the length of the leader's silence at the last tick, and `#answeredTicks` is its length when a
+   * probe was last answered.
+   */
   #silentTicks = 0
   #answeredTicks = 0
-  /** For so many more ticks, the network counts as one that loses packets. */
+  /**
+   * The number of remaining ticks during which the network is assumed to lose packets. During that time, more probes
+   * must fail before the leader's machine is treated as down.
+   */
   #lossyTicks = 0
 
   constructor(ticks: Ticks) {
     this.#ticks = ticks
   }
 
-  /** Answers to probes are still expected. */
+  /** True while probes have been sent and their responses are still expected. */
   get isProbing(): boolean {
     return this.#unanswered > 0
   }
 
-  /** @param silence undefined: there is no leader whose machine may be probed */
+  /**
+   * Advances the detector by one tick, and returns the action to take.
+   *
+   * @param silence undefined if there is no leader whose machine may be probed
+   */
   tick(silence: Silence | undefined): DetectorStep {
     const { tickMs, electionTick } = this.#ticks
     if (this.#lossyTicks > 0) this.#lossyTicks--
@@ -73,7 +88,10 @@ export class MachineDetector {
     return ++this.#unanswered > limits.probesAtOnePort ? 'probeBoth' : 'probe'
   }
 
-  /** The leader's machine has answered a probe. It may still fail during this silence, so the probes begin again later. */
+  /**
+   * Records that the leader's machine has answered a probe. The machine may still fail while the leader stays silent,
+   * so probing starts again later.
+   */
   answered(): void {
     if (this.#unanswered > this.#inFlightMax)
       this.#lossyTicks = limits.lossyElections * this.#ticks.electionTick

@@ -4,7 +4,10 @@ export interface LiveSession {
   readonly session: number
   readonly generation: number
   readonly ttlMs: number
-  /** What is left of the time during which it does not expire. */
+  /**
+   * The remaining minimum lifetime of the session. During this time the session does not expire, even if its client is
+   * silent.
+   */
   readonly minLifeMs?: number | undefined
 }
 
@@ -13,19 +16,22 @@ interface Kept {
   ttlMs: number
   heardMs: number
   livesUntilMs: number
-  /** An expiry has been proposed and not yet been applied. */
+  /** True if the expiry of this session has been proposed but not yet applied. */
   proposed: boolean
 }
 
 /**
- * The memory of the leader about the last sign of life of each session (docs/internals/requests.md, "Time"). It is
- * not replicated: a new leader starts as if it had just heard from everybody, which gives each session its
- * full TTL (O2).
+ * Tracks, in the leader's memory, when the client of each session last sent something (docs/internals/requests.md,
+ * "Time"). These times are not replicated. A new leader treats every session as just active, which gives each session
+ * its full TTL (rule O2 in docs/internals/invariants.md).
  */
 export class SessionKeeper {
   readonly #clock: Clock
   readonly #sessions = new Map<number, Kept>()
-  /** Before that nobody can have been silent for too long: who is heard meanwhile only has more time. */
+  /**
+   * The earliest time at which any session can expire, so no scan is needed before then. Activity of a client only
+   * moves its expiry later.
+   */
   #dueMs = Number.POSITIVE_INFINITY
   #livesUntilMs = Number.NEGATIVE_INFINITY
 
@@ -37,12 +43,17 @@ export class SessionKeeper {
     return this.#sessions.size
   }
 
-  /** The minimum life of some session may still be running. */
+  /**
+   * True if the minimum lifetime of some session (a period in which the session cannot expire) may still be running.
+   */
   get hasMinLife(): boolean {
     return this.#clock.nowMs() < this.#livesUntilMs
   }
 
-  /** A term begins: all sessions of the ledger, each as if it had spoken now. */
+  /**
+   * Starts to track all sessions of the ledger at the beginning of a leader's term. Each session is treated as if its
+   * client had just sent a message.
+   */
   start(sessions: Iterable<LiveSession>): void {
     this.stop()
     for (const one of sessions) this.opened(one)
@@ -54,7 +65,10 @@ export class SessionKeeper {
     this.#dueMs = Number.POSITIVE_INFINITY
   }
 
-  /** A session was opened or resumed: it has spoken now, under this generation. */
+  /**
+   * Starts the expiry timer of a session that was just opened or resumed, and stores the session's generation (its
+   * resume counter).
+   */
   opened(one: LiveSession): void {
     const heardMs = this.#clock.nowMs()
     const livesUntilMs = heardMs + (one.minLifeMs ?? 0)
@@ -78,14 +92,21 @@ export class SessionKeeper {
     this.#sessions.delete(session)
   }
 
-  /** The process stood still for `ms`: silence in that time was ours, not theirs (O1). */
+  /**
+   * Extends the deadline of every session by `ms`, the time for which this process was paused. The clients are not
+   * responsible for that silence (rule O1 in docs/internals/invariants.md).
+   */
   forgive(ms: number): void {
     const nowMs = this.#clock.nowMs()
-    // Who has spoken since the pause needs less.
+    // Move each session's last activity forward by the length of the pause, but not past the current time. A client
+    // that has sent something since the pause needs less extra time.
     for (const kept of this.#sessions.values()) kept.heardMs = Math.min(nowMs, kept.heardMs + ms)
   }
 
-  /** Sessions silent for longer than their TTL, each named once until it is heard again. */
+  /**
+   * Returns the sessions whose clients have been silent for longer than the TTL. Each session is returned only once,
+   * unless it is resumed or renewed through `opened`.
+   */
   expired(): { session: number; generation: number }[] {
     const now = this.#clock.nowMs()
     const silent: { session: number; generation: number }[] = []

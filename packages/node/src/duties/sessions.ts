@@ -5,7 +5,10 @@ import type { Leadership, Replica } from '../replica/replica.ts'
 import { LeaderDuties } from './leader-duties.ts'
 import { type LiveSession, SessionKeeper } from './session-keeper.ts'
 
-/** Sessions at the member that leads: it remembers who spoke when, and ends those that fell silent. */
+/**
+ * The part of a node that expires sessions while the node leads. It tracks when each client last sent something, and
+ * ends the sessions of silent clients.
+ */
 export class Sessions implements Part {
   readonly #context: NodeContext
   readonly #keeper: SessionKeeper
@@ -22,7 +25,7 @@ export class Sessions implements Part {
     metrics.gauge('tranca_sessions', 'Sessions in the ledger', () => ledger().counts().sessions)
   }
 
-  /** Its client has sent something. */
+  /** Records that the client of a session has sent something, which keeps the session alive. */
   heard(session: number): void {
     this.#keeper.heard(session)
   }

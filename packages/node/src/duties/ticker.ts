@@ -1,25 +1,28 @@
 import type { Cancel, Clock } from '../environment/clock.ts'
 
 /**
- * Calls back once every `tickMs` on average. Timers are late, and election time-outs that are counted in
- * ticks must not grow with this delay. If the process was paused, the missed ticks are not repeated. Messages
- * from that time still wait in its sockets, and the silence of others does not count before these are read.
+ * Calls a callback once every `tickMs` on average. Timers fire late, and the ticker compensates, so that election
+ * timeouts that are counted in ticks do not grow. Ticks that were missed while the process was paused are not made up:
+ * messages from that time still wait in the sockets, and other members must not seem silent before these are read.
  *
- * Waking the process costs far more than a tick. So ticks in which nothing can happen run together with the next one that
- * matters, or before the next message.
+ * Waking the process costs far more than a tick. So ticks in which nothing can happen are deferred. They run together
+ * with the next tick that matters, or before the next message.
  */
 export class Ticker {
   readonly #clock: Clock
   readonly #tickMs: number
   readonly #onTick: () => void
   readonly #ticksUntilDue: () => number
-  /** The time of the next tick. */
+  /** The time at which the next tick is due. */
   #dueMs: number
-  /** The timer runs so many ticks; 0: the ticker has stopped. */
+  /** The number of ticks that run when the pending timer fires, or 0 if the ticker has stopped. */
   #planned = 1
   #cancel: Cancel | undefined
 
-  /** @param ticksUntilDue which of the next ticks is the first that must run on time, from 1 */
+  /**
+   * @param ticksUntilDue returns the position of the first upcoming tick that must run on time (1 is the next tick);
+   *   earlier ticks may be deferred
+   */
   constructor(clock: Clock, tickMs: number, onTick: () => void, ticksUntilDue: () => number = () => 1) {
     this.#clock = clock
     this.#tickMs = tickMs
@@ -34,7 +37,10 @@ export class Ticker {
     this.#cancel?.()
   }
 
-  /** Handles a message after the ticks that have passed. The tick that matters is left to the timer. */
+  /**
+   * Runs the deferred ticks whose time has passed, and then calls `handle` to process a message. The tick that must run
+   * on time is left to the timer.
+   */
   afterPassedTicks(handle: () => void): void {
     const nowMs = this.#clock.nowMs()
     this.#runQuietTicks(nowMs)
