@@ -14,14 +14,20 @@ import { type HandOverReason, HandOvers, type SuccessorLines, type Successors } 
 import { type ActivationAdmin, type HardlocksOfMembers, LicenseAdmin } from './license-admin.ts'
 import { DONE, Outcomes, refuse } from './outcomes.ts'
 
-/** A learner this close behind the leader may become a voter. */
+/**
+ * The largest number of log entries by which a learner may lag behind the leader when an administrator promotes it to
+ * voter.
+ */
 const CAUGHT_UP_LAG = 1_000
-/** Whoever plans further ahead has forgotten it by then. */
+/**
+ * The limit on how far ahead a transfer of leadership may be scheduled. An administrator who planned further ahead
+ * would have forgotten the plan by then.
+ */
 const PLAN_MAX_MS = 30 * 86_400_000
 
 /**
- * The requests of administrators to a cluster: members, leadership, drain (`tranca member|promote|drain`), and those about
- * licenses. Only the leader does them, and each answer comes when the change is applied.
+ * Executes the requests of administrators about members, leadership and draining (`tranca member|promote|drain`), and
+ * about licenses. Only the leader executes them, and each response is sent after the change has been applied.
  */
 export class ClusterAdmin implements Part {
   readonly #replica: () => Replica | undefined
@@ -38,21 +44,24 @@ export class ClusterAdmin implements Part {
     replica: () => Replica | undefined
     members: () => readonly MemberEntry[]
     clock: Clock
-    /** How long a change may take before its outcome is called unknown. */
+    /** The time limit for a proposed change. After it, the outcome of the change is reported as uncertain. */
     timeoutMs: number
-    /** Which start of a member runs, as it last said itself. */
+    /** Returns a member's start count and the id of its current process run, as the member last reported them. */
     startOf: (id: number) => { starts: number; run: string }
     isConnected: (id: number) => boolean
-    /** Whether the disk of a member finishes no write. */
+    /** Returns true if the disk of a member hangs, which means that it completes no writes. */
     isHung?: (id: number) => boolean
     hardlocks: HardlocksOfMembers
-    /** Whose license keys are accepted. */
+    /** The vendor whose signature a license key must have to be accepted. */
     vendor: Vendor | undefined
-    /** What tokens of borrowed units are signed with. */
+    /** The key that signs the tokens of borrowed license units (units that are used away from the cluster). */
     borrowKey: BorrowKey | undefined
     lines?: SuccessorLines
     successors?: Successors | undefined
-    /** Tells clients who will lead. Gives the time in ms that they need to connect there. */
+    /**
+     * Notifies the clients that member `to` is about to become the leader. Returns the time in ms that the clients need
+     * to connect to that member.
+     */
     announce?: (to: number) => number
     activation: ActivationAdmin
   }) {
@@ -87,27 +96,37 @@ export class ClusterAdmin implements Part {
     this.#outcomes.applied(command, result)
   }
 
-  /** Gives leadership away if somebody can take it. */
+  /** Transfers leadership to another member, if any member can take over. */
   handOver(reason: HandOverReason, to?: number): Promise<void> {
     return this.#handOvers.handOver(reason, to)
   }
 
-  /** Whether the member could lead now, with all that follows the leader. */
+  /**
+   * Returns true if the member could take over as leader now, including the virtual address that moves with the leader.
+   */
   suits(id: number): boolean {
     return this.#handOvers.suits(id)
   }
 
-  /** The member that leadership is best handed to, if there is one. */
+  /**
+   * Returns the id of the member that is best suited to become the next leader, or undefined if no member can take
+   * over.
+   */
   successor(): number | undefined {
     return this.#handOvers.successor()
   }
 
-  /** Writes to the log; the answer comes when it is applied. */
+  /** Proposes a command to the Raft log, and resolves with its result when the command has been applied. */
   propose(command: DutyRequest): Promise<Result> {
     return this.#outcomes.propose(command)
   }
 
-  /** `by`: who asks, for people: it stands in the ledger's events. `isAdmin`: false for a program that asks for its token. */
+  /**
+   * Executes an administrative request.
+   *
+   * @param by a human-readable description of the requester, which is stored in the ledger's events
+   * @param isAdmin false if an ordinary client program asks for the token of a license unit that it has borrowed
+   */
   async handle(request: AdminRequest, by: string, isAdmin = true): Promise<Result> {
     const replica = this.#replica()
     if (!replica?.isServing) return refuse(replica?.leadership.leader ? 'notLeader' : 'noLeader')
@@ -141,7 +160,7 @@ export class ClusterAdmin implements Part {
     )
     const nextId = this.#replica()!.ledger.lastMemberId + 1
     if (taken) return refuse('memberExists', { id: taken.id, name: taken.name, peer: taken.peer, nextId })
-    // What others remember of a member goes by its id: it is never used again for another one.
+    // Never reuse a member id, because the other members store their records of a member under its id.
     if (request.id < nextId) return refuse('memberExists', { id: request.id, name: '', nextId })
     const idMax = Math.min(nextId + limits.memberIdsSkippedMax, wireLimits.memberIdMax)
     if (request.id > idMax) {
@@ -170,12 +189,14 @@ export class ClusterAdmin implements Part {
 
   async #remove(id: number, by: string): Promise<Result> {
     if (id === this.#replica()!.raft.id && this.successor() !== undefined) {
-      // A leader that removes itself may be the only one who knows that this is committed, and leave with it. Removed by
-      // another one, it takes along nothing that the others need. Whoever asked finds that one.
+      // The leader transfers leadership instead of removing itself. It could otherwise leave as the only member that
+      // has seen the removal committed, which the others need to learn. The requester then repeats the request at the
+      // new leader.
       await this.#handOvers.insist(undefined, { reason: 'asked', by })
       if (!this.#replica()!.isServing) return refuse('notLeader')
     }
-    // Not before: others may have been removed meanwhile.
+    // Read the list of members only after any attempt to transfer leadership, because other members may have been
+    // removed during the attempt.
     const { voters, learners } = this.#replica()!.confState
     if (!voters.includes(id) && !learners.includes(id)) return refuse('unknownMember', { id })
     if (voters.length === 1 && voters[0] === id) return refuse('lastVoter', { id })
@@ -185,7 +206,11 @@ export class ClusterAdmin implements Part {
     )
   }
 
-  /** The choice of an administrator wins over the preference. The next leader reads it in the ledger. */
+  /**
+   * Transfers leadership at an administrator's request. If another member is configured as the preferred leader, the
+   * target is first marked as `chosen` in the ledger, so that the new leader does not pass leadership on to the
+   * preferred member.
+   */
   async #transfer(to: number | undefined, by: string): Promise<Result> {
     const members = this.#members()
     const isAgainstPreference =
@@ -207,7 +232,7 @@ export class ClusterAdmin implements Part {
     return refusal ?? this.propose({ ...request, op: 'member.declared', by })
   }
 
-  /** A refusal if no other member would be left to lead. */
+  /** Returns a refusal if member `id` is the last member that can lead, or undefined if another member can lead. */
   #refuseLastLeader(id: number): Result | undefined {
     const { voters } = this.#replica()!.confState
     const others = this.#members().filter(
@@ -253,7 +278,8 @@ export class ClusterAdmin implements Part {
     return this.#outcomes.until(() => {
       const now = this.#replica()!
       if (now.applied < index) return undefined
-      // A change that came while another was pending is replaced by an empty entry; the other one is not this one.
+      // Check that the membership change really took effect. Raft replaces a change with an empty entry if it was
+      // proposed while another change was pending.
       return isDone(now.confState) ? DONE : refuse('changePending')
     })
   }

@@ -4,15 +4,23 @@ import type { ClusterAdmin } from './cluster-admin.ts'
 import type { HandOverReason } from './hand-overs.ts'
 import { LastResort } from './last-resort.ts'
 
-/** Heartbeats from one try to the next: writes wait during a try, and it may fail. */
+/**
+ * The number of heartbeats between two attempts to transfer leadership. An attempt may fail, and client writes wait
+ * during each attempt.
+ */
 const TRY_TICKS = 100
-/** The disks of all members may be full, and none takes over: then they serve as long as they can. */
+/**
+ * The number of heartbeats between two attempts to transfer leadership because of a disk problem. The pause is long,
+ * because all members' disks may be full; then no member takes over, and the cluster should serve as long as it can.
+ */
 const DISK_TRY_TICKS = 3_000
 
 /**
- * A member that is drained, a witness, or whose disk is full or hangs, does not stand for election while another member can
- * win. It may still lead: no other member could take over when it was drained, it won before it knew, or the disk became full since. Then it
- * serves, and gives leadership away as soon as another member can take it (O21).
+ * Keeps leadership away from a member that is drained (in maintenance), is a witness (meant only to vote), or has a
+ * full or hanging disk. Such a member does not become a candidate while another member can win.
+ * It may still be the leader: no other member could take over when it was drained, it won before it learned of the
+ * drain, or its disk filled up later. It then serves, and transfers leadership as soon as another member can take over
+ * (rule O21 in docs/internals/invariants.md).
  */
 export class Drain implements Part {
   readonly #context: NodeContext
@@ -38,7 +46,10 @@ export class Drain implements Part {
     return this.#reason === undefined || this.#lastResort.mayStand()
   }
 
-  /** A try of an earlier term is no reason to wait. */
+  /**
+   * Clears the pause between attempts to transfer leadership when this node begins to serve as leader. An attempt in an
+   * earlier term is no reason to wait.
+   */
   serving(): void {
     this.#waitTicks = 0
   }
@@ -53,11 +64,12 @@ export class Drain implements Part {
     if (!replica?.isServing || reason === undefined) return
     if (replica.raft.transferee !== 0 || this.#admin.successor() === undefined) return
     this.#waitTicks = reason === 'disk' ? DISK_TRY_TICKS : TRY_TICKS
-    // Its answer is of no use: a try that failed is seen by the next tick that may try.
+    // The result of the leadership transfer is not needed. If the transfer fails, a later tick finds this node still
+    // leading and tries again.
     this.#admin.handOver(reason).catch((error: unknown) => this.#context.fail(error as Error))
   }
 
-  /** Why another member should lead; undefined: this one may. */
+  /** The reason why another member should lead instead of this one, or undefined if this member may lead. */
   get #reason(): Extract<HandOverReason, 'drained' | 'witness' | 'disk'> | undefined {
     if (this.#isDrained) return 'drained'
     if (this.#context.members.isWitness(this.#context.config.id)) return 'witness'

@@ -1,17 +1,17 @@
 import { asV2, decodeConfChange, type HardState, type NodeId, type Storage } from '@tranca/raft-ts'
 import { promotedStart } from '../replica/changes.ts'
 
-/** The voters after the entry at `index` was applied. */
+/** The list of voting members after the log entry at `index` was applied. */
 export interface Electorate {
   readonly index: number
   readonly voters: readonly NodeId[]
 }
 
 /**
- * The lists of voters that a starting node knows: the last one that it knows to be committed, and the later
- * ones in its log. Only the future of the log can show whether the later ones are valid. A checkpoint alone
- * is not enough: if the last one was damaged or never written, an older one remains, and its voters may be
- * gone.
+ * Returns the lists of voters that a starting node finds on its disk: the last list that is known to be committed, and
+ * the later lists in its log, which may or may not become committed.
+ * The checkpoint's list alone is not enough. If the last checkpoint was damaged or never written, an older one is used,
+ * and its voters may have been removed.
  */
 export function storedElectorates(
   log: Pick<Storage, 'entries' | 'lastIndex'> & { readonly hardState: HardState },
@@ -35,8 +35,9 @@ export function storedElectorates(
 }
 
 /**
- * Which start of `id` the log promotes to a voter last; 0: none. Whether that entry is committed does not matter to the
- * member itself: the leader that wrote it had seen that the member has all it ever acknowledged.
+ * Returns the start count (the number of process starts) in the log's last promotion of member `id` to voter, or 0 if
+ * the log has none. For the member itself it does not matter whether that entry is committed: the leader that wrote the
+ * entry had checked that the member has every entry that it ever acknowledged.
  */
 export function storedPromotion(
   log: Pick<Storage, 'entries' | 'firstIndex' | 'lastIndex'>,

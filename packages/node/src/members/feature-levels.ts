@@ -3,8 +3,9 @@ import type { NodeContext } from '../parts/context.ts'
 import type { Part } from '../parts/part.ts'
 
 /**
- * What the members' versions can do, as each said last, in its greeting or in its answer to this node's. A member that
- * has not been heard since this node started may be of any version (docs/internals/contract.md, "Versions").
+ * Tracks the highest feature level that each member's software supports, as the member last reported it in a handshake.
+ * A member that has not reported since this node started may be of any version (docs/internals/contract.md,
+ * "Versions").
  */
 export class FeatureLevels implements Part {
   readonly #context: Pick<NodeContext, 'config' | 'environment' | 'ledger' | 'members'>
@@ -29,16 +30,20 @@ export class FeatureLevels implements Part {
     this.#heard.set(id, level)
   }
 
-  /** undefined: it has not been heard. */
+  /**
+   * Returns the highest feature level that a member supports, or undefined if the member has not reported one since
+   * this node started.
+   */
   of(id: number): number | undefined {
     const { config, environment } = this.#context
     return id === config.id ? environment.featureLevel : this.#heard.get(id)
   }
 
   /**
-   * What a leader has to write so that the cluster uses what all members can do; undefined: it does already.
+   * Returns the command that raises the cluster's feature level to the highest level that all members support. Returns
+   * undefined if the cluster already uses that level.
    *
-   * @param optional members that do not count if they have never started in this cluster
+   * @param optional the ids of members that are ignored if they have never started in this cluster
    */
   due(optional: readonly number[] = []): RequestOf<'level.raised'> | undefined {
     const { ledger, members } = this.#context

@@ -1,7 +1,10 @@
 import type { NodeContext } from '../parts/context.ts'
 import type { Part } from '../parts/part.ts'
 
-/** The leader copies places and witnesses from its configuration into the ledger, where that has no value yet. */
+/**
+ * Copies each member's `place` (physical location) and `witness` setting from the leader's configuration into the
+ * ledger, if the ledger has no value for them yet.
+ */
 export class FirstDeclarations implements Part {
   readonly #context: NodeContext
   #isDue = false
@@ -15,7 +18,10 @@ export class FirstDeclarations implements Part {
     this.tick()
   }
 
-  /** The feature level may rise later in the term. */
+  /**
+   * Proposes the members' `place` and `witness` settings that the ledger lacks. Retries on each tick, because the
+   * feature level may be too low at first and rise later in the term.
+   */
   tick(): void {
     const { config, members, replica } = this.#context
     if (!this.#isDue || !replica()?.isServing) return

@@ -4,12 +4,14 @@ import type { Config } from '../config/schema.ts'
 import { foundingRows } from './founding.ts'
 
 /**
- * Writes the directory of a new cluster in which only this member votes, so it serves without waiting for the others.
- * They are learners: each starts with a repaired directory, and gets its vote when it has caught up.
+ * Creates the data directory of a new cluster in which only this member is a voter, so that it serves without waiting
+ * for the others. The other members are learners: each starts with an empty directory that is marked as repaired, and
+ * becomes a voter when it has caught up.
  */
 export async function foundAlone({ cluster, data, id, members, storage }: Config): Promise<void> {
   const { ledger, meta } = foundingRows(members, { answer: () => {}, event: () => {} })
-  // The leader would raise it only after it has heard all members.
+  // Set the feature level now, because the leader would raise the level only after all members have reported their
+  // versions.
   ledger.applyDuty({ op: 'level.raised', level: featureLevel })
   const learners = meta.confState.voters.filter((each) => each !== id)
   await restoreDirectory({

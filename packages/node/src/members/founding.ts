@@ -2,8 +2,9 @@ import { type Change, Ledger, type Sink } from '@tranca/ledger'
 import type { ConfState } from '@tranca/raft-ts'
 
 /**
- * The first state of a new cluster, at index 1 and term 1. It is equal on all founders, because it depends
- * only on the configuration. A member that joins later begins with a snapshot, and never guesses this state.
+ * Builds the first state of a new cluster, at index 1 and term 1. The state is equal on all founding members, because
+ * it depends only on the configuration. A member that joins later starts from a snapshot, and never builds this state
+ * itself.
  */
 export function foundingRows(
   members: readonly { id: number; name: string; peer: string; client: string }[],

@@ -7,17 +7,26 @@ import type { Leadership, Replica } from '../replica/replica.ts'
 import { type Outcomes, type Refusal, refuse } from './outcomes.ts'
 import { mayTakeOver } from './survival.ts'
 
-/** Something that follows the leader to another machine. It leaves this machine first. */
+/**
+ * A resource that moves with the leader to another machine, in practice the virtual IP address. The old leader releases
+ * the resource before it transfers leadership.
+ */
 export interface Successors {
-  /** Ends when it has left, or cannot. */
+  /**
+   * Releases the resource that moves with the leader (the virtual address) on this machine. Resolves when the resource
+   * is released, or cannot be released.
+   */
   leave(): Promise<void>
-  /** This member leads on. */
+  /**
+   * Called after an attempt to transfer leadership. If this member is still the leader, it keeps the resource that
+   * moves with the leader (the virtual address).
+   */
   stay(): void
-  /** Whether it can be at that member's machine. */
+  /** Returns true if the member's machine can hold the resource that moves with the leader (the virtual address). */
   suits(member: number): boolean
 }
 
-/** Why a leader gives leadership away, as the history tells it. */
+/** The reason why a leader transfers leadership, as it is recorded in the audit trail. */
 export type HandOverReason =
   | 'asked'
   | 'drained'
@@ -28,7 +37,7 @@ export type HandOverReason =
   | 'witness'
   | 'preferred'
 
-/** Lets the successor write the line of the history. */
+/** Passes the audit trail entry about a transfer of leadership to the next leader, which then writes the entry. */
 export interface SuccessorLines {
   readonly isKnown: boolean
   offer(to: number, line: DutyRequest): void
@@ -36,11 +45,13 @@ export interface SuccessorLines {
 
 interface Why {
   readonly reason: HandOverReason
-  /** The administrator who asked for it; '': nobody did. */
+  /** The administrator who requested the transfer of leadership, or '' if the transfer is automatic. */
   readonly by: string
 }
 
-/** A leader gives leadership to another member, and chooses the best one if nobody was asked for. */
+/**
+ * Transfers leadership from this node to another member. If the caller names no member, the best candidate is chosen.
+ */
 export class HandOvers {
   readonly #replica: () => Replica | undefined
   readonly #members: () => readonly MemberEntry[]
@@ -53,11 +64,17 @@ export class HandOvers {
   readonly #successors: Successors | undefined
   readonly #lines: SuccessorLines | undefined
   readonly #announce: (to: number) => number
-  /** Members that did not take over when they were asked in this term; the one that was asked last comes last. */
+  /**
+   * The members that failed to take over leadership in this term, ordered by the time of their last attempt, oldest
+   * first.
+   */
   #refusers: { readonly term: number; readonly ids: readonly number[] } = { term: 0, ids: [] }
-  /** What the history was told in this term, and when. */
+  /**
+   * The time at which a transfer of leadership was last written to the audit trail in this term, by reason and target
+   * member.
+   */
   #told: { readonly term: number; readonly atMs: Map<string, number> } = { term: 0, atMs: new Map() }
-  /** The running hand-overs that administrators have asked for. */
+  /** The transfers of leadership that administrators have requested and that are still in progress. */
   readonly #requested = new Set<Promise<Result>>()
 
   constructor(options: {
@@ -67,12 +84,18 @@ export class HandOvers {
     timeoutMs: number
     isConnected: (id: number) => boolean
     isHung?: ((id: number) => boolean) | undefined
-    /** Whether the member has proved its hardlock lately, if one is asked for. */
+    /**
+     * Returns true if the member has recently proved that it has a hardlock (USB or TPM key), or if the license
+     * requires none.
+     */
     mayLead: (id: number) => boolean
     outcomes: Outcomes
     lines?: SuccessorLines | undefined
     successors?: Successors | undefined
-    /** Tells clients who will lead. Gives the time in ms that they need to connect there. */
+    /**
+     * Notifies the clients that member `to` is about to become the leader. Returns the time in ms that the clients need
+     * to connect to that member.
+     */
     announce?: ((to: number) => number) | undefined
   }) {
     this.#replica = options.replica
@@ -88,10 +111,14 @@ export class HandOvers {
     this.#announce = options.announce ?? (() => 0)
   }
 
-  /** Gives leadership away if somebody can take it. It does not overtake a hand-over that an administrator has asked for. */
+  /**
+   * Transfers leadership to another member, if any member can take over. A transfer that an administrator has requested
+   * takes priority over this one.
+   */
   async handOver(reason: HandOverReason, to?: number): Promise<void> {
     if (this.#requested.size > 0) {
-      // For every other reason, the caller tries again later.
+      // An administrator's transfer of leadership is in progress. Wait for its end only if this node is stopping; for
+      // every other reason, the caller tries again later.
       if (reason !== 'stopping') return
       await Promise.allSettled(this.#requested)
       if (!this.#replica()!.isServing) return
@@ -99,20 +126,23 @@ export class HandOvers {
     if (this.successor() !== undefined) await this.#transfer(to, { reason, by: '' })
   }
 
-  /** Whether the member could lead now, with all that follows the leader. */
+  /**
+   * Returns true if the member could take over as leader now, including the virtual address that moves with the leader.
+   */
   suits(id: number): boolean {
     return this.#lacks(id) === 0 && this.#candidates().includes(id)
   }
 
   /**
-   * The member that leadership is best handed to: not drained, not one that was asked before others and did not take over,
-   * able to do all, furthest. Undefined: there is none.
+   * Returns the member that is best suited to become the next leader, or undefined if no member can take over. Drained
+   * members are excluded. The order of preference is: no recent failure to take over, able to hold the virtual address,
+   * longest replicated log.
    */
   successor(): number | undefined {
     return this.#candidates()[0]
   }
 
-  /** The best one comes first. */
+  /** Returns the ids of the members that could take over leadership, with the best candidate first. */
   #candidates(): number[] {
     const replica = this.#replica()!
     const drained = new Set(
@@ -148,7 +178,10 @@ export class HandOvers {
     return this.#successors?.suits(id) === false ? 1 : 0
   }
 
-  /** 0: it has not refused in this term. Whoever refused first is asked again first. */
+  /**
+   * Returns a member's position among the members that failed to take over leadership in this term, or 0 if it has not
+   * failed. The member that failed first is asked again first.
+   */
   #refusedAt(id: number): number {
     const { term, ids } = this.#refusers
     return term === this.#replica()!.leadership.term ? ids.indexOf(id) + 1 : 0
@@ -159,7 +192,10 @@ export class HandOvers {
     this.#refusers = { term, ids: [...before.filter((each) => each !== id), id] }
   }
 
-  /** Somebody waits for it: a member that is there and was only too busy to take over in time is asked again. */
+  /**
+   * Transfers leadership for an administrator who waits for the result. Retries a failed transfer while the target is
+   * connected, because the target may only have been too busy to take over in time.
+   */
   insist(wanted: number | undefined, why: Why): Promise<Result> {
     const running = this.#transferWithRetries(wanted, why)
     this.#requested.add(running)
@@ -178,7 +214,11 @@ export class HandOvers {
     }
   }
 
-  /** @param wanted undefined: any member may lead next */
+  /**
+   * Makes one attempt to transfer leadership.
+   *
+   * @param wanted the id of the next leader, or undefined if any member may lead next
+   */
   async #transfer(wanted: number | undefined, why: Why): Promise<Result> {
     const replica = this.#replica()!
     const to = wanted ?? this.successor()
@@ -213,7 +253,10 @@ export class HandOvers {
     return result
   }
 
-  /** A leader tries by itself until somebody takes over: the history has no room for each try. */
+  /**
+   * Returns true if this attempt to transfer leadership should be written to the audit trail. A leader repeats
+   * automatic attempts until one succeeds, and the audit trail has no space for each of them.
+   */
   #isNews(to: number, reason: HandOverReason): boolean {
     const { term } = this.#replica()!.leadership
     if (this.#told.term !== term) this.#told = { term, atMs: new Map() }
@@ -226,7 +269,11 @@ export class HandOvers {
     return true
   }
 
-  /** Among older members, and before it begins: nothing can be proposed during a transfer. If all stop at once, nobody is left to store it. */
+  /**
+   * Writes a transfer of leadership to the audit trail, in a cluster whose members are too old for the next leader to
+   * write it. The entry is written before the transfer, because nothing can be proposed during one. The wait ends if
+   * the target disconnects: when all members stop at once, none is left to store the entry.
+   */
   async #writeHandOver(to: number, line: DutyRequest): Promise<void> {
     if (!this.#replica()!.proposeDuty(line)) return
     await this.#outcomes.until(() => {
@@ -242,7 +289,8 @@ export class HandOvers {
       () => {
         const now: Leadership = this.#replica()!.leadership
         if (now.term === term && now.role === 'leader') {
-          // Raft gives up after an election time-out; a member that is gone will not answer at all.
+          // The transfer of leadership has failed if Raft has given it up (after an election timeout), or if the target
+          // is disconnected and so will never answer.
           const isOver = replica.raft.transferee !== to || !this.#isConnected(to)
           return isOver ? refuse('transferFailed', { to }) : undefined
         }

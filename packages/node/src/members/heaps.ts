@@ -5,12 +5,15 @@ import type { Part } from '../parts/part.ts'
 type Context = Pick<NodeContext, 'config' | 'environment' | 'ledger' | 'logger' | 'members' | 'replica'>
 
 /**
- * The members' heaps, as each said last. The leader writes the smallest into the log, so that members with different heaps
- * refuse the same requests.
+ * Tracks the heap size that each member last reported. The leader writes the smallest size into the log, so that
+ * members with different heaps refuse the same requests for lack of memory.
  */
 export class Heaps implements Part {
   readonly #context: Context
-  /** A member that tells no heap has been heard all the same. */
+  /**
+   * The heap size that each member reported, by member id. The value is undefined for a member that sent its handshake
+   * without a heap size.
+   */
   readonly #heard = new Map<number, number | undefined>()
   #isProposed = false
 
@@ -23,13 +26,17 @@ export class Heaps implements Part {
     if (id !== this.#context.config.id) this.#heard.set(id, heapBytes)
   }
 
-  /** The names of the members that have told this size. */
+  /** Returns the names of the members that have reported this heap size. */
   membersWith(heapBytes: number): string[] {
     const all = this.#context.members.all()
     return all.filter(({ id }) => this.#heard.get(id) === heapBytes).map(({ name }) => name)
   }
 
-  /** @param level the feature level at which the duty would be applied */
+  /**
+   * Returns the command that stores the members' smallest heap size in the ledger, or undefined if no update is due.
+   *
+   * @param level the feature level at which the command would be applied
+   */
   due(level: number): RequestOf<'memory.measured'> | undefined {
     if (level < duties['memory.measured'].level) return undefined
     const { ledger, members } = this.#context
@@ -37,7 +44,8 @@ export class Heaps implements Part {
     const heapBytes = Math.min(...all.flatMap(({ id }) => this.#heard.get(id) ?? []))
     const known = ledger().heapBytes ?? Number.POSITIVE_INFINITY
     if (heapBytes === known || !Number.isFinite(heapBytes)) return undefined
-    // One that has not been heard may still have the smallest.
+    // Raise the stored heap size only after all members have reported, because a member that has not reported may have
+    // the smallest heap.
     const mayChange = heapBytes < known || all.every(({ id }) => this.#heard.has(id))
     return mayChange ? { op: 'memory.measured', heapBytes } : undefined
   }

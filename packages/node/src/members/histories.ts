@@ -9,36 +9,43 @@ import { type LogPoints, type OwnLog, pointsOf, verdictOn } from './log-points.t
 import type { Mark } from './memory.ts'
 import { afterGreeting, cleared, type PeerHistory, unknownPeer, withFork } from './peer-history.ts'
 
-/** A member whose log is another history than this node's. */
+/**
+ * A member whose log has forked from this node's log: the two logs hold conflicting histories that Raft cannot
+ * reconcile.
+ */
 export interface Fork {
   readonly id: NodeId
-  /** The two part at this index or before. */
+  /** The log index at or before which the two members' logs diverge. */
   readonly index: number
 }
 
 interface HistoriesOptions {
   readonly self: NodeId
   readonly log: OwnLog
-  /** As far as the log knows its entries to be committed. */
+  /** Returns the highest log index that this node has recorded as committed. */
   readonly commit: () => number
   readonly clock: Clock
   readonly logger: Logger
   readonly nameOf: (id: NodeId) => string
-  /** Forks that were known when this node stopped. */
+  /** The forks (members with a conflicting log) that this node had stored on disk when it last stopped. */
   readonly stored: readonly Fork[]
-  /** Stores the forks: both logs may be cut, so that a fork could not be found again. */
+  /**
+   * Stores the list of forks (members with a conflicting log) on disk. Both logs may be compacted later, and then a
+   * fork could not be detected again.
+   */
   readonly changed: (forks: readonly Fork[]) => void
   readonly greetAgain: () => void
 }
 
 /**
- * Two histories of one cluster: a majority came back from old copies while the member that knows more was away, and
- * went on from there. Neither side can be joined with the other, so nothing is taken across, both say so, and a
- * person decides (docs/recovery.md, "Two histories").
+ * Detects that a cluster has split into two histories. This happens when a majority restarts from old copies of its
+ * data while the member with newer data is away, and continues from there. The two sides cannot be merged. So they
+ * exchange no entries, both report the problem, and an administrator decides (docs/recovery.md, "Two histories").
  *
- * A fork is proved by the logs themselves, when members greet each other and at the first append. A doubt is less:
- * a member takes part that shows less than is remembered of it, so others may not know what this node knows. Then
- * nothing is taken from a leader until its log is seen to hold all of this one.
+ * A fork is proved by comparing the logs, in the handshake between members and at the first append. A doubt is weaker
+ * evidence: an active member has less data than this node recorded for it, so the others may lack entries that this
+ * node has. During a doubt, this node accepts nothing from a leader until the leader's log is shown to contain all of
+ * this node's log.
  *
  * This class keeps one record for each member, and acts on its changes. The rules are in `peer-history.ts`.
  */
@@ -52,7 +59,7 @@ export class Histories {
     for (const { id, index } of options.stored) this.#peers.set(id, withFork(unknownPeer, index))
   }
 
-  /** What this node says of its log. */
+  /** The last entry and the last committed entry of this node's log, as reported to other members in the handshake. */
   get points(): LogPoints {
     return pointsOf(this.#options.log, this.#options.commit())
   }
@@ -65,7 +72,10 @@ export class Histories {
     return [...this.#peers].filter(([, { doubt }]) => doubt?.isActive).map(([id]) => id)
   }
 
-  /** The member shows less than is remembered of it, and has not said so itself. */
+  /**
+   * Returns true if the member has fewer starts or log entries than this node recorded for it, and has not itself
+   * reported a loss of data.
+   */
   isDoubted(id: NodeId): boolean {
     return this.#peer(id).doubt !== undefined
   }
@@ -75,24 +85,38 @@ export class Histories {
     return forkIndex !== undefined || reportsFork
   }
 
-  /** Nothing is taken from a leader, and no vote is given, until what it holds is known. */
+  /**
+   * True while an active member seems to have lost data without reporting it. This node then accepts nothing from a
+   * leader and gives no vote, until the leader's log is shown to contain all of this node's entries.
+   */
   get isInDoubt(): boolean {
     for (const { doubt } of this.#peers.values()) if (doubt?.isActive) return true
     return false
   }
 
-  /** It may lead in spite of a doubt when those it doubts hold nothing that it lacks: nothing would be replaced. */
+  /**
+   * True if this node may become a candidate. If it suspects members of having lost data, their logs must be contained
+   * in its own log, so that its election would replace no entries.
+   */
   get mayStand(): boolean {
     return [...this.#peers.values()].every(({ doubt }) => !doubt?.isActive || doubt.isWithin)
   }
 
-  /** How another member stands to this one, for its row in `status`. */
+  /**
+   * Returns the state of another member for its row in `status`: `forked` if its log conflicts with this node's log,
+   * `doubted` if it seems to have lost data, and otherwise undefined.
+   */
   stateOf(id: NodeId): 'forked' | 'doubted' | undefined {
     if (this.isForked(id)) return 'forked'
     return this.#peer(id).doubt?.isActive ? 'doubted' : undefined
   }
 
-  /** Another member said who it is, or answered this node's greeting. `known` is what was remembered of it before. */
+  /**
+   * Updates the record of a member from its handshake data, which came in its own greeting or in its response to this
+   * node's greeting.
+   *
+   * @param known the start count and log end that this node had recorded for the member before
+   */
   met(hello: Hello, known: Mark, said: 'by itself' | 'as an answer' = 'by itself'): void {
     const { self, log, commit } = this.#options
     const greeting = { hello, known, isAnswer: said === 'as an answer' }
@@ -100,7 +124,10 @@ export class Histories {
     this.#update(hello.id, afterGreeting(this.#peer(hello.id), greeting, own))
   }
 
-  /** How the log of the one that greets stands to this one. */
+  /**
+   * Compares the log positions in another member's greeting (handshake message) with this node's log, and returns the
+   * result for the response.
+   */
   verdictOn(hello: Hello): Accepted['log'] {
     return {
       asked: hello.log.last,
@@ -109,21 +136,27 @@ export class Histories {
     }
   }
 
-  /** A member has answered what its log says of this one. */
+  /**
+   * Processes a member's response to this node's greeting (handshake message). The response reports whether the
+   * member's log contains this node's entries.
+   */
   answered({ self: member, log: { asked, last, committed } }: WholeWelcome): void {
     const { log } = this.#options
     this.#update(member.id, { ...this.#peer(member.id), committedVerdict: committed })
     if (last !== 'same' || member.standing !== 'member') return
-    // What was appended here since could be what it lacks.
+    // Accept the response as proof that the member has this node's whole log only if this log is unchanged since the
+    // question. The member could lack entries that were appended later.
     if (verdictOn(log, asked) === 'same' && asked.index === log.lastIndex()) this.proved(member.id)
   }
 
-  /** The logs themselves prove that the member's is another history. */
+  /**
+   * Records a fork: a comparison has proved that the member's log conflicts with this node's log at or before `index`.
+   */
   found(id: NodeId, index: number): void {
     this.#update(id, withFork(this.#peer(id), index))
   }
 
-  /** The member's log holds all of this one: whatever was doubted, nothing is lost. */
+  /** Clears all suspicions of lost data, because the log of member `by` was shown to contain all of this node's log. */
   proved(by: NodeId): void {
     if (!this.isInDoubt) return
     const { logger, greetAgain } = this.#options
@@ -132,7 +165,10 @@ export class Histories {
     greetAgain()
   }
 
-  /** This node leads, and the member holds all entries up to `match`. */
+  /**
+   * Records that a member has stored this leader's entries up to `match`. A suspicion that the member lost data ends
+   * when it has all entries that this log had when the suspicion arose.
+   */
   acknowledged(id: NodeId, match: number): void {
     const peer = this.#peer(id)
     if (!peer.doubt?.isActive || match < peer.doubt.lastIndex) return
@@ -140,7 +176,10 @@ export class Histories {
     this.#update(id, cleared(peer))
   }
 
-  /** A leader is refused because of a doubt: what it holds is asked for, now and then. */
+  /**
+   * Repeats the handshake with the other members, at a limited rate, to learn what their logs contain. Called when this
+   * node rejects a leader that may lack some of this node's entries.
+   */
   ask(): void {
     const nowMs = this.#options.clock.nowMs()
     if (nowMs < this.#askMs) return
@@ -148,22 +187,26 @@ export class Histories {
     this.#options.greetAgain()
   }
 
-  /** Whether a snapshot of the member may take the place of this log. */
+  /** Returns true if a snapshot from the member may replace this node's log. */
   mayInstall(id: NodeId): boolean {
     if (this.isForked(id)) return false
-    // It was behind this node when it was asked: by now it can tell.
+    // Refuse the snapshot and repeat the handshake while a loss of data is suspected, or if the sender's log was too
+    // short for a comparison at the last handshake. By now the sender's log is long enough to compare.
     const isOpen = this.isInDoubt || this.#peer(id).committedVerdict === 'beyond'
     if (isOpen) this.ask()
     return !isOpen
   }
 
-  /** The member left the cluster. */
+  /** Deletes the record of a member that was removed from the cluster. */
   forget(id: NodeId): void {
     this.#update(id, unknownPeer)
     this.#peers.delete(id)
   }
 
-  /** Why this node is not ready, the gravest first. */
+  /**
+   * The health problems about conflicting logs and lost entries that make this node not ready, with the most serious
+   * first.
+   */
   get complaints(): readonly Sentence[] {
     const { nameOf } = this.#options
     const last = this.points.last.index
@@ -193,7 +236,11 @@ export class Histories {
     return this.#peers.get(id) ?? unknownPeer
   }
 
-  /** The others repeat this node's forks and active doubts in their health, so they are greeted at each change. */
+  /**
+   * Stores the new record of a member. If a fork (conflicting log) or an active doubt (suspected loss of data) has
+   * changed, repeats the handshake with the other members, because they show these findings in their own health
+   * reports.
+   */
   #update(id: NodeId, after: PeerHistory): void {
     const before = this.#peer(id)
     this.#peers.set(id, after)

@@ -5,14 +5,15 @@ import type { Part } from '../parts/part.ts'
 import { FrameKind } from '../peers/frames.ts'
 import { say } from '../texts/reports.ts'
 
-/** A member whose disk hangs says so once in so many heartbeats. */
+/** The number of heartbeats between two reports that a member with a hanging disk sends to the other members. */
 const TELL_TICKS = 10
-/** The others believe it for so many heartbeats. */
+/** The number of heartbeats for which another member's report of a hanging disk stays valid. */
 const BELIEVE_TICKS = 3 * TELL_TICKS
 
 /**
- * Finds the members whose disk finishes no write. Such a member answers and seems well, but it confirms no entry and no
- * vote. Each member watches its own log, and tells the others only while that hangs: a member of an older version never does.
+ * Detects members whose disk completes no writes. Such a member answers messages and seems healthy, but it acknowledges
+ * no entry and gives no vote. Each member monitors the writes of its own log, and notifies the others only while they
+ * hang. A member of an older version never sends such a report.
  */
 export class HungDisks implements Part {
   readonly messages = new Map([
@@ -22,9 +23,14 @@ export class HungDisks implements Part {
   readonly #tell: (member: number, words: Uint8Array) => void
   readonly #heard = new Map<number, { readonly hungMs: number; readonly tick: number }>()
   #ticks = 0
-  /** How many writes were finished at the last heartbeat, and the heartbeat at which the last one was. */
+  /**
+   * The number of log writes that had finished at the last heartbeat, and the heartbeat at which that number last grew.
+   */
   #finished = { count: 0, tick: 0 }
-  /** Heartbeats in which writes waited and none was finished. Time in which the process stood still is not the disk's fault. */
+  /**
+   * The number of consecutive heartbeats in which log writes were pending and none finished. Counting heartbeats
+   * instead of time means that a pause of the process is not blamed on the disk.
+   */
   #waitedTicks = 0
 
   constructor(context: NodeContext, tell: (member: number, words: Uint8Array) => void) {
@@ -32,7 +38,10 @@ export class HungDisks implements Part {
     this.#tell = tell
   }
 
-  /** How long the oldest unfinished write of a member has waited; undefined: its disk is not known to hang. */
+  /**
+   * Returns how long the oldest unfinished disk write of a member has waited, or undefined if the member's disk is not
+   * known to hang.
+   */
   hungMs(id: number): number | undefined {
     const { config } = this.#context
     if (id === config.id) {
@@ -72,7 +81,10 @@ export class HungDisks implements Part {
     return this.#isHung ? [say('diskHangs', values)] : []
   }
 
-  /** An idle cluster writes nothing, and no disk could be seen to hang. So an examination makes all write an empty entry. */
+  /**
+   * Returns how long this node's log writes have been waiting, for a diagnostic check. An idle leader also proposes an
+   * empty entry, so that all members write something; without writes, a hanging disk cannot be detected.
+   */
   examine(): object {
     const { config, replica } = this.#context
     const running = replica()
@@ -87,7 +99,11 @@ export class HungDisks implements Part {
     return this.hungMs(this.#context.config.id) !== undefined
   }
 
-  /** @throws RangeError on what is no duration */
+  /**
+   * Stores another member's report of how long its disk has been hanging.
+   *
+   * @throws RangeError if the bytes are not a valid duration
+   */
   #hear(from: number, bytes: Buffer): void {
     const hungMs = bytes.length === 8 ? bytes.readDoubleBE(0) : Number.NaN
     if (!Number.isSafeInteger(hungMs) || hungMs < 0)

@@ -1,13 +1,20 @@
 import type { Clock } from '../environment/clock.ts'
 
-/** Election time-outs without a leader, after which a drained member stands all the same. */
+/**
+ * The number of election timeouts without a leader after which even a drained member (one in maintenance) becomes a
+ * candidate.
+ */
 const ELECTIONS = 3
-/** Raft asks once in an election time-out, with its random part at most twice as late: a longer pause is another time. */
+/**
+ * The gap between two calls of `mayStand`, in election timeouts, that marks a new period without a leader. While no
+ * member leads, Raft calls `mayStand` every one to two timeouts.
+ */
 const PAUSE_ELECTIONS = 3
 
 /**
- * Drain is a preference, not a veto: where nobody else wins for several election time-outs, since those who could are
- * gone or have less, a drained member stands (O42). It hands over as soon as somebody can take over.
+ * Lets a drained member (one in maintenance) become a candidate if no other member has won for several election
+ * timeouts, because the others are down or have shorter logs. Draining is a preference, not a veto (rule O42 in
+ * docs/internals/invariants.md). The drained leader transfers leadership as soon as another member can take over.
  */
 export class LastResort {
   readonly #clock: Clock
@@ -20,7 +27,10 @@ export class LastResort {
     this.#electionMs = electionMs
   }
 
-  /** Raft asks whether it may stand: nobody has led for an election time-out. */
+  /**
+   * Returns true once the cluster has had no leader for long enough that a drained member may become a candidate. Raft
+   * calls this method after each election timeout without a leader.
+   */
   mayStand(): boolean {
     const nowMs = this.#clock.nowMs()
     if (nowMs - this.#lastMs > PAUSE_ELECTIONS * this.#electionMs) this.#firstMs = nowMs

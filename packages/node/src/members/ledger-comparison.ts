@@ -7,18 +7,24 @@ import { Digests, type DigestVerdict, decodeDigest, encodeDigest } from '../repl
 import { say } from '../texts/reports.ts'
 
 /**
- * Compares the ledgers of all members, which must be equal at each index. Each member sends the digest of its
- * checkpoints to the others. A node that differs from a majority stops. A difference without a majority is
- * reported in health.
+ * Compares the ledgers of all members, which must be equal at each log index. Each member sends the digests of its
+ * checkpoints to the others. A node whose digest differs from the majority's stops. A difference without a majority is
+ * reported as a health problem.
  */
 export class LedgerComparison implements Part {
   readonly #context: NodeContext
   readonly #tell: (member: number, digest: Uint8Array) => void
-  /** Of another history: its ledger differs, and says nothing of this one. */
+  /**
+   * Returns true for a member whose log has forked from this node's log. Its ledger is expected to differ, so its
+   * digests are ignored.
+   */
   readonly #isForeign: (member: number) => boolean
   readonly messages = new Map([[FrameKind.digest, (from: number, bytes: Buffer) => this.#heard(from, bytes)]])
   readonly #digests = new Digests()
-  /** Where a comparison last found two that differ, without a majority for either. */
+  /**
+   * The last comparison in which two members' ledger digests differed and neither digest had a majority. Undefined if
+   * no such difference is open.
+   */
   #difference: Extract<DigestVerdict, { kind: 'disagree' }> | undefined
 
   constructor(
@@ -35,7 +41,7 @@ export class LedgerComparison implements Part {
     if (index > 0) this.#digests.own(index, digest)
   }
 
-  /** A checkpoint of this node has this digest. */
+  /** Sends the digest of this node's checkpoint at `index` to the other members, and compares it with their digests. */
   own(index: number, digest: string): void {
     const { config, members } = this.#context
     const words = encodeDigest(index, digest)
@@ -43,10 +49,15 @@ export class LedgerComparison implements Part {
     this.#judge(this.#digests.own(index, digest))
   }
 
-  /** @throws RangeError on bytes that are no digest */
+  /**
+   * Compares a checkpoint digest that another member has sent with the other digests for that index.
+   *
+   * @throws RangeError if the bytes are not a valid digest
+   */
   #heard(from: number, bytes: Buffer): void {
     const [index, digest] = decodeDigest(bytes)
-    // Others have no say in who is wrong.
+    // Ignore digests from non-members and from members with a forked log. They must not influence the decision about
+    // whose ledger is wrong.
     if (!this.#context.members.find(from) || this.#isForeign(from)) return
     this.#judge(this.#digests.other(from, index, digest))
   }
@@ -69,7 +80,8 @@ export class LedgerComparison implements Part {
   #judge(verdict: DigestVerdict): void {
     if (verdict.kind === 'agree') {
       const before = this.#difference
-      // That member was repaired.
+      // Clear the reported difference if the member that differed agrees at a later index, which means that it was
+      // repaired.
       if (before && verdict.index > before.index && verdict.with.includes(before.with))
         this.#difference = undefined
       return

@@ -25,24 +25,36 @@ type LicenseRequest =
     >
   | ActivationAdminRequest
 
-/** What is known of the hardlocks of all members. */
+/** The queries about which members have a hardlock (USB or TPM key). */
 export interface HardlocksOfMembers {
-  /** Whether the member has proved its hardlock lately, if one is asked for. */
+  /**
+   * Returns true if the member has recently proved that it has a hardlock (USB or TPM key), or if the license requires
+   * none.
+   */
   mayLead(id: number): boolean
-  /** Members that have a device of that license key now, apart from the device `except`; undefined: not known yet. */
+  /**
+   * Returns the ids of the members that currently have a hardlock device that the license key lists, ignoring the
+   * device with the serial number `except`. Returns undefined if the members have not yet reported their devices.
+   */
   provers(consent: HardlockConsent, except?: string): number[] | undefined
 }
 
-/** The identity of the cluster at the vendor's service. */
+/**
+ * The administrative operations for activation, which registers the identity of the cluster at the vendor's service.
+ */
 export interface ActivationAdmin {
   handle(request: ActivationAdminRequest, by: string): Promise<Result>
-  /** Installs the answer to a request that people have carried. */
+  /**
+   * Installs the vendor's response file for an offline activation request, which an administrator has carried to the
+   * vendor by hand.
+   */
   installAnswer(file: string, options: { readonly dryRun: boolean; readonly by: string }): Promise<Result>
 }
 
 /**
- * The requests of administrators about license keys, hardlocks, the identity at the vendor, and units that leave or come
- * (`tranca key install|hardlock strike|activate|license borrow`). Only the leader does them.
+ * Executes the requests of administrators about license keys, hardlocks (USB or TPM keys), activation at the vendor,
+ * and license units that are lent or borrowed (`tranca key install|hardlock strike|activate|license borrow`). Only the
+ * leader executes them.
  */
 export class LicenseAdmin {
   readonly #replica: () => Replica | undefined
@@ -61,7 +73,7 @@ export class LicenseAdmin {
     vendor: Vendor | undefined
     borrowKey: BorrowKey | undefined
     activation: ActivationAdmin
-    /** Writes to the log; the answer comes when it is applied. */
+    /** Proposes a command to the Raft log, and resolves with its result when the command has been applied. */
     propose: (command: DutyRequest) => Promise<Result>
   }) {
     this.#replica = options.replica
@@ -74,7 +86,11 @@ export class LicenseAdmin {
     this.#previews = new PreviewQueue(options.clock, () => options.replica()?.isServing === true)
   }
 
-  /** `isAdmin`: false for a program that asks for its token. */
+  /**
+   * Executes an administrative request about licenses.
+   *
+   * @param isAdmin false if an ordinary client program asks for the token of a license unit that it has borrowed
+   */
   async handle(request: LicenseRequest, by: string, isAdmin: boolean): Promise<Result> {
     switch (request.op) {
       case 'key.install':
@@ -102,7 +118,8 @@ export class LicenseAdmin {
     const checked = await checkKeyFile(request.file, vendorInForce(this.#vendor, ledger), pause, ledger.level)
     if (!checked.ok) return refuse(checked.cause, checked.detail)
     const { installationId } = JSON.parse(checked.command.body) as KeyBody
-    // Such a key runs only on the cluster that has the id: it is no paper that works for whoever has it.
+    // A license key for an activated installation works only on the cluster that has that installation id. Possession
+    // of the key file is not enough.
     if (isInstallationId(installationId) && !this.#hasIdentity(installationId, request.dryRun)) {
       return refuse('notActivated', { installationId })
     }
@@ -117,14 +134,20 @@ export class LicenseAdmin {
     return result.ok ? { ok: true, value: { installed: true, ...result.value } } : result
   }
 
-  /** A look at the answer to an activation comes before the cluster has its id. */
+  /**
+   * Returns true if this cluster is activated under the installation id. For a dry run (`isLook`), an activation that
+   * has only begun is enough, because the vendor's response is previewed before the cluster gets its id.
+   */
   #hasIdentity(installationId: string, isLook: boolean): boolean {
     const { binding, begun } = this.#replica()!.ledger.identity ?? {}
     if (isLook && begun?.installationId === installationId) return true
     return binding?.installationId === installationId && binding.end !== 'released'
   }
 
-  /** What installing would answer now, by the ledger's own word. */
+  /**
+   * Returns the result that installing the license key would have now, as computed by the ledger, without installing
+   * the key.
+   */
   async #previewKey(command: KeyInstallCommand, provers: readonly number[] | undefined): Promise<Result> {
     if (!(await this.#isCurrent())) return refuse('uncertain')
     const result = await previewKey(this.#previewSources(), command)
@@ -136,7 +159,11 @@ export class LicenseAdmin {
     return { ledger: this.#replica()!.ledger, queue: this.#previews, wallMs: this.#clock.wallMs() }
   }
 
-  /** Undefined: the key asks for no hardlock; or for soft ones, which nobody can open before it is installed. */
+  /**
+   * Returns the ids of the members that have a hardlock (USB or TPM key) that the new license key accepts. Returns
+   * undefined if the key requires no hardlock, or if it uses software hardlocks, which no member can open before the
+   * key is installed.
+   */
   #proversOf({ body }: KeyInstallCommand): readonly number[] | undefined {
     const key = JSON.parse(body) as KeyBody
     const consent = key.kind === 'license' ? key.hardlock : undefined
@@ -169,7 +196,8 @@ export class LicenseAdmin {
     const { ledger } = this.#replica()!
     const signed = borrowToken(ledger, borrow, this.#borrowKey)
     if (!signed.ok || duties['license.tokenIssued'].level > ledger.level) return signed
-    // The ledger checks the ticket, and knows of the token before anybody has it.
+    // Record in the ledger that the token for a borrowed license unit is issued, before any client gets the token. The
+    // ledger also checks the client's ticket for that unit.
     const issued = await this.#propose({
       op: 'license.tokenIssued',
       borrow,
@@ -180,7 +208,10 @@ export class LicenseAdmin {
     return ticket === borrow ? signed : borrowToken(ledger, ticket, this.#borrowKey)
   }
 
-  /** Units from the center of the customer: the vendor's key says who may sign for them. */
+  /**
+   * Adds license units that the customer's central cluster has lent to this site. The vendor's license key names the
+   * signer whose tokens are accepted for these units.
+   */
   async #lend({ tokens, ageMs }: Extract<AdminRequest, { op: 'site.lend' }>): Promise<Result> {
     const { ledger } = this.#replica()!
     const { body, nowMs } = ledger.licenseKey()
@@ -195,7 +226,10 @@ export class LicenseAdmin {
     return this.#propose({ op: 'site.lent', units })
   }
 
-  /** Whether this member leads still, and has applied all that was answered before. */
+  /**
+   * Resolves to true if this member is still the leader, and has applied every command that was answered before this
+   * call.
+   */
   #isCurrent(): Promise<boolean> {
     return new Promise((resolve) => this.#replica()!.read(resolve))
   }

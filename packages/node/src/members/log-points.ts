@@ -1,20 +1,24 @@
 import type { Append } from '@tranca/raft-ts'
 import { type DurableLog, type LogPoint, sumAfter } from '@tranca/storage'
 
-/** The parts of this node's log that a comparison needs. */
+/** The methods of this node's log that are needed to compare it with another member's log. */
 export type OwnLog = Pick<DurableLog, 'point' | 'lastIndex' | 'firstIndex'>
 
-/** The facts about a log in a greeting. */
+/**
+ * The two log positions that a member reports in its greeting (handshake message), so that the receiver can compare the
+ * logs.
+ */
 export interface LogPoints {
-  /** Its last entry, committed or not. */
+  /** The position of the last entry in the member's log, committed or not. */
   readonly last: LogPoint
-  /** As far as its member knows entries to be committed. */
+  /** The position of the last entry that the member has recorded as committed. */
   readonly committed: LogPoint
 }
 
 /**
- * The relation between a point of another log and this log. `beyond`: after its end. `cut`: before the part
- * that is still known.
+ * The result of looking up a position (index, term and checksum) from another member's log in this node's log. `same`:
+ * it matches. `other`: this log has a different entry there. `beyond`: it is after the end of this log. `cut`: it is in
+ * the part that was compacted away.
  */
 export type PointVerdict = 'same' | 'other' | 'beyond' | 'cut'
 
@@ -22,7 +26,8 @@ export function pointsOf(log: OwnLog, commit: number): LogPoints {
   const base = log.firstIndex() - 1
   return {
     last: log.point(log.lastIndex())!,
-    // A snapshot that is on its way to the disk may have raised the one and not the other.
+    // Fall back to the start of the log if the commit index is not in the log. While a snapshot is being written to
+    // disk, the commit index and the log may not have advanced together.
     committed: log.point(commit) ?? log.point(base)!,
   }
 }
@@ -34,8 +39,9 @@ export function verdictOn(log: OwnLog, { index, term, sum }: LogPoint): PointVer
 }
 
 /**
- * Whether another log's points prove that the two belong to different histories: one entry of equal index and term
- * has other contents, or both hold another entry for committed. Gives the index at or before which they part.
+ * Checks whether positions from another member's log prove a fork (two conflicting histories). The proof is an entry
+ * with equal index and term but a different checksum, or different committed entries at one index. Returns the index at
+ * or before which the logs diverge, or undefined if there is no proof.
  */
 export function forkOf(log: OwnLog, commit: number, other: LogPoints): number | undefined {
   for (const point of [other.committed, other.last]) {
@@ -48,16 +54,20 @@ export function forkOf(log: OwnLog, commit: number, other: LogPoints): number | 
 }
 
 export type AppendFinding =
-  /** Nothing speaks against it. `whole`: the sender holds all that this log holds. */
+  /**
+   * The append shows no fork between the sender's log and this log. `whole` is true if the append proves that the
+   * sender has every entry of this log.
+   */
   | { readonly kind: 'fits'; readonly whole: boolean }
-  /** It belongs to another history, or would replace what is committed here. */
+  /** The append comes from a conflicting history of the log, or would replace entries that this node has committed. */
   | { readonly kind: 'fork'; readonly index: number }
 
 /**
- * Compares an append with the log before anything of it is taken. Raft looks at index and term alone, so it would
- * take entries of equal terms for equal, and so count this node for entries that it does not hold.
+ * Compares an append message with this node's log by checksum, before Raft processes the message. Raft compares only
+ * index and term. It would treat different entries with the same term as equal, and this node would acknowledge entries
+ * that it does not have.
  *
- * @param message `sum` is the sender's running checksum at `index`
+ * @param message the append; its `sum` is the sender's running checksum of the log at `index`
  */
 export function compareAppend(
   log: OwnLog,
@@ -71,7 +81,8 @@ export function compareAppend(
     const own = log.point(point.index)
     if (own !== undefined && (own.term !== point.term || own.sum !== point.sum)) {
       if (own.term === point.term || point.index <= commit) return { kind: 'fork', index: point.index }
-      // Entries that were never committed give way: what follows them here goes as well.
+      // The conflicting local entry was never committed, so this is no fork. Raft replaces that entry and all entries
+      // after it.
       return { kind: 'fits', whole: false }
     }
     if (point.index >= last) return { kind: 'fits', whole: point.index === last && own !== undefined }

@@ -11,16 +11,19 @@ import type { Moves } from './moves.ts'
 
 type Mark = RequestOf<'member.seen'>['marks'][number]
 
-/** A learner this close to the commit index becomes a voter. */
+/**
+ * The largest number of entries by which a learner may lag behind the commit index when it is promoted to voter
+ * automatically.
+ */
 const PROMOTE_LAG = 64
-/** Ticks between looks at the members. */
+/** The number of ticks between the leader's checks of the members. */
 const LOOK_TICKS = 4
-/** Ticks between replicated notes of how far each member had got. */
+/** The number of ticks between the log entries in which the leader records how far each member's log has got. */
 const MARK_TICKS = 200
 
 /**
- * The duties of a leader for members: it records their starts and new addresses, lets a member that came back
- * with less rejoin as a learner, and promotes learners that have caught up.
+ * Does the leader's periodic work for the members. It records their starts and new addresses, demotes a member that has
+ * lost data to learner, and promotes learners that have caught up.
  */
 export class MemberDuties {
   readonly #self: number
@@ -30,14 +33,20 @@ export class MemberDuties {
   readonly #moves: Moves
   readonly #levels: Pick<FeatureLevels, 'due'>
   readonly #level: () => number
-  /** This node's own greeting: its own move is followed like any other. */
+  /**
+   * Returns this node's own greeting (handshake data), so that a change of its own address is recorded like that of any
+   * other member.
+   */
   readonly #hello: () => Hello
   readonly #logger: Logger
-  /** How each node last introduced itself. */
+  /** The latest greeting (handshake message) from each node, by node id. */
   readonly #hellos = new Map<number, Hello>()
-  /** Voters that came back with less: to become learners. */
+  /** The ids of the members that restarted with lost data and must be demoted from voter to learner. */
   readonly #toDemote = new Set<number>()
-  /** Voters that rejoin without a demotion, by id: the start whose progress was begun anew, and whether it was promoted. */
+  /**
+   * The voters that catch up after a loss of data without being demoted, by id. Each value names the process start
+   * whose replication progress was reset, and says whether its promotion was proposed.
+   */
   readonly #inPlace = new Map<number, { readonly start: string; isPromoted: boolean }>()
   #ticks = 0
   #marked = ''
@@ -49,7 +58,7 @@ export class MemberDuties {
     members: () => readonly MemberEntry[]
     moves: Moves
     levels: Pick<FeatureLevels, 'due'>
-    /** Of the ledger. */
+    /** Returns the ledger's current feature level. */
     level: () => number
     hello: () => Hello
     logger: Logger
@@ -65,13 +74,13 @@ export class MemberDuties {
     this.#logger = options.logger
   }
 
-  /** Which start of a member this is, as it last said itself. */
+  /** Returns a member's start count and the id of its current process run, as the member last reported them. */
   startOf(id: number): { starts: number; run: string } {
     const { starts, run } = this.#hellos.get(id) ?? { starts: 0, run: '' }
     return { starts, run }
   }
 
-  /** A member was removed: what it said is of no use any more. */
+  /** Deletes all data about a member that was removed from the cluster. */
   forget(id: number): void {
     this.#hellos.delete(id)
     this.#toDemote.delete(id)
@@ -86,7 +95,8 @@ export class MemberDuties {
     else this.#toDemote.delete(hello.id)
     if (before?.run === hello.run) return
     this.#lookSoon()
-    // What another process acknowledged as this member says nothing of this one.
+    // The member has a new process, so reset its replication progress. The new process may not have the entries that
+    // the previous process acknowledged.
     if (before && this.#replica()?.isServing) this.#replica().raft.resetProgress(hello.id)
   }
 
@@ -134,7 +144,10 @@ export class MemberDuties {
     this.#replica().proposeDuty(duty)
   }
 
-  /** By cluster time: a wall clock that jumps ends no drain, and what is replicated ends it on all. */
+  /**
+   * Ends each drain (maintenance mode of a member) whose time is over. Cluster time is used, so a jump of a wall clock
+   * ends no drain. The end is replicated, so it applies on all members.
+   */
   #endDrains(): void {
     for (const { id, name, drainEndsMs } of this.#members()) {
       if (drainEndsMs === 0 || this.#replica().clusterClock.nowMs() < drainEndsMs) continue
@@ -143,7 +156,10 @@ export class MemberDuties {
     }
   }
 
-  /** Replicates starts as they happen, and positions now and then. */
+  /**
+   * Writes the members' start counts and log positions to the Raft log. It writes when a member has restarted, or when
+   * `withPositions` asks for the periodic update.
+   */
   #mark(withPositions: boolean): void {
     const known = new Set(this.#members().map((member) => member.id))
     const others = this.#memory.all().filter(({ id }) => known.has(id) && id !== this.#self)
@@ -166,12 +182,16 @@ export class MemberDuties {
     return levelOf({ op: 'member.seen', marks: [whole] }) <= this.#level() ? whole : mark
   }
 
-  /** Into the history, unless an earlier leader did. */
+  /**
+   * Writes a member's start to the audit trail, unless the ledger already has that start, for example from an earlier
+   * leader.
+   */
   #writeStart({ id, starts }: Mark): void {
     const known = this.#members().find((member) => member.id === id)
     if (known === undefined || starts <= known.starts) return
     const { software, joined } = id === this.#self ? this.#hello() : (this.#hellos.get(id) ?? UNHEARD)
-    // `tranca join` begins with a repaired directory, though nothing was lost.
+    // Report a member's very first start as `new`, not as `repaired`. `tranca join` creates a directory that is marked
+    // as repaired, although nothing was lost.
     const isFirst = known.starts === 0 && starts === 1 && joined.as === 'repaired'
     this.#replica().proposeDuty({
       op: 'history.written',
@@ -182,7 +202,10 @@ export class MemberDuties {
     })
   }
 
-  /** Nobody greets itself: without this the ledger would know of no start of a member that has led ever since. */
+  /**
+   * Returns the start count and log position of this node itself. A node sends no handshake to itself, so without this
+   * the ledger would miss the start of a member that has been the leader ever since.
+   */
   #ownMark(): Mark {
     const { id, starts, run, lastIndex } = this.#hello()
     return { id, starts, run, lastIndex: Math.min(lastIndex, this.#replica().raft.commit) }
@@ -190,7 +213,8 @@ export class MemberDuties {
 
   #demote(confState: ConfState, progress: readonly ProgressStatus[]): void {
     const replica = this.#replica()
-    // A copy: who cannot be demoted now is put back, and must not be met again in this look.
+    // Iterate over a copy of the set. A member that cannot be demoted now is added back, and must not be visited again
+    // in this loop.
     for (const id of [...this.#toDemote]) {
       const hello = this.#hellos.get(id)
       if (!hello || !progress.some((one) => one.id === id)) continue
@@ -209,12 +233,15 @@ export class MemberDuties {
       const isProposed = this.#change(demoteChange(id))
       if (!isProposed) this.#toDemote.add(id)
       replica.raft.resetProgress(id)
-      // Whom to demote next depends on who has a vote after this one.
+      // Propose only one demotion at a time, because the next decision depends on which voters remain after this one.
       if (isProposed) return
     }
   }
 
-  /** It stores and acknowledges, and gives no vote before its promotion; what it acknowledged before is forgotten, once. */
+  /**
+   * Lets a member that has lost data catch up without a demotion to learner. The member stores and acknowledges
+   * entries, but gives no vote before its promotion. Its replication progress is reset once for each start.
+   */
   #keepInPlace(id: number, hello: Hello): void {
     const start = startText(hello)
     if (this.#inPlace.get(id)?.start === start) return
@@ -249,21 +276,27 @@ export class MemberDuties {
     }
   }
 
-  /** One change at a time, whoever asked for the other: false while that is on its way. */
+  /**
+   * Proposes a membership change. Returns false if the proposal fails, or if any other membership change is still
+   * pending.
+   */
   #change(change: ConfChange): boolean {
     const replica = this.#replica()
     return !replica.raft.isChanging && replica.proposeConfChange(change).ok
   }
 }
 
-/** One demotion at a time may leave a single voter: while another member rejoins, nobody else becomes a learner then. */
+/**
+ * Returns true if a demotion would leave a single voter while another member is already catching up as a learner. The
+ * leader does not demote a member in that case.
+ */
 function leavesOneVoter({ voters, learners }: ConfState): boolean {
   return voters.length === 2 && learners.length > 0
 }
 
 const UNHEARD: Pick<Hello, 'software' | 'joined'> = { software: '', joined: { at: 0, as: 'new' } }
 
-/** Tells starts of a member apart. */
+/** Returns a string that identifies one process start of a member. */
 function startText(hello: Hello | undefined): string {
   return hello ? `${hello.starts} ${hello.run}` : ''
 }

@@ -38,21 +38,28 @@ import { storedMarks, storedWallMs } from './stored-marks.ts'
 
 export interface MembershipOptions {
   readonly peers: Pick<PeerHub, 'ask' | 'callAgain' | 'greetAgain' | 'mayAnswer'>
-  /** As far as the log knows its entries to be committed. */
+  /** Returns the highest log index that this node has recorded as committed. */
   readonly commit: () => number
-  /** What the ledger of a new cluster tells. */
+  /** The receiver of the events and results from the ledger that is created when this node founds a new cluster. */
   readonly sink: Sink
-  /** Nobody else is this member, as far as can be told: it may meet the others. */
+  /**
+   * Starts connecting to the other members. Called once the start-up check has found no other process that runs as this
+   * member.
+   */
   readonly meet: () => void
-  /** It is clear how this node takes part, and on its disk: the replica may run with this ledger. */
+  /**
+   * Starts the Raft replica with this ledger. Called once the node has decided how it takes part in the cluster, and
+   * has stored that decision on disk.
+   */
   readonly enter: (ledger: Ledger) => void
-  /** This member was removed: the node ends in order. */
+  /** Shuts the node down cleanly. Called when this member has been removed from the cluster. */
   readonly retire: () => void
 }
 
 /**
- * The place of this node in its cluster: its greetings, its memory of the other members, its right to vote,
- * and the check of its identity (docs/internals/members.md, "What is on disk" and "Which process is a member").
+ * Manages this node's membership in its cluster: its handshakes with other members, its records of their starts and
+ * logs, its right to vote, and the check that no other process runs under its id (docs/internals/members.md, "What is
+ * on disk" and "Which process is a member").
  */
 export class Membership implements Part {
   readonly histories: Histories
@@ -65,14 +72,23 @@ export class Membership implements Part {
   readonly #run: string
   readonly #founders: string
   readonly #memory = new PeerMemory()
-  /** The last greeting of each other member. An answer does not count, because it may be older. */
+  /**
+   * The last greeting (handshake request) from each other member. Responses to this node's greetings are not stored in
+   * this map, because a response may be older than a greeting.
+   */
   readonly #greetings = new Map<number, Hello>()
-  /** What each other member said last, in a greeting or in an answer. */
+  /**
+   * The latest handshake data from each other member, whether it came in the member's greeting or in a response to this
+   * node's greeting.
+   */
   readonly #latest = new Map<number, Hello>()
   readonly #place: OwnPlace
   readonly #strangers: OtherIncarnations
   readonly #hold: SequenceHold
-  /** The last one that the disk knew when this node started. */
+  /**
+   * The last committed list of voters that was on disk when this node started. Undefined if the data directory was
+   * empty.
+   */
   readonly #storedElectorate: Electorate | undefined
 
   constructor(context: NodeContext, options: MembershipOptions) {
@@ -135,7 +151,8 @@ export class Membership implements Part {
     this.#memory.founded(new Map(founding))
     for (const member of ledger().members()) this.#memory.remember(member.id, member)
     for (const mark of storedMarks(storage.log)) this.#memory.remember(mark.id, mark)
-    // A member that has not heard of its promotion asks for it once, and that may be before this node applies its log.
+    // Load the committed promotions of learners from the stored log. A member that has missed its own promotion asks
+    // about it only once, and may ask before this node has applied its log.
     for (const id of confState.learners) {
       const promoted = storedPromotion(storage.log, id, storage.log.hardState.commit)
       this.#memory.remember(id, { ...this.#memory.of(id), promoted })
@@ -166,11 +183,12 @@ export class Membership implements Part {
     )
   }
 
-  /** What this node says of itself, as it stands now. */
+  /** Builds this node's greeting, the handshake data that describes its current identity and state to other members. */
   hello(): Hello {
     const { config, environment, ledger, name, replica, storage } = this.#context
     const listen = listenAddresses(config)
-    // Where the configuration does not say how others reach this node, the ledger does.
+    // If this node listens on a wildcard address and the configuration does not list its public addresses, take them
+    // from the ledger.
     const [peer = ''] = listen.peer
     const recorded = isWildcard(peer) ? this.#recorded() : undefined
     const self = config.members.find(({ id }) => id === config.id) ?? recorded
@@ -217,27 +235,32 @@ export class Membership implements Part {
     }
   }
 
-  /** Another member has greeted this one: what is remembered of it, and how its log stands to this one's. */
+  /**
+   * Processes another member's greeting (handshake request). Returns the data for the response: what this node had
+   * recorded about that member, and how the two logs compare.
+   */
   greeted(hello: Hello): Accepted {
     this.#heard(hello)
     this.#greetings.set(hello.id, hello)
     this.histories.met(hello, this.#memory.of(hello.id))
     this.duties.onHello(hello)
-    // It belongs to a cluster by now: an empty node asks again whether it founded it as well.
+    // This node is still empty, but the other member already belongs to a cluster. Repeat the handshake, to learn
+    // whether this node is one of that cluster's founders.
     if (this.standing.standing === 'new' && hello.standing !== 'new') this.#options.peers.greetAgain()
     const memory = this.#memory.greeted(hello)
     if (!this.histories.isForked(hello.id)) this.standing.onHello(hello)
     return { memory, log: this.histories.verdictOn(hello) }
   }
 
-  /** Another member has accepted this one's greeting. */
+  /** Processes the response of a member that has accepted this node's greeting (handshake request). */
   accepted(welcome: WholeWelcome): void {
     const { self, memory } = welcome
     this.#heard(self)
     this.#place.accepted(self.id, memory)
     this.histories.met(self, this.#memory.of(self.id), 'as an answer')
     this.histories.answered(welcome)
-    // What another history remembers says nothing about this one.
+    // Ignore the response of a member with a forked log when deciding whether this node may vote. That member's records
+    // describe a different history.
     if (!this.histories.isForked(self.id)) this.standing.onWelcome(welcome)
   }
 
@@ -245,38 +268,54 @@ export class Membership implements Part {
     this.#place.refused(by, refusal)
   }
 
-  /** Why one that says who it is belongs to another incarnation of the cluster; undefined: it does not. */
+  /**
+   * Returns an explanation if the sender of a handshake belongs to another incarnation of the cluster (each restore
+   * from backup starts a new one). Returns undefined for the same incarnation.
+   */
   stranger(who: Hello): string | undefined {
     return this.#strangers.judge(who)
   }
 
-  /** Why a member's version cannot take part: the cluster uses what it does not know. undefined: it can. */
+  /**
+   * Returns an explanation if a member's software is too old for the cluster's feature level, or undefined if the
+   * member can take part.
+   */
   outdated({ name, level }: Hello): string | undefined {
     const used = this.#context.ledger().level
     if (level >= used) return undefined
     return `the cluster uses feature level ${used}, and the version of '${name}' knows levels up to ${level}: start a newer one there`
   }
 
-  /** Why a process is no member any more: it runs on a machine that was replaced. undefined: it does not. */
+  /**
+   * Returns an explanation if the sender of a handshake runs on a machine that another machine has replaced as this
+   * member. Returns undefined if the machine was not replaced.
+   */
   replaced({ generation = 0, id, name, peer }: Hello): string | undefined {
     const latest = this.#memory.generationOf(id)
     if (generation >= latest) return undefined
     return `another machine has replaced '${name}' at ${peer} (generation ${latest}, and this one has ${generation})`
   }
 
-  /** The members, this one included, that have lost data and not yet caught up; each with the start at which that was found. */
+  /**
+   * Returns the members, including this one, that have lost data and have not yet caught up. Each comes with the start
+   * count at which the loss was detected.
+   */
   withLess(): { id: number; start: number }[] {
     return [this.hello(), ...this.#greetings.values()].flatMap((hello) => {
       const { id, joined, standing, starts } = hello
       if (this.histories.isDoubted(id)) return [{ id, start: starts }]
-      // A member may not have heard yet of its promotion.
+      // A member that reports that it is still rejoining may not have learned yet of its promotion to voter. So also
+      // check this node's record of promotions.
       const hasLess =
         standing === 'joining' && joined.as !== 'new' && !isPromoted(hello, this.#memory.of(id).promoted)
       return hasLess ? [{ id, start: joined.at }] : []
     })
   }
 
-  /** No majority of the voters is still the processes that the ledger knows. Only then can the cluster run on copied disks. */
+  /**
+   * Returns true if no majority of the voters still runs in the processes that the ledger has recorded. Only after such
+   * a restart can the cluster be running on copies of its disks.
+   */
   isRestart(isConnected: (id: number) => boolean): boolean {
     const { config, ledger, replica } = this.#context
     const { voters } = replica()!.confState
@@ -288,27 +327,34 @@ export class Membership implements Part {
     return kept.length <= voters.length / 2
   }
 
-  /** The members that know committed entries which this log does not have. A leader has all, unless the cluster lost some. */
+  /**
+   * Returns the handshake data of the members that report committed entries which this leader's log lacks. A leader has
+   * all committed entries, unless the cluster has lost data.
+   */
   ahead(): Hello[] {
     const { log } = this.#context.storage
     const { ledger, raft } = this.#context.replica()!
-    // A slow disk may not have the last entries, or may still have some that they replace.
+    // Do not compare logs until an entry of the current term is on this node's disk. A slow disk may lack the latest
+    // entries, or may still hold entries that they replace.
     if (log.durableEnd.term !== raft.term) return []
     return [...this.#latest.values()].filter(({ log: { committed }, position }) => {
       if (committed.index > raft.lastIndex || verdictOn(log, committed) === 'other') return true
-      // The log may be cut. In the current term, a follower may apply an entry a moment before its leader.
+      // Also compare the positions of the ledgers, because the log may have been compacted. Skip a position from the
+      // current term (same nonce), because a follower may apply an entry a moment before its leader.
       if (position === undefined || position.nonce === ledger.position?.nonce) return false
       return ledger.verdictOn(position) === 'lost'
     })
   }
 
-  /** Where the log ends, as far as it is durable. */
+  /** Returns the index and term of the last log entry that is safely on disk. */
   logEnd(): LogEnd {
     const { index, term } = this.#context.storage.log.durableEnd
     return { lastIndex: index, lastTerm: term }
   }
 
-  /** A change of members has been applied. */
+  /**
+   * Updates the recorded promotions, and this node's right to vote, after a Raft membership change has been applied.
+   */
   changed(change: ConfChange, { voters }: ConfState): void {
     const command = commandOf(change)
     if (command?.op === 'member.promoted') {
@@ -339,12 +385,14 @@ export class Membership implements Part {
   }
 
   /**
-   * A new leader writes it into the first entry of its term: so a new cluster can do everything from its first client on.
-   * Whoever has not applied its log may not know all members yet; then it waits for {@link tick}.
+   * Returns the commands that a new leader writes into the first entry of its term: the feature level and the smallest
+   * heap size. So a new cluster has all features from its first client on. A leader that has not yet applied its log
+   * may not have the full list of members, so it leaves these commands to {@link tick}.
    */
   firstDuties(): readonly DutyRequest[] {
     const { applied, ledger, raft } = this.#context.replica()!
-    // The last entry is the empty one with which the term began.
+    // Return no commands if earlier entries are still unapplied. The `+ 1` allows for the last entry, the empty one
+    // with which the term began.
     if (applied + 1 < raft.lastIndex) return []
     const raise = this.levels.due()
     return [raise, this.heaps.due(raise?.level ?? ledger.level)].filter((duty) => duty !== undefined)
@@ -381,7 +429,10 @@ export class Membership implements Part {
     return this.standing.mayStand(this.logEnd()) && this.histories.mayStand
   }
 
-  /** Others say that another process is this member: that comes before anything else that they could be asked for. */
+  /**
+   * True while another member refuses this process, for example because another process runs as this member. That
+   * problem is reported instead of the list of members for which this node waits.
+   */
   get isRefused(): boolean {
     return this.#place.complaints.length > 0
   }
@@ -402,8 +453,11 @@ export class Membership implements Part {
   }
 
   /**
-   * The directory remembers a later incarnation: after the next start, that one may be off. The node answers the greeting
-   * while its disk writes, so that the other side learns whether this one has served. A slow disk does not keep it serving.
+   * Stops this node because it has met a member of the same cluster after a restore from backup, which makes this
+   * node's data obsolete. The id of the restored cluster (`by`) is stored on disk, because its members may be down at
+   * this node's next start.
+   * The stop is delayed by one heartbeat, so that the node still answers the handshake, and the other side learns
+   * whether this node has served. The stop does not wait for a slow disk.
    */
   #superseded(error: Error, by: string | undefined): void {
     const { config, environment, fail, logger, storage } = this.#context
@@ -415,7 +469,10 @@ export class Membership implements Part {
     environment.clock.after(config.timing.heartbeatMs, () => fail(error))
   }
 
-  /** It is clear how this node takes part. */
+  /**
+   * Carries out the start-up decision (join without a vote, found a new cluster, or continue as before), and then
+   * starts the replica.
+   */
   async #takePart(verdict: Exclude<Verdict, { kind: 'wait' }>): Promise<void> {
     const { ledger, logger, probe, storage } = this.#context
     let begins = ledger()
@@ -426,7 +483,8 @@ export class Membership implements Part {
     } else if (verdict.kind === 'found') {
       begins = await this.#found(verdict.founding)
     } else if (storage.rejoining && this.standing.standing === 'member') {
-      // Its own log says that it was promoted: it learnt that only with this start.
+      // This node's own log contains its promotion to voter, which the node discovered only at this start. Complete the
+      // promotion now.
       this.#promoted()
     }
     this.#options.enter(begins)
@@ -434,7 +492,8 @@ export class Membership implements Part {
 
   async #found(founding: ReadonlyMap<number, string>): Promise<Ledger> {
     const { config, logger, storage } = this.#context
-    // At once: whoever greets from now on is told that it belongs to the founders.
+    // Record the founding members in memory before the disk write, so that each founder that sends a handshake from now
+    // on learns that it is a founder.
     this.#memory.founded(founding)
     logger.info({ members: config.members.map((member) => member.name) }, 'founds a new cluster')
     await storage.rememberFounding([...founding])
@@ -443,19 +502,26 @@ export class Membership implements Part {
     return ledger
   }
 
-  /** This node's start number `promoted` was made a voter, as far as the configuration goes that it has applied. */
+  /**
+   * Records a newly applied list of voters, and restores this node's vote if the node was rejoining and has been
+   * promoted.
+   *
+   * @param promoted the start count of this node that the applied promotion names, or 0 if there is no promotion
+   */
   #follow(electorate: Electorate, promoted = 0): void {
     this.standing.follow(electorate)
     if (this.standing.standing !== 'joining' || !electorate.voters.includes(this.#context.config.id)) return
     this.standing.promotedBy(promoted)
-    // Either the others have learnt that it votes again, or they must hear that it still must not.
+    // If this node is listed as a voter but is still rejoining, the promotion was not meant for this data directory.
+    // Repeat the handshake, so that the other members learn that this node still must not vote.
     if (this.standing.standing === 'joining') this.#options.peers.greetAgain()
   }
 
   #promoted(): void {
     const { fail, logger, probe, storage } = this.#context
     logger.info('has caught up: votes again')
-    // The count that it goes by may be one that only the others remembered.
+    // Store the end of the rejoining on disk, together with the current start count. That count may have been raised to
+    // a value that only the other members had recorded.
     storage
       .endToJoin(this.standing.starts)
       .then(() => probe?.votesAgain())
@@ -463,7 +529,7 @@ export class Membership implements Part {
     this.#options.peers.greetAgain()
   }
 
-  /** This member as the ledger has it. */
+  /** Returns the ledger's row for this member, or undefined if the ledger has none. */
   #recorded() {
     const { config, ledger } = this.#context
     return ledger()
@@ -471,7 +537,10 @@ export class Membership implements Part {
       .find(({ id }) => id === config.id)
   }
 
-  /** Which start of this node was made a voter, by what its directory holds. */
+  /**
+   * Returns the start count at which this node was last promoted to voter, according to its own checkpoint and log.
+   * Returns 0 if they contain no promotion.
+   */
   #knownPromotion(): number {
     const { config, storage } = this.#context
     const isVoter = storage.meta.confState.voters.includes(config.id)
@@ -480,7 +549,10 @@ export class Membership implements Part {
   }
 }
 
-/** What founders must agree on. Other paths to a member are nobody's business but the node's that dials them. */
+/**
+ * Returns a hash of the member list, on which all founders of a new cluster must agree. A member's additional network
+ * addresses are left out, because they concern only the node that connects to them.
+ */
 function digestOf(members: readonly MemberConfig[]): string {
   const founders = members.map(({ id, name, peer, client }) => ({ id, name, peer, client }))
   return createHash('sha256').update(JSON.stringify(founders)).digest('hex').slice(0, 16)

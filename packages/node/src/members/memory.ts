@@ -1,27 +1,36 @@
 import type { Hello, Memory } from '../peers/greeting.ts'
 
-/** The memory of one member, without the facts that only a node with a question needs. */
+/**
+ * This node's record of another member: its start count, process run, log end and last promotion. The list of founders,
+ * which only a starting node needs, is not included.
+ */
 export interface Mark {
   readonly starts: number
-  /** '' when it is not known. */
+  /** The random id of the member's latest process run, or '' if the id is not known. */
   readonly run: string
   readonly lastIndex: number
-  /** Which of its starts was made a voter last, as far as that is committed; 0: none. */
+  /** The member's start count at its last committed promotion to voter, or 0 if it was never promoted. */
   readonly promoted: number
 }
 
 const NOTHING: Mark = { starts: 0, run: '', lastIndex: 0, promoted: 0 }
 
 /**
- * The memory of this node about the others: start counts and the end of each log. It comes from their
- * greetings, from the progress at the leader and from the replicated marks in the ledger. It only grows, with
- * one exception: when a member joins again and is promoted, its memory starts from the data that it has.
+ * Stores the start count and the log end of each other member, to detect a member that returns with old data. The
+ * values come from the members' handshakes, from the leader's replication progress, and from records in the ledger. The
+ * values only grow.
  */
 export class PeerMemory {
   readonly #known = new Map<number, Mark>()
-  /** The directories that founded the cluster, if this node's is one of them. */
+  /**
+   * The ids of the data directories that founded the cluster, by member id. Empty if this node's directory is not one
+   * of them.
+   */
   #founders: ReadonlyMap<number, string> = new Map()
-  /** The latest generation of each member's machine, if it was ever replaced. */
+  /**
+   * The generation of each member's machine, by member id. The generation grows each time the machine is replaced; a
+   * member whose machine was never replaced has no entry.
+   */
   readonly #generations = new Map<number, number>()
 
   generationOf(id: number): number {
@@ -32,7 +41,10 @@ export class PeerMemory {
     return this.#known.get(id) ?? NOTHING
   }
 
-  /** A mark from the ledger or from the disk. */
+  /**
+   * Merges a record of a member's starts and log end, read from the ledger or from disk, into the stored record. The
+   * larger values win.
+   */
   remember(
     id: number,
     mark: Omit<Mark, 'promoted'> & { readonly promoted?: number; readonly generation?: number | undefined },
@@ -49,8 +61,8 @@ export class PeerMemory {
   }
 
   /**
-   * A node greets: answers what was known before, and notes the new start.
-   * A node that shows less than is known of it leaves the memory as it was.
+   * Records the new start that a member reports in its greeting (handshake request), and returns the record as it was
+   * before. A greeting with fewer starts than recorded changes nothing.
    */
   greeted(hello: Hello): Memory {
     const before = this.of(hello.id)
@@ -60,18 +72,18 @@ export class PeerMemory {
     return { ...before, founders: isFounder ? [...this.#founders] : [] }
   }
 
-  /** The cluster was founded by these directories, this node's among them. */
+  /** Records the ids of the data directories that founded the cluster, which include this node's directory. */
   founded(directories: ReadonlyMap<number, string>): void {
     this.#founders = directories
   }
 
-  /** The leader saw that the member holds all committed entries up to `lastIndex`. */
+  /** Records that a member has acknowledged all committed entries up to `lastIndex` to this leader. */
   acknowledged(id: number, lastIndex: number): void {
     const known = this.of(id)
     if (lastIndex > known.lastIndex) this.#known.set(id, { ...known, lastIndex })
   }
 
-  /** The furthest committed entry that some member is known to have had. */
+  /** The highest committed log index that any member is recorded to have had. */
   get furthest(): number {
     return Math.max(0, ...[...this.#known.values()].map(({ lastIndex }) => lastIndex))
   }

@@ -4,18 +4,18 @@ import { limits } from '../limits.ts'
 import type { Answer } from '../peers/ask.ts'
 import type { Hello } from '../peers/greeting.ts'
 
-/** What a look at an address has shown so far. */
+/** The state of the check whether a member's process answers at the new address that it claims. */
 interface Look {
   readonly run: string
   readonly address: string
   isMet: boolean
-  /** Not before this time it is dialed again. */
+  /** The earliest time at which the address is contacted again. */
   againMs: number
 }
 
 /**
- * Moves of members before they are written into the ledger: an address that a member claims counts once its process
- * was met there. A slip in a configuration would else take a member out of everybody's reach.
+ * Verifies a member's new address before it is written into the ledger. The address is accepted only after the member's
+ * process has answered there. Otherwise a mistake in a configuration would make the member unreachable for all others.
  */
 export class Moves {
   readonly #clock: Clock
@@ -34,7 +34,10 @@ export class Moves {
     this.#ask = options.ask
   }
 
-  /** True once the process that greeted was met at the address that it claims; until then it is looked for there. */
+  /**
+   * Returns true once the process that sent this handshake has answered at the address that it claims. Until then,
+   * contacts that address in the background, with a pause between attempts.
+   */
   isProved({ id, run, name, peer: address }: Hello): boolean {
     const nowMs = this.#clock.nowMs()
     const known = this.#looks.get(id)

@@ -9,17 +9,23 @@ import { say } from '../texts/reports.ts'
 
 type Greeted = Pick<Hello, 'id' | 'name' | 'incarnation' | 'standing' | 'takesPart' | 'wall'>
 
-/** A smaller difference between two wall clocks may be the time that the greeting took. */
+/**
+ * The largest difference between two members' wall clocks that is ignored, because it may only be the transit time of
+ * the handshake.
+ */
 const SKEW_MS = 5_000
 
 /**
- * Members of another incarnation of this cluster: what is left of before a restore, or a second restore. They are
- * strangers, whatever their ids and certificates (O28).
+ * Handles nodes from another incarnation of this cluster. Each restore from backup starts a new incarnation, so these
+ * nodes are left over from before a restore, or come from a second restore. They are not members, whatever their ids
+ * and certificates (rule O28 in docs/internals/invariants.md).
  *
- * A node that meets a later incarnation stops, also one that serves. A node that meets an earlier one reports when that one
- * served last. Two incarnations with the same number have no order: a node that has no vote yet stops, and a voter
- * complains. A member that has lost its disk may found the cluster a second time, if it knew no others: then it is the one
- * that starts who has the data, and nobody stops.
+ * A node that meets a later incarnation stops, even if it is serving. A node that meets an earlier one reports when
+ * that one last served. Two incarnations with the same number have no order: a node that has no vote yet stops, and a
+ * voter reports a health problem.
+ *
+ * A member that has lost its disk may found the cluster a second time, if it had no other members in its list. In that
+ * case the node that is starting is the one with the data, so no node stops.
  */
 export class OtherIncarnations {
   readonly #own: () => Greeted
@@ -32,13 +38,19 @@ export class OtherIncarnations {
 
   constructor(options: {
     own: () => Greeted
-    /** It takes part, as a voter. */
+    /** Returns true if this node takes part in the cluster as a voter. */
     mayVote: () => boolean
     clock: Clock
     logger: Logger
-    /** This node's directory is of before a restore: it must stop. `by`: the incarnation that is certainly later. */
+    /**
+     * Stops this node, because its data directory is older than a restore of the cluster. `by` is the id of the
+     * incarnation that the restore started, and is given only if that incarnation is certainly later.
+     */
     superseded: (error: NodeError, by?: string) => void
-    /** An earlier incarnation served at this time, by the clock of this node. */
+    /**
+     * Called with the time, by this node's clock, at which members from before a restore (an earlier incarnation of the
+     * cluster) last served.
+     */
     served: (wallMs: number) => void
   }) {
     this.#own = options.own
@@ -49,10 +61,15 @@ export class OtherIncarnations {
     this.#served = options.served
   }
 
-  /** Why one that has said who it is has nothing to do with this node; undefined: it belongs to the same life. */
+  /**
+   * Returns an explanation if the sender of a handshake belongs to another incarnation of the cluster (each restore
+   * from backup starts a new one), or undefined if it does not. Stops this node if the sender's incarnation replaces
+   * this node's.
+   */
   judge(other: Greeted): string | undefined {
     const own = this.#own()
-    // An empty directory belongs to nothing yet.
+    // A node with an empty data directory belongs to no incarnation of the cluster yet, so it conflicts with no other
+    // node.
     if (isEmpty(own) || isEmpty(other)) return undefined
     const relation = compareIncarnations(own.incarnation, other.incarnation)
     if (relation === 'same') {
@@ -72,7 +89,10 @@ export class OtherIncarnations {
     return words
   }
 
-  /** For health: somebody of another incarnation is there. */
+  /**
+   * The health problem to report if a node from another incarnation of the cluster (from before or after a restore) was
+   * seen recently.
+   */
   get complaint(): Sentence | undefined {
     const sinceMs = this.#clock.nowMs() - limits.strangerRememberedMs
     return [...this.#met.values()].find(({ heardMs }) => heardMs >= sinceMs)?.problem
@@ -81,7 +101,8 @@ export class OtherIncarnations {
   #noteService({ standing, takesPart, wall }: Greeted): void {
     const nowMs = Math.floor(this.#clock.wallMs())
     if (wall === undefined) {
-      // An earlier release does not say when it served. If it takes part, a majority of its incarnation was up.
+      // A node of an earlier release does not report when it last served. If it takes part as a member, a majority of
+      // the cluster from before the restore was running, so assume that it served until now.
       if (takesPart && standing === 'member') this.#served(nowMs)
       return
     }
@@ -99,7 +120,11 @@ export class OtherIncarnations {
   }
 }
 
-/** @param words how this node has learned of the restore */
+/**
+ * Creates the error that stops a node whose data directory is older than a restore of the cluster.
+ *
+ * @param words a description of how this node detected the restore
+ */
 export function supersededError(words: string): NodeError {
   return new NodeError(
     'SUPERSEDED',

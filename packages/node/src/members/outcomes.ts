@@ -9,13 +9,13 @@ export { type Refusal, refuse } from '../parts/refusal.ts'
 export const DONE: Result = { ok: true, value: {} }
 
 interface Waiter {
-  /** Answers, or keeps waiting (undefined). Asked again whenever something has happened. */
+  /** Returns the result, or undefined to keep waiting. Called again whenever the node's state may have changed. */
   readonly check: () => Result | undefined
   readonly resolve: (result: Result) => void
   readonly giveUp: () => void
 }
 
-/** Waits for the outcome of what was proposed, such as a command in the log or a change of members. */
+/** Waits for the outcome of a Raft proposal, such as a command or a membership change. */
 export class Outcomes {
   readonly #replica: () => Replica | undefined
   readonly #clock: Clock
@@ -27,7 +27,7 @@ export class Outcomes {
   constructor(options: {
     replica: () => Replica | undefined
     clock: Clock
-    /** How long a change may take before its outcome is called unknown. */
+    /** The time limit for a proposed change. After it, the outcome of the change is reported as uncertain. */
     timeoutMs: number
   }) {
     this.#replica = options.replica
@@ -35,7 +35,7 @@ export class Outcomes {
     this.#timeoutMs = options.timeoutMs
   }
 
-  /** Nothing that somebody waits for will happen here. */
+  /** Ends all pending waits with the refusal `uncertain`, because the node is stopping. */
   stop(): void {
     this.#isStopped = true
     for (const waiter of this.#waiters) waiter.giveUp()
@@ -46,12 +46,12 @@ export class Outcomes {
     this.look()
   }
 
-  /** The result of a command, once it is applied. */
+  /** Returns the result of a command, or undefined if the command has not been applied yet. */
   of(command: DutyRequest): Result | undefined {
     return this.#results.get(command)
   }
 
-  /** Whether somebody has waited for what has happened. */
+  /** Checks the condition of each pending wait, and resolves the waits that have a result. */
   look(): void {
     for (const waiter of this.#waiters) {
       const result = waiter.check()
@@ -62,7 +62,7 @@ export class Outcomes {
     }
   }
 
-  /** Writes to the log; the answer comes when it is applied. */
+  /** Proposes a command to the Raft log, and resolves with its result when the command has been applied. */
   async propose(command: DutyRequest): Promise<Result> {
     const replica = this.#replica()
     if (replica?.isServing !== true) return refuse('uncertain')
@@ -74,7 +74,10 @@ export class Outcomes {
     return this.until(() => this.#results.get(command))
   }
 
-  /** Asks `check` whenever something has happened, until it has an answer or the time is over. */
+  /**
+   * Calls `check` whenever the node's state may have changed, until it returns a result. Resolves with the refusal
+   * `uncertain` after the time limit, or, with `leaderOnly`, when this node stops leading.
+   */
   until(check: () => Result | undefined, options = { leaderOnly: true }): Promise<Result> {
     const first = check()
     if (first) return Promise.resolve(first)

@@ -8,24 +8,30 @@ import type { Hello, Memory, Refused } from '../peers/greeting.ts'
 import { say } from '../texts/reports.ts'
 
 /**
- * Checks whether this process is the member of its directory, as far as others report (docs/internals/members.md,
- * "Which process is a member"). A copy that runs beside its original reports this and stops. A removed member
- * also stops.
+ * Checks, from the responses of other nodes, whether this process is the rightful holder of its member id
+ * (docs/internals/members.md, "Which process is a member"). A process that runs on a copy of a running member's data
+ * directory reports the conflict and stops. A removed member also stops.
  */
 export class OwnPlace {
   readonly #clock: Clock
   readonly #logger: Logger
   readonly #hello: () => Hello
-  /** Where the ledger has this member; undefined if it has none. */
+  /** Returns the address that the ledger stores for this member, or undefined if the ledger has none. */
   readonly #recorded: () => string | undefined
   readonly #stop: (error: Error | undefined) => void
-  /** Who refuses this process, and why; accepted again, a member is taken out. */
+  /**
+   * The members that refuse this process's handshake, with their reasons, by member id. An entry is deleted when that
+   * member accepts the process again.
+   */
   readonly #refusals = new Map<number, { readonly by: string; readonly words: string }>()
-  /** Another process has been this member since this one started. */
+  /** True if another process has been reported to run under this member's id since this process started. */
   #wasReplaced = false
-  /** The voters that remain, once this member has applied its own removal. */
+  /**
+   * The ids of the voters that remain after this member's removal. Undefined until this member has applied its own
+   * removal.
+   */
   #remaining: readonly number[] | undefined
-  /** Who has said that this member was removed. */
+  /** The ids of the members that have confirmed that this member was removed from the cluster. */
   readonly #knowing = new Set<number>()
   #sayMs = 0
   #hasStopped = false
@@ -35,7 +41,7 @@ export class OwnPlace {
     logger: Logger
     hello: () => Hello
     recorded: () => string | undefined
-    /** Ends the node, once; without an error it is an orderly end. */
+    /** Stops the node, and is called at most once. Without an error, the stop is a clean shutdown. */
     stop: (error: Error | undefined) => void
   }) {
     this.#clock = options.clock
@@ -45,19 +51,20 @@ export class OwnPlace {
     this.#stop = options.stop
   }
 
-  /** That one has left the cluster: what it says does not matter any more. */
+  /** Discards the recorded handshake refusal from member `by`, because that member has left the cluster. */
   forget(by: number): void {
     this.#refusals.delete(by)
   }
 
-  /** Refusals that an administrator should know of. */
+  /** The health problems to report: one for each member that refuses this process's handshake. */
   get complaints(): Sentence[] {
     return [...this.#refusals.values()].map(({ by, words }) => say('processRefused', { by, words }))
   }
 
   /**
-   * Before this node takes any part: who answers where the ledger has it, if it is to be elsewhere now? The only member
-   * of a cluster has nobody else to hear it from.
+   * Checks at start-up that this process is not a copy of a running member. If the configured address differs from the
+   * address in the ledger, asks which process answers at the ledger's address, and calls `free` unless the original
+   * does. The only member of a cluster has no other way to detect its original.
    */
   look(ask: (address: string, answered: (answer: Answer) => void) => void, free: () => void): void {
     const { generation = 0, id, run, peer } = this.#hello()
@@ -66,14 +73,19 @@ export class OwnPlace {
     this.#logger.info({ recorded, configured: peer }, 'the ledger has another address for this member')
     ask(recorded, (answer) => {
       const other = 'who' in answer && answer.who.id === id && answer.who.run !== run ? answer.who : undefined
-      // The machine that this one has replaced is no original.
+      // Stop as a copy if another process answers under this member's id. A process on an older machine (a lower
+      // generation), which this machine has replaced, is ignored.
       if (other !== undefined && (other.generation ?? 0) >= generation)
         return this.#isCopy(`another process runs as this member and answers at ${recorded}`)
       if (!this.#hasStopped) free()
     })
   }
 
-  /** What that one remembers may be of a process that took this one's place and is gone again. */
+  /**
+   * Handles the acceptance of this process's handshake by member `by`. Stops the node if that member's record shows
+   * that another process ran under this id in the meantime, because that process may have acknowledged entries that
+   * this one lacks.
+   */
   accepted(by: number, memory: Memory): void {
     this.#refusals.delete(by)
     const { starts, run } = this.#hello()
@@ -106,7 +118,8 @@ export class OwnPlace {
         }
         return this.#isDoubted(id, name, words, 'another process runs as this member: stop one of them')
       }
-      // Not yet judged: it will be, or the reason why not stays in the log of the one that cannot.
+      // These refusals need no action from this node. Either the other member has not finished verifying this process,
+      // or it logs the reason for its refusal itself.
       case 'unproved':
       case 'otherIncarnation':
       case 'otherAddress':
@@ -125,8 +138,10 @@ export class OwnPlace {
   }
 
   /**
-   * This member has applied its own removal; the words say when it was. Those who remain may not know that it is
-   * committed, and could then elect nobody without this member's vote: it stays until they do.
+   * Begins the shutdown after this member has applied its own removal. The member keeps running until the remaining
+   * voters have learned that the removal is committed, because until then they may need its vote to elect a leader.
+   *
+   * @param words the text for the log, which says when the member was removed
    */
   leaves(words: string, remaining: readonly number[]): void {
     this.#remaining = remaining
@@ -134,13 +149,19 @@ export class OwnPlace {
     this.#goIfKnown(words, remaining)
   }
 
-  /** The voters that one who knows of the removal names, as far as this member can hear from them. */
+  /**
+   * Returns the remaining voters, taken from the handshake of a member that reports this member's removal. Only voters
+   * that are also in this member's own list are returned, because it is not in contact with the others.
+   */
   #stillThere(electorate: Hello['electorate']): readonly number[] {
     const known = this.#hello().electorate?.voters ?? []
     return electorate?.voters.filter((id) => known.includes(id)) ?? []
   }
 
-  /** Once half of the others know, there is no majority of the others without one that knows. */
+  /**
+   * Stops this removed member once at least half of the remaining voters have confirmed its removal. Every majority of
+   * them then includes a voter that has learned of the removal.
+   */
   #goIfKnown(words: string, remaining: readonly number[]): void {
     const knowing = remaining.filter((id) => this.#knowing.has(id))
     if (this.#hasStopped || 2 * knowing.length < remaining.length) return
@@ -149,7 +170,10 @@ export class OwnPlace {
     this.#stop(undefined)
   }
 
-  /** It would not understand what it gets: better no member than one that guesses. */
+  /**
+   * Stops this node because its software is too old for the cluster's feature level. A stopped member is safer than one
+   * that misreads log entries.
+   */
   #isOutdated(words: string): void {
     this.#hasStopped = true
     this.#stop(new NodeError('OUTDATED', words))

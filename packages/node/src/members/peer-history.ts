@@ -1,40 +1,62 @@
-/** What this node knows of another member's log, and what a greeting changes in that. All functions are pure. */
+/**
+ * This file defines this node's record of another member's log, and how a handshake changes that record. All functions
+ * are pure.
+ */
 import type { NodeId } from '@tranca/raft-ts'
 import type { Hello } from '../peers/greeting.ts'
 import { forkOf, type OwnLog, type PointVerdict, verdictOn } from './log-points.ts'
 import type { Mark } from './memory.ts'
 import { contradiction } from './roll-call.ts'
 
-/** A member shows fewer starts or entries than this node remembers of it. */
+/**
+ * A suspicion that a member has lost data: the member reports fewer starts or log entries than this node has recorded
+ * for it.
+ */
 export interface Doubt {
-  /** The run of the member that shows less. */
+  /** The id of the process run (one start of a member) that seems to have lost data. */
   readonly run: string
-  /** What is remembered, for people. */
+  /** A human-readable description of how the member's state contradicts this node's record of the member. */
   readonly reason: string
-  /** This log's end when the doubt came up. */
+  /** The last index of this node's log at the time when the member was first suspected of having lost data. */
   readonly lastIndex: number
-  /** The member takes part. Until then it can still learn what is remembered of it, and join anew. */
+  /**
+   * True once the member that seems to have lost data takes part in the cluster. Before that, the member can still
+   * learn of its loss from the others, and rejoin without a vote.
+   */
   readonly isActive: boolean
-  /** This log holds all of the member's log. */
+  /** True if this node's log contains the other member's whole log. */
   readonly isWithin: boolean
 }
 
 export interface PeerHistory {
-  /** The two logs part at this index or before. */
+  /**
+   * The index at or before which the member's log diverges from this node's log. Undefined if no fork has been
+   * detected.
+   */
   readonly forkIndex?: number | undefined
   readonly doubt?: Doubt | undefined
   /**
-   * This run is not doubted again: it joined anew, or a log was seen to hold all that was doubted. Without this, a member
-   * that only answers would be doubted and cleared in an endless exchange of greetings.
+   * The id of the member's process run that is no longer suspected of having lost data: the member has rejoined, or a
+   * log was shown to contain all entries in question. Without this field, a member that only responds to handshakes
+   * would be suspected and cleared in an endless loop.
    */
   readonly clearedRun?: string
-  /** The run that has greeted this node. It greets again whenever its own forks or doubts change. */
+  /**
+   * The id of the member's process run that has sent this node a greeting (handshake request). That process greets
+   * again whenever its own findings about forked logs or lost data change.
+   */
   readonly greetedRun?: string
-  /** The member says that this node's log is another history. */
+  /** True if the member reports that this node's log has forked from its own log. */
   readonly reportsFork: boolean
-  /** The members that it doubts, and those of its forks that this node does not know. */
+  /**
+   * The ids of the members that this peer suspects of having lost data, or reports as having a forked log. Forks that
+   * this node has already detected are left out.
+   */
   readonly suspects: readonly NodeId[]
-  /** Where this node's committed entries lay in the member's log, at its last answer. */
+  /**
+   * The result of looking up this node's last committed entry in the member's log, from the member's last handshake
+   * response.
+   */
   readonly committedVerdict?: PointVerdict
 }
 
@@ -42,38 +64,52 @@ export const unknownPeer: PeerHistory = { reportsFork: false, suspects: [] }
 
 export interface Greeting {
   readonly hello: Hello
-  /** What this node remembered of the member before. */
+  /** The start count and log end that this node had recorded for the member before this handshake. */
   readonly known: Mark
-  /** It answers a greeting of this node, so it can be older than a greeting that the member has sent since. */
+  /**
+   * True if the data is a response to this node's greeting (handshake request). A response can be older than a greeting
+   * that the member has sent since.
+   */
   readonly isAnswer: boolean
 }
 
-/** This node's side of the comparison. */
+/** The data about this node's own log that is needed to compare it with another member's log. */
 export interface OwnHistory {
   readonly self: NodeId
   readonly log: OwnLog
   readonly commit: number
-  /** The members whose logs it knows to be other histories. */
+  /** The ids of the members whose logs this node has found to be forked from its own log. */
   readonly forks: readonly NodeId[]
 }
 
-/** The verdict on a greeting: the member's record after it. */
+/**
+ * Returns the updated record of a member's log (forks and suspected loss of data) after a handshake from that member.
+ */
 export function afterGreeting(before: PeerHistory, greeting: Greeting, own: OwnHistory): PeerHistory {
   const compared = afterComparison(before, greeting.hello, own)
   return afterMemory(afterReports(compared, greeting, own), greeting, own.log)
 }
 
-/** The first index that was found stays. A fork takes the place of a doubt. */
+/**
+ * Returns the member's record with a fork of its log at `index`. If a fork is already recorded, the first index is
+ * kept. A proved fork replaces a mere suspicion of lost data (`doubt`).
+ */
 export function withFork(peer: PeerHistory, index: number): PeerHistory {
   return peer.forkIndex === undefined ? { ...peer, forkIndex: index, doubt: undefined } : peer
 }
 
-/** Nothing that was doubted is lost. */
+/**
+ * Returns the member's record without the suspicion of lost data (`doubt`), and marks the suspected process run as
+ * cleared.
+ */
 export function cleared(peer: PeerHistory): PeerHistory {
   return peer.doubt === undefined ? peer : { ...peer, doubt: undefined, clearedRun: peer.doubt.run }
 }
 
-/** A fork ends when the member has another directory: one without the entries at which the two parted, or with this log's. */
+/**
+ * Compares the member's log with this node's log, and returns the member's record with a fork added or removed. A fork
+ * ends when the member has a new data directory, which either lacks the diverging entries or has this node's entries.
+ */
 function afterComparison(peer: PeerHistory, hello: Hello, own: OwnHistory): PeerHistory {
   const index = forkOf(own.log, own.commit, hello.log)
   if (index !== undefined) return withFork(peer, index)
@@ -84,7 +120,10 @@ function afterComparison(peer: PeerHistory, hello: Hello, own: OwnHistory): Peer
   return isEmptied || isSame ? { ...peer, forkIndex: undefined } : peer
 }
 
-/** What the member says of this node and of others holds until it says otherwise. */
+/**
+ * Stores the forks and suspected losses of data that the member reports about this node and about others. A report
+ * stays valid until the member sends a newer one.
+ */
 function afterReports(peer: PeerHistory, { hello, isAnswer }: Greeting, own: OwnHistory): PeerHistory {
   if (isAnswer && peer.greetedRun === hello.run) return peer
   const unknownForks = hello.forks.filter((id) => id !== own.self && !own.forks.includes(id))
@@ -96,10 +135,14 @@ function afterReports(peer: PeerHistory, { hello, isAnswer }: Greeting, own: Own
   }
 }
 
-/** Compares what the member shows with what is remembered of it. */
+/**
+ * Compares the starts and log end that a member reports with this node's record of them. Returns the member's record
+ * with the suspicion of lost data (`doubt`) set, updated or removed.
+ */
 function afterMemory(peer: PeerHistory, greeting: Greeting, log: OwnLog): PeerHistory {
   const { run, standing, takesPart, log: points } = greeting.hello
-  // It says itself that it has less, and takes what a leader gives it.
+  // A member that is new or rejoining is not suspected of lost data. It reports itself that it lacks data, and accepts
+  // the leader's entries.
   if (standing !== 'member') return { ...peer, doubt: undefined, clearedRun: run }
   const isWithin = verdictOn(log, points.last) === 'same'
   if (peer.doubt?.run === run) {
@@ -113,7 +156,8 @@ function afterMemory(peer: PeerHistory, greeting: Greeting, log: OwnLog): PeerHi
 function reasonToDoubt(peer: PeerHistory, { hello, known }: Greeting): string | undefined {
   if (hello.run === known.run || hello.run === peer.clearedRun || peer.forkIndex !== undefined)
     return undefined
-  // It began to join at that start or later, and was promoted since: in order, whatever it had lost.
+  // Do not suspect a member that began to rejoin at or after its last recorded start. It has been promoted since, so it
+  // has recovered whatever it had lost.
   if (hello.joined.at > 0 && hello.joined.at >= known.starts) return undefined
   return contradiction(hello, known)
 }

@@ -3,10 +3,16 @@ import type { NodeContext } from '../parts/context.ts'
 import type { Part } from '../parts/part.ts'
 import type { ClusterAdmin } from './cluster-admin.ts'
 
-/** Later than this, its quiet hour may be over: nobody led then, or a clock was set forward. */
+/**
+ * The longest delay after which a scheduled transfer of leadership is still carried out. Later, the quiet period that
+ * the administrator chose may be over. A delay occurs if no member was leading, or if a clock was set forward.
+ */
 const LATE_MS = 600_000
 
-/** Hands leadership over when an administrator has planned it (`leader.plan`). Whoever leads at that time does it. */
+/**
+ * Transfers leadership at the time that an administrator has scheduled (`leader.plan`). The member that leads at that
+ * time carries out the transfer.
+ */
 export class PlannedHandOvers implements Part {
   readonly #context: NodeContext
   readonly #admin: Pick<ClusterAdmin, 'handle'>
@@ -32,7 +38,8 @@ export class PlannedHandOvers implements Part {
   }
 
   async #fulfill({ id, leadBy = '', name }: MemberEntry, lateMs: number): Promise<void> {
-    // Before it is tried: it happens once, whoever leads afterwards.
+    // Delete the scheduled transfer from the ledger before attempting it, so that it happens at most once, whichever
+    // member leads afterwards.
     const isForgotten = await this.#admin.handle({ op: 'leader.plan', id, atMs: 0 }, '')
     if (!isForgotten.ok) return
     const result =

@@ -3,23 +3,29 @@ import type { Part } from '../parts/part.ts'
 import type { ClusterAdmin } from './cluster-admin.ts'
 
 const LOOK_MS = 1_000
-/** How long the preferred member must be well before the first try. */
+/** The time for which the preferred leader must be healthy before the first attempt to transfer leadership to it. */
 const WELL_MS = 60_000
-/** Each try of the last day doubles that time, up to 64 minutes. */
+/**
+ * The time for which an attempt to transfer leadership to the preferred member is remembered. Each remembered attempt
+ * doubles the time for which that member must be healthy, up to 64 minutes.
+ */
 const TRIES_KEPT_MS = 86_400_000
 const DOUBLINGS_MAX = 6
 
 type Admin = Pick<ClusterAdmin, 'suits' | 'handOver'>
 
 /**
- * A leader hands over to the preferred member when that one has been well for a while: it could take over at each
- * heartbeat, did not start again, and stored each committed entry within a look or two. A leader that an administrator
- * has chosen stays.
+ * Transfers leadership to the preferred member after that member has been healthy for a while. Healthy means that it
+ * could take over at each heartbeat, did not restart, and stored each committed entry within a second or two. A leader
+ * that an administrator has chosen keeps leadership.
  */
 export class Preference implements Part {
   readonly #context: NodeContext
   readonly #admin: Admin
-  /** The member and its start, since when it is well, and the last look with the commit index of that moment. */
+  /**
+   * The health tracking of the preferred leader: its id and start count (`who`), the time since which it has been
+   * healthy, and the time and commit index of the last check.
+   */
   #well:
     | { readonly who: string; readonly sinceMs: number; readonly lookedMs: number; readonly commit: number }
     | undefined
@@ -30,7 +36,10 @@ export class Preference implements Part {
     this.#admin = admin
   }
 
-  /** A choice ends when another member leads. */
+  /**
+   * Clears the `chosen` flag of all other members when this node begins to lead. An administrator's choice of a leader
+   * ends when another member leads.
+   */
   serving(): void {
     const { config, members, replica } = this.#context
     this.#well = undefined
@@ -60,14 +69,18 @@ export class Preference implements Part {
     this.#admin.handOver('preferred', member.id).catch((error: unknown) => fail(error as Error))
   }
 
-  /** The preferred member, if this leader is to hand over to it and it could take over now. */
+  /**
+   * Returns the preferred member if this leader should transfer leadership to it and it could take over now. Otherwise
+   * returns undefined.
+   */
   #wanted() {
     const { config, members, replica } = this.#context
     const running = replica()
     if (!running?.isServing || running.raft.transferee !== 0) return undefined
     const all = members.all()
     const preferred = all.find((member) => member.preferred)
-    // Also the choice of another member counts: that hand-over is about to begin.
+    // Ignore the preferred leader while an administrator has chosen any member as leader. If the chosen member is not
+    // this one, the transfer to that member is about to begin.
     if (preferred === undefined || preferred.id === config.id || all.some(({ chosen }) => chosen))
       return undefined
     return this.#admin.suits(preferred.id) ? preferred : undefined

@@ -12,7 +12,10 @@ import type { Histories } from './histories.ts'
 import type { LogEnd } from './log-end.ts'
 import { compareAppend, type OwnLog } from './log-points.ts'
 
-/** Raft's messages on their way between the core and the other members. */
+/**
+ * Carries messages between this node's Raft core and the other members, and validates incoming messages before Raft
+ * sees them.
+ */
 export class RaftTraffic {
   readonly #self: NodeId
   readonly #hub: PeerHub
@@ -27,26 +30,32 @@ export class RaftTraffic {
   readonly #newestTerm: () => number
   readonly #preVoted: (request: VoteRequest) => void
   readonly #failed: (error: Error) => void
-  /** The newest term that a candidate has told of while this node had no vote. */
+  /** The newest term that this node has seen in a candidate's request while this node had no right to vote. */
   #toldTerm = 0
 
   constructor(options: {
     self: NodeId
     hub: PeerHub
-    /** Without it, each heartbeat is answered. */
+    /** The policy that lets an idle follower skip some heartbeat responses. If absent, every heartbeat is answered. */
     answers?: HeartbeatAnswers
     log: OwnLog
     histories: Histories
     storing: Storing
     snapshots: SnapshotSender
     replica: () => Replica | undefined
-    /** False while this node has no vote: it lost what it had, or is not known to have it all. */
+    /**
+     * Returns false while this node has no right to vote, because it has lost data or is not yet confirmed to have all
+     * its data.
+     */
     mayVote: () => boolean
-    /** Whether it may vote for a candidate all the same; `term`: of a real vote. */
+    /**
+     * Returns true if this node, which has no regular right to vote, may still vote for a candidate whose log ends at
+     * `end`. `term` is the term of a real vote, and undefined for a pre-vote.
+     */
     mayVoteFor: (end: LogEnd, term: number | undefined) => boolean
-    /** The newest term that another member has told of in a greeting. */
+    /** Returns the newest Raft term that another member has reported in a handshake. */
     newestTerm: () => number
-    /** Raft has seen this pre-vote. */
+    /** Called after Raft has processed a pre-vote request from another member. */
     preVoted: (request: VoteRequest) => void
     failed: (error: Error) => void
   }) {
@@ -65,9 +74,9 @@ export class RaftTraffic {
     this.#failed = options.failed
   }
 
-  /** Messages of one turn to one member, in one write. */
+  /** Sends the Raft messages from one turn of the event loop to one member, in a single write. */
   send(to: NodeId, messages: readonly Message[], kind: FrameKind = FrameKind.raft): void {
-    // Another history: neither side takes anything of the other.
+    // Send nothing to a member whose log has forked from this node's log. Neither side accepts anything from the other.
     if (this.#histories.isForked(to)) return this.#replica()?.raft.reportUnreachable(to)
     if (this.#answers?.maySkip(messages)) return
     const bodies: Uint8Array[][] = []
@@ -75,7 +84,8 @@ export class RaftTraffic {
       if (message.type === 'snapshot') this.#snapshots.send(message)
       else if (message.type === 'append') {
         const point = this.#log.point(message.index)
-        // What was replaced here since, by a later leader, is nobody's any more.
+        // Send the append, with the log's checksum, only if its preceding entry is still in the log. If a later leader
+        // has replaced that entry, the append is obsolete.
         if (point?.term === message.logTerm) bodies.push(encodePeerMessage({ ...message, sum: point.sum }))
       } else if (isPeerMessage(message)) bodies.push(encodePeerMessage(message))
     }
@@ -85,9 +95,10 @@ export class RaftTraffic {
   }
 
   /**
-   * A member is trusted to be one, not to be right: what cannot be true is refused before anything is stored.
+   * Validates a Raft message from a member, and passes it to Raft. The sender's identity is trusted, but not the
+   * content: an impossible message is refused before anything is stored.
    *
-   * @throws an error that says why, on bytes that are not a message, or on one that no member sends
+   * @throws an error with the reason, if the bytes are not a message, or are a message that no correct member sends
    */
   receive(from: NodeId, bytes: Buffer): void {
     const message = this.#decode(from, bytes)
@@ -109,13 +120,17 @@ export class RaftTraffic {
     }
   }
 
-  /** Gives a candidate the entries that it lacks for this node's vote. */
+  /** Sends a candidate the log entries that it lacks to get this node's vote. */
   sendTail(request: VoteRequest): void {
     const tail = this.#replica()?.raft.tailFor(request)
     if (tail !== undefined) this.send(tail.to, [tail], FrameKind.logTail)
   }
 
-  /** Takes such entries, and stands again. @throws as `receive` does */
+  /**
+   * Appends the log entries that a voter has sent because this candidate lacked them, and starts the election again.
+   *
+   * @throws an error with the reason, if the bytes are not a valid append
+   */
   receiveTail(from: NodeId, bytes: Buffer): void {
     const tail = this.#decode(from, bytes)
     if (tail.type !== 'append')
@@ -138,7 +153,10 @@ export class RaftTraffic {
     throw new RangeError(`a message from ${message.from} to ${message.to}, sent by ${from} to ${this.#self}`)
   }
 
-  /** Whether a message may reach Raft: it is of this node's own history, as far as the logs can tell. */
+  /**
+   * Returns true if a message may be passed to Raft. Messages from a member with a forked log are dropped. While this
+   * node suspects that the cluster has lost data, it also drops appends, heartbeats and vote requests.
+   */
   #mayTake(message: PeerMessage, replica: Replica): boolean {
     const { from } = message
     const histories = this.#histories
@@ -154,7 +172,8 @@ export class RaftTraffic {
     if (!histories.isInDoubt) return true
     switch (message.type) {
       case 'appendResponse': {
-        // A leader gets no append that could end its doubt: it sees what the doubted member has stored.
+        // A leader receives no appends that could show that a suspected member has all entries. So the leader uses the
+        // member's acknowledgments to end the suspicion of lost data.
         const isOwnLog = replica.leadership.role === 'leader' && message.term === replica.raft.term
         if (isOwnLog && !message.reject) histories.acknowledged(from, message.index)
         return true
@@ -172,9 +191,10 @@ export class RaftTraffic {
   }
 
   /**
-   * What a snapshot would be to this node; without a core it takes none.
+   * Classifies a snapshot that a member offers: `new` if it is ahead of this node's commit index, `known` if it is not,
+   * or `refused`. A node whose Raft core has not started refuses every snapshot.
    *
-   * @throws an error that says why, if no member sends it
+   * @throws an error with the reason, if no correct member would send this offer
    */
   judgeSnapshot(offer: SnapshotOffer): 'new' | 'known' | 'refused' {
     const raft = this.#replica()?.raft
@@ -192,12 +212,12 @@ export class RaftTraffic {
     return at.index > raft.commit ? 'new' : 'known'
   }
 
-  /** A snapshot has arrived whole. False: Raft has no use for it. */
+  /** Passes a completely received snapshot to Raft. Returns false if the snapshot is refused or not needed. */
   receiveSnapshot(snapshot: ReceivedSnapshot): boolean {
     const replica = this.#replica()
     const { meta } = snapshot
     const message = this.#install(snapshot)
-    // What was true when it was offered may not be any more.
+    // Check the snapshot again, because this node's state may have changed since the snapshot was offered.
     if (!replica || replica.raft.contradiction(message) !== undefined) return false
     if (this.judgeSnapshot(snapshot) !== 'new') return false
     if (!this.#mayVote()) this.#recallTerm(replica, snapshot.from)
@@ -205,7 +225,8 @@ export class RaftTraffic {
     replica.step(message)
     if (replica.raft.pendingSnapshot === meta.index) return true
     this.#storing.release(snapshot)
-    // The log had all of it already, and only learnt that it is committed.
+    // Raft did not install the snapshot. Report success if the log already had all its entries, and the snapshot only
+    // advanced the commit index.
     return replica.raft.commit >= meta.index
   }
 
@@ -216,21 +237,24 @@ export class RaftTraffic {
   }
 
   /**
-   * A node that lost what it had has also forgotten terms. It takes over the newest one that it hears of, from anybody:
-   * else it would acknowledge entries of a leader that was replaced, and help it to replace what is committed.
+   * Raises this node's term to the newest term that any node has reported. A node that has lost data has also forgotten
+   * terms. Without this step it could acknowledge entries from a deposed leader, and help that leader to overwrite
+   * committed entries.
    */
   #recallTerm(replica: Replica, from: NodeId, told = 0): void {
-    // The core takes terms from members that it knows: what somebody else says is kept for the next message.
+    // Save the reported term for the next message, because the Raft core accepts a term only from a member in its
+    // configuration, and this sender may not be one.
     this.#toldTerm = Math.max(this.#toldTerm, told)
     const term = Math.max(this.#toldTerm, this.#newestTerm())
     if (term <= replica.raft.term || isFarAhead(replica.raft, term)) return
-    // An answer that nobody waits for: Raft takes the term from it, and nothing else.
+    // Pass Raft a synthetic heartbeat response. Raft adopts the term from this message, and ignores the rest.
     replica.step({ type: 'heartbeatResponse', from, to: this.#self, term, context: '' })
   }
 
   /**
-   * What a node without a vote may hear: a vote that it gave before it lost its memory must not be given
-   * again, and a leader that does not know yet what was lost may tell a commit index beyond its log.
+   * Filters a message for a node that has lost data and has no right to vote. Vote requests are normally dropped,
+   * because the node may have voted in that term before the loss. A heartbeat's commit index is capped, because a
+   * leader that is unaware of the loss may send an index beyond the end of this log.
    */
   #withoutVote(message: PeerMessage, replica: Replica): PeerMessage | undefined {
     const { from, term, type } = message
@@ -241,7 +265,8 @@ export class RaftTraffic {
     }
     const end = { lastTerm: message.logTerm, lastIndex: message.index }
     if (this.#mayVoteFor(end, type === 'vote' ? term : undefined)) return message
-    // Who only asks for promises has not entered the next term yet.
+    // Adopt the candidate's term without voting. For a pre-vote use `term - 1`, because the candidate has not yet
+    // entered the term that it names.
     this.#recallTerm(replica, from, type === 'vote' ? term : term - 1)
     return undefined
   }
@@ -251,7 +276,10 @@ function checkTerm(raft: RawNode, term: number): void {
   if (isFarAhead(raft, term)) throw new RangeError(`term ${term} is far above this node's ${raft.term}`)
 }
 
-/** One that holds nothing yet may join a cluster of any age. */
+/**
+ * Returns true if `term` is implausibly far above this node's term. A node with no committed entries accepts any term,
+ * because it may be joining a cluster of any age.
+ */
 function isFarAhead(raft: RawNode, term: number): boolean {
   return raft.commit > 0 && term > raft.term + limits.termsAheadMax
 }

@@ -7,78 +7,92 @@ import { furthest, type LogEnd, reaches } from './log-end.ts'
 
 export type Standing = 'new' | 'joining' | 'member'
 
-/** The facts that this node knows about itself when it starts. */
+/** The data that a starting node has about its own state, before it contacts the other members. */
 export interface OwnState extends LogEnd {
   readonly standing: Standing
   readonly starts: number
   readonly run: string
-  /** Which directory it is, as long as that is not wiped. */
+  /** The random id of this node's data directory. The id changes when the directory is wiped. */
   readonly directory: string
   readonly joined: Joined
-  /** The last term that it has seen. */
+  /** The latest Raft term that this node has seen. */
   readonly term: number
-  /** The furthest committed entry that it knows some member had. */
+  /** The highest committed log index that any member has had, according to this node's records. */
   readonly remembers: number
 }
 
 export type Verdict =
-  /** Not enough members have answered yet: take no part. */
+  /** Too few members have answered so far, so the starting node does not take part in the cluster yet. */
   | { readonly kind: 'wait' }
-  /** A quorum of members knows nothing against this node: it may vote and stand. */
+  /** A quorum of members has no evidence that this node has lost data, so the node may vote and become a candidate. */
   | { readonly kind: 'vouched' }
-  /** All founders are as empty as this node: a new cluster begins, with these directories of theirs. */
+  /**
+   * All founding members have empty data directories, so they create a new cluster. `founding` has their directory ids,
+   * by member id.
+   */
   | { readonly kind: 'found'; readonly founding: ReadonlyMap<number, string> }
-  /** This node has less than others remember, or was never a member: it takes part without a vote. */
+  /**
+   * This node has less data than the other members recorded for it, or was never a member. It takes part without a vote
+   * until it has caught up.
+   */
   | { readonly kind: 'join'; readonly joined: Joined; readonly reason: Sentence }
 
 /**
- * The only candidates for which a node without a full vote may vote: those with a log that reaches this
- * point, in a later term.
+ * The condition under which a node that has lost data may still vote. The candidate's log must be at least as up to
+ * date as `end`, and the election's term must be later than `term`.
  */
 export interface Ballot {
   readonly end: LogEnd
   readonly term: number
 }
 
-/** Why the voters that there are do not suffice. */
+/** The reasons why the available voters are not enough for the cluster to elect a leader. */
 export interface Lack {
-  /** Voters that have not been heard. */
+  /** The ids of the voters that have not answered this node's handshake. */
   readonly unheard: readonly number[]
-  /** Voters whose directories are empty, and nobody has said that the old ones are lost. */
+  /**
+   * The ids of the voters whose data directories are empty, although no administrator has confirmed that the old data
+   * is lost.
+   */
   readonly empty: readonly number[]
-  /** All that is there ends before what somebody remembers. */
+  /**
+   * The range of committed entries that member `by` has a record of, but that no available log contains. Undefined if
+   * no entries are missing.
+   */
   readonly missing: { readonly from: number; readonly to: number; readonly by: number } | undefined
 }
 
 /**
- * Decides whether a starting node may take part. A directory alone cannot know that it is
- * yesterday's, or that an empty one was not empty before (docs/internals/members.md, "What is on disk"),
- * so the node first hears what the others remember of it: how often it had started, in which run,
- * and how far its log had got.
+ * Decides whether a starting node may take part in the cluster. A node cannot detect alone that its data directory is
+ * an old copy, or that an empty directory once had data (docs/internals/members.md, "What is on disk"). So it first
+ * asks the other members for their records of it: its start count, its process run, and the end of its log.
  *
- * An empty node founds a cluster only together with **all** founders, each empty in the directory that it
- * met; or when one that did so says that it met this very directory. Any other member that it meets means
- * that there is a cluster already: it joins.
+ * An empty node founds a cluster only together with **all** founders, each with an empty directory, or when a founder
+ * reports that this very directory took part in the founding. Any other member that it meets proves that a cluster
+ * exists already, so the node joins.
  *
- * Whose word counts may have changed while a member was away, or since the checkpoint that it fell back to: the
- * newest electorate that it has heard of decides, its own or another member's. What speaks against it counts
- * whoever says it.
+ * The voters may have changed while the node was away, or since the checkpoint that it fell back to. So the quorum is
+ * counted in the newest list of voters that this node or another member has. Evidence that the node has lost data is
+ * accepted from any member.
  *
- * Where no quorum of members is left, and **all** voters have been heard, nobody can know more: then those who have
- * the furthest log may lead, and those who have less than somebody remembers may vote for them, and for nobody else
+ * If no quorum of intact members is left and **all** voters have answered, no more data exists anywhere. Then the
+ * members with the most up-to-date log may lead, and members that have lost data may vote only for them
  * ({@link ballot}; docs/decisions, "When all have less").
  */
 export class RollCall {
   readonly #self: number
   #own: OwnState
-  /** Whose word counts: the newest that is known to be committed, and any that may be; or the founders. */
+  /**
+   * The lists of voters in which a quorum is counted: the newest committed list, and later lists that may be committed.
+   * For a new cluster, the only list is that of the founders.
+   */
   #electorates: readonly Electorate[]
-  /** The newest electorate that is known to have been in force, also one without this node. */
+  /** The newest list of voters that is known to have been committed, even if that list does not include this node. */
   #newest: Electorate
   readonly #heard = new Map<number, Welcome>()
-  /** How each member has introduced itself, in its answers or by itself. */
+  /** The latest handshake data from each member, whether it came in a response or in the member's own greeting. */
   readonly #latest = new Map<number, Hello>()
-  /** Of all that were heard. */
+  /** The highest Raft term that any member has reported in a handshake. */
   newestTerm = 0
 
   constructor(options: { self: number; own: OwnState; electorates: readonly Electorate[] }) {
@@ -88,14 +102,17 @@ export class RollCall {
     this.#newest = options.electorates[0]!
   }
 
-  /** Nobody is left who might know something. */
+  /** True if all other voters have answered this node's handshake, so that no voter can still bring new evidence. */
   get hasHeardAll(): boolean {
     return this.#electorates.every(({ voters }) =>
       voters.every((id) => id === this.#self || this.#heard.has(id)),
     )
   }
 
-  /** As many members as an election needs, this node included. One that is empty or joins itself does not count. */
+  /**
+   * True if a majority of the voters, counting this node, has answered the handshake. Members that are empty or still
+   * rejoining are not counted.
+   */
   get isQuorum(): boolean {
     const self = this.#own.standing === 'member' ? 1 : 0
     return this.#ownElectorates.some(
@@ -112,16 +129,24 @@ export class RollCall {
     const less = contradiction(this.#own, memory)
     if (less) return this.#join(memory.starts, say('remembers', { name: self.name, less }))
     if (this.#own.standing === 'new') {
-      // Those whom only the other one has met found it, too, and will ask this node.
+      // The responding member reports that this node's directory is one of the cluster's founders, so complete the
+      // founding. This node need not have met all other founders: they complete the founding too, and will contact this
+      // node.
       if (memory.founders.length > 0) return { kind: 'found', founding: new Map(memory.founders) }
-      // A greeting has overtaken the answer: what it remembers is older than the cluster, and the next answer knows more.
+      // This empty node joins if the responding member already belongs to a cluster. Skip a response that a newer
+      // greeting has overtaken: it dates from before the founding, and the next response will have the list of
+      // founders.
       if (self === answer && this.#belongs(self))
         return this.#join(memory.starts, say('belongsAlready', { name: self.name }))
     }
     return this.verdict()
   }
 
-  /** One that was heard introduces itself again, also after the decision. Of a new run, what it remembers comes first. */
+  /**
+   * Processes a member's greeting (handshake request), also after this node's start-up decision, and returns the
+   * current verdict. If the member has restarted, its earlier response is discarded, and the member counts again only
+   * after its new process has responded.
+   */
   onHello(greeting: Hello): Verdict {
     const hello = this.#latestOf(greeting)
     const heard = this.#heard.get(hello.id)
@@ -131,12 +156,18 @@ export class RollCall {
     return this.verdict()
   }
 
-  /** This node has become another one than it was at its start. */
+  /**
+   * Updates this node's own state after it has changed since the start, for example when the node begins to rejoin or
+   * becomes a voter.
+   */
   became(own: Partial<OwnState>): void {
     this.#own = { ...this.#own, ...own }
   }
 
-  /** What somebody has applied is committed. */
+  /**
+   * Adopts a list of voters that this node or another member has applied, if the list is newer. An applied list is
+   * always committed.
+   */
   follow(applied: Electorate | undefined): void {
     if (this.#own.standing === 'new' || applied === undefined) return
     if (applied.index > this.#newest.index) this.#newest = applied
@@ -144,7 +175,10 @@ export class RollCall {
     this.#electorates = [applied, ...this.#electorates.filter(({ index }) => index > applied.index)]
   }
 
-  /** By what was heard so far. A single node, or a joining one, has nobody to wait for. */
+  /**
+   * Returns the start-up decision that follows from the responses received so far. The only node of a cluster, and a
+   * node that is already rejoining, do not have to wait for responses.
+   */
   verdict(): Verdict {
     const { standing } = this.#own
     if (standing === 'joining') return { kind: 'vouched' }
@@ -160,8 +194,9 @@ export class RollCall {
   }
 
   /**
-   * All voters were heard, and too few of them count as members. What they hold together is all that there is: whoever
-   * has the furthest log may lead. Undefined: that is not known, or this node never had anything to judge by.
+   * Returns the condition for an emergency election, when all voters have answered but too few of them have intact
+   * data. No other data exists then, so the member with the most up-to-date log may lead. Returns undefined if that
+   * situation is not established, or if this node started empty and so cannot compare logs.
    */
   ballot(): Ballot | undefined {
     const { standing, joined } = this.#own
@@ -175,7 +210,10 @@ export class RollCall {
     }
   }
 
-  /** Why it has to wait, if it has to. */
+  /**
+   * Returns the possible reasons why this node has to wait: voters that have not answered, voters with empty
+   * directories, and missing log entries.
+   */
   lack(): Lack {
     const ids = [...new Set(this.#electorates.flatMap(({ voters }) => voters))].filter(
       (id) => id !== this.#self,
@@ -187,13 +225,16 @@ export class RollCall {
     )
     return {
       unheard: ids.filter((id) => !this.#heard.has(id)),
-      // Founders are empty together.
+      // A new node does not report empty voters as a problem, because all founders of a new cluster are empty.
       empty: this.#own.standing === 'new' ? [] : heard.filter(isEmpty).map(({ id }) => id),
       missing: knows.remembers > end ? { from: end + 1, to: knows.remembers, by: knows.id } : undefined,
     }
   }
 
-  /** What a member says comes over two connections: a greeting may overtake an answer that was written before it. */
+  /**
+   * Stores and returns the newer of this handshake data and the data already held for the member. A member's greetings
+   * and responses arrive over two connections, so a greeting may overtake an older response.
+   */
   #latestOf(hello: Hello): Hello {
     this.newestTerm = Math.max(this.newestTerm, hello.term)
     const known = this.#latest.get(hello.id)
@@ -206,18 +247,24 @@ export class RollCall {
     return this.#electorates.filter(({ voters }) => voters.includes(this.#self))
   }
 
-  /** It is not empty. One that only waits to be added, and is no founder, says nothing about a cluster. */
+  /**
+   * Returns true if the sender of a handshake proves that a cluster exists already. A node that only waits to be added,
+   * and is not one of the founders, proves nothing.
+   */
   #belongs({ id, standing }: Hello): boolean {
     if (standing === 'joining') return this.#electorates.some(({ voters }) => voters.includes(id))
     return standing === 'member'
   }
 
-  /** Voters of that standing who have been heard, this node included. */
+  /**
+   * Counts the voters that have answered with the given standing (new, joining or member). This node is always counted
+   * if it is a voter.
+   */
   #count({ voters }: Electorate, wanted: Standing): number {
     return voters.filter((id) => id === this.#self || this.#heard.get(id)?.self.standing === wanted).length
   }
 
-  /** The other voters that were heard, as they last introduced themselves. */
+  /** Returns the latest handshake data of the other voters that have answered. */
   #voters(): Hello[] {
     return [...this.#heard.values()]
       .map(({ self }) => self)
@@ -239,18 +286,27 @@ export class RollCall {
   }
 }
 
-/** Of two introductions of one run: it begins to take part once, and then applies more and more. */
+/**
+ * Returns true if handshake `one` is older than handshake `other` from the same process. The order is known because a
+ * process begins to take part only once, and its applied index only grows.
+ */
 function isBefore(one: Hello, other: Hello): boolean {
   if (one.takesPart !== other.takesPart) return other.takesPart
   return (one.electorate?.index ?? 0) < (other.electorate?.index ?? 0)
 }
 
-/** Its directory was made empty and not by a repair: the old one may only be somewhere else. */
+/**
+ * Returns true if the member started with an empty data directory that `tranca node repair` did not create. Its old
+ * data may then still exist somewhere else.
+ */
 function isEmpty({ standing, joined }: Hello): boolean {
   return standing === 'new' || (standing === 'joining' && joined.as === 'new')
 }
 
-/** A ballot is for a log that reaches far enough. A real vote needs a term that nobody has voted in before. */
+/**
+ * Returns true if a node that has lost data may vote for this candidate. The candidate's log must reach the ballot's
+ * log end. A real vote (not a pre-vote) also needs a term in which no member has voted before.
+ */
 export function isFor(
   ballot: Ballot,
   candidate: { readonly end: LogEnd; readonly term: number | undefined },
@@ -258,7 +314,10 @@ export function isFor(
   return reaches(candidate.end, ballot.end) && (candidate.term === undefined || candidate.term > ballot.term)
 }
 
-/** The contradiction between a member's memory and a node, in words; undefined if there is none. */
+/**
+ * Compares a node's start count, process run and log end with another member's record of them. Returns a description if
+ * the record shows that the node has lost data, and otherwise undefined.
+ */
 export function contradiction(
   own: Pick<OwnState, 'starts' | 'run' | 'lastIndex'>,
   memory: Pick<Memory, 'starts' | 'run' | 'lastIndex'>,

@@ -4,15 +4,22 @@ import type { NodeContext } from '../parts/context.ts'
 import { say } from '../texts/reports.ts'
 import type { FeatureLevels } from './feature-levels.ts'
 
-/** An old member that goes on serving greets again and again: it is noted once in this time. */
+/**
+ * The minimum interval at which this node records that a member from before a restore is still serving. Such a member
+ * repeats its handshake again and again.
+ */
 const NOTE_MS = 10_000
-/** A hold that was proposed and not applied is proposed again after this time. */
+/**
+ * The time after which the command that suspends the sequences (`sequences.held`) is proposed again, if it has not been
+ * applied.
+ */
 const RETRY_MS = 1_000
 
 /**
- * Holds the sequences when members from before the restore have served again. Such a member stops as soon as it meets this
- * incarnation, so one greeting may be the only sign. The member that gets it writes it to its directory, and repeats it in
- * its own greetings until a leader has committed the hold.
+ * Suspends the sequences when members from before a restore have served again, because they may have issued the same
+ * numbers. Such a member stops as soon as it meets the restored cluster, so one handshake may be the only evidence. The
+ * member that receives the evidence stores it on disk, and repeats it in its own handshakes until a leader has
+ * committed the suspension.
  */
 export class SequenceHold {
   readonly #context: NodeContext
@@ -26,13 +33,19 @@ export class SequenceHold {
     this.#greetAgain = ports.greetAgain
   }
 
-  /** When an older incarnation served last, if the ledger has not held its sequences since then. */
+  /**
+   * The time at which members from before a restore last served, if the ledger has not suspended its sequences since
+   * then. Otherwise undefined.
+   */
   get pendingMs(): number | undefined {
     const { oldServedMs } = this.#context.storage.superblock
     return oldServedMs !== undefined && this.#isAfterHold(oldServedMs) ? oldServedMs : undefined
   }
 
-  /** An older incarnation served at this time: this node has met it, or another member has. */
+  /**
+   * Records that members from before a restore served at `servedMs`, and starts the suspension of the sequences. The
+   * evidence comes from this node or from another member.
+   */
   served(servedMs: number): void {
     const { fail, logger, storage } = this.#context
     const { oldServedMs = Number.NEGATIVE_INFINITY } = storage.superblock
@@ -46,7 +59,7 @@ export class SequenceHold {
     this.propose()
   }
 
-  /** Does nothing unless this node leads and a hold is pending. */
+  /** Proposes the suspension of the sequences, if this node is the leader and a suspension is pending. */
   propose(): void {
     const { environment, replica } = this.#context
     const [running, servedMs, nowMs] = [replica(), this.pendingMs, environment.clock.nowMs()]
@@ -55,7 +68,9 @@ export class SequenceHold {
       this.#proposeMs = nowMs + RETRY_MS
       return
     }
-    // A state of an earlier release keeps its level until all members have joined. The hold cannot wait for lost machines.
+    // The feature level is too low for the command that suspends the sequences, so raise it, ignoring learners that
+    // have never started. Data from an earlier release normally keeps its level until all members have joined, but the
+    // suspension cannot wait for lost machines.
     const raise = this.#levels.due(running.confState.learners)
     if (raise !== undefined) running.proposeDuty(raise)
   }

@@ -10,17 +10,22 @@ import { isFor, type Lack, type OwnState, RollCall, type Standing, type Verdict 
 
 type Decision = Exclude<Verdict, { kind: 'wait' }>
 
-/** The other members, as far as this node can reach them. */
+/**
+ * The functions that a starting node uses to contact the other members while it waits for their handshake responses.
+ */
 export interface Voices {
-  /** Calls those again that have not taken a call yet: an earlier one may have been lost in a cut that is over. */
+  /**
+   * Connects again to the members that have not accepted a connection yet. An earlier attempt may have been lost in a
+   * network outage that has ended.
+   */
   callAgain(): void
-  /** A process has taken the last call to this member, and may still answer. */
+  /** Returns true if a process has accepted the last connection to this member, and may still answer the handshake. */
   mayAnswer(id: number): boolean
 }
 
 /**
- * Whether this node takes part, and how: from its first greeting to a voter's rights. See
- * {@link RollCall} for how it finds out, and docs/internals/members.md for why.
+ * Tracks whether this node takes part in the cluster and whether it may vote, from its first handshake until it is a
+ * voter. {@link RollCall} makes the decision, and docs/internals/members.md gives the reasons.
  */
 export class OwnStanding {
   readonly #self: number
@@ -36,9 +41,12 @@ export class OwnStanding {
   readonly #graceMs: number
   readonly #others: Voices
   #decided = false
-  /** A quorum has vouched; those who have not spoken yet may still do so for a moment. */
+  /**
+   * True while a quorum has already confirmed this starting node, but the node still waits briefly for the remaining
+   * members to answer.
+   */
   #lingers = false
-  /** Why it has no vote, in words. */
+  /** The human-readable reason why this node has no right to vote. */
   #reason: Sentence
 
   constructor(options: {
@@ -46,14 +54,22 @@ export class OwnStanding {
     own: OwnState
     electorates: readonly Electorate[]
     clock: Clock
-    /** How long members that have not answered are waited for once a quorum has; longer if they may still answer. */
+    /**
+     * The time to wait for the remaining members after a quorum has answered the handshake. The wait is extended while
+     * a connected member may still answer.
+     */
     graceMs: number
     others: Voices
-    /** Called once, when it is clear how this node takes part. */
+    /**
+     * Called once, with the start-up decision: the node continues as before, founds a new cluster, or joins without a
+     * vote.
+     */
     decide: (verdict: Decision) => void
-    /** A node that had no vote is a member from now on. */
+    /** Called when this node, which was rejoining without a vote, becomes a full voting member. */
     promoted: () => void
-    /** A node without a vote goes by another number of its starts from now on. */
+    /**
+     * Called when this rejoining node raises its start count above the count that another member has recorded for it.
+     */
     raised: (joined: Joined) => void
   }) {
     const { own } = options
@@ -92,12 +108,14 @@ export class OwnStanding {
     return this.#decided
   }
 
-  /** True when it may vote and stand for election. */
+  /** True if this node may vote and become a candidate in elections. */
   get mayVote(): boolean {
     return this.#decided && this.#standing === 'member'
   }
 
-  /** Why this node takes no part, or has no vote; undefined when it has one. */
+  /**
+   * The reason why this node does not take part in the cluster or has no right to vote. Undefined if the node may vote.
+   */
   get complaint(): Sentence | undefined {
     if (!this.#decided) {
       return this.#standing === 'new' ? say('empty') : say('unconfirmed')
@@ -105,23 +123,29 @@ export class OwnStanding {
     return this.#standing === 'member' ? undefined : this.#reason
   }
 
-  /** What is missing for an election, as far as this node knows; undefined: nothing. */
+  /**
+   * The voters or log entries that the cluster lacks for an election, according to this node's data. Undefined if
+   * nothing is lacking.
+   */
   get lack(): Lack | undefined {
     return this.mayVote && this.#roll.isQuorum ? undefined : this.#roll.lack()
   }
 
-  /** Without a vote of its own: whether it may vote for this candidate all the same. `term`: of a real vote. */
+  /**
+   * Returns true if this node, which has no regular right to vote, may still vote for a candidate whose log ends at
+   * `end`. `term` is the term of a real vote, and undefined for a pre-vote.
+   */
   mayVoteFor(end: LogEnd, term: number | undefined): boolean {
     const ballot = this.#decided ? this.#roll.ballot() : undefined
     return ballot !== undefined && isFor(ballot, { end, term })
   }
 
-  /** The newest term that another member has told of. */
+  /** The newest Raft term that another member has reported in a handshake. */
   get newestTerm(): number {
     return this.#roll.newestTerm
   }
 
-  /** With its log as it is now. */
+  /** Returns true if this node may become a candidate, given that its log now ends at `end`. */
   mayStand(end: LogEnd): boolean {
     if (this.mayVote) return true
     const ballot = this.#decided ? this.#roll.ballot() : undefined
@@ -133,7 +157,8 @@ export class OwnStanding {
   }
 
   onWelcome(welcome: Welcome): void {
-    // What others remember of an earlier disk also matters after a start that looked well.
+    // A rejoining node raises its start count above the count that the other member recorded for its earlier disk. This
+    // is needed even if the start-up check found no problem.
     if (this.#standing === 'joining') this.#raise(welcome)
     this.#take(this.#roll.onWelcome(welcome))
     this.promotedBy(welcome.memory.promoted)
@@ -143,20 +168,24 @@ export class OwnStanding {
     this.#take(this.#roll.onHello(hello))
   }
 
-  /** This node has applied a change of members. */
+  /** Records the new list of voters after this node has applied a membership change. */
   follow(electorate: Electorate): void {
     this.#roll.follow(electorate)
   }
 
   /**
-   * It is known to be committed that this node's start number `starts` was made a voter. It was meant for this directory
-   * if that had begun to join by then, and has started as often: what it had then, it has still.
+   * Restores this node's right to vote if a committed promotion was meant for its current data directory. That is the
+   * case if the directory had begun to rejoin by start number `starts`, and has reached that start count. The directory
+   * then still has the data that it had at the promotion.
    */
   promotedBy(starts: number): void {
     if (this.#decided && this.#standing === 'joining' && isPromoted(this, starts)) this.#becomeMember()
   }
 
-  /** This node leads, and has committed an entry of its term: what it holds is what counts. */
+  /**
+   * Makes a rejoining node a full member once it is the leader and has committed an entry of its term. Its log is then
+   * the cluster's log.
+   */
   leads(): void {
     if (this.#standing === 'joining') this.#becomeMember()
   }
@@ -182,7 +211,8 @@ export class OwnStanding {
 
   #take(verdict: Verdict): void {
     if (this.#decided || verdict.kind === 'wait') return
-    // Of two that could be asked, one may have forgotten what the other knows.
+    // Wait briefly for the remaining voters, even though a quorum has confirmed this node. A member that has answered
+    // may have lost the record of this node that another member still has.
     if (verdict.kind === 'vouched' && this.#standing === 'member' && !this.#roll.hasHeardAll)
       return this.#linger()
     this.#settle(verdict)
@@ -195,12 +225,14 @@ export class OwnStanding {
     const endMs = this.#clock.nowMs() + limits.voicesMs
     const look = () => {
       if (this.#decided) return
-      // One that is there first finds out who asks. It may be the only one that knows what this node once had.
+      // Keep waiting for a member that has accepted the connection but not yet answered, because it first verifies this
+      // node's identity. It may be the only member with a record of the data that this node once had.
       const isAnswering = this.#roll.lack().unheard.some((id) => this.#others.mayAnswer(id))
       if (isAnswering && this.#clock.nowMs() < endMs) return void this.#clock.after(this.#graceMs, look)
       this.#lingers = false
       const verdict = this.#roll.verdict()
-      // One that was heard meanwhile may have told of other voters.
+      // The verdict may be `wait` again, because a member that answered in the meantime may have reported a different
+      // list of voters.
       if (verdict.kind !== 'wait') this.#settle(verdict)
     }
     this.#clock.after(this.#graceMs, look)
@@ -220,7 +252,11 @@ export class OwnStanding {
   }
 }
 
-/** Whether a promotion of start number `promoted` (0: there was none) was meant for a directory that began to join at one of its starts. */
+/**
+ * Returns true if a promotion to voter applies to this data directory. `promoted` is the start count that the promotion
+ * names (0 if there was none). It must lie between the start at which the directory began to rejoin and its current
+ * start.
+ */
 export function isPromoted(
   own: { readonly starts: number; readonly joined: Joined },
   promoted: number,

@@ -3,9 +3,9 @@ import type { Storage } from '@tranca/raft-ts'
 import { batchTime, decodeBatch } from '../replica/batch.ts'
 
 /**
- * The facts about other members that the log has after the last checkpoint, before they are known to be
- * committed. A leader wrote them because it had seen them, so they are true in any case. They can only make
- * this node more careful with members that come back.
+ * Yields the records of the members' start counts and log ends from the stored log, including entries that are not
+ * known to be committed. A leader wrote each record from its own observation, so the record is true in any case. The
+ * records can only make this node stricter with members that restart.
  */
 export function* storedMarks(log: Storage): Generator<RequestOf<'member.promoted'>['mark']> {
   const last = log.lastIndex()
@@ -22,7 +22,9 @@ export function* storedMarks(log: Storage): Generator<RequestOf<'member.promoted
   }
 }
 
-/** The wall clock in the last entry of the log that has one, committed or not; 0: none has. */
+/**
+ * Returns the wall-clock time in the last log entry that has one, committed or not. Returns 0 if no entry has a time.
+ */
 export function storedWallMs(log: Storage): number {
   for (let index = log.lastIndex(); index >= log.firstIndex(); index--) {
     const entries = log.entries(index, index + 1, Number.POSITIVE_INFINITY)

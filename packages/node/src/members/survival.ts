@@ -1,47 +1,57 @@
-// What a cluster would survive. It is pure: the leader, `tranca doctor` and the monitor each bring their own facts.
+// This file computes which failures a cluster would survive. The functions are pure: the leader, `tranca doctor` and
+// the monitor each supply their own data.
 
-/** What is known of a member that has a vote. */
+/** The data about one voting member that is needed to compute which failures the cluster would survive. */
 export interface Voter {
   readonly id: number
   readonly name: string
-  /** It is reached, has the cluster's data, and its disk finishes writes. */
+  /** True if the member is reachable, has the cluster's data, and its disk completes writes. */
   readonly isWorking: boolean
-  /** It has proved a hardlock, or none is asked for. */
+  /** True if the member has proved that it has a hardlock (USB or TPM key), or if the license requires none. */
   readonly mayLead: boolean
-  /** It leads only if no other member can. */
+  /** True if the member should lead only when no other member can, because it is drained or is a witness. */
   readonly isLastResort: boolean
   readonly place?: string | undefined
-  /** The ids of the voters that run, but that it does not reach. */
+  /** The ids of the voters that are running, but that this member cannot reach over the network. */
   readonly cutFrom?: readonly number[]
 }
 
-/** Why the service stops: too few voters work, none reaches enough of the others, or none of them has a hardlock. */
+/**
+ * The reason why the cluster cannot serve. `noMajority`: too few voters work. `lineCut`: no possible leader can reach a
+ * majority. `noHardlock`: no working voter has the required hardlock (USB or TPM key).
+ */
 export type Stop = 'noMajority' | 'lineCut' | 'noHardlock'
 
 export interface Outlook {
-  /** The size of a majority. */
+  /** The number of voters that make a majority. */
   readonly needed: number
   readonly working: readonly Voter[]
-  /** Those that could lead, if only as the last resort. */
+  /** The working voters that could become the leader, including those that lead only as a last resort. */
   readonly leaders: readonly Voter[]
-  /** Undefined: the cluster serves. */
+  /** The reason why the cluster cannot serve, or undefined if it can serve. */
   readonly stop: Stop | undefined
 }
 
 export interface Loss {
   readonly kind: 'member' | 'place' | 'hardlock'
-  /** Of the member or the place; for a hardlock, of its member. */
+  /**
+   * The name of the lost member or place (physical location). For a lost hardlock (USB or TPM key), the name of the
+   * member that has the device.
+   */
   readonly name: string
-  /** Undefined: the cluster would survive this loss. */
+  /** The reason why the cluster would stop after this loss, or undefined if the cluster would survive the loss. */
   readonly stop: Stop | undefined
 }
 
-/** Whether a leader may choose it as its successor. */
+/** Returns true if a leader may transfer leadership to this voter. */
 export function mayTakeOver(voter: Pick<Voter, 'isWorking' | 'mayLead' | 'isLastResort'>): boolean {
   return voter.isWorking && voter.mayLead && !voter.isLastResort
 }
 
-/** What is left without the voters that are lost. They still count for the size of a majority. */
+/**
+ * Computes whether the cluster could still serve without the voters for which `isLost` returns true. Lost voters still
+ * count for the size of a majority.
+ */
 export function outlookOf(
   voters: readonly Voter[],
   isLost: (voter: Voter) => boolean = () => false,
@@ -57,7 +67,10 @@ export function outlookOf(
   return { needed, working, leaders: connected, stop: connected.length === 0 ? 'lineCut' : undefined }
 }
 
-/** What would follow from the loss of each member, each place and each hardlock, one at a time. */
+/**
+ * Computes whether the cluster would survive each single failure: the loss of one member, one place (physical
+ * location), or one hardlock (USB or TPM key).
+ */
 export function lossesOf(voters: readonly Voter[], { needsHardlock }: { needsHardlock: boolean }): Loss[] {
   const places = new Set(voters.flatMap(({ place }) => place ?? []))
   const holders = needsHardlock ? voters.filter(({ mayLead }) => mayLead) : []

@@ -7,14 +7,20 @@ import { say } from '../texts/reports.ts'
 import type { Membership } from './membership.ts'
 import type { Lack } from './roll-call.ts'
 
-/** The names of the members for which this node waits, in words. */
+/** The lookups for describing, in a message, the members for which this node waits. */
 export interface Names {
   nameOf(id: number): string
-  /** Where a member should answer and why it does not, one for each address; empty: it was reached. */
+  /**
+   * Returns one sentence for each address of a member, which says why the member does not answer there. The list is
+   * empty if the member was reached.
+   */
   troublesOf(id: number): readonly Sentence[]
 }
 
-/** What an administrator needs to know of a cluster that does not begin, or has no leader: whom it lacks, and what to do. */
+/**
+ * Returns the messages for the administrator of a cluster that does not start or has no leader: which members or
+ * entries are missing, and what to do.
+ */
 function waitingWords(lack: Lack, { nameOf, troublesOf }: Names): Sentence[] {
   const words: Sentence[] = []
   if (lack.unheard.length > 0) {
@@ -37,7 +43,10 @@ function waitingWords(lack: Lack, { nameOf, troublesOf }: Names): Sentence[] {
   return words
 }
 
-/** The reports of a member that takes no part yet, has no vote, or knows no leader. */
+/**
+ * Reports, in the log and in the health status, why this member does not take part in the cluster yet, has no vote, or
+ * has no leader.
+ */
 export class Waiting implements Part {
   readonly #context: NodeContext
   readonly #membership: Pick<Membership, 'standing' | 'isRefused'>
@@ -54,7 +63,10 @@ export class Waiting implements Part {
     this.#troublesOf = troublesOf
   }
 
-  /** Whoever starts a member that waits looks into its log first: there it says for whom, again and again. */
+  /**
+   * Starts to log periodically which members this node waits for. The log is the first place that an administrator
+   * checks when a started member does not serve.
+   */
   start(): void {
     this.#cancel = this.#context.environment.clock.after(limits.waitingLogMs, () => {
       const reasons = this.complaints()
@@ -68,7 +80,10 @@ export class Waiting implements Part {
     this.#cancel()
   }
 
-  /** Why it takes no part or has no vote; and, while nobody leads, whom that takes. */
+  /**
+   * Returns the reason why this node does not take part in the cluster or has no vote. While there is no leader, also
+   * returns the members and entries that an election lacks.
+   */
   complaints(): Sentence[] {
     const { isRefused, standing } = this.#membership
     const { complaint, lack } = standing
