@@ -13,12 +13,12 @@ import { type Dismissal, dismissClaim, findClaim } from './dismiss.ts'
 import type { Range } from './ranges.ts'
 import { mayLag, otherTable } from './two-tables.ts'
 
-// sequence.acceptDatabase: an administrator says that a database is right as it is, or that some numbers which
-// its table lacks are on documents.
+// The command `sequence.acceptDatabase`. An administrator accepts an ERP database as it is, which ends the warnings
+// about it, or states that some numbers that its table `tranca_numbers` lacks are on documents.
 
 interface Looked extends Found {
   readonly database: Database
-  /** The counter that the request's numbers belong to. */
+  /** The counter of the numbers that the request names. Absent if the request names no numbers. */
   readonly counter?: Counter
   readonly dismissal?: Dismissal
 }
@@ -54,7 +54,8 @@ export const sequenceAcceptDatabase: SessionCommand<'sequence.acceptDatabase', L
       return { ok: true, value: { count: dismissClaim(state, session, dismissal, reason) } }
     const { core, history } = state
     const { databases, claims } = state.sequences
-    // The administrator has not seen the numbers that do not count as missing yet.
+    // While a replica may lag, or a second table has the same database id, the missing numbers are not listed as lost.
+    // The administrator has not seen them then, so a request that names no numbers must not accept them.
     const areListed = !mayLag(database, core.wallMs) && otherTable(state, database, core.wallMs) === undefined
     let numbers = 0n
     for (const confirmed of database.confirmed.values()) {

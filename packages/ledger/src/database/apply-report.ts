@@ -14,12 +14,19 @@ import {
 } from './report.ts'
 import type { Wanted } from './task.ts'
 
-// What a report of the database's own table changes in the record of its numbers.
+// Updates the ledger's record of a database's confirmed numbers (found, unchecked or lost) from the rows that a client
+// has counted in that database's table `tranca_numbers`.
 
-/** Each check counts the oldest numbers, so they are few. */
+/**
+ * The limit on the size of the sample of a table's oldest numbers. The sample is small, because every check of the
+ * table counts its rows.
+ */
 const OLDEST_MAX = 100n
 
-/** Returns the ranges to count next, if the check must go on. An empty list stands for the unchecked numbers. */
+/**
+ * Records which confirmed numbers a client has found or missed in the database's table. Returns the ranges to count
+ * next, an empty list if the unchecked numbers are to be counted next, or undefined if the check is finished.
+ */
 export function applyReport(state: State, database: Database, report: Report): Wanted[] | undefined {
   const { core, sequences } = state
   const { databases } = sequences
@@ -58,7 +65,10 @@ export function applyReport(state: State, database: Database, report: Report): W
   return hasMore && database.pending.size > 0 ? parts : undefined
 }
 
-/** No number that was confirmed so far counts as lost if its row is missing. */
+/**
+ * Records that the database's table was emptied. A number that was confirmed before then does not count as lost if its
+ * row is missing.
+ */
 function noteEmptied({ sequences: { databases } }: State, database: Database, report: Report): void {
   const { mark, isEmptied: wasEmptiedAtLevel6, emptied: before } = database.value
   for (const confirmed of database.confirmed.values()) {
@@ -79,7 +89,10 @@ function noteEmptied({ sequences: { databases } }: State, database: Database, re
   })
 }
 
-/** The old rows were loaded again, as in the restore of a dump. What they lack is a loss. */
+/**
+ * Records that an emptied table has got its old rows back, as when a dump is restored. The old numbers are counted
+ * again, and those that are still missing count as lost.
+ */
 function noteRefilled({ core, sequences: { databases } }: State, database: Database): void {
   for (const confirmed of database.confirmed.values()) {
     const ranges = confirmed.emptied.takeAll()
@@ -107,7 +120,8 @@ function oldestOf({ core }: State, { value: { oldest } }: Database, report: Repo
     confirmed: { counter, generation },
     from,
   } = first
-  // A part of a range with letters could be empty in the table's collation.
+  // Only a range of digits is cut to `OLDEST_MAX` numbers. A part of a range with letters could match no row, because
+  // the table's collation may order letters differently.
   const limit = (hasSureOrder(first) && advance(from, OLDEST_MAX, counter.sequence.spec.digits)) || first.to
   return { counter: counter.tableKey, from, to: limit < first.to ? limit : first.to, generation }
 }

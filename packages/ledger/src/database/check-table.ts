@@ -26,19 +26,31 @@ import {
 } from './task.ts'
 import { changeOfTables, examineStart, isDatabase, noteOtherTable } from './two-tables.ts'
 
-// sequence.checkTable: a client writes a new mark into its table, and then counts the last mark and the numbers that were
-// confirmed since. A database loses only the end of its history. So a table with the last mark has all that was found before.
+// The command `sequence.checkTable`, which detects that an ERP database has lost commits. A client inserts a new mark
+// (a marker row) into the table `tranca_numbers`. It then looks for the previous mark, and counts the rows of the
+// numbers that were confirmed since. A database loses only its latest commits, so a table that has the previous mark
+// also has all rows that earlier checks found.
 
-/** Clients ask every two seconds, and one of them is enough. */
+/**
+ * The minimum time between two checks of a table while numbers are being confirmed. Each client asks every two seconds
+ * whether a check is due, and one check in that time is enough.
+ */
 const BUSY_MS = 1_500
 const IDLE_MS = 60_000
-/** For this time, missing rows are looked for as often as new ones. */
+/**
+ * For this time after rows were first missed, or a second table with the same id was found, the table is checked as
+ * often as a table that gets new rows.
+ */
 const EXPECTED_MS = 600_000
-/** A program does not wait for a long count before it starts. But it may be the only one, and end at once. */
+/**
+ * The limit on the steps of the table check that a program runs when it starts. The program must not wait for a long
+ * count. But it does several steps, because it may be the only program, and may exit at once.
+ */
 const START_STEPS_MAX = 20
 
 export const sequenceCheckTable: SessionCommand<'sequence.checkTable'> = {
-  // A client repeats what it has seen committed until the cluster has room for it.
+  // Refuse a report of committed numbers while the namespace is at its memory limit. The client repeats the report
+  // until the cluster accepts it.
   look: ({ core }, { namespace }, { committed }) =>
     (committed && core.namespaces.check(namespace, 'reports')) || { ok: true },
 
@@ -60,12 +72,16 @@ export const sequenceCheckTable: SessionCommand<'sequence.checkTable'> = {
   },
 }
 
-/** Whether a client that asks for the doubts of this database should check its table first. */
+/**
+ * Returns true if the database's table is due for a check for lost rows. A client gets this flag when it asks for the
+ * database's numbers in doubt.
+ */
 export function isCheckDue(database: Database | undefined, wallMs: number): boolean {
   if (database === undefined || database.value.isAsked) return true
   const { issued, mark = issued, other, failing, askedUntilMs = 0, missingSinceMs } = database.value
   if (wallMs < askedUntilMs) return true
-  // A client whose checks fail or do not count must not take the turns of the others.
+  // While checks fail repeatedly or come from a second table, measure the interval from the last accepted check, not
+  // from the last one begun. A client with useless checks must not take the turns of the other clients.
   const lastMs = other !== undefined || (failing?.tries ?? 0) > 1 ? mark : issued
   const changedMs = missingSinceMs ?? other?.sinceMs
   const isBusy = database.pending.size > 0 || (changedMs !== undefined && wallMs - changedMs < EXPECTED_MS)
@@ -76,10 +92,12 @@ function answer(state: State, session: Session, database: Database, request: Req
   const { task, counts = [], start, timeline = '-', address = '-', catalog = '-' } = request
   const { core, sequences } = state
   const { mark, issued } = database.value
-  // All clients that have asked for doubts at the same moment were told to check.
+  // Several clients may have been asked to check the table at the same moment. Begin no check if another client has
+  // already taken this turn.
   if (task === undefined && request.ifDue && !isCheckDue(database, core.wallMs)) return {}
   if (task === undefined) noteTry(state, session, database)
-  // The feature level or the table's id has changed during the check.
+  // Send a new task if the request has none, or if the task's marker row has an outdated name. The name changes when
+  // the feature level or the table's id changes during the check.
   if (task?.counter !== ownMarkCounter(database)) return nextTask(state, database, task)
   const stepsMax = start === undefined ? STEPS_MAX : START_STEPS_MAX
   const survey = (checked: Answer) => beginSurvey(state, database, task, checked, stepsMax)
@@ -89,7 +107,8 @@ function answer(state: State, session: Session, database: Database, request: Req
       : continueSurvey(state, database, task, counts, stepsMax)
   }
   const isLatest = markOf(task) > (mark ?? 0) && markOf(task) <= issued
-  // Other clients may have pruned the mark.
+  // Counts are missing because the client's queries did not see the mark (marker row) that it inserted. Wait if the
+  // mark is still current. If it is outdated, other clients may have deleted it, so send a new task.
   if (counts.length < task.spans.length) return isLatest ? waitForMark(task) : nextTask(state, database, task)
   const observer = {
     session: session.id,
@@ -108,14 +127,17 @@ function answer(state: State, session: Session, database: Database, request: Req
     else noteAhead(state, database)
   }
   if (!isLatest || report.last !== (mark === undefined ? undefined : markText(mark))) {
-    // Another client was quicker, and its check counts.
+    // Another client has finished a check of the table meanwhile, so this report is outdated. Repeat the check if the
+    // report shows missing rows, or if the client is starting on another database server.
     if (!isComplete(report) || start === 'otherServer') return nextTask(state, database, task)
     noteTimeline(state, database, timeline)
     return CHECKED
   }
   const objection = start && examineStart(state, database, start, task, report)
   if (objection !== undefined) return objection
-  // From level 8 on, a table can take over because the first one is silent. A table that was left behind must not.
+  // Decide whether the checked table is the real database, and not a copy. From feature level 8 on, a table can take
+  // over when no client reports from the previous one. A table on a server or in a catalog that the database has left
+  // must not, so it gets the rule of level 7.
   const isOwn =
     core.level < LONE_TABLE_LEVEL || isInFormerPlace(database, observer)
       ? isDatabaseAtLevel7(state, database, report, start !== undefined)
@@ -125,7 +147,10 @@ function answer(state: State, session: Session, database: Database, request: Req
   return survey(accept(state, database, task, report, start !== undefined))
 }
 
-/** The table of this report is the database. */
+/**
+ * Applies a client's row counts, after the counted table was found to be the real database and not a copy. Returns the
+ * next task, or the end of the check.
+ */
 function accept(state: State, database: Database, task: Task, report: Report, isStart: boolean): Answer {
   const { databases } = state.sequences
   const { mark, hasOwnMark, olderMarks } = database.value
@@ -154,7 +179,10 @@ function accept(state: State, database: Database, task: Task, report: Report, is
   return { ...CHECKED, prune: { counter: task.counter, mark: markText(mark) } }
 }
 
-/** The client writes no mark, and checks before its first document. So the latest number shows whether the table went back. */
+/**
+ * Applies the row counts of a client that inserts no mark (marker row), as on SQLite. This client checks before it
+ * writes its first document, so a missing row of the latest confirmed number shows that the table has lost commits.
+ */
 function acceptUnmarked(state: State, database: Database, task: Task, report: Report): Answer {
   const lacksLast = task.step === 0 && report.latest?.isFound === false
   const parts = applyReport(state, database, { ...report, last: undefined, lacksLast })
@@ -163,7 +191,10 @@ function acceptUnmarked(state: State, database: Database, task: Task, report: Re
     : CHECKED
 }
 
-/** Each check counts as failing until its report has come. So a client of 0.3.0, which reports no failure, is noticed too. */
+/**
+ * Records that a table check has begun or failed. Each check counts as failing until its result arrives, so failures
+ * are also detected for clients of release 0.3.0, which do not report them.
+ */
 function noteTry(
   { core, sequences }: State,
   { client }: Session,

@@ -8,21 +8,30 @@ import type { Row, RowKey } from '../rows.ts'
 import type { Counter } from '../sequence/sequence.ts'
 import type { Databases } from './databases.ts'
 
-/** A counter keeps its largest claims. The smaller ones count when an administrator has dismissed a larger one. */
+/**
+ * The limit on the claims (numbers that clients saw committed, but that a restore has lost) kept for one counter. The
+ * largest ones are kept. A smaller one takes effect when an administrator has dismissed the larger ones.
+ */
 const CLAIMS_MAX = 16
-/** Below feature level 7. */
+/**
+ * The limit on the counters for which clients' reports of committed numbers are stored. It applies only below feature
+ * level 7.
+ */
 const COUNTERS_MAX = 100_000
 
 export const claimedShape = rowOf({
-  /** The largest value comes first. */
+  /** The numbers of this counter that clients have reported as committed, the largest first. */
   claims: list(record({ value: text, database: count, client: text, isDismissed: flag })),
 })
 export type ClaimedRow = TypeOf<typeof claimedShape>
 
-/** A client has seen the COMMIT of a number that the cluster does not remember having issued. */
+/** A client's report that it has seen the COMMIT of a number of which the restored cluster has no record. */
 export type Claim = ClaimedRow['claims'][number]
 
-/** The claims on one counter, which may not exist. Row `M/<namespace>\0<its key in the table>`. */
+/**
+ * The claims (numbers that clients saw committed, but that a restore has lost) for one counter. The counter may not
+ * exist in the ledger. Stored as row `M/<namespace>\0<the counter's key in tranca_numbers>`.
+ */
 export class Claimed implements Row {
   readonly key: string
   claims: readonly Claim[]
@@ -35,7 +44,10 @@ export class Claimed implements Row {
     this.claims = claims
   }
 
-  /** The largest claim that counts. */
+  /**
+   * The largest of this counter's claims (numbers that clients reported as committed) that no administrator has
+   * dismissed, or undefined if there is none.
+   */
   get largest(): Claim | undefined {
     return this.claims.find(({ isDismissed }) => !isDismissed)
   }
@@ -49,7 +61,10 @@ export class Claimed implements Row {
   }
 }
 
-/** What clients remember of the time that a restore has lost. A claim stays until an administrator has answered it. */
+/**
+ * All claims: numbers that clients saw committed, but that a restore of the cluster has lost. A claim stays until an
+ * administrator sets, releases or removes its counter, or dismisses the claim.
+ */
 export class Claims {
   readonly table: NamespaceTable<Claimed>
   readonly #core: Core
@@ -61,12 +76,18 @@ export class Claims {
     this.table = new NamespaceTable(core.namespaces, 'reports', rowBytes.claims)
   }
 
-  /** The largest number that a client has claimed for a counter. */
+  /**
+   * Returns the largest number of a counter that a client has reported as committed, and that no administrator has
+   * dismissed.
+   */
   largestOf(namespace: string, tableKey: string): string | undefined {
     return this.table.get(nameKey(namespace, tableKey))?.largest?.value
   }
 
-  /** Returns false if the claim is known already, or if there is no room for it. */
+  /**
+   * Stores a client's report of a committed number. Returns false if that number is already stored, or if the limit on
+   * counters is reached.
+   */
   add(namespace: string, tableKey: string, claim: Omit<Claim, 'isDismissed'>): boolean {
     const key = nameKey(namespace, tableKey)
     if (!this.table.has(key) && this.table.size >= COUNTERS_MAX && this.#core.level < CAPACITY_LEVEL)
@@ -78,7 +99,10 @@ export class Claims {
     return true
   }
 
-  /** Call it when an administrator has set or released a counter. */
+  /**
+   * Deletes a counter's claims (numbers that clients reported as committed), except dismissed ones above the counter's
+   * last number. Call this method when an administrator has set or released the counter.
+   */
   answer(counter: Counter): void {
     if (this.table.in(namespaceOf(counter.key)).size === 0) return
     const claimed = this.table.get(nameKey(namespaceOf(counter.key), counter.tableKey))
@@ -87,20 +111,26 @@ export class Claims {
     this.#set(claimed, claimed.claims.filter(isOpen))
   }
 
-  /** The largest claim of each counter, if it is about this database. In the order of the counters. */
+  /**
+   * Returns the counters whose largest claim (a number that a client reported as committed) comes from the given
+   * database, sorted by key.
+   */
   of(namespace: string, database: number): Claimed[] {
     return [...this.table.in(namespace).values()]
       .filter(({ largest }) => this.#databases.isSame(namespace, largest?.database, database))
       .sort((a, b) => byCodeUnits(a.key, b.key))
   }
 
-  /** This claim was wrong. It stays known, because its client repeats it. */
+  /**
+   * Marks a claim (a number that a client reported as committed) as wrong. The claim stays stored, so that it is
+   * ignored when the client repeats it.
+   */
   dismiss(claimed: Claimed, claim: Claim): void {
     const changed = claimed.claims.map((one) => (one === claim ? { ...one, isDismissed: true } : one))
     this.#set(claimed, changed)
   }
 
-  /** Its counter is removed. */
+  /** Deletes all claims (numbers that clients reported as committed) of a counter that is being removed. */
   forget(key: string): void {
     const claimed = this.table.get(key)
     if (claimed !== undefined) this.#set(claimed, [])

@@ -11,26 +11,30 @@ import { nextNew, placeOf, scopeOf } from '../sequence/sequences.ts'
 import { countersByTableKey } from '../sequence/table-keys.ts'
 import type { State } from '../state.ts'
 
-// After a restore, each client reports the largest number that it has seen committed. A client's report never stops an
-// active counter, and moves one no further than `sequence.ensureAtLeast` could.
+// After a restore of the cluster, each client reports the largest number of each counter that it has seen committed. A
+// report never stops a counter that is issuing numbers, and advances it no further than `sequence.ensureAtLeast` could.
 
 type Committed = NonNullable<RequestOf<'sequence.checkTable'>['committed']>
 
-/** The reason of the gap record of such a move. */
+/** The reason in the gap record that is written when a counter skips past a number that a client has seen committed. */
 const REASON = 'committedByClient'
 
 export function noteCommitted(state: State, session: Session, database: number, committed: Committed): void {
   const { core, sequences } = state
-  // This cluster remembers all that it has issued, so the client means another one.
+  // A cluster that was never restored or set back has a record of every number that it issued. So the client's report
+  // is about another cluster, and is ignored.
   if (core.loss === undefined) return
   const { namespace, client } = session
   const { wallMs: restoredMs } = core.loss
-  // A client that has used a later copy of this cluster reports the numbers of that copy. Only a held counter listens to it.
+  // A client that has used a copy of this cluster, started after the restore, reports the numbers of that copy. If such
+  // a copy is known, reports apply only to counters that are held (stopped until an administrator releases them).
   const isCopyUsed = core.lineage?.service?.copies.some(({ startMs }) => startMs > restoredMs) === true
   const keys = committed.map(({ counter }) => counter)
   const named = (core.level < CAPACITY_LEVEL ? sequences.table.namespaces() : [namespace])
     .flatMap((one) => countersByTableKey(sequences, one, keys))
-    // Two spellings of a branch share a key. The last one counts.
+    // Two spellings of a company branch can give two counters the same key in the ERP's table. The last one in this
+    // list then gets the number that the client reports. Below feature level 7, the list is sorted by `linkOrder` for
+    // that purpose.
     .sort((a, b) => (core.level < CAPACITY_LEVEL ? a.linkOrder - b.linkOrder : 0))
   const counters = new Map(named.map((counter) => [counter.tableKey, counter]))
   for (const { counter: key, value } of committed) {
@@ -48,7 +52,11 @@ function isForgotten({ key, last, sequence: { spec } }: Counter, namespace: stri
   return namespaceOf(key) === namespace && isValue(value, spec.digits, spec.width) && value > last
 }
 
-/** The client has come after the counter was released. Its claim stays, because some numbers may have come twice by now. */
+/**
+ * Advances a counter past a number that a client reports as committed after the counter was already released, unless
+ * the jump exceeds `jumpMax`. The client's report stays stored, because some numbers may have been issued twice since
+ * the release.
+ */
 function goOnAfter(state: State, session: Session, counter: Counter, value: string): void {
   const { sequence, last } = counter
   const { spec, jumpMax = state.core.limits.jumpMax } = sequence

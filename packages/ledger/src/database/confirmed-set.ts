@@ -6,13 +6,19 @@ interface Member {
   readonly counter: { readonly key: string }
 }
 
-/** The newest generation comes first: a table loses its newest rows. */
+/**
+ * A set of records of confirmed numbers, sorted by generation (30-day period) and then by counter. The newest
+ * generation comes first, because a database that loses commits loses its newest rows.
+ */
 export class ConfirmedSet<T extends Member> {
   readonly #tree = new sortedBtree.default<T, undefined>(
     undefined,
     (a, b) => b.generation - a.generation || byCodeUnits(a.counter.key, b.counter.key),
   )
-  /** Each confirmation asks for its member, and this is quicker than the tree. */
+  /**
+   * The same items as in the sorted tree. Each confirmation of a number tests whether an item is present, and a `Set`
+   * does that faster than the tree.
+   */
   readonly #members = new Set<T>()
 
   get size(): number {

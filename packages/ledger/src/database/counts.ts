@@ -7,14 +7,21 @@ import { isExpired } from './databases.ts'
 import { divide } from './ranges.ts'
 import type { Counted, Wanted } from './task.ts'
 
-// What the counts of a check change in the ledger, at every feature level.
+// Applies the row counts from a check of the table `tranca_numbers` to the ledger. All feature levels share these
+// functions.
 
 const PARTS = 16
-/** Servers that report within this time of each other hold the database together. */
+/**
+ * Database servers that clients report within this time of each other count as serving the same database together, so a
+ * change between them is not a failover.
+ */
 const TIMELINE_MS = 300_000
 export const TIMELINES_MAX = 16
 
-/** Lost numbers are counted again too, because the right backup may be restored by now. */
+/**
+ * Marks the confirmed numbers of a database as unchecked, so that clients count their rows again. That includes the
+ * lost numbers, because the right backup may have been restored meanwhile.
+ */
 export function uncheckAll(state: State, database: Database): void {
   const { level, limits, jobs } = state.core
   const { namespace, id } = database.value
@@ -23,7 +30,7 @@ export function uncheckAll(state: State, database: Database): void {
     return
   }
   const work = { kind: 'recount', namespace, after: '', database: id } as const
-  // A job that has not begun does the same.
+  // Add no second job if a recount of this database is already queued and has not begun.
   const isQueued = jobs.queue.some(
     ({ work: one }) =>
       one.kind === 'recount' && one.namespace === namespace && one.database === id && one.after === '',
@@ -42,7 +49,10 @@ function uncheck({ core, sequences }: State, confirmed: Confirmed): void {
   sequences.databases.changed(confirmed)
 }
 
-/** Returns the parts that must be counted to find the missing numbers. */
+/**
+ * Records the row count of one range of confirmed numbers. If the count does not show which numbers are missing,
+ * returns the smaller ranges that must be counted next.
+ */
 export function noteCount({ sequences }: State, { confirmed, found, ...range }: Counted): Wanted[] {
   if (found === 'some' || found === 'unclear') {
     return divide(range, PARTS, confirmed.counter.sequence.spec.digits).map((part) => ({
@@ -62,7 +72,10 @@ export function noteCount({ sequences }: State, { confirmed, found, ...range }: 
   return []
 }
 
-/** A server that takes over may lack a commit of which no mark and no confirmation tells. */
+/**
+ * Records which database server has answered a check. If a new server has taken over, it may lack a commit that the
+ * cluster cannot detect. So a missing row no longer proves a rollback for the reservations made until now.
+ */
 export function noteTimeline({ core, sequences }: State, database: Database, name: string | undefined): void {
   if (name === undefined || name === '-') return
   const { timelines } = database.value
@@ -76,8 +89,9 @@ export function noteTimeline({ core, sequences }: State, database: Database, nam
 }
 
 /**
- * The members went back in time. The table refuses each number that it has, but it does not know the numbers of another
- * database.
+ * Records that a database's table has rows from a time that the cluster has lost, and holds (stops) the counters that
+ * this database shares with another one. Other counters are safe: a table refuses each number that it already has, but
+ * cannot refuse the numbers that another database has used.
  */
 export function noteAhead(state: State, database: Database): void {
   const { core, sequences } = state

@@ -4,7 +4,10 @@ import type { Counter } from '../sequence/sequence.ts'
 import { ConfirmedSet } from './confirmed-set.ts'
 import { type Range, Ranges } from './ranges.ts'
 
-/** A client that has checked a table, and where. A part that it has not named is `-`. */
+/**
+ * A client that has checked a table `tranca_numbers`, and the database server and catalog in which it found the table.
+ * A field that the client has not reported is `-`.
+ */
 const observer = record({
   session: count,
   client: text,
@@ -15,7 +18,10 @@ const observer = record({
 })
 export type Observer = TypeOf<typeof observer>
 
-/** Whether both have named one of these parts, and differently. */
+/**
+ * Returns true if two clients have reported different values for one of the given parts of a table's location. A part
+ * that either client has not reported is ignored.
+ */
 export function differ(
   one: Observer,
   other: Observer,
@@ -37,48 +43,89 @@ const surveyed = record({
 export const databaseShape = rowOf({
   namespace: text,
   id: count,
-  /** Tells which of two databases is the earlier one. */
+  /**
+   * The ledger's order number when this database was first seen. Of two databases, the earlier one has the smaller
+   * number.
+   */
   order: count,
   client: text,
   sinceMs: ms,
-  /** The generation in which its old numbers were last forgotten. */
+  /**
+   * The generation (30-day period) in which the expired records of this database's confirmed numbers were last deleted.
+   */
   generation: count,
-  /** The last mark that was given out. A mark is a time of the wall clock that only grows. */
+  /**
+   * The last mark (marker row) that a client was asked to insert into the table. A mark is a wall-clock time in
+   * milliseconds, and is always larger than the previous one.
+   */
   issued: count,
-  /** The mark of the last check that counted. A table with it has every number that was found so far. */
+  /**
+   * The mark (marker row) that a client inserted into the ERP's table in the last accepted check for lost rows. A table
+   * that has this row also has every number that checks have found so far.
+   */
   mark: optional(count),
-  /** The last mark that a check did not find. */
+  /**
+   * The abandoned mark: the most recent marker row that a check expected in the ERP's table and did not find. If a
+   * table shows this row later, that table was the real database before.
+   */
   abandoned: optional(count),
-  /** A starting client waits to see whether another one checks. */
+  /**
+   * True if the ERP's table is due for a check at once. Either a starting client waits to see whether other clients use
+   * another table with the same id, or a count of rows is unfinished.
+   */
   isAsked: flag,
   timelines: list(record({ name: text, seenMs: ms })),
-  /** Reservations up to this id were made before the table was last seen to go back, or to change its server. */
+  /**
+   * Reservations up to this id were made before the ERP's database was last seen to lose rows or to change its server.
+   * For these reservations, a missing row does not prove a rollback, so their numbers stay in doubt.
+   */
   heldUpTo: count,
   isEmptied: flag,
   twinMs: optional(ms),
   aheadMs: optional(ms),
-  /** An earlier database with which it shares a counter. */
+  /** The id of an earlier database that has drawn numbers from the same counter as this database. */
   first: optional(count),
   isAccepted: flag,
 
-  // The fields below begin with feature level 7.
+  // The following fields exist from feature level 7 on.
 
-  /** `mark` is named by the id. Marks of level 6 are named only by the namespace, and the last of those is `sharedMark`. */
+  /**
+   * True if the last mark (marker row) is stored in the table under a name that includes the database id. At feature
+   * level 6 the name includes only the namespace, and `sharedMark` is the last mark of that kind.
+   */
   hasOwnMark: optional(flag),
   sharedMark: optional(count),
-  /** The client of the last check that counted. */
+  /**
+   * The client that made the last accepted check of the ERP's table `tranca_numbers`, and the database server on which
+   * it found the table.
+   */
   checkedBy: optional(observer),
-  /** The timelines from which checks have counted, the latest one last. */
+  /**
+   * The timelines (texts that identify a database server, and change at a failover) reported by accepted checks of the
+   * table, the most recent last.
+   */
   servers: optional(list(text)),
-  /** When two servers last showed that each gets the other's rows. */
+  /** The last time at which checks showed that two database servers replicate this table to each other. */
   replicatedMs: optional(ms),
-  /** The confirmed number that was reserved last. `isNew`: no check that counted has looked for it. */
+  /**
+   * The most recently reserved number among those that this database has confirmed. `isNew` is true until an accepted
+   * check of the table has looked for its row.
+   */
   latest: optional(record({ counter: text, value: text, session: count, reservedMs: ms, isNew: flag })),
-  /** Some of the oldest numbers that were found. A database that goes back in time loses them last. */
+  /**
+   * A sample of the oldest numbers that checks have found in the table. A database that loses its latest commits loses
+   * these rows last.
+   */
   oldest: optional(record({ counter: text, from: text, to: text, generation: count })),
-  /** A table with this id whose checks do not count, and the last mark that was written there. */
+  /**
+   * A second table with the same database id, such as a copy, whose checks are not accepted. `mark` is the last marker
+   * row that was inserted there.
+   */
   other: optional(record({ checkedBy: observer, mark: count, sinceMs: ms })),
-  /** The rows were deleted. `marks` were deleted with them, and come back if the rows do. */
+  /**
+   * Set when a check has found that the table's rows were deleted. `marks` names the marker rows that were deleted too:
+   * if they reappear, the old rows were loaded again.
+   */
   emptied: optional(
     record({
       checkedBy: observer,
@@ -86,46 +133,73 @@ export const databaseShape = rowOf({
       marks: optional(record({ counter: text, upTo: count })),
     }),
   ),
-  /** Since then some number is missing. */
+  /** The time since which the table has lacked a confirmed number. Absent while no number is missing. */
   missingSinceMs: optional(ms),
-  /** Until then each client checks, so that all tables with this id show themselves. */
+  /**
+   * Until this time every client is asked to check its table, so that the cluster finds all tables with this database
+   * id.
+   */
   askedUntilMs: optional(ms),
-  /** Checks that have begun or failed since the last one that finished. */
+  /**
+   * The table checks that have begun or failed since the last one that finished: their number, their times, and the
+   * last reported error.
+   */
   failing: optional(record({ client: text, failure: text, tries: count, sinceMs: ms, seenMs: ms })),
-  /** How many older marks the table has, and in how many checks in a row they have become more. */
+  /**
+   * The number of old marks (marker rows) in the table, and the number of consecutive checks in which it has grown.
+   * Constant growth shows that clients do not delete old marks.
+   */
   olderMarks: optional(record({ count, growths: count })),
   foreignMarkMs: optional(ms),
-  /** Open reservations whose holders have said that they did not commit. */
+  /** The ids of open reservations whose holders have reported that they did not commit them. */
   uncommitted: optional(list(count)),
-  /** The programs of this id write to a table that has that id now. */
+  /**
+   * The new id of this database's table, if the table was emptied and got another id. Programs that still use the old
+   * id write to that same table.
+   */
   aliasOf: optional(count),
-  /** What its table has of the held counters. `timeline` is its server in the restored state. */
+  /**
+   * The survey: which numbers of the held counters (stopped after a restore of the cluster) have rows in this
+   * database's table. `timeline` identifies the database server according to the restored state.
+   */
   survey: optional(record({ timeline: text, counters: list(surveyed) })),
 
-  // The fields below begin with feature level 9.
+  // The following fields exist from feature level 9 on.
 
-  /** The last check in each place that the database has left, the latest one last. */
+  /**
+   * The locations (server and catalog) that the database has left, each with the last check made there, the most recent
+   * last.
+   */
   formerPlaces: optional(list(observer)),
-  /** A table with this id in another catalog, which may have documents that the database lacks. */
+  /**
+   * The last check of a table with the same database id in another catalog. That table may have documents that this
+   * database lacks.
+   */
   otherCatalog: optional(observer),
 })
 export type DatabaseRow = TypeOf<typeof databaseShape>
 
-/** Changes of a database's row. `undefined` removes a field. */
+/** A change of some fields of a database's stored row. The value `undefined` removes a field. */
 export type DatabaseChange = {
   readonly [K in Exclude<keyof DatabaseRow, 'latest'>]?: DatabaseRow[K] | undefined
 }
 
-/** An application's database, as one namespace knows it. Row `B/<namespace>\0<id>`. */
+/** The ledger's record of an application's database, within one namespace. Stored as row `B/<namespace>\0<id>`. */
 export class Database implements Row {
   value: Omit<DatabaseRow, 'latest'>
-  /** It is no part of `value`, because each document changes it. */
+  /**
+   * The database's latest confirmed number. It is kept outside `value`, which is copied at each change, because every
+   * document changes this number.
+   */
   latest: DatabaseRow['latest']
-  /** By {@link confirmedKey}. */
+  /**
+   * The records of the numbers that this database has confirmed, one for each counter and generation (30-day period).
+   * The map's key is {@link confirmedKey}.
+   */
   readonly confirmed = new Map<string, Confirmed>()
-  /** Those of them with numbers that no check has counted. */
+  /** The records of confirmed numbers in which some numbers still wait for a check of the database's table. */
   readonly pending = new ConfirmedSet<Confirmed>()
-  /** Those of them with lost numbers. */
+  /** The records of confirmed numbers in which some numbers are lost: the database's table has no row for them. */
   readonly lacking = new ConfirmedSet<Confirmed>()
   dirtyAt = -1
   stored = false
@@ -158,8 +232,9 @@ export const confirmedShape = rowOf({
 export type ConfirmedRow = TypeOf<typeof confirmedShape>
 
 /**
- * The numbers of one counter that a database has reserved in one generation, and confirmed. A lost number is also unchecked
- * while it is counted again. Row `W/<counter>\0<database>\0<generation>`.
+ * The confirmed numbers of one counter that were reserved for one database in one generation (30-day period). They are
+ * grouped by whether a check has found their rows. A lost number is also in `unchecked` while it is counted again.
+ * Stored as row `W/<counter>\0<database>\0<generation>`.
  */
 export class Confirmed implements Row {
   readonly database: Database
@@ -168,9 +243,11 @@ export class Confirmed implements Row {
   readonly unchecked: Ranges
   readonly found: Ranges
   readonly lost: Ranges
-  /** Numbers from before the table was emptied, unless they were found since. */
+  /**
+   * The numbers that were confirmed before the database's table was emptied, and whose rows no check has found since.
+   */
   readonly emptied: Ranges
-  /** It had too many ranges, and has forgotten some. */
+  /** True if this record of confirmed numbers exceeded its limit on ranges, and has dropped some of them. */
   isIncomplete: boolean
   dirtyAt = -1
   stored = false
@@ -188,7 +265,10 @@ export class Confirmed implements Row {
     this.isIncomplete = row?.isIncomplete ?? false
   }
 
-  /** The table lacks these numbers. That is a loss, unless their rows were deleted when it was emptied. */
+  /**
+   * Records that the database's table has no rows for these numbers. They count as lost, except those whose rows were
+   * deleted when the table was emptied.
+   */
   noteMissing(range: Range): void {
     this.lost.add(range)
     for (const deleted of this.emptied.take(range)) {
@@ -215,7 +295,10 @@ export class Confirmed implements Row {
   }
 }
 
-/** A check names a counter as the table does. */
+/**
+ * Returns the map key of a record of confirmed numbers. The key contains the counter's name as the table
+ * `tranca_numbers` stores it, because clients use that name in their checks.
+ */
 export function confirmedKey(tableKey: string, generation: number): string {
   return `${tableKey} ${generation}`
 }

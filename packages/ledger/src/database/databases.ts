@@ -9,23 +9,39 @@ import type { Binding, Counter } from '../sequence/sequence.ts'
 import { Confirmed, confirmedKey, Database, type DatabaseChange, type DatabaseRow } from './database.ts'
 import type { Range } from './ranges.ts'
 
-/** The present generation and the one before are remembered. Both must be shorter than the 90 days for which a table keeps its rows. */
+/**
+ * The length of a generation, the period by which confirmed numbers are grouped. The ledger keeps the current and the
+ * previous generation. Together they must be shorter than the 90 days for which the table `tranca_numbers` keeps its
+ * rows.
+ */
 const GENERATION_MS = 30 * 86_400_000
-/** Databases that take turns on a counter need a range for each turn. */
+/**
+ * The limit on the ranges in one list of confirmed numbers. It is high, because databases that draw alternately from
+ * one counter need a new range for each turn.
+ */
 const RANGES_MAX = 20_000
-/** These two hold below feature level 7. From there on, only memory limits them. */
+/**
+ * The limits on records of confirmed numbers and on databases. Both apply only below feature level 7. From that level
+ * on, memory is the only limit.
+ */
 const CONFIRMED_MAX = 200_000
 const DATABASES_MAX = 10_000
 
-/** The databases that record numbers, and what each one has confirmed. */
+/**
+ * The application databases that record issued numbers in a table `tranca_numbers`, and the numbers that each database
+ * has confirmed.
+ */
 export class Databases {
   readonly #core: Core
-  /** By namespace and id. */
+  /** All databases, by namespace and database id. */
   readonly #table: NamespaceTable<Database>
-  /** Several namespaces may use one database. */
+  /** The records of each database id. An id has several records if several namespaces use the same database. */
   readonly #byId = new Map<number, Set<Database>>()
   readonly #byCounter = new Map<Counter, Confirmed[]>()
-  /** By the key of the counter without its period. */
+  /**
+   * The records of confirmed numbers, grouped by sequence, company and branch: the map's key is the counter's key
+   * without the period.
+   */
   readonly #byScope = new Map<string, Set<Confirmed>>()
   #confirmedCount = 0
 
@@ -38,7 +54,10 @@ export class Databases {
     return this.#table.values()
   }
 
-  /** By id. Below feature level 8, they are in the order in which this member has met them. */
+  /**
+   * Returns the databases of a namespace, sorted by id. Below feature level 8, they are in the order in which this
+   * member has added them.
+   */
   in(namespace: string): Database[] {
     const all = [...this.#table.in(namespace).values()]
     return this.#core.level < ORDER_LEVEL ? all : all.sort((a, b) => a.value.id - b.value.id)
@@ -52,7 +71,7 @@ export class Databases {
     return [...(this.#byId.get(id) ?? [])]
   }
 
-  /** Each id that stands for the same table as this one in some namespace. */
+  /** Returns the given database id, and every other id that refers to the same table in some namespace. */
   idsLike(id: number): number[] {
     const others = this.withId(id).flatMap(({ value: { namespace } }) =>
       this.in(namespace).filter(({ value }) => this.isSame(namespace, value.id, id)),
@@ -60,21 +79,27 @@ export class Databases {
     return [...new Set([id, ...others.map(({ value }) => value.id)])]
   }
 
-  /** An id that its table has no longer gives the database with the present id. */
+  /**
+   * Returns the database with this id. If the id is a former id of a table, returns the database with the table's
+   * current id.
+   */
   get(namespace: string, id: number): Database | undefined {
     const found = this.#table.get(nameKey(namespace, String(id)))
     const aliasOf = found?.value.aliasOf
     return aliasOf === undefined ? found : this.#table.get(nameKey(namespace, String(aliasOf)))
   }
 
-  /** Whether two ids stand for one table. */
+  /** Returns true if two database ids refer to the same table: they are equal, or are linked as aliases. */
   isSame(namespace: string, id: number | undefined, other: number): boolean {
     if (id === undefined || id === other) return id === other
     const database = this.get(namespace, id)
     return database !== undefined && database === this.get(namespace, other)
   }
 
-  /** The programs of `former` write to the table of `present`. From now on the two are one database. */
+  /**
+   * Merges the records of two database ids, after a check has shown that the programs of both write to the same table.
+   * The id of `former` becomes an alias of `present`.
+   */
   merge(former: Database, present: Database): void {
     for (const confirmed of [...former.confirmed.values()]) {
       const { counter, generation, unchecked, found, lost, emptied } = confirmed
@@ -100,7 +125,7 @@ export class Databases {
     for (const alias of [former, ...this.#aliasesOf(former)]) this.change(alias, { aliasOf: to.id })
   }
 
-  /** An administrator has read the warnings about what has happened to this database. */
+  /** Clears the warnings about a database, because an administrator has read and accepted them. */
   accept(database: Database): void {
     const { first, emptied } = database.value
     this.change(database, {
@@ -117,7 +142,10 @@ export class Databases {
     return this.in(namespace).filter(({ value }) => value.aliasOf === id)
   }
 
-  /** Finds or adds a database, and forgets its old numbers. Undefined: there are too many databases. */
+  /**
+   * Returns the database with this id, and adds it if it is new. Also deletes its expired records of confirmed numbers.
+   * Returns undefined if a limit allows no further database.
+   */
   open({ namespace, client }: Session, id: number): Database | undefined {
     const core = this.#core
     const generation = generationOf(core.wallMs)
@@ -148,14 +176,17 @@ export class Databases {
     return database
   }
 
-  /** The numbers of further counters and databases of this namespace are not checked. */
+  /**
+   * Returns true if the namespace has reached the limit on records for table checks. The numbers of further counters
+   * and databases are then not checked for lost rows.
+   */
   isFull(namespace: string): boolean {
     const core = this.#core
     if (core.level < CAPACITY_LEVEL) return this.#confirmedCount >= CONFIRMED_MAX
     return core.namespaces.check(namespace, 'checks') !== undefined
   }
 
-  /** Removes it with its aliases, and with what it has confirmed. */
+  /** Removes a database from the ledger, together with its alias ids and the records of its confirmed numbers. */
   remove(database: Database): void {
     for (const confirmed of [...database.confirmed.values()]) this.#remove(confirmed)
     for (const one of [database, ...this.#aliasesOf(database)]) {
@@ -174,14 +205,20 @@ export class Databases {
     return database
   }
 
-  /** The fields are sorted, so that the row does not depend on the order in which they were set. */
+  /**
+   * Changes fields of a database's stored row. The fields are then sorted by name, so that the row does not depend on
+   * the order in which they were set.
+   */
   change(database: Database, change: DatabaseChange): void {
     const fields = Object.entries({ ...database.value, ...change }).filter(([, value]) => value !== undefined)
     database.value = Object.fromEntries(fields.sort(([a], [b]) => (a < b ? -1 : 1))) as unknown as DatabaseRow
     this.#core.rows.mark(database)
   }
 
-  /** The table of this database must have the number from now on. */
+  /**
+   * Records a confirmed number, so that later checks expect its row in the table of the database for which it was
+   * reserved.
+   */
   noteConfirmed(session: Session, counter: Counter, value: string, binding: Binding): void {
     if (this.#core.level < TABLE_CHECK_LEVEL) return
     const generation = generationOf(binding.reservedMs)
@@ -196,7 +233,8 @@ export class Databases {
     if (this.#core.level >= PROOF_LEVEL) {
       const { database } = confirmed
       const { reservedMs } = binding
-      // Its row may have been deleted before this confirmation came.
+      // A number that was reserved before the table was found empty may have lost its row before this confirmation
+      // arrived. Its missing row must not count as a loss.
       if (reservedMs < (database.value.emptied?.checkedBy.seenMs ?? 0))
         confirmed.emptied.add({ from: value, to: value })
       else if (reservedMs >= (database.latest?.reservedMs ?? 0)) {
@@ -207,7 +245,10 @@ export class Databases {
     this.changed(confirmed)
   }
 
-  /** Call it after each change of the ranges. */
+  /**
+   * Applies the size limit to a record of confirmed numbers, updates its indexes, and marks it for the next checkpoint.
+   * Call this method after each change of the record's ranges.
+   */
   changed(confirmed: Confirmed): void {
     const { database, unchecked, found, lost } = confirmed
     for (const ranges of [unchecked, found, lost]) if (ranges.limit(RANGES_MAX)) confirmed.isIncomplete = true
@@ -222,19 +263,25 @@ export class Databases {
     return this.#byCounter.get(counter) ?? []
   }
 
-  /** The confirmed numbers of a counter that a table lacks, and that nobody has declared or accepted. */
+  /**
+   * Returns the confirmed numbers of a counter whose rows are missing from a database's table, and that no
+   * administrator has declared as a gap or accepted.
+   */
   lostOf(counter: Counter): (Range & { readonly database: number })[] {
     return (this.#byCounter.get(counter) ?? []).flatMap(({ lost, database }) =>
       lost.list.map((range) => ({ ...range, database: database.value.id })),
     )
   }
 
-  /** The confirmed numbers of a counter whose rows went when a table was emptied. */
+  /** Returns the confirmed numbers of a counter whose rows were deleted when a database's table was emptied. */
   emptiedOf(counter: Counter): Range[] {
     return (this.#byCounter.get(counter) ?? []).flatMap(({ emptied }) => emptied.list)
   }
 
-  /** The counters, of any period, on which this database and another one have both drawn. In the order of their keys. */
+  /**
+   * Returns the counters that this database shares with another database, sorted by key. If both have drawn for the
+   * same sequence, company and branch, the counters of all periods are included.
+   */
   sharedCounters(database: Database): Counter[] {
     const scopes = new Set([...database.confirmed.values()].map(({ counter }) => scopeKeyOf(counter)))
     const shared = [...scopes]
@@ -243,7 +290,10 @@ export class Databases {
     return [...new Set(shared.flat().map(({ counter }) => counter))].sort((a, b) => byCodeUnits(a.key, b.key))
   }
 
-  /** A gap record explains these numbers, so no table needs them. */
+  /**
+   * Stops expecting rows for these numbers in any database's table, because a gap record or a comparison with the
+   * documents accounts for them.
+   */
   forget(counter: Counter, range: Range): void {
     for (const confirmed of this.#byCounter.get(counter) ?? []) {
       const taken = [confirmed.unchecked, confirmed.found, confirmed.lost, confirmed.emptied].flatMap((one) =>
@@ -253,7 +303,7 @@ export class Databases {
     }
   }
 
-  /** Call it when a counter is removed. */
+  /** Deletes the records of a counter's confirmed numbers. Call this method when the counter is removed. */
   forgetCounter(counter: Counter): void {
     for (const confirmed of this.#byCounter.get(counter) ?? []) this.#remove(confirmed)
   }
@@ -277,7 +327,7 @@ export class Databases {
 
   #begin(session: Session, counter: Counter, id: number, generation: number): Confirmed | undefined {
     const database = this.open(session, id)
-    // Its id is an alias.
+    // If the requested id is an alias (a former id of the table), the record may already exist under the current id.
     const known =
       database?.value.id === id
         ? undefined
@@ -310,7 +360,10 @@ export class Databases {
     return this.visitSome(counters, work, (confirmed) => this.#forgetIfExpired(confirmed))
   }
 
-  /** One step of a job. Returns what is left. */
+  /**
+   * Runs one step of a background job: calls `visit` for one database's records of confirmed numbers, over the next
+   * `stepMax` counters. Returns the remaining work, or undefined at the end.
+   */
   visitSome<W extends DatabaseWork>(
     counters: SortedTable<Counter>,
     work: W,
@@ -360,7 +413,10 @@ export class Databases {
   }
 }
 
-/** Whether a table may have pruned the numbers of this generation soon. */
+/**
+ * Returns true if a generation (30-day period) is older than the previous one. Clients may soon delete the rows of its
+ * numbers, so checks must not expect them.
+ */
 export function isExpired(generation: number, wallMs: number): boolean {
   return generation < generationOf(wallMs) - 1
 }

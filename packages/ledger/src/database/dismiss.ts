@@ -8,7 +8,8 @@ import type { State } from '../state.ts'
 import type { Claim, Claimed } from './claims.ts'
 import type { Database } from './database.ts'
 
-// An administrator says that a client was wrong about one committed number. The counter may then issue that number.
+// A dismissal is an administrator's statement that a client was wrong when it reported a number as committed. The
+// counter may then issue that number.
 
 export interface Dismissal extends Found {
   readonly claimed: Claimed
@@ -32,7 +33,10 @@ export function findClaim(
   return invalid('dismiss', `${counter} ${value}`, expect('committedNumber'))
 }
 
-/** Returns how many claims this has dismissed: none, if it is a repetition. */
+/**
+ * Dismisses a claim (a number that a client reported as committed), and records that in the history. Returns 1, or 0 if
+ * the claim was already dismissed.
+ */
 export function dismissClaim(
   { sequences, history }: State,
   session: Session,

@@ -5,19 +5,25 @@ import type { Reservation } from '../sequence/sequence.ts'
 import type { State } from '../state.ts'
 import type { Database } from './database.ts'
 
-// A table that went back lacks rows that were committed. A missing row then proves no rollback, so a number that was
-// open at that time stays in doubt.
+// After a restore or failover of a database, its table may lack rows that were committed. A missing row then does not
+// prove a rollback, so a number that was reserved or in doubt at that time stays in doubt.
 
-/** The `document` of a doubt that its table cannot settle. */
+/** The value of the field `document` for a number that stays in doubt because its database may have lost the commit. */
 const DATABASE_BEHIND = 'databaseBehind'
-/** As many as one call can draw. Further numbers are held after a failover. */
+/**
+ * The limit on the stored ids of reservations that clients have reported as not committed. It equals the most numbers
+ * that one call can draw. Numbers beyond the limit stay in doubt after a failover of the database.
+ */
 const UNCOMMITTED_MAX = 10_000
 
 export function isHeld(open: Pick<Doubt, 'document' | 'binding'> | Reservation): boolean {
   return 'document' in open && open.document === DATABASE_BEHIND && open.binding !== undefined
 }
 
-/** Keeps the number in doubt if its table may have lost it. Returns whether it did. */
+/**
+ * Keeps a number in doubt, instead of rolling it back, if its database may have lost the commit. Returns true if the
+ * number stays in doubt.
+ */
 export function holdIfBehind({ core, sequences }: State, open: Reservation | Doubt): boolean {
   const { binding, counter, failures } = open
   if (core.level < TABLE_CHECK_LEVEL || binding === undefined) return false
@@ -30,14 +36,18 @@ export function holdIfBehind({ core, sequences }: State, open: Reservation | Dou
     sequences.doubt(open, { binding, failures, document: DATABASE_BEHIND }, open.owner)
     return true
   }
-  // A restored doubt becomes a gap, and so does not return either.
+  // A number in doubt from a restored cluster state needs no protection: a rollback turns it into a gap, so it is not
+  // issued again anyway.
   if (open.id > heldUpTo || open.isRestored) return false
   open.document = DATABASE_BEHIND
   core.rows.mark(open)
   return true
 }
 
-/** Their holder knows that these reservations were not committed, so no failover can have lost them. */
+/**
+ * Records the reservations that their holder reports as not committed. No failover of the database can have lost their
+ * rows, so their numbers may be issued again.
+ */
 export function noteUncommitted(
   { core, sequences }: State,
   database: Database,
@@ -47,7 +57,10 @@ export function noteUncommitted(
   sequences.databases.change(database, { uncommitted: all.slice(-UNCOMMITTED_MAX) })
 }
 
-/** Those of them that are still open. */
+/**
+ * Returns the ids of the reservations that were reported as not committed and are still reserved or in doubt, or
+ * undefined if there are none.
+ */
 export function stillUncommitted(
   { sequences }: State,
   { value: { uncommitted, id: database } }: Database,
@@ -60,7 +73,7 @@ export function stillUncommitted(
   return kept.length > 0 ? kept : undefined
 }
 
-/** Whether the number was reserved for this database. */
+/** Returns true if the number was reserved for the database with this namespace and id. */
 export function isOf(
   { sequences }: State,
   { binding, counter }: Doubt | Reservation,

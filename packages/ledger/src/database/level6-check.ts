@@ -23,14 +23,18 @@ import {
   waitForMark,
 } from './task.ts'
 
-// The check of a table at feature level 6, which is frozen: members of 0.3.0 must decide the same. All databases of a namespace
-// share the name of their marks, and the table that has reported last counts as the database.
+// The check of a table `tranca_numbers` at feature level 6. This code must not change, because it must decide exactly
+// as members of release 0.3.0 do. At this level, the marks (marker rows) of all databases in a namespace have the same
+// name, and the table that was checked last counts as the real database.
 
 const TAG = { last: 0, older: 1, abandoned: 2, unissued: 3, numbers: 4 } as const
 const NUMBER_SPANS_MAX = 96
 
 interface Report {
-  /** The mark that was the last one when the task was made. */
+  /**
+   * The mark (marker row) of the last accepted check, as it was when the client got its task. Undefined if there was
+   * none.
+   */
   readonly last: string | undefined
   readonly hasLast: boolean
   readonly hasOlder: boolean
@@ -46,13 +50,15 @@ export function checkAtLevel6(state: State, database: Database, request: Request
   const reported = markOf(task)
   const isLatest = reported > (mark ?? 0) && reported <= issued
   if (counts.length < task.spans.length) {
-    // Other clients may have pruned the mark.
+    // Counts are missing because the client's queries did not see the mark (marker row) that it inserted. Wait if the
+    // mark is still current. If it is outdated, other clients may have deleted it, so send a new task.
     return isLatest ? waitForMark(task) : nextTask(state, database, task)
   }
   const report = reportOf(database, task, counts)
   if (report.hasUnissued) noteAhead(state, database)
   if (!isLatest || report.last !== (mark === undefined ? undefined : markText(mark))) {
-    // Another client was quicker, and its check counts.
+    // Another client has finished a check of the table meanwhile, so this report is outdated. Repeat the check if the
+    // report shows missing rows, or if the client is starting on another database server.
     if (!isComplete(report) || start === 'otherServer') return nextTask(state, database, task)
     noteTimeline(state, database, request.timeline)
     return CHECKED
@@ -64,8 +70,9 @@ export function checkAtLevel6(state: State, database: Database, request: Request
 }
 
 /**
- * A copy looks like a restored or promoted database, except that its original still gets the new marks. So a starting client
- * waits for that sign, and changes nothing meanwhile. Undefined: it may use the table.
+ * Decides whether a starting client has connected to a copy of the database. A copy looks like a restored or promoted
+ * database, except that other clients still insert new marks (marker rows) into the original. So the client waits for
+ * such a mark, and its counts change nothing meanwhile. Returns undefined if the client may use the table.
  */
 function examineStart(
   state: State,
@@ -76,7 +83,8 @@ function examineStart(
 ): Answer | undefined {
   const { mark } = database.value
   if (mark === undefined) return undefined
-  // It was the database before another table took its place. A copy must not shut its original out.
+  // A table with the abandoned mark (a marker row that a later check missed) was the real database before another table
+  // took its place. Admit the client, because a copy must not lock its original out.
   if (report.hasAbandoned && start === 'samePlace') return undefined
   if (mark > task.beganMs) return report.hasLast ? undefined : { verdict: 'copy' }
   if (report.hasLast && start === 'samePlace') return undefined
@@ -87,7 +95,9 @@ function examineStart(
   return start === 'samePlace' || isComplete(report) ? undefined : { verdict: 'copy' }
 }
 
-/** The table of this report is the database from now on. */
+/**
+ * Applies a client's row counts. From now on, the table that the client has counted is treated as the real database.
+ */
 function accept(
   state: State,
   database: Database,
@@ -105,10 +115,12 @@ function accept(
   })
   const hasMore = isBehind || parts.length > 0 || report.numbers.some(({ found }) => found === 'none')
   const goesOn = database.pending.size > 0 && (hasMore || report.numbers.length === NUMBER_SPANS_MAX)
-  // Otherwise a later loss would be blamed on the new table.
+  // Clear the flag `isEmptied` once the table lacks nothing. If the flag stayed, a later loss of rows would be
+  // attributed to the emptying of the table.
   if (database.value.isEmptied && isComplete(report) && !goesOn && !hasMissing(state, database))
     sequences.databases.change(database, { isEmptied: false })
-  // A program does not wait for a long count before it starts.
+  // Continue the count with another task, unless the client is starting: a program must not wait for a long count
+  // before it starts.
   if (goesOn && !isStart && task.step + 1 < STEPS_MAX) return nextTask(state, database, task, { parts })
   if (goesOn) sequences.databases.change(database, { isAsked: true })
   if (mark === undefined || isBehind) return CHECKED
@@ -119,7 +131,8 @@ function countAgain(state: State, database: Database, report: Report): void {
   const { mark = 0, aheadMs = 0 } = database.value
   state.sequences.databases.change(database, {
     abandoned: mark,
-    // A table that is ahead of the cluster has replaced the last mark with newer ones.
+    // A table without old marks (marker rows) counts as emptied, unless it has marks from a time that the cluster has
+    // lost. In that case the newer marks have replaced the old ones.
     isEmptied: !report.hasOlder && !report.hasAbandoned && aheadMs <= mark,
     ...(report.hasAbandoned && { twinMs: state.core.wallMs }),
   })

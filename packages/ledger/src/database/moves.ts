@@ -3,12 +3,12 @@ import type { State } from '../state.ts'
 import { type Database, type DatabaseChange, differ, type Observer } from './database.ts'
 import { isComplete, type Report } from './report.ts'
 
-// Where a database has been before. After a move, the old table often stays, with a program that nobody has stopped. That table
-// lacks all later documents, although none is lost.
+// Records the servers and catalogs that a database has left. After a move, the old table often remains, with a program
+// that was not stopped. The old table lacks all later documents, although no document is lost.
 
 const FORMER_PLACES_MAX = 8
 
-/** Whether this client sees the table in a place that the database has left. */
+/** Returns true if the client has found the table on a server or in a catalog that the database has left. */
 export function isInFormerPlace({ value }: Database, observer: Observer): boolean {
   const { checkedBy, formerPlaces = [] } = value
   if (checkedBy === undefined || isSamePlace(checkedBy, observer)) return false
@@ -47,8 +47,9 @@ export function changeOfOtherPlace({ core }: State, { value }: Database, observe
 }
 
 /**
- * Whether the table that was the database until this report may keep documents of its own. A backup that is restored under a new
- * name is the other case: its place is new, it lacks rows, and it has none that the first table lacks.
+ * Returns true if both the newly checked table and the previous table of the database may have documents that the other
+ * one lacks. Returns false for a backup that was restored under a new name: its location is new, it lacks rows, and it
+ * has no row that the previous table lacks.
  */
 function mayBothHaveDocuments(database: Database, report: Report): boolean {
   return isInFormerPlace(database, report.observer) || isComplete(report) || report.hasLost

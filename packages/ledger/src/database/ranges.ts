@@ -1,7 +1,7 @@
 import type { SequenceSpec } from '../contract.ts'
 import { advance, countBetween, reaches, successor } from '../sequence/digits.ts'
 
-/** Values that follow each other, with both ends. */
+/** Consecutive values of a counter. Both ends are included. */
 export interface Range {
   readonly from: string
   readonly to: string
@@ -9,12 +9,12 @@ export interface Range {
 
 type Digits = SequenceSpec['digits']
 
-/** A set of values of one counter, as sorted ranges that do not touch. */
+/** A set of values of one counter, stored as sorted ranges. Ranges that overlap or are adjacent are merged. */
 export class Ranges {
   readonly #digits: Digits
   readonly #list: Range[] = []
 
-  /** @param stored from, to, from, to ... */
+  /** @param stored the initial ranges as a flat list: from, to, from, to, and so on */
   constructor(digits: Digits, stored: readonly string[] = []) {
     this.#digits = digits
     for (let at = 0; at < stored.length; at += 2) this.#list.push({ from: stored[at]!, to: stored[at + 1]! })
@@ -41,7 +41,7 @@ export class Ranges {
     list.splice(begin, end - begin, { from, to })
   }
 
-  /** Removes the values of the range, and returns those that were in the set. */
+  /** Removes the values of the range from the set, and returns the ranges that were actually removed. */
   take(range: Range): Range[] {
     const digits = this.#digits
     const [begin, end] = this.#overlap(range)
@@ -69,12 +69,14 @@ export class Ranges {
     return this.#list.splice(0)
   }
 
-  /** Forgets the smallest ranges beyond this many. Returns whether there were any. */
+  /**
+   * Drops the ranges with the lowest values until at most `max` ranges remain. Returns true if any range was dropped.
+   */
   limit(max: number): boolean {
     return this.#list.length > max && this.#list.splice(0, this.#list.length - max).length > 0
   }
 
-  /** The places of the first range that overlaps this one, and of the first one after it. */
+  /** Returns the start index and the exclusive end index of the stored ranges that overlap the given range. */
   #overlap({ from, to }: Range): [begin: number, end: number] {
     const list = this.#list
     let begin = 0
@@ -89,7 +91,7 @@ export class Ranges {
   }
 }
 
-/** The range in at most `parts` pieces of about the same size. */
+/** Splits a range into at most `parts` ranges of about the same size. */
 export function divide({ from, to }: Range, parts: number, digits: Digits): Range[] {
   const size = countBetween(from, to, digits)
   const step = (size + BigInt(parts) - 1n) / BigInt(parts)
@@ -99,7 +101,7 @@ export function divide({ from, to }: Range, parts: number, digits: Digits): Rang
   return pieces
 }
 
-/** The values that are at least `begin` and less than `end` steps after `first`. */
+/** Returns the range of the values that are at least `begin` and less than `end` steps after `first`. */
 function slice(first: string, begin: bigint, end: bigint, digits: Digits): Range {
   return { from: advance(first, begin, digits)!, to: advance(first, end - 1n, digits)! }
 }

@@ -20,13 +20,21 @@ interface Listed extends Range {
   readonly inDoubt: boolean
 }
 
-/** A warning about something that has happened lasts this long. */
+/** The time for which a warning about a past event in a database is shown: one day. */
 const WARNING_MS = 86_400_000
-/** So many checks in a row, over so much time, are more than a restart of the database. */
+/**
+ * The checks of a table are reported as failing after `tries` unfinished checks in a row over at least `forMs`, which a
+ * restart of the database does not explain. The warning ends after `endsAfterMs` without any check.
+ */
 const FAILING = { tries: 3, forMs: 10_000, endsAfterMs: 180_000 }
-/** Programs that start together leave marks for one check. */
+/**
+ * A warning appears when the number of old marks (marker rows) in a table has grown in this many checks in a row. One
+ * growth is normal, because programs that start together leave extra marks until the next check.
+ */
 const GROWTHS_MIN = 5
-/** The ranges of one answer. A page ends after the database that reaches it. */
+/**
+ * The limit on the ranges of numbers in one response. A page ends after the database with which it reaches the limit.
+ */
 const RANGES_MAX = 200
 const CLAIMS_SHOWN_MAX = 20
 
@@ -44,7 +52,7 @@ export const sequenceDatabases: Read<'sequence.databases'> = (state, request, na
   return { ok: true, value: withNext({ databases }, next) }
 }
 
-/** The databases of all namespaces that need an administrator, as many as fit into one answer. */
+/** Returns the databases of all namespaces that need an administrator's attention, as many as fit into one response. */
 export function troubledDatabases(state: State, wallMs: number): DatabaseView[] {
   const { databases, doubts } = state.sequences
   const troubled = [...databases.all()]
@@ -92,7 +100,8 @@ function viewOf(state: State, database: Database, wallMs: number, skip: number):
   const lost = mayLag(database, wallMs) ? [] : joined(listed(({ lost }) => lost.list))
   const other = otherTable(state, database, wallMs)?.checkedBy ?? catalogWithMissing(database)
   const emptied = recentlyEmptied(database, wallMs)
-  // The confirmed numbers come first, so a list that is cut never hides them behind doubts.
+  // List the lost confirmed numbers before the numbers in doubt, so that numbers in doubt never push them out of a
+  // truncated list.
   const missing = [
     ...(other === undefined ? lost : []),
     ...joined(doubts((one) => isHeld(one) && isOf(state, one, namespace, id))),
@@ -131,7 +140,10 @@ function viewOf(state: State, database: Database, wallMs: number, skip: number):
   }
 }
 
-/** The table in another catalog that may have the missing numbers. Only a person can say that they are lost. */
+/**
+ * Returns the last check of a table in another catalog that may have the numbers that this database lacks. While such a
+ * table exists, only an administrator can declare the numbers lost.
+ */
 function catalogWithMissing({ value, lacking }: Database): Observer | undefined {
   return lacking.size > 0 ? value.otherCatalog : undefined
 }
@@ -140,14 +152,20 @@ function nameObserver({ client, timeline, address, catalog }: Observer): { clien
   return { client, server: address === '-' ? timeline : `${address} (${catalog})` }
 }
 
-/** The client that has seen it. */
+/**
+ * Returns the client that found the database's table emptied. Returns undefined if no warning is due: it is a day old,
+ * an administrator has accepted it, or no row is missing any more.
+ */
 function recentlyEmptied({ value: { emptied }, confirmed }: Database, wallMs: number): Observer | undefined {
   if (emptied === undefined || emptied.isAccepted || wallMs - emptied.checkedBy.seenMs >= WARNING_MS)
     return undefined
   return [...confirmed.values()].some((one) => one.emptied.list.length > 0) ? emptied.checkedBy : undefined
 }
 
-/** A restore of the cluster answers the sign that it was behind. */
+/**
+ * Returns the warnings about a database. The warning that its table is ahead of the cluster (`aheadMs`) ends when the
+ * cluster is restored.
+ */
 function signsOf(state: State, database: Database, wallMs: number) {
   const { core, sequences } = state
   const { namespace, id, client, aheadMs, foreignMarkMs, failing, olderMarks, issued } = database.value
@@ -179,7 +197,7 @@ function signsOf(state: State, database: Database, wallMs: number) {
   }
 }
 
-/** Sorts ranges of one kind, and makes one of those that touch. */
+/** Sorts ranges of numbers, and merges the adjacent ranges of each counter. All ranges must have the same `inDoubt`. */
 function joined(ranges: Listed[]): Listed[] {
   ranges.sort((a, b) => byCodeUnits(a.counter.key, b.counter.key) || byCodeUnits(a.from, b.from))
   const sets = new Map<Counter, Ranges>()
@@ -204,7 +222,11 @@ function numbersOf(ranges: readonly Listed[], skip: number): DatabaseView['missi
   }))
 }
 
-/** If one of the two is no longer used, the other has replaced it. Only its numbers in doubt are left to report then. */
+/**
+ * Returns true if a warning is due because this database draws from the same counter as an earlier database. If one of
+ * the two has been unused for a day, the other has replaced it. Then only numbers that the earlier database has left in
+ * doubt cause the warning.
+ */
 function isSecond(state: State, database: Database, wallMs: number): boolean {
   const { namespace, first, isAccepted, sinceMs } = database.value
   if (first === undefined) return false

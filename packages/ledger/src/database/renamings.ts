@@ -1,27 +1,35 @@
 import type { State } from '../state.ts'
 import { type Database, differ } from './database.ts'
 
-// An emptied table gets a new id from the next program that starts, while running programs keep the former one. A check that
-// finds marks of both ids from after the emptying proves that they are one table.
+// Detects that two database ids belong to one table. An emptied table gets a new id from the next program that starts,
+// while running programs keep the former id. The proof is a check that finds marks (marker rows) of both ids, inserted
+// after the table was emptied.
 
-/** A new id looks for the former one for this time. */
+/**
+ * For this time after a database id first appears, its checks test whether it is the new id of a table that was
+ * emptied.
+ */
 const NEW_MS = 600_000
 
 export interface Renaming {
   readonly former: Database
   readonly present: Database
-  /** The one of the two that is not being checked. */
+  /**
+   * Of the two database ids that may belong to one table (`former` and `present`), the one that the current client is
+   * not checking.
+   */
   readonly other: Database
-  /** The table was emptied after this time. */
+  /** The earliest time at which the ERP's table can have been emptied, after which it got a new database id. */
   readonly sinceMs: number
 }
 
-/** The other ids that the table of this database may have, or may have had. */
+/** Returns the other database ids that may be a former or a newer id of this database's table. */
 export function renamingsOf({ core, sequences }: State, database: Database): Renaming[] {
   const { namespace, emptied, sinceMs, checkedBy } = database.value
   const isNew = core.wallMs - sinceMs < NEW_MS
   if (emptied?.marks === undefined && !isNew) return []
-  // A copy in another place has the marks of its original too.
+  // Only an id that was checked on the same server and in the same catalog can be the former id. A copy of the table in
+  // another location also has the marks (marker rows) of its original.
   const isHere = ({ value }: Database): boolean =>
     checkedBy !== undefined &&
     value.checkedBy !== undefined &&

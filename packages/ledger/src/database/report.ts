@@ -17,9 +17,13 @@ import {
   type Wanted,
 } from './task.ts'
 
-// What a client is asked to count, and what its counts say.
+// Builds the list of row ranges that a client must count in a check of the table `tranca_numbers`, and interprets the
+// counts that the client returns.
 
-/** A span of numbers has `numbers` plus its generation. */
+/**
+ * The tags that identify the purpose of each range of rows that a client counts. A range of confirmed numbers has the
+ * tag `numbers` plus its generation (the index of its 30-day period).
+ */
 const TAG = {
   last: 0,
   older: 1,
@@ -35,35 +39,53 @@ const TAG = {
   lost: 11,
   numbers: 12,
 } as const
-/** With the other spans, they must fit into a request. */
+/**
+ * The limit on the ranges of numbers that a client counts in one step. Together with the ranges for marker rows and
+ * samples, they must fit into one request.
+ */
 export const NUMBER_SPANS_MAX = 80
 
-/** What one client has found in its table. */
+/** The result of one client's row counts in its table `tranca_numbers`. */
 export interface Report {
   readonly observer: Observer
-  /** The mark that it has written. */
+  /** The mark (marker row) that the client has inserted for this check. */
   readonly mark: number
-  /** The mark that was the last one when the task was made. */
+  /**
+   * The mark (marker row) of the last accepted check, as it was when the client got its task. Undefined if there was
+   * none.
+   */
   readonly last: string | undefined
   readonly lacksLast: boolean
   readonly olderMarks: number
-  /** The table has any mark of this database besides the last one. */
+  /**
+   * True if the table has any mark (marker row) of this database, apart from those of the last accepted check and of
+   * the current check.
+   */
   readonly hasMarks: boolean
   readonly hasAbandoned: boolean
   readonly hasOtherMark: boolean
-  /** It has marks from before it was emptied. */
+  /** True if the table has marks (marker rows) from before it was emptied, so its old rows were loaded again. */
   readonly hasDeletedMarks: boolean
-  /** It has a mark from this time or later that the cluster has not issued. */
+  /**
+   * Set if the table has a mark (marker row) that the cluster has no record of issuing. The mark's time is this value
+   * or later.
+   */
   readonly unissuedFromMs: number | undefined
-  /** It has the marks of both of these ids. */
+  /**
+   * Set if the table has marks (marker rows) of two database ids, which proves that one is a former id of the same
+   * table.
+   */
   readonly renaming: Renaming | undefined
-  /** The latest confirmed number. */
+  /** The database's latest confirmed number, and whether the client has found its row. */
   readonly latest:
     | { readonly counter: string; readonly value: string; readonly isNew: boolean; readonly isFound: boolean }
     | undefined
-  /** Undefined: no number was found so far. */
+  /**
+   * True if the table has rows of the oldest numbers that earlier checks found. Undefined if no check has found a
+   * number yet.
+   */
   readonly hasOldest: boolean | undefined
-  /** A number that was missing is there. */
+  /** True if the table has the row of a number that an earlier check recorded as lost. */
   readonly hasLost: boolean
   readonly numbers: readonly Counted[]
 }
@@ -76,7 +98,10 @@ export function lastMarkCounter(database: Database): string {
   return database.value.hasOwnMark ? ownMarkCounter(database) : markCounter(database.value.namespace)
 }
 
-/** Collations agree on the order of digits, and on the equality of two values. Danish sorts AA after Z. */
+/**
+ * Returns true if every SQL collation selects the same values for this range: it has only digits, or is a single value.
+ * Collations differ on letters. For example, Danish sorts AA after Z.
+ */
 export function hasSureOrder({ from, to }: Range): boolean {
   return from === to || /^\d+$/.test(from + to)
 }
@@ -90,7 +115,8 @@ export function nextTask(
   return issueTask(state, database, { before, counter: ownMarkCounter(database), waitMs }, (next) => [
     ...markSpans(state, database, next),
     ...numberSpans(database, parts, TAG.numbers, NUMBER_SPANS_MAX),
-    // The oldest numbers are counted last. So rows that are deleted during the check are not taken for a loss.
+    // The client counts the sample of the oldest numbers last. If the table is emptied during the check, the sample is
+    // then missing too, and the deleted rows are not mistaken for lost commits.
     ...sampleSpans(state, database, next),
   ])
 }
@@ -112,7 +138,8 @@ export function reportOf(
   const numbers = countedOf(database, spans, counts, TAG.numbers).map(
     (one): Counted => (isUnclear(one) ? { ...one, found: 'unclear' } : one),
   )
-  // Tests may empty a table again before any check has found a number in it.
+  // A test suite may empty a table again before any check has found a number in it. So the table counts as emptied
+  // again if it was emptied before and lacks newly confirmed numbers.
   const isEmptyAgain =
     database.value.emptied !== undefined && latest?.tag === TAG.newLatest && !numbers.every(isExpected)
   return {
@@ -143,21 +170,25 @@ export function reportOf(
   }
 }
 
-/** The table lacks the newest rows of the database: the last mark, or the number that was confirmed since. */
+/**
+ * Returns true if the table lacks the newest rows of the database: the mark (marker row) of the last check, or the
+ * latest number confirmed since that check.
+ */
 export function isBehind({ lacksLast, latest }: Report): boolean {
   return lacksLast || (latest?.isNew === true && !latest.isFound)
 }
 
 /**
- * A database that goes back in time loses its newest rows, and keeps older ones. This table has lost its oldest numbers, and has
- * either the newest mark or none. So somebody has deleted the rows, or has created the table again.
+ * Returns true if the table's rows were deleted, or the table was created again. Such a table lacks its oldest numbers,
+ * and has either the newest mark (marker row) or no mark at all. In contrast, a database that was restored or failed
+ * over loses its newest rows, and keeps the older ones.
  */
 export function isEmptied({ last, lacksLast, hasMarks, hasOldest }: Report): boolean {
   if (last === undefined) return false
   return lacksLast ? !hasMarks && hasOldest !== true : hasOldest === false
 }
 
-/** The table lacks nothing that it was not already known to lack. */
+/** Returns true if the table lacks no rows, except those already recorded as missing. */
 export function isComplete(report: Report): boolean {
   return !isBehind(report) && !isEmptied(report) && report.numbers.every(isExpected)
 }
@@ -171,7 +202,8 @@ function isExpected({ confirmed, found, ...range }: Counted): boolean {
 function markSpans(state: State, database: Database, next: number): Span[] {
   const { namespace, mark, sharedMark, abandoned, issued, other, emptied } = database.value
   const [own, last] = [ownMarkCounter(database), lastMarkCounter(database)]
-  // A restore of the cluster has lost the marks that were issued before it.
+  // A restore of the cluster loses the record of the latest marks (marker rows). So all marks from before the restore
+  // count as old marks, not as unknown ones.
   const knownSinceMs = Math.floor(state.core.loss?.wallMs ?? 0)
   const renamed = oneOf(renamingsOf(state, database), next)
   return [
@@ -183,7 +215,8 @@ function markSpans(state: State, database: Database, next: number): Span[] {
     emptied?.marks !== undefined && markSpan(emptied.marks.counter, TAG.deleted, 0, emptied.marks.upTo),
     renamed !== undefined &&
       markSpan(ownMarkCounter(renamed.other), TAG.renamed, renamed.sinceMs, renamed.other.value.mark ?? 0),
-    // It is also the span that lets a first task without numbers prove that the new mark can be read.
+    // Look for marks (marker rows) that the cluster has not issued. This range is always included, so that even a first
+    // task without numbers has one query, which proves that the client can read its new mark.
     issued > knownSinceMs
       ? markSpan(own, TAG.unissued, issued + 1, next - 1)
       : markSpan(own, TAG.unissued, 0),
@@ -212,7 +245,10 @@ function sampleSpans({ core }: State, { latest, value, lacking: withLost }: Data
   ].filter((span) => span !== false)
 }
 
-/** A check looks at one item of a long list. Marks are times, so each item gets its turn. */
+/**
+ * Picks one item of a list, because a table check samples only one item at a time. `mark` is the time of the check in
+ * milliseconds, so over many checks each item gets its turn.
+ */
 function oneOf<T>(items: readonly T[], mark: number): T | undefined {
   return items[mark % items.length]
 }

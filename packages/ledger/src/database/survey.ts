@@ -12,24 +12,40 @@ import { divide, type Range, Ranges } from './ranges.ts'
 import { NUMBER_SPANS_MAX } from './report.ts'
 import { type Answer, CHECKED, markText, type Task } from './task.ts'
 
-// While counters are held, a check goes on to find their rows in the table. Clients only count spans, so those of every release
-// can do it. Only digits are surveyed, because collations disagree on the order of letters.
+// A survey finds which numbers of the held counters (stopped after a restore of the cluster) have rows in a table
+// `tranca_numbers`. It follows a normal check of the table. Clients only count ranges of rows, so clients of every
+// release can do it. Only numbers made of digits are surveyed, because collations disagree on the order of letters.
 
 type Surveyed = NonNullable<DatabaseRow['survey']>['counters'][number]
 
-/** No generation reaches it. */
+/**
+ * The tag that identifies the row ranges of a survey (a count of the rows of counters stopped after a restore). The
+ * tags of a normal table check grow by one every 30 days, and never reach this value.
+ */
 const TAG = 1_000_000
 const PARTS = 8
 const COUNTERS_MAX = limitTable.surveyedMax.max
-/** With more ranges of one counter, or of all, a survey stays incomplete. */
+/**
+ * The limits on the ranges of numbers that a survey (a count of the rows of counters stopped after a restore) stores,
+ * for one counter and for all. Beyond them, the survey stays incomplete.
+ */
 const RANGES_MAX = 500
 const ALL_RANGES_MAX = 20_000
-/** A transaction may commit late, so the end of each counter is counted again. */
+/**
+ * After this time, the rows above a counter's largest found number are counted again, because a transaction may commit
+ * late.
+ */
 const AGAIN_MS = 30_000
-/** An idle client checks once a minute. */
+/**
+ * The time for which a finished count of a counter's rows stays valid. It is longer than a minute, the interval at
+ * which an idle client checks its table.
+ */
 const VALID_MS = 180_000
 
-/** Call it when counters are held: what was counted before says nothing of the time that is lost. */
+/**
+ * Discards the surveys (counts of the rows of held counters) of these databases, and requests new checks. Call this
+ * function when counters become held, because earlier counts do not cover the time that the cluster has lost.
+ */
 export function resetSurveys({ core, databases }: Sequences, affected: Iterable<Database>): void {
   if (core.level < EVIDENCE_LEVEL) return
   for (const database of affected) {
@@ -46,7 +62,11 @@ export function isSurveyTask(task: Task): boolean {
   return task.spans[0]?.tag === TAG
 }
 
-/** Follows a check that has counted. Its tasks keep the mark, and carry the mark to prune in `beganMs`. */
+/**
+ * Continues a successful table check with a survey, which counts the rows of the held (stopped) counters. The survey's
+ * tasks reuse the check's mark (marker row). Their field `beganMs` carries the mark before which the client deletes old
+ * marks at the end.
+ */
 export function beginSurvey(
   state: State,
   database: Database,
@@ -86,7 +106,10 @@ export function continueSurvey(
   return goOn(state, database, [...counters.values()], task, stepsMax)
 }
 
-/** What the table of one database has of a counter. */
+/**
+ * Returns the numbers of a held (stopped) counter that have rows in one database's table, and whether the count of
+ * those rows is finished.
+ */
 export function surveyOf(
   { core, sequences, sessions }: State,
   { value }: Database,
@@ -98,7 +121,8 @@ export function surveyOf(
   const isWanted = core.level >= EVIDENCE_LEVEL && isSurveyed(sequences, asked)
   const found = isWanted ? survey?.counters.find(({ counter }) => counter === key) : undefined
   const isDone = found?.todo.length === 0
-  // Letters may follow the last number of digits.
+  // If the largest number found is all nines, the counter may have continued with letters, which are not counted. The
+  // count is then incomplete.
   const isAtEnd = /^9+$/.test(found?.used.at(-1)?.to ?? '')
   const isConnected = checkedBy !== undefined && sessions.table.has(checkedBy.session)
   return {
@@ -138,7 +162,8 @@ function counted(before: Surveyed, { from, to }: Range, count: number, countedMs
   if (todo.length === before.todo.length) return before
   if (count === 0) return { ...before, todo, countedMs }
   if (BigInt(count) < countBetween(from, to, 'decimal')) {
-    // The rows are most likely the first ones of the span.
+    // Only `count` numbers of the range have rows. Split the range after its first `count` numbers, because those most
+    // likely have the rows.
     const end = advance(from, BigInt(count - 1), 'decimal')!
     const halves = [
       { from, to: end },
@@ -181,7 +206,8 @@ function isSurveyed(
   const isRefused = core.loss?.refused?.some(
     (one) => one.sequenceKey === sequenceKey && one.scopeKey === scopeKey,
   )
-  // A seed may have letters.
+  // The rows of a counter that does not exist yet are counted only if its sequence is decimal. In other sequences, the
+  // counter's initial value may contain letters, which cannot be counted reliably.
   return isRefused === true && sequence.spec.digits === 'decimal'
 }
 
@@ -209,7 +235,10 @@ function firstSurvey(sequences: Sequences, asked: NewCounter): Surveyed {
   }
 }
 
-/** A table that lacks this number does not record all numbers of the counter. */
+/**
+ * Returns the counter's largest confirmed number: the last one that is not a gap and not in doubt. If a table lacks the
+ * row of this number, that table does not record all numbers of the counter.
+ */
 function lastConfirmed({ doubts }: Sequences, counter: Counter): string | undefined {
   const { first = counter.sequence.spec.start, last, gaps } = counter
   if (first > last || !isAllDigits(first)) return undefined

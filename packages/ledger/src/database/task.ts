@@ -4,7 +4,8 @@ import type { State } from '../state.ts'
 import { type Confirmed, confirmedKey, type Database } from './database.ts'
 import type { Range } from './ranges.ts'
 
-// The steps of a check: a client writes a mark and counts spans of rows. It sends the task back, so the ledger stores none.
+// A task is one step of a table check: the client inserts a mark (marker row) and counts spans (ranges of rows). The
+// client sends the task back with the counts, so the ledger stores no tasks.
 
 export type Request = RequestOf<'sequence.checkTable'>
 export type Answer = ResultOf<'sequence.checkTable'>
@@ -12,22 +13,31 @@ export type Task = NonNullable<Request['task']>
 export type Span = Task['spans'][number]
 
 export const WAIT_MS = 500
-/** For this many steps, a check waits for a replica, or for a sign of another table. */
+/**
+ * The limit on the steps in which a table check waits, either for a lagging replica or for a client to report from
+ * another table with the same id.
+ */
 export const WAITS_MAX = 10
 export const STEPS_MAX = 100
 export const CHECKED: Answer = { verdict: 'checked' }
 
-/** Numbers that are to be counted. */
+/** A range of confirmed numbers whose rows a client must count. */
 export interface Wanted extends Range {
   readonly confirmed: Confirmed
 }
 
-/** `unclear`: the count proves nothing, and smaller ranges must be counted. */
+/**
+ * A range of confirmed numbers, and how many of their rows a client has found. `unclear` means that the count proves
+ * nothing, and smaller ranges must be counted.
+ */
 export interface Counted extends Wanted {
   readonly found: 'all' | 'some' | 'none' | 'unclear'
 }
 
-/** Clients of all releases leave the rows of a counter alone that begins with `#`. */
+/**
+ * Returns the value of the column `counter` for marks (marker rows) in the table `tranca_numbers`. It begins with `#`,
+ * because clients of all releases do not treat such rows as issued numbers.
+ */
 export function markCounter(namespace: string, id?: number): string {
   const key = counterKey(namespace, '#mark', { company: String(id ?? ''), branch: '', period: '' })
   return `#mark${key.slice(key.lastIndexOf('#'))}`
@@ -37,7 +47,10 @@ export function markText(mark: number): string {
   return String(mark).padStart(15, '0')
 }
 
-/** 0: this ledger has not made the task. */
+/**
+ * Returns the mark (the time that identifies a marker row) of a task as a number. Returns 0 if the mark is malformed,
+ * so this ledger cannot have made the task.
+ */
 export function markOf({ mark }: Task): number {
   return /^\d{15}$/.test(mark) ? Number(mark) : 0
 }
@@ -46,7 +59,10 @@ export function markSpan(counter: string, tag: number, from: number, to = from):
   return { counter, from: markText(from), to: markText(to), tag }
 }
 
-/** Gives out a new mark, with the spans that `spansOf` makes for it. */
+/**
+ * Returns the next task of a table check: a new mark (marker row) to insert, and the row ranges to count, which
+ * `spansOf` builds. After `STEPS_MAX` steps, it ends the check as `unread`.
+ */
 export function issueTask(
   { core, sequences }: State,
   database: Database,
@@ -65,14 +81,20 @@ export function issueTask(
   return { task: { counter, mark: markText(next), waitMs, spans, beganMs: before?.beganMs ?? next, step } }
 }
 
-/** The client's reads do not show its mark yet. */
+/**
+ * Asks the client to wait and repeat the task, because its queries do not show the mark (marker row) that it inserted
+ * yet. After `WAITS_MAX` steps, the check ends as `unread`.
+ */
 export function waitForMark(task: Task): Answer {
   return task.step >= WAITS_MAX
     ? { verdict: 'unread' }
     : { task: { ...task, waitMs: WAIT_MS, step: task.step + 1 } }
 }
 
-/** The spans of `parts`, or else of the unchecked numbers. The tag of each is `firstTag` plus its generation. */
+/**
+ * Returns the row ranges that a client must count: those of `parts`, or those of the unchecked numbers if `parts` is
+ * empty. The tag of each range is `firstTag` plus its generation (the index of its 30-day period).
+ */
 export function numberSpans(
   database: Database,
   parts: readonly Wanted[],
@@ -88,7 +110,10 @@ export function numberSpans(
   }))
 }
 
-/** Spans that this ledger cannot have asked for are left out. */
+/**
+ * Returns, for each range of confirmed numbers that a client has counted, whether it found all, some or none of the
+ * rows. Ranges that this ledger cannot have requested are ignored.
+ */
 export function countedOf(
   database: Database,
   spans: readonly Span[],

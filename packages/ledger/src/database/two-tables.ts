@@ -5,19 +5,29 @@ import { changeOfOtherPlace } from './moves.ts'
 import { isBehind, isComplete, nextTask, ownMarkCounter, type Report } from './report.ts'
 import { type Answer, CHECKED, markText, type Request, type Task, WAIT_MS, WAITS_MAX } from './task.ts'
 
-// Several tables can have one id: a copy, the old server of a database that was moved, a server that lags. The database is the
-// table that gets the documents. What another table lacks is no loss.
+// Decides which of several tables with the same database id is the real database. The others may be a copy, the old
+// server of a moved database, or a lagging server. The real database is the table that gets the new documents. Rows
+// that another table lacks do not count as lost.
 
-/** Another table is forgotten when it has not answered for this time. */
+/** A second table with the same database id is ignored when no client has checked it for this time. */
 export const TWIN_MS = 600_000
-/** Clients ask every two seconds. */
+/** The time within which every client asks whether a table check is due. Clients ask every two seconds. */
 const ROUND_MS = 2_500
-/** A table that is behind for this time is not the database in the middle of a restore, so its old marks prove nothing. */
+/**
+ * Old marks (marker rows) are deleted from a second table only after it has lacked the newest rows for this time. By
+ * then it cannot be the real database in the middle of a restore, so its old marks are not needed as evidence.
+ */
 const APART_MS = 60_000
-/** Servers that get each other's rows have this time for it. */
+/**
+ * The time that database servers which replicate to each other get to deliver a row, before the row is reported as
+ * missing.
+ */
 const LAG_MS = 15_000
 
-/** The other table, while the program that has seen it is connected. */
+/**
+ * Returns the second table with this database's id. Returns undefined unless a client has checked that table within
+ * `TWIN_MS` and is still connected.
+ */
 export function otherTable(
   { sessions }: State,
   { value: { other } }: Database,
@@ -27,7 +37,10 @@ export function otherTable(
   return sessions.table.has(other.checkedBy.session) ? other : undefined
 }
 
-/** Missing rows may be on their way from one server to another. */
+/**
+ * Returns true if the rows that a table lacks may still arrive, because two database servers replicate to each other
+ * and the time allowed for lag has not passed.
+ */
 export function mayLag({ value: { replicatedMs, missingSinceMs = 0 } }: Database, wallMs: number): boolean {
   return (
     isReplicated(replicatedMs, missingSinceMs) && wallMs - Math.max(replicatedMs!, missingSinceMs) < LAG_MS
@@ -35,35 +48,45 @@ export function mayLag({ value: { replicatedMs, missingSinceMs = 0 } }: Database
 }
 
 /**
- * Whether the table of this report is the database. There are two tables only while both answer.
+ * Returns true if the table that a client has checked is the real database, and not a second table with the same id.
+ * Two tables are assumed only while clients report from both.
  *
- * @param start the task, if the program is starting
+ * @param start the client's task if the client is starting, else undefined
  */
 export function isDatabase(state: State, database: Database, report: Report, start?: Task): boolean {
   const { observer, latest, lacksLast, hasLost } = report
   const { checkedBy, other, mark = 0, servers = [] } = database.value
   if (!isBehind(report) || checkedBy === undefined) return true
-  // Only it has the latest document, or the program that has stored that document misses it.
+  // The checked table is the real database if only it has the latest document, or if the program that stored that
+  // document no longer finds it.
   if (latest && (latest.isFound ? latest.isNew || hasLost : database.latest?.session === observer.session))
     return true
-  // A server that was never seen has taken over.
+  // A database server that no check has reported before has taken over, as in a failover. Its table is the real
+  // database.
   if (!servers.includes(observer.timeline)) return true
-  // This program has itself seen the mark that it misses now.
+  // The same session made the last check, and its mark (marker row) is now missing. So the real database has lost rows.
   if (lacksLast && checkedBy.session === observer.session) return true
-  // All programs were asked to check, and none has answered for the first table.
+  // A starting client has waited the full time while all programs were asked to check, and none has reported from the
+  // previous table. So this client's table is the real database.
   if (start !== undefined && start.step >= WAITS_MAX && mark <= start.beganMs) return true
   if (differ(checkedBy, observer, 'timeline')) return false
-  // A worker that has answered beside the database does not take over in the night.
+  // A table can take over if the client of the last accepted check has ended, and the two tables were not in use at the
+  // same time. So a forgotten worker on the old table does not take over at night, when the other programs are stopped.
   const isAlone =
     !state.sessions.table.has(checkedBy.session) && (other === undefined || other.sinceMs > checkedBy.seenMs)
   if (differ(checkedBy, observer, 'address', 'catalog')) return isAlone
-  // The same table has gone back. A client of 0.3.0 does not name its catalog, so the one that has seen the mark decides, if it runs.
+  // The checked table lacks rows, and is in the same location as at the last check, so the real database seems to have
+  // lost them. But a client of release 0.3.0 does not report its catalog, and may see another table. Its report does
+  // not count while the client of the last accepted check still runs, unless it is starting.
   return (
     start !== undefined || (lacksLast && (isAlone || (checkedBy.catalog !== '-' && observer.catalog !== '-')))
   )
 }
 
-/** Remembers a table that is not the database. */
+/**
+ * Records a second table that has the database's id but is not the real database, and returns the response for the
+ * client that checked it.
+ */
 export function noteOtherTable(
   state: State,
   database: Database,
@@ -75,10 +98,12 @@ export function noteOtherTable(
   sequences.databases.change(database, {
     other: { checkedBy: observer, mark, sinceMs: known?.sinceMs ?? core.wallMs },
     ...changeOfOtherPlace(state, database, observer),
-    // It may still turn out to be the database.
+    // A newly found second table may still turn out to be the real database. So keep the open numbers in doubt if their
+    // rows are missing, and ask all clients to check.
     ...(known === undefined && { heldUpTo: core.order, askedUntilMs: core.wallMs + ROUND_MS }),
   })
-  // After `checked`, the client would return the numbers that this table lacks.
+  // Respond with `unread` while the client could settle open numbers from this second table. After `checked`, the
+  // client would roll back the numbers whose rows this table lacks.
   const ids = sequences.databases.idsLike(id)
   const open = [
     ...sequences.doubts.bound.of(ids),
@@ -89,7 +114,10 @@ export function noteOtherTable(
   return { ...CHECKED, prune: { counter: ownMarkCounter(database), mark: markText(known.mark) } }
 }
 
-/** What a report of the database itself says about other tables and servers. */
+/**
+ * Returns the updates to a database's row after a check of its real table: whether a second table with the same id
+ * still exists, and whether two servers replicate to each other.
+ */
 export function changeOfTables({ core }: State, { value }: Database, report: Report): DatabaseChange {
   const { checkedBy, mark = 0, other, servers = [], replicatedMs } = value
   const { observer, lacksLast } = report
@@ -100,7 +128,8 @@ export function changeOfTables({ core }: State, { value }: Database, report: Rep
     twinMs: undefined,
     ...(isGone && { other: undefined }),
     ...(lacksLast && { abandoned: mark }),
-    // It was the database before, so the one in between was another table.
+    // This table has the abandoned mark (a marker row that a later check missed), so it was the real database before.
+    // Record the table that was accepted in between as the second table.
     ...(lacksLast &&
       report.hasAbandoned &&
       checkedBy && { other: { checkedBy, mark, sinceMs: core.wallMs } }),
@@ -111,8 +140,9 @@ export function changeOfTables({ core }: State, { value }: Database, report: Rep
 }
 
 /**
- * A copy looks like a restored or promoted database, except that its original still gets the new marks. So a starting client
- * waits for that sign, and changes nothing meanwhile. Undefined: it may use the table.
+ * Decides whether a starting client has connected to a copy of the database. A copy looks like a restored or promoted
+ * database, except that other clients still insert new marks (marker rows) into the original. So the client waits for
+ * such a mark, and its counts change nothing meanwhile. Returns undefined if the client may use the table.
  */
 export function examineStart(
   state: State,
@@ -131,15 +161,21 @@ export function examineStart(
   return start === 'samePlace' || isComplete(report) ? undefined : { verdict: 'copy' }
 }
 
-/** For a table that is in its recorded place. */
+/**
+ * Returns true if a starting client's table is certainly not a copy of the database. The table `tranca_numbers` stores
+ * the identity of its server, and this function applies only if that matches the actual server.
+ */
 function isNoCopy({ value: { checkedBy, servers, replicatedMs } }: Database, report: Report): boolean {
   const { observer, latest } = report
-  // A copy must not shut its original out.
+  // The table is no copy if it has the last mark (marker row), or the abandoned mark from before another table took its
+  // place. A copy must not lock its original out.
   if (!report.lacksLast || report.hasAbandoned) return true
   if (checkedBy === undefined) return false
   const isElsewhere = differ(serverOf(checkedBy), serverOf(observer), 'timeline', 'catalog')
   const isPeer = servers?.includes(observer.timeline) === true && isReplicated(replicatedMs, observer.seenMs)
-  // An administrator has recorded that other place, and no document has stayed behind.
+  // If the table is on another server than at the last check, and stores that server's identity, an administrator has
+  // recorded a move. Accept the move if the table has the latest document, or if the two servers replicate to each
+  // other.
   return isElsewhere && (latest?.isFound !== false || isPeer)
 }
 
@@ -147,7 +183,10 @@ function isReplicated(replicatedMs: number | undefined, wallMs: number): boolean
   return replicatedMs !== undefined && wallMs - replicatedMs < TWIN_MS
 }
 
-/** A physical copy of PostgreSQL has the server of its original, with another number behind it. */
+/**
+ * Removes PostgreSQL's timeline number from the server identity that a client has reported. A physical copy has the
+ * same identity as its original, except for this number at the end.
+ */
 function serverOf(observer: Observer): Observer {
   return { ...observer, timeline: observer.timeline.replace(/\/[0-9A-F]{8}$/, '') }
 }

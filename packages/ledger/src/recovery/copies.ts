@@ -3,24 +3,41 @@ import type { Duty } from '../operation.ts'
 import { DONE } from '../result.ts'
 import { changeService, ENTRY_GAP_MS_MAX, isEntryGap } from './interruptions.ts'
 
-// A mark outside this history proves that there is a second one. That is a loss, unless the second one began with an
-// interruption and ran while this one served (docs/internals/numbers.md). Whatever is unclear counts as a loss.
+// A mark is a signed record of how far the cluster has come, which a client shows when it reconnects. A mark that is
+// not in this cluster's log proves that a second history exists. The second history is a harmless copy if it began with
+// an interruption and ran while this cluster served (docs/internals/numbers.md). In all other cases, also unclear ones,
+// this cluster is assumed to have lost data.
 
-/** A machine restarts within this time. In a longer interruption, the ERP may have been moved to the copy. */
+/**
+ * The longest interruption of the cluster that counts as a restart of its machines. During a longer one, the ERP may
+ * have been moved to a copy of the cluster.
+ */
 const RESTART_MS_MAX = 900_000
-/** Two starts from one state show about the same time if the clock of the second has gone back with its machine. */
+/**
+ * The margin within which the start times of the cluster and of its copy count as the same. Two starts from one
+ * snapshot show about the same time if the snapshot also sets the machine's clock back.
+ */
 const SAME_START_MS = 60_000
 const COPIES_MAX = 20
 
-/** What a mark says of the history that made it. */
+/**
+ * The facts that a mark (a signed record of a cluster's progress, shown by a client) contains about the cluster that
+ * signed it.
+ */
 export interface OtherHistory {
   readonly index: number
   readonly wallMs: number
-  /** Its last ones, the oldest first. Empty below feature level 7. */
+  /**
+   * The latest interruptions (times without service) of the cluster that signed the mark, the oldest first. Empty below
+   * feature level 7.
+   */
   readonly interruptions: readonly Interruption[]
 }
 
-/** Whether a mark that is not part of this history comes from a copy that ran beside it. */
+/**
+ * Returns true if a mark (a signed record of a cluster's progress) that is not in this cluster's log comes from a copy
+ * that ran at the same time as this cluster. False means that this cluster may have lost data.
+ */
 export function isOfCopy(core: Core, mark: OtherHistory, nowMs: number): boolean {
   const service = core.lineage?.service
   if (service === undefined) return false
@@ -32,13 +49,18 @@ export function isOfCopy(core: Core, mark: OtherHistory, nowMs: number): boolean
   const moments = [...other.map(({ startMs }) => startMs), mark.wallMs]
   if (wasCutOff(service, fork, moments, nowMs)) return false
   if (own.length > 0) return hasServedAt(moments, { own, fork, nowMs })
-  // The other clock does not matter: a copy cannot have run longer since the fork than its original. A cluster that went back
-  // with its memory and its clock has no interruption either, but it has run for a shorter time.
+  // Only the other cluster was interrupted. It is a copy if it has not run longer than this cluster since the two
+  // diverged, whatever its clock shows. A cluster that was set back with its memory and clock has no interruption
+  // either, but it has run for a shorter time than the lost history.
   const pausedMs = other.reduce((sum, interruption) => sum + lengthOf(interruption), 0)
   return mark.wallMs - pausedMs <= nowMs
 }
 
-/** The verdict is kept, because a gateway shows a mark to each new leader, and a later outage would make it unclear. */
+/**
+ * Records that a client has shown a mark (a signed record of progress) from a copy of this cluster. The decision is
+ * stored, because a gateway shows the same mark to each new leader, and after a later outage the mark could be mistaken
+ * for proof of lost data.
+ */
 export const clusterCopyUsed: Duty<'cluster.copyUsed'> = ({ core, history }, { client, startMs, index }) => {
   const service = core.lineage?.service
   if (service === undefined || isKnown(service, startMs, index)) return DONE
@@ -52,7 +74,10 @@ function isKnown({ copies }: Service, startMs: number | undefined, index: number
   return copies.some((copy) => copy.startMs === startMs && index <= copy.index)
 }
 
-/** The interruptions of each history after the last one that both know. Both are empty if there is no such one. */
+/**
+ * Returns the interruptions of this cluster and of the other cluster that follow the last interruption they have in
+ * common. Both lists are empty if they have none in common.
+ */
 function sinceCommon(own: readonly Interruption[], other: readonly Interruption[]) {
   const ownIndexOf = ({ stopMs, startMs }: Interruption) =>
     own.findLastIndex((one) => one.stopMs === stopMs && one.startMs === startMs)
@@ -74,15 +99,18 @@ function wasCutOff(
 }
 
 /**
- * Both histories were interrupted, so only the clocks can tell whether the other one served in place of this one.
+ * Returns true if, by the clocks, this cluster was serving while the other cluster ran, so the other one did not
+ * replace it. Only the clocks can show that when both clusters were interrupted.
  *
- * @param moments the starts of the other history, and its mark
+ * @param moments the times at which the other cluster started, followed by the time of the mark (signed record of
+ *   progress) that its client showed
  */
 function hasServedAt(
   moments: readonly number[],
   { own, fork, nowMs }: { own: readonly Interruption[]; fork: Interruption; nowMs: number },
 ): boolean {
-  // This also fails if this history stopped first: then it is the copy, whatever its clock shows.
+  // Check that this cluster's interruptions began no earlier than the stop at which the other cluster diverged from it.
+  // If this cluster stopped first, it is itself the copy, whatever its clock shows.
   const ownTimes = own.flatMap(({ stopMs, startMs }) => [stopMs, startMs])
   if (![ownTimes, moments].every((times) => isInOrder([fork.stopMs, ...times, nowMs]))) return false
   const markMs = moments.at(-1)!
@@ -91,7 +119,8 @@ function hasServedAt(
     const untilMs = stopMs === fork.stopMs && !isSurvived ? startMs + SAME_START_MS : startMs
     const coversMoment = moments.some((ms) => isInOrder([stopMs, ms, untilMs]))
     const isLongOverlap = lengthOf(interruption) > RESTART_MS_MAX && stopMs < markMs && startMs > fork.startMs
-    // If a clock was behind until then, the whole other history lies in this interruption.
+    // If an interruption of this cluster is longer than the other cluster has existed, the other cluster may have run
+    // entirely within it, with a clock that was behind.
     const couldHideAll = lengthOf(interruption) > Math.max(ENTRY_GAP_MS_MAX, markMs - fork.stopMs)
     return coversMoment || isLongOverlap || couldHideAll
   })

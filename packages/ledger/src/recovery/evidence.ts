@@ -65,7 +65,9 @@ function newCountersOf(
     (one) => isOwn(one) && table.get(one.sequenceKey)?.counters.has(one.scopeKey) === false,
   )
   const floors = (loss?.floors ?? []).filter(isOwn)
-  // These floors did not fit, and hold their sequence until the namespace is accepted again.
+  // A floor is the last number on the documents of a counter that a restore has lost. If floors remain although a
+  // program has asked for a number, they did not fit the sequence's definition. They block that sequence until an
+  // administrator accepts the namespace again.
   const hasMisfit = floors.some(
     ({ sequenceKey }) =>
       (table.get(sequenceKey)?.counters.size ?? 0) > 0 ||

@@ -13,13 +13,15 @@ import type { Counter } from '../sequence/sequence.ts'
 import type { Sequences } from '../sequence/sequences.ts'
 import type { State } from '../state.ts'
 
-// sequences.held: an incarnation from before the restore has served again, and may have issued any number. So the
-// sequences are held as they were after the restore. Sessions, locks and licenses continue.
+// The leader's command `sequences.held`. Members from before the restore have served clients again, and may have issued
+// any number. So all sequences are held (stopped until an administrator releases them), as after the restore. Sessions,
+// locks and licenses continue.
 
 export const sequencesHeld: Duty<'sequences.held'> = (state, { servedMs }) => {
   const { core, history, sequences } = state
   const { loss } = core
-  // The administrator was asked for all numbers up to the last hold.
+  // Do nothing if the members from before the restore last served before the counters were last stopped. The
+  // administrator was already asked for all numbers issued up to that time.
   if (loss === undefined || servedMs <= loss.wallMs) return DONE
   if (loss.accepted.length > 0 || sequences.held < sequences.counters.size)
     history.write('sequences.held', {})
@@ -28,8 +30,9 @@ export const sequencesHeld: Duty<'sequences.held'> = (state, { servedMs }) => {
 }
 
 /**
- * Entries that this ledger does not have may have issued any number. So each counter waits for an administrator, also one
- * that does not exist yet. Numbers that came back are `lost`, and numbers in doubt never become free.
+ * Holds all counters, because log entries that this ledger has lost may have issued any number. A held counter issues
+ * nothing until an administrator releases it, and that includes counters that do not exist yet. Free numbers that were
+ * rolled back become gaps of kind `lost`, and numbers in doubt never become free.
  */
 export function holdNumbers(state: State, { index, wallMs, by, setBack }: Omit<Loss, 'accepted'>): void {
   const { sequences, core } = state
@@ -37,7 +40,8 @@ export function holdNumbers(state: State, { index, wallMs, by, setBack }: Omit<L
   resetSurveys(sequences, sequences.databases.all())
   if (core.level >= CAPACITY_LEVEL) {
     const work: WorkOf<'hold'> = { kind: 'hold', namespace: '', after: '', marked: '', index, by }
-    // An earlier job may still give numbers back, or release counters.
+    // If other jobs are queued, queue the whole work of holding (stopping) the counters behind them, because an earlier
+    // job may still free numbers or release counters.
     const rest = core.jobs.queue.length > 0 ? work : holdStep(state, work)
     if (rest !== undefined) core.jobs.add(rest)
     return
@@ -71,7 +75,10 @@ export const holdStep: Step<'hold'> = (state, work) => {
   return undefined
 }
 
-/** Does the same to one counter, while its sessions go on. */
+/**
+ * Holds one counter, so that it issues no numbers until an administrator releases it. Its reservations end and its free
+ * numbers are recorded as lost, but the sessions continue.
+ */
 export function holdCounter(state: State, counter: Counter): void {
   const { sequences, core } = state
   endReservations(state, counter)
@@ -87,16 +94,20 @@ function markRestored(core: Core, doubts: Iterable<Doubt>): void {
   }
 }
 
-/** A rollback would let its number be issued again. */
+/**
+ * Ends the open reservations of a counter that is being held, because a later rollback would let their numbers be
+ * issued again.
+ */
 function endReservations({ sequences }: State, counter: Counter): void {
   if (counter.reserved.size === 0) return
   const reservations = [...counter.reserved.values()]
-  // The order of that table differs among members.
+  // Sort the reservations, because the iteration order of `counter.reserved` differs among members.
   if (sequences.core.level >= CAPACITY_LEVEL) reservations.sort((a, b) => a.order - b.order)
   for (const reservation of reservations) {
     const { binding, failures, owner, value } = reservation
     if (binding !== undefined) {
-      // Its transaction may still commit, and confirm it.
+      // A number that was reserved for a database transaction becomes a number in doubt, because the transaction may
+      // still commit and confirm it.
       sequences.doubt(reservation, { binding, failures }, owner)
       continue
     }
@@ -105,7 +116,10 @@ function endReservations({ sequences }: State, counter: Counter): void {
   }
 }
 
-/** Records at most `max` ranges of free numbers as lost, and returns how many. */
+/**
+ * Holds (stops) a counter, and records at most `max` ranges of its free numbers as lost. Returns the number of ranges
+ * recorded.
+ */
 function holdSince(
   sequences: Sequences,
   counter: Counter,
@@ -113,7 +127,8 @@ function holdSince(
   by: string,
   max = Number.POSITIVE_INFINITY,
 ): number {
-  // Held since an earlier restore, it waits for what was lost since then.
+  // A counter that is still held from an earlier restore keeps its earlier log index, because all numbers since that
+  // index are still unknown.
   if (counter.heldFrom === 0) sequences.hold(counter, index)
   const namespace = namespaceOf(counter.key)
   let count = 0
@@ -127,7 +142,10 @@ function holdSince(
   return count
 }
 
-/** The namespaces in use in which no counter may begin since a restore, in order. */
+/**
+ * Returns the sorted names of the namespaces in use in which no new counter may begin, because no administrator has
+ * accepted them since the last restore.
+ */
 export function closedNamespaces({ sequences, core: { loss } }: State): string[] {
   if (loss === undefined) return []
   const used = new Set([...sequences.table.namespaces(), ...sequences.databases.namespaces()])

@@ -1,21 +1,30 @@
-// An incarnation is `NUMBER-RANDOM`: the number is 1 for a cluster that begins, and grows with each restore
-// (`restoreSecond`). The random part tells two with the same number apart.
+// An incarnation is the life of a cluster between two restores. Its name has the form `NUMBER-RANDOM`. The number is 1
+// for a new cluster, and grows with each restore (see `restoreSecond`). The random part distinguishes two incarnations
+// with the same number.
 
 const SHAPE = /^([1-9]\d{0,14})-([0-9a-f]{1,64})$/
 
-/** Of a cluster that begins: the first leader's random number names it. */
+/**
+ * Returns the name of a new cluster's first incarnation (its life until the first restore). `nonce` is the random
+ * number of the first leader.
+ */
 export function firstIncarnation(nonce: string): string {
   return `1-${nonce}`
 }
 
-/** Of a cluster that is restored from a state of `before`, in this second. */
+/**
+ * Returns the name of the incarnation (life of the cluster) that begins when a state of the incarnation `before` is
+ * restored. `second` is the time of the restore, from `restoreSecond`.
+ */
 export function nextIncarnation(before: string, nonce: string, second = 0): string {
   return `${Math.max(numberOf(before) + 1, second)}-${nonce}`
 }
 
 /**
- * How another's incarnation stands to one's own. Without any, a node has nothing yet, or only the state in which the
- * cluster was founded: that fits the first incarnation, and an empty directory fits all.
+ * Returns how another member's incarnation (life of the cluster between two restores) compares with this member's. The
+ * result `other` means the same number with another random part. An empty name belongs to a node that has no data, or
+ * only the cluster's founding state, and matches the first incarnation. The caller must handle an empty data directory,
+ * which matches every incarnation.
  */
 export function compareIncarnations(own: string, other: string): 'same' | 'older' | 'newer' | 'other' {
   if (own === other) return 'same'
@@ -24,7 +33,10 @@ export function compareIncarnations(own: string, other: string): 'same' | 'older
   return otherNumber < ownNumber ? 'older' : 'newer'
 }
 
-/** The founding state counts as the first. */
+/**
+ * Returns the number in the name of an incarnation (life of the cluster between two restores). The cluster's founding
+ * state has no name yet, and counts as number 1.
+ */
 export function numberOf(incarnation: string): number {
   const [, number] = SHAPE.exec(incarnation) ?? []
   return number === undefined ? 1 : Number(number)

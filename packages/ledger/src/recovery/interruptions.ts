@@ -4,16 +4,26 @@ import { INTERRUPTION_LEVEL } from '../levels.ts'
 import type { Duty } from '../operation.ts'
 import { DONE } from '../result.ts'
 
-// Records when this history did not serve. `copies.ts` compares that with the record in the mark of another history.
+// Records the interruptions of this cluster: the times in which it did not serve. To tell a copy of the cluster from a
+// loss of data, `copies.ts` compares them with the interruptions of the other cluster that a client has used.
 
-/** A leader writes more often. So a larger step between two entries is an outage, or a clock that was set. */
+/**
+ * The longest normal time between two log entries. A leader writes more often, so a larger step of the wall clock means
+ * an outage, or that the clock was set.
+ */
 export const ENTRY_GAP_MS_MAX = 30_000
 
 const INTERRUPTIONS_MAX = 100
-/** A mark has six bytes for a time. */
+/**
+ * The largest time that fits into the six bytes of a mark (the signed record of the cluster's progress that clients
+ * keep).
+ */
 const TIME_MS_MAX = 2 ** 48 - 1
 
-/** The record begins with an interruption of no length, which all later copies have in common. */
+/**
+ * Begins the record of the cluster's interruptions. Its first item is an interruption of zero length, so that the
+ * cluster and all its later copies have one item in common.
+ */
 export function beginService(core: Core): void {
   const { lineage, level, wallMs } = core
   if (level < INTERRUPTION_LEVEL || lineage === undefined || lineage.service !== undefined) return
@@ -24,7 +34,7 @@ export function isEntryGap(beforeMs: number, wallMs: number): boolean {
   return Math.abs(wallMs - beforeMs) > ENTRY_GAP_MS_MAX
 }
 
-/** The cluster did not serve between the previous entry and the current one. */
+/** Records an interruption: the cluster did not serve between the previous log entry and the current one. */
 export function noteInterruption(core: Core): void {
   const { interruptions = [] } = core.lineage?.service ?? {}
   const interruption = interruptionOf(core.wallMsBefore, core.wallMs)
@@ -32,7 +42,7 @@ export function noteInterruption(core: Core): void {
   changeService(core, { interruptions: [...interruptions, interruption].slice(-INTERRUPTIONS_MAX) })
 }
 
-/** Whether the cluster has served without an interruption from that time until now. */
+/** Returns true if the cluster has served without an interruption from `wallMs` until now. */
 export function hasServedSince({ lineage }: Core, wallMs: number): boolean {
   return lineage?.service?.interruptions.every(({ startMs }) => startMs < wallMs) === true
 }
@@ -61,7 +71,10 @@ export function hasProduction(sessions: Iterable<Session>): boolean {
   return false
 }
 
-/** Does nothing before the record has begun. */
+/**
+ * Updates the record of the cluster's interruptions and known copies. Does nothing if `beginService` has not created
+ * that record yet.
+ */
 export function changeService(core: Core, change: Partial<Service>): void {
   const { lineage } = core
   if (lineage?.service !== undefined)

@@ -2,23 +2,27 @@ import type { RowEntry } from '../rows.ts'
 import type { State } from '../state.ts'
 import { numberOf } from './incarnation.ts'
 
-/** The distance that values jump in a restore, if they do not follow the clock. */
+/**
+ * The amounts by which a restore raises terms, tokens and ids, so that no value is given out twice. Where a value can
+ * be derived from the clock, this amount is only the fallback.
+ */
 export const JUMPS = {
   term: 1_000_000,
-  /** A year with 35,000 values a second. */
+  /** The jump of fencing tokens in a restore. It covers one year at 35,000 tokens per second. */
   token: 2 ** 40,
   order: 2 ** 40,
   revision: 2 ** 40,
   session: 2 ** 32,
-  /** Administrators see these two. */
+  /** The jumps of member ids and of the license rules' version are small, because administrators see these values. */
   memberId: 10,
   rulesVersion: 1_000,
 } as const
 
 /**
- * A restore in second N begins these counters at N times their rate. A cluster uses fewer values on average, so no counter
- * overtakes the clock. So a restore begins above every earlier incarnation, also above those that its backup never saw.
- * Orders are also the ids of reservations. Sessions travel in 48 bits.
+ * The average number of tokens, order numbers, revisions and session ids that a cluster may use per second. A restore
+ * in second N (since 2020) sets each of these counters to N times its rate. A real cluster uses fewer values, so a
+ * restore starts above all values given out before, even those that its backup does not contain. Order numbers are also
+ * the ids of reservations. Session ids must fit into 48 bits on the wire.
  */
 export const RATES = { token: 250_000, order: 250_000, revision: 250_000, session: 10_000 } as const
 
@@ -26,35 +30,51 @@ export type TimedCounter = keyof typeof RATES
 
 const timedCounters = Object.keys(RATES) as readonly TimedCounter[]
 
-/** Second 0. Tokens have at most 15 digits until the year 2146. */
+/**
+ * The origin of the seconds from which a restore derives tokens and ids. With this origin, fencing tokens have at most
+ * 15 digits until the year 2146.
+ */
 const EPOCH_MS = Date.UTC(2020, 0, 1)
 
-/** In the year 2336. A restore until then leaves each counter five more centuries of exact integers. */
+/**
+ * The latest possible time of a restore, in seconds since 2020: the year 2336. After a restore until then, tokens and
+ * ids remain safe integers for five more centuries.
+ */
 export const RESTORE_SECOND_MAX = 10_000_000_000
 
-/** Clocks of two machines may differ by this much before one of them counts as wrong. */
+/** The largest difference between the clocks of two machines that is tolerated before one clock counts as wrong. */
 const SKEW_MS = 3_600_000
 
-/** The time that a state is taken to have served after its last entry, if the clock cannot tell: 51 days. */
+/**
+ * The time for which a cluster is assumed to have served after the last entry of its backup, if the clocks are not
+ * reliable: 51 days.
+ */
 const UNKNOWN_SECONDS = Math.ceil(JUMPS.token / RATES.token)
 
-/** A state of the cluster that the restoring machine knows: a backup, a directory, or only the name of an incarnation. */
+/**
+ * A state of the cluster that is available on the machine that runs a restore: a backup, a data directory, or only the
+ * name of an incarnation (life of the cluster between two restores).
+ */
 export interface KnownState {
   readonly incarnation: string
   readonly rows?: readonly RowEntry[]
-  /** The wall clock at its last entry. */
+  /** The wall-clock time of the last log entry in this state of the cluster. */
   readonly wallMs?: number
 }
 
 /**
- * The second of a restore: the number of its incarnation, and the base of its counters. It follows the clock. If a known
- * state is ahead of the clock, because one of the clocks was wrong, it continues from that state instead.
+ * Returns the time of a restore, in seconds since 2020. The restored cluster derives its incarnation number, fencing
+ * tokens and ids from this value. If a known state of the cluster is ahead of the clock, because one of the clocks was
+ * wrong, the value continues from that state instead.
  */
 export function restoreSecond(wallMs: number, known: readonly KnownState[]): number {
   return 1 + Math.max(1, secondsOf(wallMs - EPOCH_MS), ...known.map((state) => reachedBy(state, wallMs)))
 }
 
-/** Raises all counters above the values that lost entries may have given out. */
+/**
+ * Raises fencing tokens, ids, revisions and the version of the license rules above all values that lost log entries may
+ * have given out.
+ */
 export function jumpCounters(
   { core, licenses }: State,
   { second = 0, by }: { readonly second?: number; readonly by: string },
@@ -69,12 +89,18 @@ export function jumpCounters(
   if (version > 0) book.replace(core, { version: version + JUMPS.rulesVersion, rules, usageDays, by })
 }
 
-/** Whether a clock that shows `wallMs` contradicts a state whose last entry is of `stateMs`. */
+/**
+ * Returns true if the clock time `wallMs` is more than the tolerated skew before `stateMs`, the time of the last log
+ * entry in a stored state.
+ */
 export function isClockBehind(wallMs: number, stateMs: number): boolean {
   return wallMs < stateMs - SKEW_MS
 }
 
-/** The second that the state may have reached by now, if it went on serving. */
+/**
+ * Returns the second (the time base for tokens and ids after a restore) that a stored state of the cluster may have
+ * reached by now, if the cluster continued to serve.
+ */
 function reachedBy({ incarnation, rows = [], wallMs: stateMs = 0 }: KnownState, wallMs: number): number {
   const core = rows.find(({ key }) => key === 'x')?.value as Record<TimedCounter, number> | undefined
   if (core === undefined) return numberOf(incarnation)

@@ -1,7 +1,7 @@
 import type { RowEntry } from '../rows.ts'
 import type { CounterRow } from '../sequence/tables.ts'
 
-/** How far one counter had got, as an administrator compares it with the ERP. */
+/** The last number that one counter has issued, in the form in which an administrator compares it with the ERP. */
 export type LastNumber = {
   readonly namespace: string
   readonly name: string
@@ -9,7 +9,10 @@ export type LastNumber = {
   readonly last: string
 }
 
-/** Of a state that is only looked at, counter by counter, in the order of their names. */
+/**
+ * Returns the last number of each counter, sorted by the counters' keys. Reads the stored rows directly, for a state
+ * that is only inspected, such as a backup.
+ */
 export function lastNumbers(rows: Iterable<RowEntry>): LastNumber[] {
   const found: [string, LastNumber][] = []
   for (const { key, value } of rows) {

@@ -4,16 +4,23 @@ import { DONE } from '../result.ts'
 import { numberOf } from './incarnation.ts'
 import { beginService } from './interruptions.ts'
 
-// A cluster that starts from old copies uses the same terms and indexes a second time. Only the random number of each term
-// tells the two histories apart, so the ledger keeps those of its last terms (docs/internals/numbers.md).
+// A cluster that starts from old copies of its data uses the same Raft terms and indexes a second time. Only a random
+// number for each term distinguishes the two histories, so the ledger keeps the random numbers of its latest terms
+// (docs/internals/numbers.md).
 
 const TERMS_MAX = 100
 
-/** How far a cluster had come. */
+/**
+ * A position in a cluster's log, with the fields that distinguish it from the same term and index in another history of
+ * that cluster.
+ */
 export interface Position {
-  /** The number of its incarnation. */
+  /** The number of the cluster's incarnation. It is 1 for a new cluster, and grows with each restore. */
   readonly incarnation: number
-  /** See {@link epochOf}. */
+  /**
+   * A number that grows with each restore, and each time the cluster detects that it was started from old data. See
+   * {@link epochOf}.
+   */
   readonly epoch: number
   readonly term: number
   readonly nonce: string
@@ -21,9 +28,11 @@ export interface Position {
 }
 
 /**
- * - `reached`: this history has passed the position.
- * - `lost`: it has not, so entries are lost, unless a copy has made them (`copies.ts`).
- * - `past`: the position is from before the last restore, or older than the terms that are kept.
+ * The result of comparing a log position that a client shows with this cluster's log:
+ *
+ * - `reached`: this cluster's log includes the position.
+ * - `lost`: the log does not include it. So entries are lost, unless a copy of the cluster has made them (`copies.ts`).
+ * - `past`: the position is from before the last restore, or older than the terms that the ledger keeps.
  */
 export type PositionVerdict = 'reached' | 'lost' | 'past'
 
@@ -35,7 +44,9 @@ export const marksBegun: Duty<'marks.begun'> = ({ core }, { key, nonce }) => {
   return DONE
 }
 
-/** The term of the current entry begins. */
+/**
+ * Records the Raft term that begins with the current entry, together with the random number that identifies the term.
+ */
 export function noteTerm(core: Core, nonce: string): void {
   if (core.lineage === undefined) return
   const { terms } = core.lineage
@@ -43,12 +54,18 @@ export function noteTerm(core: Core, nonce: string): void {
   core.lineage = { ...core.lineage, terms: [...terms, term].slice(-TERMS_MAX) }
 }
 
-/** A number that grows with each restore, and each time that the cluster finds that it was set back. */
+/**
+ * Returns a number that grows with each restore, and each time the cluster detects that it was set back (started from
+ * old data).
+ */
 export function epochOf({ incarnation, setBack }: Core): number {
   return Math.max(numberOf(incarnation), setBack?.second ?? 0)
 }
 
-/** Undefined before the cluster has a key for marks. */
+/**
+ * Returns the cluster's current log position, which the leader signs and sends to clients. Undefined until the cluster
+ * has a key for these signatures.
+ */
 export function positionOf(core: Core): Position | undefined {
   const last = core.lineage?.terms.at(-1)
   if (last === undefined) return undefined
@@ -56,7 +73,10 @@ export function positionOf(core: Core): Position | undefined {
   return { incarnation: numberOf(core.incarnation), epoch: epochOf(core), term, nonce, index: core.index }
 }
 
-/** The verdict is only true if the ledger has applied all that is committed. */
+/**
+ * Returns whether this cluster's log includes a position that a client has seen. The result is reliable only if the
+ * ledger has applied all committed entries.
+ */
 export function verdictOnPosition(core: Core, position: Position): PositionVerdict {
   const { terms = [] } = core.lineage ?? {}
   const epoch = epochOf(core)

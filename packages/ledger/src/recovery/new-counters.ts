@@ -13,10 +13,14 @@ import { isValue, successor } from '../sequence/digits.ts'
 import { isPeriod } from '../sequence/period.ts'
 import { type Place, type Sequences, scopeOf } from '../sequence/sequences.ts'
 
-// A counter that began after a backup is not in it. Programs know its definition, and documents its last number. The two may
-// arrive in either order.
+// Recovers counters that a restored backup lacks, because they began after it was made. A program supplies the
+// definition of such a counter when it draws a number. An administrator supplies its floor, the last number on the
+// documents. The two may arrive in either order.
 
-/** Of each of the two lists: for one namespace, and for all together. */
+/**
+ * The limits, for one namespace and for all together, on each of two lists kept after a restore: new counters whose
+ * draws were refused, and floors (last numbers on the documents) of new counters.
+ */
 const REMEMBERED_MAX = limitTable.floorsMax.max
 const ALL_REMEMBERED_MAX = limitTable.allFloorsMax.max
 
@@ -53,8 +57,9 @@ export const sequenceExpect: SessionCommand<'sequence.expect'> = {
 }
 
 /**
- * Call it when a request was refused as held. Each new counter that it draws from begins after its floor, or is remembered with
- * its definition. Returns whether one has begun.
+ * Handles a request that was refused because numbers are held after a restore. Each counter in the request that does
+ * not exist yet begins after its floor (the last number on the documents), if an administrator has given one. Otherwise
+ * the counter and its definition are recorded. Returns true if a counter has begun.
  */
 export function noteHeldDraws(sequences: Sequences, session: Session, request: CommandRequest): boolean {
   if (sequences.core.level < EVIDENCE_LEVEL) return false
@@ -83,7 +88,11 @@ function noteNewCounter(sequences: Sequences, session: Session, place: Place): b
   return false
 }
 
-/** All or none: a floor that does not fit shows that the documents were read in another way than the program counts. */
+/**
+ * Creates the counters of a sequence from their floors (the last numbers on the documents), and returns true on
+ * success. It creates all or none, because one floor that does not fit shows that the documents were read with another
+ * format or period than the program uses.
+ */
 function beginAtFloors(sequences: Sequences, session: Session, asked: Place): boolean {
   const { core, counters, claims } = sequences
   const { floors = [] } = core.loss!
@@ -116,7 +125,10 @@ function lastNumberOf({ value: text }: Floor, { spec, period }: Place): string |
   return isAllDigits(value) && isValue(value, spec.digits, spec.width) ? value : undefined
 }
 
-/** An administrator has accepted a namespace. A floor stays until its sequence has a counter. */
+/**
+ * Deletes the records of a namespace's missing counters, after an administrator has accepted the namespace following a
+ * restore. A floor (the last number on the documents) is kept if its sequence has no counter yet.
+ */
 export function forgetNewCounters({ core, table }: Sequences, namespace: string): void {
   const { refused, floors } = core.loss ?? {}
   const isOther = ({ sequenceKey }: Pick<Floor, 'sequenceKey'>) => namespaceOf(sequenceKey) !== namespace

@@ -16,56 +16,73 @@ import { holdNumbers } from './hold.ts'
 import { noteInterruption } from './interruptions.ts'
 import { JUMPS, jumpCounters } from './jumps.ts'
 
-/** The facts with which a restored state begins. */
+/** The parameters of a restore of the cluster. */
 export interface Restoration {
-  /** Another one than the state was of. */
+  /**
+   * The name of the new incarnation (life of the cluster between two restores). It must differ from the name in the
+   * state that is restored.
+   */
   readonly incarnation: string
   /**
-   * From `restoreSecond`. Without it the counters jump by a fixed distance, so that two restores of one state give the
-   * same values.
+   * The time of the restore from `restoreSecond`, from which tokens and ids are derived. If it is absent, they jump by
+   * a fixed amount, so two restores of one state give the same values.
    */
   readonly second?: number
-  /** Last entry that the state includes, and its term; at least the ledger's own. */
+  /**
+   * The index and term of the last log entry that the restored state includes. They are at least those stored in the
+   * ledger's rows.
+   */
   readonly index: number
   readonly term: number
   readonly wallMs: number
-  /** Another cluster begins with this state: it does not speak for the original at the vendor's service. */
+  /**
+   * True if the state is restored into another cluster, such as a test cluster. That copy does not act for the original
+   * at the vendor's license service.
+   */
   readonly isCopy?: boolean
-  /** Who restores. */
+  /** The name of the person who runs the restore. */
   readonly by: string
-  /** From `laterRevocations`. */
+  /**
+   * The revocations of clients that are newer than the restored state, by client name, as `laterRevocations` returns
+   * them.
+   */
   readonly revocations?: ReadonlyMap<string, ClientRow> | undefined
-  /** The members from now on. */
+  /** The members of the cluster after the restore. */
   readonly members: readonly Omit<RequestOf<'member.set'>, 'op'>[]
 }
 
 export interface Restored {
   readonly rows: readonly RowEntry[]
-  /** Where the new log begins. */
+  /** The index and term at which the restored cluster's log begins. */
   readonly index: number
   readonly term: number
-  /** Sessions that ended, and counters that are held. */
+  /**
+   * The number of sessions that the restore has ended, and the number of counters that are held (stopped until an
+   * administrator releases them).
+   */
   readonly sessions: number
   readonly held: number
 }
 
 /**
- * The first state of a new incarnation of a cluster. It is made from a state that may be older than the one
- * that clients saw. Later entries may have been acknowledged and are lost. So:
+ * Returns the first state of a restored cluster. The input may be older than the state that clients saw, so
+ * acknowledged log entries may be lost. Therefore:
  *
- * - sessions end, with everything that they hold;
- * - fencing tokens, session numbers, orders, revisions, member ids and the version of the license rules jump
- *   above every value that the lost entries may have given out;
- * - each counter is held until an administrator says which number is the last one in use. This also applies
- *   to counters that do not exist yet, because they may have begun in the lost entries;
- * - numbers that were reserved or had come back are not issued again, because a lost entry may have confirmed
- *   them. They are `lost` in the gap ledger;
- * - numbers in doubt stay in doubt, but never become free, for the same reason;
- * - units that another cluster has lent go back: it lent them to the incarnation before, which may still run;
- * - clients that were revoked later stay out, as far as that is known;
- * - the members are new ones, and keep only what was declared of them.
+ * - All sessions end, and release everything that they hold.
+ * - Fencing tokens, session ids, order numbers, revisions, member ids and the version of the license rules jump above
+ *   every value that the lost entries may have given out.
+ * - Each counter is held (stopped) until an administrator states its last number in use. This also applies to counters
+ *   that do not exist yet, because they may have begun in the lost entries.
+ * - Numbers that were reserved or rolled back are not issued again, because a lost entry may have confirmed them. They
+ *   become gaps of kind `lost`.
+ * - Numbers in doubt stay in doubt, but never become free, for the same reason.
+ * - License units that another cluster has lent are given up. They were lent to the cluster from before the restore,
+ *   which may still run.
+ * - Clients that were revoked later stay revoked, if `restoration.revocations` lists them.
+ * - The members are replaced. A member with the same id and name as before keeps only its `place`, `witness` and
+ *   `preferred` settings.
  *
- * A pure function of its arguments.
+ * The result depends only on the arguments.
  */
 export function restored(rows: Iterable<RowEntry>, restoration: Restoration): Restored {
   const { incarnation, wallMs, by, members } = restoration
@@ -82,7 +99,8 @@ export function restored(rows: Iterable<RowEntry>, restoration: Restoration): Re
   core.incarnation = incarnation
   for (const session of sessions) closeSession(state, session)
   state.waiters.settle()
-  // The cluster had that level when it revoked them.
+  // Raise the feature level to the one that supports revocations. The cluster had already reached that level when it
+  // revoked these clients.
   if (restoration.revocations?.size)
     duties['level.raised'](state, { op: 'level.raised', level: REVOCATION_LEVEL })
   for (const [name, row] of restoration.revocations ?? []) state.credentials.set(name, row)
@@ -92,7 +110,8 @@ export function restored(rows: Iterable<RowEntry>, restoration: Restoration): Re
   state.licenses.delegated.giveUpAll(0, 0)
   if (restoration.isCopy === true) {
     state.activation.end('copied')
-    // The copy gets a key of its own, so neither cluster believes the marks of the other.
+    // Drop the key that signs marks (the records of progress that clients keep). The copy then gets a new key, so
+    // neither cluster accepts the marks of the other.
     core.lineage = undefined
   }
   const former = state.members.list()

@@ -5,9 +5,10 @@ import type { RowEntry } from '../rows.ts'
 const PREFIX = 'K/'
 
 /**
- * What other states of a cluster know of revocations, and the restored state does not.
+ * Finds the changes to clients' revocations that other states of the cluster contain, and that the restored state
+ * lacks.
  *
- * @returns the rows that replace those of the restored state, in the order of their names
+ * @returns the client rows that replace those of the restored state, sorted by client name
  */
 export function laterRevocations(
   restored: Iterable<RowEntry>,
@@ -32,7 +33,10 @@ function clientsIn(rows: Iterable<RowEntry>): Map<string, ClientRow> {
   return clients
 }
 
-/** All that decides who gets in. */
+/**
+ * Returns a text of all facts that decide which certificates and tokens of a client are refused, so that two rows can
+ * be compared.
+ */
 function verdictsOf({ entries, revocation }: ClientRow): string {
   const exceptions = entries.filter(({ isRevoked }) => isRevoked !== (revocation !== undefined))
   return JSON.stringify([revocation?.count, exceptions.map(({ serial }) => serial).sort()])

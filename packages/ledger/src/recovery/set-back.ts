@@ -6,8 +6,9 @@ import { holdNumbers } from './hold.ts'
 import { jumpCounters, RESTORE_SECOND_MAX, restoreSecond } from './jumps.ts'
 import { epochOf } from './lineage.ts'
 
-// cluster.setBack: the cluster has started from old copies. It does what `restored` does to a backup, but it keeps its members
-// and its incarnation, and goes on with the same log.
+// The leader's command `cluster.setBack`: the cluster has detected that it was started from old copies of its data. As
+// in a restore, sessions end, tokens jump and counters are held (stopped). Unlike in a restore, the cluster keeps its
+// members and its incarnation name, and continues the same log.
 
 type Request = RequestOf<'cluster.setBack'>
 
@@ -33,7 +34,10 @@ export const clusterSetBack: Duty<'cluster.setBack'> = (state, request) => {
   return { ok: true, value: { isNew: true } }
 }
 
-/** Many clients, a member that returns later, and one leader after the other may report the same loss. */
+/**
+ * Returns true if the cluster has already reacted to this loss of log entries. Many clients, a member that returns
+ * later, and successive leaders may all report the same loss.
+ */
 function isHandled(core: Core, { aheadMs, epoch, members }: Request): boolean {
   if (epoch !== undefined) return epoch < epochOf(core)
   if (aheadMs !== undefined && core.loss !== undefined && aheadMs <= core.loss.wallMs) return true
@@ -42,8 +46,13 @@ function isHandled(core: Core, { aheadMs, epoch, members }: Request): boolean {
 }
 
 /**
- * @param wallMs the later one of the leader's clock and the lost entries, because clocks may be set back with their machines
- * @param lostEpoch the lost entries may contain a restore
+ * Returns the time, in seconds since 2020, from which tokens and ids are derived after the cluster has lost log
+ * entries.
+ *
+ * @param wallMs the later of the leader's clock and the time of the lost entries, because a snapshot may also set a
+ *   machine's clock back
+ * @param lostEpoch the epoch (a number that grows with each restore) of the lost entries. The result exceeds it,
+ *   because those entries may contain a restore.
  */
 function secondOf(core: Core, wallMs: number, lostEpoch = 0): number {
   const rows = [{ key: core.rowKey(), value: core.rowValue() }]
